@@ -1,6 +1,6 @@
 /**
- * Calls of the API over any transport, also in a browser. An error response becomes an `ApiError`
- * with the daemon's message.
+ * Calls of the API over any transport. An error response becomes an `ApiError` with the
+ * daemon's message.
  */
 import { messageOf } from '#lib/errors';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
@@ -29,6 +29,16 @@ export class ApiError extends Error {
 /** Whether the daemon has answered with one of these HTTP statuses. */
 export function hasStatus(error: unknown, ...statuses: readonly number[]): error is ApiError {
   return error instanceof ApiError && statuses.includes(error.status);
+}
+
+/** Undefined if the daemon or its leader lacks the route, or a proxy does not pass it. */
+export async function unlessUnsupported<T>(call: Promise<T>): Promise<T | undefined> {
+  try {
+    return await call;
+  } catch (error) {
+    if (hasStatus(error, 403, 404, 501)) return undefined;
+    throw error;
+  }
 }
 
 export function isUnknownPath(error: unknown): boolean {

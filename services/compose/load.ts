@@ -5,7 +5,7 @@ import { projectBudget } from './document/budget.ts';
 import { type Findings, ignore, noFindings, warningsOf } from './document/findings.ts';
 import { interpolate } from './document/interpolate.ts';
 import { entryOf, errorAt, type Node, objectsOf, type Source } from './document/node.ts';
-import { type Reader, text, textOrTexts } from './document/readers.ts';
+import { flag, type Reader, shape, text, textOrTexts } from './document/readers.ts';
 import { readEach } from './document/wrong-keys.ts';
 import { withoutConflicts } from './model/conflicts.ts';
 import { effectiveDependencies } from './model/depends-on.ts';
@@ -53,7 +53,12 @@ export interface Project {
   readonly configs: Readonly<Record<string, StackData>>;
 }
 
+/** The top-level key with the options of `shoal stack deploy`. Other programs ignore it. */
+export const optionsKey = 'x-shoal';
+const readOptions = shape({ rollback_on_failure: flag });
+
 export interface Loaded {
+  readonly options: ReturnType<typeof readOptions>;
   readonly project: Project;
   /** The merged files, in which each value has its place. */
   readonly document: Node;
@@ -164,7 +169,11 @@ export function loadCompose(
     secrets: readSection(document, 'secrets', readData),
     configs: readSection(document, 'configs', readData),
   };
+  const options = documents
+    .flatMap((top) => entryOf(top, optionsKey) ?? [])
+    .map((node) => readOptions(interpolate(node)));
   return {
+    options: Object.assign({}, ...options),
     project,
     document,
     interpreted: read.interpreted,

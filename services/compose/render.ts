@@ -2,7 +2,7 @@
 import { stringify } from 'yaml';
 import { durationText } from '#lib/text/units';
 import { isList, isMap, type Node } from './document/node.ts';
-import type { Project } from './load.ts';
+import { type Loaded, optionsKey, type Project } from './load.ts';
 
 const durations = new Set([
   ...['interval', 'timeout', 'start_period', 'start_interval', 'stop_grace_period'],
@@ -50,8 +50,8 @@ function inFileForms(project: Project): object {
   return { ...project, services: Object.fromEntries(services) };
 }
 
-export function renderProject(project: Project): string {
-  const filled = Object.entries(inFileForms(project)).filter(
+export function renderProject(project: Project, options: Loaded['options'] = {}): string {
+  const filled = Object.entries({ [optionsKey]: options, ...inFileForms(project) }).filter(
     ([, section]) => Object.keys(section).length > 0,
   );
   const data = Object.fromEntries(filled.map(([key, section]) => [key, rendered(key, section)]));

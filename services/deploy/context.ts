@@ -1,5 +1,8 @@
 /** What the caller of the library provides: the daemon, the time, and a receiver of progress. */
+
 import type { Api } from '#services/client/api';
+import type { FieldChangeJson } from '#services/service-spec/changes';
+import type { Finding } from './plan/types.ts';
 
 export interface LiveLine {
   /** Stays the same while the text changes. */
@@ -28,9 +31,29 @@ export interface DeployContext {
   note(text: string): void;
   /** Without it, `note` gets a line for each change of the progress. */
   readonly live?: LiveProgress | undefined;
+  /** Receives the steps of a deployment in place of `print`, which would get `text`. */
+  readonly onStep?: ((step: Step, text: string) => void) | undefined;
+  /** Receives the findings of a plan, besides `note`. */
+  readonly onFinding?: ((finding: Finding) => void) | undefined;
+  /** Receives the daemon's warnings about services in place of `note`. */
+  readonly onWarning?: ((text: string) => void) | undefined;
+  /** Asks whether to go on despite the findings. Absent if nobody can answer. */
+  readonly confirm?: (() => Promise<boolean>) | undefined;
   nowMs(): number;
   /** Resolves early, without an error, if the signal aborts. */
   sleep(ms: number, signal: AbortSignal): Promise<void>;
   /** Calls back when the user stops waiting. Returns a function that removes the callback. */
   onInterrupt(callback: () => void): () => void;
+}
+
+export interface Change extends FieldChangeJson {
+  /** The line for people, if it says more than the fields. */
+  readonly Text?: string;
+}
+
+export interface Step {
+  readonly Action: 'create' | 'update' | 'remove' | 'build';
+  readonly Kind: 'service' | 'network' | 'secret' | 'config' | 'volume' | 'image';
+  readonly Name: string;
+  readonly Changes?: readonly Change[];
 }

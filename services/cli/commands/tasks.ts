@@ -126,10 +126,12 @@ function marked(rows: readonly Row[]): Row[] {
   });
 }
 
+/** `versions` are those of a stack, by task id. */
 export async function printTasks(
   context: Context,
   tasks: readonly TaskJson[],
   flags: TaskFlags,
+  versions?: ReadonlyMap<string, string>,
 ): Promise<void> {
   const client = context.client();
   const resolve = flags.resolve !== false;
@@ -156,6 +158,12 @@ export async function printTasks(
     .sort(order);
   const shown = isTable(flags) ? marked(rows) : rows;
   const listed = columns(tasks, context.nowMs(), flags.trunc === false);
+  if (versions !== undefined) {
+    // Scripts may count the columns of the table.
+    const hidden = context.printFitted === undefined || versions.size === 0;
+    const cell = ({ task }: Row): string => versions.get(task.ID) ?? '';
+    listed.splice(2, 0, { head: 'VERSION', name: 'Version', cell, hidden });
+  }
   printList(context, shown, listed, ({ task }) => task.ID, flags);
 }
 

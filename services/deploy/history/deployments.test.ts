@@ -65,7 +65,7 @@ test('deployments by any client, old revisions dropped → a number restores its
     );
     for (const [at, { number, mark, changes }] of deployments.entries()) {
       if (mark !== undefined) assert.equal(number, mark.Number);
-      const state = must(states.get(changes[0].revision.CreatedAt), 'a step has made it');
+      const state = must(states.get(changes[0]?.revision.CreatedAt), 'a step has made it');
       for (const [index, history] of kept.entries()) {
         const found = returnOf(history, deployments.slice(0, at + 1), deployments.slice(at + 1));
         const [wanted = 0, oldest = 0] = [state[index], history.revisions[0]?.Revision];
@@ -83,7 +83,7 @@ test("a leader's clock is behind → marks still give the order", () => {
   const [a, b] = historiesOf('a', 'b') as [History, History];
   addRevision(a, 90_000, markOf(1));
   addRevision(b, 1_000, markOf(2));
-  const order = deploymentsOf([a, b]).map(({ number, changes }) => `${number} ${changes[0].name}`);
+  const order = deploymentsOf([a, b]).map(({ number, changes }) => `${number} ${changes[0]?.name}`);
   assert.deepEqual(order, ['1 a', '2 b']);
 });
 

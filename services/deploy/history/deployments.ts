@@ -1,7 +1,8 @@
 /**
- * Derives the deployments of a stack from the revisions of its services. Pure. Revisions with the
- * same mark are one deployment. Those of other clients have none, and are grouped by user and time.
+ * Joins the records of a stack's deployments with the revisions of its services. Pure. Revisions
+ * with the same mark are one deployment. Those without a mark are grouped by user and time.
  */
+import type { DeploymentJson } from '#services/api-types/deployments';
 import type { RevisionJson } from '#services/api-types/history';
 
 /** `docker stack deploy` asks a registry between two services. */
@@ -22,12 +23,14 @@ export interface PastDeployment {
   /** Undefined if the marks before and after it leave no number. */
   readonly number: number | undefined;
   readonly mark: RevisionJson['Deployment'];
-  readonly changes: readonly [ServiceChange, ...ServiceChange[]];
+  /** Only clients and leaders since version 0.5.0 make one. */
+  readonly record: DeploymentJson | undefined;
+  readonly changes: readonly ServiceChange[];
 }
 
 interface Group {
   readonly mark: RevisionJson['Deployment'];
-  readonly changes: [ServiceChange, ...ServiceChange[]];
+  readonly changes: ServiceChange[];
   endMs: number;
 }
 
@@ -49,7 +52,7 @@ function timedChanges({ name, revisions }: ServiceHistory): (readonly [ServiceCh
 }
 
 function continues(group: Group, { name, revision }: ServiceChange, atMs: number): boolean {
-  const { Actor, Cause } = group.changes[0].revision;
+  const { Actor, Cause } = group.changes[0]?.revision ?? {};
   return (
     group.mark === undefined &&
     atMs - group.endMs <= gapMsMax &&
@@ -59,7 +62,10 @@ function continues(group: Group, { name, revision }: ServiceChange, atMs: number
   );
 }
 
-function groupsOf(histories: readonly ServiceHistory[]): Group[] {
+function groupsOf(
+  histories: readonly ServiceHistory[],
+  records: readonly DeploymentJson[],
+): Group[] {
   const groups: Group[] = [];
   const marked = new Map<number, Group>();
   for (const [change, atMs] of histories.flatMap(timedChanges).sort((a, b) => a[1] - b[1])) {
@@ -73,6 +79,15 @@ function groupsOf(histories: readonly ServiceHistory[]): Group[] {
     group.endMs = atMs;
     if (mark !== undefined) marked.set(mark.Number, group);
   }
+  for (const record of records.filter((one) => !marked.has(one.Number))) {
+    const group = {
+      mark: { ...record, Removed: [] },
+      changes: [],
+      endMs: Date.parse(record.CreatedAt),
+    };
+    groups.splice(groups.findLastIndex(({ endMs }) => endMs <= group.endMs) + 1, 0, group);
+    marked.set(record.Number, group);
+  }
   // Numbers are a better order than times.
   const ordered = [...marked].sort(([a], [b]) => a - b).map(([, group]) => group);
   return groups.map((group) => (group.mark && ordered.shift()) ?? group);
@@ -82,16 +97,20 @@ function groupsOf(histories: readonly ServiceHistory[]): Group[] {
  * Oldest first. Those without a mark are counted back from the next mark, so that they keep their
  * numbers when old revisions are dropped.
  */
-export function deploymentsOf(histories: readonly ServiceHistory[]): PastDeployment[] {
-  const groups = groupsOf(histories);
+export function deploymentsOf(
+  histories: readonly ServiceHistory[],
+  records: readonly DeploymentJson[] = [],
+): PastDeployment[] {
+  const groups = groupsOf(histories, records);
   let before = 0;
   return groups.map(({ mark, changes }, index) => {
     const distance = groups.slice(index).findIndex((group) => group.mark !== undefined);
     const next = distance === -1 ? undefined : groups[index + distance]?.mark;
     const number = next === undefined ? before + 1 : next.Number - distance;
-    if (number <= before) return { number: undefined, mark, changes };
+    const record = records.find((one) => one.Number === mark?.Number);
+    if (number <= before) return { number: undefined, mark, record, changes };
     before = number;
-    return { number, mark, changes };
+    return { number, mark, record, changes };
   });
 }
 
@@ -99,8 +118,21 @@ export function nextNumber(deployments: readonly PastDeployment[]): number {
   return (deployments.at(-1)?.number ?? 0) + 1;
 }
 
-export function isRollback({ changes }: PastDeployment): boolean {
-  return changes[0].revision.Cause === 'rollback';
+export function isRollback({ mark, changes }: PastDeployment): boolean {
+  return mark?.Restored !== undefined || changes[0]?.revision.Cause === 'rollback';
+}
+
+/** When it began, and by whom. */
+export function originOf({
+  record,
+  changes,
+}: PastDeployment): Pick<RevisionJson, 'CreatedAt' | 'Actor'> {
+  return record ?? changes[0]?.revision ?? {};
+}
+
+/** The names of the services that it has removed. */
+export function removedBy({ record, mark }: PastDeployment): readonly string[] {
+  return record?.Removed.map(({ Name }) => Name).sort() ?? mark?.Removed ?? [];
 }
 
 /**
@@ -109,7 +141,9 @@ export function isRollback({ changes }: PastDeployment): boolean {
  * again, so that the command can be repeated.
  */
 export function usualTarget(deployments: readonly PastDeployment[]): number | undefined {
-  const last = deployments.findLastIndex((each) => each.mark !== undefined || !isRollback(each));
+  const last = deployments.findLastIndex((each) =>
+    isRollback(each) ? each.mark !== undefined : each.changes.length + removedBy(each).length > 0,
+  );
   const earlier = deployments.slice(0, Math.max(0, last));
   return deployments[last]?.mark?.Restored ?? earlier.findLast(({ number }) => number)?.number;
 }

@@ -1,17 +1,20 @@
 /** Decides what `stack rollback` does with each service. It only reads. */
+
 import { dependenciesIn } from '#proto/model/depends-on';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
+import type { KeptRevisionJson } from '#services/api-types/deployments';
 import type { RevisionJson } from '#services/api-types/history';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, path } from '#services/client/api';
 import { isSameService } from '#services/service-spec/compare';
 import { isJob } from '../wait/convergence.ts';
-import { type PastDeployment, returnOf, usualTarget } from './deployments.ts';
+import { type PastDeployment, removedBy, returnOf, usualTarget } from './deployments.ts';
 import type { Past } from './past.ts';
 
 export interface PlanFlags {
   readonly to?: string;
+  readonly prune?: boolean;
   readonly runJobs?: boolean;
   readonly skipRemoved?: boolean;
 }
@@ -24,7 +27,18 @@ export interface PlannedService {
   readonly change?: { readonly revision: number; readonly keepsReplicas: boolean };
 }
 
+/** A service that a later deployment has removed. */
+export interface ReturningService {
+  readonly spec: ServiceSpecJson;
+  readonly networkNames: Readonly<Record<string, string>>;
+  /** A service that has got its name since. */
+  readonly service: ServiceJson | undefined;
+}
+
 export interface RollbackPlan {
+  readonly returning: readonly ReturningService[];
+  /** Services that were added later, and go. */
+  readonly removals: readonly ServiceJson[];
   /** Those to change or to wait for. Jobs come first, as in a deployment. */
   readonly services: readonly PlannedService[];
   /** What does not return, and why. */
@@ -66,7 +80,12 @@ async function planChange(
   // The daemon says why it has not kept the spec, when it refuses the change.
   if (Spec === undefined) return { service, spec: service.Spec, change };
   if (hasSpec(service, Spec, change.keepsReplicas)) return { service, spec: service.Spec };
-  return { service, spec: Spec, change };
+  const { Mode } = service.Spec;
+  return {
+    service,
+    spec: change.keepsReplicas && Mode?.Replicated ? { ...Spec, Mode } : Spec,
+    change,
+  };
 }
 
 /** The names of the jobs and services that must complete before this one starts. */
@@ -98,13 +117,50 @@ function runsOnceAmong(all: readonly PlannedService[]): (planned: PlannedService
   };
 }
 
-/** A sentence for each service that a later deployment has removed, and that is still gone. */
-function removalsOf({ services }: Past, later: readonly PastDeployment[]): string[] {
-  return later.flatMap(({ number, mark }) =>
-    (mark?.Removed ?? [])
-      .filter((removed) => !services.some(({ name }) => name === removed))
-      .map((name) => `service ${name} cannot return: deployment ${number} removed it`),
-  );
+/** Those that existed at the target. The value is undefined if its spec of that time is not kept. */
+function removedSince(
+  past: Past,
+  earlier: readonly PastDeployment[],
+  later: readonly PastDeployment[],
+): Map<string, KeptRevisionJson | undefined> {
+  const found = new Map<string, KeptRevisionJson | undefined>();
+  for (const deployment of later) {
+    for (const name of removedBy(deployment).filter((one) => !found.has(one))) {
+      const history = past.removed.find(
+        (one) => one.name === name && one.removedIn === deployment.number,
+      );
+      const to = history && returnOf(history, earlier, later);
+      if (to?.kind === 'added') continue;
+      const isWanted = ({ Revision }: KeptRevisionJson): boolean =>
+        to?.kind === 'changed' ? Revision === to.revision : to?.kind === 'unchanged';
+      found.set(name, history?.revisions.findLast(isWanted));
+    }
+  }
+  return found;
+}
+
+/** `lost` has a sentence for each removed service that stays gone. */
+function planReturns(
+  past: Past,
+  earlier: readonly PastDeployment[],
+  later: readonly PastDeployment[],
+  flags: PlanFlags,
+): { readonly returning: ReturningService[]; readonly lost: string[] } {
+  const [returning, lost]: [ReturningService[], string[]] = [[], []];
+  for (const [name, revision] of removedSince(past, earlier, later)) {
+    const { service } = past.services.find((one) => one.name === name) ?? {};
+    if (revision?.Spec !== undefined && flags.skipRemoved !== true) {
+      returning.push({
+        spec: revision.Spec as ServiceSpecJson,
+        networkNames: revision.NetworkNames,
+        service,
+      });
+    } else if (service === undefined) {
+      const { number } = later.find((one) => removedBy(one).includes(name)) ?? {};
+      lost.push(`service ${name} cannot return: deployment ${number} removed it`);
+    }
+  }
+  return { returning, lost };
 }
 
 export async function planRollback(
@@ -115,16 +171,21 @@ export async function planRollback(
 ): Promise<RollbackPlan> {
   const end = past.deployments.indexOf(target) + 1;
   const [earlier, later] = [past.deployments.slice(0, end), past.deployments.slice(end)];
-  const removals = removalsOf(past, later);
-  const notes = flags.skipRemoved === true ? [...removals] : [];
+  const { returning, lost } = planReturns(past, earlier, later, flags);
+  const notes = flags.skipRemoved === true ? [...lost] : [];
   const advice = 'Deploy the earlier files, or go on without it by adding --skip-removed';
-  const refusals = flags.skipRemoved === true ? [] : removals.map((text) => `${text}. ${advice}`);
+  const refusals = flags.skipRemoved === true ? [] : lost.map((text) => `${text}. ${advice}`);
   const all: PlannedService[] = [];
+  const removals: ServiceJson[] = [];
+  // A service that was added may have the volumes, ports or routes of one that returns.
+  const prunes = flags.prune === true || returning.length > 0;
   for (const history of past.services) {
     const { name, service } = history;
+    if (returning.some((one) => one.service === service)) continue;
     const found = returnOf(history, earlier, later);
     if (found.kind === 'changed') all.push(await planChange(client, service, found));
     else if (found.kind === 'unchanged') all.push({ service, spec: service.Spec });
+    else if (found.kind === 'added' && prunes) removals.push(service);
     else if (found.kind === 'added') {
       notes.push(
         `service ${name} was added later and stays: "shoal service rm ${name}" removes it`,
@@ -143,7 +204,13 @@ export async function planRollback(
     if (change)
       notes.push(`job ${spec.Name} stays as it is: --run-jobs returns it, which runs it again`);
   }
+  for (const { spec: Spec, service } of returning) {
+    const runs = service === undefined && isJob({ Spec }) && !Spec.Labels?.[settings.schedule.name];
+    if (runs) notes.push(`job ${Spec.Name} was removed, so it returns and runs again`);
+  }
   return {
+    returning,
+    removals,
     services: [...(flags.runJobs === true ? jobs : []), ...all.filter((one) => !runsOnce(one))],
     notes,
     refusals: refusals.map((text) => new Error(text)),

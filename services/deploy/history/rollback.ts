@@ -1,94 +1,114 @@
 /**
- * `shoal stack rollback`: tries the rollbacks of all services in one dry run of the daemon, makes
- * them, and waits as a deployment does.
+ * Returns a stack to an earlier deployment: tries all changes in one dry run of the daemon, plans
+ * and records them as a deployment does, and waits.
  */
+
 import { must } from '#lib/assert';
 import { ago } from '#lib/text/human';
+import { checkVersionName } from '#proto/model/revision/deployment';
 import type { ServiceJson } from '#services/api-types/cluster';
-import type { RollbackJson } from '#services/api-types/history';
 import type { ServiceSpecJson } from '#services/api-types/specs';
+import type { Api } from '#services/client/api';
 import { path } from '#services/client/api';
-import { changeText } from '#services/service-spec/changes';
+import { editedLabel } from '#services/service-spec/stack-labels';
 import type { DeployContext } from '../context.ts';
+import { observe } from '../plan/observe.ts';
+import { plan, planHandovers } from '../plan/plan.ts';
+import { undoneData } from '../plan/repairs.ts';
+import { Review } from '../plan/review.ts';
+import { type Finding, named } from '../plan/types.ts';
 import { noteAddresses } from '../routes/addresses.ts';
+import { Handover } from '../routes/handover.ts';
 import { warnOfNewerData } from '../service/newer-data.ts';
+import { dataReferences } from '../service/references.ts';
 import { continuesRollback, sendService } from '../service/send.ts';
-import { attempt } from '../stack/attempt.ts';
+import { silenced } from '../stack/announce.ts';
 import { DryRunClient } from '../stack/dry-run.ts';
+import { findStack } from '../stack/objects.ts';
 import type { Deployed } from '../stack/service-deployer.ts';
-import { deployServices } from '../stack/steps.ts';
+import { withSummary } from '../stack/summary.ts';
 import { notePaused, waitForStack } from '../stack/wait.ts';
 import { isConnectionLoss, repeatable } from '../wait/lost-daemon.ts';
-import type { WaitFlags } from '../wait/wait.ts';
-import { nextNumber } from './deployments.ts';
-import { marking, type Past, requirePast } from './past.ts';
-import {
-  findTarget,
-  type PlanFlags,
-  type PlannedService,
-  planRollback,
-  type RollbackPlan,
-} from './rollback-plan.ts';
+import { originOf } from './deployments.ts';
+import { type Past, requirePast } from './past.ts';
+import { findTarget, planRollback } from './rollback-plan.ts';
+import { applyRollback, type Rollback, type RollbackFlags } from './rollback-steps.ts';
+import { Run } from './run.ts';
+import { versionText } from './versions.ts';
 
-export interface RollbackFlags extends PlanFlags, WaitFlags {
-  readonly dryRun?: boolean;
-  readonly replaceMissing?: boolean;
-}
-
-async function returnService(
-  context: DeployContext,
-  { service, spec, change }: PlannedService,
-  flags: RollbackFlags,
-): Promise<Deployed & { readonly isRollback?: boolean }> {
-  const { ID: id } = service;
-  if (change === undefined) return { id, spec, unchanged: service };
-  const query = {
-    to: String(change.revision),
-    version: String(service.Version.Index),
-    keepReplicas: change.keepsReplicas,
-    replaceMissing: flags.replaceMissing,
-  };
-  const answer = await attempt(`roll back service ${spec.Name}`, () =>
-    context.client().post<RollbackJson>(path`/shoal/v1/services/${id}/rollback`, { query }),
-  );
-  if (answer.Unchanged === true) return { id, spec, unchanged: service };
-  context.print(`Returning service ${spec.Name} to revision ${change.revision}\n`);
-  for (const each of flags.dryRun === true ? answer.Changes : []) {
-    context.print(`  ${changeText(each)}\n`);
-  }
-  for (const warning of answer.Warnings ?? []) context.print(`  warning: ${warning}\n`);
-  return { id, spec, isRollback: true };
-}
-
-/** Throws all that the daemon would refuse. Returns the services in the order that it accepts. */
-async function check(
-  context: DeployContext,
-  plan: RollbackPlan,
-  flags: RollbackFlags,
-): Promise<PlannedService[]> {
+async function rehearse(context: DeployContext, rollback: Rollback): Promise<Deployed[]> {
   const client = await DryRunClient.start(context.client());
   if (client === undefined) {
     throw new Error('a rollback needs the role operator, and a daemon that makes dry runs');
   }
-  const dry = {
-    ...context,
-    client: () => client,
-    ...(flags.dryRun === true ? {} : { print: () => {} }),
-  };
-  const bySpec = new Map(plan.services.map((planned) => [planned.spec, planned]));
-  const plannedFor = (spec: ServiceSpecJson): PlannedService =>
-    must(bySpec.get(spec), 'it is planned');
+  const dry = { ...context, client: () => client };
   try {
-    const deploy = (spec: ServiceSpecJson): Promise<Deployed> =>
-      returnService(dry, plannedFor(spec), flags);
-    const { services, errors } = await deployServices([...bySpec.keys()], deploy, false);
-    const failures = [...plan.refusals, ...errors];
-    if (failures.length > 0 || flags.dryRun === true) context.note('Nothing was changed.\n');
-    if (failures.length > 0) throw new AggregateError(failures, 'not all could be done');
-    return services.map(({ spec }) => plannedFor(spec));
+    const services = await applyRollback(dry, rollback);
+    await rollback.handover.finish(dry);
+    return services;
   } finally {
     await client.end();
   }
+}
+
+/** Finds the secrets and configs that were updated by hand, and whose earlier data returns. */
+async function returningData(
+  client: Api,
+  stack: string,
+  wanted: readonly ServiceSpecJson[],
+): Promise<Finding[]> {
+  const found = await findStack(client, stack);
+  const references = wanted.flatMap(dataReferences);
+  return (['secret', 'config'] as const).flatMap((kind) =>
+    found[`${kind}s`]
+      .filter(({ Spec }) => Spec.Labels?.[editedLabel] !== undefined)
+      .filter(({ ID, Spec }) =>
+        references.some((one) => one.kind === kind && one.name === Spec.Name && one.id !== ID),
+      )
+      .map(({ Spec }) => undoneData(kind, Spec.Name)),
+  );
+}
+
+/** Throws all that the daemon or the user refuses. */
+async function prepare(
+  context: DeployContext,
+  stack: string,
+  past: Past,
+  draft: Omit<Rollback, 'handover'>,
+): Promise<Rollback & { readonly hasChanges: boolean }> {
+  const {
+    flags,
+    plan: { returning, services, removals },
+  } = draft;
+  const running = past.services.map(({ service }) => service);
+  const restored = returning.map(({ spec }) => spec);
+  const planned = [...restored, ...services.map(({ spec }) => spec)];
+  const staying = running.filter(
+    (one) => !removals.includes(one) && !named(planned, one.Spec.Name),
+  );
+  const wanted = [...planned, ...staying.map(({ Spec }) => Spec)];
+  const desired = { wanted, prunes: true, externalVolumes: [] };
+  const observed = await observe(context.client(), stack, running, wanted);
+  const passages = flags.detach === true ? [] : planHandovers(observed, desired);
+  const handover = await Handover.ifAccepted(
+    passages.filter(({ to }) => restored.includes(to)),
+    (one) => rehearse(silenced(context), { ...draft, handover: one }),
+  );
+  const shown = flags.dryRun === true ? context : silenced(context);
+  const tried = await rehearse(shown, { ...draft, handover }).catch((error: unknown) => {
+    context.note('Nothing was changed.\n');
+    throw error;
+  });
+  const changed = tried.filter(({ unchanged }) => !unchanged).map(({ spec }) => spec);
+  const findings = [
+    ...plan({ ...observed, ...desired, takers: handover.takers }),
+    ...(await returningData(context.client(), stack, changed)),
+  ];
+  await warnOfNewerData(context, planned);
+  // A rollback reads no file that the user could correct.
+  await new Review(context, flags).accept(findings.map((one) => ({ ...one, Remedy: '' })));
+  const checked = tried.map(({ spec }) => spec);
+  return { ...draft, handover, checked, hasChanges: changed.length + removals.length > 0 };
 }
 
 /**
@@ -109,49 +129,64 @@ async function acceptOwnRollbacks(
   }
 }
 
-export async function rollback(
-  context: DeployContext,
-  stack: string,
-  flags: RollbackFlags,
-): Promise<void> {
-  const past = await requirePast(context, stack);
-  await repeatable(context, () => returnStack(context, stack, past, flags));
+async function apply(context: DeployContext, past: Past, rollback: Rollback): Promise<void> {
+  const { flags, handover } = rollback;
+  const services = await applyRollback(context, rollback).catch((error: unknown) => {
+    if (!isConnectionLoss(error)) {
+      context.note('The rollback is incomplete. Repeat the command to finish it.\n');
+    }
+    throw error;
+  });
+  if (flags.detach === true) notePaused(context, services);
+  else await waitForStack(context, services, flags);
+  await handover.finish(context);
+  await acceptOwnRollbacks(context, past, services);
+  await noteAddresses(
+    context,
+    services,
+    flags,
+    past.services.map(({ service }) => service),
+  );
 }
 
+/** Returns the sentence for the summary. */
 async function returnStack(
   context: DeployContext,
   stack: string,
   past: Past,
   flags: RollbackFlags,
-): Promise<void> {
+): Promise<string> {
   const target = findTarget(stack, past, flags.to);
   const restored = must(target.number, 'it was found by its number');
-  const { CreatedAt, Actor } = target.changes[0].revision;
+  const { CreatedAt, Actor } = originOf(target);
   const origin =
     CreatedAt && Actor ? `, made ${ago(context.nowMs(), CreatedAt).toLowerCase()} by ${Actor}` : '';
   context.note(`Returning stack ${stack} to deployment ${restored}${origin}\n`);
-  const plan = await planRollback(context.client(), past, target, flags);
-  for (const note of plan.notes) context.note(`${note}\n`);
-  const checked = await check(context, plan, flags);
-  await warnOfNewerData(
-    context,
-    checked.map(({ spec }) => spec),
-  );
-  if (flags.dryRun === true) return;
-  const marked = marking(context, { number: nextNumber(past.deployments), restored, removed: [] });
-  const services: Deployed[] = [];
-  try {
-    for (const planned of checked) services.push(await returnService(marked, planned, flags));
-  } catch (error) {
-    if (!isConnectionLoss(error))
-      context.note('The rollback is incomplete. Repeat the command to finish it.\n');
-    throw error;
-  }
-  if (services.every(({ unchanged }) => unchanged !== undefined)) {
+  const planned = await planRollback(context.client(), past, target, flags);
+  for (const note of planned.notes) context.note(`${note}\n`);
+  const prepared = await prepare(context, stack, past, { plan: planned, flags });
+  const commit = target.record?.Commit;
+  if (flags.dryRun === true) context.note('Nothing was changed.\n');
+  else if (prepared.hasChanges || past.records?.at(-1)?.State === 'running') {
+    const removed = planned.removals.map(({ Spec }) => Spec.Name);
+    const intent = { stack, restored, removed, commit, message: flags.message, changes: [] };
+    const run = await Run.begin(context, past, intent);
+    await run.carryOut(flags, (marked) => apply(marked, past, prepared));
+  } else {
     context.note('No service needs a change. --to chooses another deployment.\n');
+    await apply(context, past, prepared);
   }
-  if (flags.detach === true) notePaused(context, services);
-  else await waitForStack(context, services, flags);
-  await acceptOwnRollbacks(context, past, services);
-  await noteAddresses(context, services, flags);
+  return `Stack ${stack} is back at deployment ${versionText(restored, commit)}`;
+}
+
+export async function rollback(
+  plain: DeployContext,
+  stack: string,
+  flags: RollbackFlags,
+): Promise<void> {
+  checkVersionName(flags);
+  const past = await requirePast(plain, stack);
+  await repeatable(plain, () =>
+    withSummary(plain, flags, (context) => returnStack(context, stack, past, flags)),
+  );
 }

@@ -1,9 +1,11 @@
-/** Says after a failed deployment how to return to one that worked. */
+/** Says after a failed deployment what runs, and how to return to one that worked. */
+
 import type { RevisionJson } from '#services/api-types/history';
 import type { DeployContext } from '../context.ts';
 import { isJob } from '../wait/convergence.ts';
 import { returnOf } from './deployments.ts';
 import { type Past, requirePast } from './past.ts';
+import { versionLines } from './versions.ts';
 
 function hasWorked(revision: RevisionJson | undefined): boolean {
   return (revision?.State ?? 'completed') === 'completed';
@@ -14,7 +16,7 @@ function hasWorked(revision: RevisionJson | undefined): boolean {
  * it would change nothing, or is not possible. Jobs do not count, because a rollback leaves them.
  */
 export function soundTarget(
-  { services, deployments }: Past,
+  { services, deployments }: Pick<Past, 'services' | 'deployments'>,
   isLastBad: boolean,
 ): number | undefined {
   // A daemon that stores no marks is too old for the rollback of a stack.
@@ -29,7 +31,10 @@ export function soundTarget(
       return hasWorked(revisions.find(({ Revision }) => Revision === to.revision));
     });
     if (!isSound) continue;
-    return returns.some(({ to }) => to.kind === 'changed') ? earlier.at(-1)?.number : undefined;
+    const hasPruned = later.some(({ record }) => record?.Removed.length);
+    return hasPruned || returns.some(({ to }) => to.kind === 'changed')
+      ? earlier.at(-1)?.number
+      : undefined;
   }
   return undefined;
 }
@@ -41,6 +46,10 @@ export async function noteWayBack(
   hasChanged: boolean,
 ): Promise<void> {
   const past = await requirePast(context, stack).catch(() => undefined);
+  if (past?.records !== undefined && past.deployments.length > 1) {
+    const lines = await versionLines(context.client(), stack, past).catch(() => ['unknown']);
+    context.note(`Stack ${stack} now runs:\n${lines.map((line) => `  ${line}\n`).join('')}`);
+  }
   const target = past && soundTarget(past, hasChanged);
   if (target === undefined) return;
   const command = `shoal stack rollback --to ${target} ${stack}`;

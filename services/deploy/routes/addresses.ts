@@ -1,7 +1,9 @@
 /** Tells the user where services with routes answer, after a command has made them. */
+
 import { visible } from '#lib/text/visible';
 import { isFallback } from '#proto/model/edge/fallback';
 import { routeLabel } from '#proto/model/edge/route';
+import type { ServiceJson } from '#services/api-types/cluster';
 import type { RouteJson, RoutesJson } from '#services/api-types/edge';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { ApiError, filtersParameter, hasStatus } from '#services/client/api';
@@ -13,7 +15,7 @@ export function routesText({ Labels }: ServiceSpecJson): string {
   return Labels?.[routeLabel] ?? '';
 }
 
-function notesOn(all: readonly RouteJson[], hasWaited: boolean): string[] {
+function notesOn(all: readonly RouteJson[], hasWaited: boolean, isNews: boolean): string[] {
   const waiting = all.filter(isWaiting);
   const routes = all.filter((it) => !waiting.includes(it) && !isFallback({ host: it.Host }));
   const isOwn = routes.some(({ Certificate }) => Certificate?.Issuer === 'swarm');
@@ -27,7 +29,7 @@ function notesOn(all: readonly RouteJson[], hasWaited: boolean): string[] {
     ...routes.map((route) => `${route.ServiceName} is at https://${routeName(route)}`),
     ...waiting.map((route) => `${routeName(route)} ${route.Error}`),
     ...(waiting.length > 0 ? ['"shoal route ls" shows when it has moved.'] : []),
-    ...(isOwn ? [authority] : []),
+    ...(isOwn && isNews ? [authority] : []),
     ...errors.map((route) => `warning: ${routeName(route)}: ${route.Error}`),
   ];
 }
@@ -37,15 +39,18 @@ export async function noteAddresses(
   context: DeployContext,
   services: readonly { readonly id: string; readonly spec: ServiceSpecJson }[],
   { quiet, detach }: WaitFlags,
+  before: readonly ServiceJson[] = [],
 ): Promise<void> {
   const routed = services.filter(({ spec }) => routesText(spec) !== '');
   if (routed.length === 0 || quiet === true) return;
+  const known = new Set(before.map(({ Spec }) => routesText(Spec)));
+  const isNews = routed.some(({ spec }) => !known.has(routesText(spec)));
   const ids = new Set(routed.map(({ id }) => id));
   const filters = filtersParameter(routed.length === 1 ? [`service=${routed[0]?.id}`] : []);
   try {
     const { Routes } = await context.client().get<RoutesJson>('/shoal/v1/routes', { filters });
     const routes = Routes.filter(({ ServiceID }) => ids.has(ServiceID));
-    for (const note of notesOn(routes, detach !== true)) context.note(`${visible(note)}\n`);
+    for (const note of notesOn(routes, detach !== true, isNews)) context.note(`${visible(note)}\n`);
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
     const { message } = error;

@@ -2,6 +2,7 @@
  * Secrets and configs of a stack. Other data in the file replaces the object under the same name, as
  * with `shoal config update`, unless it belongs to another stack.
  */
+
 import { ShoalError } from '#lib/errors';
 import { humanSize } from '#lib/text/human';
 import { stackLabel } from '#proto/model/access/roles';
@@ -11,9 +12,12 @@ import type { DataSpecJson } from '#services/api-types/specs';
 import { path } from '#services/client/api';
 import type { ReferenceKind } from '#services/parse/reference';
 import { valueChanges } from '#services/service-spec/changes';
-import type { DeployContext } from '../context.ts';
+import { editedLabel } from '#services/service-spec/stack-labels';
+import type { Change, DeployContext } from '../context.ts';
+import { undoneData } from '../plan/repairs.ts';
+import type { Finding } from '../plan/types.ts';
 import { showWarnings, type Warnings } from '../service/send.ts';
-import { announce, type Change } from './announce.ts';
+import { announce } from './announce.ts';
 import { otherStackOf } from './objects.ts';
 import { attemptOn, type Refuse } from './refusals.ts';
 
@@ -86,12 +90,13 @@ async function update(
   return isSame && changes.length === 0 ? undefined : changes;
 }
 
+/** Returns a finding if it has replaced data that somebody had set by hand. */
 export async function deployData(
   context: DeployContext,
   refuse: Refuse,
   subject: { readonly kind: ReferenceKind; readonly spec: DataSpecJson },
   showsChanges: boolean,
-): Promise<void> {
+): Promise<Finding[]> {
   const { kind, spec } = subject;
   const client = context.client();
   const found = await client.list<DataJson>(`/${kind}s`, [`name=${spec.Name}`]);
@@ -101,14 +106,17 @@ export async function deployData(
       client.post(`/${kind}s/create`, { body: spec }),
     );
     announce(context, { Action: 'create', Kind: kind, Name: spec.Name });
-    return;
+    return [];
   }
   const changes = await attemptOn(refuse, 'update', subject, () =>
     update(context, kind, stored, spec),
   );
-  if (changes === undefined) return;
+  if (changes === undefined) return [];
   const Changes = showsChanges ? changes : [];
   announce(context, { Action: 'update', Kind: kind, Name: spec.Name, Changes });
+  const isUndone =
+    stored.Spec.Labels?.[editedLabel] && changes.some(({ Field }) => Field === 'Data');
+  return isUndone ? [undoneData(kind, spec.Name)] : [];
 }
 
 /** Two keys with one name would replace each other's data in every deployment. */

@@ -1,115 +1,44 @@
 /**
- * `shoal stack deploy`: tries all changes in a dry run of the daemon, builds images, makes the
- * changes, and waits until every service of the files runs.
+ * Deploys a stack: checks and plans all changes, builds images, makes the changes under one record,
+ * and waits until every service of the files runs.
  */
-
+import { definedFields } from '#lib/objects';
+import { Exit } from '#lib/process/exit';
+import { visible } from '#lib/text/visible';
+import { isRefusedAs } from '#proto/model/reasons/refusals';
+import { checkVersionName } from '#proto/model/revision/deployment';
 import { withoutBuildSecrets } from '#services/compose/build/plan';
 import { asksForHostAccess, policyWarning } from '#services/compose/specs/host-access';
 import { stackSpecs } from '#services/compose/specs/stack-specs';
 import type { DeployContext } from '../context.ts';
-import { markingNext } from '../history/past.ts';
+import { rollback } from '../history/rollback.ts';
+import { awaitTurn, errorText, type Intent, Run } from '../history/run.ts';
+import { versionText } from '../history/versions.ts';
 import { noteWayBack } from '../history/way-back.ts';
+import { Review } from '../plan/review.ts';
+import { named } from '../plan/types.ts';
 import { noteAddresses } from '../routes/addresses.ts';
 import { readPolicy } from '../service/policy.ts';
-import { repeatable } from '../wait/lost-daemon.ts';
+import { isConnectionLoss, repeatable } from '../wait/lost-daemon.ts';
 import { refuseAmbiguousNames } from './data.ts';
-import { DryRunClient, ReadingClient } from './dry-run.ts';
 import { awaitRemovals } from './networks.ts';
 import { type ImageWork, planImages } from './own-images.ts';
-import { idsUsedBy, pruneOthers } from './prune.ts';
+import { type Draft, type Prepared, prepare } from './prepare.ts';
+import { pruneObjects } from './prune.ts';
 import { refuserOf } from './refusals.ts';
 import { warnOfReinterpreted } from './reinterpreted.ts';
 import type { DeployFlags } from './service-deployer.ts';
 import type { StackSource } from './source.ts';
-import { type Applied, applyStack, type Deployment } from './steps.ts';
+import { applyStack } from './steps.ts';
+import { withSummary } from './summary.ts';
 import { notePaused, waitForStack } from './wait.ts';
 
-async function prune(context: DeployContext, applied: Applied, flags: DeployFlags): Promise<void> {
-  const { before, leftovers } = applied;
-  // Removed services cannot be rolled back.
-  const remaining = before.filter(({ ID }) => !leftovers.some(({ id }) => id === ID));
-  const kept = idsUsedBy(flags.detach === true ? remaining : []);
-  if (flags.prune === true) await pruneOthers(context, leftovers, kept);
-  else if (flags.dryRun === true && leftovers.length > 0) {
-    const names = leftovers.map(({ kind, name }) => `${kind} ${name}`).join(', ');
-    context.note(`No longer in the files, and removed with --prune: ${names}\n`);
-  }
-}
-
-async function showPlan(context: DeployContext, deployment: Deployment): Promise<void> {
-  const checking = await DryRunClient.start(context.client());
-  const client = checking ?? new ReadingClient(context.client());
-  const dry = { ...context, client: () => client };
-  try {
-    const applied = await applyStack(dry, deployment);
-    notePaused(context, applied.services);
-    await prune(dry, applied, deployment.flags);
-  } finally {
-    await checking?.end();
-    const unchecked =
-      ' The daemon is too old for a dry run, or does not let this user make one: only a ' +
-      'deployment finds out whether it accepts the files, and whether secrets differ.';
-    context.note(`Nothing was changed.${checking === undefined ? unchecked : ''}\n`);
-  }
-}
-
-/** Throws all that the daemon would refuse. Returns the deployment in the order that it accepts. */
-async function check(context: DeployContext, deployment: Deployment): Promise<Deployment> {
-  const client = await DryRunClient.start(context.client());
-  if (client === undefined) {
-    context.note('No dry run is possible here, so the daemon checks each change as it is made.\n');
-    return deployment;
-  }
-  const silent = { ...context, client: () => client, print: () => {}, note: () => {} };
-  try {
-    const services = (await applyStack(silent, deployment)).services.map(({ spec }) => spec);
-    return { ...deployment, specs: { ...deployment.specs, services }, isChecked: true };
-  } catch (error) {
-    context.note('Nothing was changed.\n');
-    throw error;
-  } finally {
-    await client.end();
-  }
-}
-
-/** Checks before a build, which takes long, and again after it, when the swarm may have changed. */
-async function prepare(
-  context: DeployContext,
-  first: Deployment,
-  work: ImageWork,
-): Promise<Deployment> {
-  const checked = await check(context, first);
-  if (work.pending.size === 0) return checked;
-  const ownImages = await work.finish().catch((error: unknown) => {
-    context.note('Nothing was changed in the swarm.\n');
-    throw error;
-  });
-  const complete = { ...first, ownImages };
-  return checked.isChecked ? check(context, complete) : complete;
-}
-
-async function awaitDeployment(
-  context: DeployContext,
-  stack: string,
-  { services }: Applied,
-  flags: DeployFlags,
-): Promise<void> {
-  try {
-    await waitForStack(context, services, flags);
-  } catch (error) {
-    const hasChanged = services.some(({ unchanged }) => unchanged === undefined);
-    // Other errors are Ctrl-C or a lost connection.
-    if (error instanceof AggregateError) await noteWayBack(context, stack, hasChanged);
-    throw error;
-  }
-}
-
-export async function deployStack(
+async function draftOf(
   context: DeployContext,
   stack: string,
   source: StackSource,
   flags: DeployFlags,
-): Promise<void> {
+): Promise<Draft> {
   const { loaded } = source;
   const allowed = asksForHostAccess(loaded.project) ? await readPolicy(context.client()) : [];
   const warning = policyWarning(loaded.project, allowed ?? []);
@@ -120,27 +49,151 @@ export async function deployStack(
   refuseAmbiguousNames(refuse, 'secret', specs.secrets);
   refuseAmbiguousNames(refuse, 'config', specs.configs);
   await warnOfReinterpreted(context, stack, loaded);
-  const work = planImages(context, stack, source, flags);
-  const deployment: Deployment = {
-    stack,
-    source,
-    specs,
-    refuse,
-    flags,
-    images: new Map(),
-    ownImages: work.pending,
-    isChecked: false,
-  };
-  await awaitRemovals(context, specs);
-  if (flags.dryRun === true) {
-    return showPlan(context, { ...deployment, ownImages: await work.finish() });
-  }
-  await repeatable(context, async () => {
-    const prepared = await prepare(context, deployment, work);
-    const applied = await applyStack(await markingNext(context, prepared), prepared);
-    if (flags.detach === true) notePaused(context, applied.services);
-    else await awaitDeployment(context, stack, applied, flags);
-    await prune(context, applied, flags);
-    await noteAddresses(context, applied.services, flags);
+  return { stack, source, specs, refuse, flags, images: new Map(), ownImages: new Map() };
+}
+
+async function showPlan(context: DeployContext, draft: Draft, review: Review): Promise<void> {
+  const { findings, isChecked } = await prepare(context, draft);
+  await review.accept(findings);
+  const unchecked =
+    ' The daemon is too old for a dry run, or does not let this user make one: only a ' +
+    'deployment finds out whether it accepts the files, and whether secrets differ.';
+  context.note(`Nothing was changed.${isChecked ? '' : unchecked}\n`);
+}
+
+/** Checks and asks before a build, which takes long. */
+async function withImages(
+  context: DeployContext,
+  draft: Draft,
+  work: ImageWork,
+  review: Review,
+): Promise<Draft> {
+  if (work.pending.size === 0) return draft;
+  await review.accept((await prepare(context, { ...draft, ownImages: work.pending })).findings);
+  const ownImages = await work.finish().catch((error: unknown) => {
+    context.note('Nothing was changed in the swarm.\n');
+    throw error;
   });
+  return { ...draft, ownImages };
+}
+
+function intentOf({ stack, past, specs, flags, steps }: Prepared): Intent {
+  const names = flags.prune === true ? past.services.map(({ name }) => name) : [];
+  return {
+    stack,
+    commit: flags.commit,
+    message: flags.message,
+    restored: 0,
+    removed: names.filter((name) => !named(specs.services, name)),
+    changes: steps
+      .filter(({ Kind }) => Kind !== 'service')
+      .map(({ Action, Kind, Name }) => `${Action} ${Kind} ${Name}`),
+  };
+}
+
+/** Plans again if another deployment comes first. One that changes nothing gets no record. */
+async function begin(
+  context: DeployContext,
+  draft: Draft,
+  review: Review,
+): Promise<readonly [Prepared, Run?]> {
+  for (;;) {
+    await awaitTurn(context, draft.stack, draft.flags);
+    const prepared = await prepare(context, draft);
+    if (prepared.past.records?.at(-1)?.State === 'running') continue;
+    await review.accept(prepared.findings);
+    if (!prepared.isChecked) {
+      context.note(
+        'No dry run is possible here, so the daemon checks each change as it is made.\n',
+      );
+    } else if (prepared.steps.length === 0) return [prepared];
+    try {
+      return [prepared, await Run.begin(context, prepared.past, intentOf(prepared))];
+    } catch (error) {
+      if (!isRefusedAs(error, 'out-of-sequence')) throw error;
+    }
+  }
+}
+
+/** Returns how many services it has changed. */
+async function apply(context: DeployContext, prepared: Prepared): Promise<number> {
+  const { flags, handover, past } = prepared;
+  const applied = await applyStack(context, prepared);
+  if (flags.detach === true) notePaused(context, applied.services);
+  else await waitForStack(context, applied.services, flags);
+  await handover.finish(context);
+  await pruneObjects(context, applied, flags, past.records !== undefined);
+  await noteAddresses(context, applied.services, flags, applied.before);
+  return applied.services.filter(({ unchanged }) => unchanged === undefined).length;
+}
+
+/** Rolls a failed deployment back or says what runs, and then throws its error. */
+async function fail(
+  context: DeployContext,
+  { stack, flags, past, source }: Prepared,
+  run: Run | undefined,
+  error: unknown,
+): Promise<never> {
+  if (error instanceof Exit || isConnectionLoss(error)) throw error;
+  // This keeps the lease, so that no other deployment comes before the rollback.
+  await run?.report('running', error);
+  const to = past.deployments.at(-1)?.number;
+  if (flags.rollbackOnFailure !== true || run === undefined) {
+    await noteWayBack(context, stack, run !== undefined);
+  } else if (to === undefined) {
+    context.note(`Stack ${stack} has no earlier deployment to return to.\n`);
+  } else {
+    const back = {
+      ...definedFields({ quiet: flags.quiet, detach: flags.detach }),
+      to: String(to),
+      prune: true,
+      yes: true,
+      message: `deployment ${run.number} has failed`,
+      loginHeaders: flags.withRegistryAuth === true ? source.loginHeaders : undefined,
+    };
+    await rollback(context, stack, back).catch(async (cause: unknown) => {
+      if (cause instanceof Exit) throw cause;
+      context.note(`The rollback has failed, too: ${visible(errorText(cause))}\n`);
+      await noteWayBack(context, stack, true);
+    });
+  }
+  throw error;
+}
+
+/** Returns the sentence for the summary. */
+async function deploy(context: DeployContext, draft: Draft, review: Review): Promise<string> {
+  const { stack, flags, specs } = draft;
+  const [prepared, run] = await begin(context, draft, review);
+  const work = (marked: DeployContext): Promise<number> =>
+    apply(marked, prepared).catch((error: unknown) => fail(context, prepared, run, error));
+  const changed = await (run?.carryOut(flags, work) ?? work(context));
+  if (run === undefined) return `Stack ${stack} is up to date`;
+  const version = prepared.past.records ? ` ${versionText(run.number, flags.commit)}` : '';
+  return `Deployment${version} of stack ${stack} has changed ${changed} of ${specs.services.length} services`;
+}
+
+export async function deployStack(
+  plain: DeployContext,
+  stack: string,
+  source: StackSource,
+  given: DeployFlags,
+): Promise<void> {
+  checkVersionName(given);
+  const { rollbackOnFailure = source.loaded.options.rollback_on_failure ?? false } = given;
+  const flags = { ...given, rollbackOnFailure };
+  if (rollbackOnFailure && flags.detach === true) {
+    plain.note('warning: --detach does not wait, so tasks that fail cause no rollback\n');
+  }
+  const draft = await draftOf(plain, stack, source, flags);
+  const work = planImages(plain, stack, source, flags);
+  await awaitRemovals(plain, draft.specs);
+  if (flags.dryRun === true) {
+    return showPlan(plain, { ...draft, ownImages: await work.finish() }, new Review(plain, flags));
+  }
+  await repeatable(plain, () =>
+    withSummary(plain, flags, async (context) => {
+      const review = new Review(context, flags);
+      return deploy(context, await withImages(context, draft, work, review), review);
+    }),
+  );
 }

@@ -118,7 +118,7 @@ async function showBuilds(
   for (const build of builds) {
     await attemptBuild(source.loaded, build, () => source.checkBuild(build.settings));
     const Name = normalImageName(build.tags[0] ?? '');
-    announce(context, { Action: 'build', Kind: 'image', Name }, titleOf(build));
+    announce(context, { Action: 'build', Kind: 'image', Name }, `Building ${titleOf(build)}`);
   }
   context.note('A dry run builds nothing. Services whose image changes are updated, too.\n');
 }

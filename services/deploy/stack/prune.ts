@@ -55,7 +55,7 @@ export async function pruneServices(
 }
 
 /** Returns the ids of the networks, secrets and configs that services use, and `secretsOfRoutes`. */
-export function idsUsedBy(services: readonly ServiceJson[]): ReadonlySet<string> {
+function idsUsedBy(services: readonly ServiceJson[]): ReadonlySet<string> {
   return new Set(
     services.flatMap(({ Spec }) => [
       ...dataReferences(Spec).map(({ id }) => id),
@@ -69,7 +69,7 @@ export function idsUsedBy(services: readonly ServiceJson[]): ReadonlySet<string>
  * Runs after the services were updated, because they may have used the objects until then. Those in
  * `kept` stay: an update that still runs may fail and be rolled back to them.
  */
-export async function pruneOthers(
+async function pruneOthers(
   context: DeployContext,
   all: readonly StackObject[],
   kept: ReadonlySet<string>,
@@ -85,5 +85,28 @@ export async function pruneOthers(
     } catch (error) {
       context.note(`${kind} ${name} stays: ${messageOf(error)}. Deploy again to remove it.\n`);
     }
+  }
+}
+
+export interface Pruning {
+  /** The services of the stack before the deployment. */
+  readonly before: readonly ServiceJson[];
+  readonly leftovers: readonly StackObject[];
+}
+
+/** Removes the leftovers other than services. With `mayReturn`, removed services keep theirs. */
+export async function pruneObjects(
+  context: DeployContext,
+  { before, leftovers }: Pruning,
+  { prune, detach, dryRun }: Partial<Record<'prune' | 'detach' | 'dryRun', boolean>>,
+  mayReturn: boolean,
+): Promise<void> {
+  const users = before.filter(({ ID }) =>
+    leftovers.some(({ id }) => id === ID) ? mayReturn : detach,
+  );
+  if (prune === true) await pruneOthers(context, leftovers, idsUsedBy(users));
+  else if (dryRun === true && leftovers.length > 0) {
+    const names = leftovers.map(({ kind, name }) => `${kind} ${name}`).join(', ');
+    context.note(`No longer in the files, and removed with --prune: ${names}\n`);
   }
 }

@@ -1,18 +1,21 @@
 /** Creates or updates one service of a stack. */
 
 import { containerNameLabel, linksLabel } from '#proto/model/compose-names';
+import type { VersionName } from '#proto/model/revision/deployment';
 import { normalImageName } from '#proto/model/revision/lists';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { path } from '#services/client/api';
-import { withRouteSecrets } from '#services/compose/specs/route-secrets';
 import { isDataVersion, serviceChanges } from '#services/service-spec/changes';
 import { isSameService } from '#services/service-spec/compare';
 import { withPinnedImage } from '#services/service-spec/pinned-image';
 import { chooseRoutePorts } from '#services/service-spec/route-ports';
 import { imageLabel } from '#services/service-spec/stack-labels';
 import type { DeployContext } from '../context.ts';
+import type { Past } from '../history/past.ts';
+import { rejectionOf } from '../plan/repairs.ts';
+import type { ReviewFlags } from '../plan/review.ts';
 import { refuseFileWithoutFallback } from '../routes/fallback-file.ts';
 import { type KnownImages, needsNoImageYet, pinImage } from '../service/pin-image.ts';
 import { withReferenceIds } from '../service/reference-ids.ts';
@@ -27,11 +30,12 @@ import type { OwnImages } from './own-images.ts';
 import { inFileTerms } from './refusals.ts';
 import type { StackSource } from './source.ts';
 
-export interface DeployFlags extends WaitFlags {
+export interface DeployFlags extends WaitFlags, ReviewFlags, VersionName {
   readonly build?: boolean;
-  readonly dryRun?: boolean;
   readonly prune?: boolean;
   readonly resolveImage: string;
+  /** Overrides the key of the files. */
+  readonly rollbackOnFailure?: boolean;
   readonly withRegistryAuth?: boolean;
 }
 
@@ -41,6 +45,8 @@ export interface Deployed {
   readonly id: string;
   /** As the files have it. */
   readonly spec: ServiceSpecJson;
+  /** The update as the daemon got it, with digests and ids. */
+  readonly sent?: ServiceSpecJson;
   /** The stored service, if it has that spec already. */
   readonly unchanged?: ServiceJson;
 }
@@ -62,6 +68,8 @@ function withoutJobNames(spec: ServiceSpecJson): ServiceSpecJson {
 }
 
 interface DeployerOptions {
+  readonly stack: string;
+  readonly past: Past;
   readonly source: StackSource;
   readonly flags: DeployFlags;
   readonly images: KnownImages;
@@ -95,6 +103,24 @@ async function withImage(
   return before !== undefined && isKnown && !isPinned ? withImageOf(pinned, before) : pinned;
 }
 
+/** Without `--build`, a service gets its newest build, unless that was rolled back. */
+function withoutRejectedBuild(
+  context: DeployContext,
+  { stack, past, source, flags }: DeployerOptions,
+  spec: ServiceSpecJson,
+): ServiceSpecJson {
+  const { build } = source.loaded.project.services[spec.Name.slice(stack.length + 1)] ?? {};
+  const history = past.services.find(({ name }) => name === spec.Name);
+  if (build === undefined || flags.build === true || history === undefined) return spec;
+  const { Spec } = history.service;
+  const isSameName = Spec.Labels?.[imageLabel] === spec.Labels?.[imageLabel];
+  if (!isSameName || !rejectionOf(history, spec.TaskTemplate.ContainerSpec.Image)) return spec;
+  context.note(
+    'keeps its image, because the newest build was rolled back: --build makes another\n',
+  );
+  return withImageOf(spec, Spec);
+}
+
 export async function deployService(
   context: DeployContext,
   deployment: DeployerOptions,
@@ -104,13 +130,14 @@ export async function deployService(
 ): Promise<Deployed> {
   const { withRegistryAuth, dryRun } = deployment.flags;
   const client = context.client();
-  const note = (text: string): void => context.note(`${spec.Name}: ${inFileTerms(text)}`);
+  const note = (text: string): void =>
+    (context.onWarning ?? context.note)(`${spec.Name}: ${inFileTerms(text)}`);
   const named: DeployContext = { ...context, note };
   const { Image } = spec.TaskTemplate.ContainerSpec;
   const headers = withRegistryAuth === true ? await deployment.source.loginHeaders(Image) : {};
-  const routed = withRouteSecrets(spec, deployment.source.loaded.project, before?.Spec);
-  const complete = await withReferenceIds(client, withNetworkIds(routed, networkIds));
-  const body = await withImage(context, deployment, complete, before, headers);
+  const complete = await withReferenceIds(client, withNetworkIds(spec, networkIds));
+  const pinned = await withImage(context, deployment, complete, before, headers);
+  const body = withoutRejectedBuild(named, deployment, pinned);
   if (before === undefined) {
     const answer = await client.post<Answer>('/services/create', { body, headers });
     announce(context, { Action: 'create', Kind: 'service', Name: spec.Name });
@@ -142,8 +169,8 @@ export async function deployService(
   const Changes = changes.map((one) =>
     isDataVersion(one.Field) ? { Field: one.Field, Kind: one.Kind } : one,
   );
-  const subject = `service ${spec.Name} (id: ${before.ID})`;
-  announce(context, { Action: 'update', Kind: 'service', Name: spec.Name, Changes }, subject);
+  const head = `Updating service ${spec.Name} (id: ${before.ID})`;
+  announce(context, { Action: 'update', Kind: 'service', Name: spec.Name, Changes }, head);
   showWarnings(named, answer);
-  return { id: before.ID, spec };
+  return { id: before.ID, spec, sent: body };
 }

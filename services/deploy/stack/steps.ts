@@ -1,18 +1,20 @@
 /** The changes of a deployment, in the order of use. A dry run takes the same steps. */
 
-import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import type { DeployContext } from '../context.ts';
+import type { Past } from '../history/past.ts';
+import type { Finding } from '../plan/types.ts';
 import { routesText } from '../routes/addresses.ts';
+import type { Handover } from '../routes/handover.ts';
 import type { KnownImages } from '../service/pin-image.ts';
 import { deployData } from './data.ts';
 import { planVolumes } from './dry-run.ts';
 import { requireExternals } from './externals.ts';
 import { deployNetwork, type KnownNetworks, knownNetworks } from './networks.ts';
-import { findStack, type StackObject } from './objects.ts';
+import { findStack } from './objects.ts';
 import type { OwnImages } from './own-images.ts';
-import { leftoversOf, objectsUsedBy, pruneServices } from './prune.ts';
+import { leftoversOf, objectsUsedBy, type Pruning, pruneServices } from './prune.ts';
 import { attemptOn, type Refuse } from './refusals.ts';
 import type { DeployFlags } from './service-deployer.ts';
 import { type Deployed, deployService } from './service-deployer.ts';
@@ -26,16 +28,17 @@ export interface Deployment {
   readonly flags: DeployFlags;
   readonly images: KnownImages;
   readonly ownImages: OwnImages;
+  readonly past: Past;
+  readonly handover: Handover;
   /** Whether a dry run has accepted all steps in this order. A failure then ends the deployment. */
   readonly isChecked: boolean;
 }
 
-export interface Applied {
+export interface Applied extends Pruning {
   /** In the order in which the daemon has accepted them. */
   readonly services: readonly Deployed[];
-  /** The services of the stack before the deployment. */
-  readonly before: readonly ServiceJson[];
-  readonly leftovers: readonly StackObject[];
+  /** About secrets and configs, whose data only the daemon can compare. */
+  readonly findings: readonly Finding[];
 }
 
 /** Returns the errors about networks, secrets and configs, by `KIND NAME`. */
@@ -43,7 +46,8 @@ async function deployObjects(
   context: DeployContext,
   { specs, refuse, flags, isChecked }: Deployment,
   networks: KnownNetworks,
-): Promise<Map<string, unknown>> {
+): Promise<{ readonly refused: Map<string, unknown>; readonly findings: Finding[] }> {
+  const findings: Finding[] = [];
   const refused = new Map<string, unknown>();
   const step = (object: string, done: Promise<void>): Promise<void> =>
     done.catch((error: unknown) => {
@@ -56,10 +60,13 @@ async function deployObjects(
   for (const kind of ['secret', 'config'] as const) {
     for (const spec of specs[`${kind}s`]) {
       const done = deployData(context, refuse, { kind, spec }, flags.dryRun === true);
-      await step(`${kind} ${spec.Name}`, done);
+      await step(
+        `${kind} ${spec.Name}`,
+        done.then((found) => void findings.push(...found)),
+      );
     }
   }
-  return refused;
+  return { refused, findings };
 }
 
 /** Tries refused services again after the others: a later one may give up their port or route. */
@@ -94,20 +101,25 @@ export async function deployServices(
 
 /** Throws the errors of all refused objects, except those of services that use a refused object. */
 export async function applyStack(context: DeployContext, deployment: Deployment): Promise<Applied> {
-  const { stack, specs, refuse, flags, isChecked } = deployment;
+  const { stack, specs, refuse, flags, isChecked, handover } = deployment;
   await requireExternals(context, refuse, specs);
   const found = await findStack(context.client(), stack);
   const leftovers = leftoversOf(found, specs);
-  if (flags.prune === true) await pruneServices(context, leftovers);
+  if (flags.prune === true)
+    await pruneServices(
+      context,
+      leftovers.filter(({ name }) => !handover.keeps(name)),
+    );
   const networks = await knownNetworks(context, specs);
-  const refused = await deployObjects(context, deployment, networks);
+  const { refused, findings } = await deployObjects(context, deployment, networks);
   if (flags.dryRun === true) await planVolumes(context, specs);
   const deploy = (spec: ServiceSpecJson): Promise<Deployed> => {
     const before = found.services.find((service) => service.Spec.Name === spec.Name);
     const verb = before === undefined ? 'create' : 'update';
-    return attemptOn(refuse, verb, { kind: 'service', spec }, () =>
-      deployService(context, deployment, networks.ids, spec, before),
-    );
+    return attemptOn(refuse, verb, { kind: 'service', spec }, async () => ({
+      ...(await deployService(context, deployment, networks.ids, handover.firstSpec(spec), before)),
+      spec,
+    }));
   };
   const possible = specs.services.filter(
     (spec) => !objectsUsedBy(spec).some((o) => refused.has(o)),
@@ -115,5 +127,5 @@ export async function applyStack(context: DeployContext, deployment: Deployment)
   const { services, errors } = await deployServices(possible, deploy, isChecked);
   const failures = [...refused.values(), ...errors];
   if (failures.length > 0) throw new AggregateError(failures, 'not all could be done');
-  return { services, before: found.services, leftovers };
+  return { services, before: found.services, leftovers, findings };
 }

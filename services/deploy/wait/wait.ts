@@ -159,8 +159,14 @@ class Wait {
   }
 
   #draw(): void {
+    // A stack's unchanged services get a line only while they do not run.
+    const shown = this.#watched.filter(
+      ({ target, verdict, watch }) =>
+        !(target.isOfStack && target.isUnchanged) ||
+        (verdict.kind !== 'done' && verdict.line !== '' && !watch.isMonitoring),
+    );
     this.#live?.show(
-      this.#watched.map(({ target, watch, ...rest }) =>
+      shown.map(({ target, watch, ...rest }) =>
         liveLineOf(target.name, { ...rest, isMonitored: watch.isMonitoring }),
       ),
     );

@@ -42,8 +42,8 @@ import { refuseIgnoredFeatures } from './policy.ts';
 import { rebalanceRoutes } from './rebalance.ts';
 import { releaseRoutes } from './releases.ts';
 import { resolveService } from './resolve.ts';
-import { secretWarnings } from './secret-warnings.ts';
 import { planTaking } from './route-move.ts';
+import { secretWarnings } from './secret-warnings.ts';
 import {
   readServiceSpec,
   registryAuthSource,

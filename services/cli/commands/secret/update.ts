@@ -20,7 +20,7 @@ import { sendService, showWarnings, type Warnings } from '#services/deploy/servi
 import { isJob } from '#services/deploy/wait/convergence';
 import { repeatable } from '#services/deploy/wait/lost-daemon';
 import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
-import { stackLabel } from '#services/service-spec/stack-labels';
+import { editedLabel, stackLabel } from '#services/service-spec/stack-labels';
 import type { ReferenceKind } from '../../../parse/reference.ts';
 import type { Context } from '../../context.ts';
 import { targetOf } from '../service/change.ts';
@@ -56,7 +56,8 @@ async function replace(
   Data: string,
 ): Promise<string> {
   const { [settings.versionOf.name]: _, ...labels } = Labels ?? {};
-  const body = { Name, Labels: labels, Templating, Data };
+  const edited = labels[stackLabel] === undefined ? {} : { [editedLabel]: 'true' };
+  const body = { Name, Labels: { ...labels, ...edited }, Templating, Data };
   const query = { replace: 'true' };
   const answer = await context
     .client()

@@ -1,6 +1,6 @@
 /** `shoal stack deploy`: gives the library the files, builds and logins of this machine. */
+
 import { registryHeaders } from '#services/client/registry-auth';
-import { announcingJson } from '#services/deploy/stack/announce';
 import { deployStack } from '#services/deploy/stack/deploy';
 import { checkStackName } from '#services/deploy/stack/objects';
 import type { DeployFlags } from '#services/deploy/stack/service-deployer';
@@ -10,6 +10,8 @@ import type { FormatFlags } from '../../output/format-option.ts';
 import { sendBuild } from '../build/send.ts';
 import { buildSource } from '../build/sources.ts';
 import { type ComposeFlags, readStack } from './compose-files.ts';
+import { commitOf } from './git-commit.ts';
+import { deployContext } from './progress.ts';
 
 export type DeployCommandFlags = DeployFlags & ComposeFlags & FormatFlags;
 
@@ -32,10 +34,7 @@ export async function deploy(
     build: (settings, tags) => sendBuild(context, { ...settings, tags, isQuiet }),
     checkBuild: ({ path, file, instructions }) => buildSource(context, path, file, instructions),
   };
-  await deployStack(
-    flags.format === 'json' ? announcingJson(context) : context,
-    stack,
-    source,
-    flags,
-  );
+  const commit =
+    flags.commit ?? (await commitOf(context, source.loaded.document.source.resolvePath('.')));
+  await deployStack(deployContext(context, flags), stack, source, { ...flags, commit });
 }

@@ -63,11 +63,11 @@ describe('stack history', () => {
     await succeed('service scale -d s_a=3');
     await succeed('service update -d --env-add X=1 s_b');
     await deploy('a: {image: "a:3"}, b: {image: "b:1"}', ' --prune');
-    const all = ['1 deploy s_a,s_b', '2 deploy s_a', '3 other s_b', '4 deploy s_a,s_b'];
+    const all = ['1 deploy s_a,s_b,s_old', '2 deploy s_a', '3 other s_b', '4 deploy s_a,s_b'];
     assert.deepEqual(await listed(), all);
     const { out } = await succeed('stack history s');
     assert.match(out, /^2 .* local:\S+ +deploy +s_a +Image: a:1 → a:2$/m);
-    assert.match(out, /^ +s_b +Env\.X: removed\n +s_old +removed *\n$/m);
+    assert.match(out, /^ +s_b +Env\.X: removed\n +s_old +removed *$/m);
     assert.doesNotMatch(JSON.stringify(await harness.get('/services')), /deployment|mark/i);
     assert.match((await run('stack history t')).err, /nothing found in stack: t/);
   });
@@ -244,10 +244,9 @@ describe('stack rollback', () => {
     assert.deepEqual(await images(), ['a:1', 'j:latest']);
   });
 
-  test('a service was added, and one pruned → refused; with --skip-removed the new one stays', async () => {
+  test('a service was added, and one pruned → with --skip-removed both stay as they are', async () => {
     await deploy(pair(1));
     await deploy('a: {image: "a:2"}, c: {image: "c:2"}', ' --prune');
-    await refuse('', /service s_b cannot return: deployment 2 removed it.*--skip-removed/);
     const { err } = await succeed('stack rollback -d --skip-removed s');
     assert.match(err, /service s_c was added later and stays/);
     assert.deepEqual(await images(), ['a:1', 'c:2']);

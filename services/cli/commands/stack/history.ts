@@ -1,8 +1,16 @@
 /** `shoal stack history`: the deployments of a stack, with what each has changed. */
 
 import { ago } from '#lib/text/human';
-import { isRollback, type PastDeployment } from '#services/deploy/history/deployments';
+import { visible } from '#lib/text/visible';
+import type { DeploymentJson } from '#services/api-types/deployments';
+import {
+  isRollback,
+  originOf,
+  type PastDeployment,
+  removedBy,
+} from '#services/deploy/history/deployments';
 import { requirePast } from '#services/deploy/history/past';
+import { shortCommit } from '#services/deploy/history/versions';
 import { printTable } from '#services/terminal/table';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -21,10 +29,12 @@ function causeOf(deployment: PastDeployment): string {
 }
 
 function jsonOf(deployment: PastDeployment): object {
-  const { number, mark, changes } = deployment;
-  const { CreatedAt, Actor } = changes[0].revision;
+  const { number, mark, record, changes } = deployment;
+  const { CreatedAt, Actor } = originOf(deployment);
+  const { Number: _number, ...recorded } = record ?? {};
   return {
     Deployment: number,
+    ...recorded,
     CreatedAt,
     Actor,
     Cause: causeOf(deployment),
@@ -33,7 +43,7 @@ function jsonOf(deployment: PastDeployment): object {
       Name: name,
       ...revision,
     })),
-    Removed: mark?.Removed ?? [],
+    Removed: removedBy(deployment),
   };
 }
 
@@ -42,10 +52,24 @@ function headed(cells: readonly string[], rows: readonly (readonly string[])[]):
   return rows.map((row, index) => [...cells.map((cell) => (index === 0 ? cell : '')), ...row]);
 }
 
-function rowsOf(deployment: PastDeployment, trunc: boolean, nowMs: number): string[][] {
-  const { number, mark, changes } = deployment;
-  const { CreatedAt = '', Actor = '' } = changes[0].revision;
-  const created = trunc && CreatedAt !== '' ? ago(nowMs, CreatedAt) : CreatedAt;
+/** The rows about the deployment as a whole: its result, its version, and other objects. */
+function recordRows(
+  { State, Commit = '', Message = '', Error: error, Changes }: DeploymentJson,
+  trunc: boolean,
+): string[][] {
+  const [subject = ''] = Message.split(/\r?\n/);
+  const version = trunc ? `${shortCommit(Commit)} ${subject}` : `${Commit} ${Message}`;
+  const lines = [version.trim(), ...Changes, trunc ? '' : (error ?? '')].filter(Boolean);
+  return headed(
+    ['(stack)', State],
+    (lines.length > 0 ? lines : ['']).map((line) => [visible(line)]),
+  );
+}
+
+function rowsOf(deployment: PastDeployment, trunc: boolean, context: Context): string[][] {
+  const { number, mark, record, changes } = deployment;
+  const { CreatedAt = '', Actor = '' } = originOf(deployment);
+  const created = trunc && CreatedAt !== '' ? ago(context.nowMs(), CreatedAt) : CreatedAt;
   const cause = causeOf(deployment) + (mark?.Restored ? ` to ${mark.Restored}` : '');
   const changed = changes.flatMap(({ name, revision }) => {
     const state = revision.Cause === 'create' ? 'created' : (revision.State ?? '');
@@ -54,8 +78,11 @@ function rowsOf(deployment: PastDeployment, trunc: boolean, nowMs: number): stri
       detailLines(revision, trunc).map((line) => [line]),
     );
   });
-  const removed = (mark?.Removed ?? []).map((name) => [name, 'removed', '']);
-  return headed([String(number ?? '-'), created, Actor, cause], [...changed, ...removed]);
+  const removed = removedBy(deployment).map((name) => [name, 'removed', '']);
+  const whole = record === undefined ? [] : recordRows(record, trunc);
+  // Scripts may expect a service beside the number.
+  const rows = context.printFitted ? [whole, changed, removed] : [changed, removed, whole];
+  return headed([String(number ?? '-'), created, Actor, cause], rows.flat());
 }
 
 async function history(context: Context, stack: string, flags: HistoryFlags): Promise<void> {
@@ -64,7 +91,7 @@ async function history(context: Context, stack: string, flags: HistoryFlags): Pr
     context.print(deployments.map((each) => `${JSON.stringify(jsonOf(each))}\n`).join(''));
     return;
   }
-  const rows = deployments.flatMap((each) => rowsOf(each, flags.trunc, context.nowMs()));
+  const rows = deployments.flatMap((each) => rowsOf(each, flags.trunc, context));
   printTable(context, heads, rows, flags);
 }
 

@@ -1,22 +1,31 @@
 /** `shoal stack rollback`. */
-import { type RollbackFlags, rollback } from '#services/deploy/history/rollback';
+import { registryHeaders } from '#services/client/registry-auth';
+import { rollback } from '#services/deploy/history/rollback';
+import type { RollbackFlags } from '#services/deploy/history/rollback-steps';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { waitTimeoutOption } from '../wait-option.ts';
+import { addPlanOptions, deployContext } from './progress.ts';
 
 export function addRollbackCommand(stack: ShoalCommand, context: Context): void {
-  stack
-    .command('rollback')
+  addPlanOptions(stack.command('rollback'))
     .description('Return all services of a stack to an earlier deployment')
     .argument('<stack>')
     .option('--to <deployment>', 'A number of "stack history" (default: the one before the last)')
     .option('--dry-run', 'Only check the rollback, and print what would change')
+    .option('--prune', 'Remove the services that were added since that deployment')
     .option('--run-jobs', 'Also return jobs and migrations, which runs them again')
     .option('--replace-missing', 'Find removed secrets, configs and networks by name')
     .option('--skip-removed', 'Go on without services that a later deployment has removed')
     .option('-d, --detach', 'Do not wait for the services to converge')
     .option('-q, --quiet', 'Do not show progress')
     .addOption(waitTimeoutOption())
+    .option('--with-registry-auth', 'Send the credentials of "docker login" for removed services')
     .examples('shoal stack rollback shop', 'shoal stack rollback --to 3 --dry-run shop')
-    .action((name: string, flags: RollbackFlags) => rollback(context, name, flags));
+    .action((name: string, flags: RollbackFlags & { withRegistryAuth?: boolean }) => {
+      const loginHeaders = flags.withRegistryAuth
+        ? (image: string) => registryHeaders(context, image)
+        : undefined;
+      return rollback(deployContext(context, flags), name, { ...flags, loginHeaders });
+    });
 }

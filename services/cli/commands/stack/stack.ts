@@ -7,6 +7,7 @@ import { stackLabel } from '#proto/model/access/roles';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { path } from '#services/client/api';
 import { renderProject } from '#services/compose/render';
+import { readVersions } from '#services/deploy/history/versions';
 import { checkStackName, stackFilter } from '#services/deploy/stack/objects';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -19,6 +20,7 @@ import { waitTimeoutOption } from '../wait-option.ts';
 import { type ComposeFlags, readStack } from './compose-files.ts';
 import { type DeployCommandFlags, deploy } from './deploy.ts';
 import { addHistoryCommand } from './history.ts';
+import { addPlanOptions } from './progress.ts';
 import { removeStacks } from './remove.ts';
 import { addRollbackCommand } from './rollback.ts';
 
@@ -42,7 +44,7 @@ async function ps(context: Context, stack: string, flags: TaskFlags): Promise<vo
   const filters = [stackFilter(stack), ...(flags.filter ?? [])];
   const tasks = await context.client().list<TaskJson>('/tasks', filters);
   if (tasks.length === 0) throw new Error(`nothing found in stack: ${stack}`);
-  await printTasks(context, tasks, flags);
+  await printTasks(context, tasks, flags, await readVersions(context.client(), stack));
 }
 
 async function services(context: Context, stack: string, flags: ListFlags): Promise<void> {
@@ -110,11 +112,12 @@ function addComposeCommand(stack: ShoalCommand, name: string): ShoalCommand {
 }
 
 function addComposeCommands(stack: ShoalCommand, context: Context): void {
-  addComposeCommand(stack, 'deploy')
+  addPlanOptions(addComposeCommand(stack, 'deploy'))
     .alias('up')
     .description('Create or update the services that Compose files describe')
     .argument('<stack>')
     .option('--build', 'Build the images of services with "build" first')
+    .option('--commit <id>', 'Name the version (default: the Git commit of the files)')
     .option('-d, --detach', 'Do not wait for the services to converge')
     .option('--dry-run', 'Only check the files with the daemon, and print what would change')
     .addOption(formatOption('With --dry-run: how to print the plan'))
@@ -125,6 +128,7 @@ function addComposeCommands(stack: ShoalCommand, context: Context): void {
       'Ask the registry for the digests of images: "always", "changed" or "never"',
       'always',
     )
+    .option('--rollback-on-failure', 'Return all services to the previous deployment if one fails')
     .addOption(waitTimeoutOption())
     .option('--with-registry-auth', 'Send the credentials of "docker login" to the nodes')
     .examples(
@@ -137,7 +141,8 @@ function addComposeCommands(stack: ShoalCommand, context: Context): void {
     .description('Print the Compose files merged, with variables filled in')
     .examples('shoal stack config -c compose.yml -c production.yml')
     .action(async (flags: ComposeFlags) => {
-      context.print(renderProject((await readStack(context, flags)).project));
+      const { project, options } = await readStack(context, flags);
+      context.print(renderProject(project, options));
     });
 }
 

@@ -1,6 +1,6 @@
 /** `takeover check` and `takeover plan`, which change nothing. */
 import type { Command } from 'commander';
-import { type ReportFlags } from '#services/takeover/flags';
+import type { ReportFlags } from '#services/takeover/flags';
 import type { Context } from '../../context.ts';
 import { dockerCommand, formatOption, unlockKeyOption } from './flags.ts';
 import { loadTakeover } from './load.ts';

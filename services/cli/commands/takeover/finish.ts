@@ -1,6 +1,6 @@
 /** `shoal takeover finish` */
 import type { Command } from 'commander';
-import { type DockerFlags } from '#services/takeover/flags';
+import type { DockerFlags } from '#services/takeover/flags';
 import type { Context } from '../../context.ts';
 import { dockerCommand } from './flags.ts';
 import { loadTakeover } from './load.ts';

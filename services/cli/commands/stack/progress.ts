@@ -1,0 +1,40 @@
+/** How `stack deploy` and `stack rollback` talk to the user. */
+import type { DeployContext } from '#services/deploy/context';
+import type { ReviewFlags } from '#services/deploy/plan/review';
+import type { WaitFlags } from '#services/deploy/wait/wait';
+import { confirms } from '#services/terminal/ask';
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import type { FormatFlags } from '../../output/format-option.ts';
+
+export function addPlanOptions(command: ShoalCommand): ShoalCommand {
+  return command
+    .option('-m, --message <text>', 'Say why, for "stack history"')
+    .option('--strict', 'Change nothing if the plan warns of lost data, routes or protections')
+    .option('-y, --yes', 'Go on without asking if the plan has warnings');
+}
+
+export function deployContext(
+  context: Context,
+  flags: FormatFlags & ReviewFlags & WaitFlags,
+): DeployContext {
+  if (flags.format === 'json') {
+    // Standard output then has only the steps.
+    return {
+      ...context,
+      print: context.note,
+      onStep: (step) => context.print(`${JSON.stringify(step)}\n`),
+    };
+  }
+  if (context.live === undefined) return context;
+  const hasLiveLines =
+    context.printStyled !== undefined && !(flags.dryRun || flags.detach || flags.quiet);
+  const ask = (): Promise<boolean> => confirms(context, 'The plan has warnings.');
+  return {
+    ...context,
+    confirm: context.console().hasKeyboard ? ask : undefined,
+    onStep: ({ Kind, Action }, text) => {
+      if (!hasLiveLines || Kind !== 'service' || Action === 'remove') context.print(text);
+    },
+  };
+}

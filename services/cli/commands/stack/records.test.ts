@@ -1,0 +1,194 @@
+/** Deployments as a whole against the checks of the daemon: plans, records, leases and returns. */
+import assert from 'node:assert/strict';
+import { afterEach, beforeEach, describe, test } from 'node:test';
+import { FakeClock } from '#lib/testing/fake-clock';
+import { eventsOf } from '#manager/events/derive';
+import { deploymentsMax } from '#manager/history/limits';
+import { leaseMs } from '#proto/model/revision/deployment';
+import { Site } from '#services/api/access/testing/site';
+import { Harness, type Loose } from '#services/api/testing/harness';
+import { type Outcome, type RunOptions, shoal } from '../../testing/shoal.ts';
+
+const records = '/shoal/v1/stacks/s/deployments';
+
+describe('deployments', () => {
+  let harness: Harness;
+  let clock: FakeClock;
+  beforeEach(async () => {
+    clock = new FakeClock();
+    harness = await Harness.start(clock);
+  });
+  afterEach(() => harness.stop());
+
+  async function run(words: string, options: RunOptions = {}, code = 0): Promise<Outcome> {
+    clock.advance(100);
+    const outcome = await shoal(words.split(' '), { socket: harness.socketPath, ...options });
+    assert.equal(outcome.code, code, outcome.err);
+    return outcome;
+  }
+  const command = (flags: string): string => `stack deploy --resolve-image=never -c - ${flags} s`;
+  const deploy = (services: string, flags = '-d', code = 0, rest = ''): Promise<Outcome> =>
+    run(command(flags), { input: `services: {${services}}\n${rest}` }, code);
+  const stored = async (): Promise<Loose[]> => (await harness.get(records)).Deployments;
+  const states = async (): Promise<string> => (await stored()).map(({ State }) => State).join();
+  const images = async (): Promise<string> =>
+    (await harness.get('/services'))
+      .map(({ Spec }: Loose) => Spec.TaskTemplate.ContainerSpec.Image)
+      .sort()
+      .join();
+  const post = async (path: string, body: object): Promise<number> =>
+    (await harness.call('POST', records + path, { body })).status;
+  /** This cluster has no orchestrator, so only services without replicas converge. */
+  const idle = (name: string, tag = 1): string => `${name}: {image: "${name}:${tag}", scale: 0}`;
+
+  test('a commit and a message → in the record, the history, the summary and the events', async () => {
+    const { store } = harness.backend;
+    const events: string[] = [];
+    store.watch((commit) => {
+      for (const {
+        type,
+        attributes: { deployment, state = '' },
+      } of eventsOf(commit, store.view, 0)) {
+        if (deployment) events.push(`${type} ${deployment} ${state}`.trim());
+      }
+    });
+    const runWith: RunOptions['runWith'] = async (_git, _args, _input, onOutput) => {
+      onOutput?.(`# branch.oid ${'ab'.repeat(20)}\n1 .M N... app.py\n`);
+      return 0;
+    };
+    const { err } = await run(command('-m new\u001b[2J'), {
+      input: `services: {${idle('a')}}`,
+      runWith,
+    });
+    assert.match(
+      err,
+      /\nDeployment 1 \(abababa-dirty\) of stack s has changed 1 of 1 services \(\d+s\)\.\n$/,
+    );
+    assert.match(
+      (await run('stack history s')).out,
+      /succeeded +abababa-dirty new\\u001b.*\n +create network/,
+    );
+    assert.match((await deploy(idle('a'), '-y')).err, /Stack s is up to date/);
+    assert.deepEqual(events, ['stack 1 running', 'service 1', 'stack 1 succeeded']);
+    assert.match((await deploy(idle('b'), `-m ${'x'.repeat(501)}`, 1)).err, /shorten it to 500/);
+  });
+
+  test('on a terminal → a line only for the changed service', async () => {
+    await deploy(`${idle('a')}, ${idle('b')}`);
+    const input = `services: {${idle('a')}, ${idle('b', 2)}}`;
+    const { out, err } = await run(command('-y'), { input, isTerminal: true, columns: 90 });
+    assert.deepEqual([out, /s_a/.test(err), /s_b/.test(err)], ['', false, true]);
+  });
+
+  test('a finding → --strict refuses, a terminal asks, a script goes on', async () => {
+    await deploy(idle('a'));
+    const { version } = harness.backend.store;
+    await deploy(idle('b'), '--strict', 1);
+    await deploy(idle('b'), '--strict --dry-run', 1);
+    assert.equal(harness.backend.store.version, version);
+    assert.match((await deploy(idle('b'))).err, /^warning: service s_a is no longer in the files/);
+    const key = (content: string): string => `secrets: {k: {content: ${content}}}`;
+    const user = 'a: {image: a, secrets: [k]}';
+    await deploy(user, '-d --prune', 0, key('leaked'));
+    await run('secret update -d s_k -', { input: 'fresh' });
+    assert.match(
+      (await deploy(user, '--strict', 1, key('leaked'))).err,
+      /gave to secret s_k is replaced/,
+    );
+    await run('stack rollback -d s', { isTerminal: true, input: 'n\n' }, 1);
+    await run('stack rollback -d s', { isTerminal: true, input: 'y\n' });
+    await deploy(user, '-d --strict', 0, key('fresh'));
+    await deploy(user, '-d --strict', 0, key('later'));
+  });
+
+  test('an update by hand, or a rollback, would be undone → a finding', async () => {
+    const file = (digit: number, more = ''): string =>
+      `a: {image: "a@sha256:${String(digit).repeat(64)}", ${more}}`;
+    for (const digit of [1, 2]) await deploy(file(digit));
+    await run('stack rollback -d s');
+    assert.match((await deploy(file(2), '--strict', 1)).err, /revision 2, which was rolled back/);
+    await run('service update -d --env-add POOL=5 s_a');
+    assert.match((await deploy(file(3), '--strict', 1)).err, /loses a change by .*Env\.POOL/);
+    await deploy(file(3, 'environment: {POOL: 6}'), '-d --strict');
+  });
+
+  test('another one runs → waits; its client is dead → goes on, and ends it', async () => {
+    assert.deepEqual([await post('', { Number: 1 }), await post('', { Number: 2 })], [201, 409]);
+    assert.match(
+      (await deploy(idle('a'), '--wait-timeout=2s', 1)).err,
+      /Waiting for the end of deployment 1/,
+    );
+    clock.advance(leaseMs);
+    assert.deepEqual([await post('/1', { State: 'running' }), await states()], [200, 'running']);
+    clock.advance(leaseMs);
+    await deploy(idle('a'));
+    assert.deepEqual(
+      [await post('/1', { State: 'running' }), await states()],
+      [409, 'interrupted,detached'],
+    );
+  });
+
+  test('several at once → each has its own number; a rollback does not wait', async () => {
+    await Promise.all([1, 2, 3].map((tag) => deploy(`${idle('a', tag)}, ${idle('b', tag)}`)));
+    assert.match(await images(), /^a:(\d),b:\1$/);
+    await post('', { Number: 4 });
+    await run('stack rollback -d s');
+    assert.equal(await states(), 'detached,detached,detached,interrupted,detached');
+  });
+
+  test('bad fields → refused; many records → the newest stay, until the stack goes', async () => {
+    for (const body of [{}, { Number: 1.5 }, { Number: 1, Restored: 1 }, { Number: 1, Note: '' }]) {
+      assert.equal(await post('', body), 400);
+    }
+    await deploy(idle('a'));
+    for (let at = 2; at < deploymentsMax + 3; at++) await post('', { Number: at, Restored: 1 });
+    assert.deepEqual([(await stored()).length, (await stored())[0].Number], [deploymentsMax, 3]);
+    await run('stack rm s');
+    assert.deepEqual(await stored(), []);
+  });
+
+  test("another project's file has pruned everything → it returns, back and forth", async () => {
+    const objects = 'secrets: {k: {content: x}}\nnetworks: {n: }';
+    for (const tag of [1, 2])
+      await deploy(`a: {image: "a:${tag}", secrets: [k], networks: [n]}`, '-d', 0, objects);
+    await deploy(idle('b'), '-d --prune');
+    for (const [flag, expected] of [
+      ['-q', 'a:2'],
+      ['-q', 'a:2'],
+      ['--to=1', 'a:1'],
+      ['--to=3', 'b:1'],
+    ]) {
+      await run(`stack rollback -d ${flag} s`);
+      assert.equal(await images(), expected, flag);
+    }
+    await deploy(idle('b'), '-d --prune');
+    assert.match(
+      (await run('stack rollback -d --to=1 s', {}, 1)).err,
+      /secret s_k was removed.*--skip-removed/,
+    );
+    assert.equal(await images(), 'b:1');
+  });
+
+  test('it fails → lists the versions; with the key in the file, all services return', async () => {
+    await deploy(`${idle('a')}, ${idle('b')}`);
+    const [bad, flags] = [`${idle('a')}, c: {image: "c:1"}`, '--prune --wait-timeout=1s'];
+    const { err } = await deploy(bad, flags, 1, 'x-shoal: {rollback_on_failure: true}');
+    assert.match(err, /Stack s is back at deployment 1 .*\nError: failed to deploy service s_c/s);
+    assert.deepEqual([await images(), await states()], ['a:1,b:1', 'detached,failed,succeeded']);
+    assert.match(
+      (await deploy(bad, flags, 1)).err,
+      /now runs:\n.*\n {2}s_c: no running task\n.*--to 3/,
+    );
+    assert.match((await deploy(bad, flags, 1, 'x-shoal: {rollback: true}')).err, /line 2/);
+  });
+});
+
+test('deployments: an operator of another stack → neither reads, blocks nor ends them', async (t) => {
+  const site = await Site.start();
+  t.after(() => site.stop());
+  const operator = await site.user('otto', 'operator', ['shop']);
+  await site.api.call('POST', records, { body: { Number: 1 } });
+  assert.deepEqual(await operator.ok(`GET ${records}`), { Deployments: [], Tasks: {} });
+  await operator.refused(403, /deploy stack s/, `POST ${records}`, { Number: 2, Restored: 1 });
+  await operator.refused(403, /deploy stack s/, `POST ${records}/1`, { State: 'failed' });
+});

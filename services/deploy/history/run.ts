@@ -1,0 +1,126 @@
+/** Keeps the record of one deployment: takes the stack's lease, renews it, and stores the result. */
+import { messageOf } from '#lib/errors';
+import { Exit } from '#lib/process/exit';
+import { visible } from '#lib/text/visible';
+import { isRefusedAs } from '#proto/model/reasons/refusals';
+import { deploymentLimits, leaseMs, type VersionName } from '#proto/model/revision/deployment';
+import type { DeploymentJson } from '#services/api-types/deployments';
+import { type Answer, Api, type CallOptions, path } from '#services/client/api';
+import { type DeploymentMark, markHeader, markText } from '#services/service-spec/deployment-mark';
+import type { DeployContext } from '../context.ts';
+import type { WaitFlags } from '../wait/wait.ts';
+import { nextNumber } from './deployments.ts';
+import { type Past, readRecords } from './past.ts';
+
+const turnPollMs = 500;
+/** Several reports in a row may fail, as they do during an election. */
+const renewalMs = leaseMs / 5;
+/** A change needs a fresher lease than a read, because a rollback may have taken over. */
+const changeRenewalMs = 500;
+
+/** Waits until no deployment of the stack runs. */
+export async function awaitTurn(
+  context: DeployContext,
+  stack: string,
+  { waitTimeout = Infinity }: WaitFlags,
+): Promise<void> {
+  const endMs = context.nowMs() + waitTimeout;
+  let named = 0;
+  for (;;) {
+    const last = (await readRecords(context.client(), stack))?.Deployments.at(-1);
+    if (last?.State !== 'running') return;
+    const other = `deployment ${last.Number} of stack ${stack}, by ${visible(last.Actor)}`;
+    if (context.nowMs() >= endMs) throw new Error(`nothing was changed: ${other}, still runs`);
+    if (named !== last.Number) context.note(`Waiting for the end of ${other}\n`);
+    named = last.Number;
+    await context.sleep(turnPollMs, new AbortController().signal);
+  }
+}
+
+export interface Intent extends VersionName, Omit<DeploymentMark, 'number'> {
+  readonly stack: string;
+  readonly changes: readonly string[];
+}
+
+export function errorText(error: unknown): string {
+  const errors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error];
+  return errors.map(messageOf).join('; ').replace(/\s+/g, ' ');
+}
+
+/**
+ * A client whose changes belong to the deployment. Its calls renew the lease, so a command that hangs
+ * loses it just as one that was killed.
+ */
+export class Run extends Api {
+  readonly number: number;
+  readonly #context: DeployContext;
+  readonly #intent: Intent;
+  readonly #hasRecord: boolean;
+  /** Without a history the number is a guess, and would join unrelated revisions. */
+  readonly #hasNumber: boolean;
+  #reportedAtMs: number;
+
+  private constructor(context: DeployContext, past: Past, intent: Intent) {
+    super();
+    this.number = nextNumber(past.deployments);
+    this.#context = context;
+    this.#intent = intent;
+    this.#hasRecord = past.records !== undefined;
+    this.#hasNumber = past.services.length === 0 || past.deployments.length > 0;
+    this.#reportedAtMs = context.nowMs();
+  }
+
+  /** Is refused as `out-of-sequence` if another deployment has begun since `past` was read. */
+  static async begin(context: DeployContext, past: Past, intent: Intent): Promise<Run> {
+    const run = new Run(context, past, intent);
+    if (!run.#hasRecord) return run;
+    const body = {
+      Number: run.number,
+      Restored: intent.restored,
+      Commit: intent.commit,
+      Message: intent.message,
+      Changes: intent.changes.slice(0, deploymentLimits.changes),
+    };
+    await context.client().post(path`/shoal/v1/stacks/${intent.stack}/deployments`, { body });
+    return run;
+  }
+
+  override async open(method: string, target: string, options?: CallOptions): Promise<Answer> {
+    const ageMs = Math.abs(this.#context.nowMs() - this.#reportedAtMs);
+    if (ageMs >= (method === 'GET' ? renewalMs : changeRenewalMs)) await this.report('running');
+    const mark = markText({ ...this.#intent, number: this.number });
+    const headers = { ...options?.headers, ...(this.#hasNumber && { [markHeader]: mark }) };
+    return this.#context.client().open(method, target, { ...options, headers });
+  }
+
+  /** Throws only if another deployment has taken over: services matter more than their record. */
+  async report(State: DeploymentJson['State'], error?: unknown): Promise<void> {
+    if (!this.#hasRecord) return;
+    const body = { State, Error: error === undefined ? '' : errorText(error) };
+    const target = path`/shoal/v1/stacks/${this.#intent.stack}/deployments/${String(this.number)}`;
+    try {
+      await this.#context.client().post(target, { body });
+    } catch (cause) {
+      if (isRefusedAs(cause, 'out-of-sequence')) throw cause;
+    }
+    this.#reportedAtMs = this.#context.nowMs();
+  }
+
+  /** Runs `work` with this client, and stores how it has ended. */
+  async carryOut<T>(
+    { detach }: WaitFlags,
+    work: (context: DeployContext) => Promise<T>,
+  ): Promise<T> {
+    try {
+      const result = await work({ ...this.#context, client: () => this });
+      await this.report(detach === true ? 'detached' : 'succeeded');
+      return result;
+    } catch (error) {
+      const ended =
+        error instanceof Exit ? this.report('interrupted') : this.report('failed', error);
+      // A rollback has ended the record already.
+      await ended.catch(() => undefined);
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,53 @@
+/** Names the versions that the tasks of a stack run. */
+import { groupBy } from '#lib/collections';
+import { visible } from '#lib/text/visible';
+import type { TaskJson } from '#services/api-types/cluster';
+import type { Api } from '#services/client/api';
+import { stackFilter } from '../stack/objects.ts';
+import { isJob } from '../wait/convergence.ts';
+import { type Past, readRecords } from './past.ts';
+
+/** Such as `7 (3f9c2ab)`. */
+export function versionText(number: number, commit = ''): string {
+  return commit === '' ? String(number) : `${number} (${shortCommit(commit)})`;
+}
+
+export function shortCommit(commit: string): string {
+  return visible(commit.replace(/^([\da-f]{7})[\da-f]{33,57}/, '$1'));
+}
+
+/** By task id. Tasks that stem from no deployment are left out. */
+export async function readVersions(client: Api, stack: string): Promise<Map<string, string>> {
+  const { Deployments = [], Tasks = {} } = (await readRecords(client, stack, true)) ?? {};
+  const commits = new Map(Deployments.map((one) => [one.Number, one.Commit]));
+  return new Map(
+    Object.entries(Tasks).map(([id, number]) => [id, versionText(number, commits.get(number))]),
+  );
+}
+
+/** A line for each service. A job has the version that it has run last, or will run next. */
+export async function versionLines(
+  client: Api,
+  stack: string,
+  { services, records = [] }: Past,
+): Promise<string[]> {
+  const versions = await readVersions(client, stack);
+  const tasks = await client.list<TaskJson>('/tasks', [stackFilter(stack)]);
+  const running = groupBy(
+    tasks.filter(({ Status }) => Status.State === 'running'),
+    ({ ServiceID }) => ServiceID,
+  );
+  return services.map(({ name, service, revisions }) => {
+    const mark = revisions.findLast(({ Deployment }) => Deployment)?.Deployment;
+    if (isJob(service) && mark !== undefined) {
+      const commit = records.find((one) => one.Number === mark.Number)?.Commit;
+      return `${name}: the job of deployment ${versionText(mark.Restored ?? mark.Number, commit)}`;
+    }
+    const groups = groupBy(running.get(service.ID) ?? [], ({ ID }) => versions.get(ID));
+    const counts = [...groups].map(([version, { length }]) => {
+      const origin = version === undefined ? 'another update' : `deployment ${version}`;
+      return `${length} ${length === 1 ? 'task' : 'tasks'} of ${origin}`;
+    });
+    return `${name}: ${counts.join(', ') || 'no running task'}`;
+  });
+}

@@ -1,0 +1,132 @@
+/** Finds data that services have now, and would no longer see or back up. Pure. */
+import { settings } from '#proto/model/settings/table';
+import type { ServiceSpecJson } from '#services/api-types/specs';
+import {
+  copiesOf,
+  type DataMount,
+  dataMounts,
+  hasTemplate,
+  isTogether,
+  mayHoldData,
+  nodesFor,
+  replicasOf,
+} from './mounts.ts';
+import { type Comparison, type Finding, named } from './types.ts';
+
+type Loss = Pick<Finding, 'Text' | 'Remedy'>;
+
+function mountsAlike(spec: ServiceSpecJson, { data, target }: DataMount): boolean {
+  return dataMounts(spec).some((other) => other.data === data && other.target === target);
+}
+
+function changedMount(next: ServiceSpecJson, mount: DataMount): Loss | undefined {
+  const { kind, source, data, target } = mount;
+  const mounts = dataMounts(next);
+  const other = mounts.find((one) => one.target === target);
+  const moved = mounts.find((one) => one.data === data);
+  const Remedy = `To keep the data, mount ${data} at ${target}`;
+  if (other !== undefined) {
+    const isRenamed = kind === 'volume' && other.kind === kind && other.source !== source && !moved;
+    return {
+      Text: `service ${next.Name} gets ${other.data} at ${target}, and its data stays in ${data}`,
+      Remedy: isRenamed ? `To keep the data, give the volume the key "name: ${source}"` : Remedy,
+    };
+  }
+  if (moved !== undefined) {
+    return {
+      Text: `service ${next.Name} gets ${data} at ${moved.target}, and nothing at ${target}`,
+      Remedy: `Mount it at ${target}, unless the program now uses the new path`,
+    };
+  }
+  // A folder that has become read-only is still there.
+  const all = next.TaskTemplate.ContainerSpec.Mounts ?? [];
+  if (all.some(({ Source, Target }) => Source === source && Target === target)) return undefined;
+  return { Text: `service ${next.Name} no longer mounts ${data}`, Remedy };
+}
+
+/** The mount stays, but the replicas would not be where its data is. */
+function changedReplicas(
+  now: Comparison,
+  old: ServiceSpecJson,
+  next: ServiceSpecJson,
+  mount: DataMount,
+): Loss | undefined {
+  const { data, kind, isLocal, isExempt } = mount;
+  if (isExempt) return undefined;
+  const [had = 0, gets = had] = [replicasOf(old), replicasOf(next)];
+  const keep = `Keep "replicas: ${had}" until you have copied that data`;
+  const isFewer = gets > 0 && gets < had;
+  if (hasTemplate(mount) && isFewer) {
+    return {
+      Text: `service ${next.Name} gives up replicas that have their own ${data}`,
+      Remedy: keep,
+    };
+  }
+  if (!isLocal) return undefined;
+  const id = now.running.find(({ Spec }) => Spec === old)?.ID;
+  const holders =
+    kind === 'volume'
+      ? copiesOf(now, mount)
+      : now.tasks.filter(({ ServiceID }) => ServiceID === id);
+  const places = now.nodes.filter(({ ID }) => holders.some(({ NodeID }) => NodeID === ID));
+  const allowed = nodesFor(now, next);
+  const [left] = nodesFor(now, old).filter(
+    (node) => places.includes(node) && !allowed.includes(node),
+  );
+  if (left !== undefined) {
+    const { Hostname } = left.Description;
+    return {
+      Text: `service ${next.Name} may no longer run on ${Hostname}, which has its ${data}`,
+      Remedy: `Allow ${Hostname} in deploy.placement.constraints, or move the data first`,
+    };
+  }
+  const isPlacedAnew = isFewer || old.Name !== next.Name || (isTogether(next) && !isTogether(old));
+  if (places.length < 2 || had === 0 || hasTemplate(mount) || !isPlacedAnew) return undefined;
+  const names = places
+    .map(({ Description }) => Description.Hostname)
+    .sort()
+    .join(', ');
+  return {
+    Text: `${data} has different data on ${names}, and service ${next.Name} may keep only a part`,
+    Remedy: 'Keep its name, replicas and labels until you have merged the data on one node',
+  };
+}
+
+function lossOf(now: Comparison, old: ServiceSpecJson, mount: DataMount): Loss | undefined {
+  const added = now.wanted.filter(({ Name }) => !named(now.before, Name));
+  const next = named(now.after, old.Name) ?? added.find((spec) => mountsAlike(spec, mount));
+  if (next !== undefined) {
+    return mountsAlike(next, mount)
+      ? changedReplicas(now, old, next, mount)
+      : changedMount(next, mount);
+  }
+  const keepers = now.after.filter((spec) => !added.includes(spec)).flatMap(dataMounts);
+  if (keepers.some(({ data }) => data === mount.data)) return undefined;
+  return {
+    Text: `service ${old.Name} is removed, and leaves its data behind in ${mount.data}`,
+    Remedy: `If another service takes its place, mount ${mount.data} there at ${mount.target}`,
+  };
+}
+
+export function leftData(now: Comparison): Finding[] {
+  return now.before.flatMap((old) =>
+    dataMounts(old).flatMap((mount): Finding[] => {
+      const loss = mayHoldData(now, mount) ? lossOf(now, old, mount) : undefined;
+      return loss === undefined ? [] : [{ Kind: 'data-left', Name: old.Name, ...loss }];
+    }),
+  );
+}
+
+export function lostBackups({ before, after, foreign }: Comparison): Finding[] {
+  const scheduled = (specs: readonly ServiceSpecJson[]): DataMount[] =>
+    specs.flatMap(dataMounts).filter(({ schedule }) => schedule);
+  const kept = new Set(scheduled([...after, ...foreign]).map(({ source }) => source));
+  return scheduled(before)
+    .filter(({ source }) => !kept.has(source))
+    .map(({ source, schedule }) => ({
+      Kind: 'backup-lost',
+      Name: source,
+      Text: `volume ${source} is no longer backed up`,
+      Remedy: `Mount it, and give it the label ${settings.backupSchedule.name}: "${schedule}"`,
+    }));
+}

@@ -1,0 +1,112 @@
+/** The mounts of a service that hold data, and where that data is. Pure. */
+import { readStored } from '#proto/model/settings/read';
+import { settings } from '#proto/model/settings/table';
+import { isDataPath, isNodeLocal } from '#proto/model/volumes/data-mounts';
+import type { NodeJson } from '#services/api-types/cluster';
+import type { NodeVolumeJson } from '#services/api-types/node';
+import type { ServiceSpecJson } from '#services/api-types/specs';
+import { accepts } from '#services/service-spec/placement';
+import { isJob } from '../wait/convergence.ts';
+import type { Observed } from './types.ts';
+
+export interface DataMount {
+  readonly kind: 'volume' | 'folder';
+  /** May contain templates, which give each replica or node its own data. */
+  readonly source: string;
+  /** Names the data, such as `volume shop_db`. It includes the subpath. */
+  readonly data: string;
+  readonly target: string;
+  readonly writes: boolean;
+  /** Whether each node has other data under this name. */
+  readonly isLocal: boolean;
+  /** Whether the user has named it in `shoal.volumes.shared`. */
+  readonly isExempt: boolean;
+  readonly schedule: string | undefined;
+}
+
+const template = /\{\{[^{}]*\}\}/;
+
+function withoutLastSlash(path: string): string {
+  return path.replace(/(?<=.)\/$/, '');
+}
+
+export function dataMounts({ Name, Labels, TaskTemplate }: ServiceSpecJson): DataMount[] {
+  const exempt = readStored(Labels, settings.volumesShared).map(withoutLastSlash);
+  return (TaskTemplate.ContainerSpec?.Mounts ?? []).flatMap((mount): DataMount[] => {
+    const { Type, Source = '', ReadOnly, VolumeOptions } = mount;
+    const { Name: driver = '', Options = {} } = VolumeOptions?.DriverConfig ?? {};
+    const isVolume = Type === 'volume' && Source !== '' && Options.type !== 'tmpfs';
+    const isFolder = Type === 'bind' && ReadOnly !== true && isDataPath(Source);
+    if (!(isVolume || isFolder) || /\.Task\.(ID|Name)\b/.test(Source)) return [];
+    const kind = isVolume ? 'volume' : 'folder';
+    const source = withoutLastSlash(Source).replace(/\{\{ ?\.Service\.Name ?\}\}/g, Name);
+    const target = withoutLastSlash(mount.Target);
+    return [
+      {
+        kind,
+        source,
+        data: `${kind} ${source}${VolumeOptions?.Subpath ? `/${VolumeOptions.Subpath}` : ''}`,
+        target,
+        writes: ReadOnly !== true,
+        isLocal: isNodeLocal(driver, Options),
+        isExempt: exempt.includes(target),
+        schedule: VolumeOptions?.Labels?.[settings.backupSchedule.name],
+      },
+    ];
+  });
+}
+
+export function hasTemplate({ source }: DataMount): boolean {
+  return template.test(source);
+}
+
+/** The volumes of all nodes that the mount may mean. */
+export function copiesOf({ volumes }: Observed, mount: DataMount): NodeVolumeJson[] {
+  const [start = '', ...rest] = mount.source.split(template);
+  const end = rest.at(-1);
+  return volumes
+    .filter(({ SetAside, Outdated }) => !SetAside && !Outdated)
+    .filter(({ Name }) =>
+      end === undefined ? Name === start : Name.startsWith(start) && Name.endsWith(end),
+    );
+}
+
+export function mayHoldData(observed: Observed, mount: DataMount): boolean {
+  const isListed = mount.kind === 'volume' && mount.isLocal && observed.knowsAllVolumes;
+  return !isListed || copiesOf(observed, mount).length > 0;
+}
+
+/** Drained and paused nodes count, because they return. */
+export function nodesFor({ nodes }: Observed, spec: ServiceSpecJson): NodeJson[] {
+  return nodes.filter((node) =>
+    accepts({ ...node, Spec: { ...node.Spec, Availability: 'active' } }, spec),
+  );
+}
+
+/** The most replicas that it may get. Undefined for global services and for jobs. */
+export function replicasOf(Spec: ServiceSpecJson): number | undefined {
+  if (isJob({ Spec }) || Spec.Mode?.Global !== undefined) return undefined;
+  return readStored(Spec.Labels, settings.scaleMax) ?? Spec.Mode?.Replicated?.Replicas ?? 1;
+}
+
+export function isTogether({ Labels }: ServiceSpecJson): boolean {
+  return readStored(Labels, settings.volumesTogether) === 'true';
+}
+
+/** A mount of `a` to whose data both services keep writing. Jobs end, so they do not count. */
+export function commonData(
+  observed: Observed,
+  a: ServiceSpecJson,
+  b: ServiceSpecJson,
+): DataMount | undefined {
+  const written = (Spec: ServiceSpecJson): DataMount[] =>
+    isJob({ Spec }) || replicasOf(Spec) === 0
+      ? []
+      : dataMounts(Spec).filter(({ writes, isExempt }) => writes && !isExempt);
+  const mayMeet = (): boolean =>
+    nodesFor(observed, a).some((node) => nodesFor({ ...observed, nodes: [node] }, b).length > 0);
+  return written(a).find(
+    ({ data, isLocal }) =>
+      written(b).some((other) => other.data === data) && (!isLocal || mayMeet()),
+  );
+}

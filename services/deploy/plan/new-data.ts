@@ -1,0 +1,140 @@
+/**
+ * Finds mounts whose data would be split, shared or missing. Pure. It leaves out what the stack does
+ * already, so that a choice is questioned once.
+ */
+import { groupBy } from '#lib/collections';
+import { nearestWord } from '#lib/text/nearest-word';
+import { normalImageName } from '#proto/model/revision/lists';
+import { settings } from '#proto/model/settings/table';
+import type { ServiceSpecJson } from '#services/api-types/specs';
+import {
+  commonData,
+  type DataMount,
+  dataMounts,
+  hasTemplate,
+  isTogether,
+  mayHoldData,
+  nodesFor,
+  replicasOf,
+} from './mounts.ts';
+import { type Comparison, type Finding, named } from './types.ts';
+
+function exemption({ target }: DataMount): string {
+  return `If that is intended, add ${settings.volumesShared.name}: ${target} to deploy.labels`;
+}
+
+/** On how many nodes at once the service may use the data. */
+function spreadOf(now: Comparison, spec: ServiceSpecJson, data: string): number {
+  const mount = dataMounts(spec).find((one) => one.data === data);
+  if (mount === undefined || !mount.isLocal || mount.isExempt) return 0;
+  const limit = isTogether(spec) || hasTemplate(mount) ? 1 : nodesFor(now, spec).length;
+  return Math.min(replicasOf(spec) ?? 0, limit);
+}
+
+function placementFinding(now: Comparison, spec: ServiceSpecJson, mount: DataMount): Finding[] {
+  const { Name } = spec;
+  const { data, kind } = mount;
+  const old = named(now.before, Name);
+  const spread = spreadOf(now, spec, data);
+  const isSpreadAlready =
+    old && spreadOf(now, old, data) >= spread && (replicasOf(old) ?? 0) >= (replicasOf(spec) ?? 0);
+  if (spread > 1 && !isSpreadAlready) {
+    const together = `Add ${settings.volumesTogether.name}: "true" to deploy.labels`;
+    return [
+      {
+        Kind: 'data-split',
+        Name,
+        Text: `the replicas of service ${Name} get different data: each node has its own ${data}`,
+        Remedy: `${together}, which keeps them on one node. ${exemption(mount)}`,
+      },
+    ];
+  }
+  const roams = (one: ServiceSpecJson): boolean =>
+    spreadOf(now, one, data) > 0 && nodesFor(now, one).length > 1;
+  if (kind !== 'folder' || !roams(spec) || (old && roams(old))) return [];
+  return [
+    {
+      Kind: 'data-unpinned',
+      Name,
+      Text: `service ${Name} can start on several nodes, and each has its own ${data}`,
+      Remedy:
+        'Use a named volume, or add node.hostname==NAME to deploy.placement.constraints. ' +
+        exemption(mount),
+    },
+  ];
+}
+
+export function splitData(now: Comparison): Finding[] {
+  return now.wanted.flatMap((spec) =>
+    dataMounts(spec).flatMap((mount) => placementFinding(now, spec, mount)),
+  );
+}
+
+/** Ignores the version of the image. */
+export function isSameProgram(a: ServiceSpecJson, b: ServiceSpecJson): boolean {
+  const programOf = ({ TaskTemplate }: ServiceSpecJson): string => {
+    const { Image, Command = [], Args = [] } = TaskTemplate.ContainerSpec;
+    const [name = ''] = Image.split('@');
+    const tagged = normalImageName(name);
+    return JSON.stringify([tagged.slice(0, tagged.lastIndexOf(':')), Command, Args]);
+  };
+  return programOf(a) === programOf(b);
+}
+
+function sharingFinding(now: Comparison, spec: ServiceSpecJson, other: ServiceSpecJson): Finding[] {
+  const mount = commonData(now, spec, other);
+  if (mount === undefined) return [];
+  const isForeign = now.foreign.includes(other);
+  const old = named(now.before, spec.Name);
+  const oldOther = isForeign ? other : named(now.before, other.Name);
+  if (old && oldOther && commonData(now, old, oldOther)?.data === mount.data) return [];
+  const Text = `services ${spec.Name} and ${other.Name} would both write to ${mount.data}`;
+  const finding = { Kind: 'data-shared', Name: spec.Name, Text } as const;
+  const isLeftover = now.leftovers.includes(other);
+  if (isLeftover && old === undefined) {
+    const Remedy = `Add --prune, which stops ${other.Name} first. ${exemption(mount)}`;
+    return [{ ...finding, Remedy, Refuses: true }];
+  }
+  // An application and its worker share files on purpose.
+  if (!isForeign && !isLeftover && !isSameProgram(spec, other)) return [];
+  return [{ ...finding, Remedy: `Give each its own ${mount.kind}. ${exemption(mount)}` }];
+}
+
+export function sharedData(now: Comparison): Finding[] {
+  const holders = [...now.after, ...now.foreign];
+  const users = groupBy(
+    holders.flatMap((spec) => dataMounts(spec).map(({ data }) => ({ data, spec }))),
+    ({ data }) => data,
+  );
+  // The wanted services come first. One finding for each is enough, and a refusal goes before others.
+  return [...users.values()].flatMap((group) =>
+    group.flatMap(({ spec }, at) => {
+      if (!now.wanted.includes(spec)) return [];
+      const others = group.slice(at + 1).filter((other) => other.spec !== spec);
+      const found = others.flatMap((other) => sharingFinding(now, spec, other.spec));
+      return found.find(({ Refuses }) => Refuses) ?? found.slice(0, 1);
+    }),
+  );
+}
+
+export function missingVolumes(now: Comparison): Finding[] {
+  const names = now.volumes.map(({ Name }) => Name);
+  const ending = (name: string): string => name.slice(name.lastIndexOf('_') + 1);
+  return now.wanted
+    .flatMap(dataMounts)
+    .filter((mount) => now.externalVolumes.includes(mount.source))
+    .filter((mount) => !hasTemplate(mount) && !mayHoldData(now, mount))
+    .map(({ source }) => {
+      const similar =
+        nearestWord(source, names) ?? names.find((name) => ending(name) === ending(source));
+      return {
+        Kind: 'volume-missing',
+        Name: source,
+        Text: `no node has the external volume ${source}, so it would be created empty`,
+        Remedy:
+          similar === undefined
+            ? 'Restore its data first, or remove "external: true". "shoal volume ls" lists the volumes'
+            : `Write "name: ${similar}" if you mean that volume`,
+      };
+    });
+}

@@ -1,0 +1,83 @@
+/** Finds what somebody has repaired since the last deployment, and the next one would undo. Pure. */
+import type { RevisionJson } from '#services/api-types/history';
+import type { ServiceSpecJson } from '#services/api-types/specs';
+import type { ReferenceKind } from '#services/parse/reference';
+import {
+  changeText,
+  type FieldChangeJson,
+  isDataVersion,
+  serviceChanges,
+} from '#services/service-spec/changes';
+import type { Past, PastService } from '../history/past.ts';
+import { type Finding, named } from './types.ts';
+
+/** The last revision with this image, if a rollback or an abort has replaced the image since. */
+export function rejectionOf({ revisions }: PastService, image: string): RevisionJson | undefined {
+  // Without a digest, the name may mean another image by now.
+  if (!image.includes('@')) return undefined;
+  const at = revisions.findLastIndex(({ Image }) => Image === image);
+  return revisions[at + 1]?.Cause.endsWith('rollback') ? revisions[at] : undefined;
+}
+
+/** After a failed deployment the image is not questioned: the fault may have been in the settings. */
+function returningImage(
+  { records = [] }: Past,
+  history: PastService,
+  spec: ServiceSpecJson,
+): Finding[] {
+  const rejected = rejectionOf(history, spec.TaskTemplate.ContainerSpec.Image);
+  const record = records.find((one) => one.Number === rejected?.Deployment?.Number);
+  if (rejected === undefined || record?.State === 'failed') return [];
+  return [
+    {
+      Kind: 'repair-undone',
+      Name: spec.Name,
+      Text: `service ${spec.Name} gets the image of revision ${rejected.Revision}, which was rolled back`,
+      Remedy: `Deploy a corrected image, or keep "image: ${history.revisions.at(-1)?.Image}"`,
+    },
+  ];
+}
+
+function undoes(next: FieldChangeJson, { Field, Kind, Old }: FieldChangeJson): boolean {
+  return (
+    next.Field === Field && next.New === Old && (Kind === 'added') === (next.Kind === 'removed')
+  );
+}
+
+function undoneUpdates({ service, revisions }: PastService, spec: ServiceSpecJson): Finding[] {
+  const deployed = revisions.findLastIndex(({ Deployment }) => Deployment !== undefined);
+  const updates = revisions.slice(deployed + 1).filter(({ Cause }) => Cause === 'update');
+  if (deployed < 0 || updates.length === 0) return [];
+  const coming = serviceChanges(service.Spec, spec, new Map());
+  return updates.flatMap(({ Actor = 'somebody', Changes }): Finding[] => {
+    const undone = (Changes ?? []).filter(
+      (change) => !isDataVersion(change.Field) && coming.some((next) => undoes(next, change)),
+    );
+    if (undone.length === 0) return [];
+    return [
+      {
+        Kind: 'repair-undone',
+        Name: spec.Name,
+        Text: `service ${spec.Name} loses a change by ${Actor} (${undone.map(changeText).join('; ')})`,
+        Remedy: 'To keep it, make the same change in the file',
+      },
+    ];
+  });
+}
+
+/** `sent` are the specs as the daemon gets them, with digests and ids. */
+export function undoneRepairs(past: Past, sent: readonly ServiceSpecJson[]): Finding[] {
+  return past.services.flatMap((history) => {
+    const spec = named(sent, history.name);
+    return spec ? [...returningImage(past, history, spec), ...undoneUpdates(history, spec)] : [];
+  });
+}
+
+export function undoneData(kind: ReferenceKind, Name: string): Finding {
+  return {
+    Kind: 'repair-undone',
+    Name,
+    Text: `the data that "shoal ${kind} update" gave to ${kind} ${Name} is replaced`,
+    Remedy: 'To keep it, write it into the file, or declare it as "external: true"',
+  };
+}

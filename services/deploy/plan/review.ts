@@ -1,0 +1,51 @@
+/** Shows the findings of a plan, and decides whether the deployment goes on. */
+import { visible } from '#lib/text/visible';
+import type { DeployContext } from '../context.ts';
+import type { Finding } from './types.ts';
+
+export interface ReviewFlags {
+  readonly dryRun?: boolean;
+  /** Refuses a plan with findings. */
+  readonly strict?: boolean;
+  /** Goes on without asking. */
+  readonly yes?: boolean;
+}
+
+/** Throws the findings that no answer overrules. */
+export function refuseHarm(context: DeployContext, findings: readonly Finding[]): void {
+  const refusals = findings.filter(({ Refuses }) => Refuses);
+  if (refusals.length === 0) return;
+  context.note('Nothing was changed.\n');
+  const errors = refusals.map(({ Text, Remedy }) => new Error(visible(`${Text}. ${Remedy}`)));
+  throw new AggregateError(errors, 'the plan is refused');
+}
+
+/** A plan is made again after a build or a wait. The user sees each finding once. */
+export class Review {
+  readonly #context: DeployContext;
+  readonly #flags: ReviewFlags;
+  readonly #shown = new Set<string>();
+
+  constructor(context: DeployContext, flags: ReviewFlags) {
+    this.#context = context;
+    this.#flags = flags;
+  }
+
+  /** Throws if the deployment must not go on. */
+  async accept(findings: readonly Finding[]): Promise<void> {
+    const { note, confirm, onFinding } = this.#context;
+    const { strict, yes, dryRun } = this.#flags;
+    const fresh = findings.filter(({ Text }) => !this.#shown.has(Text));
+    if (fresh.length === 0) return;
+    for (const finding of fresh) {
+      this.#shown.add(finding.Text);
+      onFinding?.(finding);
+      note(`warning: ${visible(finding.Text)}.\n`);
+      if (finding.Remedy !== '') note(`  ${visible(finding.Remedy)}.\n`);
+    }
+    if (strict === true)
+      throw new Error('nothing was changed: --strict refuses a plan with warnings');
+    if (yes === true || dryRun === true || confirm === undefined || (await confirm())) return;
+    throw new Error('nothing was changed');
+  }
+}

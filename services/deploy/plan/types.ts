@@ -1,0 +1,70 @@
+/** What the plan of a deployment compares, and what it finds. */
+import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
+import type { NodeVolumeJson } from '#services/api-types/node';
+import type { ServiceSpecJson } from '#services/api-types/specs';
+
+/** The swarm before the deployment, as far as the user may see it. */
+export interface Observed {
+  /** The services of the stack. */
+  readonly running: readonly ServiceJson[];
+  /** All other services. This and the following are read only if the stack has data. */
+  readonly foreign: readonly ServiceSpecJson[];
+  /** The tasks of the stack that should run. */
+  readonly tasks: readonly TaskJson[];
+  readonly nodes: readonly NodeJson[];
+  readonly volumes: readonly NodeVolumeJson[];
+  /** Otherwise a volume that is not listed may still exist. */
+  readonly knowsAllVolumes: boolean;
+}
+
+export interface Desired {
+  readonly wanted: readonly ServiceSpecJson[];
+  /** Whether the other services of the stack are removed. */
+  readonly prunes: boolean;
+  /** The local volumes that the files expect to exist. */
+  readonly externalVolumes: readonly string[];
+}
+
+export interface Situation extends Observed, Desired {
+  /** The names of the services that start before they take the routes of removed ones. */
+  readonly takers: readonly string[];
+}
+
+/** A situation with the lists that all parts of the plan need. */
+export interface Comparison extends Situation {
+  readonly before: readonly ServiceSpecJson[];
+  /** Those of `before` that are not wanted. */
+  readonly leftovers: readonly ServiceSpecJson[];
+  /** The wanted services, and the leftovers that stay. */
+  readonly after: readonly ServiceSpecJson[];
+}
+
+export interface Finding {
+  readonly Kind:
+    | 'data-left'
+    | 'data-split'
+    | 'data-shared'
+    | 'data-unpinned'
+    | 'volume-missing'
+    | 'backup-lost'
+    | 'leftover'
+    | 'stack-replaced'
+    | 'route-lost'
+    | 'route-gap'
+    | 'protection-lost'
+    | 'repair-undone';
+  /** The service, volume, route, secret or config. */
+  readonly Name: string;
+  readonly Text: string;
+  /** What to write in the file instead. */
+  readonly Remedy: string;
+  /** The deployment cannot go on, whatever the user answers. */
+  readonly Refuses?: true;
+}
+
+export function named(
+  specs: readonly ServiceSpecJson[],
+  name: string,
+): ServiceSpecJson | undefined {
+  return specs.find(({ Name }) => Name === name);
+}

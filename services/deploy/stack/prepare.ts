@@ -1,0 +1,101 @@
+/** Tries a deployment in a dry run of the daemon, and makes its plan. It changes nothing. */
+import type { Api } from '#services/client/api';
+import { withRouteSecrets } from '#services/compose/specs/route-secrets';
+import type { DeployContext, Step } from '../context.ts';
+import { readPast } from '../history/past.ts';
+import { observe } from '../plan/observe.ts';
+import { plan, planHandovers } from '../plan/plan.ts';
+import { undoneRepairs } from '../plan/repairs.ts';
+import { refuseHarm } from '../plan/review.ts';
+import { type Desired, type Finding, named } from '../plan/types.ts';
+import { Handover } from '../routes/handover.ts';
+import { silenced } from './announce.ts';
+import { DryRunClient, ReadingClient } from './dry-run.ts';
+import { pruneObjects } from './prune.ts';
+import { type Applied, applyStack, type Deployment } from './steps.ts';
+import { notePaused } from './wait.ts';
+
+/** What the files and the flags say, whatever runs. */
+export type Draft = Omit<Deployment, 'past' | 'handover' | 'isChecked'>;
+
+export interface Prepared extends Deployment {
+  readonly findings: readonly Finding[];
+  /** Empty if the deployment is not checked. */
+  readonly steps: readonly Step[];
+}
+
+async function tryAll(
+  context: DeployContext,
+  client: Api,
+  deployment: Deployment,
+): Promise<Applied> {
+  const dry = { ...context, client: () => client };
+  const applied = await applyStack(dry, deployment);
+  notePaused(dry, applied.services);
+  await deployment.handover.finish(dry);
+  await pruneObjects(dry, applied, deployment.flags, deployment.past.records !== undefined);
+  return applied;
+}
+
+/** Throws all that the daemon would refuse. Undefined if it makes no dry runs. */
+async function rehearse(
+  context: DeployContext,
+  deployment: Deployment,
+): Promise<Applied | undefined> {
+  const client = await DryRunClient.start(context.client());
+  if (client !== undefined) return tryAll(context, client, deployment).finally(() => client.end());
+  if (deployment.flags.dryRun === true) {
+    await tryAll(context, new ReadingClient(context.client()), {
+      ...deployment,
+      handover: new Handover(),
+    });
+  }
+  return undefined;
+}
+
+function desiredBy({ specs, flags, source }: Draft): Desired {
+  const externalVolumes = Object.entries(source.loaded.project.volumes)
+    .filter(([, { external, driver = 'local' }]) => external === true && driver === 'local')
+    .map(([key, { name }]) => name ?? key);
+  return { wanted: specs.services, prunes: flags.prune === true, externalVolumes };
+}
+
+/** Returns the services in the order that the daemon accepts. With `--dry-run`, shows the steps. */
+export async function prepare(context: DeployContext, given: Draft): Promise<Prepared> {
+  const { stack, source, flags } = given;
+  const past = await readPast(context.client(), stack);
+  const running = past.services.map(({ service }) => service);
+  const before = running.map(({ Spec }) => Spec);
+  const services = given.specs.services.map((spec) =>
+    withRouteSecrets(spec, source.loaded.project, named(before, spec.Name)),
+  );
+  const specs = { ...given.specs, services };
+  const draft = { ...given, specs };
+  const observed = await observe(context.client(), stack, running, specs.services);
+  const desired = desiredBy(draft);
+  const unchecked = { ...draft, past, isChecked: false };
+  const mayHandOver = past.records !== undefined && flags.detach !== true;
+  const handover = await Handover.ifAccepted(
+    mayHandOver ? planHandovers(observed, desired) : [],
+    (one) => rehearse(silenced(context), { ...unchecked, handover: one }),
+  );
+  const findings = plan({ ...observed, ...desired, takers: handover.takers });
+  refuseHarm(context, findings);
+  const steps: Step[] = [];
+  const listening = { ...silenced(context), onStep: (step: Step) => void steps.push(step) };
+  const deployment = { ...unchecked, handover, findings, steps };
+  const applied = await rehearse(flags.dryRun === true ? context : listening, deployment).catch(
+    (error: unknown) => {
+      context.note('Nothing was changed.\n');
+      throw error;
+    },
+  );
+  if (applied === undefined) return deployment;
+  const updates = applied.services.flatMap(({ sent }) => sent ?? []);
+  return {
+    ...deployment,
+    specs: { ...specs, services: applied.services.map(({ spec }) => spec) },
+    findings: [...findings, ...applied.findings, ...undoneRepairs(past, updates)],
+    isChecked: true,
+  };
+}
