@@ -13,7 +13,7 @@ import type { NetworkOptions } from './access/tls/options.ts';
 import type { Backend } from './backend.ts';
 import { EventHub } from './events/hub.ts';
 import { socketPathOf } from './http/listener.ts';
-import { Router } from './http/router.ts';
+import { bind, Router } from './http/router.ts';
 import { HttpServer } from './http/server.ts';
 import { listeningSockets, plainSocketPath } from './http/unix-table.ts';
 import { apiVersion } from './http/versions.ts';
@@ -53,6 +53,7 @@ export class ApiServer {
   readonly #events: EventHub;
   readonly #http: HttpServer<RouteDeps>;
   readonly #networkDeps: NetworkApiDeps;
+  readonly #stopping = new AbortController();
   #network: NetworkApi | undefined;
 
   constructor(options: ApiServerOptions, deps: ApiServerDeps) {
@@ -66,6 +67,8 @@ export class ApiServer {
       dryRuns: new OpenDryRuns(deps),
       callbacks: buildCallbacks(deps),
       buildKit: lazyBuildKit({ ...deps, events: this.#events }),
+      findRoute: (method, path) => bind(router.find(method, path), routeDeps),
+      stopping: this.#stopping.signal,
       reachability: () => this.#network?.reachability(),
     };
     const headers = {
@@ -132,6 +135,7 @@ export class ApiServer {
 
   /** Ends streams and lets requests in flight finish. Resolves when all sockets are closed. */
   async stop(): Promise<void> {
+    this.#stopping.abort(new ShoalError('unavailable', 'the daemon is stopping'));
     this.#events.stop();
     await Promise.all([this.#http.stop(), this.#network?.stop()]);
     this.#networkDeps.routeDeps.dryRuns.stop();

@@ -39,6 +39,8 @@ export interface DeployContext {
   readonly onWarning?: ((text: string) => void) | undefined;
   /** Asks whether to go on despite the findings. Absent if nobody can answer. */
   readonly confirm?: (() => Promise<boolean>) | undefined;
+  /** Receives the number of a deployment before its first change. */
+  readonly onBegin?: ((number: number) => void) | undefined;
   nowMs(): number;
   /** Resolves early, without an error, if the signal aborts. */
   sleep(ms: number, signal: AbortSignal): Promise<void>;

@@ -15,7 +15,7 @@ import type { Backend } from '../backend.ts';
 import type { Answer } from '../http/answer.ts';
 import { HttpError } from '../http/http-error.ts';
 import type { ApiRequest } from '../http/request.ts';
-import type { Match, Route, Router } from '../http/router.ts';
+import { bind, type Match, type Route, type Router } from '../http/router.ts';
 import { callOptions } from '../routes/cluster/control.ts';
 import { requireContainer } from '../routes/container/find.ts';
 import type { RouteDeps } from '../routes/deps.ts';
@@ -35,6 +35,8 @@ export interface GateDeps {
   readonly nodePorts: () => readonly number[];
 }
 
+type Caller = Pick<IncomingMessage, 'socket' | 'headers' | 'complete'>;
+
 export class Gate {
   readonly #deps: GateDeps;
   readonly #open: OpenRequests;
@@ -45,7 +47,7 @@ export class Gate {
   }
 
   /** Like `Router.find`. Throws `HttpError` 401 before it looks at the path. */
-  find(method: string, path: string, message: IncomingMessage): Match<RouteDeps> {
+  find(method: string, path: string, message: Caller): Match<RouteDeps> {
     const { identityOf, router } = this.#deps;
     const { socket, headers } = message;
     const user = identityOf(socket);
@@ -53,7 +55,10 @@ export class Gate {
     const { route, params: named } = router.find(method, path);
     const params = { ...named };
     const action = `${method} ${path}`;
-    const handle = async (deps: RouteDeps, request: ApiRequest): Promise<Answer> => {
+    const handle = async (whole: RouteDeps, request: ApiRequest): Promise<Answer> => {
+      const findRoute: RouteDeps['findRoute'] = (verb, target) =>
+        bind(this.find(verb, target, { socket, headers, complete: true }), whole);
+      const deps = { ...whole, findRoute };
       request.actor = userActor(user.name);
       const isUnderWay = (): boolean => route.changesAccess === true && message.complete;
       this.#open.add(request, () => isUnderWay() || deepEqual(identityOf(socket), user));

@@ -50,6 +50,15 @@ export interface Match<Deps> {
   readonly params: Readonly<Record<string, string>>;
 }
 
+/** A match whose handler has its dependencies. */
+export interface BoundMatch extends Pick<Match<never>, 'params'> {
+  handle(request: ApiRequest): Answer | Promise<Answer>;
+}
+
+export function bind<Deps>({ route, params }: Match<Deps>, deps: Deps): BoundMatch {
+  return { params, handle: (request) => route.handle(deps, request) };
+}
+
 interface Compiled<Deps> {
   readonly route: Route<Deps>;
   readonly expression: RegExp;

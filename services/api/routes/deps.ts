@@ -11,7 +11,7 @@ import type { Task, UserSpec } from '#proto/gen/swarm';
 import type { Reachability } from '../access/tls/options.ts';
 import type { Backend } from '../backend.ts';
 import type { EventHub } from '../events/hub.ts';
-import type { Handler, Route, RouteTraits, Verb } from '../http/router.ts';
+import type { BoundMatch, Handler, Route, RouteTraits, Verb } from '../http/router.ts';
 import type { OpenDryRuns } from './dry-run/open-runs.ts';
 import type { PinWarnings } from './node/pin-warnings.ts';
 
@@ -37,6 +37,10 @@ export interface RouteDeps {
   readonly buildKit: () => Promise<BuildKit>;
   /** What running builds have asked `shoal build` for. */
   readonly callbacks: BuildCallbacks;
+  /** For a further request of the same caller, whose rights are checked again. */
+  readonly findRoute: (method: string, path: string) => BoundMatch;
+  /** Aborts when the server stops. For work that outlasts its request. */
+  readonly stopping: AbortSignal;
   /** Who uses these routes over the network. Undefined on the unix sockets. */
   readonly user?: UserSpec;
   /** For viewers and operators: the backend without their limits, and how to limit another one. */

@@ -47,6 +47,7 @@ import { takeoverStepRoutes } from './node/takeover-steps.ts';
 import { volumeArchiveRoutes } from './node/volume-archive.ts';
 import { volumeRoutes } from './node/volumes.ts';
 import { pluginRoutes } from './plugins/plugins.ts';
+import { stackRoutes } from './stack/routes.ts';
 import { storageRoutes } from './storage/routes.ts';
 import { takeoverRecordRoutes } from './takeover/records.ts';
 import { unsupportedRoutes } from './unsupported.ts';
@@ -63,6 +64,7 @@ export const routeTable: Routes = withAudit([
   ...nodeRoutes,
   ...serviceRoutes,
   ...deploymentRoutes,
+  ...stackRoutes,
   ...edgeRoutes,
   ...routeLogRoutes,
   ...taskRoutes,

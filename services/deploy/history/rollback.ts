@@ -11,6 +11,7 @@ import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { Api } from '#services/client/api';
 import { path } from '#services/client/api';
 import { editedLabel } from '#services/service-spec/stack-labels';
+import { versionText } from '#services/service-spec/version-text';
 import type { DeployContext } from '../context.ts';
 import { observe } from '../plan/observe.ts';
 import { plan, planHandovers } from '../plan/plan.ts';
@@ -34,7 +35,6 @@ import { type Past, requirePast } from './past.ts';
 import { findTarget, planRollback } from './rollback-plan.ts';
 import { applyRollback, type Rollback, type RollbackFlags } from './rollback-steps.ts';
 import { Run } from './run.ts';
-import { versionText } from './versions.ts';
 
 async function rehearse(context: DeployContext, rollback: Rollback): Promise<Deployed[]> {
   const client = await DryRunClient.start(context.client());
@@ -70,7 +70,7 @@ async function returningData(
 }
 
 /** Throws all that the daemon or the user refuses. */
-async function prepare(
+export async function prepare(
   context: DeployContext,
   stack: string,
   past: Past,
@@ -150,7 +150,7 @@ async function apply(context: DeployContext, past: Past, rollback: Rollback): Pr
 }
 
 /** Returns the sentence for the summary. */
-async function returnStack(
+export async function returnStack(
   context: DeployContext,
   stack: string,
   past: Past,

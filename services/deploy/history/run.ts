@@ -111,6 +111,7 @@ export class Run extends Api {
     { detach }: WaitFlags,
     work: (context: DeployContext) => Promise<T>,
   ): Promise<T> {
+    this.#context.onBegin?.(this.number);
     try {
       const result = await work({ ...this.#context, client: () => this });
       await this.report(detach === true ? 'detached' : 'succeeded');

@@ -1,20 +1,11 @@
 /** Names the versions that the tasks of a stack run. */
 import { groupBy } from '#lib/collections';
-import { visible } from '#lib/text/visible';
 import type { TaskJson } from '#services/api-types/cluster';
 import type { Api } from '#services/client/api';
+import { versionText } from '#services/service-spec/version-text';
 import { stackFilter } from '../stack/objects.ts';
 import { isJob } from '../wait/convergence.ts';
 import { type Past, readRecords } from './past.ts';
-
-/** Such as `7 (3f9c2ab)`. */
-export function versionText(number: number, commit = ''): string {
-  return commit === '' ? String(number) : `${number} (${shortCommit(commit)})`;
-}
-
-export function shortCommit(commit: string): string {
-  return visible(commit.replace(/^([\da-f]{7})[\da-f]{33,57}/, '$1'));
-}
 
 /** By task id. Tasks that stem from no deployment are left out. */
 export async function readVersions(client: Api, stack: string): Promise<Map<string, string>> {

@@ -3,14 +3,10 @@
 import { ago } from '#lib/text/human';
 import { visible } from '#lib/text/visible';
 import type { DeploymentJson } from '#services/api-types/deployments';
-import {
-  isRollback,
-  originOf,
-  type PastDeployment,
-  removedBy,
-} from '#services/deploy/history/deployments';
+import { originOf, type PastDeployment, removedBy } from '#services/deploy/history/deployments';
+import { causeOf, pastJson } from '#services/deploy/history/json';
 import { requirePast } from '#services/deploy/history/past';
-import { shortCommit } from '#services/deploy/history/versions';
+import { shortCommit } from '#services/service-spec/version-text';
 import { printTable } from '#services/terminal/table';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -22,30 +18,6 @@ interface HistoryFlags extends FormatFlags {
 }
 
 const heads = ['DEPLOYMENT', 'CREATED', 'BY', 'CAUSE', 'SERVICE', 'ROLLOUT', 'CHANGES'];
-
-function causeOf(deployment: PastDeployment): string {
-  if (isRollback(deployment)) return 'rollback';
-  return deployment.mark === undefined ? 'other' : 'deploy';
-}
-
-function jsonOf(deployment: PastDeployment): object {
-  const { number, mark, record, changes } = deployment;
-  const { CreatedAt, Actor } = originOf(deployment);
-  const { Number: _number, ...recorded } = record ?? {};
-  return {
-    Deployment: number,
-    ...recorded,
-    CreatedAt,
-    Actor,
-    Cause: causeOf(deployment),
-    Restored: mark?.Restored,
-    Services: changes.map(({ name, revision: { Deployment: _, ...revision } }) => ({
-      Name: name,
-      ...revision,
-    })),
-    Removed: removedBy(deployment),
-  };
-}
 
 /** Has `cells` in front of the first row, and empty ones in front of the others. */
 function headed(cells: readonly string[], rows: readonly (readonly string[])[]): string[][] {
@@ -88,7 +60,7 @@ function rowsOf(deployment: PastDeployment, trunc: boolean, context: Context): s
 async function history(context: Context, stack: string, flags: HistoryFlags): Promise<void> {
   const { deployments } = await requirePast(context, stack);
   if (flags.format === 'json') {
-    context.print(deployments.map((each) => `${JSON.stringify(jsonOf(each))}\n`).join(''));
+    context.print(deployments.map((each) => `${JSON.stringify(pastJson(each))}\n`).join(''));
     return;
   }
   const rows = deployments.flatMap((each) => rowsOf(each, flags.trunc, context));

@@ -1,0 +1,87 @@
+/** The history of a stack, the plan of a rollback, and the rollback. */
+import { createHash } from 'node:crypto';
+import { ShoalError } from '#lib/errors';
+import type { RollbackPlanJson, StackHistoryJson } from '#services/api-types/stacks';
+import type { DeployContext, Step } from '#services/deploy/context';
+import { nextNumber, usualTarget } from '#services/deploy/history/deployments';
+import { pastJson } from '#services/deploy/history/json';
+import { type Past, readPast } from '#services/deploy/history/past';
+import { prepare, returnStack } from '#services/deploy/history/rollback';
+import { findTarget, planRollback } from '#services/deploy/history/rollback-plan';
+import type { RollbackFlags } from '#services/deploy/history/rollback-steps';
+import type { Answer } from '../../http/answer.ts';
+import { HttpError } from '../../http/http-error.ts';
+import type { ApiRequest } from '../../http/request.ts';
+import type { RouteDeps } from '../deps.ts';
+import { answerWith } from './run.ts';
+
+async function pastOf(context: DeployContext, request: ApiRequest): Promise<Past> {
+  const past = await readPast(context.client(), request.param('name'));
+  if (past.services.length + past.deployments.length > 0) return past;
+  throw new ShoalError('not_found', `nothing found in stack: ${request.param('name')}`);
+}
+
+function flagsOf(request: ApiRequest): RollbackFlags {
+  const to = request.integer('to');
+  return {
+    ...(to !== undefined && { to: String(to) }),
+    prune: request.flag('prune'),
+    runJobs: request.flag('runJobs'),
+    skipRemoved: request.flag('skipRemoved'),
+    replaceMissing: request.flag('replaceMissing'),
+  };
+}
+
+async function planOf(
+  context: DeployContext,
+  request: ApiRequest,
+  past: Past,
+): Promise<RollbackPlanJson> {
+  // Without a record, there is no lease and no place for the result.
+  if (past.records === undefined) {
+    const advice = 'upgrade all managers, or use "shoal stack rollback"';
+    throw new ShoalError('unimplemented', `the leader keeps no records of deployments: ${advice}`);
+  }
+  const stack = request.param('name');
+  const flags = { ...flagsOf(request), dryRun: true };
+  const target = findTarget(stack, past, flags.to);
+  const plan = await planRollback(context.client(), past, target, flags);
+  const Steps: Step[] = [];
+  const Warnings: string[] = [];
+  const note = (text: string): void => void Warnings.push(text.trim());
+  const onStep = (step: Step): void => void Steps.push(step);
+  await prepare({ ...context, note, print: note, onStep }, stack, past, { plan, flags });
+  const shown = { Steps, Warnings, Notes: plan.notes };
+  const facts = JSON.stringify([nextNumber(past.deployments), target.number, shown]);
+  return { ID: createHash('sha256').update(facts).digest('hex'), ...shown };
+}
+
+export function history(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  return answerWith(deps, request, async (context): Promise<StackHistoryJson> => {
+    const { deployments } = await pastOf(context, request);
+    return { Deployments: deployments.map(pastJson), RollbackTarget: usualTarget(deployments) };
+  });
+}
+
+export function plan(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  return answerWith(deps, request, async (context) =>
+    planOf(context, request, await pastOf(context, request)),
+  );
+}
+
+/** The leader refuses it if another deployment begins after `past` was read. */
+export function rollBack(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const stack = request.param('name');
+  if (request.text('plan') === '') {
+    throw new HttpError(400, `send the ID of POST ${request.path}/plan as ?plan=`);
+  }
+  return answerWith(deps, request, async (context) => {
+    const past = await pastOf(context, request);
+    const { ID, Steps } = await planOf(context, request, past);
+    if (ID !== request.text('plan')) {
+      throw new HttpError(409, `stack ${stack} has changed since the plan: check the new plan`);
+    }
+    if (Steps.length > 0) await returnStack(context, stack, past, flagsOf(request));
+    return {};
+  });
+}

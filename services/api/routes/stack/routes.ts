@@ -1,0 +1,24 @@
+/** The routes that run the library of deployments in the daemon. It loads at the first call. */
+import type { Handler } from '../../http/router.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
+
+function lazy(name: 'history' | 'plan' | 'rollBack'): Handler<RouteDeps> {
+  return async (deps, request) => (await import('./handlers.ts'))[name](deps, request);
+}
+
+export const stackRoutes: Routes = [
+  route('GET', '/shoal/v1/stacks/{name}/history', lazy('history'), {
+    role: 'viewer',
+    description: 'Lists the deployments of a stack with their changes, as `stack history` does.',
+  }),
+  route('POST', '/shoal/v1/stacks/{name}/rollback/plan', lazy('plan'), {
+    role: 'operator',
+    description:
+      'Plans the return to deployment `to`. Takes `prune`, `runJobs`, `skipRemoved` and `replaceMissing`.',
+  }),
+  route('POST', '/shoal/v1/stacks/{name}/rollback', lazy('rollBack'), {
+    role: 'operator',
+    description:
+      'Begins a rollback. Takes the parameters of its plan, and the ID of that as `plan`.',
+  }),
+];

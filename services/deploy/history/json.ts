@@ -1,0 +1,27 @@
+/** A past deployment as `stack history` and the API show it. */
+import type { PastDeploymentJson } from '#services/api-types/stacks';
+import { isRollback, originOf, type PastDeployment, removedBy } from './deployments.ts';
+
+export function causeOf(deployment: PastDeployment): PastDeploymentJson['Cause'] {
+  if (isRollback(deployment)) return 'rollback';
+  return deployment.mark === undefined ? 'other' : 'deploy';
+}
+
+export function pastJson(deployment: PastDeployment): PastDeploymentJson {
+  const { number, mark, record, changes } = deployment;
+  const { CreatedAt, Actor } = originOf(deployment);
+  const { Number: _number, ...recorded } = record ?? {};
+  return {
+    Deployment: number,
+    ...recorded,
+    CreatedAt,
+    Actor,
+    Cause: causeOf(deployment),
+    Restored: mark?.Restored,
+    Services: changes.map(({ name, revision: { Deployment: _, ...revision } }) => ({
+      Name: name,
+      ...revision,
+    })),
+    Removed: removedBy(deployment),
+  };
+}
