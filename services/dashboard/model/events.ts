@@ -1,7 +1,8 @@
 /** Describes an event of `/events` in a line. */
 import type { EventJson } from '#services/api-types/cluster';
+import { versionText } from '#services/service-spec/version-text';
 import type { Cluster } from './cluster.ts';
-import { withoutDigest } from './text.ts';
+import { shortDigest, withoutDigest } from './text.ts';
 
 const actionTexts: Readonly<Record<string, string>> = {
   create: 'created',
@@ -39,12 +40,22 @@ function storageText(action: string, attributes: Readonly<Record<string, string>
   return message ? `${text}: ${message}` : text;
 }
 
+/** For example `deployment 7 (3f9c2ab) succeeded: Add the basket`. */
+function stackText(version: string, attributes: Readonly<Record<string, string>>): string {
+  const { state, restored, message, error = message } = attributes;
+  const subject = restored ? `${version}, a rollback to ${restored},` : version;
+  return `${subject} ${state === 'running' ? 'started' : state}${error ? `: ${error}` : ''}`;
+}
+
 /** For example `starting → running, on w1`. */
 export function eventText(
   cluster: Cluster,
   { Type, Action, Actor: { Attributes = {} } }: EventJson,
 ): string {
   if (Type === 'volume' || Type === 'backup-target') return storageText(Action, Attributes);
+  const { deployment, commit } = Attributes;
+  const version = deployment ? `deployment ${versionText(Number(deployment), commit)}` : '';
+  if (Type === 'stack') return stackText(version, Attributes);
   const parts = Object.entries(Attributes)
     .filter(([key]) => key.endsWith('.old'))
     .flatMap(([key, old]) => {
@@ -52,9 +63,13 @@ export function eventText(
       const values = [old, Attributes[`${field}.new`] ?? Attributes[field] ?? ''];
       if (field === 'updatestate') return values[1] ? rolloutText(values[1]) : [];
       const prefix = prefixes[field] ?? `${field} `;
-      return `${prefix}${values.map((value) => withoutDigest(value) || 'none').join(' → ')}`;
+      const hasSameTag = new Set(values.map(withoutDigest)).size === 1;
+      if (field === 'image' && hasSameTag && version !== '') return 'new image';
+      const shorten = hasSameTag ? shortDigest : withoutDigest;
+      return `${prefix}${values.map((value) => shorten(value) || 'none').join(' → ')}`;
     });
   if (parts.length === 0) parts.push(actionTexts[Action] ?? Action);
+  if (version !== '') parts.push(`in ${version}`);
   const { 'node.id': nodeId, error } = Attributes;
   if (nodeId) parts.push(`on ${cluster.nameOf('node', nodeId)}`);
   return parts.join(', ') + (error ? `: ${error}` : '');

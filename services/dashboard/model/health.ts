@@ -7,6 +7,7 @@ import type { NodeRow, ServiceRow, TaskRow } from '../overview.ts';
 import type { Cluster } from './cluster.ts';
 import { countHealth, type ProblemList, worstHealth } from './problems.ts';
 import { finishesSlot, isPresent, isUp, isWanted, phaseOf } from './tasks.ts';
+import { counted } from './text.ts';
 import type { Health, Tone } from './tone.ts';
 
 interface Counts {
@@ -127,6 +128,27 @@ export function serviceHealth(cluster: Cluster, service: ServiceRow): ServiceHea
   const health = { ...counts, ...(listed ?? serviceState(service, counts, problems)) };
   summed.set(service, { tasks, nodes, problems, health });
   return health;
+}
+
+function isUpdating({ UpdateState, Release }: ServiceRow): boolean {
+  return rollouts.get(UpdateState)?.tone === 'busy' || Release?.State === 'holding';
+}
+
+/** The services that are being updated or lack tasks. The leader lists neither at first. */
+export function unsettledServices(cluster: Cluster): ServiceRow[] {
+  return cluster.list('service').filter((service) => {
+    const { running, completed, desired } = serviceHealth(cluster, service);
+    return !isJob(service) && (isUpdating(service) || running + completed < desired);
+  });
+}
+
+/** Sums up a swarm without listed problems. */
+export function swarmState(cluster: Cluster): Health {
+  const unsettled = unsettledServices(cluster);
+  if (unsettled.length === 0) return { label: 'All is well', tone: 'good' };
+  const updates = unsettled.filter(isUpdating).length;
+  const label = updates > 0 ? `${counted(updates, 'update')} under way` : 'Not all replicas run';
+  return { label, tone: 'busy' };
 }
 
 export function nodeHealth({ managers, problems }: Cluster, node: NodeRow): Health {

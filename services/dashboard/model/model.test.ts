@@ -1,16 +1,19 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { frame } from '#services/api/http/frames';
+import type { EventJson } from '#services/api-types/cluster';
 import type { StatsJson } from '#services/api-types/tasks';
+import type { NodeUsageJson } from '#services/api-types/usage';
 import type { ServiceRow, TaskRow } from '../overview.ts';
 import { byId, nodeRow, serviceRow, taskRow } from '../testing/rows.ts';
 import { Cluster } from './cluster.ts';
 import { eventText, objectName } from './events.ts';
-import { serviceHealth } from './health.ts';
+import { serviceHealth, swarmState } from './health.ts';
 import { LogParser, lineCharsMax } from './log-parser.ts';
 import { isPresent, moveText } from './tasks.ts';
 import { ageText, bytesText, shortImage } from './text.ts';
-import { chartsOf, usagePoint } from './usage.ts';
+import { chartsOf, currentUse, usagePoint } from './usage.ts';
+import { isOfStack } from './volumes.ts';
 
 function clusterOf(service: Partial<ServiceRow>, tasks: readonly Partial<TaskRow>[]): Cluster {
   const cluster = new Cluster();
@@ -153,8 +156,9 @@ describe('dashboard: figures and texts', () => {
     assert.deepEqual(['host:5000/web', 'web:1.2@sha256:ab', 'a-very-long-name:7'].map(shortImage), [
       'web',
       'web:1.2',
-      ':7',
+      'a-very-lon…:7',
     ]);
+    assert.equal(shortImage('python:3.11-slim'), 'python:3.11-slim');
     assert.deepEqual([0, 1536, 2 ** 30].map(bytesText), ['0 B', '1.5 KiB', '1 GiB']);
     assert.deepEqual([-5, 61_000].map(ageText), ['just now', '1 min ago']);
     assert.equal(ageText(-3_600_000), '1 h in the future');
@@ -201,4 +205,48 @@ describe('dashboard: figures and texts', () => {
       'running → failed, on up: exit 1',
     );
   });
+});
+
+describe('dashboard: deployments', () => {
+  it('an update, or missing replicas, without a problem → not "All is well"', () => {
+    const label = (...args: Parameters<typeof clusterOf>): string =>
+      swarmState(clusterOf(...args)).label;
+    assert.equal(label({ UpdateState: 'updating' }, [{}, second]), '1 update under way');
+    assert.equal(label({}, [{}]), 'Not all replicas run');
+    assert.equal(label({ UpdateState: 'completed' }, [{}, second]), 'All is well');
+    assert.equal(label(job, [{}]), 'All is well');
+  });
+
+  it('a new image with the same tag → the event names the version, or the digests', () => {
+    const text = (Type: string, Attributes: object): string =>
+      eventText(new Cluster(), { Type, Action: 'update', Actor: { Attributes } } as EventJson);
+    const [old, next] = ['a', 'b'].map((digit) => `web:latest@sha256:${digit.repeat(64)}`);
+    const images = { 'image.old': old, 'image.new': next };
+    const version = { deployment: '7', commit: 'c'.repeat(40) };
+    assert.equal(
+      text('service', { ...images, ...version }),
+      'new image, in deployment 7 (ccccccc)',
+    );
+    assert.match(text('service', images), /@a{12} → web:latest@b{12}$/);
+    assert.equal(
+      text('stack', { ...version, state: 'failed', restored: '5', message: 'undo', error: 'full' }),
+      'deployment 7 (ccccccc), a rollback to 5, failed: full',
+    );
+  });
+
+  it("a stack's volumes → those that it mounts or has left behind", () => {
+    assert.ok(isOfStack('shop', 'external', [serviceRow('db', { Stack: 'shop' })]));
+    assert.ok(isOfStack('shop', 'shop_old', []));
+    assert.ok(!isOfStack('shop', 'shop_test_data', [serviceRow('db', { Stack: 'shop_test' })]));
+  });
+});
+
+it("dashboard: a node's use → its last sample, unless that is old", () => {
+  const Capacity = { CPUs: 4, MemoryBytes: 8, DiskBytes: 0 };
+  const history: Partial<NodeUsageJson> = {
+    Capacity,
+    CPUs: [4, 1, null],
+    MemoryBytes: [4, null, null],
+  };
+  assert.deepEqual(currentUse(history as NodeUsageJson), [['CPU', 25]]);
 });

@@ -52,16 +52,14 @@ export function withoutDigest(image: string): string {
   return image.split('@', 1)[0] ?? '';
 }
 
-const shortImageCharsMax = 15;
+export function shortDigest(text: string): string {
+  return text.replace(/@sha256:(\w{12})\w{52}/, '@$1');
+}
 
-/** `nginx:1.27` without its registry. Of a long name only the tag remains, which updates change. */
+/** `nginx:1.27` without its registry. A long name is cut to leave room for the tag. */
 export function shortImage(image: string): string {
-  const name =
-    withoutDigest(image)
-      .split('/')
-      .at(-1)
-      ?.replace(/:latest$/, '') ?? '';
-  return name.length > shortImageCharsMax ? name.slice(Math.max(0, name.indexOf(':'))) : name;
+  const name = withoutDigest(image).split('/').at(-1) ?? '';
+  return name.replace(/:latest$/, '').replace(/^([^:]{10})[^:]{2,}:/, '$1…:');
 }
 
 /** Whether every word of the query occurs in one of the fields, ignoring case. */

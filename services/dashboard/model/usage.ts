@@ -48,6 +48,19 @@ export function chartsOf(history: NodeUsageJson | ServiceUsageJson): readonly Ch
   ];
 }
 
+/** Percentages of a node's capacity, by name. The newest step is empty until its first sample. */
+export function currentUse({ CPUs, MemoryBytes, Capacity }: NodeUsageJson): [string, number][] {
+  const share = (name: string, series: UsageSeriesJson, capacity = 0): [string, number][] => {
+    const used = series.at(-1) ?? series.at(-2) ?? undefined;
+    if (used === undefined || capacity === 0) return [];
+    return [[name, Math.min(100, Math.round((100 * used) / capacity))]];
+  };
+  return [
+    ...share('CPU', CPUs, Capacity?.CPUs),
+    ...share('Memory', MemoryBytes, Capacity?.MemoryBytes),
+  ];
+}
+
 /** Sums over the tasks. */
 export interface UsagePoint {
   readonly timeMs: number;

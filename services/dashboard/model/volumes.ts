@@ -84,6 +84,12 @@ export function volumeUsers(cluster: Cluster): (volume: Place) => readonly Servi
   return ({ Name }) => byName.get(Name)?.map(({ service }) => service) ?? [];
 }
 
+/** Also one that no service mounts any more, such as after a rename, if it has the stack's prefix. */
+export function isOfStack(stack: string, name: string, users: readonly ServiceRow[]): boolean {
+  if (users.length === 0) return name.startsWith(`${stack}_`);
+  return users.some(({ Stack }) => Stack === stack);
+}
+
 export function isOpen({ EndedAt }: OperationJson): boolean {
   return EndedAt === undefined;
 }

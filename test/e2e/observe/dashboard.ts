@@ -164,7 +164,9 @@ export function dashboardTests(): void {
     await deployShop();
     await section('Stacks');
     await page.getByRole('link', { name: 'shop', exact: true }).click();
-    await see(/shop_web.*shop_default.*shop_key.*shop_site/, 'body');
+    await see('shop_web created', '.history');
+    await tab('resources');
+    await see(/shop_default.*shop_key.*shop_site/, 'body');
     for (const [title, name] of Object.entries({ Secrets: 'shop_key', Configs: 'shop_site' })) {
       await section(title);
       await see(title, 'h1');
@@ -188,6 +190,21 @@ export function dashboardTests(): void {
       await lab.lab('start', 'w1');
     }
     await page.getByText('moved to m1').waitFor({ state: 'detached' });
+  });
+
+  it('a stack is rolled back → the plan comes first, and history and events have the result', async () => {
+    // A label of the service replaces no task.
+    await lab.mustDocker('m1', ...'service update -d --label-add tier=gold shop_web'.split(' '));
+    await section('Stacks');
+    await page.getByRole('link', { name: 'shop', exact: true }).click();
+    await button('Roll back').click();
+    await see('tier', 'dialog .changes');
+    await confirm();
+    await see(/Rolled back to deployment 1.*Succeeded/, '.history');
+    await section('Events');
+    await see('deployment 3, a rollback to 1, succeeded');
+    await section('Cluster');
+    await see(/Memory \d+%/, '[aria-label=m1]');
   });
 
   it('the only fitting node is drained → the service says why it is down', async () => {

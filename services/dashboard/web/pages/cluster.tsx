@@ -7,7 +7,7 @@ import { counted, numberText, withoutDigest } from '../../model/text.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
 import { Filter, PageHead } from '../parts/layout.tsx';
-import { Badge, Progress } from '../parts/status.tsx';
+import { Badge, type OfServices, Progress } from '../parts/status.tsx';
 import { Picture } from './picture.tsx';
 import { NoServices } from './services.tsx';
 
@@ -71,12 +71,10 @@ export function Totals(): VNode {
   );
 }
 
-function Attention(): VNode | null {
+export function Attention({ services }: OfServices): VNode | null {
   const { cluster } = useLive();
-  const rows = cluster
-    .list('service')
+  const rows = services
     .map((service) => ({ service, health: serviceHealth(cluster, service) }))
-    .filter(({ health }) => health.tone !== 'good' && health.tone !== 'idle')
     .sort((a, b) => compareHealth(a.health, b.health));
   if (cluster.rows.service.size === 0) return null;
   const { problems } = cluster;
@@ -116,13 +114,16 @@ function Attention(): VNode | null {
 export function ClusterPage(): VNode {
   const { cluster } = useLive();
   const [query, setQuery] = useState('');
+  const notable = cluster
+    .list('service')
+    .filter((each) => !['good', 'idle'].includes(serviceHealth(cluster, each).tone));
   return (
     <>
       <PageHead title="Cluster" note="Every node with its tasks, as they change.">
         <Filter label="Filter nodes and tasks" value={query} onChange={setQuery} />
       </PageHead>
       <Totals />
-      <Attention />
+      <Attention services={notable} />
       <Picture query={query.trim()} />
       {cluster.rows.service.size === 0 && <NoServices />}
     </>

@@ -15,7 +15,16 @@ import { Table } from '../parts/table.tsx';
 
 const eventsMax = 1_000;
 const pastSeconds = 3_600;
-const types = ['node', 'service', 'network', 'secret', 'config', 'volume', 'backup-target'];
+const types = [
+  'node',
+  'stack',
+  'service',
+  'network',
+  'secret',
+  'config',
+  'volume',
+  'backup-target',
+];
 
 export function EventsPage(): VNode {
   const { cluster, nowMs } = useLive();

@@ -18,6 +18,7 @@ import type { NodeRow, TaskRow } from '../../overview.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
 import { Empty } from '../parts/layout.tsx';
+import { NodeUse } from '../parts/node-use.tsx';
 import { Badge } from '../parts/status.tsx';
 import { roleText, sizeText } from './node.tsx';
 import { type Card, NodeMap } from './node-map.tsx';
@@ -121,6 +122,7 @@ class NodeCard extends Component<CardProps> {
             {node ? captionOf(node) : `${counted(tasks.length, 'task')} waiting`}
           </p>
         )}
+        {!isDense && node?.State === 'ready' && <NodeUse id={node.ID} />}
         <div class={isSquare ? 'squares' : 'tasks'}>
           {sortTasks(cluster, tasks.slice(0, squaresPerNodeMax)).map((task) =>
             taskMark(cluster, task, isSquare),

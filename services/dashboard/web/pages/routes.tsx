@@ -12,11 +12,13 @@ import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
 import { Empty, Filter, PageHead, Pending } from '../parts/layout.tsx';
 import { ProblemCards } from '../parts/problem-list.tsx';
-import { Badge, type OfService } from '../parts/status.tsx';
+import { Badge, type OfServices } from '../parts/status.tsx';
 import { Table } from '../parts/table.tsx';
 
 /** Traffic is not in the overview. The nodes report it at this interval. */
 const refreshMs = 2_000;
+/** The table of routes has all of them. */
+const linksMax = 3;
 
 function useRoutes(query: string): Loaded<RoutesJson> {
   const round = Math.floor(useLive().nowMs / refreshMs);
@@ -24,13 +26,24 @@ function useRoutes(query: string): Loaded<RoutesJson> {
 }
 
 /** `route` is `HOST` or `HOST/PATH`. */
-export function RouteLink({ route }: { readonly route: string }): VNode {
+function RouteLink({ route }: { readonly route: string }): VNode {
   const url = routeUrl(route);
   if (url === undefined) return <span>{route}</span>;
   return (
     <a href={url} target="_blank" rel="noreferrer">
       {route}
     </a>
+  );
+}
+
+export function RouteLinks({ routes }: { readonly routes: readonly string[] }): VNode {
+  return (
+    <span class="row links">
+      {routes.slice(0, linksMax).map((route) => (
+        <RouteLink key={route} route={route} />
+      ))}
+      {routes.length > linksMax && <span class="muted">and {routes.length - linksMax} more</span>}
+    </span>
   );
 }
 
@@ -102,11 +115,11 @@ function RouteTable({
   );
 }
 
-export function ServiceRoutes({ service }: OfService): VNode {
-  const filters = encodeURIComponent(JSON.stringify({ service: [service.ID] }));
+export function ServiceRoutes({ services }: OfServices): VNode {
+  const filters = encodeURIComponent(JSON.stringify({ service: services.map(({ ID }) => ID) }));
   const { value, error } = useRoutes(`?filters=${filters}`);
   if (value === undefined) return <Pending error={error} />;
-  return <RouteTable {...value} empty={<Empty>The service has no routes.</Empty>} />;
+  return <RouteTable {...value} empty={<Empty>No routes to show.</Empty>} />;
 }
 
 export function RoutesPage(): VNode {

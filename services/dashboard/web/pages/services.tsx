@@ -7,14 +7,11 @@ import type { ServiceRow } from '../../overview.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
 import { Empty, Filter, PageHead } from '../parts/layout.tsx';
-import { Badge, Progress } from '../parts/status.tsx';
+import { Badge, type OfServices, Progress } from '../parts/status.tsx';
 import { Table } from '../parts/table.tsx';
+import { RouteLinks } from './routes.tsx';
 
 const linksMax = 5;
-
-interface OfServices {
-  readonly services: readonly ServiceRow[];
-}
 
 export function modeText({ Mode, Autoscale }: ServiceRow): string {
   return Autoscale === null
@@ -64,16 +61,23 @@ export function ServiceTable({ services }: OfServices): VNode {
       rows={services}
       empty={cluster.rows.service.size === 0 ? <NoServices /> : <Empty>No service matches.</Empty>}
       columns={{
-        Service: ({ Name }) => (
-          <a class="name" href={href('services', Name)}>
-            {Name}
-          </a>
+        Service: (service) => (
+          <div>
+            <a class="name" href={href('services', service.Name)}>
+              {service.Name}
+            </a>
+            <p class="detail">{modeText(service)}</p>
+          </div>
         ),
         State: (service) => <Badge {...serviceHealth(cluster, service)} />,
         Tasks: (service) => <Progress service={service} />,
         Image: ({ Image }) => <code title={Image}>{withoutDigest(Image)}</code>,
-        Mode: modeText,
-        Ports: ({ Ports, Routes = [] }) => [...Ports, ...Routes.slice(0, linksMax)].join(', '),
+        ...(services.some(({ Ports }) => Ports.length > 0) && {
+          Ports: ({ Ports }: ServiceRow) => Ports.join(', '),
+        }),
+        ...(services.some(({ Routes }) => Routes) && {
+          Routes: ({ Routes }: ServiceRow) => Routes && <RouteLinks routes={Routes} />,
+        }),
       }}
     />
   );

@@ -7,13 +7,10 @@ import { compareNames, counted, matches } from '../../model/text.ts';
 import type { Rows } from '../../overview.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
-import { Empty, Filter, NotFound, PageHead } from '../parts/layout.tsx';
-import { ProblemCards } from '../parts/problem-list.tsx';
+import { Empty, Filter, PageHead } from '../parts/layout.tsx';
 import { Badge } from '../parts/status.tsx';
 import { Table } from '../parts/table.tsx';
-import { DataTable } from './data.tsx';
-import { NetworkTable } from './networks.tsx';
-import { ServiceLinks, ServiceTable } from './services.tsx';
+import { ServiceLinks } from './services.tsx';
 
 export function stackNames(cluster: Cluster): string[] {
   const names = new Set(cluster.list('service').map(({ Stack }) => Stack));
@@ -21,7 +18,7 @@ export function stackNames(cluster: Cluster): string[] {
   return [...names].sort(compareNames);
 }
 
-function membersOf<K extends 'service' | 'network' | 'secret' | 'config'>(
+export function membersOf<K extends 'service' | 'network' | 'secret' | 'config'>(
   cluster: Cluster,
   kind: K,
   name: string,
@@ -51,29 +48,6 @@ export function StacksPage(): VNode {
           Services: ({ ID }) => <ServiceLinks services={membersOf(cluster, 'service', ID)} />,
         }}
       />
-    </>
-  );
-}
-
-export function StackPage({ name }: { readonly name: string }): VNode {
-  const { cluster } = useLive();
-  const services = membersOf(cluster, 'service', name);
-  if (services.length === 0) return <NotFound what={`stack "${name}"`} />;
-  const networks = membersOf(cluster, 'network', name);
-  return (
-    <>
-      <PageHead
-        title={name}
-        badge={<Badge {...stackHealth(cluster, name)} />}
-        note={`Stack of ${counted(services.length, 'service')}`}
-      />
-      <ProblemCards problems={cluster.problems.ofStack(name)} />
-      <ServiceTable services={services} />
-      {networks.length > 0 && <NetworkTable networks={networks} />}
-      {(['secret', 'config'] as const).map((kind) => {
-        const rows = membersOf(cluster, kind, name);
-        return rows.length > 0 && <DataTable key={kind} kind={kind} rows={rows} />;
-      })}
     </>
   );
 }

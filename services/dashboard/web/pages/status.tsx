@@ -1,6 +1,7 @@
-/** The first page: whether all is well, the problems and advice. */
+/** The first page: whether all is well, the problems, the updates under way, and advice. */
 import type { VNode } from 'preact';
 import type { StatusJson } from '#services/api-types/status';
+import { swarmState, unsettledServices } from '../../model/health.ts';
 import { countHealth } from '../../model/problems.ts';
 import { capitalized } from '../../model/text.ts';
 import type { Tone } from '../../model/tone.ts';
@@ -9,7 +10,7 @@ import { useLoad } from '../data/hooks.ts';
 import { type Live, useLive } from '../data/live.ts';
 import { PageHead } from '../parts/layout.tsx';
 import { Advice, ProblemCards } from '../parts/problem-list.tsx';
-import { Totals } from './cluster.tsx';
+import { Attention, Totals } from './cluster.tsx';
 
 /** The leader derives advice for each request, and it seldom changes. */
 const adviceMs = 15_000;
@@ -27,7 +28,8 @@ function verdictOf({ cluster, user, problemsError }: Live): readonly [Tone, stri
   if (count !== undefined)
     return [count.tone, count.label, 'The worst come first, each with what follows from it.'];
   const scope = user.Stacks.length > 0 ? 'your stacks or the nodes' : 'the swarm';
-  return ['good', 'All is well', `The leader finds no problem in ${scope}.`];
+  const { tone, label } = swarmState(cluster);
+  return [tone, label, `The leader finds no problem in ${scope}.`];
 }
 
 export function StatusPage(): VNode {
@@ -35,6 +37,7 @@ export function StatusPage(): VNode {
   const { problems } = live.cluster;
   const causes = [Math.floor(live.nowMs / adviceMs), problems.isKnown];
   const { value } = useLoad(get<StatusJson>, '/shoal/v1/status', causes);
+  const unsettled = unsettledServices(live.cluster);
   const [tone, title, text] = verdictOf(live);
   return (
     <>
@@ -44,6 +47,7 @@ export function StatusPage(): VNode {
         <p>{text}</p>
       </div>
       <ProblemCards problems={problems.all} />
+      {unsettled.length > 0 && <Attention services={unsettled} />}
       <Totals />
       <Advice problems={value?.Advice ?? []} />
     </>

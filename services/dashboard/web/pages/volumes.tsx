@@ -11,6 +11,7 @@ import { operationHealth, targetHealth } from '../../model/backups.ts';
 import { capitalized, counted, matches } from '../../model/text.ts';
 import type { Health } from '../../model/tone.ts';
 import {
+  isOfStack,
   isOpen,
   mayBackUp,
   operationText,
@@ -70,13 +71,13 @@ function VolumeState({ volume }: { readonly volume: VolumeRow }): VNode {
 
 interface VolumeTableProps {
   readonly volumes: readonly VolumeRow[];
+  readonly usersOf: ReturnType<typeof volumeUsers>;
   readonly query: string;
   onOpen(opened: Opened): void;
 }
 
-function VolumeTable({ volumes, query, onOpen }: VolumeTableProps): VNode {
-  const { cluster, user } = useLive();
-  const usersOf = volumeUsers(cluster);
+function VolumeTable({ volumes, usersOf, query, onOpen }: VolumeTableProps): VNode {
+  const { user } = useLive();
   const fits = (volume: VolumeRow): boolean =>
     matches(
       query,
@@ -202,7 +203,8 @@ function Operations({
   );
 }
 
-export function VolumesPage(): VNode {
+/** With `stack`, only the table of its volumes. */
+export function Volumes({ stack }: { readonly stack?: string }): VNode {
   const { cluster, nowMs } = useLive();
   const [query, setQuery] = useState('');
   const [opened, setOpened] = useState<Opened | undefined>(undefined);
@@ -215,26 +217,30 @@ export function VolumesPage(): VNode {
   const { value, error } = useLoad(get<VolumesJson>, '/shoal/v1/volumes', causes);
   const { problems } = cluster;
   const backups = status.value?.Volumes ?? [];
+  const usersOf = volumeUsers(cluster);
+  const rows = volumeRows(cluster, { volumes: value?.Volumes ?? [], backups, operations }).filter(
+    (one) => stack === undefined || isOfStack(stack, one.Name, usersOf(one)),
+  );
   return (
     <>
-      <PageHead title="Volumes" note={value ? counted(value.Volumes.length, 'volume') : ''}>
-        <Filter label="Filter volumes" value={query} onChange={setQuery} />
-      </PageHead>
-      <ProblemCards
-        problems={[...problems.ofType('volume'), ...problems.ofType('backup-target')]}
-      />
+      {stack === undefined && (
+        <>
+          <PageHead title="Volumes" note={value ? counted(value.Volumes.length, 'volume') : ''}>
+            <Filter label="Filter volumes" value={query} onChange={setQuery} />
+          </PageHead>
+          <ProblemCards
+            problems={[...problems.ofType('volume'), ...problems.ofType('backup-target')]}
+          />
+        </>
+      )}
       <Notice tone="idle">{value?.Warnings?.join('\n')}</Notice>
       {value === undefined || status.value === undefined ? (
         <Pending error={error ?? status.error} />
       ) : (
         <>
-          <VolumeTable
-            volumes={volumeRows(cluster, { volumes: value.Volumes, backups, operations })}
-            query={query}
-            onOpen={setOpened}
-          />
-          <TargetTable targets={status.value.Targets} />
-          <Operations all={operations} query={query} />
+          <VolumeTable volumes={rows} usersOf={usersOf} query={query} onOpen={setOpened} />
+          {stack === undefined && <TargetTable targets={status.value.Targets} />}
+          {stack === undefined && <Operations all={operations} query={query} />}
         </>
       )}
       {opened && <opened.Dialog volume={opened.volume} onClose={() => setOpened(undefined)} />}

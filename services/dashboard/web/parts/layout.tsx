@@ -33,6 +33,31 @@ export function PageHead({ title, badge, note, children }: HeadProps): VNode {
   );
 }
 
+interface TabsProps {
+  readonly label: string;
+  /** The address without the tab. */
+  readonly page: string;
+  readonly tabs: readonly string[];
+  readonly shown: string;
+}
+
+export function Tabs({ label, page, tabs, shown }: TabsProps): VNode {
+  return (
+    <nav class="tabs" aria-label={label}>
+      {tabs.map((each, at) => (
+        <a
+          key={each}
+          href={`${page}/${each}`}
+          data-key={at + 1}
+          aria-current={each === shown ? 'page' : undefined}
+        >
+          {each}
+        </a>
+      ))}
+    </nav>
+  );
+}
+
 interface FilterProps {
   readonly label: string;
   readonly value: string;

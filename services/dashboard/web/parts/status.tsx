@@ -11,6 +11,10 @@ export interface OfService {
   readonly service: ServiceRow;
 }
 
+export interface OfServices {
+  readonly services: readonly ServiceRow[];
+}
+
 export function Badge({
   label,
   tone,

@@ -4,6 +4,7 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { FieldChangeJson, RevisionJson, RollbackJson } from '#services/api-types/history';
 import { releaseLines } from '#services/service-spec/release-text';
+import { shortDigest } from '../../model/text.ts';
 import { get, post } from '../data/api.ts';
 import { useLoad } from '../data/hooks.ts';
 import { useLive } from '../data/live.ts';
@@ -19,11 +20,7 @@ const causes: Readonly<Record<RevisionJson['Cause'], string>> = {
   'auto-rollback': 'Rolled back automatically',
 };
 
-function shortDigest(text: string): string {
-  return text.replace(/@sha256:(\w{12})\w{52}/, '@$1');
-}
-
-function Changes({ changes }: { readonly changes: readonly FieldChangeJson[] }): VNode {
+export function Changes({ changes }: { readonly changes: readonly FieldChangeJson[] }): VNode {
   return (
     <ul class="changes">
       {changes.map(({ Field, Kind, Old, New }) => (
@@ -39,6 +36,14 @@ function Changes({ changes }: { readonly changes: readonly FieldChangeJson[] }):
       ))}
     </ul>
   );
+}
+
+export function RevisionChanges(
+  revision: Pick<RevisionJson, 'Cause' | 'Changes' | 'Image'>,
+): VNode {
+  if (revision.Cause === 'create' || revision.Changes === null)
+    return <code>{shortDigest(revision.Image)}</code>;
+  return <Changes changes={revision.Changes} />;
 }
 
 function RestoreDialog({
@@ -118,11 +123,7 @@ function Revision({ service, revision }: OfService & { readonly revision: Revisi
             />
           )}
         </div>
-        {Cause === 'create' || revision.Changes === null ? (
-          <code>{shortDigest(revision.Image)}</code>
-        ) : (
-          <Changes changes={revision.Changes} />
-        )}
+        <RevisionChanges {...revision} />
         <Notice tone="warn">{revision.Release?.State === 'aborted' ? '' : revision.Message}</Notice>
         <Notice tone={revision.Release?.State === 'aborted' ? 'warn' : 'idle'}>
           {releaseLines(revision.Release).join('\n')}

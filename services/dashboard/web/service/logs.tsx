@@ -1,4 +1,4 @@
-/** Follows the output of a service or of one task. Scrolling up holds the view. */
+/** Follows the output of a stack, a service or one task. Scrolling up holds the view. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { messageOf } from '#lib/errors';
@@ -6,10 +6,11 @@ import type { Cluster } from '../../model/cluster.ts';
 import { type LogLine, LogParser } from '../../model/log-parser.ts';
 import { taskName } from '../../model/tasks.ts';
 import { matches } from '../../model/text.ts';
+import type { ServiceRow } from '../../overview.ts';
 import { open, readChunks } from '../data/api.ts';
 import { useRedraw, useStream } from '../data/hooks.ts';
 import { useLive } from '../data/live.ts';
-import { Filter, Notice } from '../parts/layout.tsx';
+import { Filter, Notice, type Parent } from '../parts/layout.tsx';
 import { type OfTask, TaskSelect } from './task-select.tsx';
 
 /** The filter searches the kept lines. */
@@ -20,18 +21,24 @@ const endPixels = 24;
 
 const timeFormat = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 
-function useLog({ service, taskId }: OfTask): {
+interface LogSource {
+  /** Of the object in the API. */
+  readonly path: string;
+  /** Empty for the log of one task. */
+  readonly services: readonly ServiceRow[];
+}
+
+function useLog({ path, services }: LogSource): {
   readonly lines: readonly LogLine[];
   readonly error: unknown;
 } {
   const { cluster } = useLive();
-  const path = taskId === '' ? `/services/${service.ID}` : `/tasks/${encodeURIComponent(taskId)}`;
   const kept = useMemo(() => ({ path, lines: [] as LogLine[] }), [path]);
   const redraw = useRedraw();
   const error = useStream(
     async (signal, onOpen) => {
       // The tail counts for each task.
-      const tasks = taskId === '' ? cluster.tasksByService.get(service.ID).length : 1;
+      const tasks = services.flatMap(({ ID }) => cluster.tasksByService.get(ID)).length;
       const tail = Math.ceil(keptLinesMax / Math.max(1, tasks));
       const response = await open(
         `${path}/logs?follow=1&stdout=1&stderr=1&timestamps=1&details=1&tail=${tail}`,
@@ -47,7 +54,8 @@ function useLog({ service, taskId }: OfTask): {
         redraw();
       });
       // The log of a task ends with the task. A daemon that stops ends it too, but also the overview.
-      if (taskId !== '') await new Promise((resolve) => signal.addEventListener('abort', resolve));
+      if (services.length === 0)
+        await new Promise((resolve) => signal.addEventListener('abort', resolve));
     },
     [path, cluster],
   );
@@ -67,7 +75,7 @@ function lineOf(cluster: Cluster, { number, timeMs, taskId, isError, text }: Log
   );
 }
 
-export function Logs(props: OfTask): VNode {
+export function Logs(props: LogSource & Parent): VNode {
   const { cluster } = useLive();
   const { lines, error } = useLog(props);
   const [query, setQuery] = useState('');
@@ -83,7 +91,7 @@ export function Logs(props: OfTask): VNode {
         .map((line) => lineOf(cluster, line)),
     [source, query, cluster],
   );
-  useLayoutEffect(() => setHeld(undefined), [props.taskId]);
+  useLayoutEffect(() => setHeld(undefined), [props.path]);
   useLayoutEffect(() => {
     if (held !== undefined || view.current === null) return;
     view.current.scrollTop = view.current.scrollHeight;
@@ -95,7 +103,7 @@ export function Logs(props: OfTask): VNode {
   return (
     <>
       <div class="row">
-        <TaskSelect {...props} tab="logs" />
+        {props.children}
         <Filter label="Filter lines" value={query} onChange={setQuery} />
         <button
           type="button"
@@ -122,5 +130,14 @@ export function Logs(props: OfTask): VNode {
         )}
       </div>
     </>
+  );
+}
+
+export function ServiceLogs({ service, taskId }: OfTask): VNode {
+  const path = taskId === '' ? `/services/${service.ID}` : `/tasks/${encodeURIComponent(taskId)}`;
+  return (
+    <Logs path={path} services={taskId === '' ? [service] : []}>
+      <TaskSelect service={service} taskId={taskId} tab="logs" />
+    </Logs>
   );
 }

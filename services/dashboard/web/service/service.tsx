@@ -5,17 +5,17 @@ import { rollbackText, serviceHealth } from '../../model/health.ts';
 import { withoutDigest } from '../../model/text.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
-import { RouteLink, ServiceRoutes } from '../pages/routes.tsx';
+import { RouteLinks, ServiceRoutes } from '../pages/routes.tsx';
 import { modeText } from '../pages/services.tsx';
 import { backupFact, useBackups } from '../parts/backups.tsx';
 import { DayCharts } from '../parts/day-charts.tsx';
-import { Facts, NotFound, Notice, PageHead } from '../parts/layout.tsx';
+import { Facts, NotFound, Notice, PageHead, Tabs } from '../parts/layout.tsx';
 import { ProblemCards } from '../parts/problem-list.tsx';
 import { Badge, Due, type OfService, Progress } from '../parts/status.tsx';
 import { TaskTable } from '../parts/task-table.tsx';
 import { ServiceActions } from './actions.tsx';
 import { History } from './history.tsx';
-import { Logs } from './logs.tsx';
+import { ServiceLogs } from './logs.tsx';
 import { Reasons } from './reasons.tsx';
 import { Release } from './release.tsx';
 import { Settings } from './settings.tsx';
@@ -23,8 +23,6 @@ import { TerminalTab } from './terminal.tsx';
 import { Usage } from './usage.tsx';
 
 const tabs = ['tasks', 'logs', 'history', 'usage', 'terminal', 'settings', 'routes'];
-/** The tab of the routes has all of them. */
-const routesMax = 3;
 
 function ServiceFacts({ service }: OfService): VNode {
   const { cluster } = useLive();
@@ -43,16 +41,7 @@ function ServiceFacts({ service }: OfService): VNode {
         'Next run': NextRun && <Due ms={NextRun} />,
         Stack: Stack && <a href={href('stacks', Stack)}>{Stack}</a>,
         Ports: Ports.join(', '),
-        Routes: Routes && (
-          <span class="row links">
-            {Routes.slice(0, routesMax).map((route) => (
-              <RouteLink key={route} route={route} />
-            ))}
-            {Routes.length > routesMax && (
-              <span class="muted">and {Routes.length - routesMax} more</span>
-            )}
-          </span>
-        ),
+        Routes: Routes && <RouteLinks routes={Routes} />,
         Backups: backupFact(
           cluster.problems,
           volumes.filter(({ ServiceName }) => ServiceName === service.Name),
@@ -92,18 +81,7 @@ export function ServicePage({ name, tab, taskId }: ServicePageProps): VNode {
       <Notice tone="idle">{service.Autoscale?.Problem}</Notice>
       <Notice tone="idle">{service.FollowProblem}</Notice>
       {isUnderWay(release) && <Release key={service.ID} service={service} release={release} />}
-      <nav class="tabs" aria-label="Service">
-        {offered.map((each, at) => (
-          <a
-            key={each}
-            href={href('services', name, each)}
-            data-key={at + 1}
-            aria-current={each === shown ? 'page' : undefined}
-          >
-            {each}
-          </a>
-        ))}
-      </nav>
+      <Tabs label="Service" page={href('services', name)} tabs={offered} shown={shown} />
       {shown === 'tasks' && service.UpdateState === 'rollback_completed' && (
         <Notice tone="idle">
           {rollbackText(service)} <a href={href('services', name, 'history')}>See the history</a>
@@ -111,9 +89,9 @@ export function ServicePage({ name, tab, taskId }: ServicePageProps): VNode {
       )}
       {shown === 'tasks' && health.tone !== 'good' && <Reasons service={service} />}
       {shown === 'tasks' && <TaskTable tasks={cluster.tasksByService.get(service.ID)} />}
-      {shown === 'logs' && <Logs service={service} taskId={taskId} />}
+      {shown === 'logs' && <ServiceLogs service={service} taskId={taskId} />}
       {shown === 'history' && <History service={service} />}
-      {shown === 'routes' && <ServiceRoutes service={service} />}
+      {shown === 'routes' && <ServiceRoutes services={[service]} />}
       {shown === 'usage' && (
         <>
           <DayCharts of={`services/${service.ID}`} />

@@ -14,11 +14,12 @@ import { NetworksPage } from '../pages/networks.tsx';
 import { NodePage } from '../pages/node.tsx';
 import { RoutesPage } from '../pages/routes.tsx';
 import { ServicesPage } from '../pages/services.tsx';
-import { StackPage, StacksPage } from '../pages/stacks.tsx';
+import { StacksPage } from '../pages/stacks.tsx';
 import { StatusPage } from '../pages/status.tsx';
-import { VolumesPage } from '../pages/volumes.tsx';
+import { Volumes } from '../pages/volumes.tsx';
 import { NotFound, Notice, type Parent, Pending } from '../parts/layout.tsx';
 import { ServicePage } from '../service/service.tsx';
+import { StackPage } from '../stack/stack.tsx';
 import { useShortcuts } from './keys.tsx';
 import { Brand, Sidebar } from './sidebar.tsx';
 
@@ -40,11 +41,11 @@ function pageOf([section = '', name = '', tab = 'tasks', taskId = '']: readonly 
       return <NodePage id={name} />;
     case 'backups':
     case 'volumes':
-      return <VolumesPage />;
+      return <Volumes />;
     case 'services':
       return name === '' ? <ServicesPage /> : <ServicePage name={name} tab={tab} taskId={taskId} />;
     case 'stacks':
-      return name === '' ? <StacksPage /> : <StackPage name={name} />;
+      return name === '' ? <StacksPage /> : <StackPage name={name} tab={tab} />;
     case 'routes':
       return <RoutesPage />;
     case 'networks':

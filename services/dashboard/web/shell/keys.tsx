@@ -46,7 +46,7 @@ const shortcuts: readonly (readonly [string, string])[] = [
   ['Ctrl K', 'Go to anything'],
   ['/', 'Filter the page'],
   ['j k', 'Next, previous row'],
-  ['1–7', 'Tabs of a service'],
+  ['1–7', 'Tabs of a service or stack'],
   ['s u', 'Scale, update'],
   ['b', 'Roll back'],
   ['Ctrl .', 'Leave the terminal'],

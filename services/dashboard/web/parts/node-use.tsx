@@ -1,0 +1,27 @@
+/** How much of its processors and memory a node uses. */
+import type { VNode } from 'preact';
+import type { NodeUsageJson } from '#services/api-types/usage';
+import { currentUse } from '../../model/usage.ts';
+import { get } from '../data/api.ts';
+import { useLoad } from '../data/hooks.ts';
+import { useLive } from '../data/live.ts';
+
+/** Half the time between two samples of a node. */
+const refreshMs = 30_000;
+
+export function NodeUse({ id }: { readonly id: string }): VNode {
+  const round = Math.floor(useLive().nowMs / refreshMs);
+  const { value } = useLoad(get<NodeUsageJson>, `/shoal/v1/nodes/${id}/usage`, [round]);
+  return (
+    <div class="use detail">
+      {(value ? currentUse(value) : []).map(([name, percent]) => (
+        <div key={name}>
+          {name} {percent}%
+          <span class="bar">
+            <i class="busy" style={{ width: `${percent}%` }} />
+          </span>
+        </div>
+      ))}
+    </div>
+  );
+}

@@ -1,0 +1,99 @@
+/** Shows the plan for the rollback of a stack, and lets the daemon carry it out. */
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import type { RollbackPlanJson } from '#services/api-types/stacks';
+import { capitalized, shellText } from '../../model/text.ts';
+import { post } from '../data/api.ts';
+import type { Warnings } from '../data/changes.ts';
+import { useLoad } from '../data/hooks.ts';
+import { useLive } from '../data/live.ts';
+import { href } from '../data/route.ts';
+import { Action, type Closable, Confirm } from '../parts/dialog.tsx';
+import { Checkbox, Notice, Pending } from '../parts/layout.tsx';
+import { Changes } from '../service/history.tsx';
+
+const options = [
+  { name: 'prune', flag: '--prune', text: 'Remove services that were added since' },
+  { name: 'runJobs', flag: '--run-jobs', text: 'Return jobs, which runs them again' },
+  { name: 'skipRemoved', flag: '--skip-removed', text: 'Go on without removed services' },
+  { name: 'replaceMissing', flag: '--replace-missing', text: 'Find removed objects by name' },
+];
+
+interface Target {
+  readonly stack: string;
+  readonly to: number | undefined;
+}
+
+export function stackPath(stack: string): string {
+  return `/shoal/v1/stacks/${encodeURIComponent(stack)}`;
+}
+
+function Plan({ plan }: { readonly plan: RollbackPlanJson }): VNode {
+  return (
+    <>
+      <Notice tone="warn">{plan.Warnings.map(capitalized).join('\n')}</Notice>
+      {plan.Steps.map((step) => (
+        <div key={`${step.Action} ${step.Name}`} class="step">
+          {capitalized(step.Action)} {step.Kind} <b>{step.Name}</b>
+          <Changes changes={step.Changes ?? []} />
+        </div>
+      ))}
+      {plan.Steps.length === 0 && <p>This changes nothing.</p>}
+      <Notice tone="idle">{plan.Notes.map(capitalized).join('\n')}</Notice>
+    </>
+  );
+}
+
+function RollbackDialog({ stack, to: offered, onClose }: Target & Closable): VNode {
+  // Neither the target nor the plan may change while the user reads them.
+  const [to] = useState(offered);
+  const [attempts, setAttempts] = useState(0);
+  const [checked, setChecked] = useState<Readonly<Record<string, boolean>>>({});
+  const chosen = options.filter(({ name }) => checked[name]);
+  const path = `${stackPath(stack)}/rollback`;
+  const query = `to=${to}${chosen.map(({ name }) => `&${name}=1`).join('')}`;
+  const { value, error } = useLoad((url) => post<RollbackPlanJson>(url), `${path}/plan?${query}`, [
+    attempts,
+  ]);
+  const run = async (): Promise<Warnings> => {
+    await post(`${path}?${query}&plan=${value?.ID}`).finally(() => setAttempts(attempts + 1));
+    location.assign(href('stacks', stack, 'deployments'));
+    return [];
+  };
+  return (
+    <Confirm
+      title={`Roll back ${stack} to deployment ${to}?`}
+      verb="Roll back"
+      isDanger={Boolean(value?.Warnings.length)}
+      isDisabled={!value?.Steps.length}
+      onClose={onClose}
+      command={`shoal stack rollback --to ${to} ${shellText([...chosen.map(({ flag }) => flag), stack])}`}
+      run={run}
+    >
+      {value === undefined ? <Pending error={error} /> : <Plan plan={value} />}
+      <details>
+        <summary>Options</summary>
+        {options.map(({ name, flag, text }) => (
+          <Checkbox
+            key={name}
+            checked={checked[name] === true}
+            onChange={(isOn) => setChecked({ ...checked, [name]: isOn })}
+          >
+            {text} ({flag})
+          </Checkbox>
+        ))}
+      </details>
+    </Confirm>
+  );
+}
+
+/** Draws nothing for a viewer, or without a target. */
+export function RollbackAction({
+  label,
+  ...target
+}: Target & { readonly label: string }): VNode | null {
+  if (useLive().user.Role === 'viewer' || target.to === undefined) return null;
+  return (
+    <Action label={label} dialog={(close) => <RollbackDialog {...target} onClose={close} />} />
+  );
+}
