@@ -14,6 +14,8 @@ export type WatchOutcome = { readonly kind: 'ended' } | ProbeOutcome;
 export interface StartObserver {
   /** The newest assignment. */
   task(): Task;
+  /** How long a container without a health check must last after it has begun to listen. */
+  readonly probationMs: number;
   /** Gets the reason of a long wait, perhaps repeatedly. */
   onWait(reason: Reason): void;
   /** Gets the result of the first health check that counts as failed. A later one may succeed. */

@@ -1,7 +1,9 @@
 /** A task with routes is ready only when it listens. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Task, TaskState } from '#proto/gen/swarm';
+import { durationOfMs } from '#proto/model/time';
 import { type Node, onNode, taskOf } from './testing/node.ts';
 
 const { RUNNING, SHUTDOWN, STARTING } = TaskState;
@@ -86,4 +88,23 @@ test('routes: the container starts again after a reboot → no requests until it
     listen(node, [8080]);
     await node.until('healthy', () => !node.unhealthy.has('a'));
     assert.equal(errorOf(node), '');
+  }));
+
+test('routes: a probation → RUNNING only after it, and no second one after a reboot', () =>
+  onNode(async (node) => {
+    const probationMs = 5_000;
+    const task = { ...routed(8080), probation: durationOfMs(probationMs) };
+    listen(node, [8080]);
+    const startMs = node.clock.monotonic();
+    await node.complete([task]);
+    await node.until('running', () => node.stateOf('a') === RUNNING);
+    assert.ok(node.clock.monotonic() - startMs >= probationMs);
+    await node.change([task], []);
+    listen(node, []);
+    await node.reboot();
+    await untilWaiting(node, /port 8080/);
+    const againMs = node.clock.monotonic();
+    listen(node, [8080]);
+    await node.until('healthy', () => !node.unhealthy.has('a'));
+    assert.ok(node.clock.monotonic() - againMs < probationMs);
   }));

@@ -2,6 +2,7 @@
  * The loop of one task: ask `nextStep`, carry out the step, repeat. If a new assignment requires
  * another step, the running operation is cancelled, so that an outdated task stops at once.
  */
+
 import { once } from 'node:events';
 import { AssertionError } from '#lib/assert';
 import { Backoff } from '#lib/backoff';
@@ -23,7 +24,7 @@ import type { Reason } from '#proto/model/reasons/sentences';
 import { reasonCodeOf, statusFor } from '#proto/model/reasons/task';
 import { restartPolicyOf } from '#proto/model/spec-defaults';
 import { isActive, isTerminal } from '#proto/model/task-state';
-import { timestampOfMs } from '#proto/model/time';
+import { msOfDuration, timestampOfMs } from '#proto/model/time';
 import type { NodeTables } from '../tables/tables.ts';
 import { Monitor } from '../task/monitor.ts';
 import type { ContainerView, HealthView, Step, StepKind, TaskFailure } from '../task/next-step.ts';
@@ -343,7 +344,14 @@ export class Runner {
     const onFailedCheck = (message: string): void => {
       if (this.#status.state === TaskState.STARTING) this.#report(TaskState.STARTING, message);
     };
-    return { task: () => this.#task, onWait: (why) => this.#explainDelay(why), onFailedCheck };
+    // A container that starts again after a reboot has passed its probation.
+    const probation = this.#status.state < TaskState.RUNNING ? this.#task.probation : undefined;
+    return {
+      task: () => this.#task,
+      probationMs: probation ? msOfDuration(probation) : 0,
+      onWait: (why) => this.#explainDelay(why),
+      onFailedCheck,
+    };
   }
 
   /** A shim dies if the daemon crashes in its start. Such a container counts as lost, once. */

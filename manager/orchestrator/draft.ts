@@ -2,6 +2,7 @@
  * A plan under construction: the service and its slots as they will be after the steps so far. The
  * parts of a plan (restart, scale, adopt, update) work on it in turn, without contradictions.
  */
+
 import { assert, must } from '#lib/assert';
 import {
   type Service,
@@ -41,6 +42,8 @@ export class Draft {
   #wakeAtMs = Number.POSITIVE_INFINITY;
   #waitReason: Reason | undefined;
   #spansSlots = false;
+  /** Gets the arguments of `replace`. See `update/probation.ts`. */
+  probationMsOf: (retired: readonly Task[], old: Task | undefined) => number = () => 0;
 
   constructor(info: PlanInput, grouping: Grouping) {
     this.info = info;
@@ -127,7 +130,8 @@ export class Draft {
   ): void {
     const changes = this.#desireAll(retired, to);
     const first = this.#waitReason === undefined && old === undefined ? desired : TaskState.READY;
-    const task = newTask(this.info, this.#service, key, first);
+    const probationMs = this.probationMsOf(retired, old);
+    const task = newTask(this.info, this.#service, key, first, probationMs);
     const replacement = old && TaskReplacement.create({ oldTaskId: old.id });
     changes.push(this.#create(key, replacement ? { ...task, replacement } : task));
     this.#steps.push(changes);

@@ -18,6 +18,7 @@ export function newTask(
   service: Service,
   key: SlotKey,
   desiredState: TaskState,
+  probationMs = 0,
 ): Task {
   const { spec } = service;
   const monitorMs = isUnderWay(service) ? updateConfig(service).monitorMs : 0;
@@ -35,6 +36,7 @@ export function newTask(
     status: TaskStatus.create({ timestamp: timestampOfMs(info.nowMs), message: 'created' }),
     desiredState: desiredState === TaskState.RUNNING ? runState(service) : desiredState,
     jobIteration: service.jobStatus?.jobIteration,
+    probation: probationMs > 0 ? durationOfMs(probationMs) : undefined,
     monitor: monitorMs > 0 ? durationOfMs(monitorMs) : undefined,
   });
 }

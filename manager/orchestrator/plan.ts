@@ -50,7 +50,9 @@ export type ServicePatch = Partial<
   >
 >;
 
-export type Adoption = Partial<Pick<Task, 'spec' | 'endpoint' | 'routePorts' | 'replacement'>>;
+export type Adoption = Partial<
+  Pick<Task, 'spec' | 'endpoint' | 'routePorts' | 'replacement' | 'probation'>
+>;
 
 export type Change =
   | { readonly kind: 'create-task'; readonly task: Task }

@@ -4078,6 +4078,8 @@ export interface Task {
   readonly localVolumes: TaskVolumes | undefined;
   /** Shoal only. Set if an update monitors the task: its node reports once more when the task has run for this long. */
   readonly monitor: Duration | undefined;
+  /** Shoal only. A task with routes and without a health check is STARTING for this long after it has begun to listen. Nodes before version 0.5.0 ignore it. */
+  readonly probation: Duration | undefined;
   /** Shoal only. Why the task must leave its node, which no longer meets its constraints or reservations. The API shows such a task as rejected once it has been shut down. */
   readonly eviction: string;
   /** Shoal only. The ports on which the task serves routes, by `HOST` or `HOST/PATH`. */

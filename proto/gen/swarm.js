@@ -11177,7 +11177,7 @@ export function readEndpointVirtualIP(r, end) {
 export const EndpointVirtualIP = messageType('docker.swarmkit.v1.Endpoint.VirtualIP', createEndpointVirtualIP, writeEndpointVirtualIP, readEndpointVirtualIP);
 
 export function createTask(init) {
-  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: emptyList, endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: emptyList, jobIteration: undefined, volumes: emptyList, hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, eviction: '', routePorts: emptyMap, departure: undefined, stoppedFor: '', replacement: undefined, ...init };
+  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: emptyList, endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: emptyList, jobIteration: undefined, volumes: emptyList, hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, probation: undefined, eviction: '', routePorts: emptyMap, departure: undefined, stoppedFor: '', replacement: undefined, ...init };
 }
 export function writeTask(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -11201,6 +11201,7 @@ export function writeTask(m, w) {
   if (m.isLost !== false) w.uint32(8088).bool(m.isLost);
   if (m.localVolumes !== undefined) writeTaskVolumes(m.localVolumes, w.uint32(8162).fork()).ldelim();
   if (m.monitor !== undefined) writeDuration(m.monitor, w.uint32(8642).fork()).ldelim();
+  if (m.probation !== undefined) writeDuration(m.probation, w.uint32(8650).fork()).ldelim();
   if (m.eviction !== '') w.uint32(8722).string(m.eviction);
   if (m.routePorts !== emptyMap) for (const k of globalThis.Object.keys(m.routePorts)) {
     w.uint32(8802).fork().uint32(10).string(k);
@@ -11299,6 +11300,10 @@ export function readTask(r, end) {
       }
       case 1080: {
         m.monitor = readDuration(r, readEnd(r));
+        break;
+      }
+      case 1081: {
+        m.probation = readDuration(r, readEnd(r));
         break;
       }
       case 1090: {

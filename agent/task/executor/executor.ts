@@ -3,7 +3,7 @@
  * container. Every operation can be repeated; it keeps what exists already.
  */
 
-import { type Clock, pause, within } from '#lib/clock';
+import { type Clock, pause, sleep, within } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
@@ -281,6 +281,9 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     if (outcome.kind !== 'healthy' || !isStarting || !hasRoutes(starting.task())) return outcome;
     const view = viewOf(await this.#deps.runtime.containers.inspect(id));
     if (view.kind !== 'running') return { kind: 'ended' };
+    await untilListening(view.pid, starting, this.#deps, signal);
+    if (check !== undefined || starting.probationMs === 0) return outcome;
+    await sleep(this.#deps.clock, starting.probationMs, signal);
     await untilListening(view.pid, starting, this.#deps, signal);
     return outcome;
   }

@@ -18,11 +18,13 @@ import { restartTasks, startHeldTasks } from '../restart/restart.ts';
 import type { SlotKey } from '../slot.ts';
 import { isLost, mustDrain } from '../task.ts';
 import { adoptSpec } from '../update/adopt.ts';
+import { useProbations } from '../update/probation.ts';
 import { rollOut } from '../update/roll-out.ts';
 import { stopFailedUpdate } from '../update/update.ts';
 
 export function planGlobal(info: PlanInput): Plan {
   const draft = new Draft(info, 'by-node');
+  useProbations(draft);
   checkDependencies(draft);
   adoptSpec(draft);
   if (draft.service.earlierRevision !== undefined) {

@@ -14,6 +14,7 @@ import { holdRelease } from '../release/hold.ts';
 import { keepReplicas, retireDiscarded } from '../release/sides.ts';
 import { restartTasks, startHeldTasks } from '../restart/restart.ts';
 import { adoptSpec } from '../update/adopt.ts';
+import { useProbations } from '../update/probation.ts';
 import { rollOut } from '../update/roll-out.ts';
 import { stopFailedUpdate } from '../update/update.ts';
 import { advanceDrains } from './drain.ts';
@@ -22,6 +23,7 @@ import { scale } from './scale.ts';
 
 export function planReplicated(info: PlanInput): Plan {
   const draft = new Draft(info, 'by-number');
+  useProbations(draft);
   checkDependencies(draft);
   if (abortFailedRelease(draft)) return draft.finish();
   retireDiscarded(draft);

@@ -1,10 +1,12 @@
 /** Gives up a start-first order that Shoal has chosen, in the slots where it would wait for ever. */
+
 import { TaskState } from '#proto/gen/swarm';
 import { isBlockedByOldTask } from '#proto/model/reasons/task';
 import type { Draft } from '../draft.ts';
 import { activeTasks, type SlotKey } from '../slot.ts';
 import { mayStopFirst } from './config.ts';
 import { isDirty } from './dirty.ts';
+import { tasksAtRisk } from './probation.ts';
 import { isPaused, stoppedFirst } from './status.ts';
 
 /**
@@ -23,6 +25,8 @@ export function makeRoom(draft: Draft, key: SlotKey): void {
     return;
   }
   draft.setDesired(old, TaskState.SHUTDOWN);
+  const isLast = tasksAtRisk(draft).length <= old.length;
+  if (isLast && next.probation !== undefined) draft.adopt(next, { probation: undefined });
   const { updateStatus } = draft.service;
   if (updateStatus !== undefined) draft.patchService(stoppedFirst(updateStatus));
 }
