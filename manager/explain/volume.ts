@@ -1,7 +1,7 @@
 /** Explains a task that waits for its data, with the ways to the data and those without it. */
 import { readHomes } from '#manager/scheduler/volumes/homes';
 import { recoveryOf } from '#manager/scheduler/volumes/recovery';
-import type { AwaitedVolume } from '#manager/scheduler/volumes/volume-plan';
+import { type AwaitedVolume, isFolder } from '#manager/scheduler/volumes/volume-plan';
 import {
   type Node,
   NodeRole,
@@ -51,6 +51,10 @@ export function explainVolume(
   const label = settings.volumesAway.name;
   const isOwn = task.spec?.container?.labels[label] !== undefined;
   const flags = [isOwn ? '--container-label-add' : '--label-add', `${label}=move`];
+  if (isFolder(name)) {
+    const leave = updateHint(scope, 'Start elsewhere, without the files of the folder', ...flags);
+    return { ...finding, hints: [...hints, leave] };
+  }
   const without = [
     hint('Start without the data of the volume', 'volume', 'abandon', name, '--from', hostname),
     updateHint(scope, 'Do so whenever its node cannot run the task', ...flags),

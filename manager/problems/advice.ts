@@ -6,6 +6,7 @@ import { type Hint, hint } from '#manager/explain/finding';
 import { hasUnknownResult } from '#manager/orchestrator/depends-on/conditions';
 import { serviceVolumes } from '#manager/scheduler/volumes/inventory';
 import type { ReadTx } from '#manager/store/types';
+import { splitOf } from '#manager/volumes/split';
 import { type Node, type Problem, ProblemSeverity } from '#proto/gen/swarm';
 import { secretNameOf, swarmLabels } from '#proto/model/alerts/records';
 import {
@@ -21,6 +22,7 @@ import type { AdviceKind } from '#proto/model/problem-kinds';
 import { isJob } from '#proto/model/revision/iteration';
 import { lostExitCode } from '#proto/model/runtimes';
 import { settings } from '#proto/model/settings/table';
+import { splitRemedy } from '#proto/model/volumes/split';
 import { isRetired, type Voter } from './nodes.ts';
 import { ofNode, ofService, type ProblemObject, problemOf, theSwarm } from './symptom.ts';
 
@@ -63,6 +65,15 @@ function aboutVolumes(view: ReadTx): Problem[] {
         : `volume ${first} and ${others.length} more have`;
     const help = hint(`Give the volume the label ${settings.backupSchedule.name}`);
     return advice('no-backup', ofService(service), `${names} no scheduled backup`, help);
+  });
+}
+
+function aboutSplitData(view: ReadTx): Problem[] {
+  return view.service.all().flatMap((service) => {
+    const split = splitOf(view, service);
+    if (split === undefined) return [];
+    const help = hint(`Keep the files on one node only; ${splitRemedy(split.mount)}`);
+    return advice('split-data', ofService(service), split.cause, help);
   });
 }
 
@@ -125,6 +136,7 @@ export function adviceOf(view: ReadTx, voters: readonly Voter[]): Problem[] {
     ...view.node.all().flatMap(aboutNode),
     ...aboutClashes(view),
     ...aboutVolumes(view),
+    ...aboutSplitData(view),
     ...aboutResults(view),
     ...aboutSignatures(view),
   ];

@@ -15,7 +15,7 @@ import { hasEnded, isActive } from '#manager/orchestrator/task';
 import { isRollback } from '#manager/orchestrator/update/config';
 import { isPaused, isUnderWay } from '#manager/orchestrator/update/status';
 import { readHomes } from '#manager/scheduler/volumes/homes';
-import { awaitedVolume } from '#manager/scheduler/volumes/volume-plan';
+import { awaitedVolume, isFolder } from '#manager/scheduler/volumes/volume-plan';
 import { slotKey } from '#manager/store/types';
 import {
   NodeStatusState,
@@ -66,7 +66,9 @@ const intervalMsMin = minuteMs;
 
 /** The nodes that have the task's data or, without any, that ran its replica last. */
 function nodesOf({ view }: Scope, task: Task): readonly string[] {
-  if (awaitedVolume(task))
+  const awaited = awaitedVolume(task);
+  if (awaited && isFolder(awaited.name)) return [awaited.nodeId];
+  if (awaited)
     return readHomes(view)
       .recordOf(task)
       .places.map((one) => one.nodeId);

@@ -31,7 +31,10 @@ export function isAbandoned(task: Task): boolean {
 /** The service's labels for tasks that wait for the node with their volumes. */
 function movesOf(service: Service | undefined): string {
   const labels = service?.spec?.annotations?.labels;
-  return `${labels?.[settings.volumesAway.name]} ${labels?.[settings.volumesDrain.name]}`;
+  const { volumesAway, volumesDrain, volumesTogether, volumesShared } = settings;
+  return [volumesAway, volumesDrain, volumesTogether, volumesShared]
+    .map(({ name }) => labels?.[name])
+    .join(' ');
 }
 
 /** The resources that decide whether and where a task may start with a volume. */
@@ -47,11 +50,26 @@ export class Mirror {
   readonly abandoned = new Map<string, Task>();
   /** Set when a task was added or resources may have become free. The scheduler clears it. */
   hasWork = true;
+  readonly #removedServices = new Set<string>();
 
   constructor(view: ReadTx) {
     this.nodes.setSignatureRules(rulesIn(view));
     for (const node of view.node.all()) this.nodes.setNode(node);
-    for (const task of view.task.all()) this.#setTask(task);
+    for (const task of view.task.all()) {
+      this.#setTask(task);
+      if (task.serviceId !== '' && !view.service.get(task.serviceId))
+        this.#removedServices.add(task.serviceId);
+    }
+  }
+
+  /** The ids of the removed services that still have tasks. */
+  removedServices(view: ReadTx): ReadonlySet<string> {
+    for (const id of this.#removedServices) {
+      // A takeover can bring a service back under its id.
+      const isOver = view.service.get(id) || view.task.where('service', id).length === 0;
+      if (isOver) this.#removedServices.delete(id);
+    }
+    return this.#removedServices;
   }
 
   follow(commit: Commit, now: number): void {
@@ -78,6 +96,8 @@ export class Mirror {
       this.nodes.setSignatureRules(rulesOf(change.object));
       // The policy may allow more now.
       this.hasWork = true;
+    } else if (change.table === 'service' && change.kind === 'remove') {
+      this.#removedServices.add(change.object.id);
     } else if (change.table === 'service' && movesOf(change.previous) !== movesOf(change.object)) {
       this.hasWork = true;
     }

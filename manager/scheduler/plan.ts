@@ -3,11 +3,13 @@
  * Tasks of one service revision with the same requirements are placed as a group. Each
  * assignment is counted in the node set at once, so that the next decision sees it.
  */
+
 import { groupBy } from '#lib/collections';
 import type { Task } from '#proto/gen/swarm';
 import { isRouted } from '#proto/model/edge/routes';
 import { neededBy, policyObjection } from '#proto/model/host-access/policy';
 import type { Permission } from '#proto/model/settings/table';
+import { localDataOf, staysTogether } from '#proto/model/volumes/local-data';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import type { Group } from './candidates.ts';
 import { assign, type Decision } from './decision.ts';
@@ -18,8 +20,11 @@ import { Pipeline } from './pipeline.ts';
 import { inheritsRoom, notePredecessors } from './predecessors.ts';
 import { planReplacements } from './replacements.ts';
 import { makePicker } from './spread.ts';
+import { planByFolder } from './volumes/folder-plan.ts';
 import { type Homes, noHomes } from './volumes/homes.ts';
 import { keepsRoom, withKeptRoom } from './volumes/kept-room.ts';
+import type { RemovedWriters } from './volumes/removed-writers.ts';
+import { joinOtherService, planTogether } from './volumes/together.ts';
 import { planByVolumes, waitForOperation } from './volumes/volume-plan.ts';
 
 /** The revision of the task's service, or the task's id if it has no service. */
@@ -64,12 +69,24 @@ function planGroup(
   if (first === undefined) return [];
   const pipeline = new Pipeline(first, { holds: homes.holds });
   const group = { serviceId: first.serviceId, revision: revisionOf(first), now };
+  const input = { group, pipeline, nodes, homes };
+  const spec = homes.specOf(first);
+  const hasData = localDataOf(first.spec, spec).length > 0;
+  const isTogether = hasData && staysTogether(spec);
+  const byData = (task: Task): Decision | undefined =>
+    planByFolder(task, input) ?? (isTogether ? joinOtherService(task, input) : undefined);
   const planFree = (tasks: readonly Task[]): Decision[] => {
-    const { decisions, left } = planByFormerNodes(tasks, formerNodes, pipeline, nodes);
-    return [...decisions, ...planAnywhere(left, group, pipeline, nodes)];
+    const tied = hasData ? tasks.flatMap((task) => byData(task) ?? []) : [];
+    const decided = new Set(tied.map(({ task }) => task));
+    const free = tasks.filter((task) => !decided.has(task));
+    const { decisions, left } = planByFormerNodes(free, formerNodes, pipeline, nodes);
+    return [...tied, ...decisions, ...planAnywhere(left, group, pipeline, nodes)];
   };
-  if (nodeBoundSources(first.spec).length === 0) return planFree(all);
-  return planByVolumes(all, { group, pipeline, nodes, homes }, planFree);
+  const plan = (tasks: readonly Task[]): Decision[] =>
+    nodeBoundSources(first.spec).length === 0
+      ? planFree(tasks)
+      : planByVolumes(tasks, input, planFree);
+  return isTogether ? all.flatMap((task) => planTogether(task, input) ?? plan([task])) : plan(all);
 }
 
 function planAnywhere(
@@ -98,7 +115,7 @@ function planAnywhere(
 
 /**
  * Decides about all `pending` tasks. `now` is in ms and determines which failures are recent.
- * `homes` is asked only about tasks with volumes. `allowed` is the cluster's policy.
+ * `allowed` is the cluster's policy.
  */
 export function planSchedule(
   pending: Iterable<Task>,
@@ -108,14 +125,17 @@ export function planSchedule(
   allowed: readonly Permission[] = [],
   formerNodes: FormerNodes = () => undefined,
   outgoing: Outgoing = () => [],
+  removedWriters: RemovedWriters = () => undefined,
 ): Decision[] {
   const place = (tasks: readonly Task[]): Decision[] => {
     const decisions: Decision[] = [];
     const unplaced: Task[] = [];
     for (const task of tasks) {
       const detail = policyObjection(neededBy(task.spec?.container?.labels), allowed);
+      const held = removedWriters(task);
       if (detail !== undefined)
         decisions.push({ kind: 'explain', task, reason: { code: 'policy', detail } });
+      else if (held !== undefined) decisions.push(held);
       else if (task.nodeId !== '') decisions.push(planPreassigned(task, nodes, homes));
       else unplaced.push(task);
     }

@@ -25,7 +25,7 @@ function slotOf({ serviceId, slot, nodeId }: Task): string {
 }
 
 /** The node without some of its tasks. Unless it is down, it counts as ready: it will be soon. */
-function without(info: NodeInfo, leaves: (task: Task) => boolean): NodeInfo {
+export function without(info: NodeInfo, leaves: (task: Task) => boolean): NodeInfo {
   const { node } = info;
   const { DOWN, READY } = NodeStatusState;
   const status =

@@ -37,6 +37,7 @@ import { Portions } from './portions.ts';
 import { mayStay, readHomes } from './volumes/homes.ts';
 import { VolumeKeeper } from './volumes/keeper.ts';
 import { claimVolumes } from './volumes/records.ts';
+import { readRemovedWriters } from './volumes/removed-writers.ts';
 
 export interface SchedulerDeps {
   readonly store: Store;
@@ -98,6 +99,7 @@ export class Scheduler implements Planner {
             allowedIn(view),
             readFormerNodes(view),
             readOutgoing(view),
+            readRemovedWriters(view, mirror.removedServices(view)),
           )
         : [];
     if (decisions.length > 0) endTiming?.({});

@@ -25,6 +25,7 @@ import { settings } from './settings/table.ts';
 import type { Ability, KindWith } from './stored/kinds.ts';
 import type { ResourceView } from './stored/stored-kind.ts';
 import { isTakingOver } from './takeover.ts';
+import { staysTogether } from './volumes/local-data.ts';
 import { openOperations } from './volumes/operations.ts';
 import { trackedVolumes } from './volumes/tracked.ts';
 
@@ -125,11 +126,12 @@ const abilities: { readonly [Name in Ability]: Row<Name> } = {
         ': its version does not know --acme-dns cloudflare, and would renew no certificate',
     },
   },
-  // Such a leader would give new nodes blocks of the default range, which the machines may use.
+  // Such a leader would give new nodes blocks of the default range, which the machines may use, and
+  // spread the replicas that must stay with one volume.
   knowsGatewayRange: {
     olderVersion: 'a version before 0.5.0',
     isLackedBy: ({ description }) => description !== undefined && !description.knowsGatewayRange,
-    features: {},
+    features: { 'replicas that stay together': staysTogether },
     obstacles: {
       range: (view) =>
         gatewayRangeOf(view) !== defaultGatewayRange &&

@@ -59,6 +59,8 @@ export const adviceKinds = {
   'few-managers': 'the swarm has fewer than three managers',
   'no-alerts': 'the swarm has no [receiver of alerts](alerts.md)',
   'no-backup': 'a service writes to a volume that has no scheduled backup',
+  'split-data':
+    'replicas have [different files](volumes.md#replicas-that-share-files) in a volume or folder',
   'node-retired': 'a worker is drained and down',
   'reboot-required': 'a node needs a reboot after an update',
   'address-clash': 'a machine uses other [addresses of the swarm](networks.md#addresses)',

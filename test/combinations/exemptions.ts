@@ -56,7 +56,6 @@ export const exemptions: Readonly<Record<string, readonly (keyof typeof settings
     'backupService',
   ],
   'it changes what a container has, and narrows its nodes at most as a constraint does': [
-    'volumesTogether',
     'secretEnv',
     'runtime',
     'privileged',

@@ -14,13 +14,19 @@ export function allowedNodes({ placement }: Combination, nodes: readonly Machine
   return nodes.filter(({ isManager }) => isManager === (placement === 'manager'));
 }
 
-function fillsNode({ port, placement, reservation }: Combination): boolean {
+export function fillsNode({ port, placement, reservation }: Combination): boolean {
   return port === 'host' || placement === 'one per node' || reservation === 'most of a node';
+}
+
+export function isTogether({ mount }: Combination): boolean {
+  return mount === 'volume of all replicas';
 }
 
 /** Whether a replica waits for the node that has its data. */
 export function isTied({ mount }: Combination): boolean {
-  return mount === 'volume' || mount === 'volume per slot' || mount === 'read-only volume';
+  return ['volume', 'volume per slot', 'read-only volume', 'volume of all replicas'].includes(
+    mount,
+  );
 }
 
 /** Whether all replicas mount one name, so that no node can take a second copy of it. */
@@ -31,6 +37,7 @@ export function sharesVolume({ mount }: Combination): boolean {
 /** The number of tasks that can run at once. */
 export function roomOn(combination: Combination, nodes: readonly Machine[]): number {
   const { length } = allowedNodes(combination, nodes);
+  if (isTogether(combination) && fillsNode(combination)) return Math.min(1, length);
   if (isGlobal(combination) || fillsNode(combination) || length === 0) return length;
   return Number.POSITIVE_INFINITY;
 }
@@ -49,6 +56,8 @@ export function mayLackRoom(
   if (isGlobal(combination)) return order === 'start-first';
   // Old tasks may lie anyhow, and each counts against the limit of its node.
   if (change === 'new settings' && combination.placement === 'one per node') return true;
+  const keepsFolder = combination.mount === 'bind' && replicas === 1;
+  if (keepsFolder && (order === 'start-first' || release !== 'none')) return true;
   const spare = roomOn(combination, nodes) - replicas;
   if (change !== 'rollback' && release !== 'none') {
     return spare < (release === 'blue-green' ? replicas : Math.ceil(replicas / 2));

@@ -2,7 +2,8 @@
  * What users do with a service. Each combination lives through all of it, so each triple of two
  * settings and an action occurs, too. The services of one swarm take each step together.
  */
-import { allowedNodes, type Change, isTied, roomOn, sharesVolume } from './room.ts';
+import { isDataPath } from '#proto/model/volumes/data-mounts';
+import { allowedNodes, type Change, fillsNode, isTied, roomOn, sharesVolume } from './room.ts';
 import { allOf, type Expectation, isUpdating, listed, runningOf, type Subject } from './subject.ts';
 import { type Availability, broken, type Seen, type Swarm } from './swarm.ts';
 import { baseOf, defaults, isGlobal, isJob, table } from './table.ts';
@@ -36,6 +37,23 @@ async function update(subject: Subject, change: Change = 'update'): Promise<void
   if (subject.combination.dependency === 'completed') await subject.deployBase();
   if (!(await subject.begin(subject.version, change))) await subject.makeRoom();
   await subject.finish(change);
+}
+
+/** Replicas stay with the files of their bind mounts if their nodes have room. */
+async function updateInPlace(subject: Subject): Promise<void> {
+  const { combination, swarm, name, setting } = subject;
+  const places = (seen: Seen): string =>
+    runningOf(seen)
+      .map(({ slot, node }) => `${slot}@${node}`)
+      .sort()
+      .join();
+  const before = places(await swarm.see(name));
+  await update(subject);
+  if (combination.mount !== 'bind' || !isDataPath(setting.directory) || fillsNode(combination))
+    return;
+  await subject.expect('the replicas keep their folders', (seen) =>
+    places(seen) === before ? undefined : `they were at ${before}`,
+  );
 }
 
 /** Like an update, the restarts wait for a replica that fits nowhere, so the user scales down. */
@@ -91,7 +109,15 @@ function failureOf(subject: Subject): Expectation {
   if (combination.release !== 'none' || combination.failure === 'rollback') {
     return allOf(state('rollback_completed'), subject.runs(), listed);
   }
-  return allOf(state(combination.failure === 'pause' ? 'paused' : 'completed'), listed);
+  const mustServe =
+    combination.route === 'route' &&
+    combination.health === 'none' &&
+    combination.order === 'start-first';
+  const serves: Expectation = (seen) => {
+    const old = runningOf(seen).filter((it) => it.isWanted && it.version === subject.version);
+    return mustServe && old.length < subject.fitting() ? 'an old task was stopped' : undefined;
+  };
+  return allOf(state(combination.failure === 'pause' ? 'paused' : 'completed'), listed, serves);
 }
 
 /** The failure action applies, and the next good version repairs the service. */
@@ -211,7 +237,7 @@ async function remove(subject: Subject): Promise<void> {
 export const actions = {
   create: forEach(create),
   scale: forEach(scale),
-  update: forEach((subject) => update(subject)),
+  update: forEach(updateInPlace),
   'change the settings': forEach(changeSettings),
   'update a dependency': forEach(updateBase),
   'fail an update': forEach(failUpdate),

@@ -1,7 +1,15 @@
 /** A service with one combination of settings, and what its user may expect after each command. */
 
 import type { ServiceSpec } from '#proto/gen/swarm';
-import { allowedNodes, type Change, isTied, type Machine, mayLackRoom, roomOn } from './room.ts';
+import {
+  allowedNodes,
+  type Change,
+  isTied,
+  isTogether,
+  type Machine,
+  mayLackRoom,
+  roomOn,
+} from './room.ts';
 import { broken, type Seen, type SeenTask, type Swarm } from './swarm.ts';
 import {
   baseOf,
@@ -120,6 +128,8 @@ export class Subject {
       const homes = isTied(this.combination) ? this.homes : undefined;
       const stray = running.find(({ slot, node }) => (homes?.get(slot) ?? node) !== node);
       if (stray !== undefined) return `replica ${stray.slot} runs without its data`;
+      const nodes = new Set(running.map(({ node }) => node));
+      if (isTogether(this.combination) && nodes.size > 1) return 'the replicas run apart';
       return count < wanted ? listed(seen) : undefined;
     };
   }

@@ -39,6 +39,7 @@ export const table = {
     'volume per slot',
     'read-only volume',
     'volume that may be left',
+    'volume of all replicas',
     'anonymous volume',
     'bind',
     'tmpfs',
@@ -142,6 +143,7 @@ function mountsOf({ mount }: Combination, { name, directory }: Setting): Mount[]
     'volume per slot': { ...volume, source: `${name}-{{.Task.Slot}}` },
     'read-only volume': { ...volume, readonly: true },
     'volume that may be left': volume,
+    'volume of all replicas': volume,
     'anonymous volume': { ...volume, source: '' },
     bind: { type: MountType.BIND, source: directory },
     tmpfs: { type: MountType.TMPFS },
@@ -161,6 +163,7 @@ function labelsOf(combination: Combination, setting: Setting): Record<string, st
   const { mount, route, release, dependency } = combination;
   const labels: Record<string, string> = {};
   if (mount === 'volume that may be left') labels['shoal.volumes.away'] = 'move';
+  if (mount === 'volume of all replicas') labels['shoal.volumes.together'] = 'true';
   if (route === 'route') labels['shoal.route'] = `${routeHostOf(setting)}:80`;
   if (release !== 'none') {
     const steps = { timed: '50%:1s', manual: '50%:manual', 'blue-green': 'blue-green' };

@@ -6,6 +6,7 @@
 import { must } from '#lib/assert';
 import { isShoalError, type ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/store/types';
+import { refuseSplitData } from '#manager/volumes/split';
 import type { Service, ServiceSpec } from '#proto/gen/swarm';
 import { addedNeeds, requireOfManagers } from '#proto/model/manager-abilities';
 import { openRelease } from '#proto/model/release/release';
@@ -113,6 +114,11 @@ const rules = {
     field: `${container}.Mounts`,
     check: ({ view, spec, stored }) => refuseChangedVolumeOptions(view, spec, stored?.spec),
     on: { create, update, restore, rollback, importing: unreported, sync: unreported },
+  },
+  splitData: {
+    field: `Labels.${settings.volumesTogether.name}`,
+    check: ({ view, spec, stored }) => refuseSplitData(view, spec, stored),
+    on: { create, update, restore, rollback: unlessAbort, importing: unreported, sync: unreported },
   },
   backupTarget: {
     field: `${container}.Mounts`,

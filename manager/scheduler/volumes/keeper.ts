@@ -3,6 +3,7 @@
  * of tasks that a leader of an older version has assigned, follows machines that have joined again,
  * and removes records that are of no use.
  */
+
 import type { Planner } from '#manager/loop/leader-loop';
 import { checkCost } from '#manager/loop/leader-loop';
 import type { Change, Commit, ReadTx, Store, WriteTx } from '#manager/store/types';
@@ -10,11 +11,15 @@ import {
   NodeStatusState,
   type ReplicaVolumes,
   type Resource,
+  type Service,
   type Task,
   TaskState,
   type VolumePlace,
 } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
+import { settings } from '#proto/model/settings/table';
+import { hasSameTopic } from '#proto/model/settings/validate';
+import type { StoredKind } from '#proto/model/stored/stored-kind';
 import { observedState } from '#proto/model/task-state';
 import { unapprovedVolumes } from '#proto/model/volumes/approval';
 import {
@@ -24,12 +29,14 @@ import {
 } from '#proto/model/volumes/replica-volumes';
 import { isActive } from '../node-info.ts';
 import { claim, lateReset } from './claim.ts';
+import { folderKeyOf, recordFolders, replicaFolders } from './folders.ts';
 import { Heirs, inherit } from './heirs.ts';
 import { mayHaveData, type NodeLookup } from './places.ts';
 import {
   allRecords,
   currentRecord,
   isSlot,
+  newestFirst,
   putRecord,
   replicaOf,
   storedRecord,
@@ -51,6 +58,8 @@ export class VolumeKeeper implements Planner {
   readonly #store: Store;
   /** By the id of the record. */
   readonly #checks = new Map<string, Check>();
+  /** By the key of a record of folders: a task of its replica that has changed. */
+  readonly #withFolders = new Map<string, Task>();
   /** Nodes that are gone or back, or whose volumes have changed. */
   readonly #nodeIds = new Set<string>();
   /** Ids of resources to remove. */
@@ -63,13 +72,23 @@ export class VolumeKeeper implements Planner {
   follow({ changes }: Commit): boolean {
     for (const change of changes) {
       if (change.table === 'task') this.#noteTask(change.object);
+      else if (change.table === 'service') this.#noteService(change.object, change.previous);
       else if (change.table === 'node' && changesVolumes(change))
         this.#nodeIds.add(change.object.id);
     }
-    return this.#checks.size > 0 || this.#nodeIds.size > 0;
+    return this.#checks.size > 0 || this.#withFolders.size > 0 || this.#nodeIds.size > 0;
+  }
+
+  /** The labels decide which records of folders a service has. */
+  #noteService({ id, spec }: Service, previous: Service | undefined): void {
+    const [labels, before] = [spec?.annotations?.labels, previous?.spec?.annotations?.labels];
+    if (hasSameTopic(settings.volumesTogether, labels, before)) return;
+    for (const task of this.#store.view.task.where('service', id)) this.#noteTask(task);
   }
 
   #noteTask(task: Task): void {
+    const ofFolders = task.nodeId === '' ? undefined : folderKeyOf(this.#store.view, task);
+    if (ofFolders !== undefined) this.#withFolders.set(replicaVolumesKey(ofFolders), task);
     const key = task.nodeId === '' ? undefined : replicaOf(this.#store.view, task);
     if (key !== undefined)
       this.#checks.set(replicaVolumesKey(key), { key, serviceId: task.serviceId });
@@ -93,7 +112,7 @@ export class VolumeKeeper implements Planner {
   }
 
   get hasWork(): boolean {
-    return this.#checks.size > 0 || this.#surplus.length > 0;
+    return this.#checks.size > 0 || this.#withFolders.size > 0 || this.#surplus.length > 0;
   }
 
   fill(tx: WriteTx, changesMax: number): void {
@@ -103,6 +122,12 @@ export class VolumeKeeper implements Planner {
       return;
     }
     let left = changesMax;
+    for (const [id, task] of this.#withFolders) {
+      this.#withFolders.delete(id);
+      recordFolders(tx, task);
+      left -= checkCost;
+      if (left <= 0) return;
+    }
     const heirs = new Heirs(tx);
     for (const [id, check] of this.#checks) {
       this.#checks.delete(id);
@@ -168,16 +193,18 @@ function surplusResources(view: ReadTx): string[] {
     const serviceId = id.slice(unapprovedVolumes.idOf('').length);
     return !view.service.get(serviceId) && view.task.where('service', serviceId).length === 0;
   });
-  const orphans = replicaVolumes
-    .resources(view)
-    .filter((one) => view.service.where('name', replicaVolumes.of(one).serviceName).length === 0)
-    .sort((a, b) => (b.meta?.version?.index ?? 0) - (a.meta?.version?.index ?? 0));
+  const orphansOf = (kind: StoredKind<ReplicaVolumes>): Resource[] =>
+    newestFirst(kind.resources(view)).filter(
+      (one) => view.service.where('name', kind.of(one).serviceName).length === 0,
+    );
+  const orphans = orphansOf(replicaVolumes);
   const hasData = (resource: Resource): boolean =>
     replicaVolumes
       .of(resource)
       .places.some((place) => mayHaveData(place, (id) => view.node.get(id)));
   return [
     ...approvals,
+    ...orphansOf(replicaFolders).slice(orphansMax),
     ...orphans.filter(hasData).slice(orphansMax),
     ...orphans.filter((resource) => !hasData(resource)).slice(emptyOrphansMax),
   ].map(({ id }) => id);

@@ -46,7 +46,7 @@ function mayHaveRun(task: Task): boolean {
 }
 
 /** A held task has a container, too, and may be stopped before its start. */
-function hasSurelyRun(task: Task): boolean {
+export function hasSurelyRun(task: Task): boolean {
   const state = observedState(task);
   return state === TaskState.FAILED || (state >= TaskState.STARTING && state <= TaskState.COMPLETE);
 }

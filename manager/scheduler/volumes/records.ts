@@ -6,6 +6,7 @@ import {
   type Node,
   NodeStatusState,
   ReplicaVolumes,
+  type Resource,
   type Task,
   TaskVolumes,
   VolumePlaceState,
@@ -26,6 +27,7 @@ import { reportedVolume } from '#proto/model/volumes/report';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { mountedNames } from '#proto/model/volumes/users';
 import { claim } from './claim.ts';
+import { folderNote } from './folders.ts';
 import { learn } from './learn.ts';
 
 /** Undefined for a task that has no service, or no volume on its node. */
@@ -70,6 +72,12 @@ export function allRecords(view: ReadTx): readonly ReplicaVolumes[] {
   return replicaVolumes.all(view);
 }
 
+export function newestFirst(resources: readonly Resource[]): Resource[] {
+  return resources.toSorted(
+    (a, b) => (b.meta?.version?.index ?? 0) - (a.meta?.version?.index ?? 0),
+  );
+}
+
 /** A record shares a log entry with its task. Only hundreds of mounts with long names reach this. */
 const recordBytesMax = 640 * 1024;
 
@@ -95,12 +103,14 @@ export function putRecord(tx: WriteTx, record: ReplicaVolumes): void {
  */
 export function claimVolumes(tx: WriteTx, task: Task, node: Node): TaskVolumes | undefined {
   const sources = new Set(sourceKeysOf(namedVolumeMounts(task.spec)));
-  if (sources.size === 0) return undefined;
+  const ofFolder = folderNote(tx, task, node.id);
+  if (sources.size === 0 && ofFolder === '') return undefined;
   const unapproved = unapprovedOf(tx, sourceServiceId(task)).filter((source) =>
     sources.has(source),
   );
   const key = replicaOf(tx, task);
-  if (key === undefined) return TaskVolumes.create({ ...task.localVolumes, unapproved });
+  if (key === undefined)
+    return TaskVolumes.create({ ...task.localVolumes, unapproved, note: ofFolder });
   const before = currentRecord(tx, key, tasksOf(tx, key, task.serviceId));
   const { record, expected, note } = claim(before, task, node, (id) => tx.node.get(id));
   putRecord(tx, record);
@@ -108,7 +118,7 @@ export function claimVolumes(tx: WriteTx, task: Task, node: Node): TaskVolumes |
   return TaskVolumes.create({
     expected,
     unapproved,
-    note: isNewGlobal ? backupNote(tx, task, node) : note,
+    note: isNewGlobal ? backupNote(tx, task, node) : note || ofFolder,
   });
 }
 

@@ -3,8 +3,10 @@
  * whose data an older version has placed, or one whose data was restored on another node. A volume
  * that all replicas mount has its own data on each node, so each of these nodes gets one replica.
  */
+
 import type { Task } from '#proto/gen/swarm';
 import { msOfTimestamp } from '#proto/model/time';
+import { staysTogether } from '#proto/model/volumes/local-data';
 import { lastingSources, namesOn } from '#proto/model/volumes/names';
 import type { Group } from '../candidates.ts';
 import { constraintFilter } from '../filters/constraint.ts';
@@ -58,7 +60,8 @@ export class VolumeFinder {
     const sources = lastingSources(task);
     const names = namesOn(task, sources);
     const ofNextSlot = namesOn({ ...task, slot: task.slot + 1 }, sources);
-    const own = names.filter((name, index) => name !== ofNextSlot[index]);
+    const isTogether = staysTogether(this.#input.homes.specOf(task));
+    const own = names.filter((name, index) => isTogether || name !== ofNextSlot[index]);
     const found = this.#ranked(task, own).findLast(({ info }) => this.#suits(seeker, info));
     if (found !== undefined) return found;
     const shared = names.filter((name, index) => name === ofNextSlot[index]);
@@ -66,12 +69,18 @@ export class VolumeFinder {
     const queue =
       this.#queues.get(key) ?? this.#ranked(task, shared).filter((one) => this.#isFree(one));
     this.#queues.set(key, queue);
-    const index = queue.findLastIndex(
-      ({ info, siblings }) =>
-        !(seeker.hasPast && siblings.length > 0) &&
-        info.activeOf(task.serviceId) === 0 &&
-        this.#suits(seeker, info),
+    const fits = ({ info, siblings }: Candidate): boolean =>
+      !(seeker.hasPast && siblings.length > 0) &&
+      info.activeOf(task.serviceId) === 0 &&
+      this.#suits(seeker, info);
+    // After a renaming, each replica gets the data that its slot had.
+    const inherited = queue.findLastIndex(
+      (one) => one.strangers.some((it) => it.formerReplica === String(task.slot)) && fits(one),
     );
+    const best = queue.findLastIndex(fits);
+    const isInUse =
+      queue[best]?.siblings.length || queue[best]?.strangers.some((it) => it.isWanted());
+    const index = inherited === -1 || isInUse ? best : inherited;
     return index === -1 ? undefined : queue.splice(index, 1)[0];
   }
 

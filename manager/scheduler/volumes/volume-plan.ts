@@ -71,7 +71,7 @@ export function waitForOperation(task: Task, homes: Homes): Decision | undefined
 }
 
 /** The filters for the node that has the replica's data. */
-function pipelineAtHome(task: Task, { node }: NodeInfo, input: VolumeFinderInput): Pipeline {
+export function pipelineAtHome(task: Task, { node }: NodeInfo, input: VolumeFinderInput): Pipeline {
   const { homes, pipeline } = input;
   if (!homes.mayStay(task, node)) return pipeline;
   return new Pipeline(task, { holds: homes.holds, mayStay: true });
@@ -140,7 +140,7 @@ function waitForMachine(
 }
 
 /** Assigns the task to the node with its volumes, or says why it waits for that node. */
-function join(task: Task, found: Found, { pipeline, nodes }: VolumeFinderInput): Decision {
+export function join(task: Task, found: Found, { pipeline, nodes }: VolumeFinderInput): Decision {
   const { info } = found;
   if (!pipeline.allows(info)) {
     return wait(task, found, pipeline.awaited(info, task) ?? 'which cannot run the task');
@@ -151,12 +151,19 @@ function join(task: Task, found: Found, { pipeline, nodes }: VolumeFinderInput):
   return waiting(task, place, { code: 'volume-in-use', obstacle });
 }
 
-function withoutData(name: string, hostname: string): string {
-  const command = `shoal volume abandon ${name} --from ${hostname}`;
-  return `to start without it, run "${command}" or set the label ${settings.volumesAway.name}=move`;
+/** The reasons of tasks name the source of a bind mount in place of a volume. */
+export function isFolder(name: string): boolean {
+  return name.startsWith('/');
 }
 
-function waiting(
+export function withoutData(name: string, hostname: string): string {
+  const label = `set the label ${settings.volumesAway.name}=move`;
+  if (isFolder(name)) return `to start without it, ${label}`;
+  const command = `shoal volume abandon ${name} --from ${hostname}`;
+  return `to start without it, run "${command}" or ${label}`;
+}
+
+export function waiting(
   task: Task,
   { name, nodeId, hostname }: Pick<VolumePlace, 'name' | 'nodeId' | 'hostname'>,
   reason: Reason,
@@ -168,7 +175,8 @@ function wait(task: Task, { info, name }: Found, obstacle: string): Decision {
   const hostname = hostnameOf(info.node);
   const isUp = info.node.status?.state === NodeStatusState.READY;
   const command = `shoal volume move ${name} --from ${hostname}`;
-  const withData = isUp && isDrained(info.node) ? `to move it, run "${command}"; ` : '';
+  const withData =
+    isUp && isDrained(info.node) && !isFolder(name) ? `to move it, run "${command}"; ` : '';
   const detail = `${withData}${withoutData(name, hostname)}`;
   const place = { name, nodeId: info.id, hostname };
   return waiting(task, place, { code: 'volume-away', obstacle, detail });

@@ -1,4 +1,5 @@
 /** The order in which the tasks of a service with routes are replaced, if the user names none. */
+
 import {
   type Mount,
   MountType,
@@ -8,6 +9,7 @@ import {
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
 import { neededBy } from '../host-access/policy.ts';
+import { staysTogether } from '../volumes/local-data.ts';
 import { hasRoutes } from './routes.ts';
 
 const { START_FIRST, STOP_FIRST } = UpdateConfigUpdateOrder;
@@ -31,8 +33,9 @@ export function orderOf(
  * Why a new task may be unable to run beside the one that it replaces, or may harm its data.
  * Undefined if nothing in the spec speaks against it.
  */
-export function whyNoOverlap({ task, endpoint }: ServiceSpec): string | undefined {
-  const mount = task?.container?.mounts.find(isSharedForWriting);
+export function whyNoOverlap(spec: ServiceSpec): string | undefined {
+  const { task, endpoint } = spec;
+  const mount = staysTogether(spec) ? undefined : task?.container?.mounts.find(isSharedForWriting);
   if (mount !== undefined) return `two tasks would write to ${mount.source} at the same time`;
   const port = endpoint?.ports.find(
     ({ publishMode, publishedPort }) =>

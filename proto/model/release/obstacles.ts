@@ -1,7 +1,9 @@
 /** Finds what keeps a service from running a canary beside its stable tasks. */
+
 import { PortConfigPublishMode, type ServiceSpec } from '#proto/gen/swarm';
 import { isJob } from '../revision/iteration.ts';
 import { serviceModeOf } from '../spec-defaults.ts';
+import { staysTogether } from '../volumes/local-data.ts';
 import { nodeBoundSources } from '../volumes/node-bound.ts';
 
 export interface Obstacle {
@@ -26,7 +28,7 @@ export function obstacleOf(spec: ServiceSpec | undefined): Obstacle | undefined 
     return { reason, remedy: 'publish it in ingress mode' };
   }
   const [volume] = nodeBoundSources(spec?.task);
-  if (volume === undefined) return undefined;
+  if (volume === undefined || staysTogether(spec)) return undefined;
   const reason = `the canary and a stable task would both write to the local volume ${volume}`;
   return { reason, remedy: 'keep the data in another service' };
 }

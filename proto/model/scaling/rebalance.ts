@@ -1,4 +1,5 @@
 /** Which services can be rebalanced, which ask for it, and the states of a rebalancing. */
+
 import {
   RebalanceStatus,
   RebalanceStatusState,
@@ -11,6 +12,7 @@ import { settings } from '../settings/table.ts';
 import { refuseMisspeltIn } from '../settings/validate.ts';
 import { serviceModeOf } from '../spec-defaults.ts';
 import { timestampOfMs } from '../time.ts';
+import { staysTogether } from '../volumes/local-data.ts';
 import { nodeBoundSources } from '../volumes/node-bound.ts';
 
 /** Moves at a time in the whole cluster, so that a node that returns is not flooded with starts. */
@@ -45,6 +47,7 @@ function whyImmovable(spec: ServiceSpec | undefined): string | undefined {
   const mode = serviceModeOf(spec);
   if (mode !== 'replicated')
     return `only tasks of replicated services move, and this one is ${mode}`;
+  if (staysTogether(spec)) return `${settings.volumesTogether.name} keeps its tasks on one node`;
   const [volume] = nodeBoundSources(spec?.task);
   return volume && `its tasks would leave the data of volume ${volume} behind`;
 }

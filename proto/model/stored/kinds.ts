@@ -29,6 +29,7 @@ const kinds = {
   'shoal.certificate': { hasEvents: true, needs: 'nothing' },
   'shoal.deployment': { isPublic: true, hasEvents: true, needs: 'nothing' },
   'shoal.problem': { hasEvents: false, needs: 'nothing' },
+  'shoal.replica-folders': { isPublic: true, hasEvents: false, needs: 'nothing' },
   'shoal.replica-volumes': { isPublic: true, hasEvents: true, needs: 'nothing' },
   'shoal.route-authority': { hasEvents: false, needs: 'nothing' },
   'shoal.service-revision': { isPublic: true, hasEvents: false, needs: 'nothing' },

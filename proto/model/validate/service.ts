@@ -2,6 +2,7 @@
  * Validates a service spec without looking at the state of the cluster. The control API checks
  * later whether the cluster can carry it out.
  */
+
 import type { ShoalError } from '#lib/errors';
 import { formatIp, parseIp } from '#lib/ip/ip-block';
 import {
@@ -24,6 +25,7 @@ import { validateSecretEnv } from '../secret-env.ts';
 import { type Labels, settings } from '../settings/table.ts';
 import { hasSameTopic, hasSettings, validateSettings } from '../settings/validate.ts';
 import { checkServiceTemplates } from '../templates/check.ts';
+import { validateTogether } from '../volumes/local-data.ts';
 import {
   invalid,
   refusalOf,
@@ -70,6 +72,7 @@ const topicChecks = [
   [settings.scaleMax, parseScalePolicy],
   [settings.rebalance, parseRebalancePolicy],
   [settings.dependsOn, validateDependsOn],
+  [settings.volumesTogether, validateTogether],
   [settings.route, validateRoutes],
   [settings.imageFollow, parseFollowPolicy],
   [settings.secretEnv, validateSecretEnv],

@@ -27,6 +27,7 @@ import {
 import { isJob } from '../revision/iteration.ts';
 import { lostExitCode, needsWasm } from '../runtimes.ts';
 import { restartPolicyOf } from '../spec-defaults.ts';
+import { staysTogether } from '../volumes/local-data.ts';
 import { ignoredVolumeOption, localVolumeOptions } from './mount.ts';
 import { backupWarnings } from './mount-settings.ts';
 import { routeWarnings } from './routes.ts';
@@ -61,7 +62,7 @@ export function overlapWarnings(spec: ServiceSpec): string[] {
   const kinds = (['update', 'rollback'] as const).filter(
     (kind) => orderOf(spec, spec[kind]) === UpdateConfigUpdateOrder.START_FIRST,
   );
-  if (mount === undefined || kinds.length === 0) return [];
+  if (mount === undefined || kinds.length === 0 || staysTogether(spec)) return [];
   return [
     `with the ${kinds.join(' and ')} order start-first, the old and the new task write to ` +
       `${mount.source} at the same time, which destroys a database: use stop-first unless the ` +

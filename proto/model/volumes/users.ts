@@ -1,6 +1,9 @@
 /** Finds the tasks that use the volumes of a node. */
-import { type Node, type Task, TaskState } from '#proto/gen/swarm';
+
+import { type Mount, MountType, type Node, type Task, TaskState } from '#proto/gen/swarm';
 import { isTerminal, observedState } from '../task-state.ts';
+import { isDataPath } from './data-mounts.ts';
+import { withoutEndSlash } from './local-data.ts';
 import { namedVolumeMounts } from './mounts.ts';
 import { type Host, namesOn } from './names.ts';
 
@@ -23,4 +26,20 @@ export function volumeUsers(view: TasksView, nodeId: string, names: readonly str
     if (state < TaskState.ASSIGNED || isTerminal(state)) return false;
     return mountedNames(task, node).some((name) => names.includes(name));
   });
+}
+
+export interface Storage {
+  /** The name of a volume, or a path. */
+  readonly name: string;
+  readonly mount: Mount;
+}
+
+/** The named volumes of any driver, and the paths of the node, that the task mounts. */
+export function storageOf(task: Task, node: Node | undefined): Storage[] {
+  const mounts = (task.spec?.container?.mounts ?? []).filter(({ type, source }) =>
+    type === MountType.BIND ? isDataPath(source) : type === MountType.VOLUME && source !== '',
+  );
+  const sources = mounts.map(({ source }) => source);
+  const names = namesOn(task, sources, node);
+  return mounts.map((mount, at) => ({ name: withoutEndSlash(names[at] ?? mount.source), mount }));
 }

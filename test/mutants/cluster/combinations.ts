@@ -23,4 +23,32 @@ export const mutants: readonly Mutant[] = [
     search: 'if (obstacle === undefined) return [];',
     replace: 'return [];',
   },
+  {
+    ...{ by, path: 'manager/scheduler/plan.ts', tests: 'manager/scheduler/volumes/together' },
+    name: 'replicas that must stay together are spread',
+    search: 'hasData && staysTogether(spec)',
+    replace: 'false',
+  },
+  {
+    ...{
+      by,
+      path: 'manager/scheduler/volumes/homes.ts',
+      tests: 'manager/scheduler/volumes/folder',
+    },
+    name: 'an update moves a replica away from its bind mount',
+    search: 'folderOf(view, task)',
+    replace: 'undefined',
+  },
+  {
+    ...{ by, path: 'manager/scheduler/plan.ts', tests: 'manager/scheduler/volumes/removed' },
+    name: 'a renamed service starts while the old one still writes',
+    search: 'removedWriters(task)',
+    replace: 'undefined',
+  },
+  {
+    ...{ by, path: 'agent/task/executor/executor.ts', tests: 'agent/worker/routed' },
+    name: 'a program that opens its port and dies replaces the old one',
+    search: 'starting.probationMs === 0',
+    replace: 'true',
+  },
 ];

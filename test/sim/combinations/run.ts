@@ -7,7 +7,7 @@ import { must } from '#lib/assert';
 import { Annotations, CreateNetworkRequest, Driver, NetworkSpec } from '#proto/gen/swarm';
 import { rowAt } from '../../combinations/sample.ts';
 import { type ActionName, actions, changes } from '../../combinations/story.ts';
-import { Subject } from '../../combinations/subject.ts';
+import { runningOf, Subject } from '../../combinations/subject.ts';
 import { anySetting, type Combination, describe, networkName } from '../../combinations/table.ts';
 import { SimCluster } from '../cluster/cluster.ts';
 import { checkPeriodMs, type Feature } from '../cluster/feature.ts';
@@ -29,6 +29,34 @@ function orderOf(seed: number): ActionName[] {
   return ['create', ...ranked.sort((a, b) => a.rank - b.rank).map(({ name }) => name), 'remove'];
 }
 
+/** Gives the service another name and its own again, as two deployments with `--prune` do. */
+async function rename(cluster: SimCluster, subject: Subject): Promise<void> {
+  const { combination, swarm, name } = subject;
+  const writes = ['volume', 'volume of all replicas', 'bind'].includes(combination.mount);
+  if (!writes || combination.mode !== 'replicated') return;
+  const spec = subject.specOf(subject.version);
+  for (const [from, to] of [
+    [name, 'renamed'],
+    ['renamed', name],
+  ] as const) {
+    const homes = runningOf(await swarm.see(from)).map(({ node }) => node);
+    await swarm.remove(from);
+    await subject.deploy({
+      ...spec,
+      annotations: Annotations.create({ ...spec.annotations, name: to }),
+    });
+    await swarm.until(`${to} takes over`, async () => {
+      const [old, next] = [await swarm.see(from), await swarm.see(to)];
+      const overlaps = runningOf(old).length > 0 && next.tasks.some(({ node }) => node !== '');
+      if (overlaps) cluster.fail('a renamed service waits for the old tasks', `${from} runs`);
+      const running = runningOf(next);
+      if (running.length < homes.length) return 'replicas are missing';
+      const isAway = running.some(({ node }) => !homes.includes(node));
+      return isAway ? 'a replica runs without its data' : undefined;
+    });
+  }
+}
+
 async function tell(
   cluster: SimCluster,
   combination: Combination,
@@ -46,10 +74,11 @@ async function tell(
   await cluster.control(random, 'create a network', (it) =>
     it.createNetwork(CreateNetworkRequest.create({ spec })),
   );
-  const subjects = [new Subject(combination, anySetting, swarm)];
+  const subject = new Subject(combination, anySetting, swarm);
   for (const name of orderOf(seed)) {
     cluster.tell(`ACTION ${name}: ${describe(combination)}`);
-    await actions[name](subjects, swarm);
+    if (name === 'remove') await rename(cluster, subject);
+    await actions[name]([subject], swarm);
     cluster.count(`action: ${name}`);
   }
 }

@@ -37,6 +37,8 @@ import {
   TaskSpec,
   TaskState,
   TaskStatus,
+  UpdateConfig,
+  UpdateConfigUpdateOrder,
   VolumeSupport,
 } from '#proto/gen/swarm';
 import { clusterName } from '#proto/model/cluster-defaults';
@@ -56,6 +58,7 @@ export class Host {
   /** `late`: the last report stays; `empty`: as after a failed read. */
   report: 'whole' | 'late' | 'empty' = 'whole';
   rejectsTasks = false;
+  stopsTasks = true;
 }
 
 export interface Start {
@@ -67,6 +70,7 @@ export interface Start {
 export interface Settings {
   readonly mode: 'replicated' | 'global' | 'job';
   readonly replicas: number;
+  /** Names of volumes, and paths for bind mounts. */
   readonly sources: readonly string[];
   /** The sources that are bound to a directory of the node. */
   readonly withOptions?: readonly string[];
@@ -76,6 +80,7 @@ export interface Settings {
   readonly force: number;
   readonly labels: Readonly<Record<string, string>>;
   readonly restarts: boolean;
+  readonly startsFirst?: boolean;
   /** What each task reserves. A node has `nodeMemoryBytes`. */
   readonly memoryBytes: number;
 }
@@ -95,7 +100,8 @@ function specOf(name: string, settings: Settings): ServiceSpec {
   const bound = MountVolumeOptions.create({ driverConfig: { name: 'local', options } });
   const mounts = sources.map((source, index) => {
     const volumeOptions = settings.withOptions?.includes(source) ? bound : undefined;
-    return Mount.create({ type: MountType.VOLUME, source, target: `/${index}`, volumeOptions });
+    const type = source.startsWith('/') ? MountType.BIND : MountType.VOLUME;
+    return Mount.create({ type, source, target: `/${index}`, volumeOptions });
   });
   return ServiceSpec.create({
     annotations: Annotations.create({
@@ -105,6 +111,9 @@ function specOf(name: string, settings: Settings): ServiceSpec {
     replicated: mode === 'replicated' ? { replicas } : undefined,
     global: mode === 'global' ? {} : undefined,
     replicatedJob: mode === 'job' ? { maxConcurrent: 1, totalCompletions: replicas } : undefined,
+    update: settings.startsFirst
+      ? UpdateConfig.create({ order: UpdateConfigUpdateOrder.START_FIRST })
+      : undefined,
     task: TaskSpec.create({
       container: ContainerSpec.create({ image: 'db', mounts }),
       placement: Placement.create({ constraints, maxReplicas }),
@@ -209,9 +218,9 @@ export class DataCluster {
     return this.deploy({ force: ++this.#count });
   }
 
-  async removeService(): Promise<void> {
+  async removeService(name = 'db'): Promise<void> {
     await this.store.update((tx) => {
-      for (const { id } of tx.service.where('name', 'db')) tx.remove('service', id);
+      for (const { id } of tx.service.where('name', name)) tx.remove('service', id);
     });
   }
 
@@ -336,6 +345,7 @@ export class DataCluster {
     }
     if (state < TaskState.ASSIGNED || isTerminal(state) || !this.host(task.nodeId).isConnected)
       return;
+    if (!isWanted && !this.host(task.nodeId).stopsTasks) return;
     if (!isWanted) this.#report(tx, task, TaskState.SHUTDOWN);
     else if (state < TaskState.READY) this.#prepare(tx, task);
     else if (state === TaskState.READY && task.desiredState > TaskState.READY)

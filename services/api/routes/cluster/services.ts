@@ -22,6 +22,7 @@ import { withPlainSettings } from '#proto/model/settings/spelling';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { overlapWarnings, serviceWarnings } from '#proto/model/validate/warnings';
 import { droppedKeptWarnings } from '#proto/model/volumes/kept';
+import { splitWarnings } from '#proto/model/volumes/split';
 import { markHeader, parseMark } from '#services/service-spec/deployment-mark';
 import { followWarnings } from '../../convert/follow.ts';
 import { ifSet } from '../../convert/meta.ts';
@@ -139,9 +140,13 @@ async function warningsOf(
   before?: Service,
 ): Promise<readonly string[]> {
   const { backend, pinWarnings } = deps;
+  // The plan of a deployment names split data itself.
+  const isPlanned = request.header(markHeader) !== '' || request.params.run !== undefined;
+  const view = isPlanned ? undefined : localView(backend.swarm);
   return [
     ...serviceWarnings(spec),
     ...secretWarnings(deps, spec, before?.spec),
+    ...(view ? splitWarnings(view.node.all(), spec) : []),
     ...lostProtectionWarnings(spec, before?.spec),
     ...protectionWarnings(spec, backend),
     ...droppedKeptWarnings(spec, before?.spec),

@@ -270,7 +270,7 @@ export function addDrain(
     .option('--keep-volumes', 'Move no volumes, and let the tasks that use them run on')
     .option('-q, --quiet', 'Do not show progress')
     .addOption(new Option('--stop-tasks', 'Stop the tasks that do not leave').conflicts('detach'))
-    .option('-y, --yes', 'Do not ask at a terminal if tasks have anonymous volumes')
+    .option('-y, --yes', 'Do not ask at a terminal if tasks leave files behind')
     .examples('shoal node drain worker1')
     .action(async (name: string, flags: DrainFlags) =>
       drainNode(context, await resolve(name), flags),

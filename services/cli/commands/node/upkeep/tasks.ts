@@ -1,6 +1,9 @@
 /** Says what a reboot means for the tasks of its node. Pure. */
+
 import { printable } from '#lib/text/printable';
+import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
+import { isDataPath } from '#proto/model/volumes/data-mounts';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { isJob } from '#services/deploy/wait/convergence';
 import { isOpen, nameOf } from './plan.ts';
@@ -55,6 +58,21 @@ export function lastingLosses(
     const list = printable([...new Set(paths)].join(', '));
     return `The task of ${Spec.Name} on node ${nameOf(node)} loses its anonymous volumes at ${list}.`;
   });
+  const folders = running.flatMap(({ Spec }) => {
+    const { Name = '', Labels, Mode, TaskTemplate } = Spec;
+    const isTogether = Labels?.[settings.volumesTogether.name] === 'true';
+    if (Mode?.Global !== undefined || isTogether || staying.includes(Name)) return [];
+    const shared = readStored(Labels, settings.volumesShared);
+    const paths = (TaskTemplate?.ContainerSpec?.Mounts ?? [])
+      .filter(
+        ({ Type, ReadOnly, Target = '' }) =>
+          Type === 'bind' && !ReadOnly && !shared.includes(Target),
+      )
+      .flatMap(({ Source = '' }) => (isDataPath(Source) ? Source : []));
+    if (paths.length === 0) return [];
+    const list = printable(paths.join(', '));
+    return `If the task of ${Name} leaves node ${nameOf(node)}, its files in ${list} stay behind.`;
+  });
   const others = running.flatMap(({ Spec: { Name = '', Labels, TaskTemplate } }) => {
     const subject = `The task of ${Name} on node ${nameOf(node)}`;
     if (TaskTemplate?.RestartPolicy?.Condition === 'none') {
@@ -64,5 +82,5 @@ export function lastingLosses(
     if (!mayLeave || !staying.includes(Name)) return [];
     return `${subject} leaves its data behind, because of ${away}=move; --move-volumes takes it along.`;
   });
-  return [...anonymous, ...others];
+  return [...anonymous, ...folders, ...others];
 }

@@ -1,0 +1,88 @@
+/**
+ * Remembers on which node each replica has written to its bind mounts. Nodes do not report folders,
+ * so the record has only the node on which the replica has run last. It outlives the service.
+ */
+import { type ReadTx, slotKey, type WriteTx } from '#manager/store/types';
+import { ReplicaVolumes, type Task, VolumePlace } from '#proto/gen/swarm';
+import { compareCreation } from '#proto/model/clocks/creation-order';
+import { hostnameOf } from '#proto/model/node/basics';
+import { serviceModeOf } from '#proto/model/spec-defaults';
+import { StoredKind } from '#proto/model/stored/stored-kind';
+import { volumeNoteStart } from '#proto/model/volumes/away';
+import { dataPathsOf, staysTogether } from '#proto/model/volumes/local-data';
+import { type ReplicaKey, replicaVolumesKey } from '#proto/model/volumes/replica-volumes';
+import { isActive } from '../node-info.ts';
+import { hasSurelyRun } from './learn.ts';
+
+export const replicaFolders = new StoredKind('shoal.replica-folders', ReplicaVolumes);
+
+/** Keeps a record small. One common path is enough to recognize a renamed service. */
+const pathsMax = 8;
+
+function pathsOf(view: ReadTx, task: Task): string[] {
+  return dataPathsOf(task.spec, view.service.get(task.serviceId)?.spec).slice(0, pathsMax);
+}
+
+/** Undefined unless the task follows its folders. Replicas that stay together have one record. */
+export function folderKeyOf(view: ReadTx, task: Task): ReplicaKey | undefined {
+  const spec = view.service.get(task.serviceId)?.spec;
+  if (spec === undefined || dataPathsOf(task.spec, spec).length === 0) return undefined;
+  if (serviceModeOf(spec).startsWith('global')) return undefined;
+  const serviceName = spec.annotations?.name.toLowerCase() ?? '';
+  return { serviceName, replica: String(staysTogether(spec) ? 1 : task.slot) };
+}
+
+/** While a replica moves to another node, its older task counts. */
+function currentPlaces(view: ReadTx, task: Task, key: ReplicaKey): readonly VolumePlace[] {
+  const stored = replicaFolders.get(view, replicaVolumesKey(key));
+  const tasks = staysTogether(view.service.get(task.serviceId)?.spec)
+    ? view.task.where('service', task.serviceId)
+    : view.task.where('slot', slotKey(task.serviceId, task.slot));
+  const started = tasks
+    .filter((one) => hasSurelyRun(one) && pathsOf(view, one).length > 0)
+    .sort(compareCreation);
+  const witness = started.find(isActive) ?? (stored ? undefined : started.at(-1));
+  const node = witness && view.node.get(witness.nodeId);
+  if (witness === undefined || node === undefined) return stored?.places ?? [];
+  return pathsOf(view, witness).map((name) =>
+    VolumePlace.create({ name, nodeId: node.id, hostname: hostnameOf(node) }),
+  );
+}
+
+/** The records of removed services with the same slot and one of the task's paths. */
+function formerRecords(view: ReadTx, task: Task, key: ReplicaKey): ReplicaVolumes[] {
+  const paths = pathsOf(view, task);
+  return replicaFolders
+    .all(view)
+    .filter(({ replica }) => replica === key.replica)
+    .filter(({ serviceName }) => view.service.where('name', serviceName).length === 0)
+    .filter(({ places }) => places.some(({ name }) => paths.includes(name)));
+}
+
+/** Where the replica has written to the task's folders, also under another service's name. */
+export function folderOf(view: ReadTx, task: Task): VolumePlace | undefined {
+  const key = folderKeyOf(view, task);
+  if (key === undefined) return undefined;
+  // A replica stays on its node if its path changes: the user may have renamed the folder there.
+  return currentPlaces(view, task, key)[0] ?? formerRecords(view, task, key).at(-1)?.places[0];
+}
+
+/** Empty unless the task leaves the files of its replica on another node. */
+export function folderNote(view: ReadTx, task: Task, nodeId: string): string {
+  const place = folderOf(view, task);
+  if (place === undefined || place.nodeId === nodeId) return '';
+  return `${volumeNoteStart} another folder "${place.name}": its files stay on node ${place.hostname}`;
+}
+
+/** Updates the record of the task's replica. Those of its former names follow it, for a rollback. */
+export function recordFolders(tx: WriteTx, task: Task): void {
+  const key = folderKeyOf(tx, task);
+  const places = key ? currentPlaces(tx, task, key) : [];
+  if (key === undefined || places.length === 0) return;
+  const leftId = replicaFolders.get(tx, replicaVolumesKey(key))?.places[0]?.nodeId;
+  const hasMoved = leftId !== undefined && leftId !== places[0]?.nodeId;
+  const former = hasMoved ? formerRecords(tx, task, key) : [];
+  for (const one of [key, ...former.filter((record) => record.places[0]?.nodeId === leftId)]) {
+    replicaFolders.put(tx, replicaVolumesKey(one), ReplicaVolumes.create({ ...one, places }));
+  }
+}
