@@ -3,10 +3,18 @@
  * settings and an action occurs, too. The services of one swarm take each step together.
  */
 import { isDataPath } from '#proto/model/volumes/data-mounts';
-import { allowedNodes, type Change, fillsNode, isTied, roomOn, sharesVolume } from './room.ts';
+import {
+  allowedNodes,
+  type Change,
+  fillsNode,
+  isTied,
+  isTogether,
+  roomOn,
+  sharesVolume,
+} from './room.ts';
 import { allOf, type Expectation, isUpdating, listed, runningOf, type Subject } from './subject.ts';
 import { type Availability, broken, type Seen, type Swarm } from './swarm.ts';
-import { baseOf, defaults, isGlobal, isJob, table } from './table.ts';
+import { baseOf, type Combination, defaults, isGlobal, isJob, table } from './table.ts';
 
 type Action = (subjects: readonly Subject[], swarm: Swarm) => Promise<void>;
 
@@ -206,6 +214,21 @@ function drain(availability: Availability): Action {
   };
 }
 
+/** A volume moves only to a node with room for all its replicas, so the user scales down first. */
+async function drainCarefully(subjects: readonly Subject[], swarm: Swarm): Promise<void> {
+  const crowded = subjects
+    .map((subject) => ({ subject, row: subject.combination }))
+    .filter(({ row }) => isTogether(row) && fillsNode(row) && !isJob(row));
+  const scaleTo = async (subject: Subject, row: Combination): Promise<void> => {
+    subject.combination = row;
+    await subject.deploy(subject.specOf(subject.version));
+    await subject.settle(`scaling to ${row.replicas} ends`);
+  };
+  for (const { subject, row } of crowded) await scaleTo(subject, { ...row, replicas: 1 });
+  await drain('careful drain')(subjects, swarm);
+  for (const { subject, row } of crowded) await scaleTo(subject, row);
+}
+
 /** The drain begins while the first new task starts, and ends before the update has to. */
 async function drainInUpdate(subjects: readonly Subject[], swarm: Swarm): Promise<void> {
   const [node = ''] = await nodesOf(subjects, swarm);
@@ -243,7 +266,7 @@ export const actions = {
   'fail an update': forEach(failUpdate),
   'roll back': forEach(rollBack),
   drain: drain('drain'),
-  'drain carefully': drain('careful drain'),
+  'drain carefully': drainCarefully,
   'drain in an update': drainInUpdate,
   remove: forEach(remove),
 } as const satisfies Record<string, Action>;

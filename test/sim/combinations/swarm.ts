@@ -1,4 +1,5 @@
 /** The simulated cluster as the story of a combination uses it. */
+
 import { must } from '#lib/assert';
 import type { FakeProgram } from '#machine/runtime/testing/fake-container';
 import {
@@ -15,6 +16,7 @@ import {
 } from '#proto/gen/swarm';
 import { problemRecords } from '#proto/model/problems';
 import { observedState } from '#proto/model/task-state';
+import { openOperations } from '#proto/model/volumes/operations';
 import {
   type Availability,
   broken,
@@ -105,6 +107,9 @@ async function setAvailability(
       it.updateNode(request),
     ),
   );
+  // A move that has begun goes on, and the story must see where it leaves the data.
+  while (wanted === 'active' && openOperations(cluster.view).length > 0)
+    await cluster.sleep(lookPeriodMs);
 }
 
 export function simulatedSwarm(cluster: SimCluster): Swarm {
