@@ -76,11 +76,12 @@ function planGroup(
   const byData = (task: Task): Decision | undefined =>
     planByFolder(task, input) ?? (isTogether ? joinOtherService(task, input) : undefined);
   const planFree = (tasks: readonly Task[]): Decision[] => {
-    const tied = hasData ? tasks.flatMap((task) => byData(task) ?? []) : [];
+    // After a takeover, Docker has written last.
+    const { decisions, left } = planByFormerNodes(tasks, formerNodes, pipeline, nodes);
+    const tied = hasData ? left.flatMap((task) => byData(task) ?? []) : [];
     const decided = new Set(tied.map(({ task }) => task));
-    const free = tasks.filter((task) => !decided.has(task));
-    const { decisions, left } = planByFormerNodes(free, formerNodes, pipeline, nodes);
-    return [...tied, ...decisions, ...planAnywhere(left, group, pipeline, nodes)];
+    const free = left.filter((task) => !decided.has(task));
+    return [...decisions, ...tied, ...planAnywhere(free, group, pipeline, nodes)];
   };
   const plan = (tasks: readonly Task[]): Decision[] =>
     nodeBoundSources(first.spec).length === 0

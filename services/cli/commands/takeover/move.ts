@@ -1,11 +1,6 @@
 /** The commands that move groups between Docker and Shoal, and show where they run. */
 import type { Command } from 'commander';
-import {
-  type DockerFlags,
-  type FormatFlags,
-  type MoveFlags,
-  type UndoFlags,
-} from '#services/takeover/flags';
+import type { DockerFlags, FormatFlags, MoveFlags, UndoFlags } from '#services/takeover/flags';
 import type { Context } from '../../context.ts';
 import { dockerCommand, formatOption } from './flags.ts';
 import { loadTakeover } from './load.ts';
