@@ -1,5 +1,6 @@
 /** Creates or updates one service of a stack. */
 
+import { fullName } from '#services/compose/specs/scope';
 import { containerNameLabel, linksLabel } from '#proto/model/compose-names';
 import type { VersionName } from '#proto/model/revision/deployment';
 import { normalImageName } from '#proto/model/revision/lists';
@@ -109,9 +110,11 @@ function withoutRejectedBuild(
   { stack, past, source, flags }: DeployerOptions,
   spec: ServiceSpecJson,
 ): ServiceSpecJson {
-  const { build } = source.loaded.project.services[spec.Name.slice(stack.length + 1)] ?? {};
+  const isBuilt = Object.entries(source.loaded.project.services).some(
+    ([key, { build }]) => build !== undefined && fullName(stack, 'services', key) === spec.Name,
+  );
   const history = past.services.find(({ name }) => name === spec.Name);
-  if (build === undefined || flags.build === true || history === undefined) return spec;
+  if (!isBuilt || flags.build === true || history === undefined) return spec;
   const { Spec } = history.service;
   const isSameName = Spec.Labels?.[imageLabel] === spec.Labels?.[imageLabel];
   if (!isSameName || !rejectionOf(history, spec.TaskTemplate.ContainerSpec.Image)) return spec;
