@@ -101,3 +101,24 @@ story(
   },
   folder,
 );
+
+for (const [gone, constraints] of [
+  [['other', 'db'], []],
+  [['db', 'other'], ['node.id!=c']],
+] as const) {
+  story(
+    `folders: ${gone.join(', then ')} are removed from two nodes → the last that the constraints allow`,
+    async (cluster) => {
+      await cluster.deploy({ ...folder, constraints: ['node.id==c'] }, 'other');
+      await cluster.run();
+      await cluster.deploy({ sources: [], replicas: 2, constraints: ['node.id==a'] }, 'crowd');
+      for (const name of gone) {
+        await cluster.removeService(name);
+        await cluster.run();
+      }
+      await cluster.deploy({ ...folder, constraints }, 'store');
+      assert.equal(await outcome(cluster, 'store'), 'a');
+    },
+    folder,
+  );
+}

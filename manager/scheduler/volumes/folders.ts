@@ -3,14 +3,15 @@
  * so the record has only the node on which the replica has run last. It outlives the service.
  */
 import { type ReadTx, slotKey, type WriteTx } from '#manager/store/types';
-import { ReplicaVolumes, type Task, VolumePlace } from '#proto/gen/swarm';
+import { ReplicaVolumes, type ServiceSpec, type Task, VolumePlace } from '#proto/gen/swarm';
 import { compareCreation } from '#proto/model/clocks/creation-order';
 import { hostnameOf } from '#proto/model/node/basics';
 import { serviceModeOf } from '#proto/model/spec-defaults';
-import { StoredKind } from '#proto/model/stored/stored-kind';
+import { newestFirst, StoredKind } from '#proto/model/stored/stored-kind';
 import { volumeNoteStart } from '#proto/model/volumes/away';
 import { dataPathsOf, staysTogether } from '#proto/model/volumes/local-data';
 import { type ReplicaKey, replicaVolumesKey } from '#proto/model/volumes/replica-volumes';
+import { unmetConstraint } from '../filters/constraint.ts';
 import { isActive } from '../node-info.ts';
 import { hasSurelyRun } from './learn.ts';
 
@@ -24,8 +25,11 @@ function pathsOf(view: ReadTx, task: Task): string[] {
 }
 
 /** Undefined unless the task follows its folders. Replicas that stay together have one record. */
-export function folderKeyOf(view: ReadTx, task: Task): ReplicaKey | undefined {
-  const spec = view.service.get(task.serviceId)?.spec;
+export function folderKeyOf(
+  view: ReadTx,
+  task: Task,
+  spec: ServiceSpec | undefined = view.service.get(task.serviceId)?.spec,
+): ReplicaKey | undefined {
   if (spec === undefined || dataPathsOf(task.spec, spec).length === 0) return undefined;
   if (serviceModeOf(spec).startsWith('global')) return undefined;
   const serviceName = spec.annotations?.name.toLowerCase() ?? '';
@@ -49,11 +53,11 @@ function currentPlaces(view: ReadTx, task: Task, key: ReplicaKey): readonly Volu
   );
 }
 
-/** The records of removed services with the same slot and one of the task's paths. */
+/** The records of removed services with the same slot and one of the task's paths, newest first. */
 function formerRecords(view: ReadTx, task: Task, key: ReplicaKey): ReplicaVolumes[] {
   const paths = pathsOf(view, task);
-  return replicaFolders
-    .all(view)
+  return newestFirst(replicaFolders.resources(view))
+    .map((resource) => replicaFolders.of(resource))
     .filter(({ replica }) => replica === key.replica)
     .filter(({ serviceName }) => view.service.where('name', serviceName).length === 0)
     .filter(({ places }) => places.some(({ name }) => paths.includes(name)));
@@ -63,8 +67,17 @@ function formerRecords(view: ReadTx, task: Task, key: ReplicaKey): ReplicaVolume
 export function folderOf(view: ReadTx, task: Task): VolumePlace | undefined {
   const key = folderKeyOf(view, task);
   if (key === undefined) return undefined;
+  const isAllowed = ({ nodeId }: VolumePlace): boolean => {
+    const node = view.node.get(nodeId);
+    return !node || !unmetConstraint(task.spec?.placement?.constraints ?? [], node);
+  };
   // A replica stays on its node if its path changes: the user may have renamed the folder there.
-  return currentPlaces(view, task, key)[0] ?? formerRecords(view, task, key).at(-1)?.places[0];
+  return (
+    currentPlaces(view, task, key)[0] ??
+    formerRecords(view, task, key)
+      .flatMap(({ places }) => places)
+      .find(isAllowed)
+  );
 }
 
 /** Empty unless the task leaves the files of its replica on another node. */
@@ -72,6 +85,12 @@ export function folderNote(view: ReadTx, task: Task, nodeId: string): string {
   const place = folderOf(view, task);
   if (place === undefined || place.nodeId === nodeId) return '';
   return `${volumeNoteStart} another folder "${place.name}": its files stay on node ${place.hostname}`;
+}
+
+/** Makes it the newest record, so that a renamed service follows the one that was removed last. */
+export function renewFolders(tx: WriteTx, key: string): void {
+  const record = replicaFolders.get(tx, key);
+  if (record !== undefined) replicaFolders.write(tx, key, record);
 }
 
 /** Updates the record of the task's replica. Those of its former names follow it, for a rollback. */

@@ -13,6 +13,7 @@ import {
 } from '#proto/gen/swarm';
 import { compareCreation } from '#proto/model/clocks/creation-order';
 import { isOneOff } from '#proto/model/one-off';
+import { newestFirst } from '#proto/model/stored/stored-kind';
 import { observedState } from '#proto/model/task-state';
 import { mayLeaveVolumes } from '#proto/model/volumes/away';
 import { awaitsMove } from '#proto/model/volumes/drain';
@@ -23,7 +24,7 @@ import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { folderOf } from './folders.ts';
 import { Heirs } from './heirs.ts';
 import { homeOf, mayHaveData, type NodeLookup, volumesOf } from './places.ts';
-import { allRecords, currentRecord, newestFirst, replicaOf, tasksOf } from './records.ts';
+import { allRecords, currentRecord, replicaOf, tasksOf } from './records.ts';
 
 /** A replica that has data in a volume. */
 export interface Holder {

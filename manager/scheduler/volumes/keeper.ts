@@ -19,7 +19,7 @@ import {
 import { deepEqual } from '#proto/model/equal';
 import { settings } from '#proto/model/settings/table';
 import { hasSameTopic } from '#proto/model/settings/validate';
-import type { StoredKind } from '#proto/model/stored/stored-kind';
+import { newestFirst, type StoredKind } from '#proto/model/stored/stored-kind';
 import { observedState } from '#proto/model/task-state';
 import { unapprovedVolumes } from '#proto/model/volumes/approval';
 import {
@@ -29,14 +29,13 @@ import {
 } from '#proto/model/volumes/replica-volumes';
 import { isActive } from '../node-info.ts';
 import { claim, lateReset } from './claim.ts';
-import { folderKeyOf, recordFolders, replicaFolders } from './folders.ts';
+import { folderKeyOf, recordFolders, renewFolders, replicaFolders } from './folders.ts';
 import { Heirs, inherit } from './heirs.ts';
 import { mayHaveData, type NodeLookup } from './places.ts';
 import {
   allRecords,
   currentRecord,
   isSlot,
-  newestFirst,
   putRecord,
   replicaOf,
   storedRecord,
@@ -72,6 +71,8 @@ export class VolumeKeeper implements Planner {
   follow({ changes }: Commit): boolean {
     for (const change of changes) {
       if (change.table === 'task') this.#noteTask(change.object);
+      else if (change.table === 'service' && change.kind === 'remove')
+        this.#noteRemoval(change.object);
       else if (change.table === 'service') this.#noteService(change.object, change.previous);
       else if (change.table === 'node' && changesVolumes(change))
         this.#nodeIds.add(change.object.id);
@@ -84,6 +85,14 @@ export class VolumeKeeper implements Planner {
     const [labels, before] = [spec?.annotations?.labels, previous?.spec?.annotations?.labels];
     if (hasSameTopic(settings.volumesTogether, labels, before)) return;
     for (const task of this.#store.view.task.where('service', id)) this.#noteTask(task);
+  }
+
+  #noteRemoval({ id, spec }: Service): void {
+    const { view } = this.#store;
+    for (const task of view.task.where('service', id)) {
+      const key = folderKeyOf(view, task, spec);
+      if (key !== undefined) this.#withFolders.set(replicaVolumesKey(key), task);
+    }
   }
 
   #noteTask(task: Task): void {
@@ -124,7 +133,8 @@ export class VolumeKeeper implements Planner {
     let left = changesMax;
     for (const [id, task] of this.#withFolders) {
       this.#withFolders.delete(id);
-      recordFolders(tx, task);
+      if (tx.service.get(task.serviceId) === undefined) renewFolders(tx, id);
+      else recordFolders(tx, task);
       left -= checkCost;
       if (left <= 0) return;
     }

@@ -6,7 +6,6 @@ import {
   type Node,
   NodeStatusState,
   ReplicaVolumes,
-  type Resource,
   type Task,
   TaskVolumes,
   VolumePlaceState,
@@ -70,12 +69,6 @@ export function currentRecord(
 
 export function allRecords(view: ReadTx): readonly ReplicaVolumes[] {
   return replicaVolumes.all(view);
-}
-
-export function newestFirst(resources: readonly Resource[]): Resource[] {
-  return resources.toSorted(
-    (a, b) => (b.meta?.version?.index ?? 0) - (a.meta?.version?.index ?? 0),
-  );
 }
 
 /** A record shares a log entry with its task. Only hundreds of mounts with long names reach this. */

@@ -32,6 +32,12 @@ interface Options {
 
 type Details = Partial<Pick<Resource, 'meta' | 'annotations'>>;
 
+export function newestFirst(resources: readonly Resource[]): Resource[] {
+  return resources.toSorted(
+    (a, b) => (b.meta?.version?.index ?? 0) - (a.meta?.version?.index ?? 0),
+  );
+}
+
 export class StoredKind<T> {
   readonly kind: string;
   readonly #codec: Codec<T>;
