@@ -1,16 +1,20 @@
 /** Finds data that services have now, and would no longer see or back up. Pure. */
 import { settings } from '#proto/model/settings/table';
+import type { NodeJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import {
-  copiesOf,
   type DataMount,
   dataMounts,
+  hasData,
   hasTemplate,
   isTogether,
   mayHoldData,
   nodesFor,
+  nodesRunning,
+  nodesWith,
   replicasOf,
 } from './mounts.ts';
+import { isSameProgram, predecessorOf } from './new-data.ts';
 import { type Comparison, type Finding, named } from './types.ts';
 
 type Loss = Pick<Finding, 'Text' | 'Remedy'>;
@@ -44,6 +48,13 @@ function changedMount(next: ServiceSpecJson, mount: DataMount): Loss | undefined
   return { Text: `service ${next.Name} no longer mounts ${data}`, Remedy };
 }
 
+/** A replica that runs nowhere may have its volume on any node. */
+function homesOf(now: Comparison, old: ServiceSpecJson, mount: DataMount): NodeJson[] {
+  const nodes = nodesRunning(now, old);
+  const isPlaced = nodes.length >= (replicasOf(old) || Infinity);
+  return isPlaced || mount.kind === 'folder' ? [...new Set(nodes)] : nodesWith(now, mount);
+}
+
 /** The mount stays, but the replicas would not be where its data is. */
 function changedReplicas(
   now: Comparison,
@@ -51,7 +62,7 @@ function changedReplicas(
   next: ServiceSpecJson,
   mount: DataMount,
 ): Loss | undefined {
-  const { data, kind, isLocal, isExempt } = mount;
+  const { data, isLocal, isExempt } = mount;
   if (isExempt) return undefined;
   const [had = 0, gets = had] = [replicasOf(old), replicasOf(next)];
   const keep = `Keep "replicas: ${had}" until you have copied that data`;
@@ -63,15 +74,10 @@ function changedReplicas(
     };
   }
   if (!isLocal) return undefined;
-  const id = now.running.find(({ Spec }) => Spec === old)?.ID;
-  const holders =
-    kind === 'volume'
-      ? copiesOf(now, mount)
-      : now.tasks.filter(({ ServiceID }) => ServiceID === id);
-  const places = now.nodes.filter(({ ID }) => holders.some(({ NodeID }) => NodeID === ID));
+  const homes = homesOf(now, old, mount);
   const allowed = nodesFor(now, next);
   const [left] = nodesFor(now, old).filter(
-    (node) => places.includes(node) && !allowed.includes(node),
+    (node) => homes.includes(node) && !allowed.includes(node),
   );
   if (left !== undefined) {
     const { Hostname } = left.Description;
@@ -80,7 +86,9 @@ function changedReplicas(
       Remedy: `Allow ${Hostname} in deploy.placement.constraints, or move the data first`,
     };
   }
-  const isPlacedAnew = isFewer || old.Name !== next.Name || (isTogether(next) && !isTogether(old));
+  const isRenamed = old.Name !== next.Name;
+  const places = isRenamed ? nodesWith(now, mount).filter((node) => allowed.includes(node)) : homes;
+  const isPlacedAnew = isFewer || isRenamed || (isTogether(next) && !isTogether(old));
   if (places.length < 2 || had === 0 || hasTemplate(mount) || !isPlacedAnew) return undefined;
   const names = places
     .map(({ Description }) => Description.Hostname)
@@ -92,16 +100,49 @@ function changedReplicas(
   };
 }
 
+/** Only a volume that it had under the same name holds a replica against the pull of another. */
+function drawnAway(
+  now: Comparison,
+  old: ServiceSpecJson,
+  next: ServiceSpecJson,
+  mount: DataMount,
+): Loss | undefined {
+  const volumes = dataMounts(next).filter(({ kind, isLocal }) => kind === 'volume' && isLocal);
+  const gained = volumes.filter((volume) => !hasData(old, volume));
+  const isHeld = old.Name === next.Name && gained.length < volumes.length;
+  if (isHeld || !mount.isLocal || mount.isExempt || !replicasOf(next)) return undefined;
+  const homes = homesOf(now, old, mount);
+  const away = nodesFor(now, next).filter((node) => homes.some((home) => home !== node));
+  const other = gained.find((volume) => {
+    const copies = nodesWith(now, volume);
+    const users = now.after.filter((spec) => spec !== next && hasData(spec, volume));
+    const places = copies.length > 0 ? copies : users.flatMap((spec) => nodesFor(now, spec));
+    return places.some((node) => away.includes(node));
+  });
+  return (
+    other && {
+      Text: `service ${next.Name} may follow ${other.data} to another node, without its ${mount.data}`,
+      Remedy: `Add node.hostname==${homes[0]?.Description.Hostname} to deploy.placement.constraints`,
+    }
+  );
+}
+
 function lossOf(now: Comparison, old: ServiceSpecJson, mount: DataMount): Loss | undefined {
   const added = now.wanted.filter(({ Name }) => !named(now.before, Name));
   const next = named(now.after, old.Name) ?? added.find((spec) => mountsAlike(spec, mount));
   if (next !== undefined) {
     return mountsAlike(next, mount)
-      ? changedReplicas(now, old, next, mount)
+      ? (changedReplicas(now, old, next, mount) ?? drawnAway(now, old, next, mount))
       : changedMount(next, mount);
   }
-  const keepers = now.after.filter((spec) => !added.includes(spec)).flatMap(dataMounts);
-  if (keepers.some(({ data }) => data === mount.data)) return undefined;
+  const keepers = now.after
+    .filter((spec) => hasData(spec, mount))
+    .flatMap((spec) => predecessorOf(now, spec) ?? []);
+  const kept = keepers.flatMap((spec) => homesOf(now, spec, mount));
+  const left = mount.isLocal && !mount.isExempt ? homesOf(now, old, mount) : [];
+  const isKept = keepers.length > 0 && left.every((node) => kept.includes(node));
+  // Under its new name, the service misses the data even if others keep it.
+  if (isKept && !added.some((spec) => isSameProgram(old, spec))) return undefined;
   return {
     Text: `service ${old.Name} is removed, and leaves its data behind in ${mount.data}`,
     Remedy: `If another service takes its place, mount ${mount.data} there at ${mount.target}`,

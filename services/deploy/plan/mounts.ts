@@ -61,7 +61,7 @@ export function hasTemplate({ source }: DataMount): boolean {
 }
 
 /** The volumes of all nodes that the mount may mean. */
-export function copiesOf({ volumes }: Observed, mount: DataMount): NodeVolumeJson[] {
+function copiesOf({ volumes }: Observed, mount: DataMount): NodeVolumeJson[] {
   const [start = '', ...rest] = mount.source.split(template);
   const end = rest.at(-1);
   return volumes
@@ -69,6 +69,31 @@ export function copiesOf({ volumes }: Observed, mount: DataMount): NodeVolumeJso
     .filter(({ Name }) =>
       end === undefined ? Name === start : Name.startsWith(start) && Name.endsWith(end),
     );
+}
+
+export function hasData(spec: ServiceSpecJson, { data }: DataMount): boolean {
+  return dataMounts(spec).some((other) => other.data === data);
+}
+
+/** Nodes do not report their folders, so only tasks show where those are. */
+export function nodesWith(observed: Observed, mount: DataMount): NodeJson[] {
+  const copies =
+    mount.kind === 'volume'
+      ? copiesOf(observed, mount)
+      : observed.running
+          .filter(({ Spec }) => hasData(Spec, mount))
+          .flatMap(({ ID }) => observed.tasks.filter(({ ServiceID }) => ServiceID === ID));
+  return observed.nodes.filter(({ ID }) => copies.some(({ NodeID }) => NodeID === ID));
+}
+
+/** The node of each task that has one. */
+export function nodesRunning(
+  { running, tasks, nodes }: Observed,
+  spec: ServiceSpecJson | undefined,
+): NodeJson[] {
+  const id = running.find(({ Spec }) => Spec === spec)?.ID;
+  const own = tasks.filter(({ ServiceID }) => ServiceID === id);
+  return own.flatMap(({ NodeID }) => nodes.find(({ ID }) => ID === NodeID) ?? []);
 }
 
 export function mayHoldData(observed: Observed, mount: DataMount): boolean {

@@ -11,15 +11,17 @@ import {
   commonData,
   type DataMount,
   dataMounts,
+  hasData,
   hasTemplate,
   isTogether,
   mayHoldData,
   nodesFor,
+  nodesRunning,
   replicasOf,
 } from './mounts.ts';
 import { type Comparison, type Finding, named } from './types.ts';
 
-function exemption({ target }: DataMount): string {
+export function exemption({ target }: DataMount): string {
   return `If that is intended, add ${settings.volumesShared.name}: ${target} to deploy.labels`;
 }
 
@@ -34,11 +36,13 @@ function spreadOf(now: Comparison, spec: ServiceSpecJson, data: string): number 
 function placementFinding(now: Comparison, spec: ServiceSpecJson, mount: DataMount): Finding[] {
   const { Name } = spec;
   const { data, kind } = mount;
-  const old = named(now.before, Name);
+  const old = predecessorOf(now, spec);
   const spread = spreadOf(now, spec, data);
   const isSpreadAlready =
     old && spreadOf(now, old, data) >= spread && (replicasOf(old) ?? 0) >= (replicasOf(spec) ?? 0);
-  if (spread > 1 && !isSpreadAlready) {
+  // Under a new name, replicas that happen to share a node are spread.
+  const parts = old?.Name !== Name && new Set(nodesRunning(now, old)).size < spread;
+  if (spread > 1 && (parts || !isSpreadAlready)) {
     const together = `Add ${settings.volumesTogether.name}: "true" to deploy.labels`;
     return [
       {
@@ -79,6 +83,13 @@ export function isSameProgram(a: ServiceSpecJson, b: ServiceSpecJson): boolean {
     return JSON.stringify([tagged.slice(0, tagged.lastIndexOf(':')), Command, Args]);
   };
   return programOf(a) === programOf(b);
+}
+
+/** The service as it runs now, also if the deployment renames it. */
+export function predecessorOf(now: Comparison, spec: ServiceSpecJson): ServiceSpecJson | undefined {
+  const isRenamed = (old: ServiceSpecJson): boolean =>
+    now.prunes && isSameProgram(old, spec) && dataMounts(old).some((mount) => hasData(spec, mount));
+  return named(now.before, spec.Name) ?? now.leftovers.find(isRenamed);
 }
 
 function sharingFinding(now: Comparison, spec: ServiceSpecJson, other: ServiceSpecJson): Finding[] {

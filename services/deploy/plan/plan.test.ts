@@ -13,6 +13,7 @@ const declared =
   'share: {driver_opts: {type: nfs}}, old: {external: true, name: shop_data}';
 
 function specsOf(services: string, stack = 's'): readonly ServiceSpecJson[] {
+  if (services === '') return [];
   const text = `services: {${services}}\nvolumes: {${declared}}`;
   const outside = { variable: () => undefined, resolvePath: String, readFile: () => assert.fail() };
   return stackSpecs(stack, loadCompose([{ name: 'f', text }], outside)).services;
@@ -25,6 +26,7 @@ const nodes: Loose[] = ['a', 'b'].map((ID) => ({
   Description: { Hostname: ID },
 }));
 const volumeOn = (NodeID: string, Name = 's_data'): Loose => ({ NodeID, Name });
+const taskOn = (NodeID: string, ServiceID = 's_db'): Loose => ({ NodeID, ServiceID });
 
 function findings(before: string, after: string, more: Partial<Situation> = {}): Finding[] {
   const running: Loose[] = specsOf(before).map((Spec) => ({ ID: Spec.Name, Spec }));
@@ -36,7 +38,7 @@ function findings(before: string, after: string, more: Partial<Situation> = {}):
       volumes: [volumeOn('a'), volumeOn('a', 's_2_part')],
       knowsAllVolumes: true,
     },
-    tasks: running.map(({ ID }): Loose => ({ ServiceID: ID, NodeID: 'a' })),
+    tasks: running.map(({ ID }) => taskOn('a', ID)),
     ...more,
   };
   return plan({
@@ -53,9 +55,11 @@ const on = (node: string): string => `placement: {constraints: [node.hostname==$
 const store = db('data:/d', '', 'store');
 const idle = 'x: {image: x}';
 const worker = 'w: {image: pg, command: work, volumes: ["data:/d"]}';
+const pair = (first = '', second = first): string =>
+  `${db('other:/d', first)}, w: {image: w, volumes: ["other:/d"], deploy: {${second}}}`;
 const together = 'shoal.volumes.together: "true"';
-const uploads = (name: string, label = ''): string =>
-  db('data:/d', `labels: {shoal.route: a.test, ${label}}`, name);
+const uploads = (name: string, label = '', mount = 'data:/d'): string =>
+  db(mount, `labels: {shoal.route: a.test, ${label}}`, name);
 const login = 'shoal.route.users: staff';
 const split = { volumes: [volumeOn('a'), volumeOn('b')] };
 
@@ -85,6 +89,58 @@ const edits: readonly (readonly [string, string, string, string, Partial<Situati
   ['it is renamed with its volume', db(), db('other:/d', '', 'store'), 'data-left'],
   ['it is copied', db(), `${db()}, ${store}`, 'data-shared'],
   ['a worker joins', db(), `${db()}, ${worker}`, ''],
+  ['both start on a new volume', '', pair(), ''],
+  [
+    'both start on a folder',
+    '',
+    pair().replaceAll('other', '/srv/a'),
+    'data-unpinned data-unpinned data-split',
+  ],
+  ['only one is pinned', '', pair('', on('a')), 'data-split'],
+  ['both are pinned to one node', '', pair(on('a')), ''],
+  ['each is pinned to its own', '', pair(on('a'), on('b')), ''],
+  ['both stay as they are', pair(), pair(), ''],
+  [
+    'a worker goes, and the other is renamed',
+    `${db()}, ${worker.replace(':/d', ':/w')}, ${idle}`,
+    `${store}, ${idle}`,
+    '',
+  ],
+  [
+    'a worker goes that has its own copy',
+    `${db()}, ${worker}`,
+    db(),
+    'data-left',
+    { ...split, tasks: [taskOn('a'), taskOn('b', 's_w')] },
+  ],
+  ['a service is pinned away from an unused copy', db(), db('data:/d', on('a')), '', split],
+  ['a service with a folder is renamed', db('/srv/a:/d'), db('/srv/a:/d', '', 'store'), ''],
+  [
+    'replicas on one node are renamed',
+    db('data:/d', 'replicas: 2'),
+    db('data:/d', 'replicas: 2', 'store'),
+    'data-split',
+    { tasks: [taskOn('a'), taskOn('a')] },
+  ],
+  [
+    'a worker stays, and the other is renamed and moves its mount',
+    `${db()}, ${worker}`,
+    `${db('data:/e', '', 'store')}, ${worker}`,
+    'data-left',
+  ],
+  [
+    'a service with a folder gets a volume of its node',
+    db('/srv/a:/e'),
+    db('/srv/a:/e", "data:/d'),
+    '',
+  ],
+  [
+    'it gets one of another node',
+    db('/srv/a:/e'),
+    db('/srv/a:/e", "data:/d'),
+    'data-left',
+    { volumes: [volumeOn('b')] },
+  ],
   ['a worker goes', `${db()}, ${worker}`, db(), ''],
   [
     'another stack has the volume',
@@ -130,6 +186,12 @@ const edits: readonly (readonly [string, string, string, string, Partial<Situati
     { prunes: false },
   ],
   ['so, and loses its login', web('a.test', login), web('a.test', '', 'site'), 'protection-lost'],
+  [
+    'so, with a folder that it no longer shares',
+    uploads('web', together, '/srv/a:/d'),
+    uploads('site', '', '/srv/a:/d'),
+    'route-gap',
+  ],
   ['so, with a volume', uploads('web'), uploads('site'), 'route-gap'],
   ['so, with one that it can share', uploads('web', together), uploads('site', together), ''],
   [

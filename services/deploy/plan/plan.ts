@@ -4,6 +4,7 @@
  */
 import { leftData, lostBackups } from './left-data.ts';
 import { isSameProgram, missingVolumes, sharedData, splitData } from './new-data.ts';
+import { partedData } from './parted-data.ts';
 import { handovers, lostRoutes, type Passage, routeGaps } from './routes.ts';
 import {
   type Comparison,
@@ -44,6 +45,7 @@ const parts = [
   leftData,
   sharedData,
   splitData,
+  partedData,
   missingVolumes,
   lostBackups,
   lostRoutes,

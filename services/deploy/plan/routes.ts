@@ -4,7 +4,7 @@ import { type Route, routeKey, routeLabel, wildcardOver } from '#proto/model/edg
 import { settings } from '#proto/model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { routesOf } from '#services/service-spec/route-labels';
-import { commonData, isTogether } from './mounts.ts';
+import { commonData, dataMounts, isTogether } from './mounts.ts';
 import { type Comparison, type Finding, named } from './types.ts';
 
 interface Served extends Route {
@@ -75,9 +75,10 @@ export function handovers(now: Comparison): Passage[] {
   return (now.prunes ? passages(now) : []).filter(({ from, to }) => {
     const old = named(now.before, to.Name);
     if (old !== undefined && routesOf(old).length > 0) return false;
+    // Without the label, a service finds the node of a folder only after the old one is removed.
+    const canShare = isTogether(from) && dataMounts(from).every(({ kind }) => kind === 'volume');
     return (
-      isTogether(from) ||
-      [to, ...added].every((spec) => isTogether(spec) || !commonData(now, spec, from))
+      canShare || [to, ...added].every((spec) => isTogether(spec) || !commonData(now, spec, from))
     );
   });
 }
