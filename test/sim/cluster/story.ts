@@ -10,8 +10,9 @@ const pollMs = 200;
 export async function simulate(
   nodes: number,
   story: (cluster: SimCluster) => Promise<void>,
+  { seed = 1, limitMs = runMsMax } = {},
 ): Promise<void> {
-  const world = new World(1, 200);
+  const world = new World(seed, 200);
   const cluster = new SimCluster(world, nodes);
   let ended: { readonly error?: unknown } | undefined;
   const { violation } = await withBuiltins(world, () =>
@@ -20,7 +21,7 @@ export async function simulate(
         () => (ended = {}),
         (error: unknown) => (ended = { error }),
       );
-      await world.run(runMsMax, () => ended !== undefined);
+      await world.run(limitMs, () => ended !== undefined);
     }),
   );
   assert.equal(violation, undefined);
