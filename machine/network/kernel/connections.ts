@@ -55,7 +55,9 @@ export async function changeConnections(
       ...those('challenge server').map(challengeOfServer),
       ...[...reset, ...those('challenge')].map((flow) => challengeOf(flow, isTarget)),
     ]);
-    if (reset.length > 0 && clock !== undefined) void repeatChallenges(netnsPath, isTarget, clock);
+    const hasRelayed = kind === 'end-balanced' && flows.some((flow) => isRelayed(flow, isTarget));
+    if ((reset.length > 0 || hasRelayed) && clock !== undefined)
+      void repeatChallenges(netnsPath, isTarget, clock);
   });
 }
 
@@ -80,21 +82,29 @@ function actionFor(kind: ConnectionsOperation['kind'], flow: Flow, isTarget: Add
     case 'check-connections':
       return 'challenge';
     case 'check-relayed':
-      // The mesh marks a connection with the node that has passed it on.
-      return isTarget(server) && flow.mark !== 0 ? 'challenge server' : 'keep';
+      return isRelayed(flow, isTarget) ? 'challenge server' : 'keep';
     case 'rebalance-flows':
       return 'keep';
   }
 }
 
-/** Runs in the background. If it fails, a marked connection is still reset by its next packet. */
+/** The mesh marks a connection with the node that has passed it on. */
+function isRelayed(flow: Flow, isTarget: AddressTest): boolean {
+  return flow.mark !== 0 && isTarget(flow.tuple('reply').source);
+}
+
+/**
+ * Runs in the background. If it fails, a marked connection is still reset by its next packet. It also
+ * asks the servers of relayed connections: the node that has reset the client cannot repeat that.
+ */
 async function repeatChallenges(
   netnsPath: string | undefined,
   isTarget: AddressTest,
   clock: Clock,
 ): Promise<void> {
   const isLeft = (flow: Flow): boolean =>
-    flow.mark === ended && flow.tcpState === tcpState.established && involves(flow, isTarget);
+    flow.tcpState === tcpState.established &&
+    (flow.mark === ended ? involves(flow, isTarget) : isRelayed(flow, isTarget));
   try {
     for (const pauseMs of repeatPausesMs) {
       await sleep(clock, pauseMs);
@@ -102,7 +112,7 @@ async function repeatChallenges(
       if (left.length === 0) return;
       await sendPackets(
         netnsPath,
-        left.map((flow) => challengeOf(flow, isTarget)),
+        left.map((flow) => (flow.mark === ended ? challengeOf : challengeOfServer)(flow, isTarget)),
       );
     }
   } catch (error) {

@@ -128,6 +128,14 @@ function connectFromRemote(t: TestContext): Promise<Clients> {
   return connect(t, namespaceOf(remote), [local.address, 80], [address6(local), 80]);
 }
 
+/** The nodes then challenge their servers, which ignore a further challenge for half a second. */
+function reconnect(): void {
+  for (const isConnected of [false, true]) {
+    tables.isConnected = isConnected;
+    tables.notify();
+  }
+}
+
 export function openConnections(): void {
   test('last port removed → reset at both ends; outgoing ones stay', options, async (t) => {
     t.after((await serve(client, 'task outside', 80)).stop);
@@ -135,6 +143,7 @@ export function openConnections(): void {
     await publishRemote({});
     const incoming = await connect(t, client, [one.address, 8080], [two.address, 8080]);
     const outgoing = await connect(t, namespaceOf(remote), [clientAddress, 80]);
+    reconnect();
     await publish((table) => (table.gateway ? { ...table, endpoints: [], services: [] } : table));
     await incoming.expect(/ECONNRESET/);
     await expectClients(namespaceOf(remote), 0);
@@ -205,10 +214,7 @@ export function openConnections(): void {
     await setCut(false);
     await publishRemote({});
     const kept = await connect(t, client, ...ports);
-    for (const isConnected of [false, true]) {
-      tables.isConnected = isConnected;
-      tables.notify();
-    }
+    reconnect();
     await expectClients(namespaceOf(remote), ports.length, /[.:]77\]?:/);
     await expectAnswers([kept]);
   });
