@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { isIP } from 'node:net';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import {
@@ -81,23 +80,4 @@ test('block: overlap, cover, membership → compare addresses, never across fami
   assert.ok(ip !== undefined && ipBlockHas(block('10.0.0.0/24'), ip));
   assert.ok(!ipBlockHas(block('10.0.1.0/24'), ip));
   assert.equal(ipBlockSize(block('fd00::/64')), 1n << 64n);
-});
-
-test('parseIp: texts that resemble addresses → the verdict of Node.js', () => {
-  const starts = [
-    '',
-    ':',
-    '::',
-    '1::',
-    '1.2.',
-    '1.2.3.',
-    '::1.2.3.',
-    '1:2:3:4:5:6:',
-    '::2:3:4:5:6:',
-  ];
-  const parts = ['', '0', '01', '255', '256', 'fFfF', '.', ':', '::', '7:8', '1.2.3.4', '\n', ']'];
-  const ends = parts.flatMap((first) => parts.map((second) => first + second));
-  for (const text of starts.flatMap((start) => ends.map((end) => start + end))) {
-    assert.equal(parseIp(text)?.family ?? 0, isIP(text), text);
-  }
 });

@@ -1,7 +1,8 @@
 /**
  * IPv4 and IPv6 addresses and CIDR blocks as numbers, for arithmetic on address pools. The `format`
- * functions return canonical text, which can be compared. It also runs in a browser.
+ * functions return canonical text, which can be compared.
  */
+import { isIPv4, isIPv6 } from 'node:net';
 import { ShoalError } from '#lib/errors';
 
 export type IpFamily = 4 | 6;
@@ -22,15 +23,13 @@ export function bitsOf(family: IpFamily): number {
   return family === 4 ? 32 : 128;
 }
 
-const ipv4Pattern = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
-
 /** Returns undefined for text that is not an address. */
 export function parseIp(text: string): Ip | undefined {
-  if (ipv4Pattern.test(text)) {
+  if (isIPv4(text)) {
     const value = text.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
     return { family: 4, value: BigInt(value) };
   }
-  if (!/^[\da-f:.]+$/i.test(text) || !URL.canParse(`http://[${text}]`)) return undefined;
+  if (!isIPv6(text) || text.includes('%')) return undefined;
   return { family: 6, value: joined(expandGroups(text), 16n) };
 }
 

@@ -1,4 +1,5 @@
-/** Compares the protections of routes in two sets of labels. It also runs in a browser. */
+/** Compares the protections of routes in two sets of labels. */
+
 import {
   formatIpBlock,
   type IpBlock,
@@ -6,10 +7,9 @@ import {
   ipBlockSize,
   parseIpOrBlock,
 } from '#lib/ip/ip-block';
+import { type Labels, settings } from '../settings/table.ts';
 import { entriesOf } from '../settings/values.ts';
 import { parsePath } from './route.ts';
-
-type Labels = Readonly<Record<string, string>>;
 
 export interface LostProtection {
   readonly label: string;
@@ -54,13 +54,13 @@ function admittedBlocks(before: string, after: string): string[] {
     .map((block) => `${formatIpBlock(block)} is now admitted`);
 }
 
-/** What a new value of each protection opens. The table of settings would load Node.js modules. */
+/** What a new value of each protection opens. */
 const openings: Readonly<Record<string, (before: string, after: string) => string[]>> = {
-  'shoal.route.allow': admittedBlocks,
-  'shoal.route.deny-paths': openedPaths,
-  'shoal.route.users': () => [],
-  'shoal.route.auth': () => [],
-  'shoal.route.limit': () => [],
+  [settings.routeAllow.name]: admittedBlocks,
+  [settings.routeDenyPaths.name]: openedPaths,
+  [settings.routeUsers.name]: () => [],
+  [settings.routeAuth.name]: () => [],
+  [settings.routeLimit.name]: () => [],
 };
 
 /** The caller checks that a route remains: without one, nothing is opened. */

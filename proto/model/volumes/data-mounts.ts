@@ -1,4 +1,4 @@
-/** Tells which mounts keep data on one node. It imports nothing, because browsers load it, too. */
+/** Tells which mounts keep data on one node. */
 
 /** Directories that every node has, and in which applications keep no data. */
 const systemPath = /^\/(dev|proc|sys|run|tmp|var\/run|lib\/modules)(\/|$)|^\/$/;
