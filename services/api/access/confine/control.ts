@@ -80,8 +80,10 @@ function readFilters(scope: Scope): ReadFilters {
     // The ids in the request come from a filtered list.
     listServiceStatuses: (response) => response,
     listServiceRevisions: ofService,
-    listDeployments: (response, { stack }) =>
-      coversStack(user, stack) ? response : { deployments: [], tasks: {}, revisions: [] },
+    listDeployments: (response, { stack }) => {
+      if (coversStack(user, stack)) return response;
+      throw notFound('stack', stack);
+    },
     getRollbackSpec: ofService,
     getServiceExplanation: ofService,
     getRebalancePlan: ofService,
