@@ -73,4 +73,4 @@ volumes:
   uploads:
 
 secrets:
-  db-password: { name: "${COMPOSE_PROJECT_NAME}_db-password", external: true }
+  db-password: { name: "${COMPOSE_PROJECT_NAME?}_db-password", external: true }

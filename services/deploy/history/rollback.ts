@@ -34,7 +34,7 @@ import { originOf } from './deployments.ts';
 import { type Past, requirePast } from './past.ts';
 import { findTarget, planRollback } from './rollback-plan.ts';
 import { applyRollback, type Rollback, type RollbackFlags } from './rollback-steps.ts';
-import { Run } from './run.ts';
+import { changeRenewalMs, Run } from './run.ts';
 
 async function rehearse(context: DeployContext, rollback: Rollback): Promise<Deployed[]> {
   const client = await DryRunClient.start(context.client());
@@ -149,6 +149,24 @@ async function apply(context: DeployContext, past: Past, rollback: Rollback): Pr
   );
 }
 
+/** Plans again: the deployment that the rollback has ended may have changed more since the plan. */
+async function applyAfresh(
+  context: DeployContext,
+  stack: string,
+  flags: RollbackFlags,
+): Promise<void> {
+  await context.sleep(2 * changeRenewalMs, new AbortController().signal);
+  const past = await requirePast(context, stack);
+  const planned = await planRollback(
+    context.client(),
+    past,
+    findTarget(stack, past, flags.to),
+    flags,
+  );
+  const draft = { plan: planned, flags: { ...flags, yes: true } };
+  await apply(context, past, await prepare(context, stack, past, draft));
+}
+
 /** Returns the sentence for the summary. */
 export async function returnStack(
   context: DeployContext,
@@ -171,7 +189,14 @@ export async function returnStack(
     const removed = planned.removals.map(({ Spec }) => Spec.Name);
     const intent = { stack, restored, removed, commit, message: flags.message, changes: [] };
     const run = await Run.begin(context, past, intent);
-    await run.carryOut(flags, (marked) => apply(marked, past, prepared));
+    const last = past.records?.at(-1);
+    // A deployment that has reported an error makes no more changes.
+    const hasCutOff = last?.State === 'running' && last.Error === undefined;
+    await run.carryOut(flags, (marked) =>
+      hasCutOff
+        ? applyAfresh(marked, stack, { ...flags, to: String(restored) })
+        : apply(marked, past, prepared),
+    );
   } else {
     context.note('No service needs a change. --to chooses another deployment.\n');
     await apply(context, past, prepared);

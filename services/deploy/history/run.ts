@@ -16,7 +16,7 @@ const turnPollMs = 500;
 /** Several reports in a row may fail, as they do during an election. */
 const renewalMs = leaseMs / 5;
 /** A change needs a fresher lease than a read, because a rollback may have taken over. */
-const changeRenewalMs = 500;
+export const changeRenewalMs = 500;
 
 /** Waits until no deployment of the stack runs. */
 export async function awaitTurn(

@@ -1,7 +1,9 @@
 /** Finds data that services have now, and would no longer see or back up. Pure. */
+
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
+import { stackLabel } from '#services/service-spec/stack-labels';
 import {
   type DataMount,
   dataMounts,
@@ -23,6 +25,14 @@ function mountsAlike(spec: ServiceSpecJson, { data, target }: DataMount): boolea
   return dataMounts(spec).some((other) => other.data === data && other.target === target);
 }
 
+/** With a fixed name, all stacks of the file would get this stack's volume. */
+function nameInFile({ Labels }: ServiceSpecJson, volume: string): string {
+  const prefix = `${Labels?.[stackLabel]}_`;
+  return volume.startsWith(prefix)
+    ? `\${COMPOSE_PROJECT_NAME?}_${volume.slice(prefix.length)}`
+    : volume;
+}
+
 function changedMount(next: ServiceSpecJson, mount: DataMount): Loss | undefined {
   const { kind, source, data, target } = mount;
   const mounts = dataMounts(next);
@@ -33,7 +43,9 @@ function changedMount(next: ServiceSpecJson, mount: DataMount): Loss | undefined
     const isRenamed = kind === 'volume' && other.kind === kind && other.source !== source && !moved;
     return {
       Text: `service ${next.Name} gets ${other.data} at ${target}, and its data stays in ${data}`,
-      Remedy: isRenamed ? `To keep the data, give the volume the key "name: ${source}"` : Remedy,
+      Remedy: isRenamed
+        ? `To keep the data, give the volume the key name: "${nameInFile(next, source)}"`
+        : Remedy,
     };
   }
   if (moved !== undefined) {

@@ -22,7 +22,7 @@ import {
 import { type Comparison, type Finding, named } from './types.ts';
 
 export function exemption({ target }: DataMount): string {
-  return `If that is intended, add ${settings.volumesShared.name}: ${target} to deploy.labels`;
+  return `For a cache or a shared file system, add ${settings.volumesShared.name}: ${target} to deploy.labels`;
 }
 
 /** On how many nodes at once the service may use the data. */
@@ -43,13 +43,13 @@ function placementFinding(now: Comparison, spec: ServiceSpecJson, mount: DataMou
   // Under a new name, replicas that happen to share a node are spread.
   const parts = old?.Name !== Name && new Set(nodesRunning(now, old)).size < spread;
   if (spread > 1 && (parts || !isSpreadAlready)) {
-    const together = `Add ${settings.volumesTogether.name}: "true" to deploy.labels`;
+    const together = `add ${settings.volumesTogether.name}: "true" to deploy.labels`;
     return [
       {
         Kind: 'data-split',
         Name,
         Text: `the replicas of service ${Name} get different data: each node has its own ${data}`,
-        Remedy: `${together}, which keeps them on one node. ${exemption(mount)}`,
+        Remedy: `If they can share their files, which a database cannot, ${together}. ${exemption(mount)}`,
       },
     ];
   }

@@ -212,6 +212,9 @@ for (const [title, before, after, kinds, more] of edits) {
 }
 
 test('plan: a volume is renamed or missing → the remedy has the name to write', () => {
-  assert.match(findings(db(), db('other:/d'))[0]?.Remedy ?? '', /"name: s_data"/);
+  assert.match(
+    findings(db(), db('other:/d'))[0]?.Remedy ?? '',
+    /name: "\$\{COMPOSE_PROJECT_NAME\?\}_data"/,
+  );
   assert.match(findings(idle, `${idle}, ${db('old:/d')}`)[0]?.Remedy ?? '', /"name: s_data"/);
 });

@@ -3,6 +3,7 @@
  * successor starts without routes, takes them in one transaction once it runs, and only then does
  * the old service go.
  */
+import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
@@ -84,7 +85,10 @@ export class Handover {
 
 /** The call renews the deployment's lease. */
 async function pause(context: DeployContext): Promise<void> {
-  await context.sleep(pollMs, new AbortController().signal);
+  await withInterrupt(context, async (interrupted) => {
+    await context.sleep(pollMs, interrupted);
+    if (interrupted.aborted) throw new Exit(interruptedCode);
+  });
   await context.client().get('/version');
 }
 

@@ -14,7 +14,7 @@ import { versionText } from '#services/service-spec/version-text';
 import type { DeployContext } from '../context.ts';
 import { rollback } from '../history/rollback.ts';
 import { awaitTurn, errorText, type Intent, Run } from '../history/run.ts';
-import { noteWayBack } from '../history/way-back.ts';
+import { noteWayBack, soundTarget } from '../history/way-back.ts';
 import { Review } from '../plan/review.ts';
 import { named } from '../plan/types.ts';
 import { noteAddresses } from '../routes/addresses.ts';
@@ -137,14 +137,20 @@ async function fail(
   if (error instanceof Exit || isConnectionLoss(error)) throw error;
   // This keeps the lease, so that no other deployment comes before the rollback.
   await run?.report('running', error);
-  const to = past.deployments.at(-1)?.number;
+  const previous = past.deployments.at(-1);
+  const sound = previous?.record?.State === 'failed' ? soundTarget(past, false) : undefined;
+  const to = sound ?? previous?.number;
   if (flags.rollbackOnFailure !== true || run === undefined) {
     await noteWayBack(context, stack, run !== undefined);
   } else if (to === undefined) {
     context.note(`Stack ${stack} has no earlier deployment to return to.\n`);
   } else {
     const back = {
-      ...definedFields({ quiet: flags.quiet, detach: flags.detach }),
+      ...definedFields({
+        quiet: flags.quiet,
+        detach: flags.detach,
+        waitTimeout: flags.waitTimeout,
+      }),
       to: String(to),
       prune: true,
       yes: true,

@@ -313,6 +313,16 @@ describe('a deployment fails', () => {
     assert.deepEqual(await images(), ['a:2', 'b:2']);
   });
 
+  test('twice, then with --rollback-on-failure → returns to the last that worked', async () => {
+    pauseBadUpdates();
+    await deploy(pair(1));
+    await adviceAfter('a: {image: "a:bad"}, b: {image: "b:2"}');
+    const words =
+      'stack deploy --resolve-image=never --wait-timeout=1s --rollback-on-failure -c - s';
+    await run(words, 'services: {a: {image: "a:bad2"}, b: {image: "b:3"}}');
+    assert.deepEqual(await images(), ['a:1', 'b:1']);
+  });
+
   test('the daemon has stored no marks, so it is too old for a rollback → advises none', () => {
     const targets = [true, false].map((hasMarks) => {
       const revisions = [1, 2].map((number) => ({

@@ -1,4 +1,5 @@
 /** Deployments as a whole against the checks of the daemon: plans, records, leases and returns. */
+
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
@@ -7,6 +8,8 @@ import { deploymentsMax } from '#manager/history/limits';
 import { leaseMs } from '#proto/model/revision/deployment';
 import { Site } from '#services/api/access/testing/site';
 import { Harness, type Loose } from '#services/api/testing/harness';
+import { Client } from '#services/client/client';
+import { rollback } from '#services/deploy/history/rollback';
 import { type Outcome, type RunOptions, shoal } from '../../testing/shoal.ts';
 
 const records = '/shoal/v1/stacks/s/deployments';
@@ -136,6 +139,27 @@ describe('deployments', () => {
     assert.equal(await states(), 'detached,detached,detached,interrupted,detached');
   });
 
+  test('the running deployment changes a service after the plan of a rollback → it returns, too', async () => {
+    await deploy(`${idle('a')}, ${idle('b')}`);
+    await post('', { Number: 2 });
+    const client = new Client(`unix://${harness.socketPath}`);
+    const update = async (): Promise<void> =>
+      void (await run('service update -d --no-resolve-image --image b:2 s_b'));
+    const context = {
+      client: () => client,
+      print: () => {},
+      note: () => {},
+      nowMs: () => 0,
+      sleep: update,
+      onInterrupt: () => () => {},
+    };
+    await rollback(context, 's', { to: '1', detach: true }).finally(() => client.close());
+    assert.deepEqual(
+      [await images(), (await harness.get('/shoal/v1/services/s_b/history')).length],
+      ['a:1,b:1', 3],
+    );
+  });
+
   test('bad fields → refused; many records → the newest stay, until the stack goes', async () => {
     for (const body of [{}, { Number: 1.5 }, { Number: 1, Restored: 1 }, { Number: 1, Note: '' }]) {
       assert.equal(await post('', body), 400);
@@ -171,7 +195,7 @@ describe('deployments', () => {
 
   test('it fails → lists the versions; with the key in the file, all services return', async () => {
     await deploy(`${idle('a')}, ${idle('b')}`);
-    const [bad, flags] = [`${idle('a')}, c: {image: "c:1"}`, '--prune --wait-timeout=1s'];
+    const [bad, flags] = [`${idle('a')}, c: {image: "c:1"}`, '--prune --wait-timeout=8s'];
     const { err } = await deploy(bad, flags, 1, 'x-shoal: {rollback_on_failure: true}');
     assert.match(err, /Stack s is back at deployment 1 .*\nError: failed to deploy service s_c/s);
     assert.deepEqual([await images(), await states()], ['a:1,b:1', 'detached,failed,succeeded']);
@@ -188,7 +212,7 @@ test('deployments: an operator of another stack → neither reads, blocks nor en
   t.after(() => site.stop());
   const operator = await site.user('otto', 'operator', ['shop']);
   await site.api.call('POST', records, { body: { Number: 1 } });
-  assert.deepEqual(await operator.ok(`GET ${records}`), { Deployments: [], Tasks: {} });
+  await operator.refused(404, /stack s not found/, `GET ${records}`);
   await operator.refused(403, /deploy stack s/, `POST ${records}`, { Number: 2, Restored: 1 });
   await operator.refused(403, /deploy stack s/, `POST ${records}/1`, { State: 'failed' });
 });

@@ -29,13 +29,16 @@ function edit(from: string | RegExp, to: string, name = 'compose.yml'): () => vo
 
 /** Returns all that the command has printed. */
 async function shoal(line: string, expected = 0): Promise<string> {
-  const { code, stdout, stderr } = await run('node', lab.cliArguments(line.split(' ')), { timeoutMs: 10 * deadlineMs });
+  const { code, stdout, stderr } = await run('node', lab.cliArguments(line.split(' ')), {
+    timeoutMs: 10 * deadlineMs,
+  });
   assert.equal(code, expected, stdout + stderr);
   return stdout + stderr;
 }
 
 const deployLine = `stack deploy -c ${file} --env-file ${join(folder, 'production.env')} prod`;
-const deploy = (flags = '--strict', expected = 0): Promise<string> => shoal(`${deployLine} ${flags}`, expected);
+const deploy = (flags = '--strict', expected = 0): Promise<string> =>
+  shoal(`${deployLine} ${flags}`, expected);
 
 async function refuse(flags: string, reason: RegExp): Promise<void> {
   const count = (await states()).length;
@@ -44,13 +47,17 @@ async function refuse(flags: string, reason: RegExp): Promise<void> {
 }
 
 async function states(): Promise<string[]> {
-  const { Deployments } = await lab.get<{ Deployments: { State: string }[] }>('m1', '/shoal/v1/stacks/prod/deployments');
+  const { Deployments } = await lab.get<{ Deployments: { State: string }[] }>(
+    'm1',
+    '/shoal/v1/stacks/prod/deployments',
+  );
   return Deployments.map(({ State }) => State);
 }
 
 async function get(...paths: readonly string[]): Promise<string> {
   const more = paths.slice(1).map((path) => `https://${domain}${path}`);
-  return (await lab.exec('switch', 'curl', '-w', '\n', ...request(lab, paths[0] ?? '/'), ...more)).stdout;
+  return (await lab.exec('switch', 'curl', '-w', '\n', ...request(lab, paths[0] ?? '/'), ...more))
+    .stdout;
 }
 
 const imageOf = (service: string): Promise<string> =>
@@ -60,19 +67,26 @@ const imageOf = (service: string): Promise<string> =>
 async function assertComplete(): Promise<void> {
   const acknowledged = uploads.acknowledged();
   const ids = await query([...client, ...psql('db', 'album')], 'select id from uploads');
-  assertEachOnce(acknowledged, (await get(...ids.map((id) => `/uploads/${id}`))).trim().split('\n'));
+  assertEachOnce(
+    acknowledged,
+    (await get(...ids.map((id) => `/uploads/${id}`))).trim().split('\n'),
+  );
 }
 
 /** `allowed` matches the errors that clients may get. */
 function step(title: string, work: () => Promise<unknown>, allowed = /^$/): void {
   test(title, async () => {
     const failures = await uploads.failuresIn(work);
-    assert.deepEqual(failures.filter((error) => !allowed.test(error)), []);
+    assert.deepEqual(
+      failures.filter((error) => !allowed.test(error)),
+      [],
+    );
     await assertComplete();
   });
 }
 
-const listensAndDies = "(await import('node:net')).createServer({ pauseOnConnect: true }).listen(8080);\n" +
+const listensAndDies =
+  "(await import('node:net')).createServer({ pauseOnConnect: true }).listen(8080);\n" +
   'await new Promise(() => setTimeout(() => process.exit(1), 1500));\nconst uploadBytesMax';
 
 describe('an application with uploads', () => {
@@ -83,7 +97,8 @@ describe('an application with uploads', () => {
     edit(/^FROM.*npm install/s, 'FROM shop:latest\nUSER root', 'app/Dockerfile');
     edit('album.example.com', domain, 'production.env');
     edit('@hourly', '* * * * *');
-    const git = 'git init -q && git add . && git -c user.name=a -c user.email=a@a.test commit -qm first';
+    const git =
+      'git init -q && git add . && git -c user.name=a -c user.email=a@a.test commit -qm first';
     await mustRun('sh', ['-c', `cd "$0" && ${git}`, folder]);
     await lab.createPassword('prod_db-password');
     await lab.createBackupTarget();
@@ -112,7 +127,9 @@ describe('an application with uploads', () => {
     const undo = edit("'album\\n'", "'typo\\n'", 'app/server.js');
     await deploy('--strict --build -m greeting').finally(undo);
     assert.match(await get('/'), /typo/);
-    const tasks = await shoal('stack ps -f desired-state=running --format {{.Name}}={{.Version}} prod');
+    const tasks = await shoal(
+      'stack ps -f desired-state=running --format {{.Name}}={{.Version}} prod',
+    );
     assert.match(tasks, /prod_db\.1=1 .*prod_web\.1=4 \([\da-f]{7}-dirty\)/s);
     await shoal('stack rollback --strict prod');
     edit('PGUSER: album', 'PGUSER: album\n    LOG: debug');
@@ -121,10 +138,11 @@ describe('an application with uploads', () => {
   });
 
   step('a program opens its port and dies → all services return, or are listed', async () => {
-    const good = await imageOf('worker');
+    const images = (): Promise<string[]> => Promise.all(['web', 'worker', 'report'].map(imageOf));
+    const good = await images();
     const undo = edit('const uploadBytesMax', listensAndDies, 'app/server.js');
     assert.match(await deploy('--build', 1), /Stack prod is back at deployment 6/);
-    assert.deepEqual([await imageOf('worker'), await imageOf('report')], [good, good]);
+    assert.deepEqual(await images(), good);
     const restore = edit('rollback_on_failure: true', 'rollback_on_failure: false');
     const output = await deploy('--build', 1).finally(restore).finally(undo);
     assert.match(output, /prod_web: 2 tasks of deployment 6 /);
@@ -135,36 +153,49 @@ describe('an application with uploads', () => {
   step('the routed service is renamed, and returns', async () => {
     const undo = edit('  web:', '  site:');
     await refuse('--yes', /Add --prune, which moves the route/);
-    assert.match(await deploy('--strict --prune --build').finally(undo), /moved from prod_web to prod_site/);
+    assert.match(
+      await deploy('--strict --prune --build').finally(undo),
+      /moved from prod_web to prod_site/,
+    );
     await assertComplete();
     assert.match(await shoal('stack rollback --strict prod'), /moved from prod_site to prod_web/);
   });
 
-  step('the database is renamed, and returns → never two servers on its files', async () => {
-    const undo = edit(/^ {2}db:/m, '  store:\n    networks: { default: { aliases: [db] } }');
-    edit('db: { condition', 'store: { condition');
-    await refuse('--yes', /prod_store and prod_db would both write to volume prod_rows/);
-    await deploy('--strict --prune').finally(undo);
-    // A server that starts beside another one finds that the database was not shut down.
-    assert.match(await shoal('service logs prod_store'), /database system was shut down at/);
-    await shoal('stack rollback --strict prod');
-    assert.match(await shoal('service logs prod_db'), /database system was shut down at/);
-  }, /status 500/);
+  step(
+    'the database is renamed, and returns → never two servers on its files',
+    async () => {
+      const undo = edit(/^ {2}db:/m, '  store:\n    networks: { default: { aliases: [db] } }');
+      edit('db: { condition', 'store: { condition');
+      await refuse('--yes', /prod_store and prod_db would both write to volume prod_rows/);
+      await deploy('--strict --prune').finally(undo);
+      // A server that starts beside another one finds that the database was not shut down.
+      assert.match(await shoal('service logs prod_store'), /database system was shut down at/);
+      await shoal('stack rollback --strict prod');
+      assert.match(await shoal('service logs prod_db'), /database system was shut down at/);
+    },
+    /status 500/,
+  );
 
   step('a volume is renamed → the plan says how to keep its data', async () => {
     edit(/rows:/g, 'tables:');
-    await refuse('--strict', /data stays in volume prod_rows.*"name: prod_rows"/s);
-    edit(/^ {2}tables:/m, '  tables: { name: prod_rows }');
+    await refuse('--strict', /data stays in volume prod_rows.*PROJECT_NAME\?\}_rows/s);
+    edit(/^ {2}tables:/m, `  tables: { name: "\${COMPOSE_PROJECT_NAME?}_rows" }`);
     await deploy();
   });
 
   step('the wrong variables or file, or a rollback past the backups → named', async () => {
-    await refuse(`--strict --env-file ${join(folder, 'staging.env')}`, /no longer answers at site\.test/);
+    await refuse(
+      `--strict --env-file ${join(folder, 'staging.env')}`,
+      /no longer answers at site\.test/,
+    );
     const undo = edit(/^.*$/s, 'services: { blog: { image: "shop:latest" } }');
     await refuse('--strict --prune', /every service of the stack is removed/).finally(undo);
     edit(/^ {2}uploads:/m, '  uploads: { labels: { shoal.backup.schedule: "0 3 * * *" } }');
     await deploy();
-    assert.match(await shoal('stack rollback --strict prod', 1), /prod_uploads is no longer backed up/);
+    assert.match(
+      await shoal('stack rollback --strict prod', 1),
+      /prod_uploads is no longer backed up/,
+    );
   });
 
   step('a leaked secret is replaced by hand → it does not return unnoticed', async () => {
@@ -172,7 +203,10 @@ describe('an application with uploads', () => {
     edit(/^secrets:/m, 'secrets:\n  key: { file: key }');
     for (const name of ['key', 'fresh']) writeFileSync(join(folder, name), name);
     await deploy();
-    assert.match(await shoal(`secret update prod_key ${join(folder, 'fresh')}`), /belongs to stack prod/);
+    assert.match(
+      await shoal(`secret update prod_key ${join(folder, 'fresh')}`),
+      /belongs to stack prod/,
+    );
     await refuse('--strict', /gave to secret prod_key is replaced/);
     edit('key', 'fresh', 'key');
     await deploy();
@@ -198,11 +232,18 @@ describe('an application with uploads', () => {
 
   test('in the end → the worker has seen every upload, and the job has run', async (t) => {
     uploads.stop();
-    t.diagnostic(`${(await states()).length} deployments, ${uploads.acknowledged().length} uploads`);
+    t.diagnostic(
+      `${(await states()).length} deployments, ${uploads.acknowledged().length} uploads`,
+    );
     assert.ok((await states()).length >= 20);
-    const sums = uploads.acknowledged().map((item) => createHash('sha256').update(item).digest('hex'));
+    const sums = uploads
+      .acknowledged()
+      .map((item) => createHash('sha256').update(item).digest('hex'));
     await waitFor('the worker and the job are done', deadlineMs, async () => {
-      assertEachOnce(sums, await query([...client, ...psql('db', 'album')], 'select checksum from uploads'));
+      assertEachOnce(
+        sums,
+        await query([...client, ...psql('db', 'album')], 'select checksum from uploads'),
+      );
       return /\d+ uploads/.test(await shoal('service logs prod_report'));
     });
   });
