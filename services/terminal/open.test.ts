@@ -61,6 +61,7 @@ const plainProgress = `${noDryRun}\
 s_web: 0 of 1 tasks run (starting)
 s_web: 1 of 1 tasks run
 s_web: Service s1 converged
+Deployment of stack s has changed 1 of 1 services (5s).
 `;
 
 test('a pipe, or a dumb terminal → the bytes that scripts know', async () => {
@@ -99,7 +100,7 @@ test('stack deploy on a terminal → its line ends as a success, or as it was at
   const options = { isTerminal: true, env: { NO_COLOR: '1' } };
   const { err } = await deploy(options);
   assert.match(err, /s_web {2}1\/1 running \(checking that the tasks stay up\)/);
-  assert.match(err, /✔ s_web {2}1\/1 running +5\.2s\n$/);
+  assert.match(err, /✔ s_web {2}1\/1 running +5\.2s\nDeployment .*\n$/);
   const stopped = await deploy({ ...options, interrupt: true });
   assert.equal(stopped.code, 130);
   assert.match(stopped.err, /- s_web {2}0\/1 running \(starting\) +0\.2s\nThe managers go on/);
