@@ -12,21 +12,24 @@ import type { Past, PastService } from '../history/past.ts';
 import { type Finding, named } from './types.ts';
 
 /** The last revision with this image, if a rollback or an abort has replaced the image since. */
-export function rejectionOf({ revisions }: PastService, image: string): RevisionJson | undefined {
+export function rejectionOf(
+  past: Past,
+  { Name, TaskTemplate }: ServiceSpecJson,
+): RevisionJson | undefined {
+  const { Image: image } = TaskTemplate.ContainerSpec;
   // Without a digest, the name may mean another image by now.
   if (!image.includes('@')) return undefined;
+  // A service that was pruned and has returned has several histories.
+  const histories = [...past.removed, ...past.services].filter(({ name }) => name === Name);
+  const revisions = histories.flatMap((history) => history.revisions);
   const at = revisions.findLastIndex(({ Image }) => Image === image);
   return revisions[at + 1]?.Cause.endsWith('rollback') ? revisions[at] : undefined;
 }
 
 /** After a failed deployment the image is not questioned: the fault may have been in the settings. */
-function returningImage(
-  { records = [] }: Past,
-  history: PastService,
-  spec: ServiceSpecJson,
-): Finding[] {
-  const rejected = rejectionOf(history, spec.TaskTemplate.ContainerSpec.Image);
-  const record = records.find((one) => one.Number === rejected?.Deployment?.Number);
+function returningImage(past: Past, history: PastService, spec: ServiceSpecJson): Finding[] {
+  const rejected = rejectionOf(past, spec);
+  const record = past.records?.find((one) => one.Number === rejected?.Deployment?.Number);
   if (rejected === undefined || record?.State === 'failed') return [];
   return [
     {

@@ -1,6 +1,5 @@
 /** Creates or updates one service of a stack. */
 
-import { fullName } from '#services/compose/specs/scope';
 import { containerNameLabel, linksLabel } from '#proto/model/compose-names';
 import type { VersionName } from '#proto/model/revision/deployment';
 import { normalImageName } from '#proto/model/revision/lists';
@@ -8,6 +7,7 @@ import { settings } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { path } from '#services/client/api';
+import { fullName } from '#services/compose/specs/scope';
 import { isDataVersion, serviceChanges } from '#services/service-spec/changes';
 import { isSameService } from '#services/service-spec/compare';
 import { withPinnedImage } from '#services/service-spec/pinned-image';
@@ -117,7 +117,7 @@ function withoutRejectedBuild(
   if (!isBuilt || flags.build === true || history === undefined) return spec;
   const { Spec } = history.service;
   const isSameName = Spec.Labels?.[imageLabel] === spec.Labels?.[imageLabel];
-  if (!isSameName || !rejectionOf(history, spec.TaskTemplate.ContainerSpec.Image)) return spec;
+  if (!isSameName || !rejectionOf(past, spec)) return spec;
   context.note(
     'keeps its image, because the newest build was rolled back: --build makes another\n',
   );

@@ -109,6 +109,8 @@ describe('deployments', () => {
       `a: {image: "a@sha256:${String(digit).repeat(64)}", ${more}}`;
     for (const digit of [1, 2]) await deploy(file(digit));
     await run('stack rollback -d s');
+    await deploy(idle('b'), '-d --prune');
+    await run('stack rollback -d s');
     assert.match((await deploy(file(2), '--strict', 1)).err, /revision 2, which was rolled back/);
     await run('service update -d --env-add POOL=5 s_a');
     assert.match((await deploy(file(3), '--strict', 1)).err, /loses a change by .*Env\.POOL/);
