@@ -84,6 +84,16 @@ test('alerts: a follower → silent with its root; announced by itself if it out
   assert.deepEqual(leader.run(60_000, []), ['-b']);
 });
 
+test('alerts: a critical follower outlasts its root → no end before its own alert', () => {
+  const leader = new Leader();
+  const critical = (rootId: string): Problem => ({
+    ...problem('a', rootId),
+    severity: ProblemSeverity.CRITICAL,
+  });
+  assert.deepEqual(leader.run(collectMs, [problem('n'), critical('n')]), ['+n +a']);
+  assert.deepEqual(leader.run(recoverMs, [critical('')]), ['+a -n']);
+});
+
 test('alerts: a problem that is short, or returns at once → no message for that', () => {
   const leader = new Leader();
   assert.deepEqual([...leader.run(collectMs - 1, [problem('a')]), ...leader.run(60_000, [])], []);

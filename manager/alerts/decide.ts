@@ -184,6 +184,13 @@ export function decide(given: Facts, before: Memory | undefined, newId: () => st
   // A fault is not announced during a pause, but as soon as it returns.
   const live = new Map(waits);
   for (const { id, isCalm } of open) if (isCalm) live.delete(`begin/${id}`);
+  // A follower that outlasts its root has no alert of its own yet, so the end waits for that.
+  const known = new Set(ledger.critical);
+  const orphans = news.begun.flatMap(({ id }) => (known.has(id) && waits.get(`begin/${id}`)) || []);
+  for (const [key, wait] of waits) {
+    if (!key.startsWith('end/')) continue;
+    live.set(key, { ...wait, dueMs: Math.max(wait.dueMs, ...orphans.map(({ dueMs }) => dueMs)) });
+  }
   const remindInMs =
     news.lasting.length === 0 ? Infinity : msOfTimestamp(ledger.remindedAt) + remindMs - nowMs;
   const firstMs = Math.min(atMs + remindInMs, ...[...live.values()].map((wait) => wait.dueMs));
