@@ -284,6 +284,10 @@ export class Agent {
     return this.#session.state;
   }
 
+  get wasRefused(): boolean {
+    return this.#session.wasRefused;
+  }
+
   get managers(): readonly ManagerAddress[] {
     return this.#session.managers;
   }

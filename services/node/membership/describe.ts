@@ -49,7 +49,7 @@ export function describeMember(node: SwarmNode, isBusy: boolean, clock: Clock): 
     clusterId,
     nodeAddr: parseHostPort(advertiseAddr).host,
     controlAvailable: node.localManager !== undefined,
-    error: node.problem || noLeader || noSession(node),
+    error: node.problem || (noLeader && noLeader + refusalNote(node)) || noSession(node),
     remoteManagers:
       status !== undefined && status.members.length > 0
         ? status.members.map((member) => ({ nodeId: member.nodeId, addr: member.address }))
@@ -63,6 +63,15 @@ export function describeMember(node: SwarmNode, isBusy: boolean, clock: Clock): 
       ...rootWarnings(view?.cluster.all()[0], nodes, clock.now()),
     ],
   };
+}
+
+/** A manager that was removed while it was away sees only a swarm without a leader. */
+function refusalNote({ agent }: SwarmNode): string {
+  if (!agent.wasRefused) return '';
+  return (
+    '. Another manager refuses this node or has another root: if the swarm works there, run ' +
+    '"shoal swarm leave --force" here, then join again'
+  );
 }
 
 function noSession({ agent }: SwarmNode): string {

@@ -218,7 +218,8 @@ export class Operator {
     if (material !== undefined) await tryOldCertificate(cluster, host, material, 'removal');
     await insist(cluster, 'a removed node says so', () => {
       const info = infoOf(host);
-      const isTold = info?.state === 'error' && info.error.includes('leave');
+      const isTold =
+        (info?.state === 'error' || info?.controlAvailable) && info.error.includes('leave');
       return isTold || this.#isStranded(host) ? undefined : `${host.name}: ${info?.error}`;
     });
     await linger(cluster, pick(random, staysMs));
