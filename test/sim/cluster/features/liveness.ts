@@ -34,6 +34,8 @@ function seconds(ms: number): string {
 
 class LivenessJudge {
   readonly #cluster: SimCluster;
+  /** The ids of the nodes that could not take their role. */
+  readonly #unfit = new Set<string>();
   readonly #leadership: Leadership;
   readonly #silences: Silences;
   readonly #settings: Setting[] = [{ periodMs: 1_000, untilMs: Number.POSITIVE_INFINITY }];
@@ -55,6 +57,7 @@ class LivenessJudge {
     cluster.on('commit', (commit) => this.#onCommit(commit));
     cluster.on('log', (leader, _level, message, fields) => {
       if (message === 'this manager leads the swarm') this.#electedMs.set(leader, cluster.nowMs);
+      if (message === 'this node cannot take its role') this.#unfit.add(leader.nodeId);
       if (message !== 'node is down' || !('nodeId' in fields)) return;
       const nodeId = String(fields.nodeId);
       this.#objections.set(nodeId, this.#objectionTo(nodeId, leader));
@@ -95,6 +98,8 @@ class LivenessJudge {
     if (changes.some(({ kind }) => kind === 'leave' || kind === 'remove')) return;
     const isShutDown = node.status?.shutdownAt !== undefined;
     if (isShutDown && cluster.faultsSince(0, host).some(({ kind }) => kind === 'reboot')) return;
+    // A node undoes a join that has failed, and says goodbye.
+    if (isShutDown && this.#unfit.has(node.id)) return;
     const objection = this.#objections.has(node.id)
       ? this.#objections.get(node.id)
       : 'no leader has logged that decision';
