@@ -209,6 +209,14 @@ test('route problems: no requests, a new leader, or a node that does not report 
   assert.deepEqual(site.list, []);
 });
 
+test('route problems: requests fail after a completed update → the advice is its rollback', async (t) => {
+  const site = await started(t);
+  await site.updateService('web', { image: 'next' });
+  await site.serve(60, good);
+  await site.serve(90, bad);
+  assert.equal(site.problems[0]?.command, 'shoal service rollback web');
+});
+
 for (const [name, kind] of [
   ['web', 'route-down'],
   ['db', 'route-errors'],

@@ -16,7 +16,12 @@ import {
 import { type Hint, hint } from '#manager/explain/finding';
 import type { ReadTx } from '#manager/store/types';
 import { BackendFaultKind } from '#proto/gen/shoal';
-import { type Problem, ProblemSeverity, type Service } from '#proto/gen/swarm';
+import {
+  type Problem,
+  ProblemSeverity,
+  type Service,
+  UpdateStatusUpdateState,
+} from '#proto/gen/swarm';
 import { routeTitle } from '#proto/model/edge/route-titles';
 import {
   isRoutedService,
@@ -30,6 +35,7 @@ import { servicesThatWait } from '#proto/model/edge/waits';
 import { isOfKind, problemRecords } from '#proto/model/problems';
 import { isStandby } from '#proto/model/release/release';
 import { isScaledToZero } from '#proto/model/scaling/replicas';
+import { msOfTimestamp } from '#proto/model/time';
 import {
   judgeCertificate,
   judgeProxies,
@@ -60,6 +66,8 @@ const { WARNING, CRITICAL } = ProblemSeverity;
 const faultPatienceMs = 9_000;
 /** A new daemon needs this long to suspect and probe its tasks again. */
 const probeAgainMs = 15_000;
+/** Long enough for a person on call to read the alert and ask for the status. */
+const recentUpdateMs = 15 * minuteMs;
 
 /** What is read once in a round. */
 interface Round extends RouteFacts {
@@ -118,9 +126,17 @@ function closedVerdict(
   return { kind: 'route-closed', severity: CRITICAL, cause, hints: [hint(...help)], ...excuse };
 }
 
-/** A change that is under way is the likeliest cause. */
-function failureHint(service: Service): Hint {
+/** A change that is under way or has just ended is the likeliest cause. */
+function failureHint({ nowMs }: Round, service: Service): Hint {
   const { objectName: name } = ofService(service);
+  const { state, completedAt } = service.updateStatus ?? {};
+  if (
+    state === UpdateStatusUpdateState.COMPLETED &&
+    nowMs - msOfTimestamp(completedAt) < recentUpdateMs
+  ) {
+    const text = 'It was updated recently. Read its logs, and if the update is the cause, undo it';
+    return hint(text, 'service', 'rollback', name);
+  }
   return undoHint(service) ?? hint('Read its output', 'service', 'logs', '--tail', '20', name);
 }
 
@@ -172,7 +188,7 @@ function verdictOn(
   const ofTraffic = traffic && {
     ...traffic,
     severity: CRITICAL,
-    hints: [failureHint(service)],
+    hints: [failureHint(round, service)],
     rootId,
     // A fault of a node is not planned work, so it does not delay the problem.
     ...(traffic.patienceMs === 0 && ofNodes.includes(rootId ?? '') && { deadlineMs: 0 }),
@@ -214,7 +230,7 @@ function burstsVerdict(
     cause: now === undefined ? `${cause}; none fails at the moment` : cause,
     isCalm: now === undefined,
     severity: CRITICAL,
-    hints: [failureHint(service)],
+    hints: [failureHint(round, service)],
     rootId,
     calmMs,
     deadlineMs: 0,

@@ -11,7 +11,8 @@ export const problemKinds = {
   'node-certificate': 'a node has not renewed its certificate, and a tenth of its life is left',
   'reboot-unfinished': 'a node is still drained for `shoal node reboot`',
   'drain-stuck':
-    'for a minute, a task or a volume has been unable to leave a drained node. The task runs on',
+    'for a minute, a task or a volume has been unable to leave a drained node. The task runs on. ' +
+    'A move that waits for a release is not listed: promote or abort that',
   'promotion-waits':
     'a node should be a manager, but its version is too old, or it has had no vote for 2 minutes',
   'address-clash': "a machine uses [addresses of a node's gateway block](networks.md#addresses)",
@@ -26,8 +27,8 @@ export const problemKinds = {
   'runs-skipped': 'a scheduled job has missed three of its last ten due times',
   'update-paused': 'an update or a release has failed, and waits for you',
   'update-aborted':
-    'an update or a release was rolled back. It is listed until the next update or ' +
-    '`stack rollback`, for at most a day',
+    'an update or a release was rolled back. It is listed until the next update has ' +
+    'succeeded, or `stack rollback`, for at most a day',
   'release-stalled': 'for an hour, a [release](releases.md) has had no verdict',
   'tag-not-followed': 'for an hour, the tag of an image could not be followed',
   'route-down':
