@@ -15,6 +15,8 @@ export interface Console {
   readonly input: Readable;
   /** Whether keys come from a terminal. */
   readonly hasKeyboard: boolean;
+  /** Whether standard error is a terminal, also one that cannot move its cursor. */
+  readonly showsErrors: boolean;
   /** Undefined if the output is not a terminal. */
   size(): TerminalSize | undefined;
   /** Calls back after each change of the size. Returns a function that ends this. */
@@ -31,6 +33,9 @@ export const systemConsole: Console = {
   },
   get hasKeyboard() {
     return process.stdin.isTTY === true;
+  },
+  get showsErrors() {
+    return process.stderr.isTTY === true;
   },
   size: () => {
     const { isTTY, rows, columns } = process.stdout;

@@ -72,3 +72,17 @@ export function lostProtections(before: Labels, after: Labels): LostProtection[]
     return texts.map((text) => ({ label, text }));
   });
 }
+
+/** `restored` with the protections of `current`. Denied paths and headers of a login are joined. */
+export function keptProtections(current: Labels | undefined, restored: Labels | undefined): Labels {
+  const joined: readonly string[] = [settings.routeDenyPaths.name, settings.routeAuthHeaders.name];
+  const labels = { ...restored };
+  for (const name of [...Object.keys(openings), settings.routeAuthHeaders.name]) {
+    const [now, before] = [current?.[name], labels[name]];
+    if (now === undefined || now === before) continue;
+    labels[name] = joined.includes(name)
+      ? [...new Set(entriesOf(`${before ?? ''},${now}`))].join(',')
+      : now;
+  }
+  return labels;
+}

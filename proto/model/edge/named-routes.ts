@@ -1,11 +1,8 @@
 /** Tells the routes that a service names from its fallback. Only the former have options. */
 
 import type { ServiceSpec } from '#proto/gen/swarm';
-import { settings } from '../settings/table.ts';
-import { entriesOf } from '../settings/values.ts';
 import { isFallback } from './fallback.ts';
-import { lostProtections } from './lost-protections.ts';
-import { protectionSettings } from './options.ts';
+import { keptProtections, lostProtections } from './lost-protections.ts';
 import { routesOf, type ServiceRoute } from './routes.ts';
 
 export function namedRoutesOf(spec: ServiceSpec | undefined): readonly ServiceRoute[] {
@@ -34,21 +31,13 @@ export function lostProtectionWarnings(
 
 /**
  * The spec that an automatic rollback restores. It keeps the protections of `current`, because no
- * user has asked to open the routes. Denied paths and headers of a login are those of both specs.
+ * user has asked to open the routes.
  */
 export function withProtectionsOf(
   current: ServiceSpec | undefined,
   restored: ServiceSpec | undefined,
 ): ServiceSpec | undefined {
   if (restored?.annotations === undefined || namedRoutesOf(restored).length === 0) return restored;
-  const labels = { ...restored.annotations.labels };
-  for (const setting of [...protectionSettings, settings.routeAuthHeaders]) {
-    const [now, before] = [current?.annotations?.labels[setting.name], labels[setting.name]];
-    if (now === undefined || now === before) continue;
-    const isJoined = setting === settings.routeDenyPaths || setting === settings.routeAuthHeaders;
-    labels[setting.name] = isJoined
-      ? [...new Set(entriesOf(`${before ?? ''},${now}`))].join(',')
-      : now;
-  }
+  const labels = keptProtections(current?.annotations?.labels, restored.annotations.labels);
   return { ...restored, annotations: { ...restored.annotations, labels } };
 }

@@ -137,6 +137,7 @@ export async function shoal(words: readonly string[], options: RunOptions = {}):
     console: () => ({
       input,
       hasKeyboard: options.isTerminal ?? false,
+      showsErrors: options.isTerminal ?? false,
       size: () => (options.isTerminal === true ? { rows: 30, columns: 90 } : undefined),
       onResize: () => () => undefined,
       takeKeys: () => () => undefined,

@@ -1,19 +1,22 @@
 /** Decides what `stack rollback` does with each service. It only reads. */
 
 import { dependenciesIn } from '#proto/model/depends-on';
+import { keptProtections } from '#proto/model/edge/lost-protections';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { KeptRevisionJson } from '#services/api-types/deployments';
-import type { RevisionJson } from '#services/api-types/history';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, path } from '#services/client/api';
 import { isSameService } from '#services/service-spec/compare';
+import { routesOf } from '#services/service-spec/route-labels';
 import { isJob } from '../wait/convergence.ts';
 import { type PastDeployment, removedBy, returnOf, usualTarget } from './deployments.ts';
 import type { Past } from './past.ts';
 
 export interface PlanFlags {
   readonly to?: string;
+  /** For an automatic rollback: no user has asked to open the routes. */
+  readonly keepProtections?: boolean;
   readonly prune?: boolean;
   readonly runJobs?: boolean;
   readonly skipRemoved?: boolean;
@@ -73,12 +76,16 @@ async function planChange(
   client: Api,
   service: ServiceJson,
   change: NonNullable<PlannedService['change']>,
+  { keepProtections }: PlanFlags,
 ): Promise<PlannedService> {
-  const { Spec } = await client.get<RevisionJson & { Spec?: ServiceSpecJson }>(
+  const { Spec } = await client.get<{ Spec?: ServiceSpecJson }>(
     path`/shoal/v1/services/${service.ID}/history/${String(change.revision)}`,
   );
   // The daemon says why it has not kept the spec, when it refuses the change.
   if (Spec === undefined) return { service, spec: service.Spec, change };
+  if (keepProtections === true && routesOf(Spec).length > 0) {
+    Spec.Labels = keptProtections(service.Spec.Labels, Spec.Labels);
+  }
   if (hasSpec(service, Spec, change.keepsReplicas)) return { service, spec: service.Spec };
   const { Mode } = service.Spec;
   return {
@@ -183,7 +190,7 @@ export async function planRollback(
     const { name, service } = history;
     if (returning.some((one) => one.service === service)) continue;
     const found = returnOf(history, earlier, later);
-    if (found.kind === 'changed') all.push(await planChange(client, service, found));
+    if (found.kind === 'changed') all.push(await planChange(client, service, found, flags));
     else if (found.kind === 'unchanged') all.push({ service, spec: service.Spec });
     else if (found.kind === 'added' && prunes) removals.push(service);
     else if (found.kind === 'added') {

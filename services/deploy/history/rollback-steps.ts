@@ -40,6 +40,7 @@ async function returnService(
     to: String(change.revision),
     version: String(service.Version.Index),
     keepReplicas: change.keepsReplicas,
+    keepProtections: flags.keepProtections,
     replaceMissing: flags.replaceMissing,
   };
   const answer = await attempt(`roll back service ${spec.Name}`, () =>

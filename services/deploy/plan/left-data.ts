@@ -33,13 +33,19 @@ function nameInFile({ Labels }: ServiceSpecJson, volume: string): string {
     : volume;
 }
 
-function changedMount(next: ServiceSpecJson, mount: DataMount): Loss | undefined {
+function changedMount(now: Comparison, next: ServiceSpecJson, mount: DataMount): Loss | undefined {
   const { kind, source, data, target } = mount;
   const mounts = dataMounts(next);
   const other = mounts.find((one) => one.target === target);
   const moved = mounts.find((one) => one.data === data);
   const Remedy = `To keep the data, mount ${data} at ${target}`;
   if (other !== undefined) {
+    if (other.kind === 'volume' && other.source !== source && nodesWith(now, other).length > 0) {
+      return {
+        Text: `service ${next.Name} leaves ${data}, and gets the existing ${other.data} at ${target}`,
+        Remedy: `Go on if ${other.data} has the data that you want. Otherwise mount ${data} there`,
+      };
+    }
     const isRenamed = kind === 'volume' && other.kind === kind && other.source !== source && !moved;
     return {
       Text: `service ${next.Name} gets ${other.data} at ${target}, and its data stays in ${data}`,
@@ -145,7 +151,7 @@ function lossOf(now: Comparison, old: ServiceSpecJson, mount: DataMount): Loss |
   if (next !== undefined) {
     return mountsAlike(next, mount)
       ? (changedReplicas(now, old, next, mount) ?? drawnAway(now, old, next, mount))
-      : changedMount(next, mount);
+      : changedMount(now, next, mount);
   }
   const keepers = now.after
     .filter((spec) => hasData(spec, mount))

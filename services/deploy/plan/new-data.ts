@@ -103,7 +103,7 @@ function sharingFinding(now: Comparison, spec: ServiceSpecJson, other: ServiceSp
   const finding = { Kind: 'data-shared', Name: spec.Name, Text } as const;
   const isLeftover = now.leftovers.includes(other);
   if (isLeftover && old === undefined) {
-    const Remedy = `Add --prune, which stops ${other.Name} first. ${exemption(mount)}`;
+    const Remedy = `Add --prune, which removes ${other.Name}. ${exemption(mount)}`;
     return [{ ...finding, Remedy, Refuses: true }];
   }
   // An application and its worker share files on purpose.

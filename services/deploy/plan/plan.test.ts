@@ -212,6 +212,8 @@ for (const [title, before, after, kinds, more] of edits) {
 }
 
 test('plan: a volume is renamed or missing → the remedy has the name to write', () => {
+  const both = { volumes: [volumeOn('a'), volumeOn('a', 's_other')] };
+  assert.match(findings(db('other:/d'), db(), both)[0]?.Remedy ?? '', /^Go on if volume s_data/);
   assert.match(
     findings(db(), db('other:/d'))[0]?.Remedy ?? '',
     /name: "\$\{COMPOSE_PROJECT_NAME\?\}_data"/,

@@ -153,6 +153,7 @@ async function fail(
       }),
       to: String(to),
       prune: true,
+      keepProtections: true,
       yes: true,
       message: `deployment ${run.number} has failed`,
       loginHeaders: flags.withRegistryAuth === true ? source.loginHeaders : undefined,

@@ -3,7 +3,7 @@
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { type Service, UpdateServiceRequest } from '#proto/gen/swarm';
-import { lostProtectionWarnings } from '#proto/model/edge/named-routes';
+import { lostProtectionWarnings, withProtectionsOf } from '#proto/model/edge/named-routes';
 import { requireRevision } from '#proto/model/revision/history';
 import { markHeader, parseMark } from '#services/service-spec/deployment-mark';
 import { changesJson, problemJson, revisionJson, specJson } from '../../convert/history.ts';
@@ -56,7 +56,10 @@ export async function rollback({ deps, control, request, service }: Call) {
       : { index: versionParam(request, 'service') };
   const plan = await control.getRollbackSpec(query, callOptions(request)).catch(explainOlderLeader);
   if (plan.isCurrent) return { Changes: [], Unchanged: true };
-  const spec = must(plan.spec, 'a plan has a spec');
+  const restored = request.flag('keepProtections')
+    ? withProtectionsOf(service.spec, plan.spec)
+    : plan.spec;
+  const spec = must(restored, 'a plan has a spec');
   const update = UpdateServiceRequest.create({
     serviceId: service.id,
     serviceVersion,

@@ -26,13 +26,15 @@ export function deployContext(
       onStep: (step) => context.print(`${JSON.stringify(step)}\n`),
     };
   }
-  if (context.live === undefined) return context;
   const hasLiveLines =
-    context.printStyled !== undefined && !(flags.dryRun || flags.detach || flags.quiet);
+    context.live && context.printStyled && !(flags.dryRun || flags.detach || flags.quiet);
+  const { hasKeyboard, showsErrors } = context.console();
+  // A script that captures the question could wait for ever.
+  const canAsk = hasKeyboard && showsErrors;
   const ask = (): Promise<boolean> => confirms(context, 'The plan has warnings.');
   return {
     ...context,
-    confirm: context.console().hasKeyboard ? ask : undefined,
+    confirm: canAsk ? ask : undefined,
     onStep: ({ Kind, Action }, text) => {
       if (!hasLiveLines || Kind !== 'service' || Action === 'remove') context.print(text);
     },

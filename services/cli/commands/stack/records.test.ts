@@ -98,7 +98,7 @@ describe('deployments', () => {
       (await deploy(user, '--strict', 1, key('leaked'))).err,
       /gave to secret s_k is replaced/,
     );
-    await run('stack rollback -d s', { isTerminal: true, input: 'n\n' }, 1);
+    await run('stack rollback -d s', { isTerminal: true, env: { TERM: 'dumb' }, input: 'n\n' }, 1);
     await run('stack rollback -d s', { isTerminal: true, input: 'y\n' });
     await deploy(user, '-d --strict', 0, key('fresh'));
     await deploy(user, '-d --strict', 0, key('later'));
@@ -193,6 +193,23 @@ describe('deployments', () => {
       /secret s_k was removed.*--skip-removed/,
     );
     assert.equal(await images(), 'b:1');
+  });
+
+  test('it adds a protection and fails → the automatic rollback keeps that', async () => {
+    const file = (tag: number, label = ''): string =>
+      `a: {image: "a:${tag}", deploy: {labels: {shoal.route: a.test, ${label}}}}`;
+    await harness.backend.store.update((tx) => {
+      for (const node of tx.node.all()) tx.update('node', { ...node, description: undefined });
+    });
+    await deploy(file(1));
+    const { err } = await deploy(
+      file(2, 'shoal.route.allow: 192.0.2.0/24'),
+      '--rollback-on-failure --wait-timeout=1s',
+      1,
+    );
+    const { Spec } = await harness.get('/services/s_a');
+    assert.deepEqual([await images(), Spec.Labels['shoal.route.allow']], ['a:1', '192.0.2.0/24']);
+    assert.doesNotMatch(err, /loses a protection/);
   });
 
   test('it fails → lists the versions; with the key in the file, all services return', async () => {
