@@ -280,12 +280,8 @@ export class Agent {
     await this.#tables.stop();
   }
 
-  get session(): SessionState {
-    return this.#session.state;
-  }
-
-  get wasRefused(): boolean {
-    return this.#session.wasRefused;
+  get session(): SessionState & { readonly wasRefused: boolean } {
+    return { ...this.#session.state, wasRefused: this.#session.wasRefused };
   }
 
   get managers(): readonly ManagerAddress[] {

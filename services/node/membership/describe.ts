@@ -67,7 +67,7 @@ export function describeMember(node: SwarmNode, isBusy: boolean, clock: Clock): 
 
 /** A manager that was removed while it was away sees only a swarm without a leader. */
 function refusalNote({ agent }: SwarmNode): string {
-  if (!agent.wasRefused) return '';
+  if (!agent.session.wasRefused) return '';
   return (
     '. Another manager refuses this node or has another root: if the swarm works there, run ' +
     '"shoal swarm leave --force" here, then join again'
