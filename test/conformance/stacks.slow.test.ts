@@ -18,6 +18,11 @@ interface Cause {
 /** Refusals and warnings that stay, with the reason. */
 const knownCauses: readonly Cause[] = [
   {
+    problem: /replicas on different nodes see different files/,
+    reason: 'several replicas mount one local volume',
+    stacks: ['caddy'],
+  },
+  {
     problem: /needs volume driver \S+, which|missing plugin on 6 nodes: volume driver/,
     reason: 'the nodes of this test have no volume plugins',
     stacks: ['elk', 'harbor', 'mattermost', 'monitoring', 'swarmstack', 'vault'],
