@@ -47,3 +47,16 @@ test('schedule problems: every few runs, one is too slow → one problem', async
   }
   assert.deepEqual([list(), begun.length], [['warning runs-skipped sync'], 1]);
 });
+
+test('schedule problems: a queued run follows a success at once → an earlier failure ends', async (t) => {
+  const [cluster, { list }] = await withJob(t, 'queue');
+  cluster.behave = () => 'fails';
+  await pass(cluster, 110, 2_000);
+  cluster.behave = () => 'healthy';
+  await pass(cluster, 20, 2_000);
+  assert.deepEqual(list(), ['warning job-failed sync']);
+  const first = new Set(cluster.store.view.task.all().map(({ id }) => id));
+  cluster.behave = ({ id }) => (first.has(id) ? 'completes' : 'healthy');
+  await pass(cluster, 40, 2_000);
+  assert.deepEqual(list(), []);
+});

@@ -194,8 +194,9 @@ function mayGoOn(facts: ServiceFacts, listed: Problem): boolean {
   const { view, service } = facts;
   if (!isOfKind(listed, 'job-failed', 'out-of-memory', 'crash-loop')) return false;
   const open = view.task.where('service', service.id).filter(isOpen);
-  // The run of a job that follows a failed one may fail, too.
-  if (isJob(service.spec)) return open.length > 0;
+  // The run of a job that follows a failed one may fail, too. Runs can follow each other at once.
+  const succeededMs = msOfTimestamp(service.jobStatus?.schedule?.succeededAt);
+  if (isJob(service.spec)) return open.length > 0 && succeededMs < msOfTimestamp(listed.since);
   const isUnheard = ({ nodeId }: Task): boolean =>
     view.node.get(nodeId)?.status?.state !== NodeStatusState.READY;
   const isUpdated = msOfTimestamp(service.updateStatus?.startedAt) > msOfTimestamp(listed.since);

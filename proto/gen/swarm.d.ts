@@ -4514,6 +4514,8 @@ export interface JobSchedule {
   readonly skipReason: string;
   /** Whether each of the last due times was skipped, newest first. Ends with the oldest kept skip. */
   readonly recentSkips: readonly boolean[];
+  /** When the last run ended of which all tasks completed. */
+  readonly succeededAt: Timestamp | undefined;
 }
 export declare const JobSchedule: MessageType<JobSchedule>;
 export declare function createJobSchedule(init?: Partial<JobSchedule>): JobSchedule;

@@ -12511,7 +12511,7 @@ export function readJobStatus(r, end) {
 export const JobStatus = messageType('docker.swarmkit.v1.JobStatus', createJobStatus, writeJobStatus, readJobStatus);
 
 export function createJobSchedule(init) {
-  return { decidedUntil: undefined, finishedAt: undefined, completedTasks: 0, failedTasks: 0, skippedAt: undefined, skipReason: '', recentSkips: emptyList, ...init };
+  return { decidedUntil: undefined, finishedAt: undefined, completedTasks: 0, failedTasks: 0, skippedAt: undefined, skipReason: '', recentSkips: emptyList, succeededAt: undefined, ...init };
 }
 export function writeJobSchedule(m, w) {
   if (m.decidedUntil !== undefined) writeTimestamp(m.decidedUntil, w.uint32(10).fork()).ldelim();
@@ -12525,6 +12525,7 @@ export function writeJobSchedule(m, w) {
     for (const v of m.recentSkips) w.bool(v);
     w.ldelim();
   }
+  if (m.succeededAt !== undefined) writeTimestamp(m.succeededAt, w.uint32(66).fork()).ldelim();
   return w;
 }
 export function readJobSchedule(r, end) {
@@ -12561,6 +12562,10 @@ export function readJobSchedule(r, end) {
           const packedEnd = readEnd(r);
           while (r.pos < packedEnd) m.recentSkips = withElement(m.recentSkips, r.bool());
         } else m.recentSkips = withElement(m.recentSkips, r.bool());
+        break;
+      }
+      case 8: {
+        m.succeededAt = readTimestamp(r, readEnd(r));
         break;
       }
       default:

@@ -104,7 +104,9 @@ export function finishedJobStatus(
   nowMs: number,
 ): JobStatus {
   const schedule = status.schedule ?? JobSchedule.create();
-  return { ...status, schedule: { ...schedule, ...counts, finishedAt: timestampOfMs(nowMs) } };
+  const finishedAt = timestampOfMs(nowMs);
+  const succeededAt = counts.failedTasks === 0 ? finishedAt : schedule.succeededAt;
+  return { ...status, schedule: { ...schedule, ...counts, finishedAt, succeededAt } };
 }
 
 /** Whether the current run of the job follows a schedule, which may have been removed since. */
