@@ -1,5 +1,4 @@
 /** Clients that verify certificates, with new and kept connections, by HTTP/1.1 and HTTP/2. */
-import { once } from 'node:events';
 import { type ClientHttp2Session, connect as connectHttp2 } from 'node:http2';
 import { Agent } from 'node:https';
 import { text } from 'node:stream/consumers';
@@ -38,11 +37,13 @@ function http2({ gate, host, ca }: Ask, isKept: boolean): Visitor {
     }
     const signal = AbortSignal.timeout(patienceMs);
     const stream = session.request({ ':path': path, ':method': 'POST' }, { signal }).end('order');
-    const [[headers], body] = await Promise.all([
-      once(stream, 'response', { signal }),
-      text(stream),
-    ]);
-    if (headers[':status'] !== 200) throw new Error(`status ${headers[':status']}: ${body}`);
+    // A stream whose connection closes can end without a response and without an error.
+    let status: number | undefined;
+    stream.on('response', (headers) => {
+      status = headers[':status'];
+    });
+    const body = await text(stream);
+    if (status !== 200) throw new Error(`status ${status}: ${body}`);
     return JSON.parse(body);
   };
   const name = `${host}, HTTP/2, ${isKept ? 'kept' : 'new'}`;
