@@ -6,7 +6,7 @@ import { stackLabel } from '#services/service-spec/stack-labels';
 import type { Project } from '../load.ts';
 import { fullName } from './scope.ts';
 
-/** A name that the running service has already stays: it is that of another secret in the swarm. */
+/** Keeps a name that the running service already uses, because it refers to an existing secret. */
 export function withRouteSecrets(
   spec: ServiceSpecJson,
   { secrets }: Project,

@@ -1,4 +1,4 @@
-/** Finds what somebody has repaired since the last deployment, and the next one would undo. Pure. */
+/** Finds the manual changes and rollbacks that a deployment would undo. Pure. */
 import type { RevisionJson } from '#services/api-types/history';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { ReferenceKind } from '#services/parse/reference';

@@ -90,7 +90,7 @@ async function update(
   return isSame && changes.length === 0 ? undefined : changes;
 }
 
-/** Returns a finding if it has replaced data that somebody had set by hand. */
+/** Returns a finding if it has replaced data that a user had set manually. */
 export async function deployData(
   context: DeployContext,
   refuse: Refuse,

@@ -10,7 +10,7 @@ import type { ApiRequest } from '../../http/request.ts';
 import type { RouteDeps } from '../deps.ts';
 import { LocalClient } from './local-client.ts';
 
-/** Nobody can press Ctrl-C here. The managers finish the updates that have begun. */
+/** Limits a run that no user can interrupt. The managers finish the updates that have begun. */
 export const runMsMax = 3_600_000;
 
 /**
