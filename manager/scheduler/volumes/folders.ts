@@ -53,14 +53,28 @@ function currentPlaces(view: ReadTx, task: Task, key: ReplicaKey): readonly Volu
   );
 }
 
-/** The records of removed services with the same slot and one of the task's paths, newest first. */
-function formerRecords(view: ReadTx, task: Task, key: ReplicaKey): ReplicaVolumes[] {
+/** The records with the same slot and one of the task's paths, newest first. */
+function relatedRecords(view: ReadTx, task: Task, key: ReplicaKey): ReplicaVolumes[] {
   const paths = pathsOf(view, task);
   return newestFirst(replicaFolders.resources(view))
     .map((resource) => replicaFolders.of(resource))
     .filter(({ replica }) => replica === key.replica)
-    .filter(({ serviceName }) => view.service.where('name', serviceName).length === 0)
     .filter(({ places }) => places.some(({ name }) => paths.includes(name)));
+}
+
+/** The related records of removed services. */
+function formerRecords(view: ReadTx, task: Task, key: ReplicaKey): ReplicaVolumes[] {
+  return relatedRecords(view, task, key).filter(
+    ({ serviceName }) => view.service.where('name', serviceName).length === 0,
+  );
+}
+
+/** The related records of services that stay together with the task's. One may be its former name. */
+function companionRecords(view: ReadTx, task: Task, key: ReplicaKey): ReplicaVolumes[] {
+  if (!staysTogether(view.service.get(task.serviceId)?.spec)) return [];
+  return relatedRecords(view, task, key).filter(({ serviceName }) =>
+    staysTogether(view.service.where('name', serviceName)[0]?.spec),
+  );
 }
 
 /** Where the replica has written to the task's folders, also under another service's name. */
@@ -74,7 +88,7 @@ export function folderOf(view: ReadTx, task: Task): VolumePlace | undefined {
   // A replica stays on its node if its path changes: the user may have renamed the folder there.
   return (
     currentPlaces(view, task, key)[0] ??
-    formerRecords(view, task, key)
+    [...companionRecords(view, task, key), ...formerRecords(view, task, key)]
       .flatMap(({ places }) => places)
       .find(isAllowed)
   );

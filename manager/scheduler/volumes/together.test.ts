@@ -65,6 +65,20 @@ story(
   { labels, replicas: 2 },
 );
 
+story(
+  'together: a removed service had the path on another node → a new one joins the service that runs',
+  async (cluster) => {
+    const settings = { labels, sources: ['/srv/uploads'] };
+    await cluster.deploy({ ...settings, constraints: ['node.id==b'] }, 'trial');
+    assert.equal(await outcome(cluster, 'trial'), 'b');
+    await cluster.removeService('trial');
+    await cluster.run();
+    await cluster.deploy(settings, 'site');
+    assert.equal(await outcome(cluster, 'site'), 'a');
+  },
+  { labels, sources: ['/srv/uploads'] },
+);
+
 type Action = (cluster: DataCluster, nodeId: string, count: number) => Promise<void>;
 
 const actions: Readonly<Record<string, Action>> = {
