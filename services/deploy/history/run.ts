@@ -102,6 +102,11 @@ export class Run extends Api {
       await this.#context.client().post(target, { body });
     } catch (cause) {
       if (isRefusedAs(cause, 'out-of-sequence')) throw cause;
+      if (State === 'succeeded' || State === 'detached') {
+        this.#context.note(
+          `warning: the history may list deployment ${this.number} as interrupted, because its result was not stored: ${visible(errorText(cause))}\n`,
+        );
+      }
     }
     this.#reportedAtMs = this.#context.nowMs();
   }

@@ -9,6 +9,9 @@ import { dataReferences } from '../service/references.ts';
 import { findNetworks } from './networks.ts';
 import type { Refuse } from './refusals.ts';
 
+/** An operator of some stacks does not see the other objects. */
+const orShare = ', or ask an admin to share it with you';
+
 /** Returns an error for each secret or config that services use and the files do not define. */
 async function missingData(
   client: Api,
@@ -24,7 +27,7 @@ async function missingData(
   const known = new Set(stored.map(({ Spec }) => Spec.Name));
   const missing = names.filter((name) => !known.has(name));
   return missing.map((name) => {
-    const advice = `create it with "shoal ${kind} create ${name} FILE"`;
+    const advice = `create it with "shoal ${kind} create ${name} FILE"${orShare}`;
     const reason = `${kind} not found: ${name} is declared as external: ${advice}`;
     return refuse({ kind, spec: { Name: name } }, reason);
   });
@@ -39,7 +42,7 @@ export async function requireExternals(
   const networks = await findNetworks(context);
   const isMissing = (name: string): boolean => !nodeNetworks.includes(name) && !networks.has(name);
   const missing = specs.externalNetworks.filter(isMissing).map((name) => {
-    const advice = `Create it with "shoal network create ${name}"`;
+    const advice = `Create it with "shoal network create ${name}"${orShare}`;
     const reason = `network "${name}" is declared as external, but could not be found. ${advice}`;
     return refuse({ kind: 'network', spec: { Name: name } }, reason);
   });
