@@ -7,6 +7,7 @@ import {
   ContainerSpec,
   CreateNetworkRequest,
   CreateServiceRequest,
+  Endpoint,
   EndpointSpec,
   GetNetworkRequest,
   ListNetworksRequest,
@@ -19,7 +20,7 @@ import {
   PortConfig,
   PortConfigPublishMode,
   RemoveNetworkRequest,
-  type Service,
+  Service,
   type ServiceSpec,
   Task,
   TaskSpec,
@@ -132,6 +133,15 @@ describe('control: networks', () => {
     await remove(fixture, id);
     assert.equal(fixture.store.view.network.size, 0);
     await assert.rejects(remove(fixture, id), errorWith('not_found', `network ${id} not found`));
+  });
+
+  it('remove: a service has left, and still has its address → marked for deletion', async () => {
+    const fixture = createFixture();
+    const { id } = await create(fixture, specOf('web'));
+    const endpoint = Endpoint.create({ virtualIps: [{ networkId: id, addr: '10.0.0.2/24' }] });
+    await fixture.store.update((tx) => tx.create('service', Service.create({ id: 's', endpoint })));
+    await remove(fixture, id);
+    assert.equal(fixture.store.view.network.get(id)?.pendingDelete, true);
   });
 
   it('remove: tasks are still stopping → marked for deletion; neither it nor its name can be used', async () => {

@@ -5,6 +5,7 @@
 
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
+import { isInUse } from '#manager/allocator/network/reconcile';
 import type { ReadTx, WriteTx } from '#manager/store/types';
 import { Network, type NetworkSpec, type Task } from '#proto/gen/swarm';
 import { isPredefined, networkName, normalizeOptions } from '#proto/model/network';
@@ -93,8 +94,7 @@ function removeNetwork(tx: WriteTx, network: Network): void {
   refuseUsedByServices(tx, network);
   const tasks = tx.task.where('network', network.id);
   refuseUsedByContainers(tx, network, tasks);
-  const isInUse = tasks.some((task) => !isTerminal(observedState(task)));
-  if (!isInUse) tx.remove('network', network.id);
+  if (!isInUse(tx, network.id)) tx.remove('network', network.id);
   else if (!network.pendingDelete) tx.update('network', { ...network, pendingDelete: true });
 }
 

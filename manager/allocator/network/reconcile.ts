@@ -18,9 +18,14 @@ export interface NetworkDeps {
   readonly releases: Releases;
 }
 
-/** Whether a task that has not stopped is attached to the network. */
-export function isInUse(view: ReadTx, networkId: string): boolean {
-  return view.task.where('network', networkId).some((task) => !isTerminal(observedState(task)));
+/** Whether a task that has not stopped is attached to the network, or a service has an address in it. */
+export function isInUse(view: ReadTx, id: string): boolean {
+  return (
+    view.task.where('network', id).some((task) => !isTerminal(observedState(task))) ||
+    view.service
+      .all()
+      .some(({ endpoint }) => endpoint?.virtualIps.some(({ networkId }) => networkId === id))
+  );
 }
 
 /** Returns the number of written objects. */
