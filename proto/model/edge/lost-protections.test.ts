@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ServiceSpec } from '#proto/gen/swarm';
-import { lostProtections } from './lost-protections.ts';
+import { keptProtections, lostProtections } from './lost-protections.ts';
 import { lostProtectionWarnings } from './named-routes.ts';
 import { protectionSettings } from './options.ts';
 
@@ -42,4 +42,18 @@ test('lost protections: warnings → one for removed labels, one for the rest, n
     'the routes are less protected: /a is no longer denied, /b is no longer denied',
   ]);
   assert.deepEqual(lostProtectionWarnings(spec({}), before), []);
+});
+
+test('kept protections: a failed update has changed one → what it has opened closes again', () => {
+  for (const [label, before, now, kept] of [
+    [allow, '192.0.2.1', '0.0.0.0/0', '192.0.2.1'],
+    [allow, '0.0.0.0/0', '192.0.2.1', '192.0.2.1'],
+    [allow, '10.0.0.0/8,::1', '10.1.0.0/16,192.0.2.1', '10.1.0.0/16'],
+    [allow, '192.0.2.1', '192.0.2.2', '192.0.2.2'],
+    [deny, '/a', '/b', '/a,/b'],
+    ['shoal.route.limit', '100/m', '5/s', '100/m'],
+    ['shoal.route.limit', '5/s', '100/m', '100/m'],
+  ] as const) {
+    assert.deepEqual(keptProtections({ [label]: now }, { [label]: before }), { [label]: kept });
+  }
 });

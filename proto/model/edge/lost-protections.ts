@@ -7,6 +7,7 @@ import {
   ipBlockSize,
   parseIpOrBlock,
 } from '#lib/ip/ip-block';
+import { readStored } from '../settings/read.ts';
 import { type Labels, settings } from '../settings/table.ts';
 import { entriesOf } from '../settings/values.ts';
 import { parsePath } from './route.ts';
@@ -73,16 +74,41 @@ export function lostProtections(before: Labels, after: Labels): LostProtection[]
   });
 }
 
-/** `restored` with the protections of `current`. Denied paths and headers of a login are joined. */
+function joined(before: string, now: string): string {
+  return [...new Set(entriesOf(`${before},${now}`))].join(',');
+}
+
+/** The addresses that both lists admit. A list cannot be empty, so without any the new one stays. */
+function commonBlocks(before: string, now: string): string {
+  if (admittedBlocks(before, now).length === 0) return now;
+  if (admittedBlocks(now, before).length === 0) return before;
+  const within = (inner: string, outer: readonly IpBlock[]): IpBlock[] =>
+    blocksIn(inner).filter((block) => outer.some((one) => ipBlockCovers(one, block)));
+  const common = [...within(before, blocksIn(now)), ...within(now, blocksIn(before))];
+  return [...new Set(common.map(formatIpBlock))].join(',') || now;
+}
+
+function perMinute(limit: string): number {
+  const { requests = 0, isPerMinute } =
+    readStored({ [settings.routeLimit.name]: limit }, settings.routeLimit) ?? {};
+  return requests * (isPerMinute ? 1 : 60);
+}
+
+/** The value that protects as much as both of two values. */
+const strictest: Readonly<Record<string, (before: string, now: string) => string>> = {
+  [settings.routeAllow.name]: commonBlocks,
+  [settings.routeDenyPaths.name]: joined,
+  [settings.routeAuthHeaders.name]: joined,
+  [settings.routeLimit.name]: (before, now) => (perMinute(before) < perMinute(now) ? before : now),
+};
+
+/** `restored` with the protections that `current` has added or narrowed. */
 export function keptProtections(current: Labels | undefined, restored: Labels | undefined): Labels {
-  const joined: readonly string[] = [settings.routeDenyPaths.name, settings.routeAuthHeaders.name];
   const labels = { ...restored };
   for (const name of [...Object.keys(openings), settings.routeAuthHeaders.name]) {
     const [now, before] = [current?.[name], labels[name]];
     if (now === undefined || now === before) continue;
-    labels[name] = joined.includes(name)
-      ? [...new Set(entriesOf(`${before ?? ''},${now}`))].join(',')
-      : now;
+    labels[name] = (before && strictest[name]?.(before, now)) || now;
   }
   return labels;
 }

@@ -1,5 +1,6 @@
 /** Decides what `stack rollback` does with each service. It only reads. */
 
+import { visible } from '#lib/text/visible';
 import { dependenciesIn } from '#proto/model/depends-on';
 import { keptProtections } from '#proto/model/edge/lost-protections';
 import { settings } from '#proto/model/settings/table';
@@ -26,6 +27,8 @@ export interface PlannedService {
   readonly service: ServiceJson;
   /** The spec that it is to have. */
   readonly spec: ServiceSpecJson;
+  /** The protections that it keeps, as `LABEL=VALUE`. */
+  readonly kept?: readonly string[];
   /** Absent if it has that spec. */
   readonly change?: { readonly revision: number; readonly keepsReplicas: boolean };
 }
@@ -83,16 +86,25 @@ async function planChange(
   );
   // The daemon says why it has not kept the spec, when it refuses the change.
   if (Spec === undefined) return { service, spec: service.Spec, change };
+  const earlier = Spec.Labels;
   if (keepProtections === true && routesOf(Spec).length > 0) {
     Spec.Labels = keptProtections(service.Spec.Labels, Spec.Labels);
   }
-  if (hasSpec(service, Spec, change.keepsReplicas)) return { service, spec: service.Spec };
+  const kept = Object.entries(Spec.Labels ?? {}).flatMap(([name, value]) =>
+    earlier?.[name] === value ? [] : `${name}=${value}`,
+  );
+  if (hasSpec(service, Spec, change.keepsReplicas)) return { service, spec: service.Spec, kept };
   const { Mode } = service.Spec;
   return {
     service,
     spec: change.keepsReplicas && Mode?.Replicated ? { ...Spec, Mode } : Spec,
+    kept,
     change,
   };
+}
+
+function keptNotes({ spec, kept = [] }: PlannedService): string[] {
+  return kept.map((label) => `service ${spec.Name} keeps the protection ${visible(label)}`);
 }
 
 /** The names of the jobs and services that must complete before this one starts. */
@@ -219,7 +231,7 @@ export async function planRollback(
     returning,
     removals,
     services: [...(flags.runJobs === true ? jobs : []), ...all.filter((one) => !runsOnce(one))],
-    notes,
+    notes: [...notes, ...all.flatMap(keptNotes)],
     refusals: refusals.map((text) => new Error(text)),
   };
 }

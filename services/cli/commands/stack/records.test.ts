@@ -209,6 +209,7 @@ describe('deployments', () => {
     );
     const { Spec } = await harness.get('/services/s_a');
     assert.deepEqual([await images(), Spec.Labels['shoal.route.allow']], ['a:1', '192.0.2.0/24']);
+    assert.match(err, /s_a keeps the protection shoal.route.allow=192.0.2.0\/24\n/);
     assert.doesNotMatch(err, /loses a protection/);
   });
 
