@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { must } from '#lib/assert';
+import type { DeploymentJson } from '#services/api-types/deployments';
 import type { RevisionJson } from '#services/api-types/history';
 import { runs } from '#test/support/runs';
 import {
@@ -98,4 +99,20 @@ test('one service was rolled back automatically → no deployment; the target is
   const all = deploymentsOf([a]);
   const found = returnOf(a, all.slice(0, 2), all.slice(2));
   assert.deepEqual(found, { kind: 'changed', revision: 3, keepsReplicas: true });
+});
+
+test('a renaming was interrupted and repeated → a rollback returns to the time before both', () => {
+  const site: History = { name: 'site', revisions: [] };
+  const record = (number: number, ...removed: string[]): DeploymentJson => ({
+    Number: number,
+    Actor: 'user:ann',
+    CreatedAt: new Date(number).toISOString(),
+    State: number === 2 ? 'interrupted' : 'succeeded',
+    Changes: [],
+    Removed: removed.map((Name) => ({ ID: Name, Name })),
+  });
+  for (const number of [2, 3])
+    addRevision(site, number, { Deployment: { Number: number, Removed: ['web'] } });
+  assert.equal(usualTarget(deploymentsOf([site], [record(1), record(2), record(3, 'web')])), 1);
+  assert.equal(usualTarget(deploymentsOf([site], [record(1), record(2, 'web'), record(3)])), 2);
 });

@@ -135,6 +135,11 @@ export function removedBy({ record, mark }: PastDeployment): readonly string[] {
   return record?.Removed.map(({ Name }) => Name).sort() ?? mark?.Removed ?? [];
 }
 
+/** Whether it has ended while services that it was to remove still ran, as amid a renaming. */
+function isHalfDone({ record, mark }: PastDeployment): boolean {
+  return record !== undefined && (mark?.Removed?.length ?? 0) > record.Removed.length;
+}
+
 /**
  * The number of the deployment before the last one. Rollbacks of single services are not undone,
  * which would deploy what they have removed. After a rollback of the stack it is the same target
@@ -145,7 +150,10 @@ export function usualTarget(deployments: readonly PastDeployment[]): number | un
     isRollback(each) ? each.mark !== undefined : each.changes.length + removedBy(each).length > 0,
   );
   const earlier = deployments.slice(0, Math.max(0, last));
-  return deployments[last]?.mark?.Restored ?? earlier.findLast(({ number }) => number)?.number;
+  return (
+    deployments[last]?.mark?.Restored ??
+    earlier.findLast((each) => each.number && !isHalfDone(each))?.number
+  );
 }
 
 /** What a return to a deployment means for one service. */

@@ -124,7 +124,9 @@ async function apply(context: DeployContext, prepared: Prepared): Promise<number
   await handover.finish(context);
   await pruneObjects(context, applied, flags, past.records !== undefined);
   await noteAddresses(context, applied.services, flags, applied.before);
-  return applied.services.filter(({ unchanged }) => unchanged === undefined).length;
+  return applied.services.filter(
+    ({ unchanged, spec }) => unchanged === undefined || handover.takers.includes(spec.Name),
+  ).length;
 }
 
 /** Rolls a failed deployment back or says what runs, and then throws its error. */
