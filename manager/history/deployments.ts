@@ -121,6 +121,12 @@ export function recordRemoval(tx: WriteTx, service: Service, mark?: DeploymentMa
   for (const each of records) deployments.put(tx, keyOf(each), undefined);
 }
 
+/** Whether a rollback of the stack would undo the service's last change. */
+export function isOfLastDeployment(view: ReadTx, service: Service): boolean {
+  const last = storedDeployments(view, stackOf(service.spec?.annotations)).at(-1);
+  return last?.restored === 0 && listRevisions(view, service).at(-1)?.mark?.number === last.number;
+}
+
 function servicesOf(view: ReadTx, stack: string): Service[] {
   return view.service.all().filter(({ spec }) => stackOf(spec?.annotations) === stack);
 }

@@ -4,11 +4,16 @@ import { must } from '#lib/assert';
 import { nullLogger } from '#lib/log';
 import { type EdgeObservations, listRoutes } from '#manager/edge/route-status';
 import { TrafficTotals } from '#manager/edge/traffic';
+import { beginDeployment } from '#manager/history/deployments';
+import { listRevisions } from '#manager/history/revisions';
+import { putRevision } from '#manager/history/storage';
 import { TestCluster } from '#manager/orchestrator/testing/test-cluster';
 import { type BackendFault, BackendFaultKind, EdgeTraffic } from '#proto/gen/shoal';
 import {
   AcmeProgress,
   Annotations,
+  BeginDeploymentRequest,
+  DeploymentMark,
   HostCertificate,
   HostCertificateIssuer,
   NodeCondition,
@@ -215,6 +220,25 @@ test('route problems: requests fail after a completed update → the advice is i
   await site.serve(60, good);
   await site.serve(90, bad);
   assert.equal(site.problems[0]?.command, 'shoal service rollback web');
+  await site.store.update((tx) => {
+    beginDeployment(
+      tx,
+      BeginDeploymentRequest.create({ stack: 'shop', number: 2 }),
+      site.clock.now(),
+    );
+    const revision = must(listRevisions(tx, site.service('web')).at(-1), 'it has a spec');
+    putRevision(tx, 'web', { ...revision, mark: DeploymentMark.create({ number: 2 }) });
+  });
+  await site.serve(90, bad);
+  assert.equal(site.problems[0]?.command, 'shoal stack rollback shop');
+});
+
+test('route problems: an update follows the last burst → the advice does not blame it', async (t) => {
+  const site = await started(t);
+  await site.serve(240, (second) => (second % 60 < 10 ? bad : good));
+  await site.updateService('web', { image: 'next' });
+  await site.serve(64, good);
+  assert.match(site.problems[0]?.command ?? '', /service logs/);
 });
 
 for (const [name, kind] of [

@@ -14,6 +14,7 @@ import {
   type TaskFault,
 } from '#manager/edge/route-status';
 import { type Hint, hint } from '#manager/explain/finding';
+import { isOfLastDeployment } from '#manager/history/deployments';
 import type { ReadTx } from '#manager/store/types';
 import { BackendFaultKind } from '#proto/gen/shoal';
 import {
@@ -126,16 +127,20 @@ function closedVerdict(
   return { kind: 'route-closed', severity: CRITICAL, cause, hints: [hint(...help)], ...excuse };
 }
 
-/** A change that is under way or has just ended is the likeliest cause. */
-function failureHint({ nowMs }: Round, service: Service): Hint {
-  const { objectName: name } = ofService(service);
+/** A change that is under way or has just ended is the likeliest cause of failures since then. */
+function failureHint({ view, nowMs }: Round, service: Service, periods: readonly Period[]): Hint {
+  const { objectName: name, stack = '' } = ofService(service);
   const { state, completedAt } = service.updateStatus ?? {};
+  const ageMs = nowMs - msOfTimestamp(completedAt);
   if (
     state === UpdateStatusUpdateState.COMPLETED &&
-    nowMs - msOfTimestamp(completedAt) < recentUpdateMs
+    ageMs < recentUpdateMs &&
+    lastFailureMs(periods, true) <= ageMs
   ) {
     const text = 'It was updated recently. Read its logs, and if the update is the cause, undo it';
-    return hint(text, 'service', 'rollback', name);
+    return isOfLastDeployment(view, service)
+      ? hint(text, 'stack', 'rollback', stack)
+      : hint(text, 'service', 'rollback', name);
   }
   return undoHint(service) ?? hint('Read its output', 'service', 'logs', '--tail', '20', name);
 }
@@ -188,7 +193,7 @@ function verdictOn(
   const ofTraffic = traffic && {
     ...traffic,
     severity: CRITICAL,
-    hints: [failureHint(round, service)],
+    hints: [failureHint(round, service, periods)],
     rootId,
     // A fault of a node is not planned work, so it does not delay the problem.
     ...(traffic.patienceMs === 0 && ofNodes.includes(rootId ?? '') && { deadlineMs: 0 }),
@@ -230,7 +235,7 @@ function burstsVerdict(
     cause: now === undefined ? `${cause}; none fails at the moment` : cause,
     isCalm: now === undefined,
     severity: CRITICAL,
-    hints: [failureHint(round, service)],
+    hints: [failureHint(round, service, periods)],
     rootId,
     calmMs,
     deadlineMs: 0,

@@ -101,7 +101,8 @@ function updateObstacle(view: ReadTx, task: Task, { kind }: VolumeOperation): Ob
   // A restore may be what a failing update needs.
   if (kind === RESTORE && observedState(task) !== TaskState.RUNNING) return undefined;
   const name = `service ${service.spec?.annotations?.name}`;
-  if (openRelease(service) !== undefined) return { awaited: `the release of ${name} to end` };
+  if (openRelease(service) !== undefined)
+    return { awaited: `the release of ${name} to be promoted or aborted` };
   if (!isUpdateOpen(service)) return undefined;
   const awaited = `the update of ${name} to end`;
   const state = service.updateStatus?.state;
