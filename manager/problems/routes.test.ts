@@ -235,7 +235,8 @@ test('route problems: requests fail after a completed update → the advice is i
 
 test('route problems: an update follows the last burst → the advice does not blame it', async (t) => {
   const site = await started(t);
-  await site.serve(240, (second) => (second % 60 < 10 ? bad : good));
+  await site.serve(300, good);
+  await site.serve(480, (second) => (second % 150 < 16 ? bad : good));
   await site.updateService('web', { image: 'next' });
   await site.serve(64, good);
   assert.match(site.problems[0]?.command ?? '', /service logs/);

@@ -222,6 +222,7 @@ const borrowed: Readonly<Record<string, readonly string[]>> = {
   'manager/one-off': ['manager/scheduler'],
   'manager/control': [
     'manager/alerts',
+    'manager/allocator',
     'manager/backups',
     'manager/edge',
     'manager/explain',
@@ -243,6 +244,7 @@ const borrowed: Readonly<Record<string, readonly string[]>> = {
     'manager/dispatcher',
     'manager/edge',
     'manager/explain',
+    'manager/history',
     'manager/orchestrator',
     'manager/scheduler',
     'manager/takeover',
