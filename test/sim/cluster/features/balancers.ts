@@ -132,10 +132,12 @@ function mayHaveLostTables(cluster: SimCluster, host: SimHost, sinceMs: number):
 /** A container that the managers want to stop gets its signal only when no node sends to it. */
 function watchPlannedStops(cluster: SimCluster, lockouts: Lockouts): void {
   const toldAtMs = new Map<string, number>();
+  const releasedAtMs = new Map<string, number>();
   const isWaitedFor = watchAbsences(cluster);
   const delayMs = watchRecoveryTime(cluster);
   cluster.on('commit', ({ changes }) => {
-    for (const { table, object } of changes) {
+    for (const { table, object, previous } of changes) {
+      if (table === 'service' && previous?.isHeld) releasedAtMs.set(object.id, cluster.nowMs);
       if (table === 'task' && object.desiredState > TaskState.RUNNING && !toldAtMs.has(object.id))
         toldAtMs.set(object.id, cluster.nowMs);
     }
@@ -146,6 +148,8 @@ function watchPlannedStops(cluster: SimCluster, lockouts: Lockouts): void {
     const sinceMs = toldAtMs.get(guest?.task?.id ?? '');
     if (guest === undefined || service === undefined || sinceMs === undefined) return;
     if (nodeChangesSince(cluster, sinceMs, host).some(({ kind }) => kind === 'leave')) return;
+    // A service that returns to Docker stops as a whole, also if it is taken over again meanwhile.
+    if ((releasedAtMs.get(service.id) ?? -1) >= sinceMs) return;
     const fronts = frontsOf(service).filter(({ backendOf }) => backendOf(guest) !== undefined);
     if (fronts.length === 0) return;
     cluster.count('planned stops of backends');

@@ -2,6 +2,7 @@
  * The list of problems, in both directions. A node that stays off and a program that keeps crashing
  * are listed in time. After convergence, only what is still wrong is listed, and in the end nothing.
  */
+
 import type { Random } from '#lib/random';
 import { isActive } from '#manager/orchestrator/task';
 import {
@@ -18,7 +19,7 @@ import {
 import { problemRecords } from '#proto/model/problems';
 import { isBetweenRuns } from '#proto/model/schedule/status';
 import { observedState } from '#proto/model/task-state';
-import { durationOfMs } from '#proto/model/time';
+import { durationOfMs, msOfTimestamp } from '#proto/model/time';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import type { Outcome, SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';
@@ -162,7 +163,7 @@ function hasCrashed(cluster: SimCluster, { id }: Service): boolean {
 }
 
 /** Whether the problem may outlast the faults, because only a user or a long calm ends it. */
-function isStillTrue(cluster: SimCluster, { kind, serviceId, calmMs }: Problem): boolean {
+function isStillTrue(cluster: SimCluster, { kind, serviceId, calmMs, since }: Problem): boolean {
   const { view } = cluster;
   if (kind === 'node-unsteady') return cluster.faultsSince(cluster.nowMs - calmMs).length > 0;
   if (kind === 'backup') return trackedVolumes.all(view).some((it) => it.backupError !== '');
@@ -172,6 +173,9 @@ function isStillTrue(cluster: SimCluster, { kind, serviceId, calmMs }: Problem):
   if (kind === 'runs-skipped') {
     return service.jobStatus?.schedule?.skippedAt !== undefined || !isBetweenRuns(service);
   }
+  // If each run replaces the one before it, none proves that the job works again.
+  const schedule = kind === 'job-failed' ? service.jobStatus?.schedule : undefined;
+  if (schedule && msOfTimestamp(schedule.succeededAt) < msOfTimestamp(since)) return true;
   if (kind === 'update-paused') return isPaused(service);
   if (kind === 'update-aborted') {
     return service.updateStatus?.state === UpdateStatusUpdateState.ROLLBACK_COMPLETED;

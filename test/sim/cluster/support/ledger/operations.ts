@@ -73,7 +73,9 @@ export function staysWithVolumes(cluster: SimCluster, task: Task, view: ReadTx):
   if (node.spec?.availability === NodeSpecAvailability.PAUSE) {
     return earlier.some(({ stoppedFor }) => stoppedFor !== '');
   }
+  // The leader learns that a volume was removed only from the node's next report.
   const hasData = (name: string): boolean =>
+    node.description?.volumes.some((one) => one.name === name) ||
     cluster.hostOf(node.id)?.disk.memory.has(folderOf(name)) === true;
   const isHome = earlier.length > 0 || volumesOf(task).some(hasData);
   return isHome && leavesWithVolumes(view, task, node);
