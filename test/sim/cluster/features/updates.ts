@@ -151,7 +151,7 @@ class UpdateJudge {
     const { view } = this.#cluster;
     const named = isRollback(service) ? service.spec?.rollback : service.spec?.update;
     const next = slot.find(({ task }) => isWanted(task));
-    if (named !== undefined || next === undefined || isPaused(service)) return false;
+    if (named?.isOrderOpen === false || next === undefined || isPaused(service)) return false;
     const { task, createdMs } = next;
     return view.node
       .all()
