@@ -34,6 +34,18 @@ const experimental = 'experimental-mode on;';
 /** A line must fit into one buffer of HAProxy. */
 const batchBytesMax = 16_384;
 
+/** HAProxy compares about this many entries in a second, which is what a reload takes. */
+const comparisonsMax = 10_000_000;
+
+/** HAProxy searches a whole map for each entry that it changes or removes, and serves less meanwhile. */
+export function isReloadCheaper(served: Layout, next: Layout): boolean {
+  return mapFiles.some((file) => {
+    const [before, after] = [served.maps[file], next.maps[file]];
+    const searches = [...before].filter(([key, value]) => after.get(key) !== value).length;
+    return searches * Math.max(before.size, after.size) > comparisonsMax;
+  });
+}
+
 /** Adds before it removes, so that each route has a server and a certificate at every step. */
 export function commandsFor(change: Change): Command[] {
   const { served, next } = change;

@@ -19,7 +19,7 @@ import { AccessReader, type AccessReaderDeps } from './access-reader.ts';
 import { noFilterWarning } from './answer-filter.ts';
 import { throwAwayBundle } from './certificates.ts';
 import { closingCommands, showRoutes } from './closing.ts';
-import { type Command, commandsFor, deleteServer, hasSucceeded } from './commands.ts';
+import { type Command, commandsFor, deleteServer, hasSucceeded, isReloadCheaper } from './commands.ts';
 import {
   defaultCertificate,
   type Listen,
@@ -257,7 +257,7 @@ export class Haproxy implements EdgeProxy {
     const blocked = [...retired.keys()].flatMap((server) => slotOf(server) ?? []);
     const certificates = this.#files.certificates.digests();
     const next = nextLayout({ ...accepted, certificates }, served, blocked);
-    if (next === undefined) return undefined;
+    if (next === undefined || isReloadCheaper(served, next)) return undefined;
     const commands = commandsFor({ served, next, retired, pems, features: settings });
     if (commands.length === 0) return next;
     await this.#files.write(renderFiles(settings, next));

@@ -329,3 +329,21 @@ test('a protection that cannot be written → the route closes, and the others s
   await assert.rejects(edge.proxy.apply(serving([guarded, kept])), /cannot be managed/);
   assert.deepEqual([await edge.who('a.test/'), await edge.who('b.test/')], [503, 'b']);
 });
+
+test('new passwords for one of 200 services → through the socket; for all → one reload', long, async (t) => {
+  const [edge, app] = await Promise.all([Edge.open(t), startApp(t, 'app')]);
+  const routesWith = (password: string): EdgeRoute[] => {
+    const passwords = Object.fromEntries(Array.from({ length: 100 }, (_, at) => [at, password]));
+    return Array.from({ length: 200 }, (_, at) =>
+      routeWith(`${at}.test`, { ...app.backend, taskId: `s${at}` }, { users: usersOf(`s${at}`, passwords) }),
+    );
+  };
+  const answers = (host: string): Promise<unknown[]> =>
+    Promise.all(['7:old', '7:new'].map((one) => edge.who(`${host}/`, { headers: basic(one) })));
+  const [before, after] = [routesWith('old'), routesWith('new')];
+  await edge.proxy.apply(serving(before));
+  await edge.proxy.apply(serving([...after.slice(0, 1), ...before.slice(1)]));
+  assert.deepEqual([await answers('0.test'), edge.reloads], [[401, 'app'], 0]);
+  await edge.proxy.apply(serving(after));
+  assert.deepEqual([await answers('199.test'), edge.reloads], [[401, 'app'], 1]);
+});
