@@ -88,7 +88,7 @@ export function optionEntries(
     ],
     prefixes: () =>
       [
-        ...allow.flatMap((text) => parseIpBlock(text) ?? []).flatMap(hexPrefixes),
+        ...allow.flatMap((text) => parseIpBlock(text) ?? []).map(unmapped).flatMap(hexPrefixes),
         ...denied.map((one) => `${one.toLowerCase()}/`.replaceAll(/\.{1,16}\//g, '/')),
       ].map((key): Entry => [`${id}:${key}`, '1']),
   };
@@ -103,6 +103,12 @@ function headerFields({ headers }: RouteOptions): string {
   return responseHeaders
     .map((name) => (headers[name] === undefined ? '' : headers[name] ? `=${headers[name]}` : '-'))
     .join('|');
+}
+
+/** The rules read ::ffff:192.0.2.1 as 192.0.2.1. */
+function unmapped(block: IpBlock): IpBlock {
+  if (block.first >> 32n !== 0xffffn) return block;
+  return { family: 4, first: BigInt.asUintN(32, block.first), prefix: block.prefix - 96 };
 }
 
 /**

@@ -57,7 +57,7 @@ export function requestRules(scheme: Scheme, settings: RuleSettings): string[] {
     settings.hasFallback ? fallbackRules(`proxy-${scheme}`, condition) : [];
   const asksForUser = options.has('users', 'login');
   return [
-    ...(hasTrustedProxies ? ['acl trusted src -f trusted.list'] : []),
+    ...(hasTrustedProxies ? ['acl trusted var(txn.client) -m ip -f trusted.list'] : []),
     routedAcl,
     ...[
       ...ownAnswers(),
@@ -225,25 +225,30 @@ function headers(scheme: Scheme): string[] {
   ];
 }
 
+/** The address of a client whose trusted proxy has named none that can be read. */
+const unknownClient = 'set-var(txn.client) ipv4(0.0.0.0)';
+
+/** Takes the client from an entry of a header, which may have brackets and a port. */
+function clientRules(entry: string, condition: string): string[] {
+  const address = String.raw`'${entry},regsub("^[[]([^]]*)](:[0-9]+)?$",\1),ipmask(32,128)'`;
+  return [
+    `${unknownClient} if ${condition} { ${entry} -m found } !{ ${address} -m found }`,
+    `set-var(txn.client) ${address} if ${condition}`,
+  ];
+}
+
 /**
- * The client is the last address in X-Forwarded-For that is not a trusted proxy. The search ends at
- * an invalid entry, because the client may have written those before it.
+ * The client is the last address in X-Forwarded-For that is not a trusted proxy. It is unknown if
+ * the search meets an invalid entry, because the client may have written those before it.
  */
 function headersBehindProxies(scheme: Scheme): string[] {
-  const hops = Array.from(
-    { length: trustedHopsMax },
-    (_, hop) => `req.hdr_ip(x-forwarded-for,-${hop + 1})`,
-  );
-  const areProxies = (count: number): string =>
-    hops
-      .slice(0, count)
-      .map((hop) => `{ ${hop} -m ip -f trusted.list }`)
-      .join(' ');
+  const hop = (at: number): string => `req.hdr(x-forwarded-for,-${at + 1})`;
   const lacks = (name: string): string => `!{ req.fhdr(${name}) -m found }`;
   return [
     `del-header '${forwardedHeaders}' -m reg unless trusted`,
-    `set-var(txn.client) req.hdr_ip(x-real-ip,-1) if ${lacks('x-forwarded-for')}`,
-    ...hops.map((hop, at) => `set-var(txn.client) ${hop} if trusted ${areProxies(at)}`),
+    ...clientRules('req.hdr(x-real-ip,-1)', `trusted ${lacks('x-forwarded-for')}`),
+    ...Array.from({ length: trustedHopsMax }, (_, at) => clientRules(hop(at), 'trusted')).flat(),
+    `${unknownClient} if trusted { ${hop(trustedHopsMax)} -m found }`,
     'add-header x-forwarded-for %[src]',
     'set-header x-real-ip %[var(txn.client)]',
     `add-header x-forwarded-port ${portOf('https')} if ${cameByHttps} ${lacks('x-forwarded-port')}`,

@@ -51,6 +51,26 @@ test('allow: listed addresses → served; others → 403, whatever they claim', 
   assert.equal(await behind('127.0.0.4, unknown'), 403);
 });
 
+test('allow: a balancer inside the list → its clients are read in any form, or refused', async (t) => {
+  const [edge, app] = await Promise.all([Edge.open(t), startApp(t, 'app')]);
+  const allow = ['127.0.0.0/8', '2001:db8::1/128', '::ffff:192.0.2.0/127'];
+  await edge.proxy.apply(serving([routeWith('a.test', app.backend, { allow })], { trustedProxies: ['127.0.0.1'] }));
+  const admitted = ['[2001:db8::1]:4711', '[2001:db8::1]', '2001:db8::1', '192.0.2.1:4711'];
+  const refused = ['[2001:db8::9]:4711', '[2001:db8::9]', '192.0.2.2', 'unknown', '_hidden', '[', ''];
+  for (const entry of [...admitted, ...refused]) {
+    for (const headers of [
+      { 'x-real-ip': entry },
+      { 'x-forwarded-for': entry },
+      { 'x-forwarded-for': `127.0.0.2, ${entry}, 127.0.0.1` },
+    ]) {
+      const expected = admitted.includes(entry) ? 'app' : 403;
+      assert.equal(await edge.who('a.test/', { headers }), expected, JSON.stringify(headers));
+    }
+  }
+  const headers = { 'x-forwarded-for': `192.0.2.2${', 127.0.0.1'.repeat(4)}` };
+  assert.deepEqual([await edge.who('a.test/', { headers }), await edge.who('a.test/')], [403, 'app']);
+});
+
 const spellings = [
   ...[
     '/admin',
