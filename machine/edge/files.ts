@@ -8,7 +8,7 @@ import type { Layout } from './layout.ts';
 
 const servedFile = 'served.json';
 /** A daemon that finds another format reloads HAProxy. */
-const servedFormat = 2;
+const servedFormat = 3;
 
 /** What the current worker has. It is saved only while the worker and the files agree with it. */
 export interface Served {

@@ -2,6 +2,7 @@
  * Turns the options of a route into entries of HAProxy's maps. All keys contain a digest of the
  * options, so one change of `routes.map` switches a route from one complete set to the next.
  */
+import { unescapedPath } from '#proto/model/edge/route';
 import { bitsOf, type IpBlock, parseIpBlock } from '#lib/ip/ip-block';
 import { sha256Hex } from '#lib/sha256';
 import { RouteOptions } from '#proto/gen/shoal';
@@ -25,6 +26,9 @@ export const letters = {
   affinity: 'K',
 } as const;
 export type Option = keyof typeof letters;
+
+/** So much of a path is compared with the denied ones. */
+export const deniedBytesMax = 4_096;
 
 type Entry = readonly [key: string, value: string];
 
@@ -89,9 +93,21 @@ export function optionEntries(
     prefixes: () =>
       [
         ...allow.flatMap((text) => parseIpBlock(text) ?? []).map(unmapped).flatMap(hexPrefixes),
-        ...denied.map((one) => `${one.toLowerCase()}/`.replaceAll(/\.{1,16}\//g, '/')),
+        ...denied.flatMap(deniedKeys),
       ].map((key): Entry => [`${id}:${key}`, '1']),
   };
+}
+
+/**
+ * The path as `deniedPathRules` reads it, in hexadecimal. HAProxy knows only the case of ASCII
+ * letters, so a path with others has a key for each usual spelling.
+ */
+function deniedKeys(path: string): string[] {
+  const given = `${unescapedPath(path)}/`.replaceAll(/[. ]{1,16}\//g, '/');
+  return [given, given.toLowerCase(), given.toUpperCase()]
+    .flatMap((one) => [one, one.normalize('NFC'), one.normalize('NFD')])
+    .map((one) => one.replace(/[ıİ]/g, 'i').replaceAll('ſ', 's').replace(/[A-Z\u212A]/g, (letter) => letter.toLowerCase()))
+    .map((one) => Buffer.from(one).toString('hex', 0, deniedBytesMax).toUpperCase());
 }
 
 function base64(text: string): string {

@@ -4,7 +4,7 @@
  */
 import { responseHeaders } from '#proto/model/edge/option-values';
 import { answer } from './answer.ts';
-import { letters, type Option } from './option-entries.ts';
+import { deniedBytesMax, letters, type Option } from './option-entries.ts';
 import { lotCount } from './types.ts';
 
 /** Counts the admitted requests of each client of a service. */
@@ -86,7 +86,7 @@ function deniedPathRules(): string[] {
     'set-var(txn.plain) var(txn.path),url_dec if DENY',
     `set-var(txn.plain) 'var(txn.plain),${folded},${segments}' if DENY`,
     `${notFound} if DENY { var(txn.plain) -m reg '${isOdd}' } || DENY { path -m sub %00 %2500 }`,
-    `set-var(txn.plain) 'var(txn.plain),${trimmed}' if DENY`,
+    `set-var(txn.plain) 'var(txn.plain),${trimmed},bytes(0,${deniedBytesMax}),hex' if DENY`,
     `${notFound} if DENY ${isListed('txn.plain')}`,
   ].map((rule) => rule.replaceAll('DENY', has('deny')));
 }

@@ -72,12 +72,27 @@ export function parseRoute(text: string): Route {
   return { host, path, port: port === undefined ? undefined : Number(port) };
 }
 
-/** Parses a path with the rules of a route's. Throws an error that says what is wrong. */
+/**
+ * Parses a path that may have any letters and escapes, to the form that a browser sends. Throws an
+ * error that says what is wrong.
+ */
 export function parsePath(text: string): string {
-  const path = text.replace(/\/$/, '');
-  const problem = path.startsWith('/') ? pathProblem(path) : 'write / and a name, such as /admin';
-  if (problem === undefined) return path;
-  throw new Error(`${JSON.stringify(text.slice(0, quotedLengthMax))} is not a path: ${problem}`);
+  const path = unescapedPath(text).replace(/\/$/, '');
+  // Servers disagree about what these characters mean in a path. A space must be escaped.
+  const [foreign] = /[\p{C}\uFFFD%;?#\\]/u.exec(path) ?? /\s/.exec(text) ?? [];
+  const problem = foreign ? `it cannot contain ${characterName(foreign)}` : pathProblem(path.replace(/[^-/.*\w]/g, '_'));
+  if (problem === undefined && path.startsWith('/')) return encodeURI(path).replace(/[,:]/g, encodeURIComponent);
+  const reason = problem ?? 'write / and a name, such as /admin';
+  throw new Error(`${JSON.stringify(text.slice(0, quotedLengthMax))} is not a path: ${reason}`);
+}
+
+/** Leaves a path with a broken escape as it is. */
+export function unescapedPath(path: string): string {
+  try {
+    return decodeURIComponent(path);
+  } catch {
+    return path;
+  }
 }
 
 const addressAdvice = 'a route needs a DNS name, not an IP address';

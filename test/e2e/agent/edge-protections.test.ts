@@ -1,4 +1,5 @@
 /** The protections of routes, with a real HAProxy. */
+import { parsePath } from '#proto/model/edge/route';
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -139,6 +140,17 @@ test(
     }
   },
 );
+
+test('deny-paths: signs, other letters and escapes → denied in each spelling', async (t) => {
+  const [edge, app] = await Promise.all([Edge.open(t), startApp(t, 'app')]);
+  const denyPaths = ['/api/@me', '/$metadata', '/über', '/a%20b%2Cc', '/v1/x:y'].map(parsePath);
+  await edge.proxy.apply(serving([routeWith('a.test', app.backend, { denyPaths })]));
+  const paths = '/api/@me /API/%40me/x /$metadata /%c3%bcber /%C3%9Cber /u%CC%88ber /a%20b,c /v1/x:y';
+  for (const path of [...paths.split(' '), `/$metadata/${'x'.repeat(60_000)}`]) {
+    assert.equal(await edge.who(`a.test${path}`), 404, path.slice(0, 40));
+  }
+  for (const path of ['/api/@meet', '/uber']) assert.equal(await edge.who(`a.test${path}`), 'app');
+});
 
 test('users: the right password → the task learns the user; all else → 401', async (t) => {
   const [edge, app, other] = await Promise.all([
