@@ -1,7 +1,8 @@
 /** Closes the protected routes in a worker that could not be brought up to date. */
+import { addressesOf } from './addresses.ts';
 import { isProtected } from '#proto/model/edge/options';
 import type { Command } from './commands.ts';
-import { freshLayout, routeEntry, type Wanted } from './layout.ts';
+import { freshLayout, type Wanted } from './layout.ts';
 import { letters } from './option-entries.ts';
 
 export const showRoutes = 'show map routes.map';
@@ -18,9 +19,9 @@ export function closingCommands(wanted: Wanted, shown: string): Command[] {
   const served = new Map(lines.map(([, key, value]) => [key, value]));
   const targets = freshLayout(wanted).maps['routes.map'];
   const optionsIn = (target = ''): string => target.split(':').slice(2).join(':');
-  return wanted.routes
-    .filter(({ options }) => isProtected(options))
-    .map(routeEntry)
+  return addressesOf(wanted.routes)
+    .filter(({ route }) => isProtected(route.options))
+    .map(({ key }) => key)
     .filter((key) => optionsIn(served.get(key)) !== optionsIn(targets.get(key)))
     .flatMap((key) =>
       (served.has(key) ? ['set'] : ['add', 'set']).map((verb) => ({

@@ -1,19 +1,12 @@
 /** Places routes in HAProxy. A route takes a free slot, and maps lead requests to it. */
 
+import { addressesOf } from './addresses.ts';
 import { groupBy } from '#lib/collections';
 import { sha256Hex } from '#lib/sha256';
 import { fallbackHosts, isFallback } from '#proto/model/edge/fallback';
-import { isProtected } from '#proto/model/edge/options';
 import type { Accepted } from './accept.ts';
 import { optionEntries } from './option-entries.ts';
-import {
-  freeSlot,
-  freshRanges,
-  type SlotKind,
-  type SlotRanges,
-  slotKinds,
-  slotName,
-} from './slots.ts';
+import { freeSlot, freshRanges, type SlotKind, type SlotRanges, slotKinds, slotName } from './slots.ts';
 import type { EdgeBackend, EdgeRoute } from './types.ts';
 
 /** In the order in which they get new entries: each is ready before another one refers to it. */
@@ -127,6 +120,8 @@ function place(
     const kind = kindOf(route, link, use);
     // Another service takes another slot, so that its tasks never meet the options of this one.
     const key = [route.host + route.path, route.owner, kind, use].join(' ');
+    const known = pools.get(key);
+    if (known !== undefined) return slotName(known.slot);
     const slot = slotFor(key, kind);
     const servers = new Map(route.backends.map((one) => [serverName(one, link), one.weight]));
     pools.set(key, { slot, kind, route: route.host + route.path, servers });
@@ -135,10 +130,9 @@ function place(
     }
     return slotName(slot);
   };
-  const guardedPaths = guardedPathsIn(routes);
   const logins = loginsAmong(routes);
   const written = new Set<string>();
-  for (const route of routes) {
+  for (const { route, key, guardedPaths } of addressesOf(routes)) {
     if (isFallback(route)) {
       for (const link of fallbackLinks[route.host] ?? []) {
         maps['node.map'].set(link, addPool({ ...route, lots: [] }, link));
@@ -146,14 +140,14 @@ function place(
       continue;
     }
     const link = route.options?.isTls ? 'tls' : route.isH2c ? 'h2' : 'h1';
-    const { summary, exact, prefixes } = optionEntries(route, guardedPaths(route), usersKey);
+    const { summary, exact, prefixes } = optionEntries(route, guardedPaths, usersKey);
     if (!written.has(summary)) {
       for (const entry of exact()) maps['options.map'].set(...entry);
       for (const entry of prefixes()) maps['prefixes.map'].set(...entry);
     }
     written.add(summary);
     const target = `${addPool(route, link)}:${route.allowsHttp ? 'http' : 'https'}:${summary}`;
-    maps['routes.map'].set(routeEntry(route), target);
+    maps['routes.map'].set(key, target);
     maps['node.map'].set(`${route.host}:`, 'routed');
     if (logins.has(route)) {
       maps['options.map'].set(`${target}:login`, addPool(route, link, 'questions'));
@@ -165,24 +159,6 @@ function place(
   }
   if (isLeaving) maps['node.map'].set('leaving', 'true');
   return { pools, maps: { ...maps, 'challenges.map': challenges }, certificates };
-}
-
-/** The key in `routes.map`. The host of a request has no colon, so it cannot pose as a path. */
-export function routeEntry({ host, path }: EdgeRoute): string {
-  return `${host}:${path}/`;
-}
-
-/**
- * Returns a function that lists the paths of other services' protected routes below a route. A
- * request such as `/Admin` matches the outer route, whose tasks may run the same application.
- */
-function guardedPathsIn(routes: readonly EdgeRoute[]): (outer: EdgeRoute) => string[] {
-  const guarded = routes.filter(({ path, options }) => path !== '' && isProtected(options));
-  const byHost = groupBy(guarded, ({ host }) => host);
-  return (outer) =>
-    (byHost.get(outer.host) ?? [])
-      .filter(({ owner, path }) => owner !== outer.owner && path.startsWith(`${outer.path}/`))
-      .map(({ path }) => path);
 }
 
 /** The routes that may get the questions of `login.ts`. `loginRouteOf` has the same rules. */

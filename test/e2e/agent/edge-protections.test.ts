@@ -1,4 +1,5 @@
 /** The protections of routes, with a real HAProxy. */
+import fc from 'fast-check';
 import { parsePath } from '#proto/model/edge/route';
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
@@ -140,6 +141,36 @@ test(
     }
   },
 );
+
+test('any hosts, wildcards and paths → no spelling of a protected path reaches a task', async (t) => {
+  const [edge, app] = await Promise.all([Edge.open(t), startApp(t, 'app')]);
+  const keysOf = (...paths: string[]): fc.Arbitrary<string[]> =>
+    fc.subarray(['*.x.test', 'a.x.test', 'b.x.test'].flatMap((host) => paths.map((path) => host + path)), { minLength: 1 });
+  const request = fc.tuple(
+    fc.constantFrom('a.x.test', 'b.x.test', 'c.x.test'),
+    fc.constantFrom('', '.', ':443'),
+    fc.constantFrom('', '/app'),
+    fc.constantFrom(...spellings),
+  );
+  const requests = fc.array(request, { minLength: 10 });
+  const property = fc.asyncProperty(keysOf('', '/app'), keysOf('/admin', '/app/admin'), requests, async (open, guarded, asked) => {
+    const inner = { ...app.backend, taskId: 'inner' };
+    const routes = [
+      ...open.map((key) => routeWith(key, app.backend)),
+      ...guarded.map((key) => routeWith(key, inner, { allow: ['127.0.0.2/32'] })),
+    ];
+    await edge.proxy.apply(serving(routes));
+    for (const [host, end, base, spelling] of asked) {
+      const has = (keys: string[], path: string): boolean => keys.includes(host + path) || keys.includes(`*.x.test${path}`);
+      const site = host.toUpperCase() + end + base;
+      if (has(guarded, `${base}/admin`)) {
+        assert.notEqual(await edge.who(site + spelling), 'app');
+        assert.equal(await edge.who(`${site}/admin`, { localAddress: '127.0.0.2' }), 'app');
+      } else if (has(open, base)) assert.equal(await edge.who(`${site}/admin`), 'app');
+    }
+  });
+  await fc.assert(property, { seed: 1, numRuns: long.skip ? 5 : 50, endOnFailure: true });
+});
 
 test('deny-paths: signs, other letters and escapes → denied in each spelling', async (t) => {
   const [edge, app] = await Promise.all([Edge.open(t), startApp(t, 'app')]);

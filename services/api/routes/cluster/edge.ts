@@ -1,11 +1,13 @@
 /** `/shoal/v1/routes`: the routes of all services, and the swarm's authority for them. */
 
+import { routedHosts } from '#proto/model/edge/routes';
+import { type Route, wildcardOver } from '#proto/model/edge/route';
 import { ShoalError } from '#lib/errors';
 import { ListServicesRequest, type RouteStatus, type ServiceSpec } from '#proto/gen/swarm';
 import { loginRouteOf } from '#proto/model/edge/login-route';
 import { optionsOf, protectionSettings } from '#proto/model/edge/options';
 import { routesOf } from '#proto/model/edge/routes';
-import { isCovered, routesOfHost, type WaitView } from '#proto/model/edge/waits';
+import { type HostRoute, isCovered, routesOfHost, type WaitView } from '#proto/model/edge/waits';
 import { settings } from '#proto/model/settings/table';
 import { invalid } from '#proto/model/validate/common';
 import type { RouteAuthorityJson } from '#services/api-types/edge';
@@ -83,20 +85,29 @@ export function protectionWarnings(spec: ServiceSpec, { swarm }: Pick<Backend, '
   return [...(login?.obstacle ? [closed] : []), ...outerRouteWarnings(view, spec)];
 }
 
-function outerRouteWarnings(view: WaitView, spec: ServiceSpec): string[] {
-  return routesOf(spec).flatMap(({ host, path, key }) => {
-    const [outer] = routesOfHost(view, host)
+/** For the host, and for each name below a wildcard, the route that would get the path otherwise. */
+function outerRoutes(view: WaitView, { host, path }: Pick<Route, 'host' | 'path'>): HostRoute[] {
+  const nearest = (name = ''): HostRoute | undefined =>
+    routesOfHost(view, name)
       .filter((one) => path.startsWith(`${one.path}/`))
-      .sort((a, b) => b.path.length - a.path.length);
-    const { options, usersSecret } = optionsOf(outer?.service.spec) ?? {};
+      .sort((a, b) => b.path.length - a.path.length)[0];
+  const below = [...routedHosts(view).keys()].filter((name) => wildcardOver(name) === host);
+  return [nearest(host) ?? nearest(wildcardOver(host)), ...below.map(nearest)].flatMap((one) => one ?? []);
+}
+
+function outerRouteWarnings(view: WaitView, spec: ServiceSpec): string[] {
+  const pairs = routesOf(spec).flatMap((route) => outerRoutes(view, route).map((outer) => ({ ...route, outer })));
+  const warnings = pairs.flatMap(({ path, key, outer }) => {
+    const { options, usersSecret } = optionsOf(outer.service.spec) ?? {};
     const isSafe = usersSecret || options?.authHost || isCovered(path, options?.denyPaths ?? []);
-    const name = outer?.service.spec?.annotations?.name;
-    if (outer === undefined || isSafe || name === spec.annotations?.name) return [];
+    const name = outer.service.spec?.annotations?.name;
+    if (isSafe || name === spec.annotations?.name) return [];
     return (
       `without route ${key}, service ${name} would serve that path without its protections: ` +
       `if it runs the same application, give it ${settings.routeDenyPaths.name}=${path}`
     );
   });
+  return [...new Set(warnings)];
 }
 
 export const edgeRoutes: Routes = [
