@@ -70,7 +70,7 @@ export function planEdge(
   const routes = new Map<string, EdgeRoute>();
   const problems = new Map<string, string>();
   for (const service of table.services) {
-    for (const { host, path, isH2c, allowsHttp } of service.routes) {
+    for (const { host, path, isH2c, allowsHttp, mayRepeat } of service.routes) {
       const key = routeKey({ host, path });
       if (routes.has(key)) continue;
       const owner = service.serviceId;
@@ -80,7 +80,7 @@ export function planEdge(
       if (problem !== undefined) problems.set(key, problem);
       const backends = backendsOf(service, targets, paths.silentNodes, faulty);
       const previewToken = service.release?.previewToken ?? '';
-      const route = { owner, host, path, isH2c, allowsHttp, previewToken, options, backends };
+      const route = { owner, host, path, isH2c, allowsHttp, mayRepeat, previewToken, options, backends };
       routes.set(key, { ...route, ...affinityOf(service, targets, backends) });
     }
   }

@@ -29,11 +29,10 @@ core.register_filter("answer", Answer, function(class) return class end)
 `;
 }
 
+/** For a backend. */
+export const useFilter = 'filter lua.answer';
 /** For a frontend. An interim answer, such as 103, does not count. */
-export const useFilter: readonly string[] = [
-  'filter lua.answer',
-  'http-after-response set-var(txn.answered) int(1) if { status 101 200: }',
-];
+export const noteAnswer = 'http-after-response set-var(txn.answered) int(1) if { status 101 200: }';
 
 export const noFilterWarning =
   'this HAProxy has no Lua filters, so clients may repeat a request that a task has dropped: ' +

@@ -2,13 +2,14 @@
 
 import { sha256Hex } from '#lib/sha256';
 import { accessLogDefaults, accessLogSection } from './access-log.ts';
-import { filterFile, filterSource, useFilter } from './answer-filter.ts';
+import { filterFile, filterSource, noteAnswer, useFilter } from './answer-filter.ts';
 import { type Layout, type Link, mapFiles, parseServerName } from './layout.ts';
 import { loginFile, loginSocket, loginSource, passedBytesMax } from './login.ts';
 import { limitsStore, limitsTable, responseHeaderRules, useServer } from './option-rules.ts';
 import {
   awaitSmallBody,
   closeWhileLeaving,
+  hasSafeSlot,
   headersKiBMax,
   passingRules,
   questionRules,
@@ -80,7 +81,7 @@ export function renderFiles(settings: Settings, layout: Layout): Map<string, str
 
 /** Differs if a worker needs a reload, also after an upgrade of Shoal that changed the rules. */
 export function settingsDigest(settings: Settings): string {
-  return sha256Hex(JSON.stringify([settings, fixedSections(settings), scripts, slotLines]));
+  return sha256Hex(JSON.stringify([settings, fixedSections(settings), scripts, slotLines(settings), idleArguments]));
 }
 
 /** A host can be longer than the name of a file. */
@@ -96,6 +97,12 @@ export function certificateLine(host: string): string {
   return `${certificateFile(host)} ${host} ${host}.`;
 }
 
+/**
+ * HAProxy 2.6 keeps no idle connection to an added server without these. Idle connections go within
+ * seconds, because each occupies a process of some servers.
+ */
+const idleArguments = 'pool-max-conn -1 pool-purge-delay 1s';
+
 /** What follows the name of a server, in the configuration and in `add server`. */
 export function serverArguments(name: string, weight: number, features: Features): string {
   const { address, source, link } = parseServerName(name);
@@ -110,7 +117,7 @@ export function serverArguments(name: string, weight: number, features: Features
     'proxy-tcp': ['send-proxy-v2'],
   };
   return [
-    `${address} weight ${weight}`,
+    `${address} weight ${weight} ${idleArguments}`,
     ...(source === '' ? [] : [`source ${source}`]),
     ...links[link],
   ].join(' ');
@@ -185,7 +192,7 @@ const errorTexts = [
 
 const connectionLines = [
   'balance roundrobin',
-  // Only a request that was never sent is tried again, each time on another task.
+  // Each further attempt goes to another task.
   'retries 3',
   'option redispatch 1',
   // Long enough for one lost SYN.
@@ -204,8 +211,8 @@ function defaultLines({ hasIdleClose }: Settings): string[] {
   return [
     'mode http',
     ...connectionLines,
-    // Keep no idle connection to a task. The task may close it at any moment, and the proxy cannot
-    // tell whether a request that was on its way has run.
+    // Only slots that may repeat a request keep idle connections. A task may close one at any moment,
+    // and the proxy cannot tell whether a request that was on its way has run.
     'http-reuse never',
     'max-session-srv-conns 0',
     'retry-on conn-failure',
@@ -261,18 +268,21 @@ function schemeSections(scheme: Scheme, settings: Settings): string[] {
     ...section(`frontend ${scheme}`, [
       ...bindLines(scheme, settings),
       `bind ${jailSocket(`${scheme}.sock`, settings)} accept-proxy`,
-      ...(settings.hasFilters ? useFilter : []),
+      noteAnswer,
       ...accessLogDefaults,
       awaitSmallBody,
       'http-request allow if { stopping }',
       ...requestRules(scheme, settings),
+      'http-response set-var(txn.target) var(txn.safe)',
       trackStream,
       closeWhileLeaving,
       ...responseHeaderRules(),
       `use_backend successor-${scheme} unless { var(txn.target) -m found }`,
+      `use_backend %[var(txn.safe)] if ${hasSafeSlot}`,
       useSlot,
     ]),
     ...section(`backend successor-${scheme}`, [
+      ...(settings.hasFilters ? [useFilter] : []),
       `server worker unix@/${scheme}.sock send-proxy-v2 ${protocol}`,
     ]),
   ];
@@ -298,26 +308,28 @@ const compressedTypes = [
   'image/svg+xml',
 ];
 
-const slotLines: Readonly<Record<SlotKind, readonly string[]>> = {
-  plain: [useServer],
-  gzip: [useServer, 'compression algo gzip', `compression type ${compressedTypes.join(' ')}`],
-  // A question has no effect, so it may be repeated if the task has just closed the connection.
-  login: [
-    useServer,
-    'http-reuse always',
-    'retry-on conn-failure empty-response',
-    'timeout server 10s',
-  ],
-  tcp: [],
-};
+function slotLines({ hasFilters }: Settings): Readonly<Record<SlotKind, readonly string[]>> {
+  const once = [useServer, ...(hasFilters ? [useFilter] : [])];
+  const repeating = [useServer, 'http-reuse always', 'retry-on conn-failure empty-response'];
+  const gzip = ['filter compression', 'compression algo gzip', `compression type ${compressedTypes.join(' ')}`];
+  return {
+    plain: once,
+    gzip: [...once, ...gzip],
+    'safe-plain': repeating,
+    'safe-gzip': [...repeating, ...gzip],
+    login: [...repeating, 'timeout server 10s'],
+    tcp: [],
+  };
+}
 
-function slotSections(features: Features, { slots, pools }: Layout): string[] {
+function slotSections(settings: Settings, { slots, pools }: Layout): string[] {
+  const lines = slotLines(settings);
   const servers = new Map([...pools.values()].map((pool) => [pool.slot, pool.servers]));
   const sectionOf = (kind: SlotKind, slot: number): string[] =>
     section(`backend ${slotName(slot)}${kind === 'tcp' ? ' from tcp' : ''}`, [
-      ...slotLines[kind],
+      ...lines[kind],
       ...[...(servers.get(slot) ?? [])].map(
-        ([name, weight]) => `server ${name} ${serverArguments(name, weight, features)}`,
+        ([name, weight]) => `server ${name} ${serverArguments(name, weight, settings)}`,
       ),
     ]);
   return slotKinds.flatMap((kind) =>

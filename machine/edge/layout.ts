@@ -109,6 +109,36 @@ function kindOf({ options }: EdgeRoute, link: Link, use: Use): SlotKind {
   return options?.compress ? 'gzip' : 'plain';
 }
 
+/** The kind of the route's second slot, for its safe requests. Undefined if it has only one. */
+function safeKindOf({ mayRepeat }: EdgeRoute, link: Link, kind: SlotKind): SlotKind | undefined {
+  // `lostRequestChain` recognizes a request to a lost node only in plain HTTP/1.1.
+  if (!mayRepeat || link !== 'h1') return undefined;
+  return kind === 'plain' || kind === 'gzip' ? `safe-${kind}` : undefined;
+}
+
+/** Returns a function that gives a route its slots for one use, and returns the name of the first. */
+function poolAdder(
+  pools: Map<string, Pool>,
+  entries: Map<string, string>,
+  slotFor: (key: string, kind: SlotKind) => number,
+): (route: EdgeRoute, link: Link, use?: Use) => string {
+  return (route, link, use = 'requests') => {
+    const servers = new Map(route.backends.map((one) => [serverName(one, link), one.weight]));
+    const take = (kind: SlotKind): string => {
+      // Another service takes another slot, so that its tasks never meet the options of this one.
+      const key = [route.host + route.path, route.owner, kind, use].join(' ');
+      const slot = pools.get(key)?.slot ?? slotFor(key, kind);
+      pools.set(key, { slot, kind, route: route.host + route.path, servers });
+      return slotName(slot);
+    };
+    const kind = kindOf(route, link, use);
+    const [name, safeKind] = [take(kind), safeKindOf(route, link, kind)];
+    for (const [lot, backend] of route.lots.entries()) entries.set(`${lot}:${name}`, serverName(backend, link));
+    if (safeKind !== undefined) entries.set(`${name}:safe`, take(safeKind));
+    return name;
+  };
+}
+
 function place(
   { routes, challenges, certificates, isLeaving, usersKey }: Wanted,
   slotFor: (key: string, kind: SlotKind) => number,
@@ -116,20 +146,7 @@ function place(
   const pools = new Map<string, Pool>();
   const empty = mapFiles.map((file) => [file, new Map()]);
   const maps: Record<MapFile, Map<string, string>> = Object.fromEntries(empty);
-  const addPool = (route: EdgeRoute, link: Link, use: Use = 'requests'): string => {
-    const kind = kindOf(route, link, use);
-    // Another service takes another slot, so that its tasks never meet the options of this one.
-    const key = [route.host + route.path, route.owner, kind, use].join(' ');
-    const known = pools.get(key);
-    if (known !== undefined) return slotName(known.slot);
-    const slot = slotFor(key, kind);
-    const servers = new Map(route.backends.map((one) => [serverName(one, link), one.weight]));
-    pools.set(key, { slot, kind, route: route.host + route.path, servers });
-    for (const [lot, backend] of route.lots.entries()) {
-      maps['options.map'].set(`${lot}:${slotName(slot)}`, serverName(backend, link));
-    }
-    return slotName(slot);
-  };
+  const addPool = poolAdder(pools, maps['options.map'], slotFor);
   const logins = loginsAmong(routes);
   const written = new Set<string>();
   for (const { route, key, guardedPaths } of addressesOf(routes)) {

@@ -24,6 +24,9 @@ const loadWaitMsMax = 120_000;
 const loadWait = { limitMs: loadWaitMsMax, pauseMs: 10 };
 const stopWait = { limitMs: 5_000, pauseMs: 10 };
 
+/** HAProxy copies each request that it may repeat. glibc would return that memory every time. */
+const heapSettings = { MALLOC_TRIM_THRESHOLD_: `${16 * 2 ** 20}`, MALLOC_TOP_PAD_: `${2 ** 20}` };
+
 export interface Processes {
   /** Failed ones count too. */
   readonly reloads: number;
@@ -75,7 +78,7 @@ export class Master {
     const log = await open(this.#path(logFile), 'a', 0o600);
     const args = ['-W', '-C', this.#directory, '-f', configFile];
     const socket = ['-S', `unix@${masterSocket},mode,600`];
-    const options = { cwd: this.#directory, env: {}, log: log.fd };
+    const options = { cwd: this.#directory, env: heapSettings, log: log.fd };
     const launch = (): Promise<number> =>
       startDetached(programAt('haproxy', program), [...args, ...socket], options).catch(
         (cause: unknown) => {

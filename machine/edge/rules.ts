@@ -1,6 +1,7 @@
 /**
  * The rules that HAProxy runs for each request. Their number does not depend on the routes, which
- * are in maps. They end with an answer or with the slot in `txn.target`.
+ * are in maps. They end with an answer or with the slot in `txn.target`. A request that may be
+ * repeated also has one in `txn.safe`.
  */
 import { accessLogRules } from './access-log.ts';
 import { answer } from './answer.ts';
@@ -26,6 +27,11 @@ const isSmall = `{ req.hdr_val(content-length) le ${smallBodyBytesMax} }`;
  * answers before the end of the request, and curl then reports that instead of the answer.
  */
 export const awaitSmallBody = `http-request wait-for-body time 10m if ${isSmall} !{ req.fhdr(expect) -m found }`;
+
+const isSafe =
+  '{ method GET HEAD OPTIONS } { req.body_size eq 0 } ' +
+  '!{ req.fhdr(transfer-encoding) -m found } !{ req.fhdr(upgrade) -m found }';
+export const hasSafeSlot = '{ var(txn.safe) -m found }';
 
 const isLeaving = '{ str(leaving),map(node.map) -m found }';
 /** A balancer that passes TCP on keeps its open connections to a node that fails the check. */
@@ -75,6 +81,7 @@ export function requestRules(scheme: Scheme, settings: RuleSettings): string[] {
       ...(scheme === 'http' ? [allowsHttp, `${redirect} !${options.hasAny}`] : []),
       // If the header is missing or wrong, the variable keeps its value.
       `set-var(txn.target) ${previewDigest},concat(,txn.target),map(previews.map)`,
+      `set-var(txn.safe) var(txn.target),field(1,:),concat(:safe),map(options.map) if ${isSafe}`,
       announceClose(),
       ...options.beginOptions,
       ...accessLogRules,
@@ -198,7 +205,7 @@ const redirect =
  * task closed before it had read the body.
  */
 function announceClose(): string {
-  const isUsual = `{ fe_req_rate lt ${orderlyClosesPerSecondMax} } !{ req.fhdr(upgrade) -m found }`;
+  const isUsual = `!${hasSafeSlot} { fe_req_rate lt ${orderlyClosesPerSecondMax} } !{ req.fhdr(upgrade) -m found }`;
   const hasNoBody = '{ method GET HEAD OPTIONS DELETE }';
   return `set-header connection close if ${isUsual} ${hasNoBody} || ${isUsual} ${isSmall}`;
 }

@@ -3,17 +3,27 @@
  * slots. Those of one kind are equal.
  */
 
-/** `gzip` compresses, `login` takes the questions of `login.ts`, `tcp` leads to the fallback. */
-export const slotKinds = ['plain', 'gzip', 'login', 'tcp'] as const;
+/**
+ * `gzip` compresses, `login` takes the questions of `login.ts`, `tcp` leads to the fallback. The
+ * `safe` kinds take the requests that may be repeated.
+ */
+export const slotKinds = ['plain', 'gzip', 'safe-plain', 'safe-gzip', 'login', 'tcp'] as const;
 export type SlotKind = (typeof slotKinds)[number];
 
 /** An empty slot costs about 8 KiB. */
 export const slotsMin: Readonly<Record<SlotKind, number>> = {
-  plain: 256,
+  plain: 128,
   gzip: 32,
+  'safe-plain': 128,
+  'safe-gzip': 32,
   login: 8,
   tcp: 2,
 };
+
+/** Whether the slot keeps its connections to tasks, and repeats a request that got no answer. */
+export function isRepeating(kind: SlotKind): boolean {
+  return kind === 'safe-plain' || kind === 'safe-gzip' || kind === 'login';
+}
 
 export interface SlotRange {
   readonly first: number;
@@ -24,12 +34,12 @@ export interface SlotRange {
 
 export type SlotRanges = Readonly<Record<SlotKind, SlotRange>>;
 
-/** The slots of a new worker, of which at least half stay free. `needed` has one entry for each. */
+/** The slots of a new worker, of which at least a third stay free. `needed` has one entry for each. */
 export function freshRanges(needed: readonly SlotKind[]): SlotRanges {
   let end = 0;
   const ranges = slotKinds.map((kind) => {
     const first = end;
-    end += Math.max(slotsMin[kind], 2 * needed.filter((one) => one === kind).length);
+    end += Math.max(slotsMin[kind], Math.ceil(1.5 * needed.filter((one) => one === kind).length));
     return [kind, { first, count: end - first, next: first }];
   });
   return Object.fromEntries(ranges);

@@ -4,7 +4,7 @@ import { ShoalError } from '#lib/errors';
 import { noCounts, sumOf, type TrafficCounts } from '#proto/model/edge/traffic-counts';
 import { streamsTable } from './config.ts';
 import { type Layout, parseServerName } from './layout.ts';
-import { slotOf } from './slots.ts';
+import { isRepeating, slotOf } from './slots.ts';
 import type { BackendTraffic } from './types.ts';
 
 /** The arguments select the kinds of rows: 1 for frontends, 2 for backends, 4 for servers. */
@@ -55,14 +55,29 @@ function tableOf(csv: string): Fields[] {
   });
 }
 
-export function parseRows(csv: string): Row[] {
+type Total = (...columns: readonly string[]) => number;
+
+/**
+ * The attempts that a server has failed without an answer of its own. `wredis` counts those that
+ * went on to another server. In a repeating slot, `wretr` counts a dropped request once, and again if
+ * it stays with the server; HAProxy 3.0 also adds it to `eresp`.
+ */
+function failuresOf(total: Total, repeats: boolean): number {
+  if (!repeats) return total('econ', 'eresp', 'wredis');
+  const repeated = Math.floor(total('wredis', 'wretr') / 2);
+  return total('econ') + Math.max(total('eresp'), total('wredis'), repeated);
+}
+
+/** In the `repeating` slots, each attempt counts as a request, so that retries hide no bad task. */
+export function parseRows(csv: string, repeating: ReadonlySet<number> = new Set()): Row[] {
   return tableOf(csv).flatMap((field) => {
     const slot = slotOf(field('pxname'));
     if (slot === undefined) return [];
     const total = (...columns: readonly string[]): number =>
       columns.reduce((sum, column) => sum + Number(field(column)), 0);
-    // `wredis` counts the requests that went to another server because this one did not connect.
-    const errors = total('hrsp_5xx', 'hrsp_other', 'econ', 'eresp', 'wredis');
+    const repeats = repeating.has(slot);
+    const started = total('stot') - (repeats ? 0 : total('wretr'));
+    const errors = total('hrsp_5xx', 'hrsp_other') + failuresOf(total, repeats);
     const requests = errors + total('hrsp_1xx', 'hrsp_2xx', 'hrsp_3xx', 'hrsp_4xx');
     return {
       slot,
@@ -72,9 +87,9 @@ export function parseRows(csv: string): Row[] {
       errors,
       redirects: total('hrsp_3xx'),
       clientErrors: total('hrsp_4xx'),
-      started: total('stot') - total('wretr'),
+      started,
       aborted: total('cli_abrt'),
-      dropped: Math.max(0, total('stot') - requests - total('scur', 'cli_abrt', 'wretr')),
+      dropped: Math.max(0, started - requests - total('scur', 'cli_abrt')),
       unconnected: total('econ'),
       meanLatencyMs: total('rtime'),
     };
@@ -114,6 +129,7 @@ function readingOf(row: Row, last: Reading | undefined, streams: number): Readin
 
 /** Follows the counters of one worker, which all start at zero. */
 export class Meter {
+  readonly repeatingSlots = new Set<number>();
   readonly #routes = new Map<number, string>();
   /** By `SLOT/SERVER`. */
   #last = new Map<string, Reading>();
@@ -123,6 +139,7 @@ export class Meter {
     for (const { slot, route, kind } of pools.values()) {
       // The proxy sees no requests in the connections that it passes on.
       if (kind !== 'tcp') this.#routes.set(slot, route);
+      if (isRepeating(kind)) this.repeatingSlots.add(slot);
     }
   }
 

@@ -28,6 +28,8 @@ export interface EdgeRoute {
   readonly path: string;
   readonly isH2c: boolean;
   readonly allowsHttp: boolean;
+  /** Whether GET, HEAD and OPTIONS without a body may run twice, and so may share connections. */
+  readonly mayRepeat: boolean;
   /** Empty unless a release is under way. */
   readonly previewToken: string;
   readonly backends: readonly EdgeBackend[];

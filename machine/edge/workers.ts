@@ -66,9 +66,10 @@ export class Workers {
 
   /** Counts the requests of one worker, and resolves to its rows. */
   async read(pid: number, through?: number): Promise<Row[]> {
-    const rows = parseRows(await this.#master.askWorker(showSlots, through));
+    const meter = this.#meters.get(pid);
+    const rows = parseRows(await this.#master.askWorker(showSlots, through), meter?.repeatingSlots);
     const streams = parseStreams(await this.#master.askWorker(showStreams, through));
-    this.#sums.add(this.#meters.get(pid)?.read(rows, streams) ?? []);
+    this.#sums.add(meter?.read(rows, streams) ?? []);
     return rows;
   }
 

@@ -81,6 +81,8 @@ export interface GatewayMesh {
   readonly nodeAddress: string;
   /** Subnets that consist of the address blocks of all nodes. */
   readonly subnets: readonly string[];
+  /** The blocks of the nodes that do not answer, if the swarm has routes. */
+  readonly silentBlocks?: readonly string[] | undefined;
   readonly ports: readonly MeshPort[];
   /** Addresses of the nodes that may send tunnel packets to this one. */
   readonly peers: readonly string[];

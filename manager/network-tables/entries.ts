@@ -251,8 +251,8 @@ export function serviceOf(
     const ports = meshPortsOf(endpoint);
     const routes = servedRoutesOf(view, service)
       .filter((route) => !isRouteWaiting(view, route))
-      .map(({ host, path, isH2c, allowsHttp }) =>
-        TableRoute.create({ host, path, isH2c, allowsHttp }),
+      .map(({ host, path, isH2c, allowsHttp, mayRepeat }) =>
+        TableRoute.create({ host, path, isH2c, allowsHttp, mayRepeat }),
       );
     if (ports.length + routes.length === 0) return undefined;
     const release = tableReleaseOf(service);

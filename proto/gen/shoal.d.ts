@@ -1365,6 +1365,8 @@ export interface TableRoute {
   readonly isH2c: boolean;
   /** Requests without TLS are served instead of redirected. */
   readonly allowsHttp: boolean;
+  /** Safe requests may run twice. A leader before version 0.5.0 never allows that. */
+  readonly mayRepeat: boolean;
 }
 export declare const TableRoute: MessageType<TableRoute>;
 export declare function createTableRoute(init?: Partial<TableRoute>): TableRoute;

@@ -4067,13 +4067,14 @@ export function readPasswordDigest(r, end) {
 export const PasswordDigest = messageType('shoal.v1.PasswordDigest', createPasswordDigest, writePasswordDigest, readPasswordDigest);
 
 export function createTableRoute(init) {
-  return { host: '', path: '', isH2c: false, allowsHttp: false, ...init };
+  return { host: '', path: '', isH2c: false, allowsHttp: false, mayRepeat: false, ...init };
 }
 export function writeTableRoute(m, w) {
   if (m.host !== '') w.uint32(10).string(m.host);
   if (m.path !== '') w.uint32(18).string(m.path);
   if (m.isH2c !== false) w.uint32(24).bool(m.isH2c);
   if (m.allowsHttp !== false) w.uint32(32).bool(m.allowsHttp);
+  if (m.mayRepeat !== false) w.uint32(40).bool(m.mayRepeat);
   return w;
 }
 export function readTableRoute(r, end) {
@@ -4095,6 +4096,10 @@ export function readTableRoute(r, end) {
       }
       case 4: {
         m.allowsHttp = r.bool();
+        break;
+      }
+      case 5: {
+        m.mayRepeat = r.bool();
         break;
       }
       default:

@@ -26,6 +26,7 @@ export const exemptions: Readonly<Record<string, readonly (keyof typeof settings
     'affinity',
     'routeProtocol',
     'routeHttp',
+    'routeRepeat',
     'routeCertificate',
     'routeDrain',
     'routeAllow',

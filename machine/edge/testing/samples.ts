@@ -21,7 +21,7 @@ export function routeOf(
   rest: Partial<EdgeRoute> = {},
 ): EdgeRoute {
   const [host = ''] = key.split('/');
-  const usual = { isH2c: false, allowsHttp: false, previewToken: '' };
+  const usual = { isH2c: false, allowsHttp: false, mayRepeat: true, previewToken: '' };
   const plain = { owner: 'service', options: undefined, lots: [], previewLots: [] };
   return { host, path: key.slice(host.length), backends, ...usual, ...plain, ...rest };
 }

@@ -145,6 +145,7 @@ function hostTableOf(desired: DesiredGateway, family: Family): NftTable {
     ],
     ...inputChain(mesh, family),
     ...bridgeSourceChain(family),
+    ...(family === ipv4 && lostRequestChain(mesh?.silentBlocks ?? [])),
   });
 }
 
@@ -178,6 +179,28 @@ function bridgeSourceChain(family: Family): Chains {
 function spoofingRules(mesh: GatewayMesh | undefined, { name }: Family): string[] {
   if (mesh === undefined) return [];
   return [`iifname "${hostLink}" udp dport ${mesh.tunnelPort} ${name} daddr @tunnel_peers drop`];
+}
+
+/** The first four bytes of the requests that the edge may repeat. */
+const safeStarts = ['GET ', 'HEAD', 'OPTI'].map((text) => `0x${Buffer.from(text).toString('hex')}`);
+/** The lengths of a TCP header without and with timestamps, in words of 32 bits. */
+const tcpHeaderWords = [5, 8];
+
+/**
+ * Resets a connection on which the edge sends a safe request to a silent node, so that another task
+ * gets the request. TCP would retransmit it for minutes. Other connections outlast a short cut.
+ */
+function lostRequestChain(silentBlocks: readonly string[]): Chains {
+  if (silentBlocks.length === 0) return {};
+  const resetAfter = (words: number): string =>
+    `tcp doff ${words} @th,${32 * words},32 { ${safeStarts.join(', ')} } reject with tcp reset`;
+  return {
+    lost_requests: [
+      'type filter hook output priority 0; policy accept;',
+      `ip daddr != { ${silentBlocks.join(', ')} } accept`,
+      ...tcpHeaderWords.map(resetAfter),
+    ],
+  };
 }
 
 /** The id in a VXLAN header, which follows the UDP header. */

@@ -73,6 +73,7 @@ export class NodeMesh {
   #nextLookMs = 0;
   #eagerEndMs = 0;
   #writtenVnis: readonly number[] | undefined;
+  #writtenSilentBlocks: readonly string[] = [];
   /** The table of the running write. */
   #writing: NetworkTable | undefined;
   /** The table that the kernel has. */
@@ -198,6 +199,7 @@ export class NodeMesh {
     }
     const { hasNewHead, nodes, services } = diffTables(announced, table);
     const isOther = hasNewHead || nodes.length + services.length > 0 || this.#hasOtherVnis;
+    this.#mustAnnounce ||= !deepEqual(this.#writtenSilentBlocks, this.#silentBlocks(table));
     if (isOther || this.#mustAnnounce) await this.#announce(table, own);
     return this.#revisionOf(table, own);
   }
@@ -211,9 +213,11 @@ export class NodeMesh {
     // To list sockets, the kernel walks a table that all namespaces share.
     const listeners = hasPorts(table) ? await listListeners(this.#deps.readProcNet) : [];
     this.#writtenVnis = this.#ownVnis();
+    this.#writtenSilentBlocks = this.#silentBlocks(table);
     await network.setMesh({
       nodeAddress: own.address,
       subnets: joinedBlocks(table.nodes),
+      silentBlocks: this.#writtenSilentBlocks,
       ports: this.#freePorts(table, listeners),
       peers: [...new Set(table.nodes.map(({ address }) => address))].filter(
         (address) => address !== '',
@@ -243,6 +247,12 @@ export class NodeMesh {
     if (!this.#options.hasConntrack) return part;
     // A running task leaves this table with its last published port or route.
     return { ...part, backends: backendsOf(table, silentNodes), mayBackendsRunOn: true };
+  }
+
+  #silentBlocks({ nodes, services }: NetworkTable): string[] {
+    const silent = this.#deps.silentNodes();
+    if (silent.size === 0 || services.every(({ routes }) => routes.length === 0)) return [];
+    return nodes.flatMap(({ nodeId, gatewaySubnet }) => (silent.has(nodeId) && gatewaySubnet) || []);
   }
 
   /** Undefined unless the node shares its tunnel port with a Docker Engine. */

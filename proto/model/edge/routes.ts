@@ -19,6 +19,7 @@ export interface ServiceRoute {
   readonly port: number;
   readonly isH2c: boolean;
   readonly allowsHttp: boolean;
+  readonly mayRepeat: boolean;
 }
 
 export interface ServicesView {
@@ -37,13 +38,14 @@ const storedRoutes = forStored((spec: ServiceSpec): readonly ServiceRoute[] => {
     const key = routeKey({ host, path });
     const isH2c = readStored(labels, settings.routeProtocol) === 'h2c';
     const allowsHttp = readStored(labels, settings.routeHttp) === 'serve';
-    if (!routes.has(key)) routes.set(key, { host, path, key, port, isH2c, allowsHttp });
+    const mayRepeat = readStored(labels, settings.routeRepeat) === 'safe';
+    if (!routes.has(key)) routes.set(key, { host, path, key, port, isH2c, allowsHttp, mayRepeat });
   }
   const fallback = readStored(labels, settings.routeFallback);
   for (const scheme of ['http', 'https'] as const) {
     if (fallback === undefined) break;
     const [host, port] = [fallbackHosts[scheme], fallback[scheme]];
-    routes.set(host, { host, path: '', key: host, port, isH2c: false, allowsHttp: true });
+    routes.set(host, { host, path: '', key: host, port, isH2c: false, allowsHttp: true, mayRepeat: false });
   }
   return [...routes.values()];
 });

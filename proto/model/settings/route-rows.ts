@@ -38,6 +38,12 @@ export const routeSettings = {
     flag: '--route-drain <duration>',
     help: 'How long a task that is to stop may finish its requests',
   }),
+  routeRepeat: routes('shoal.route.repeat', word('safe', 'never'), {
+    initial: 'safe',
+    needs: 'shoal.route',
+    flag: '--route-repeat <string>',
+    help: 'Whether a dropped GET, HEAD or OPTIONS is sent again',
+  }),
   routeAllow: routes('shoal.route.allow', routeValues.filled(list(addressBlock)), {
     needs: 'shoal.route',
     flag: '--route-allow <list>',

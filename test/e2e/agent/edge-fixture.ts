@@ -70,7 +70,8 @@ export class Edge {
   private constructor(options: HaproxyOptions, ports: Edge['ports']) {
     this.directory = options.directory;
     this.ports = ports;
-    this.#options = { ...options, listen: { addresses: [host, '::1'], ports } };
+    const programPaths = process.env.SHOAL_TEST_HAPROXY?.split(':');
+    this.#options = { ...(programPaths && { programPaths }), ...options, listen: { addresses: [host, '::1'], ports } };
     this.proxy = this.#open();
   }
 
