@@ -1,5 +1,7 @@
 /** What a proxy costs for each request, and which requests it loses in updates. */
 
+import { join } from 'node:path';
+import { writeFileSync } from 'node:fs';
 import { Load, type Tally } from '../../e2e/edge/client.ts';
 import type { EdgeLab } from '../../e2e/edge/edge-lab.ts';
 import { recordedPid } from '../../e2e/support/lab-folder.ts';
@@ -12,37 +14,49 @@ export const protocols = {
   'HTTP/2': ['--clients=4', '--max-concurrent-streams=8'],
 } as const;
 
+/** The flags for a POST with a small body. */
+export function postFlags(lab: EdgeLab): string[] {
+  const file = join(lab.directory, 'order');
+  writeFileSync(file, 'order');
+  return [...protocols['HTTP/1.1'], `--data=${file}`];
+}
+
+/** A number of requests, and their flags of h2load. */
+export type Batch = readonly [requests: number, flags: readonly string[]];
+
 const clientsPerProxy = 4;
 
 /**
  * The processor time of the proxy on m1 for one HTTPS request with an answer of 1 KiB, in µs. That
- * of the edge includes the daemon, which stores the access log.
+ * of the edge includes the daemon, which stores the access log. The batches start together.
  */
 export async function cpuPerRequest(
   lab: EdgeLab,
   { program, port }: Frontend,
-  flags: readonly string[],
-  requests: number,
+  batches: readonly Batch[],
   site: string = host,
 ): Promise<number> {
   const daemon = program === 'haproxy' ? recordedPid(lab.path('m1', 'shoald.proc')) : undefined;
   const pids = [...pidsOf(lab, 'm1', program), ...(daemon === undefined ? [] : [daemon])];
   const beforeMs = cpuMs(pids);
   const target = [`--connect-to=${lab.address('m1')}:${port}`, `https://${site}:${port}/1k`];
+  const send = async ([requests, flags]: Batch): Promise<void> => {
   const output = await lab.mustExec('switch', 'h2load', `-n${requests}`, ...flags, ...target);
   if (!output.includes(`status codes: ${requests} 2xx`)) throw new Error(`${program}:\n${output}`);
-  return ((cpuMs(pids) - beforeMs) * 1000) / requests;
+};
+await Promise.all(batches.map(send));
+  return ((cpuMs(pids) - beforeMs) * 1000) / batches.reduce((sum, [requests]) => sum + requests, 0);
 }
 
-/** Updates the service again and again, while all proxies get keep-alive POST requests. */
+/** Updates the service again and again, while all proxies get keep-alive GET and POST requests. */
 export async function updateUnderLoad(
   lab: EdgeLab,
   proxies: readonly Frontend[],
   updates: number,
 ): Promise<Tally[]> {
   const loads = proxies.map(({ ask }) => {
-    const client = { ...ask, path: '/?ms=20', body: 'order' };
-    return new Load(Array.from({ length: clientsPerProxy }, () => client));
+    const client = { ...ask, path: '/?ms=20' };
+    return new Load(Array.from({ length: clientsPerProxy }, (_, at) => (at % 2 ? client : { ...client, body: 'order' })));
   });
   try {
     for (let version = 2; version < 2 + updates; version++) {

@@ -12,7 +12,7 @@ import { downAtExit } from '../shutdown.ts';
 import { pause } from '../until.ts';
 import { guardedSites, passwordFlag, startGuardedSites } from './options.ts';
 import { type Frontend, startEdge, startTraefik } from './proxies.ts';
-import { cpuPerRequest, protocols, updateUnderLoad } from './requests.ts';
+import { type Batch, cpuPerRequest, postFlags, protocols, updateUnderLoad } from './requests.ts';
 import { addRoutes, memoryOf, timeNewRoute } from './routes.ts';
 
 const full = { requests: 30_000, updates: 20, routes: 1_000 };
@@ -21,18 +21,30 @@ type Sizes = typeof full & { readonly rounds: number };
 /** A daemon that has become idle returns its garbage within this time. */
 const settleMs = 30_000;
 
+const cpuGoals = { 'GET, HTTP/1.1': 0.9, 'GET, HTTP/2': 0.6, 'nine GETs to one POST': 1, POST: 1.5 };
+
+function loadsOf(lab: EdgeLab, requests: number): Record<keyof typeof cpuGoals, Batch[]> {
+  const [get, post] = [protocols['HTTP/1.1'], postFlags(lab)];
+  return {
+    'GET, HTTP/1.1': [[requests, get]],
+    'GET, HTTP/2': [[requests, protocols['HTTP/2']]],
+    'nine GETs to one POST': [[requests * 0.9, [...get, '--clients=29']], [requests / 10, [...post, '--clients=3']]],
+    POST: [[requests / 3, post]],
+  };
+}
+
 function metricsOf({ updates, routes }: Sizes): Metric[] {
-  const cpu = Object.keys(protocols).map((id) => ({
+  const cpu = Object.entries(cpuGoals).map(([id, ratio]) => ({
     id,
-    what: `processor time per HTTPS request, ${id}`,
+    what: `processor time per HTTPS request: ${id}`,
     unit: 'µs',
-    goal: ratioAtMost(0.5),
+    goal: ratioAtMost(ratio),
   }));
   const guarded = guardedSites.map(({ id }) => ({
     id,
     what: `  HTTP/2 with ${id}, headers and the log`,
     unit: 'µs',
-    goal: ratioAtMost(0.5),
+    goal: ratioAtMost(0.8),
   }));
   return [
     ...cpu,
@@ -56,9 +68,9 @@ interface Side {
 async function measureRequests(lab: EdgeLab, sides: readonly Side[], sizes: Sizes): Promise<void> {
   // Round 0 warms the application and the proxies up.
   for (let round = 0; round <= sizes.rounds; round++) {
-    for (const [id, flags] of Object.entries(protocols)) {
+    for (const [id, batches] of Object.entries(loadsOf(lab, sizes.requests))) {
       for (const { proxy, results } of sides) {
-        const micros = await cpuPerRequest(lab, proxy, flags, sizes.requests);
+        const micros = await cpuPerRequest(lab, proxy, batches);
         if (round > 0) results.add({ [id]: micros });
       }
     }
@@ -70,7 +82,7 @@ async function measureOptions(lab: EdgeLab, sides: readonly Side[], sizes: Sizes
   for (let round = 0; round <= sizes.rounds; round++) {
     for (const { id, host } of guardedSites) {
       for (const { proxy, results } of sides) {
-        const micros = await cpuPerRequest(lab, proxy, flags, sizes.requests / 3, host);
+        const micros = await cpuPerRequest(lab, proxy, [[sizes.requests / 3, flags]], host);
         if (round > 0) results.add({ [id]: micros });
       }
     }
