@@ -147,6 +147,9 @@ test('gateway rules: table of the mesh known → its ports, its peers, and the n
   // Beside a Docker Engine, strangers may send to its tunnels.
   const shared = render({ ...joined, mesh: { ...mesh, ownVnis: [9000, 9001] } });
   assert.ok(shared.includes('ip saddr != @tunnel_peers @th,96,24 { 9000, 9001 } drop'));
+  const cut = render({ ...joined, mesh: { ...mesh, silentBlocks: ['10.240.2.0/23'] } });
+  assert.match(cut, /daddr != { 10.240.2.0.23 } accept\n.*0x47455420.* reject with tcp reset/);
+  assert.doesNotMatch(tables, /lost_requests/);
 });
 
 test('gateway rules: node with IPv6 → second tables with the same chains', () => {

@@ -16,6 +16,7 @@ const server = createServer((request, response) => {
   const { url, headers } = request;
   if (url === '/1k') return response.end(kibibyte);
   if (url === '/verify') return response.setHeader('remote-user', 'ann').end();
+  if (VERSION === 'dropping') return request.socket.destroy();
   const waitMs = Number(/[?&]ms=(\d+)/.exec(url)?.[1] ?? 0);
   response.statusCode = ++count % Number(FAIL_EVERY) === 0 ? 500 : 200;
   if (count % Number(HANG_EVERY) === 0) return;
