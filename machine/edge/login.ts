@@ -12,6 +12,8 @@ const reuseSeconds = 30;
 const bodyBytesMax = 60 * 1024;
 /** The headers for the task must fit into the room that HAProxy keeps in a request. */
 export const passedBytesMax = 14 * 1024;
+/** A large session is split into several cookies. */
+export const cookiesMax = 8;
 
 /** The source contains nothing of any route: `txn.login` has `HOST PATH HEADER,…`. */
 export const loginSource: string = String.raw`local function set(names)
@@ -49,7 +51,7 @@ local function question(txn, host, path, passed)
     .. "\r\nx-real-ip: " .. client .. "\r\nx-forwarded-for: " .. client
     .. "\r\nx-forwarded-proto: " .. txn.f:req_hdr("x-forwarded-proto")
     .. "\r\nx-forwarded-method: " .. txn.f:method()
-    .. "\r\nx-forwarded-host: " .. txn:get_var("txn.host")
+    .. "\r\nx-forwarded-host: " .. txn:get_var("txn.host") .. txn:get_var("txn.port")
     .. "\r\nx-forwarded-uri: " .. address(txn) .. "\r\n" .. headers
 end
 
@@ -105,6 +107,13 @@ local function ask(text)
   if isWhole then return status, fields, body or "" end
 end
 
+-- Passes all cookies or none, because a part of a session is invalid.
+local function renew(txn, cookies)
+  local bytes = #table.concat(cookies) + #(txn:get_var("txn.headers") or "")
+  if #cookies > ${cookiesMax} or bytes > ${passedBytesMax} then return end
+  for at, cookie in ipairs(cookies) do txn:set_var("txn.cookie" .. at, cookie) end
+end
+
 local function admit(txn, fields, passed)
   local bytes = 0
   for _, name in pairs(passed) do
@@ -117,6 +126,7 @@ local function admit(txn, fields, passed)
   for _, name in ipairs(users) do
     if fields[name] then txn:set_var("txn.user", fields[name][1]) end
   end
+  if fields["set-cookie"] then renew(txn, fields["set-cookie"]) end
   txn:set_var("txn.admitted", true)
 end
 

@@ -6,7 +6,7 @@ import { unescapedPath } from '#proto/model/edge/route';
 import { bitsOf, type IpBlock, parseIpBlock } from '#lib/ip/ip-block';
 import { sha256Hex } from '#lib/sha256';
 import { RouteOptions } from '#proto/gen/shoal';
-import { responseHeaders } from '#proto/model/edge/option-values';
+import { burstSeconds, responseHeaders } from '#proto/model/edge/option-values';
 import { passwordSalt } from '#proto/model/edge/password-digest';
 import type { EdgeRoute } from './types.ts';
 
@@ -58,7 +58,7 @@ export function optionEntries(
   const denied = [...options.denyPaths, ...stripped, ...guardedPaths];
   const values = {
     canonical: options.canonical === host ? '' : options.canonical,
-    limit: limit === 0 ? '' : `${limit}`,
+    limit: limit === 0 ? '' : `${limit * (isLimitPerMinute ? 1 : burstSeconds)}`,
     salt: users.length === 0 ? '' : passwordSalt(usersKey, owner),
     login: authHost && base64(`${authHost} ${authPath} ${authHeaders.join(',')}`),
     prefix,

@@ -2,7 +2,8 @@
  * The rules for the options of routes. `option-entries.ts` writes what they look up. A request of a
  * route without options runs only the first of them.
  */
-import { responseHeaders } from '#proto/model/edge/option-values';
+import { cookiesMax } from './login.ts';
+import { burstSeconds, responseHeaders } from '#proto/model/edge/option-values';
 import { answer } from './answer.ts';
 import { deniedBytesMax, letters, type Option } from './option-entries.ts';
 import { lotCount } from './types.ts';
@@ -10,7 +11,7 @@ import { lotCount } from './types.ts';
 /** Counts the admitted requests of each client of a service. */
 export const limitsTable = 'limits';
 export const limitsStore =
-  'stick-table type string len 80 size 100k expire 2m store gpc0_rate(1s),gpc1_rate(1m)';
+  `stick-table type string len 80 size 100k expire 2m store gpc0_rate(${burstSeconds}s),gpc1_rate(1m)`;
 
 /** Applications take a user's identity from these, and CGI reads any sign in a name as a hyphen. */
 const identityHeaders =
@@ -52,6 +53,7 @@ export const beginOptions: readonly string[] = [
   'set-var(txn.id) var(txn.options),field(2,:)',
   'set-var(txn.owner) var(txn.options),field(3,:)',
   'set-var(txn.sent) path',
+  `set-var(txn.port) 'req.fhdr(host),regsub("^[^:]*(:(80|443)?$)?",)' if ${has('canonical', 'login')}`,
   `set-var(txn.log) var(txn.owner) if ${has('log')}`,
   `set-var(txn.headers) ${value('headers')},b64dec if ${has('headers')}`,
   `set-var(txn.prefix) ${value('prefix')} if ${has('strip')}`,
@@ -93,7 +95,7 @@ function deniedPathRules(): string[] {
 
 /** `scheme` begins the new address. */
 export function canonicalRule(scheme: string): string {
-  const location = `${scheme}//%[${value('canonical')}]%[pathq]`;
+  const location = `${scheme}//%[${value('canonical')}]%[var(txn.port)]%[pathq]`;
   return `redirect location ${location} code 308 if ${has('canonical')}`;
 }
 
@@ -106,7 +108,7 @@ export function limitRules(): string[] {
   return [
     `set-var(txn.limit) ${value('limit')} if ${limited}`,
     `track-sc1 ${client},concat(:,txn.owner) table ${limitsTable} if ${limited}`,
-    refusal('perSecond', 'gpc0', 1),
+    refusal('perSecond', 'gpc0', burstSeconds),
     refusal('perMinute', 'gpc1', 60),
     `sc-inc-gpc0(1) if ${has('perSecond')}`,
     `sc-inc-gpc1(1) if ${has('perMinute')}`,
@@ -163,7 +165,10 @@ export const useServer = 'use-server %[var(txn.server)] if { var(txn.server) -m 
 /** These also apply to the proxy's own answers, so that HSTS covers a request for a password. */
 export function responseHeaderRules(): string[] {
   return [
-    'allow unless { var(txn.headers) -m found }',
+    'allow unless { var(txn.headers) -m found } || { var(txn.cookie1) -m found }',
+    ...Array.from({ length: cookiesMax }, (_, at) => `var(txn.cookie${at + 1})`).map(
+      (cookie) => `add-header set-cookie %[${cookie}] if { ${cookie} -m found }`,
+    ),
     ...responseHeaders.flatMap((name, index) => {
       const field = `var(txn.headers),field(${index + 1},|)`;
       return [

@@ -5,7 +5,8 @@ import { type Browser, chromium } from 'playwright-core';
 
 const names = ['chromium', 'chromium-browser', 'google-chrome'];
 
-export function launchBrowser(): Promise<Browser> {
+/** With `httpsPort`, the names below example.com lead to that port of loopback. */
+export function launchBrowser(httpsPort?: number): Promise<Browser> {
   const { CHROMIUM, PATH = '' } = process.env;
   const candidates = PATH.split(delimiter).flatMap((folder) =>
     names.map((name) => join(folder, name)),
@@ -13,6 +14,7 @@ export function launchBrowser(): Promise<Browser> {
   const executablePath = CHROMIUM ?? candidates.find((path) => existsSync(path));
   if (executablePath === undefined)
     throw new Error('install chromium, or set CHROMIUM to its path');
+  const mapped = httpsPort === undefined ? '' : `MAP *.example.com 127.0.0.1:${httpsPort}, `;
   return chromium.launch({
     executablePath,
     args: [
@@ -23,7 +25,7 @@ export function launchBrowser(): Promise<Browser> {
       '--disable-component-update',
       '--disable-sync',
       '--no-proxy-server',
-      '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
+      `--host-resolver-rules=${mapped}MAP * ~NOTFOUND, EXCLUDE 127.0.0.1`,
     ],
   });
 }

@@ -27,6 +27,8 @@ export const responseHeaders = [
 export const headersLengthMax = 8_192;
 export const authHeadersMax = 20;
 export const requestLimitMax = 1_000_000;
+/** A limit per second holds as a mean over this time, because a page loads its files at once. */
+export const burstSeconds = 10;
 export const loginPathPattern = /^\/[\w.~/-]{0,200}(\?[\w.~/%&=+:,@-]{0,500})?$/;
 export const headerNamePattern = /^[a-z][\w-]{0,63}$/i;
 /** Printable ASCII without `|`, which separates headers. */

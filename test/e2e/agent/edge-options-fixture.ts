@@ -70,6 +70,8 @@ export interface Login {
   readonly questions: http.IncomingMessage[];
 }
 
+export const renewedCookies = ['s0', 's1'].map((name) => `${name}=${'x'.repeat(4_000)}; Path=/`);
+
 /** The cookie `as` selects the answer. */
 export async function startLogin(t: TestContext): Promise<Login> {
   const questions: http.IncomingMessage[] = [];
@@ -80,6 +82,7 @@ export async function startLogin(t: TestContext): Promise<Login> {
     if (as === 'ann' || as === 'many') {
       response.writeHead(202, { 'Remote-User': as, 'X-Groups': groups, 'X-Other': '1' }).end('ok');
     } else if (as === 'nameless') response.writeHead(204).end();
+    else if (as === 'expiring') response.writeHead(204, { 'set-cookie': renewedCookies }).end();
     else if (as === 'broken') response.writeHead(500).end();
     else if (as === 'dropped') request.socket.destroy();
     else if (as === 'long') response.writeHead(401).end('x'.repeat(200_000));

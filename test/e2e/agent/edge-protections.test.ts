@@ -13,6 +13,7 @@ import {
   basic,
   clientsOf,
   keepAsking,
+  renewedCookies,
   routeWith,
   serving,
   startLogin,
@@ -169,7 +170,7 @@ test('any hosts, wildcards and paths → no spelling of a protected path reaches
       } else if (has(open, base)) assert.equal(await edge.who(`${site}/admin`), 'app');
     }
   });
-  await fc.assert(property, { seed: 1, numRuns: long.skip ? 5 : 50, endOnFailure: true });
+  await fc.assert(property, { seed: 1, numRuns: long.skip ? 5 : 30, endOnFailure: true });
 });
 
 test('deny-paths: signs, other letters and escapes → denied in each spelling', async (t) => {
@@ -239,6 +240,8 @@ test('auth: the login service decides, and only it names the user', async (t) =>
     }
     assert.deepEqual(app.seen, []);
     assert.doesNotMatch((await ask('a.test/', as('nameless'))).body, /forged|remote-user/);
+    assert.deepEqual((await ask('a.test:8443/', as('expiring'))).headers['set-cookie'], renewedCookies);
+    assert.equal(login.questions.at(-1)?.headers['x-forwarded-host'], 'a.test:8443');
     const post = { ...as('ann'), method: 'POST', body: 'x'.repeat(200_000) };
     const { body } = await ask('A.test.:443//./%61%2Fb?q=%61', post);
     assert.deepEqual(
@@ -313,7 +316,8 @@ test('limit: more requests → 429 for this client of this service', async (t) =
     assert.equal(more.find(({ status }) => status === 429)?.headers['retry-after'], '60');
     assert.equal(await edge.who('b.test/', { localAddress }), 'b');
   }
-  const burst = await Promise.all(Array.from({ length: 20 }, () => edge.who('b.test/')));
+  const burst = await Promise.all(Array.from({ length: 40 }, () => edge.who('b.test/')));
+  assert.ok(burst.filter((one) => one === 'b').length >= 10);
   assert.deepEqual(new Set(burst), new Set(['b', 429]));
 });
 

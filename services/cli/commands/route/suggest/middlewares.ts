@@ -1,7 +1,7 @@
 /** Translates Traefik's middlewares to options. What it does not know counts as a protection. */
 import { blockAround, formatIpBlock } from '#lib/ip/ip-block';
 import { parseDurationMs } from '#lib/text/duration';
-import { headerValuePattern, responseHeaders } from '#proto/model/edge/option-values';
+import { burstSeconds, headerValuePattern, responseHeaders } from '#proto/model/edge/option-values';
 import { type Setting, settings } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
 import { below, isTrue, type Keys, otherKeys } from './keys.ts';
@@ -57,6 +57,7 @@ const basicauth: Kind = {
     to.notes.push(
       `the secret needs a line NAME:PASSWORD for ${users.join(', ') || 'each user'}; hashes do not work`,
     );
+    if (!isTrue(keys.get('removeheader'))) to.notes.push('the tasks get the user in X-Forwarded-User, and no Authorization header');
     const field = keys.get('headerfield') ?? 'X-Forwarded-User';
     if (field.toLowerCase() === 'x-forwarded-user') return set(to, settings.routeUsers, name);
     return `names the user in ${field}, which a client could then send; a route uses X-Forwarded-User`;
@@ -68,8 +69,6 @@ const forwardauth: Kind = {
     /^(address|trustforwardheader|authre(sponse|quest)headers|addauthcookiestoresponse|maxresponsebodysize|tls\.insecureskipverify)$/,
   apply: (keys, to, name) => {
     if (to.stripped) return 'gets the stripped path, and the login of a route gets the whole one';
-    if (keys.has('addauthcookiestoresponse'))
-      to.missing.push(`the cookies that ${name} adds to answers`);
     if (keys.has('authrequestheaders'))
       to.missing.push(`${name} filters the headers for the login`);
     const headers = entriesOf(keys.get('authresponseheaders')).join(',');
@@ -85,8 +84,11 @@ const ratelimit: Kind = {
     const periodMs = parseDurationMs(/^\d+$/.test(period) ? `${period}s` : period);
     const perMinute = (Number(keys.get('average') ?? 0) * 60_000) / periodMs;
     if (perMinute === 0) return undefined;
-    to.notes.push('each node counts requests on its own, and has no separate limit for bursts');
-    const isPerSecond = periodMs <= 1_000 && perMinute >= 60;
+    const burst = Number(keys.get('burst') ?? 1);
+    const isPerSecond = periodMs <= 1_000 && Math.floor(perMinute / 60) * burstSeconds >= Math.max(1, burst);
+    const allowed = isPerSecond ? Math.floor(perMinute / 60) * burstSeconds : Math.floor(perMinute);
+    if (burst > allowed) to.missing.push(`bursts of ${burst} requests: raise the limit if a page needs them`);
+    to.notes.push(`each node counts requests on its own, and allows bursts of ${allowed}`);
     const limit = isPerSecond ? `${Math.floor(perMinute / 60)}/s` : `${Math.floor(perMinute)}/m`;
     return set(to, settings.routeLimit, limit);
   },
@@ -156,7 +158,13 @@ const kinds: ReadonlyMap<string, Kind> = new Map(
   Object.entries<Kind>({
     ...{ ipallowlist: allow, ipwhitelist: allow, basicauth, forwardauth, ratelimit, headers },
     ...{ retry: harmless, circuitbreaker: harmless, errors: harmless, contenttype: harmless },
-    compress: { known: /^/, apply: (_keys, to) => set(to, settings.routeCompress, 'true') },
+    compress: {
+      known: /^/,
+      apply: (_keys, to) => {
+        to.notes.push('compressed answers get a weak ETag, and HAProxy 2.6 delays compressed streams');
+        return set(to, settings.routeCompress, 'true');
+      },
+    },
     redirectscheme: {
       known: /^(scheme|permanent|port)$/,
       apply: (keys, to) => {

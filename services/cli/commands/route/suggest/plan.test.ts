@@ -35,6 +35,7 @@ test('suggest: middlewares → their options', () => {
     [{ 'basicauth.users': 'ann:$apr1$x' }, { users: 'web_users' }],
     [{ compress: 'true' }, { compress: 'true' }],
     [{ 'ratelimit.average': '100', 'ratelimit.burst': '5' }, { limit: '100/s' }],
+    [{ 'ratelimit.average': '5', 'ratelimit.burst': '100' }, { limit: '300/m' }],
     [{ 'ratelimit.average': '25', 'ratelimit.period': '10m' }, { limit: '2/m' }],
     [{ 'redirectscheme.scheme': 'https' }, {}],
     [
