@@ -80,7 +80,17 @@ export function planEdge(
       if (problem !== undefined) problems.set(key, problem);
       const backends = backendsOf(service, targets, paths.silentNodes, faulty);
       const previewToken = service.release?.previewToken ?? '';
-      const route = { owner, host, path, isH2c, allowsHttp, mayRepeat, previewToken, options, backends };
+      const route = {
+        owner,
+        host,
+        path,
+        isH2c,
+        allowsHttp,
+        mayRepeat,
+        previewToken,
+        options,
+        backends,
+      };
       routes.set(key, { ...route, ...affinityOf(service, targets, backends) });
     }
   }

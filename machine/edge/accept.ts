@@ -107,7 +107,9 @@ function optionsProblem(
   const headers = Object.values(options.headers);
   const isValid = {
     allow: allow.every((block) => parseIpBlock(block) !== undefined),
-    'deny-paths': denyPaths.every((path) => path.length <= pathLengthMax && pathPattern.test(path.replace(/%[\dA-F]{2}/g, '_'))),
+    'deny-paths': denyPaths.every(
+      (path) => path.length <= pathLengthMax && pathPattern.test(path.replace(/%[\dA-F]{2}/g, '_')),
+    ),
     users: users.every(({ name, digest }) => userPattern.test(name) && digestPattern.test(digest)),
     auth: authHost === '' || (isHost(authHost) && values.loginPathPattern.test(authPath)),
     'auth-headers': authHeaders.every((name) => values.headerNamePattern.test(name)),

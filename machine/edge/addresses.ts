@@ -27,7 +27,9 @@ function protectsPath({ path, options }: EdgeRoute): boolean {
 function inherited(own: readonly EdgeRoute[], wildcard: readonly EdgeRoute[]): EdgeRoute[] {
   if (!own.some(protectsPath) && !wildcard.some(protectsPath)) return [];
   const paths = own.map(({ path }) => path);
-  return wildcard.filter((one) => (protectsPath(one) ? !paths.includes(one.path) : !isCovered(one.path, paths)));
+  return wildcard.filter((one) =>
+    protectsPath(one) ? !paths.includes(one.path) : !isCovered(one.path, paths),
+  );
 }
 
 export function addressesOf(routes: readonly EdgeRoute[]): Address[] {

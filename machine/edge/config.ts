@@ -81,7 +81,15 @@ export function renderFiles(settings: Settings, layout: Layout): Map<string, str
 
 /** Differs if a worker needs a reload, also after an upgrade of Shoal that changed the rules. */
 export function settingsDigest(settings: Settings): string {
-  return sha256Hex(JSON.stringify([settings, fixedSections(settings), scripts, slotLines(settings), idleArguments]));
+  return sha256Hex(
+    JSON.stringify([
+      settings,
+      fixedSections(settings),
+      scripts,
+      slotLines(settings),
+      idleArguments,
+    ]),
+  );
 }
 
 /** A host can be longer than the name of a file. */
@@ -311,7 +319,11 @@ const compressedTypes = [
 function slotLines({ hasFilters }: Settings): Readonly<Record<SlotKind, readonly string[]>> {
   const once = [useServer, ...(hasFilters ? [useFilter] : [])];
   const repeating = [useServer, 'http-reuse always', 'retry-on conn-failure empty-response'];
-  const gzip = ['filter compression', 'compression algo gzip', `compression type ${compressedTypes.join(' ')}`];
+  const gzip = [
+    'filter compression',
+    'compression algo gzip',
+    `compression type ${compressedTypes.join(' ')}`,
+  ];
   return {
     plain: once,
     gzip: [...once, ...gzip],

@@ -19,7 +19,13 @@ import { AccessReader, type AccessReaderDeps } from './access-reader.ts';
 import { noFilterWarning } from './answer-filter.ts';
 import { throwAwayBundle } from './certificates.ts';
 import { closingCommands, showRoutes } from './closing.ts';
-import { type Command, commandsFor, deleteServer, hasSucceeded, isReloadCheaper } from './commands.ts';
+import {
+  type Command,
+  commandsFor,
+  deleteServer,
+  hasSucceeded,
+  isReloadCheaper,
+} from './commands.ts';
 import {
   defaultCertificate,
   type Listen,

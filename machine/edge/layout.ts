@@ -1,12 +1,19 @@
 /** Places routes in HAProxy. A route takes a free slot, and maps lead requests to it. */
 
-import { addressesOf } from './addresses.ts';
 import { groupBy } from '#lib/collections';
 import { sha256Hex } from '#lib/sha256';
 import { fallbackHosts, isFallback } from '#proto/model/edge/fallback';
 import type { Accepted } from './accept.ts';
+import { addressesOf } from './addresses.ts';
 import { optionEntries } from './option-entries.ts';
-import { freeSlot, freshRanges, type SlotKind, type SlotRanges, slotKinds, slotName } from './slots.ts';
+import {
+  freeSlot,
+  freshRanges,
+  type SlotKind,
+  type SlotRanges,
+  slotKinds,
+  slotName,
+} from './slots.ts';
 import type { EdgeBackend, EdgeRoute } from './types.ts';
 
 /** In the order in which they get new entries: each is ready before another one refers to it. */
@@ -133,7 +140,8 @@ function poolAdder(
     };
     const kind = kindOf(route, link, use);
     const [name, safeKind] = [take(kind), safeKindOf(route, link, kind)];
-    for (const [lot, backend] of route.lots.entries()) entries.set(`${lot}:${name}`, serverName(backend, link));
+    for (const [lot, backend] of route.lots.entries())
+      entries.set(`${lot}:${name}`, serverName(backend, link));
     if (safeKind !== undefined) entries.set(`${name}:safe`, take(safeKind));
     return name;
   };

@@ -2,12 +2,13 @@
  * Turns the options of a route into entries of HAProxy's maps. All keys contain a digest of the
  * options, so one change of `routes.map` switches a route from one complete set to the next.
  */
-import { unescapedPath } from '#proto/model/edge/route';
+
 import { bitsOf, type IpBlock, parseIpBlock } from '#lib/ip/ip-block';
 import { sha256Hex } from '#lib/sha256';
 import { RouteOptions } from '#proto/gen/shoal';
 import { burstSeconds, responseHeaders } from '#proto/model/edge/option-values';
 import { passwordSalt } from '#proto/model/edge/password-digest';
+import { unescapedPath } from '#proto/model/edge/route';
 import type { EdgeRoute } from './types.ts';
 
 /** A route's entry has a letter for each option. A protection without its entries refuses all. */
@@ -92,7 +93,10 @@ export function optionEntries(
     ],
     prefixes: () =>
       [
-        ...allow.flatMap((text) => parseIpBlock(text) ?? []).map(unmapped).flatMap(hexPrefixes),
+        ...allow
+          .flatMap((text) => parseIpBlock(text) ?? [])
+          .map(unmapped)
+          .flatMap(hexPrefixes),
         ...denied.flatMap(deniedKeys),
       ].map((key): Entry => [`${id}:${key}`, '1']),
   };
@@ -106,7 +110,12 @@ function deniedKeys(path: string): string[] {
   const given = `${unescapedPath(path)}/`.replaceAll(/[. ]{1,16}\//g, '/');
   return [given, given.toLowerCase(), given.toUpperCase()]
     .flatMap((one) => [one, one.normalize('NFC'), one.normalize('NFD')])
-    .map((one) => one.replace(/[ıİ]/g, 'i').replaceAll('ſ', 's').replace(/[A-Z\u212A]/g, (letter) => letter.toLowerCase()))
+    .map((one) =>
+      one
+        .replace(/[ıİ]/g, 'i')
+        .replaceAll('ſ', 's')
+        .replace(/[A-Z\u212A]/g, (letter) => letter.toLowerCase()),
+    )
     .map((one) => Buffer.from(one).toString('hex', 0, deniedBytesMax).toUpperCase());
 }
 

@@ -2,16 +2,16 @@
  * The rules for the options of routes. `option-entries.ts` writes what they look up. A request of a
  * route without options runs only the first of them.
  */
-import { cookiesMax } from './login.ts';
+
 import { burstSeconds, responseHeaders } from '#proto/model/edge/option-values';
 import { answer } from './answer.ts';
+import { cookiesMax } from './login.ts';
 import { deniedBytesMax, letters, type Option } from './option-entries.ts';
 import { lotCount } from './types.ts';
 
 /** Counts the admitted requests of each client of a service. */
 export const limitsTable = 'limits';
-export const limitsStore =
-  `stick-table type string len 80 size 100k expire 2m store gpc0_rate(${burstSeconds}s),gpc1_rate(1m)`;
+export const limitsStore = `stick-table type string len 80 size 100k expire 2m store gpc0_rate(${burstSeconds}s),gpc1_rate(1m)`;
 
 /** Applications take a user's identity from these, and CGI reads any sign in a name as a hyphen. */
 const identityHeaders =

@@ -252,7 +252,9 @@ export class NodeMesh {
   #silentBlocks({ nodes, services }: NetworkTable): string[] {
     const silent = this.#deps.silentNodes();
     if (silent.size === 0 || services.every(({ routes }) => routes.length === 0)) return [];
-    return nodes.flatMap(({ nodeId, gatewaySubnet }) => (silent.has(nodeId) && gatewaySubnet) || []);
+    return nodes.flatMap(
+      ({ nodeId, gatewaySubnet }) => (silent.has(nodeId) && gatewaySubnet) || [],
+    );
   }
 
   /** Undefined unless the node shares its tunnel port with a Docker Engine. */

@@ -80,8 +80,11 @@ export function parsePath(text: string): string {
   const path = unescapedPath(text).replace(/\/$/, '');
   // Servers disagree about what these characters mean in a path. A space must be escaped.
   const [foreign] = /[\p{C}\uFFFD%;?#\\]/u.exec(path) ?? /\s/.exec(text) ?? [];
-  const problem = foreign ? `it cannot contain ${characterName(foreign)}` : pathProblem(path.replace(/[^-/.*\w]/g, '_'));
-  if (problem === undefined && path.startsWith('/')) return encodeURI(path).replace(/[,:]/g, encodeURIComponent);
+  const problem = foreign
+    ? `it cannot contain ${characterName(foreign)}`
+    : pathProblem(path.replace(/[^-/.*\w]/g, '_'));
+  if (problem === undefined && path.startsWith('/'))
+    return encodeURI(path).replace(/[,:]/g, encodeURIComponent);
   const reason = problem ?? 'write / and a name, such as /admin';
   throw new Error(`${JSON.stringify(text.slice(0, quotedLengthMax))} is not a path: ${reason}`);
 }

@@ -68,7 +68,15 @@ test('routes: no port → the only published TCP target, else 80', () => {
 test('routes: invalid stored labels → refused when new, and otherwise left out', () => {
   const stored = routed('a.test:1,bad_name,A.test:2', {}, { 'shoal.route.protocol': 'quic' });
   assert.deepEqual(routesOf(stored), [
-    { host: 'a.test', path: '', key: 'a.test', port: 1, isH2c: false, allowsHttp: false, mayRepeat: true },
+    {
+      host: 'a.test',
+      path: '',
+      key: 'a.test',
+      port: 1,
+      isH2c: false,
+      allowsHttp: false,
+      mayRepeat: true,
+    },
   ]);
   const job = routed('a.test', { globalJob: {} });
   assert.deepEqual(routesOf(job), []);

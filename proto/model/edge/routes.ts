@@ -45,7 +45,15 @@ const storedRoutes = forStored((spec: ServiceSpec): readonly ServiceRoute[] => {
   for (const scheme of ['http', 'https'] as const) {
     if (fallback === undefined) break;
     const [host, port] = [fallbackHosts[scheme], fallback[scheme]];
-    routes.set(host, { host, path: '', key: host, port, isH2c: false, allowsHttp: true, mayRepeat: false });
+    routes.set(host, {
+      host,
+      path: '',
+      key: host,
+      port,
+      isH2c: false,
+      allowsHttp: true,
+      mayRepeat: false,
+    });
   }
   return [...routes.values()];
 });

@@ -1,7 +1,7 @@
 /** What a proxy costs for each request, and which requests it loses in updates. */
 
-import { join } from 'node:path';
 import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Load, type Tally } from '../../e2e/edge/client.ts';
 import type { EdgeLab } from '../../e2e/edge/edge-lab.ts';
 import { recordedPid } from '../../e2e/support/lab-folder.ts';
@@ -41,10 +41,11 @@ export async function cpuPerRequest(
   const beforeMs = cpuMs(pids);
   const target = [`--connect-to=${lab.address('m1')}:${port}`, `https://${site}:${port}/1k`];
   const send = async ([requests, flags]: Batch): Promise<void> => {
-  const output = await lab.mustExec('switch', 'h2load', `-n${requests}`, ...flags, ...target);
-  if (!output.includes(`status codes: ${requests} 2xx`)) throw new Error(`${program}:\n${output}`);
-};
-await Promise.all(batches.map(send));
+    const output = await lab.mustExec('switch', 'h2load', `-n${requests}`, ...flags, ...target);
+    if (!output.includes(`status codes: ${requests} 2xx`))
+      throw new Error(`${program}:\n${output}`);
+  };
+  await Promise.all(batches.map(send));
   return ((cpuMs(pids) - beforeMs) * 1000) / batches.reduce((sum, [requests]) => sum + requests, 0);
 }
 
@@ -56,7 +57,11 @@ export async function updateUnderLoad(
 ): Promise<Tally[]> {
   const loads = proxies.map(({ ask }) => {
     const client = { ...ask, path: '/?ms=20' };
-    return new Load(Array.from({ length: clientsPerProxy }, (_, at) => (at % 2 ? client : { ...client, body: 'order' })));
+    return new Load(
+      Array.from({ length: clientsPerProxy }, (_, at) =>
+        at % 2 ? client : { ...client, body: 'order' },
+      ),
+    );
   });
   try {
     for (let version = 2; version < 2 + updates; version++) {

@@ -21,14 +21,22 @@ type Sizes = typeof full & { readonly rounds: number };
 /** A daemon that has become idle returns its garbage within this time. */
 const settleMs = 30_000;
 
-const cpuGoals = { 'GET, HTTP/1.1': 0.9, 'GET, HTTP/2': 0.6, 'nine GETs to one POST': 1, POST: 1.5 };
+const cpuGoals = {
+  'GET, HTTP/1.1': 0.9,
+  'GET, HTTP/2': 0.6,
+  'nine GETs to one POST': 1,
+  POST: 1.5,
+};
 
 function loadsOf(lab: EdgeLab, requests: number): Record<keyof typeof cpuGoals, Batch[]> {
   const [get, post] = [protocols['HTTP/1.1'], postFlags(lab)];
   return {
     'GET, HTTP/1.1': [[requests, get]],
     'GET, HTTP/2': [[requests, protocols['HTTP/2']]],
-    'nine GETs to one POST': [[requests * 0.9, [...get, '--clients=29']], [requests / 10, [...post, '--clients=3']]],
+    'nine GETs to one POST': [
+      [requests * 0.9, [...get, '--clients=29']],
+      [requests / 10, [...post, '--clients=3']],
+    ],
     POST: [[requests / 3, post]],
   };
 }

@@ -71,7 +71,11 @@ export class Edge {
     this.directory = options.directory;
     this.ports = ports;
     const programPaths = process.env.SHOAL_TEST_HAPROXY?.split(':');
-    this.#options = { ...(programPaths && { programPaths }), ...options, listen: { addresses: [host, '::1'], ports } };
+    this.#options = {
+      ...(programPaths && { programPaths }),
+      ...options,
+      listen: { addresses: [host, '::1'], ports },
+    };
     this.proxy = this.#open();
   }
 

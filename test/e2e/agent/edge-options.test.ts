@@ -99,7 +99,10 @@ test('strip and canonical: the task gets the rest of the path; other hosts are r
     assert.equal((await ask('a.test/x/admin')).status, 404);
     const { status, headers } = await ask('WWW.a.test/v1.0/api/b?c=%0D');
     assert.deepEqual([status, headers.location], [308, 'https://a.test/v1.0/api/b?c=%0D']);
-    assert.equal((await ask('www.a.test:8443/v1.0/api')).headers.location, 'https://a.test:8443/v1.0/api');
+    assert.equal(
+      (await ask('www.a.test:8443/v1.0/api')).headers.location,
+      'https://a.test:8443/v1.0/api',
+    );
   }
 });
 

@@ -1,12 +1,13 @@
 /** The protections of routes, with a real HAProxy. */
-import fc from 'fast-check';
-import { parsePath } from '#proto/model/edge/route';
+
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import fc from 'fast-check';
 import type { EdgeRoute } from '#machine/edge/types';
 import type { RouteOptions } from '#proto/gen/shoal';
+import { parsePath } from '#proto/model/edge/route';
 import { long } from '../support/long.ts';
 import { type Call, Edge, freePorts, startApp } from './edge-fixture.ts';
 import {
@@ -57,9 +58,19 @@ test('allow: listed addresses → served; others → 403, whatever they claim', 
 test('allow: a balancer inside the list → its clients are read in any form, or refused', async (t) => {
   const [edge, app] = await Promise.all([Edge.open(t), startApp(t, 'app')]);
   const allow = ['127.0.0.0/8', '2001:db8::1/128', '::ffff:192.0.2.0/127'];
-  await edge.proxy.apply(serving([routeWith('a.test', app.backend, { allow })], { trustedProxies: ['127.0.0.1'] }));
+  await edge.proxy.apply(
+    serving([routeWith('a.test', app.backend, { allow })], { trustedProxies: ['127.0.0.1'] }),
+  );
   const admitted = ['[2001:db8::1]:4711', '[2001:db8::1]', '2001:db8::1', '192.0.2.1:4711'];
-  const refused = ['[2001:db8::9]:4711', '[2001:db8::9]', '192.0.2.2', 'unknown', '_hidden', '[', ''];
+  const refused = [
+    '[2001:db8::9]:4711',
+    '[2001:db8::9]',
+    '192.0.2.2',
+    'unknown',
+    '_hidden',
+    '[',
+    '',
+  ];
   for (const entry of [...admitted, ...refused]) {
     for (const headers of [
       { 'x-real-ip': entry },
@@ -71,7 +82,10 @@ test('allow: a balancer inside the list → its clients are read in any form, or
     }
   }
   const headers = { 'x-forwarded-for': `192.0.2.2${', 127.0.0.1'.repeat(4)}` };
-  assert.deepEqual([await edge.who('a.test/', { headers }), await edge.who('a.test/')], [403, 'app']);
+  assert.deepEqual(
+    [await edge.who('a.test/', { headers }), await edge.who('a.test/')],
+    [403, 'app'],
+  );
 });
 
 const spellings = [
@@ -146,7 +160,10 @@ test(
 test('any hosts, wildcards and paths → no spelling of a protected path reaches a task', async (t) => {
   const [edge, app] = await Promise.all([Edge.open(t), startApp(t, 'app')]);
   const keysOf = (...paths: string[]): fc.Arbitrary<string[]> =>
-    fc.subarray(['*.x.test', 'a.x.test', 'b.x.test'].flatMap((host) => paths.map((path) => host + path)), { minLength: 1 });
+    fc.subarray(
+      ['*.x.test', 'a.x.test', 'b.x.test'].flatMap((host) => paths.map((path) => host + path)),
+      { minLength: 1 },
+    );
   const request = fc.tuple(
     fc.constantFrom('a.x.test', 'b.x.test', 'c.x.test'),
     fc.constantFrom('', '.', ':443'),
@@ -154,22 +171,28 @@ test('any hosts, wildcards and paths → no spelling of a protected path reaches
     fc.constantFrom(...spellings),
   );
   const requests = fc.array(request, { minLength: 10 });
-  const property = fc.asyncProperty(keysOf('', '/app'), keysOf('/admin', '/app/admin'), requests, async (open, guarded, asked) => {
-    const inner = { ...app.backend, taskId: 'inner' };
-    const routes = [
-      ...open.map((key) => routeWith(key, app.backend)),
-      ...guarded.map((key) => routeWith(key, inner, { allow: ['127.0.0.2/32'] })),
-    ];
-    await edge.proxy.apply(serving(routes));
-    for (const [host, end, base, spelling] of asked) {
-      const has = (keys: string[], path: string): boolean => keys.includes(host + path) || keys.includes(`*.x.test${path}`);
-      const site = host.toUpperCase() + end + base;
-      if (has(guarded, `${base}/admin`)) {
-        assert.notEqual(await edge.who(site + spelling), 'app');
-        assert.equal(await edge.who(`${site}/admin`, { localAddress: '127.0.0.2' }), 'app');
-      } else if (has(open, base)) assert.equal(await edge.who(`${site}/admin`), 'app');
-    }
-  });
+  const property = fc.asyncProperty(
+    keysOf('', '/app'),
+    keysOf('/admin', '/app/admin'),
+    requests,
+    async (open, guarded, asked) => {
+      const inner = { ...app.backend, taskId: 'inner' };
+      const routes = [
+        ...open.map((key) => routeWith(key, app.backend)),
+        ...guarded.map((key) => routeWith(key, inner, { allow: ['127.0.0.2/32'] })),
+      ];
+      await edge.proxy.apply(serving(routes));
+      for (const [host, end, base, spelling] of asked) {
+        const has = (keys: string[], path: string): boolean =>
+          keys.includes(host + path) || keys.includes(`*.x.test${path}`);
+        const site = host.toUpperCase() + end + base;
+        if (has(guarded, `${base}/admin`)) {
+          assert.notEqual(await edge.who(site + spelling), 'app');
+          assert.equal(await edge.who(`${site}/admin`, { localAddress: '127.0.0.2' }), 'app');
+        } else if (has(open, base)) assert.equal(await edge.who(`${site}/admin`), 'app');
+      }
+    },
+  );
   await fc.assert(property, { seed: 1, numRuns: long.skip ? 5 : 30, endOnFailure: true });
 });
 
@@ -177,7 +200,8 @@ test('deny-paths: signs, other letters and escapes → denied in each spelling',
   const [edge, app] = await Promise.all([Edge.open(t), startApp(t, 'app')]);
   const denyPaths = ['/api/@me', '/$metadata', '/über', '/a%20b%2Cc', '/v1/x:y'].map(parsePath);
   await edge.proxy.apply(serving([routeWith('a.test', app.backend, { denyPaths })]));
-  const paths = '/api/@me /API/%40me/x /$metadata /%c3%bcber /%C3%9Cber /u%CC%88ber /a%20b,c /v1/x:y';
+  const paths =
+    '/api/@me /API/%40me/x /$metadata /%c3%bcber /%C3%9Cber /u%CC%88ber /a%20b,c /v1/x:y';
   for (const path of [...paths.split(' '), `/$metadata/${'x'.repeat(60_000)}`]) {
     assert.equal(await edge.who(`a.test${path}`), 404, path.slice(0, 40));
   }
@@ -240,7 +264,10 @@ test('auth: the login service decides, and only it names the user', async (t) =>
     }
     assert.deepEqual(app.seen, []);
     assert.doesNotMatch((await ask('a.test/', as('nameless'))).body, /forged|remote-user/);
-    assert.deepEqual((await ask('a.test:8443/', as('expiring'))).headers['set-cookie'], renewedCookies);
+    assert.deepEqual(
+      (await ask('a.test:8443/', as('expiring'))).headers['set-cookie'],
+      renewedCookies,
+    );
     assert.equal(login.questions.at(-1)?.headers['x-forwarded-host'], 'a.test:8443');
     const post = { ...as('ann'), method: 'POST', body: 'x'.repeat(200_000) };
     const { body } = await ask('A.test.:443//./%61%2Fb?q=%61', post);
@@ -397,20 +424,28 @@ test('a protection that cannot be written → the route closes, and the others s
   assert.deepEqual([await edge.who('a.test/'), await edge.who('b.test/')], [503, 'b']);
 });
 
-test('new passwords for one of 200 services → through the socket; for all → one reload', long, async (t) => {
-  const [edge, app] = await Promise.all([Edge.open(t), startApp(t, 'app')]);
-  const routesWith = (password: string): EdgeRoute[] => {
-    const passwords = Object.fromEntries(Array.from({ length: 100 }, (_, at) => [at, password]));
-    return Array.from({ length: 200 }, (_, at) =>
-      routeWith(`${at}.test`, { ...app.backend, taskId: `s${at}` }, { users: usersOf(`s${at}`, passwords) }),
-    );
-  };
-  const answers = (host: string): Promise<unknown[]> =>
-    Promise.all(['7:old', '7:new'].map((one) => edge.who(`${host}/`, { headers: basic(one) })));
-  const [before, after] = [routesWith('old'), routesWith('new')];
-  await edge.proxy.apply(serving(before));
-  await edge.proxy.apply(serving([...after.slice(0, 1), ...before.slice(1)]));
-  assert.deepEqual([await answers('0.test'), edge.reloads], [[401, 'app'], 0]);
-  await edge.proxy.apply(serving(after));
-  assert.deepEqual([await answers('199.test'), edge.reloads], [[401, 'app'], 1]);
-});
+test(
+  'new passwords for one of 200 services → through the socket; for all → one reload',
+  long,
+  async (t) => {
+    const [edge, app] = await Promise.all([Edge.open(t), startApp(t, 'app')]);
+    const routesWith = (password: string): EdgeRoute[] => {
+      const passwords = Object.fromEntries(Array.from({ length: 100 }, (_, at) => [at, password]));
+      return Array.from({ length: 200 }, (_, at) =>
+        routeWith(
+          `${at}.test`,
+          { ...app.backend, taskId: `s${at}` },
+          { users: usersOf(`s${at}`, passwords) },
+        ),
+      );
+    };
+    const answers = (host: string): Promise<unknown[]> =>
+      Promise.all(['7:old', '7:new'].map((one) => edge.who(`${host}/`, { headers: basic(one) })));
+    const [before, after] = [routesWith('old'), routesWith('new')];
+    await edge.proxy.apply(serving(before));
+    await edge.proxy.apply(serving([...after.slice(0, 1), ...before.slice(1)]));
+    assert.deepEqual([await answers('0.test'), edge.reloads], [[401, 'app'], 0]);
+    await edge.proxy.apply(serving(after));
+    assert.deepEqual([await answers('199.test'), edge.reloads], [[401, 'app'], 1]);
+  },
+);

@@ -58,7 +58,13 @@ test('edge: a task drops a request → 502, which no client repeats', options, a
   const clients = clientsOf(t, edge);
   for (const host of ['h1.test', 'h2.test']) {
     for (const [name, client] of Object.entries(clients)) {
-      for (const request of ['POST /drop', 'PUT /drop', 'PATCH /drop', 'DELETE /drop', 'POST /hint-and-drop']) {
+      for (const request of [
+        'POST /drop',
+        'PUT /drop',
+        'PATCH /drop',
+        'DELETE /drop',
+        'POST /hint-and-drop',
+      ]) {
         const [method = '', path] = request.split(' ');
         const { status } = await client(host + path, { method });
         assert.deepEqual([status, seen.splice(0)], [502, [request]], `${name} to ${host}`);
@@ -76,53 +82,66 @@ test('edge: a task drops a request → 502, which no client repeats', options, a
   assert.deepEqual([throughOldWorker, seen], [502, ['GET /', 'POST /drop']]);
 });
 
-test('edge: safe requests → share connections; with a body or the opt-out → run once', options, async (t) => {
-  const edge = await Edge.open(t);
-  const app = await startApp(t, 'app');
-  await edge.proxy.apply(desiredOf([routeOf('first.test')]));
-  await edge.proxy.apply(serving(app.backend));
-  const clients = clientsOf(t, edge);
-  for (let n = 0; n < 40; n++) await clients.fresh('h1.test/', { method: n % 2 ? 'GET' : 'HEAD' });
-  assert.ok(app.connections < 20, `${app.connections} connections`);
-  const runsOnce = async (client: Client, call?: Call): Promise<void> => {
-    app.seen.length = 0;
-    assert.deepEqual([(await client('h1.test/drop', call)).status, app.seen.length], [502, 1]);
-  };
-  for (const headers of [{ 'content-length': 1 }, { 'transfer-encoding': 'chunked' }]) {
-    await runsOnce(clients.keptAlive, { headers, body: 'x' });
-  }
-  await runsOnce(clients.http2, { method: 'OPTIONS', body: 'x' });
-  await edge.proxy.apply(desiredOf([routeOf('h1.test', [app.backend], { allowsHttp: true, mayRepeat: false })]));
-  for (const client of Object.values(clients)) await runsOnce(client);
-});
-
-test('edge: a task drops every GET → another answers, and each drop is one error', options, async (t) => {
-  const [edge, good] = await Promise.all([Edge.open(t), startApp(t, 'good')]);
-  let drops = 0;
-  const server = createServer((socket) =>
-    socket.on('error', () => undefined).once('data', () => {
-      drops += 1;
-      socket.destroy();
-    }),
-  );
-  t.after(() => server.close());
-  const bad = backendOf('bad', { port: await listen(server) });
-  for (const backends of [[bad, good.backend], [bad]]) {
-    drops = 0;
-    await edge.proxy.apply(desiredOf([routeOf('h1.test', backends, { allowsHttp: true })]));
-    const clients = Object.values(clientsOf(t, edge));
-    for (const client of [...clients, ...clients]) {
-      const answer = await client('h1.test/').catch(() => undefined);
-      assert.equal(answer?.status === 200, backends.length === 2);
+test(
+  'edge: safe requests → share connections; with a body or the opt-out → run once',
+  options,
+  async (t) => {
+    const edge = await Edge.open(t);
+    const app = await startApp(t, 'app');
+    await edge.proxy.apply(desiredOf([routeOf('first.test')]));
+    await edge.proxy.apply(serving(app.backend));
+    const clients = clientsOf(t, edge);
+    for (let n = 0; n < 40; n++)
+      await clients.fresh('h1.test/', { method: n % 2 ? 'GET' : 'HEAD' });
+    assert.ok(app.connections < 20, `${app.connections} connections`);
+    const runsOnce = async (client: Client, call?: Call): Promise<void> => {
+      app.seen.length = 0;
+      assert.deepEqual([(await client('h1.test/drop', call)).status, app.seen.length], [502, 1]);
+    };
+    for (const headers of [{ 'content-length': 1 }, { 'transfer-encoding': 'chunked' }]) {
+      await runsOnce(clients.keptAlive, { headers, body: 'x' });
     }
-    const traffic = (await edge.proxy.takeTraffic()).filter(({ taskId }) => taskId === 'bad');
-    const { requests, errors, abandoned } = sumOf(traffic);
-    // HAProxy 3.0 counts the last attempt of a request twice.
-    const counts = backends.length === 2 ? [drops] : [drops, drops + 2 * clients.length];
-    assert.ok(drops > 0 && counts.includes(errors), `${errors} errors for ${drops} drops`);
-    assert.deepEqual([requests, abandoned], [errors, 0]);
-  }
-});
+    await runsOnce(clients.http2, { method: 'OPTIONS', body: 'x' });
+    await edge.proxy.apply(
+      desiredOf([routeOf('h1.test', [app.backend], { allowsHttp: true, mayRepeat: false })]),
+    );
+    for (const client of Object.values(clients)) await runsOnce(client);
+  },
+);
+
+test(
+  'edge: a task drops every GET → another answers, and each drop is one error',
+  options,
+  async (t) => {
+    const [edge, good] = await Promise.all([Edge.open(t), startApp(t, 'good')]);
+    let drops = 0;
+    const server = createServer((socket) =>
+      socket
+        .on('error', () => undefined)
+        .once('data', () => {
+          drops += 1;
+          socket.destroy();
+        }),
+    );
+    t.after(() => server.close());
+    const bad = backendOf('bad', { port: await listen(server) });
+    for (const backends of [[bad, good.backend], [bad]]) {
+      drops = 0;
+      await edge.proxy.apply(desiredOf([routeOf('h1.test', backends, { allowsHttp: true })]));
+      const clients = Object.values(clientsOf(t, edge));
+      for (const client of [...clients, ...clients]) {
+        const answer = await client('h1.test/').catch(() => undefined);
+        assert.equal(answer?.status === 200, backends.length === 2);
+      }
+      const traffic = (await edge.proxy.takeTraffic()).filter(({ taskId }) => taskId === 'bad');
+      const { requests, errors, abandoned } = sumOf(traffic);
+      // HAProxy 3.0 counts the last attempt of a request twice.
+      const counts = backends.length === 2 ? [drops] : [drops, drops + 2 * clients.length];
+      assert.ok(drops > 0 && counts.includes(errors), `${errors} errors for ${drops} drops`);
+      assert.deepEqual([requests, abandoned], [errors, 0]);
+    }
+  },
+);
 
 test('edge: no task, and a small body comes late → 503 without a reset', options, async (t) => {
   const edge = await Edge.open(t);

@@ -22,7 +22,9 @@ function provider(): RequestListener {
   const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
   const tokenOf = (iss: string): string => {
     const claims = { iss, aud: 'site', sub: 'ann', email: 'ann@example.com', exp: 2 ** 32 };
-    const signed = [{ alg: 'RS256' }, claims].map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.');
+    const signed = [{ alg: 'RS256' }, claims]
+      .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
+      .join('.');
     return `${signed}.${sign('sha256', Buffer.from(signed), privateKey).toString('base64url')}`;
   };
   return ({ url = '', headers }, response) => {
@@ -35,7 +37,12 @@ function provider(): RequestListener {
         jwks_uri: `${origin}/keys`,
       },
       '/keys': { keys: [publicKey.export({ format: 'jwk' })] },
-      '/token': { access_token: 'a', refresh_token: 'r', expires_in: 3600, id_token: tokenOf(origin) },
+      '/token': {
+        access_token: 'a',
+        refresh_token: 'r',
+        expires_in: 3600,
+        id_token: tokenOf(origin),
+      },
     };
     const query = new URLSearchParams({ code: 'c', state: searchParams.get('state') ?? '' });
     const form = `<a href="${searchParams.get('redirect_uri')}?${query}">Sign in as ann</a>`;
@@ -44,12 +51,17 @@ function provider(): RequestListener {
   };
 }
 
-test('auth: a browser signs in → it returns to its page, and its session is renewed', { skip: skipWithoutClients, ...long }, async (t) => {
+test('auth: a browser signs in → it returns to its page, and its session is renewed', {
+  skip: skipWithoutClients,
+  ...long,
+}, async (t) => {
   const [edge, app] = await Promise.all([Edge.open(t), startApp(t, 'app')]);
   const issuer = await startServer(t, 'provider', createServer(provider()));
   const [port = 0] = await freePorts(1);
-  const [, example = ''] = /OAUTH2_PROXY_IMAGE(.*?)\nshoal/s.exec(readFileSync(manual, 'utf8')) ?? [];
-  const flags = example.replace(':4180', `127.0.0.1:${port}`).match(/--\S+/g) ?? assert.fail('no example');
+  const [, example = ''] =
+    /OAUTH2_PROXY_IMAGE(.*?)\nshoal/s.exec(readFileSync(manual, 'utf8')) ?? [];
+  const flags =
+    example.replace(':4180', `127.0.0.1:${port}`).match(/--\S+/g) ?? assert.fail('no example');
   const env = {
     OAUTH2_PROXY_PROVIDER: 'oidc',
     OAUTH2_PROXY_OIDC_ISSUER_URL: `http://127.0.0.1:${issuer.port}`,
@@ -61,9 +73,22 @@ test('auth: a browser signs in → it returns to its page, and its session is re
   };
   const login = spawn(clientPath('oauth2-proxy'), flags, { env, stdio: 'ignore' });
   t.after(() => login.kill());
-  const asking = { authHost: 'login.example.com', authPath: '/', authHeaders: ['x-auth-request-user'] };
-  await edge.proxy.apply(serving([routeWith('www.example.com', app.backend, asking), routeWith(asking.authHost, backendOf('login', { port }))]));
-  await waitFor('the login', deadlineMs, async () => (await edge.who('login.example.com/ping')) === 200);
+  const asking = {
+    authHost: 'login.example.com',
+    authPath: '/',
+    authHeaders: ['x-auth-request-user'],
+  };
+  await edge.proxy.apply(
+    serving([
+      routeWith('www.example.com', app.backend, asking),
+      routeWith(asking.authHost, backendOf('login', { port })),
+    ]),
+  );
+  await waitFor(
+    'the login',
+    deadlineMs,
+    async () => (await edge.who('login.example.com/ping')) === 200,
+  );
 
   const browser = await launchBrowser(edge.ports.https);
   t.after(() => browser.close());

@@ -36,10 +36,14 @@ describe('a site with a task on each of two nodes', long, () => {
   });
 
   test('a node loses its power → the GETs on its idle connections go to the other task', async (t) => {
-    assert.equal(new Set((await lab.awaitRunning('m1', 'web', 2)).map(({ NodeID }) => NodeID)).size, 2);
+    assert.equal(
+      new Set((await lab.awaitRunning('m1', 'web', 2)).map(({ NodeID }) => NodeID)).size,
+      2,
+    );
     const load = await visitors(t);
     // A request that the task has already received would wait until the task is replaced.
-    const deaf = "nft 'table inet deaf { chain in { type filter hook input priority -10; drop; }; }'";
+    const deaf =
+      "nft 'table inet deaf { chain in { type filter hook input priority -10; drop; }; }'";
     await lab.mustExec('w1', 'sh', '-c', `${deaf}; sleep 1`);
     await lab.lab('power-off', 'w1');
     assert.deepEqual((await load.stop()).failures, []);

@@ -1,12 +1,11 @@
 /** `/shoal/v1/routes`: the routes of all services, and the swarm's authority for them. */
 
-import { routedHosts } from '#proto/model/edge/routes';
-import { type Route, wildcardOver } from '#proto/model/edge/route';
 import { ShoalError } from '#lib/errors';
 import { ListServicesRequest, type RouteStatus, type ServiceSpec } from '#proto/gen/swarm';
 import { loginRouteOf } from '#proto/model/edge/login-route';
 import { optionsOf, protectionSettings } from '#proto/model/edge/options';
-import { routesOf } from '#proto/model/edge/routes';
+import { type Route, wildcardOver } from '#proto/model/edge/route';
+import { routedHosts, routesOf } from '#proto/model/edge/routes';
 import { type HostRoute, isCovered, routesOfHost, type WaitView } from '#proto/model/edge/waits';
 import { settings } from '#proto/model/settings/table';
 import { invalid } from '#proto/model/validate/common';
@@ -92,11 +91,15 @@ function outerRoutes(view: WaitView, { host, path }: Pick<Route, 'host' | 'path'
       .filter((one) => path.startsWith(`${one.path}/`))
       .sort((a, b) => b.path.length - a.path.length)[0];
   const below = [...routedHosts(view).keys()].filter((name) => wildcardOver(name) === host);
-  return [nearest(host) ?? nearest(wildcardOver(host)), ...below.map(nearest)].flatMap((one) => one ?? []);
+  return [nearest(host) ?? nearest(wildcardOver(host)), ...below.map(nearest)].flatMap(
+    (one) => one ?? [],
+  );
 }
 
 function outerRouteWarnings(view: WaitView, spec: ServiceSpec): string[] {
-  const pairs = routesOf(spec).flatMap((route) => outerRoutes(view, route).map((outer) => ({ ...route, outer })));
+  const pairs = routesOf(spec).flatMap((route) =>
+    outerRoutes(view, route).map((outer) => ({ ...route, outer })),
+  );
   const warnings = pairs.flatMap(({ path, key, outer }) => {
     const { options, usersSecret } = optionsOf(outer.service.spec) ?? {};
     const isSafe = usersSecret || options?.authHost || isCovered(path, options?.denyPaths ?? []);

@@ -53,7 +53,13 @@ const guarded: readonly Setting[] = [
 ];
 
 /** These suit any application, unlike its protocol or `strip`. */
-const inheritable = [...guarded, settings.routeHeaders, settings.routeCompress, settings.routeLog, settings.routeRepeat];
+const inheritable = [
+  ...guarded,
+  settings.routeHeaders,
+  settings.routeCompress,
+  settings.routeLog,
+  settings.routeRepeat,
+];
 
 function labelsOf({ spec }: Service): Labels {
   return spec?.annotations?.labels ?? {};

@@ -212,7 +212,11 @@ describe('route options: warnings', () => {
         /^without route f.test.admin, service shop_f .*=.admin$/,
       ],
       ['k.test,*.k.test,www.l.test', {}, /^$/],
-      ['l.test,*.l.test/admin', { limit: '9/s' }, /^without route \*.l.test.admin, service shop_k /],
+      [
+        'l.test,*.l.test/admin',
+        { limit: '9/s' },
+        /^without route \*.l.test.admin, service shop_k /,
+      ],
       ['m.k.test/admin', { limit: '9/s' }, /^without route m.k.test.admin, service shop_k /],
       ['h.test:443', {}, /add --route-protocol https/],
       ['i.test:443', { protocol: 'https' }, /^$/],

@@ -57,7 +57,8 @@ const basicauth: Kind = {
     to.notes.push(
       `the secret needs a line NAME:PASSWORD for ${users.join(', ') || 'each user'}; hashes do not work`,
     );
-    if (!isTrue(keys.get('removeheader'))) to.notes.push('the tasks get the user in X-Forwarded-User, and no Authorization header');
+    if (!isTrue(keys.get('removeheader')))
+      to.notes.push('the tasks get the user in X-Forwarded-User, and no Authorization header');
     const field = keys.get('headerfield') ?? 'X-Forwarded-User';
     if (field.toLowerCase() === 'x-forwarded-user') return set(to, settings.routeUsers, name);
     return `names the user in ${field}, which a client could then send; a route uses X-Forwarded-User`;
@@ -85,9 +86,11 @@ const ratelimit: Kind = {
     const perMinute = (Number(keys.get('average') ?? 0) * 60_000) / periodMs;
     if (perMinute === 0) return undefined;
     const burst = Number(keys.get('burst') ?? 1);
-    const isPerSecond = periodMs <= 1_000 && Math.floor(perMinute / 60) * burstSeconds >= Math.max(1, burst);
+    const isPerSecond =
+      periodMs <= 1_000 && Math.floor(perMinute / 60) * burstSeconds >= Math.max(1, burst);
     const allowed = isPerSecond ? Math.floor(perMinute / 60) * burstSeconds : Math.floor(perMinute);
-    if (burst > allowed) to.missing.push(`bursts of ${burst} requests: raise the limit if a page needs them`);
+    if (burst > allowed)
+      to.missing.push(`bursts of ${burst} requests: raise the limit if a page needs them`);
     to.notes.push(`each node counts requests on its own, and allows bursts of ${allowed}`);
     const limit = isPerSecond ? `${Math.floor(perMinute / 60)}/s` : `${Math.floor(perMinute)}/m`;
     return set(to, settings.routeLimit, limit);
@@ -161,7 +164,9 @@ const kinds: ReadonlyMap<string, Kind> = new Map(
     compress: {
       known: /^/,
       apply: (_keys, to) => {
-        to.notes.push('compressed answers get a weak ETag, and HAProxy 2.6 delays compressed streams');
+        to.notes.push(
+          'compressed answers get a weak ETag, and HAProxy 2.6 delays compressed streams',
+        );
         return set(to, settings.routeCompress, 'true');
       },
     },
