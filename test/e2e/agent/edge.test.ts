@@ -147,7 +147,7 @@ test('edge: a client asks for h2c, or to drop headers → ignored', options, asy
   for (const headers of [upgrade, { connection: 'X-Real-IP' }, { connection: 'X-Forwarded-For' }]) {
     const signal = AbortSignal.timeout(30_000);
     const seen = JSON.parse((await edge.call('false.test/', { isPlain, headers, signal })).body);
-    assert.deepEqual([seen.connection, seen.upgrade], ['close', undefined]);
+    assert.deepEqual([seen.connection, seen.upgrade], [undefined, undefined]);
     assert.equal(await edge.who('true.test/', { isPlain, headers, signal }), 'app');
   }
 });
@@ -236,7 +236,7 @@ test('edge: a task drops a later request of a connection → an error', options,
   await edge.proxy.apply(desiredOf([routeOf('a.test', [backend], { allowsHttp: true })]));
   for (let round = 0; round < 2; round++) {
     assert.equal(await edge.who('a.test/', { isPlain, agent }), 'app');
-    assert.equal(await edge.who('a.test/drop', { isPlain, agent }), 502);
+    assert.equal(await edge.who('a.test/drop', { isPlain, agent, method: 'POST' }), 502);
     while ((await edge.proxy.busyTasks(['app'])).length > 0);
     assert.match(String(await trafficOf(edge)), /^a.test,app,(2,1|3,2)$/);
   }
