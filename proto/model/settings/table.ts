@@ -52,7 +52,7 @@ const reboots = rowsOf('reboots', 'admin', 'node');
 const balancers = rowsOf('balancers', 'admin', 'node');
 const versions = rowsOf('versions', 'shoal', 'secret', 'config');
 
-const { count, duration, list, percentage, text, word } = values;
+const { count, duration, list, percentage, secretName, text, word } = values;
 const delay = duration('0s', '24h');
 const device = { syntax: '/PATH[:/PATH][:rwm] or a CDI name', parse: deviceKey };
 const gpuRequest = { syntax: 'all, a number or device=ID,…', parse: parseGpus };
@@ -302,7 +302,7 @@ export const settings = {
     flag: '--prometheus-url <url>',
     help: 'Prometheus server for --scale-query of services',
   }),
-  prometheusSecret: prometheus('shoal.prometheus.secret', text('the name of a secret'), {
+  prometheusSecret: prometheus('shoal.prometheus.secret', secretName, {
     initial: '',
     flag: '--prometheus-secret <name>',
     help: 'Secret with USER:PASSWORD or a token for that server',
@@ -342,12 +342,12 @@ export const settings = {
     flag: '--acme-dns <provider>',
     help: 'Where to publish DNS challenges, which wildcard routes need: cloudflare, or a URL',
   }),
-  acmeDnsSecret: acme('shoal.acme.dns-secret', text('the name of a secret'), {
+  acmeDnsSecret: acme('shoal.acme.dns-secret', secretName, {
     initial: '',
     flag: '--acme-dns-secret <name>',
     help: "Secret with Cloudflare's API token, the TSIG key, or the credentials of the hook",
   }),
-  alertSecret: alerts('shoal.alert.secret', text('the name of a secret'), {
+  alertSecret: alerts('shoal.alert.secret', secretName, {
     initial: '',
     flag: '--alert-secret <name>',
     help: 'Secret with the URL of a webhook or mail server that gets alerts ("" for none)',
@@ -357,7 +357,7 @@ export const settings = {
     flag: '--alert-format <string>',
     help: 'What that webhook takes: json, slack, discord or ntfy (default: by its URL, else json)',
   }),
-  alertHeartbeatSecret: alerts('shoal.alert.heartbeat-secret', text('the name of a secret'), {
+  alertHeartbeatSecret: alerts('shoal.alert.heartbeat-secret', secretName, {
     initial: '',
     flag: '--alert-heartbeat-secret <name>',
     help: 'Secret with a URL that the leader calls each minute',

@@ -34,6 +34,9 @@ export function text(syntax: string): ValueType<string> {
   return { syntax, parse: (value) => value };
 }
 
+/** Only admins reach a secret that the swarm names in a setting of this type. */
+export const secretName: ValueType<string> = text('the name of a secret');
+
 const switchWords: ReadonlyMap<string, string> = new Map(
   Object.entries({ yes: 'true', on: 'true', no: 'false', off: 'false' }),
 );

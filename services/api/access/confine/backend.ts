@@ -10,6 +10,7 @@ import type { PluginVolume } from '#machine/volumes/plugins/requests';
 import type { Change } from '#manager/store/types';
 import type { Task, UserSpec } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
+import { isOneOff } from '#proto/model/one-off';
 import { taskIdLabel } from '#proto/model/task-name';
 import type { Backend, Swarm, VolumeInfo } from '../../backend.ts';
 import type { Control } from '../../routes/cluster/control.ts';
@@ -66,11 +67,17 @@ function confinedContainers(backend: Backend, scope: Scope): Backend['containers
     const task = taskOf(backend, container);
     return task === undefined ? scope.isWholeSwarm : scope.seesTask(task);
   };
+  // Hides the variables of one-off tasks. A container whose task is gone may have been one.
+  const shown = (container: ContainerInfo): ContainerInfo => {
+    const task = taskOf(backend, container);
+    const hidesEnv = task === undefined ? taskIdLabel in container.labels : isOneOff(task);
+    return hidesEnv ? { ...container, request: { ...container.request, env: [] } } : container;
+  };
   return replacing(containers, {
-    list: async () => (await containers.list()).filter(sees),
+    list: async () => (await containers.list()).filter(sees).map(shown),
     inspect: async (id) => {
       const container = await containers.inspect(id);
-      return container && sees(container) ? container : undefined;
+      return container && sees(container) ? shown(container) : undefined;
     },
     execs: replacing(containers.execs, {
       create: (place, request, startElsewhere) => {

@@ -15,6 +15,7 @@ import {
   VolumeRights,
 } from '#proto/gen/swarm';
 import { coversStack, hasRole } from '#proto/model/access/roles';
+import { isOneOff } from '#proto/model/one-off';
 import { isActive } from '#proto/model/task-state';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
@@ -50,6 +51,13 @@ const hiddenTokens = { worker: 'ONLY-SHOWN-TO-ADMINS', manager: 'ONLY-SHOWN-TO-A
 /** A client with a join token can add a node, and read the secrets of its tasks. */
 export function withoutTokens(cluster: Cluster): Cluster {
   return { ...cluster, rootCa: cluster.rootCa && { ...cluster.rootCa, joinTokens: hiddenTokens } };
+}
+
+/** The variables of `service run` and `debug` may be passwords, like those of `exec`. */
+function withoutOneOffEnv(task: Task): Task {
+  const { spec } = task;
+  if (spec?.container === undefined || !isOneOff(task)) return task;
+  return { ...task, spec: { ...spec, container: { ...spec.container, env: [] } } };
 }
 
 function readFilters(scope: Scope): ReadFilters {
@@ -90,8 +98,8 @@ function readFilters(scope: Scope): ReadFilters {
     listRoutes: (response) => ownRoutes(user, response),
     getStatus: (response) => ownStatus(user, response),
     getRouteAuthority: (response) => response,
-    getTask: ({ task }) => ({ task: seen('task', task, seesTask) }),
-    listTasks: ({ tasks }) => ({ tasks: tasks.filter(seesTask) }),
+    getTask: ({ task }) => ({ task: seen('task', task && withoutOneOffEnv(task), seesTask) }),
+    listTasks: ({ tasks }) => ({ tasks: tasks.filter(seesTask).map(withoutOneOffEnv) }),
     getNetwork: ({ network }) => ({ network: seen('network', network, seesNetwork) }),
     listNetworks: ({ networks }) => ({ networks: networks.filter(seesNetwork) }),
     getSecret: ({ secret }) => ({ secret: seen('secret', secret, seesSecret) }),

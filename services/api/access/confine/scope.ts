@@ -209,7 +209,7 @@ export class Scope {
     const service = { task: task.spec, annotations: task.serviceAnnotations, networks: [] };
     this.refuseUse(entryAction(task), [
       ...(await this.objections(service, options)),
-      ...fallbackObjections(this.view.service.get(task.serviceId)?.spec),
+      ...fallbackObjections(this.view.service.get(sourceServiceId(task))?.spec),
     ]);
     this.requireVerifiedVolumes(task);
   }

@@ -1,13 +1,16 @@
 /** The secrets that the swarm itself uses, which only admins may mount or replace. */
 import type { Annotations } from '#proto/gen/swarm';
-import { type ClusterView, destinationsUsing } from '#proto/model/alerts/records';
+import { type ClusterView, swarmLabels } from '#proto/model/alerts/records';
 import { targetsUsing } from '#proto/model/backups/targets';
-import { settings } from '#proto/model/settings/table';
+import { settings, settingsOn } from '#proto/model/settings/table';
+import { secretName } from '#proto/model/settings/values';
 import type { ResourceView } from '#proto/model/stored/stored-kind';
 
+const secretSettings = settingsOn('cluster').filter(({ type }) => type === secretName);
+
 /**
- * A target's secrets open the backups of all stacks and the cluster's state with its keys. The
- * alert URL lets a user forge alerts, or redirect them. A replaced version may still work.
+ * A target's secrets open the backups of all stacks and the cluster's state with its keys. Those of
+ * settings open other systems, such as a DNS zone. A replaced version may still work.
  */
 export function swarmUseOf(
   view: ResourceView & ClusterView,
@@ -15,7 +18,11 @@ export function swarmUseOf(
 ): { readonly name: string; readonly user: string } | undefined {
   const name = secret?.labels[settings.versionOf.name] ?? secret?.name ?? '';
   if (targetsUsing(view, name).length > 0) return { name, user: 'a backup target' };
-  return destinationsUsing(view, name).length > 0
-    ? { name, user: "the swarm's alerting" }
-    : undefined;
+  if (name === '') return undefined;
+  const labels = swarmLabels(view);
+  // The names of secrets are unique ignoring case.
+  const setting = secretSettings.find(
+    (it) => labels[it.name]?.toLowerCase() === name.toLowerCase(),
+  );
+  return setting && { name, user: `the swarm's setting ${setting.name}` };
 }

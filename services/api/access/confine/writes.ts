@@ -176,9 +176,13 @@ export function writeChecks(scope: Scope): WriteChecks {
     rebalanceService: ({ serviceId }, options) => scope.service(serviceId, options),
     // The route checks the task again once it has a node, and before it can start.
     createOneOffTask: async ({ serviceId }, options) => {
-      const spec = provenSpecOf(await scope.service(serviceId, options)) ?? ServiceSpec.create();
+      const service = await scope.service(serviceId, options);
+      const spec = provenSpecOf(service) ?? ServiceSpec.create();
       const action = `run a command with service ${spec.annotations?.name}`;
-      scope.refuseUse(action, await scope.objections(spec, options));
+      scope.refuseUse(action, [
+        ...(await scope.objections(spec, options)),
+        ...fallbackObjections(service.spec),
+      ]);
     },
     // Without a service this fails, so an operator cannot name a task of another stack.
     endOneOffTasks: ({ serviceId }, options) => scope.service(serviceId, options),

@@ -51,7 +51,7 @@ describe('alerts', () => {
     const { status, text } = await site.api.call('POST', replace, { body: secret('TOKEN') });
     assert.ok(status === 400 && /cannot serve for alerts/.test(text), text);
     const olga = await site.user('olga', 'operator', ['shop']);
-    await olga.refused(403, /alerting uses it/, `POST ${replace}`, secret('https://b.test'));
+    await olga.refused(403, /alert.secret uses it/, `POST ${replace}`, secret('https://b.test'));
     const { ID } = await site.post(replace, secret('https://a.test/TOKEN2'));
     const File = { Name: 'f', UID: '0', GID: '0', Mode: 0o400 };
     const versions = [
