@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { Limiter } from '#lib/limiter';
 import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
+import { httpCheck } from '#proto/model/settings/container-values';
 import { FakeRuntime } from '../runtime/testing/fake.ts';
 import { never, requestOf } from '../runtime/testing/runtime-suite.ts';
 import { healthCheckOf, withHttpCheck } from './health.ts';
@@ -34,6 +35,13 @@ async function serve(answer: (connection: Duplex) => void) {
 
 const head = (status: number, bytes = 7): string =>
   `HTTP/1.1 ${status} hunter2\r\nLocation: /other\r\nContent-Length: ${bytes}\r\n\r\n`;
+
+test('http probe: a check with a host → the task gets that name, without the port', async () => {
+  const deps = await serve((connection) => connection.end(head(200, 0)));
+  const result = await probeHttp(httpCheck.parse('shop.test:80/up'), 1_000, deps, never);
+  assert.deepEqual(result, { code: 0, output: 'GET shop.test:80/up: status 200 OK' });
+  assert.match(deps.requests[0] ?? '', /\r\nHost: shop\.test\r\n/);
+});
 
 test('http probe: each kind of answer → one request, and its result without its text', async () => {
   const cases = [

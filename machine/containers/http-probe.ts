@@ -27,8 +27,12 @@ export interface HttpProbeDeps {
 /** The status code, or the reason why there is none. */
 type Answer = number | string;
 
-function get(connection: Duplex, { port, path }: HttpCheck): Promise<Answer> {
-  const headers = { Host: `localhost:${port}`, 'User-Agent': 'shoal-health-check', Accept: '*/*' };
+function get(connection: Duplex, { host, port, path }: HttpCheck): Promise<Answer> {
+  const headers = {
+    Host: host ?? `localhost:${port}`,
+    'User-Agent': 'shoal-health-check',
+    Accept: '*/*',
+  };
   const closed = 'the connection was closed before the answer was complete';
   return new Promise((resolve) => {
     const outgoing = request({ createConnection: () => connection, path, headers });
@@ -64,7 +68,10 @@ export async function probeHttp(
   const text =
     typeof answer === 'number' ? `status ${answer} ${STATUS_CODES[answer] ?? ''}` : answer;
   const path = shortened(check.path, shownPathLengthMax);
-  return { code: isGood ? 0 : 1, output: `GET :${check.port}${path}: ${text.trim()}` };
+  return {
+    code: isGood ? 0 : 1,
+    output: `GET ${check.host ?? ''}:${check.port}${path}: ${text.trim()}`,
+  };
 }
 
 async function ask(

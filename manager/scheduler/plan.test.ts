@@ -120,6 +120,11 @@ describe('schedule', () => {
     const cases = [
       [{ 'shoal.secret-env': 'A=b' }, { secretEnv: true }, 'secrets as variables'],
       [{ 'shoal.health-http': ':80' }, { httpChecks: true }, 'HTTP health checks'],
+      [
+        { 'shoal.health-http': 'a.test:80' },
+        { knowsGatewayRange: true },
+        'HTTP health checks with a host',
+      ],
     ] as const;
     for (const [labels, ability, feature] of cases) {
       const old = makeNode('a');

@@ -126,12 +126,16 @@ const abilities: { readonly [Name in Ability]: Row<Name> } = {
         ': its version does not know --acme-dns cloudflare, and would renew no certificate',
     },
   },
-  // Such a leader would give new nodes blocks of the default range, which the machines may use, and
-  // spread the replicas that must stay with one volume.
+  // Such a leader would give new nodes blocks of the default range, which the machines may use,
+  // spread the replicas that must stay with one volume, and let nodes skip a check with a host.
   knowsGatewayRange: {
     olderVersion: 'a version before 0.5.0',
     isLackedBy: ({ description }) => description !== undefined && !description.knowsGatewayRange,
-    features: { 'replicas that stay together': staysTogether },
+    features: {
+      'replicas that stay together': staysTogether,
+      'a host in its HTTP health check': ({ task }) =>
+        httpCheckOf(task?.container)?.host !== undefined,
+    },
     obstacles: {
       range: (view) =>
         gatewayRangeOf(view) !== defaultGatewayRange &&

@@ -81,7 +81,13 @@ export function secretEnvFilter({ spec }: Task): Filter | undefined {
 }
 
 export function httpCheckFilter({ spec }: Task): Filter | undefined {
-  if (httpCheckOf(spec?.container) === undefined) return undefined;
+  const check = httpCheckOf(spec?.container);
+  if (check === undefined) return undefined;
+  if (check.host !== undefined) {
+    // Nodes before version 0.5.0 cannot read such a check, and would run the task without it.
+    const refusal = 'HTTP health checks with a host need a newer shoald';
+    return requiring((node) => node?.knowsGatewayRange === true, refusal);
+  }
   return requiring((node) => node?.httpChecks === true, 'HTTP health checks need a newer shoald');
 }
 

@@ -29,25 +29,27 @@ export const secretVariable: ValueType<SecretVariable> = {
 };
 
 export interface HttpCheck {
+  /** Only for the header `Host`: the request always goes to the task. */
+  readonly host?: string;
   readonly port: number;
   /** May have a query. */
   readonly path: string;
 }
 
 export const httpCheck: ValueType<HttpCheck> = {
-  syntax: ':PORT[/PATH]',
+  syntax: '[HOST]:PORT[/PATH]',
   plain: (text) => text.trim(),
   parse: (text) => {
     if (text.length > pathBytesMax) throw new Error(`it has more than ${pathBytesMax} characters`);
     const refuse = (why: string): never => {
       throw new Error(`${JSON.stringify(text)} is not an HTTP health check: ${why}`);
     };
-    const [, digits, path = '/'] = /^:?(\d+)(\/.*)?$/s.exec(text) ?? [];
-    if (digits === undefined) refuse('write :PORT/PATH without a host, such as :8080/healthz');
+    const [, host, digits, path = '/'] = /^(?:(\w[\w.-]{0,252})?:)?(\d+)(\/.*)?$/s.exec(text) ?? [];
+    if (digits === undefined) refuse('write [HOST]:PORT/PATH, such as :8080/healthz');
     const port = Number(digits);
     if (port < 1 || port > portMax) refuse(`the port is not between 1 and ${portMax}`);
     if (/[^!-~]|#/.test(path)) refuse('write spaces, # and what is not ASCII with %, such as %20');
-    return { port, path };
+    return { ...(host !== undefined && { host }), port, path };
   },
 };
 

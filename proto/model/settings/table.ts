@@ -243,7 +243,7 @@ export const settings = {
   healthHttp: health('shoal.health-http', httpCheck, {
     flag: '--health-http <address>',
     compose: ['healthcheck.http'],
-    help: 'Check the health by an HTTP request instead of a command (:8080/healthz)',
+    help: 'Check the health by an HTTP request instead of a command ([HOST]:8080/healthz)',
   }),
   runtime: runtimes('shoal.runtime', runtimeName, {
     initial: '',

@@ -37,8 +37,8 @@ const healthTest: Reader<string[]> = (node) =>
   typeof node.value === 'string' ? ['CMD-SHELL', node.value] : texts(node);
 
 const healthHttp: Reader<string> = parsed((given) => {
-  const { port, path } = httpCheck.parse(given);
-  return `:${port}${path}`;
+  const { host = '', port, path } = httpCheck.parse(given);
+  return `${host}:${port}${path}`;
 });
 
 const attachment = shape(

@@ -35,7 +35,7 @@ test('compose: a wrong env or http → refused with its place', () => {
   const cases = [
     ['secrets: [{source: one, env: "A=1"}]', /0\.yml.*must be the name of a variable/],
     ['configs: [{source: one, env: A}]', /0\.yml.*env/],
-    ['healthcheck: {http: /up}', /0\.yml.*write :PORT\/PATH/],
+    ['healthcheck: {http: /up}', /0\.yml.*write \[HOST\]:PORT\/PATH/],
     ['healthcheck: {http: ":80", test: check}', /0\.yml.*both test and http/],
   ] as const;
   for (const [keys, reason] of cases) assert.throws(() => labelsOf(load(keys)), reason);
@@ -79,4 +79,9 @@ test('compose: a variable without quotes in braces or brackets → advises quote
   for (const keys of [`user: ./\${ENV}/key`, `user: \${A:-b}`, `command: [a, \${B}]`]) {
     assert.throws(() => load(keys), /line 1: Inside .* in quotes/, keys);
   }
+});
+
+test('compose: http of a health check with a host → the label keeps it', () => {
+  const labels = labelsOf(load('healthcheck: {http: "a.test:80"}'));
+  assert.deepEqual(labels, { 'shoal.health-http': 'a.test:80/' });
 });

@@ -37,6 +37,10 @@ describe('secrets as variables, and HTTP health checks', () => {
   });
   after(() => api.stop());
 
+  test('a check with a host while a manager runs 0.4.0 → refused', async () => {
+    assert.match(await run(`${create} --health-http a.test:80 nginx`, 1), /before 0\.5\.0/);
+  });
+
   test('variables are added, replaced and removed → a secret goes with its last one', async () => {
     await run(`${create} --name a --secret one --secret-env A=one --secret-env B=one nginx`);
     assert.deepEqual(await secretsOf('a'), ['A=.env-one,B=.env-one', 'one', '.env-one']);
@@ -80,8 +84,9 @@ describe('secrets as variables, and HTTP health checks', () => {
       ['--container-label-add shoal.secret-env=A=/etc/hosts', /needs the secret/],
       ['--container-label-add shoal.secret-env=A=.env-one,A=.env-one', /has two secrets/],
       ['--label-add shoal.secret-env=A=one', /belongs on a service's containers/],
-      ['--health-http /healthz', /write :PORT\/PATH without a host/],
-      ['--health-http http://localhost:80/', /write :PORT\/PATH without a host/],
+      ['--health-http /healthz', /write \[HOST\]:PORT\/PATH/],
+      ['--health-http http://localhost:80/', /write \[HOST\]:PORT\/PATH/],
+      ['--health-http a\r\nb:80/', /write \[HOST\]:PORT\/PATH/],
       ['--health-http :65536/', /not between 1 and 65535/],
       ['--health-http :80/a\r\nb', /such as %20/],
       ['--health-http :80/ --health-cmd true', /conflicts with --health-cmd/],
