@@ -28,6 +28,7 @@ import { Orders } from './certificates/orders.ts';
 import { JobSchedules } from './cron/job-schedules.ts';
 import { Dispatcher, type DispatcherDeps } from './dispatcher/dispatcher.ts';
 import { LeaderEdge } from './edge/edge.ts';
+import { ProtectionKeeper } from './edge/protections/keeper.ts';
 import { followActor } from './follow/decide.ts';
 import { Follower } from './follow/follower.ts';
 import type { TagDigests } from './follow/lookups.ts';
@@ -163,13 +164,26 @@ export class Leader {
       this.listeners.has(id)
         ? createClient(AgentService, deps.nodeCalls.channel(id, { useSession: true, isStanding }))
         : undefined;
+    const protections = new ProtectionKeeper({
+      ...as('protections'),
+      appliedBy: (id) => this.networkTables.gatewayVersionOf(id),
+    });
     this.networkTables = new NetworkTables({
       ...deps,
       epoch: deps.raft.status().term,
       agentOf,
+      onGateway: (table) => protections.follow(table),
     });
     this.attachments = new Attachments(as('attachments'));
-    this.edge = new LeaderEdge({ ...deps, revisionOfTask, agentOf: (id) => agentOf(id, true) });
+    this.edge = new LeaderEdge({
+      ...deps,
+      revisionOfTask,
+      agentOf: (id) => agentOf(id, true),
+      lags: () => {
+        this.networkTables.catchUp();
+        return protections.lags();
+      },
+    });
     this.listeners = new Listeners({ ...deps, onListen: (id) => this.edge.nodeListens(id) });
     this.logBroker = new LogBroker(deps);
     this.backups = backupKeeperOf(as('backups'));
@@ -183,6 +197,7 @@ export class Leader {
       this.listeners,
       this.logBroker,
       this.edge,
+      protections,
       // In the order in which a task passes them, so that their transactions share a log entry.
       new Orchestrator(as('orchestrator')),
       new Allocator({}, as('allocator')),

@@ -1,8 +1,8 @@
 /**
  * The messages since the tables were last saved, each written before it takes effect. An agent that
  * is killed at any moment thus restarts with tables at least as new as the state of the kernel, and
- * reverts none of it. A message is not synced at once, because a power failure also clears the
- * kernel.
+ * reverts none of it. Most messages are not synced at once, because a power failure also clears
+ * the kernel.
  */
 
 import { dirname } from 'node:path';

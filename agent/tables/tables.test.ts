@@ -8,8 +8,10 @@ import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import {
   createNetworkTable,
+  createRouteOptions,
   createTableChange,
   createTableEndpoint,
+  createTableService,
   EndpointState,
 } from '#proto/gen/shoal';
 import { loadTables } from './table-file.ts';
@@ -280,6 +282,22 @@ test('node tables: changes of a large table → only the journal grows, until it
     await again.start();
     assert.deepEqual(again.table('n1'), expected, 'the journal survives a power cut');
     await again.stop();
+  }));
+
+test('node tables: a power cut right after a new protection → the node still has it', () =>
+  withBench(async (bench) => {
+    const { manager, tables } = bench;
+    await bench.until('opened', () => manager.streams.length === 1);
+    manager.pushTables(table);
+    const setServices = [createTableService({ routeOptions: createRouteOptions({ limit: 1 }) })];
+    manager.push({ changes: [{ ...next(1), setServices }] });
+    await bench.until('heard', () => tables.table('n1')?.version === 2);
+    bench.disk.powerCut(seededRandom(2));
+    bench.leader = undefined;
+    const again = bench.make();
+    await again.start();
+    await again.stop();
+    assert.deepEqual(again.table('n1')?.services, setServices);
   }));
 
 test('node tables: a task is not healthy after a reboot → no connections here, managers are told', () =>

@@ -20,6 +20,7 @@ import type {
   WatchTablesRequest,
 } from '#proto/gen/shoal';
 import { createReportTablesRequest, EndpointState } from '#proto/gen/shoal';
+import { isProtected } from '#proto/model/edge/options';
 import { digestsOf } from '#proto/model/table-digests';
 import { findEndpoint, rowsOfChange, rowsOfTable } from '#proto/model/table-rows';
 import type { Tables } from './apply.ts';
@@ -65,6 +66,11 @@ export interface NodeTablesDeps {
   report(): NetworkReport;
   /** Compares the kernel with the tables now; `report` has the result afterwards. */
   verify(): Promise<unknown>;
+}
+
+function hasProtections({ tables, changes }: TablesMessage): boolean {
+  const rows = [...tables.map((it) => it.services), ...changes.map((it) => it.setServices)];
+  return rows.flat().some(({ routeOptions }) => isProtected(routeOptions));
 }
 
 export class NodeTables implements TableSource {
@@ -238,6 +244,8 @@ export class NodeTables implements TableSource {
   async #writeJournal(message: TablesMessage): Promise<void> {
     try {
       await this.#journal.append(message);
+      // The leader counts on a protection that this node has confirmed, also after a power cut.
+      if (hasProtections(message)) await this.#journal.sync();
       this.#isJournalFailing = false;
     } catch (error) {
       this.#requireSave();

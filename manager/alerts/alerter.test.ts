@@ -63,6 +63,7 @@ class Swarm extends TestCluster {
       statusOf: () => undefined,
       troubledServices: () => [],
       historyOf: () => [],
+      lags: () => [],
       silentNodes: () => [],
       recentOf: () => ({ periodMs: 0, totals: [] }),
     };

@@ -19,13 +19,14 @@ import { hostnameOf } from '#proto/model/node/basics';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { idlePeriodMs, publishDeadlineMs, recentMs, reconnectMs, retryMs } from './limits.ts';
 import { type EdgeAgent, type NodeEdgeStatus, NodeLink } from './node-link.ts';
+import type { Lag } from './protections/keeper.ts';
 import { type Answer, type Publication, publicationOf } from './publication.ts';
 import type { Period } from './route-history.ts';
 import type { EdgeObservations } from './route-status.ts';
 import { TrafficTotals } from './traffic.ts';
 import { type EdgeState, servingStateOf, stateFor, updatesBetween } from './updates.ts';
 
-export interface LeaderEdgeDeps {
+export interface LeaderEdgeDeps extends Pick<EdgeObservations, 'lags'> {
   readonly store: Store;
   readonly clock: Clock;
   readonly log: Logger;
@@ -140,6 +141,10 @@ export class LeaderEdge implements ChallengeBoard, TrafficSource, EdgeObservatio
 
   statusOf(nodeId: string): NodeEdgeStatus | undefined {
     return this.#links.get(nodeId)?.status;
+  }
+
+  lags(): readonly Lag[] {
+    return this.#deps.lags();
   }
 
   #follow(changes: readonly Change[]): void {

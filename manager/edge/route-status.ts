@@ -4,7 +4,7 @@ import { groupBy } from '#lib/collections';
 import type { ReadTx } from '#manager/store/types';
 import type { BackendFault } from '#proto/gen/shoal';
 import {
-  EdgeNodeStatus,
+  type EdgeNodeStatus,
   type ListRoutesResponse,
   type Node,
   RouteStatus,
@@ -17,6 +17,7 @@ import { stackOf } from '#proto/model/access/roles';
 import { certificateProblemOf, certificateStatusOf } from '#proto/model/edge/certificates';
 import { servesRoutes } from '#proto/model/edge/edge-settings';
 import { isFallback } from '#proto/model/edge/fallback';
+import { lagText } from '#proto/model/edge/lag-text';
 import { optionNamesIn } from '#proto/model/edge/option-labels';
 import { portFor, routesOf, routingOf, type ServiceRoute } from '#proto/model/edge/routes';
 import type { TrafficSource } from '#proto/model/edge/traffic';
@@ -28,6 +29,7 @@ import { settings } from '#proto/model/settings/table';
 import { hasFailed, isActive, observedState, taskStateText } from '#proto/model/task-state';
 import { closureOf } from './closed-routes.ts';
 import type { NodeEdgeStatus } from './node-link.ts';
+import type { Lag } from './protections/keeper.ts';
 import { listed } from './publication.ts';
 import { isReady } from './readiness.ts';
 import type { Period } from './route-history.ts';
@@ -36,6 +38,7 @@ import type { Period } from './route-history.ts';
 export interface EdgeObservations extends Pick<TrafficSource, 'recentOf' | 'silentNodes'> {
   /** Undefined while the node does not report. */
   statusOf(nodeId: string): NodeEdgeStatus | undefined;
+  lags(): readonly Lag[];
   troubledServices(): readonly string[];
   historyOf(serviceId: string, route: string): readonly Period[];
 }
@@ -72,14 +75,11 @@ export function edgeNodesOf(
   view: ReadTx,
   observed: EdgeObservations | undefined,
 ): EdgeNodeStatus[] {
-  return servingNodes(view).map((node) =>
-    EdgeNodeStatus.create({
-      nodeId: node.id,
-      hostname: hostnameOf(node),
-      problem: nodeProblemOf(node, observed),
-      isDown: isDown(node),
-    }),
-  );
+  return servingNodes(view).map((node) => nodeStatusOf(node, nodeProblemOf(node, observed)));
+}
+
+function nodeStatusOf(node: Node, problem: string): EdgeNodeStatus {
+  return { nodeId: node.id, hostname: hostnameOf(node), problem, isDown: isDown(node) };
 }
 
 export interface TaskFault extends BackendFault {
@@ -110,6 +110,7 @@ export function listRoutes(input: RouteListInput): ListRoutesResponse {
     shared: sharedProblemOf(serving, observed),
     byRoute: byRoute(serving, observed),
     faults: faultsOf(view, observed),
+    lags: observed?.lags() ?? [],
   };
   const routes = services.flatMap((service) => statusesOf(service, input, ofNodes));
   routes.sort((a, b) => compare(a.host, b.host) || compare(a.path, b.path));
@@ -125,6 +126,15 @@ interface NodeProblems {
   readonly shared: string;
   readonly byRoute: ReadonlyMap<string, string>;
   readonly faults: ReturnType<typeof faultsOf>;
+  readonly lags: readonly Lag[];
+}
+
+function laggingNodesOf(view: ReadTx, { id }: Service, lags: readonly Lag[]): EdgeNodeStatus[] {
+  return lags
+    .filter(({ serviceIds }) => serviceIds.has(id))
+    .flatMap(({ nodeId }) => view.node.get(nodeId) ?? [])
+    .map((node) => nodeStatusOf(node, ''))
+    .sort((a, b) => compare(a.hostname, b.hostname));
 }
 
 function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProblems): RouteStatus[] {
@@ -161,10 +171,14 @@ function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProble
       certificateProblemOf(view, host, nowMs) || causeOf(certificateProblemId(common.stack, host));
     // The fallback serves a route that waits, so nothing else affects its clients.
     const waiting = whyRouteWaits(view, route, nowMs);
+    const laggingNodes =
+      waiting || isFallback(route) ? [] : laggingNodesOf(view, service, ofNodes.lags);
+    const lagging = listed(laggingNodes.map(({ hostname }) => hostname));
     const problems = waiting
       ? [waiting, ofCertificate]
       : [
           closureOf(view, service, route)?.cause ?? '',
+          lagging && lagText(lagging),
           ofNodes.shared,
           ofCertificate,
           backends.length > 0
@@ -177,6 +191,7 @@ function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProble
       readyBackends: backends.filter((task) => !isFaulty(task)).length,
       certificate: certificateStatusOf(view, host),
       error: problems.filter((problem) => problem !== '').join('; '),
+      laggingNodes,
       isWaiting: waiting !== undefined,
       traffic: recent === undefined ? [] : trafficOf(recent, key),
     };

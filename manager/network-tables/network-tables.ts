@@ -38,6 +38,7 @@ import {
 } from './limits.ts';
 import { NodeReports } from './node-reports.ts';
 import { SendQueue } from './send-queue.ts';
+import type { Table } from './table.ts';
 import { type DrainChange, Tables } from './tables.ts';
 import { type AgentOf, Verifications } from './verifications.ts';
 import { rowsOfMessage, Watcher } from './watcher.ts';
@@ -56,6 +57,8 @@ export interface NetworkTablesDeps {
   readonly agentOf: AgentOf;
   /** The gateway table of this manager's own node, unless it may be out of date. */
   readonly ownGatewayTable?: (() => NetworkTable | undefined) | undefined;
+  /** Called with each new version of the gateway table. */
+  readonly onGateway?: (table: Table) => void;
 }
 
 export class NetworkTables {
@@ -117,6 +120,16 @@ export class NetworkTables {
     await this.#loop.stop();
   }
 
+  /** Brings the tables up to the last commit. In a large swarm, the loop pauses between rounds. */
+  catchUp(): void {
+    if (this.#tables.isStale) this.#refresh();
+  }
+
+  /** The version of the gateway table that the node's kernel and proxy have; 0 if unknown. */
+  gatewayVersionOf(nodeId: string): number {
+    return this.#reports.of(nodeId).applied[this.#tables.gatewayTableId ?? ''] ?? 0;
+  }
+
   #follow(commit: Commit): void {
     this.#tables.follow(commit);
     for (const change of commit.changes) {
@@ -169,6 +182,7 @@ export class NetworkTables {
 
   #announce(networkId: string, nodeIds: readonly string[]): void {
     const table = this.#tables.get(networkId);
+    if (table?.isGateway) this.#deps.onGateway?.(table);
     if (table?.isGateway && table.hasOnlyJoins && this.#isPaced) {
       this.#unannouncedId = networkId;
       return;

@@ -76,6 +76,12 @@ export class Tables {
     return this.#tables.get(networkId);
   }
 
+  /** Undefined until the gateway network has its table. */
+  get gatewayTableId(): string | undefined {
+    const [id] = this.#gatewayTables;
+    return id;
+  }
+
   all(): IterableIterator<[string, Table]> {
     return this.#tables.entries();
   }

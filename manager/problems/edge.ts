@@ -36,6 +36,8 @@ const certificateLeftMin = 0.1;
 const secretLeftMsMin = 14 * 24 * 60 * minuteMs;
 /** A host that the leader cannot reach is ordered after 10 minutes, which often succeeds. */
 export const unreachablePatienceMs = 15 * minuteMs;
+/** A node that keeps confirming has no problem, even if changes come faster than it applies them. */
+const stalledMsMax = 10_000;
 
 export const seeRoutes = hint('See all routes', 'route', 'ls');
 
@@ -107,4 +109,23 @@ export function judgeProxies(facts: RouteFacts): Symptom[] {
     hints: [seeRoutes],
   };
   return [symptom('proxy', theSwarm, verdict)];
+}
+
+/** No planned work excuses this, because a proxy serves without its daemon. */
+export function judgeLags({ view, edge }: RouteFacts): Symptom[] {
+  return edge.lags().map(({ nodeId, stalledMs }) => {
+    const id = `protections/${nodeId}`;
+    const node = view.node.get(nodeId);
+    if (node === undefined || stalledMs < stalledMsMax) return undecided(id);
+    const help = 'Start or reconnect its shoald, or keep clients away from it. See the routes';
+    return symptom(id, ofNode(node), {
+      kind: 'protection-lags',
+      severity: WARNING,
+      // Users of all stacks see this, so it names no route.
+      cause: 'may still serve routes without their newest protections',
+      hints: [hint(help, 'route', 'ls')],
+      rootId: `proxy/${nodeId}`,
+      patienceMs: 0,
+    });
+  });
 }

@@ -43,12 +43,14 @@ class Site extends TestCluster {
   traffic = new TrafficTotals({ clock: this.clock });
   faults: BackendFault[] = [];
   proxyProblem = '';
+  lags: ReturnType<EdgeObservations['lags']> = [];
   /** The kinds of all problems that have been open. */
   readonly seen = new Set<string>();
   readonly edge: EdgeObservations = {
     recentOf: (id) => this.traffic.recentOf(id),
     troubledServices: () => this.traffic.troubledServices(),
     historyOf: (id, route) => this.traffic.historyOf(id, route),
+    lags: () => this.lags,
     silentNodes: () => this.unheard,
     statusOf: () => {
       const { faults, proxyProblem: problem } = this;
@@ -496,4 +498,20 @@ test('route problems: a host waits behind the fallback → shown at once, and a 
   assert.deepEqual(site.list, []);
   await site.run(600_000, 30_000);
   assert.deepEqual(site.list, ['warning route-waits']);
+});
+
+test('a node lags → route ls names it at once, and status once it stalls, also under a new leader', async (t) => {
+  const site = await started(t);
+  const listAfter = async (...stalls: readonly number[]): Promise<string[]> => {
+    site.lags = stalls.map((ms) => ({ nodeId: 'n1', serviceIds: new Set(['web']), stalledMs: ms }));
+    await site.serve(40);
+    return site.list;
+  };
+  assert.deepEqual(await listAfter(500), []);
+  assert.match(site.route.error, /n1 may still serve it without its newest protections/);
+  assert.equal(site.route.laggingNodes[0]?.hostname, 'n1');
+  assert.deepEqual(await listAfter(10_000), ['warning protection-lags']);
+  await site.lead(t);
+  assert.deepEqual(await listAfter(0), ['warning protection-lags']);
+  assert.deepEqual(await listAfter(), []);
 });

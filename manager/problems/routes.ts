@@ -39,6 +39,7 @@ import { isScaledToZero } from '#proto/model/scaling/replicas';
 import { msOfTimestamp } from '#proto/model/time';
 import {
   judgeCertificate,
+  judgeLags,
   judgeProxies,
   ofRoute,
   type RouteFacts,
@@ -335,5 +336,6 @@ export function judgeRoutes(facts: RouteFacts, failing: ReadonlySet<string>): Sy
     ),
     ...[...hosts].flatMap(([host, [owner]]) => (owner ? judgeCertificate(facts, host, owner) : [])),
     ...judgeProxies(facts),
+    ...judgeLags(facts),
   ];
 }

@@ -647,6 +647,48 @@ export declare function createEdgeTraffic(init?: Partial<EdgeTraffic>): EdgeTraf
 export declare function readEdgeTraffic(reader: Reader, end: number): EdgeTraffic;
 export declare function writeEdgeTraffic(message: EdgeTraffic, writer: Writer): Writer;
 
+/** A service with protected routes. Stored as the payload of a Resource. */
+export interface ProtectedService {
+  readonly serviceId: string;
+  readonly protections: RouteProtections | undefined;
+  /** Numbers the last change that added or narrowed a protection. Serials increase across services. */
+  readonly serial: number;
+}
+export declare const ProtectedService: MessageType<ProtectedService>;
+export declare function createProtectedService(init?: Partial<ProtectedService>): ProtectedService;
+export declare function readProtectedService(reader: Reader, end: number): ProtectedService;
+export declare function writeProtectedService(message: ProtectedService, writer: Writer): Writer;
+
+/** The part of a service's row in the gateway table that refuses requests. See `RouteOptions`. */
+export interface RouteProtections {
+  /** `HOST` or `HOST/PATH`. */
+  readonly routes: readonly string[];
+  readonly isClosed: boolean;
+  readonly allow: readonly string[];
+  readonly denyPaths: readonly string[];
+  /** The start of each user's digest. */
+  readonly users: readonly string[];
+  /** Host and path of the login service. */
+  readonly auth: string;
+  readonly authHeaders: readonly string[];
+  readonly limit: number;
+  readonly isLimitPerMinute: boolean;
+}
+export declare const RouteProtections: MessageType<RouteProtections>;
+export declare function createRouteProtections(init?: Partial<RouteProtections>): RouteProtections;
+export declare function readRouteProtections(reader: Reader, end: number): RouteProtections;
+export declare function writeRouteProtections(message: RouteProtections, writer: Writer): Writer;
+
+/** Stored as the payload of one Resource, once the swarm has had a route. */
+export interface ConfirmedProtections {
+  /** By the id of each node whose proxy may run: it has applied all changes up to this serial. */
+  readonly serials: Readonly<Record<string, number>>;
+}
+export declare const ConfirmedProtections: MessageType<ConfirmedProtections>;
+export declare function createConfirmedProtections(init?: Partial<ConfirmedProtections>): ConfirmedProtections;
+export declare function readConfirmedProtections(reader: Reader, end: number): ConfirmedProtections;
+export declare function writeConfirmedProtections(message: ConfirmedProtections, writer: Writer): Writer;
+
 export interface ResolveImageRequest {
   readonly reference: string;
 }

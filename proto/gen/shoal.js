@@ -1960,6 +1960,141 @@ export function readEdgeTraffic(r, end) {
 }
 export const EdgeTraffic = messageType('shoal.v1.EdgeTraffic', createEdgeTraffic, writeEdgeTraffic, readEdgeTraffic);
 
+export function createProtectedService(init) {
+  return { serviceId: '', protections: undefined, serial: 0, ...init };
+}
+export function writeProtectedService(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  if (m.protections !== undefined) writeRouteProtections(m.protections, w.uint32(18).fork()).ldelim();
+  if (m.serial !== 0) writeUint64(w.uint32(24), m.serial);
+  return w;
+}
+export function readProtectedService(r, end) {
+  const m = createProtectedService();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 2: {
+        m.protections = readRouteProtections(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.serial = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ProtectedService = messageType('shoal.v1.ProtectedService', createProtectedService, writeProtectedService, readProtectedService);
+
+export function createRouteProtections(init) {
+  return { routes: emptyList, isClosed: false, allow: emptyList, denyPaths: emptyList, users: emptyList, auth: '', authHeaders: emptyList, limit: 0, isLimitPerMinute: false, ...init };
+}
+export function writeRouteProtections(m, w) {
+  if (m.routes !== emptyList) for (const v of m.routes) w.uint32(10).string(v);
+  if (m.isClosed !== false) w.uint32(16).bool(m.isClosed);
+  if (m.allow !== emptyList) for (const v of m.allow) w.uint32(26).string(v);
+  if (m.denyPaths !== emptyList) for (const v of m.denyPaths) w.uint32(34).string(v);
+  if (m.users !== emptyList) for (const v of m.users) w.uint32(42).string(v);
+  if (m.auth !== '') w.uint32(50).string(m.auth);
+  if (m.authHeaders !== emptyList) for (const v of m.authHeaders) w.uint32(58).string(v);
+  if (m.limit !== 0) w.uint32(64).uint32(m.limit);
+  if (m.isLimitPerMinute !== false) w.uint32(72).bool(m.isLimitPerMinute);
+  return w;
+}
+export function readRouteProtections(r, end) {
+  const m = createRouteProtections();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.routes = withElement(m.routes, r.string());
+        break;
+      }
+      case 2: {
+        m.isClosed = r.bool();
+        break;
+      }
+      case 3: {
+        m.allow = withElement(m.allow, r.string());
+        break;
+      }
+      case 4: {
+        m.denyPaths = withElement(m.denyPaths, r.string());
+        break;
+      }
+      case 5: {
+        m.users = withElement(m.users, r.string());
+        break;
+      }
+      case 6: {
+        m.auth = r.string();
+        break;
+      }
+      case 7: {
+        m.authHeaders = withElement(m.authHeaders, r.string());
+        break;
+      }
+      case 8: {
+        m.limit = r.uint32();
+        break;
+      }
+      case 9: {
+        m.isLimitPerMinute = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RouteProtections = messageType('shoal.v1.RouteProtections', createRouteProtections, writeRouteProtections, readRouteProtections);
+
+export function createConfirmedProtections(init) {
+  return { serials: emptyMap, ...init };
+}
+export function writeConfirmedProtections(m, w) {
+  if (m.serials !== emptyMap) for (const k of globalThis.Object.keys(m.serials)) {
+    w.uint32(10).fork().uint32(10).string(k);
+    writeUint64(w.uint32(16), m.serials[k]);
+    w.ldelim();
+  }
+  return w;
+}
+export function readConfirmedProtections(r, end) {
+  const m = createConfirmedProtections();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = 0;
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = readUint64(r);
+          else r.skipType(entryTag & 7);
+        }
+        m.serials = withEntry(m.serials, key, value);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ConfirmedProtections = messageType('shoal.v1.ConfirmedProtections', createConfirmedProtections, writeConfirmedProtections, readConfirmedProtections);
+
 export function createResolveImageRequest(init) {
   return { reference: '', ...init };
 }

@@ -5059,6 +5059,8 @@ export interface RouteStatus {
   readonly options: readonly string[];
   /** The fallback still serves it, and `error` says why. */
   readonly isWaiting: boolean;
+  /** The nodes that have not confirmed its newest protections, without their `problem`. */
+  readonly laggingNodes: readonly EdgeNodeStatus[];
 }
 export declare const RouteStatus: MessageType<RouteStatus>;
 export declare function createRouteStatus(init?: Partial<RouteStatus>): RouteStatus;

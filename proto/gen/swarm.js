@@ -14093,7 +14093,7 @@ export function readListRoutesResponse(r, end) {
 export const ListRoutesResponse = messageType('docker.swarmkit.v1.ListRoutesResponse', createListRoutesResponse, writeListRoutesResponse, readListRoutesResponse);
 
 export function createRouteStatus(init) {
-  return { host: '', path: '', port: 0, serviceId: '', serviceName: '', stack: '', readyBackends: 0, desiredBackends: 0, certificate: undefined, error: '', traffic: emptyList, options: emptyList, isWaiting: false, ...init };
+  return { host: '', path: '', port: 0, serviceId: '', serviceName: '', stack: '', readyBackends: 0, desiredBackends: 0, certificate: undefined, error: '', traffic: emptyList, options: emptyList, isWaiting: false, laggingNodes: emptyList, ...init };
 }
 export function writeRouteStatus(m, w) {
   if (m.host !== '') w.uint32(10).string(m.host);
@@ -14109,6 +14109,7 @@ export function writeRouteStatus(m, w) {
   if (m.traffic !== emptyList) for (const v of m.traffic) writeRouteTraffic(v, w.uint32(90).fork()).ldelim();
   if (m.options !== emptyList) for (const v of m.options) w.uint32(98).string(v);
   if (m.isWaiting !== false) w.uint32(104).bool(m.isWaiting);
+  if (m.laggingNodes !== emptyList) for (const v of m.laggingNodes) writeEdgeNodeStatus(v, w.uint32(114).fork()).ldelim();
   return w;
 }
 export function readRouteStatus(r, end) {
@@ -14166,6 +14167,10 @@ export function readRouteStatus(r, end) {
       }
       case 13: {
         m.isWaiting = r.bool();
+        break;
+      }
+      case 14: {
+        m.laggingNodes = withElement(m.laggingNodes, readEdgeNodeStatus(r, readEnd(r)));
         break;
       }
       default:

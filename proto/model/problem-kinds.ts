@@ -47,6 +47,8 @@ export const problemKinds = {
     'over 20% of the requests get no answer before their clients give up, or a task does not ' +
     "answer a node's probe",
   proxy: 'a node does not serve its routes',
+  'protection-lags':
+    'for 10 s, a node has not confirmed a [new or narrower protection](route-options.md#nodes-that-lag)',
   certificate:
     "a route's certificate cannot be ordered or read, or a tenth of its life is left; for one " +
     'from a secret, 14 days',

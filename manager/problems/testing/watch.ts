@@ -27,6 +27,7 @@ export function watch(t: TestContext, { store, clock }: { store: Store; clock: C
     statusOf: () => undefined,
     troubledServices: () => [],
     historyOf: () => [],
+    lags: () => [],
     silentNodes: () => [],
     recentOf: () => ({ periodMs: 0, totals: [] }),
   };

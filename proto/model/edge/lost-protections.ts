@@ -64,6 +64,10 @@ const openings: Readonly<Record<string, (before: string, after: string) => strin
   [settings.routeLimit.name]: () => [],
 };
 
+export function isProtectionLabel(name: string): boolean {
+  return Object.hasOwn(openings, name);
+}
+
 /** The caller checks that a route remains: without one, nothing is opened. */
 export function lostProtections(before: Labels, after: Labels): LostProtection[] {
   return Object.entries(openings).flatMap(([label, opened]) => {

@@ -35,6 +35,15 @@ function trafficJson(traffic: RouteTraffic) {
   };
 }
 
+function nodeJson({ nodeId, hostname, problem, isDown }: EdgeNodeStatus) {
+  return {
+    ID: nodeId,
+    Hostname: hostname,
+    ...ifSet('Problem', problem),
+    ...(isDown && { Down: true }),
+  };
+}
+
 function routeJson(route: RouteStatus) {
   return {
     /** `*:80` and `*:443` stand for the fallback, which gets all hosts without a route. */
@@ -53,6 +62,8 @@ function routeJson(route: RouteStatus) {
     // What keeps the route from working as asked.
     ...ifSet('Error', route.error),
     ...(route.isWaiting && { Waiting: true }),
+    // The nodes that have not confirmed its newest protections.
+    ...(route.laggingNodes.length > 0 && { LaggingNodes: route.laggingNodes.map(nodeJson) }),
     /** The requests of the last minute, by revision. */
     Traffic: route.traffic.map(trafficJson),
   };
@@ -62,11 +73,6 @@ export function routesJson(routes: readonly RouteStatus[], nodes: readonly EdgeN
   return {
     Routes: routes.map(routeJson),
     /** The nodes that should serve routes. */
-    Nodes: nodes.map(({ nodeId, hostname, problem, isDown }) => ({
-      ID: nodeId,
-      Hostname: hostname,
-      ...ifSet('Problem', problem),
-      ...(isDown && { Down: true }),
-    })),
+    Nodes: nodes.map(nodeJson),
   };
 }

@@ -4,12 +4,13 @@ import { visible } from '#lib/text/visible';
 import { isFallback } from '#proto/model/edge/fallback';
 import { routeLabel } from '#proto/model/edge/route';
 import type { ServiceJson } from '#services/api-types/cluster';
-import type { RouteJson, RoutesJson } from '#services/api-types/edge';
+import type { RouteJson } from '#services/api-types/edge';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import { ApiError, filtersParameter, hasStatus } from '#services/client/api';
+import { ApiError, hasStatus } from '#services/client/api';
 import { isWaiting, routeName } from '#services/service-spec/route-text';
 import type { DeployContext } from '../context.ts';
 import type { WaitFlags } from '../wait/wait.ts';
+import { awaitProtections, confirmedRoutes, hasProtections } from './protections.ts';
 
 export function routesText({ Labels }: ServiceSpecJson): string {
   return Labels?.[routeLabel] ?? '';
@@ -34,23 +35,29 @@ function notesOn(all: readonly RouteJson[], hasWaited: boolean, isNews: boolean)
   ];
 }
 
-/** Writes to standard error. The command has succeeded, so a refusal here does not fail it. */
+/**
+ * Waits for the protections first, and writes to standard error. The command has succeeded, so a
+ * refusal here does not fail it.
+ */
 export async function noteAddresses(
   context: DeployContext,
   services: readonly { readonly id: string; readonly spec: ServiceSpecJson }[],
-  { quiet, detach }: WaitFlags,
+  flags: WaitFlags,
   before: readonly ServiceJson[] = [],
 ): Promise<void> {
   const routed = services.filter(({ spec }) => routesText(spec) !== '');
-  if (routed.length === 0 || quiet === true) return;
+  if (routed.length === 0) return;
+  if (flags.quiet === true) {
+    const guarded = routed.filter(({ spec }) => hasProtections(spec)).map(({ id }) => id);
+    return awaitProtections(context, guarded, flags);
+  }
   const known = new Set(before.map(({ Spec }) => routesText(Spec)));
   const isNews = routed.some(({ spec }) => !known.has(routesText(spec)));
-  const ids = new Set(routed.map(({ id }) => id));
-  const filters = filtersParameter(routed.length === 1 ? [`service=${routed[0]?.id}`] : []);
+  const ids = routed.map(({ id }) => id);
   try {
-    const { Routes } = await context.client().get<RoutesJson>('/shoal/v1/routes', { filters });
-    const routes = Routes.filter(({ ServiceID }) => ids.has(ServiceID));
-    for (const note of notesOn(routes, detach !== true, isNews)) context.note(`${visible(note)}\n`);
+    const routes = await confirmedRoutes(context, ids, flags);
+    const notes = notesOn(routes, flags.detach !== true, isNews);
+    for (const note of notes) context.note(`${visible(note)}\n`);
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
     const { message } = error;

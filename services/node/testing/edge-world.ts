@@ -60,6 +60,7 @@ export class EdgeWorld {
     store: this.store,
     clock: this.clock,
     log: nullLogger,
+    lags: () => [],
     revisionOfTask: () => 1,
     agentOf: () =>
       this.#link.client(AgentService, {

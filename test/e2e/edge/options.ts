@@ -10,7 +10,7 @@ import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import { type Answer, type Ask, ask, echo, Load } from './client.ts';
 import { mounts, switchAddress } from './edge-lab.ts';
-import { allReady, at, deadlineMs, lab, shown } from './lab.ts';
+import { allReady, at, deadlineMs, lab, servedEverywhere, shown, withoutLeader } from './lab.ts';
 
 const [staff, login] = ['staff.internal', 'login.internal'];
 
@@ -157,6 +157,47 @@ async function asksOauth2Proxy(t: TestContext): Promise<void> {
   await allReady();
 }
 
+async function namesStoppedNode(t: TestContext): Promise<void> {
+  const host = 'lag.internal';
+  const statusOn = async (node: string): Promise<number> =>
+    (await ask(await at(node, host))).status;
+  const errors = 'route ls --filter service=lag --format [{{.Error}}]';
+  const onlyW1 = /\[w1 may still serve it without its newest protections/;
+  t.after(() => lab.docker('m1', 'service', 'rm', 'lag'));
+  await lab.createApp(
+    'lag',
+    `--route ${host}:8080 --route-deny-paths /x --constraint node.role==manager`,
+  );
+  await servedEverywhere(host);
+  await shown(errors, /\[\]/);
+  await lab.lab('stop', 'w1');
+  let started: Promise<unknown> | undefined;
+  const start = (): Promise<unknown> => (started ??= lab.lab('start', 'w1'));
+  try {
+    await lab.mustShoal('m1', 'service update --route-deny-paths /x/y lag');
+    assert.doesNotMatch(await lab.mustShoal('m1', errors), /protections/);
+    const update = await lab.shoal('m1', 'service', 'update', '--route-allow', '192.0.2.1', 'lag');
+    assert.equal(update.code, 0);
+    assert.match(update.stderr, /warning: lag\.internal: .*w1 may still serve it/);
+    await shown(errors, onlyW1);
+    assert.deepEqual([await statusOn('m2'), await statusOn('w1')], [403, 200]);
+    await shown('status', /node w1: may still serve routes/);
+    await withoutLeader(async (other) => {
+      await shown(errors, onlyW1, other);
+      await shown('status', /node w1: may still serve routes/, other);
+      await start();
+    });
+  } finally {
+    await start();
+  }
+  await shown(errors, /\[\]/);
+  assert.equal(await statusOn('w1'), 403);
+  await waitFor('the end of the problem', deadlineMs, async () => {
+    const { stdout } = await lab.shoal('m1', 'status');
+    return stdout !== '' && !stdout.includes('newest protections');
+  });
+}
+
 export function optionTests(): void {
   after(() => lab.docker('m1', 'service', 'rm', 'staff'));
 
@@ -173,5 +214,10 @@ export function optionTests(): void {
     'auth: oauth2-proxy → admits its session, also without shoald; once it stops, 503',
     { skip: skipWithoutClients, ...long },
     asksOauth2Proxy,
+  );
+  test(
+    'allow: a stopped node misses it → named until it has caught up, also by a new leader',
+    long,
+    namesStoppedNode,
   );
 }

@@ -1,6 +1,7 @@
 /** `shoal route move`: gives a route to another service without a failed request. */
 import type { RouteMoveJson } from '#services/api-types/edge';
 import { isUnknownPath } from '#services/client/api';
+import { awaitProtections } from '#services/deploy/routes/protections';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 
@@ -32,6 +33,7 @@ async function move(context: Context, route: string, to: string, flags: MoveFlag
     context.note(`${ServiceName} also got the labels ${CopiedLabels.join(', ')}\n`);
   }
   for (const warning of Warnings) context.note(`${ServiceName}: ${warning}\n`);
+  await awaitProtections(context, [ServiceName], {});
   context.note('If stack files define these services, change their labels before you deploy.\n');
 }
 

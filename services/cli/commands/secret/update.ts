@@ -7,10 +7,12 @@ import { unlessInvalid } from '#lib/errors';
 import { pemText, readBundle } from '#lib/tls/bundle';
 import { missingIssuerText } from '#proto/model/edge/secret-certificate';
 import { versionNumber } from '#proto/model/revision/data-version';
+import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 import type { DataJson, ServiceJson } from '#services/api-types/cluster';
 import { hasStatus, path } from '#services/client/api';
 import type { Client } from '#services/client/client';
+import { awaitProtections } from '#services/deploy/routes/protections';
 import {
   type DataReference,
   dataReferences,
@@ -106,6 +108,13 @@ function warnOfChain(
   if (bundle?.missingIssuer !== undefined) note(`warning: ${missingIssuerText(name)}\n`);
 }
 
+/** The ids of the services whose routes take their users from the secret. */
+function idsGuardedBy(services: readonly ServiceJson[], name: string): string[] {
+  return services
+    .filter(({ Spec }) => readStored(Spec.Labels, settings.routeUsers) === name)
+    .map(({ ID }) => ID);
+}
+
 /** Prints the name of the object and of each service that was updated. */
 export async function update(
   context: Context,
@@ -123,7 +132,10 @@ export async function update(
   const follows = (reference: DataReference): boolean =>
     reference.kind === kind && reference.name === spec.Name && reference.id !== newId;
   const all = await client.get<ServiceJson[]>('/services');
-  if (kind === 'secret') warnOfChain(context, all, spec.Name, data);
+  if (kind === 'secret') {
+    warnOfChain(context, all, spec.Name, data);
+    await awaitProtections(context, idsGuardedBy(all, spec.Name), flags);
+  }
   const users = all.filter(({ Spec }) => dataReferences(Spec).some(follows));
   for (const job of users.filter(runsOnUpdate)) {
     context.note(`${job.Spec.Name}: keeps the old version, because an update runs the job again\n`);

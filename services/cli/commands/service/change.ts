@@ -11,6 +11,7 @@ import { path } from '#services/client/api';
 import type { Client } from '#services/client/client';
 import { registryHeaders } from '#services/client/registry-auth';
 import { noteAddresses, routesText } from '#services/deploy/routes/addresses';
+import { awaitProtections, hasProtections } from '#services/deploy/routes/protections';
 import { warnOfNewerData } from '#services/deploy/service/newer-data';
 import { needsNoImageYet, pinImage } from '#services/deploy/service/pin-image';
 import { requirePolicy } from '#services/deploy/service/policy';
@@ -109,6 +110,7 @@ export async function rollback(context: Context, name: string, flags: WaitFlags)
   context.print(`${name}\n`);
   if (service.PreviousSpec) await warnOfNewerData(context, [service.PreviousSpec]);
   await waitFor(context, [{ id: service.ID, name, isRollback: true }], flags);
+  if (hasProtections(service.PreviousSpec)) await awaitProtections(context, [service.ID], flags);
 }
 
 async function update(context: Context, name: string, flags: ServiceFlags): Promise<void> {
@@ -129,8 +131,9 @@ async function update(context: Context, name: string, flags: ServiceFlags): Prom
   await sendService(context, service, body, query, headers);
   context.print(`${name}\n`);
   await waitFor(context, [{ ...targetOf(service, body), startsRun: flags.force === true }], flags);
-  if (routesText(body) === routesText(service.Spec)) return;
-  await noteAddresses(context, [{ id: service.ID, spec: body }], flags);
+  if (routesText(body) !== routesText(service.Spec)) {
+    await noteAddresses(context, [{ id: service.ID, spec: body }], flags);
+  } else if (hasProtections(body)) await awaitProtections(context, [service.ID], flags);
 }
 
 /** `update --with-registry-auth` without other changes. */

@@ -5,6 +5,7 @@ import type { ServiceJson } from '#services/api-types/cluster';
 import type { RollbackJson } from '#services/api-types/history';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { path } from '#services/client/api';
+import { awaitProtections } from '#services/deploy/routes/protections';
 import { warnOfNewerData } from '#services/deploy/service/newer-data';
 import { showWarnings } from '#services/deploy/service/send';
 import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
@@ -53,6 +54,7 @@ async function run(context: Context, name: string, flags: RollbackFlags): Promis
   if (dryRun) return;
   const isUnchanged = answer.Unchanged === true;
   await waitFor(context, [{ id: ID, name, isRollback: true, isUnchanged }], flags);
+  await awaitProtections(context, [ID], flags);
 }
 
 export function addRollbackCommand(service: ShoalCommand, context: Context): void {

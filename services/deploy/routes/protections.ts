@@ -1,0 +1,71 @@
+/** Waits until the nodes enforce the protections of routes, and names those that do not. */
+import { messageOf } from '#lib/errors';
+import { visible } from '#lib/text/visible';
+import { lagText } from '#proto/model/edge/lag-text';
+import { isProtectionLabel } from '#proto/model/edge/lost-protections';
+import type { RouteJson, RoutesJson } from '#services/api-types/edge';
+import type { ServiceSpecJson } from '#services/api-types/specs';
+import { ApiError, filtersParameter, hasStatus } from '#services/client/api';
+import { routeName } from '#services/service-spec/route-text';
+import type { DeployContext } from '../context.ts';
+import { isConnectionLoss } from '../wait/lost-daemon.ts';
+import type { WaitFlags } from '../wait/wait.ts';
+
+/** Enough for the reload of a proxy, or the restart of a daemon. */
+const waitMsMax = 10_000;
+/** Most nodes confirm at once, and a long list of routes is costly. */
+const poll = { firstMs: 100, capMs: 1_000 };
+
+export function hasProtections(spec: ServiceSpecJson | null | undefined): boolean {
+  return Object.keys(spec?.Labels ?? {}).some(isProtectionLabel);
+}
+
+/**
+ * Returns the routes of the services, given by id or name, once the nodes have confirmed their
+ * protections or the time is over. It does not wait for nodes that are down.
+ */
+export async function confirmedRoutes(
+  context: DeployContext,
+  services: readonly string[],
+  { detach, waitTimeout = waitMsMax }: WaitFlags,
+): Promise<RouteJson[]> {
+  const filters = filtersParameter(services.length === 1 ? [`service=${services[0]}`] : []);
+  const wanted = new Set(services);
+  const endMs = context.nowMs() + Math.min(waitTimeout, waitMsMax);
+  for (let pauseMs = poll.firstMs; ; pauseMs = Math.min(2 * pauseMs, poll.capMs)) {
+    const { Routes } = await context.client().get<RoutesJson>('/shoal/v1/routes', { filters });
+    const routes = Routes.filter((it) => wanted.has(it.ServiceID) || wanted.has(it.ServiceName));
+    const isPending = routes.some(({ LaggingNodes }) => LaggingNodes?.some(({ Down }) => !Down));
+    const leftMs = endMs - context.nowMs();
+    if (!isPending || detach === true || leftMs <= 0) return routes;
+    const interrupted = new AbortController();
+    const forget = context.onInterrupt(() => interrupted.abort());
+    await context.sleep(Math.min(pauseMs, leftMs), interrupted.signal).finally(forget);
+    if (interrupted.signal.aborted) return routes;
+  }
+}
+
+function lagWarning(routes: readonly RouteJson[]): string | undefined {
+  const [first, ...others] = routes.filter(({ LaggingNodes }) => LaggingNodes !== undefined);
+  if (first === undefined) return undefined;
+  const nodes = routes.flatMap(({ LaggingNodes = [] }) => LaggingNodes);
+  const names = [...new Set(nodes.map(({ Hostname }) => Hostname))];
+  const more = others.length > 0 ? ` and ${others.length} more` : '';
+  return `${routeName(first)}${more}: ${lagText(names.join(', '))}`;
+}
+
+/** The change is stored, so nothing here fails the command. */
+export async function awaitProtections(
+  context: DeployContext,
+  services: readonly string[],
+  flags: WaitFlags,
+): Promise<void> {
+  if (services.length === 0 || flags.detach === true) return;
+  const routes = confirmedRoutes(context, services, flags);
+  const warning = await routes.then(lagWarning, (error: unknown) => {
+    if (!(error instanceof ApiError || isConnectionLoss(error))) throw error;
+    if (hasStatus(error, 404, 501)) return undefined;
+    return `cannot check whether all nodes enforce the protections: ${messageOf(error)}`;
+  });
+  if (warning !== undefined) context.note(`warning: ${visible(warning)}\n`);
+}
