@@ -38,6 +38,7 @@ export const programs = {
   buildah: recommended('buildah', 'build images'),
   netavark: recommended('netavark', 'run buildah 1.35 or newer'),
   haproxy: recommended('haproxy', 'serve routes'),
+  igzip: recommended('isal', 'unpack images faster'),
   restic: recommended('restic', 'back up or restore volumes'),
   rsync: recommended('rsync', 'move volumes, or copy them for a backup'),
   wg: recommended('wireguard-tools', 'encrypt networks'),

@@ -11,6 +11,8 @@ export interface DaemonPaths {
   readonly state: string;
   readonly socket: string;
   readonly pidFile: string;
+  /** Links to programs, first in containerd's PATH. */
+  readonly programs: string;
   readonly logFile: string;
   /** In memory, for a start while `logFile` cannot be written. */
   readonly spareLogFile: string;
@@ -35,6 +37,7 @@ export function daemonPaths(dataRoot: string, execRoot: string): DaemonPaths {
     state: join(exec, 'state'),
     socket,
     pidFile: join(exec, 'containerd.pid'),
+    programs: join(exec, 'bin'),
     logFile: join(data, 'containerd.log'),
     spareLogFile: join(exec, 'containerd.log'),
   };

@@ -16,6 +16,7 @@ import type { Logger } from '#lib/log';
 import { poll } from '#lib/poll';
 import { DetachedProgram, startDetached } from '#lib/process/detached';
 import { programAt } from '#lib/process/programs';
+import type { Environment } from '#lib/process/start';
 import { isProgramReplaced } from '#lib/process-identity';
 import type { Random } from '#lib/random';
 import { Wakeup } from '#lib/signal';
@@ -25,6 +26,7 @@ import { Connection } from '../../containerd-client/connection.ts';
 import type { Shim } from '../shims/find-shims.ts';
 import { type DaemonPaths, daemonPaths, renderDaemonConfig } from './config.ts';
 import { answersGreeting } from './greeting.ts';
+import { withIgzip } from './igzip.ts';
 import { downgradeCondition, installedVersion, wouldEndContainers } from './installed.ts';
 
 /** containerd answers after 100 ms on an idle machine, later if it has to recover many shims. */
@@ -55,6 +57,7 @@ export interface PrivateContainerdDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly conditions?: Pick<NodeConditions, 'set'>;
+  readonly environment?: Environment;
   /** The shims of all namespaces. */
   findShims?(): Promise<readonly Pick<Shim, 'version'>[]>;
   /** Awaited before each start. Must not reject. */
@@ -226,6 +229,8 @@ export class PrivateContainerd {
 
   async #launch(log: FileHandle): Promise<number> {
     const { binary } = this.#options;
+    const { environment } = this.#deps;
+    const env = environment && (await withIgzip(environment, this.paths.programs));
     const onExit = (): void => {
       this.#hasChild = false;
       this.#wakeup.signal();
@@ -233,6 +238,7 @@ export class PrivateContainerd {
     try {
       const args = ['--config', this.paths.configFile];
       const pid = await startDetached(programAt('containerd', binary), args, {
+        env,
         log: log.fd,
         onExit,
       });
