@@ -24,6 +24,7 @@ import type { ImageContent } from '../images/content/types.ts';
 import type { ImageStore } from '../images/image-store.ts';
 import { ContainerdImages } from '../images/images.ts';
 import { LayerFiles } from '../images/layer-files.ts';
+import { LayerSyncs } from '../images/layer-syncs.ts';
 import { NodeLogins } from '../images/registry-client/node-logins.ts';
 import { nodePlatform, type Platform } from '../images/registry-client/platform.ts';
 import { RegistryQueries } from '../images/registry-client/queries.ts';
@@ -177,13 +178,15 @@ export class ContainerdRuntime implements Runtime {
     const views = new ImageViews({ snapshotter, mountFolder: mountFolderIn(execRoot) }, deps);
     const users = new ImageUsers(views);
     const layerFiles = new LayerFiles({ ...deps, onRepaired: () => users.forget() });
+    const layerSyncs = new LayerSyncs({ ...deps, layerFiles }, signal);
     const images = new ContainerdImages(
       { platform, snapshotter, registries },
-      { ...deps, ...registryAccess, views, layerFiles },
+      { ...deps, ...registryAccess, views, layerFiles, layerSyncs },
     );
-    const imageDeps = { ...deps, store: images.store, views, layerFiles };
+    const { store, layerChecks } = images;
+    const imageDeps = { ...deps, store, views, layerFiles, layerSyncs, layerChecks };
     this.images = images;
-    this.imageStore = images.store;
+    this.imageStore = store;
     this.content = new ContainerdContent(imageDeps);
     this.adoptImage = (...call) => adoptImage(imageDeps, ...call);
     this.imageTransfers = createImageTransfers(registries, { ...imageDeps, fetch });

@@ -9,7 +9,9 @@ import { abortable, ignoreRejection } from '#lib/signal';
 import { copyOut } from './copy-out.ts';
 import { ImageStore } from './image-store.ts';
 import { importArchive } from './import.ts';
+import { LayerChecks } from './layer-checks.ts';
 import type { LayerFiles } from './layer-files.ts';
+import type { LayerSyncs } from './layer-syncs.ts';
 import type { LeaseDeps } from './lease.ts';
 import { pullImage } from './pull.ts';
 import type { RegistryAuth } from './registry-client/credentials.ts';
@@ -47,6 +49,7 @@ export interface ContainerdImagesDeps extends LeaseDeps {
   readonly logins: Pick<NodeLogins, 'attempt'>;
   readonly views: ImageViews;
   readonly layerFiles: LayerFiles;
+  readonly layerSyncs: LayerSyncs;
 }
 
 interface PullRequest {
@@ -65,6 +68,7 @@ interface SharedPull {
 
 export class ContainerdImages implements Images {
   readonly store: ImageStore;
+  readonly layerChecks: LayerChecks;
   readonly #options: ContainerdImagesOptions;
   readonly #deps: ContainerdImagesDeps;
   readonly #pulls = new Map<string, SharedPull>();
@@ -74,6 +78,7 @@ export class ContainerdImages implements Images {
     this.#options = options;
     this.#deps = deps;
     this.store = new ImageStore(options, deps);
+    this.layerChecks = new LayerChecks({ ...deps, ...options, store: this.store });
   }
 
   find(reference: string): Promise<ImageInfo | undefined> {
@@ -133,6 +138,7 @@ export class ContainerdImages implements Images {
   ): Promise<boolean> {
     const image = await this.store.require(reference);
     const { chainId } = await this.store.details(image.targetDigest);
+    await abortable(ignoreRejection(this.layerChecks.ensure(chainId)), signal);
     const copy = (root: string): Promise<boolean> => copyOut(root, path, target, signal);
     return (await this.#deps.views.withRoot(chainId, copy)) ?? false;
   }
@@ -182,9 +188,10 @@ export class ContainerdImages implements Images {
       options.from?.source ?? openRepository(reference, auth, this.#options.registries, access);
     const current = options.isRefresh && (await this.#findCurrent(reference, repository, signal));
     if (current) return current;
+    const syncsLater = options.stack !== undefined || options.from !== undefined;
     await pullImage(
       { ...this.#deps, ...this.#options, store: this.store, transfers: this.#transfers },
-      { reference, repository, origin, platform, signal, onProgress },
+      { reference, repository, origin, platform, syncsLater, signal, onProgress },
     );
     const info = await this.store.find(name);
     if (info !== undefined) return info;

@@ -18,6 +18,8 @@ import type { Mount } from '#proto/gen/containerd/types';
 
 /** Marks a snapshot whose files were synced, and has their size. Version 0.2.0 did not set it. */
 export const syncedBytesLabel = 'shoal/synced-bytes';
+/** Marks a snapshot that was committed before its sync. Versions up to 0.4.0 did not set it. */
+export const lateSyncLabel = 'shoal/late-sync';
 
 export interface LayerFilesDeps {
   readonly logger: Logger;
@@ -45,13 +47,14 @@ export class LayerFiles {
     this.#deps = deps;
   }
 
-  /** Makes the files durable, and returns the labels for their snapshot. Errors: unavailable. */
-  async sync(directory: string, signal?: AbortSignal): Promise<Record<string, string>> {
-    const [bytes] = await Promise.all([
-      treeBytes(directory),
-      syncFileSystem(directory, 'the files of the image', signal),
-    ]);
-    return { [syncedBytesLabel]: String(bytes) };
+  /** Makes the files of layers durable, and returns their sizes. Errors: unavailable. */
+  async sync(directories: readonly string[], signal?: AbortSignal): Promise<readonly number[]> {
+    // Unlike the directory of a layer, this one is never removed.
+    const root = dirname(dirname(must(directories[0], 'there is a layer to sync')));
+    await syncFileSystem(root, 'the files of the image', signal);
+    const sizes: number[] = [];
+    for (const directory of directories) sizes.push(await treeBytes(directory));
+    return sizes;
   }
 
   /** Makes the directories of a container's new snapshot durable. */

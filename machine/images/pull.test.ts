@@ -9,6 +9,7 @@ import { WriteAction, type WriteContentRequest } from '#proto/gen/containerd/con
 import { instantClock } from '../runtime/testing/defaults.ts';
 import { never } from '../runtime/testing/runtime-suite.ts';
 import { syncedBytesLabel } from './layer-files.ts';
+import { LayerSyncs, type LayerSyncsDeps } from './layer-syncs.ts';
 import { type PullDeps, pullImage } from './pull.ts';
 import { mediaTypes } from './registry-client/manifest.ts';
 import { nodePlatform, parsePlatform } from './registry-client/platform.ts';
@@ -86,6 +87,7 @@ test('pull: an index → recorded as the index; for another platform → as its 
     },
     platform: nodePlatform('x64'),
     snapshotter: 'overlayfs',
+    layerSyncs: new LayerSyncs({} as LayerSyncsDeps, never),
     transfers: new KeyedMutex(),
   } as unknown as PullDeps;
   const blobs = new Map<string, Buffer>();
@@ -146,6 +148,7 @@ test('pull: two images share a layer → downloaded once', async () => {
     store: { put: async (name: string) => names.push(name) },
     platform: nodePlatform('x64'),
     snapshotter: 'overlayfs',
+    layerSyncs: new LayerSyncs({} as LayerSyncsDeps, never),
     transfers: new KeyedMutex(),
   } as unknown as PullDeps;
   const layer = Buffer.from('a large layer');

@@ -53,6 +53,8 @@ export interface PullInput {
   readonly origin?: ImageOrigin;
   /** Undefined for the platform of this node. */
   readonly platform: Platform | undefined;
+  /** Whether the pull may end before the unpacked files are synced. */
+  readonly syncsLater?: boolean;
   readonly signal: AbortSignal;
   readonly onProgress: (progress: PullProgress) => void;
 }
@@ -156,7 +158,7 @@ class Pull {
 
   /** Downloads and unpacks the layers concurrently. The first failure ends both. */
   async #pullLayers(image: UnpackInput): Promise<void> {
-    const { signal } = this.#input;
+    const { signal, syncsLater = false } = this.#input;
     const stored = new Map<string, Promise<void>>();
     const waiting = [...new Map(image.layers.map((layer) => [layer.digest, layer])).values()];
     const lanes: Promise<void>[] = Array.from({ length: downloadsMax }, () => Promise.resolve());
@@ -171,7 +173,14 @@ class Pull {
     const onLayer = (layer: BlobDescriptor): void =>
       this.#input.onProgress({ id: shortId(layer.digest), status: 'Pull complete' });
     const whenStored = async (layer: BlobDescriptor): Promise<void> => stored.get(layer.digest);
-    const input = { ...image, whenStored, onLayer, checksFiles: this.#checksFiles, signal };
+    const input = {
+      ...image,
+      whenStored,
+      onLayer,
+      checksFiles: this.#checksFiles,
+      syncsLater,
+      signal,
+    };
     await Promise.all([unpackLayers(this.#clients, this.#deps, input), ...stored.values()]);
   }
 

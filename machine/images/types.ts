@@ -98,7 +98,7 @@ export interface PullOptions {
   readonly isRefresh?: boolean;
   /**
    * For a service: its stack, or ''. It decides whether a credential helper may be asked. Only the
-   * pulls of services pause after a rate limit.
+   * pulls of services pause after a rate limit. They and copies do not wait for the sync of layers.
    */
   readonly stack?: string;
   /** Replaces the registry. `isImported` says that no registry is known to have the image. */

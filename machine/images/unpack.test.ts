@@ -4,6 +4,7 @@ import { ShoalError } from '#lib/errors';
 import { seededRandom } from '#lib/random';
 import type { CallOptions } from '#lib/rpc/types';
 import { abortable, deferred } from '#lib/signal';
+import { LayerSyncs, type LayerSyncsDeps } from './layer-syncs.ts';
 import type { LeasedClients } from './lease.ts';
 import { type UnpackDeps, unpackLayers } from './unpack.ts';
 
@@ -29,9 +30,10 @@ test('unpack: a layer that takes hours → no deadline, but ends when the caller
   const digest = `sha256:${'1'.repeat(64)}`;
   const layer = { mediaType: '', digest, size: 1, annotations: {}, platform: undefined };
   const giveUp = new AbortController();
+  const layerSyncs = new LayerSyncs({} as LayerSyncsDeps, giveUp.signal);
   const unpacking = unpackLayers(
     clients,
-    { random: seededRandom(1), snapshotter: 'overlayfs' } as UnpackDeps,
+    { random: seededRandom(1), snapshotter: 'overlayfs', layerSyncs } as UnpackDeps,
     { layers: [layer], diffIds: [digest], configDigest: digest, signal: giveUp.signal },
   );
   assert.equal((await asked.promise).deadlineMs, undefined);

@@ -1,17 +1,16 @@
 /**
  * Unpacks layers into snapshots. Each layer is applied on top of the previous one and committed
- * under its chain id, so layers that images share are unpacked only once. Its files are on the disk
- * before it is committed.
+ * under its chain id, so layers that images share are unpacked only once. The files of all layers
+ * are synced together at the end.
  */
 
 import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import type { Random } from '#lib/random';
-import { createInfo } from '#proto/gen/containerd/snapshots';
 import { createDescriptor } from '#proto/gen/containerd/types';
-import { createFieldMask } from '#proto/gen/google';
 import { callOptions } from '../containerd-client/connection.ts';
 import { ContentStore } from './content-store.ts';
-import { type LayerFiles, syncedBytesLabel, topDirectory } from './layer-files.ts';
+import { type LayerFiles, lateSyncLabel, syncedBytesLabel, topDirectory } from './layer-files.ts';
+import type { LayerSyncs } from './layer-syncs.ts';
 import { chainIds, configLabels } from './layers.ts';
 import type { LeasedClients } from './lease.ts';
 import type { BlobDescriptor } from './registry-client/manifest.ts';
@@ -20,6 +19,7 @@ export interface UnpackDeps {
   readonly random: Random;
   readonly snapshotter: string;
   readonly layerFiles: LayerFiles;
+  readonly layerSyncs: LayerSyncs;
 }
 
 export interface UnpackInput {
@@ -30,8 +30,10 @@ export interface UnpackInput {
   readonly whenStored?: (layer: BlobDescriptor) => Promise<void>;
   /** Called for each layer that had to be unpacked. */
   readonly onLayer?: (layer: BlobDescriptor) => void;
-  /** Whether to measure the files of layers that were synced. The others are always checked. */
+  /** Whether to measure the files of layers that were synced. */
   readonly checksFiles?: boolean;
+  /** Whether to return before the files are synced. */
+  readonly syncsLater?: boolean;
   /** Aborts the unpacking. */
   readonly signal?: AbortSignal;
 }
@@ -56,15 +58,21 @@ class Unpacker {
 
   /** Makes sure that the layer is unpacked and whole. Returns whether its files are new. */
   async provide(step: Step): Promise<boolean> {
+    const isRepaired = await this.#deps.layerSyncs.turns.run(step.chainId, () => this.#check(step));
+    if (isRepaired !== undefined) return isRepaired;
+    await this.#create(step);
+    return true;
+  }
+
+  /** Returns whether the layer had to be repaired, or undefined if it does not exist. */
+  async #check(step: Step): Promise<boolean | undefined> {
+    const { layerFiles, layerSyncs } = this.#deps;
     const labels = await this.#hold(step.chainId);
-    if (labels === undefined) {
-      await this.#create(step);
-      return true;
-    }
+    if (labels === undefined) return undefined;
+    if (layerSyncs.has(step.chainId)) return false;
     const syncedBytes = labels[syncedBytesLabel];
     if (syncedBytes !== undefined && this.#input.checksFiles !== true) return false;
     const directory = await this.#directoryOf(step.chainId);
-    const { layerFiles } = this.#deps;
     if (syncedBytes !== undefined && (await layerFiles.hasSize(directory, syncedBytes))) {
       return false;
     }
@@ -85,12 +93,15 @@ class Unpacker {
   }
 
   async #create(step: Step): Promise<void> {
-    const { snapshotter, layerFiles } = this.#deps;
+    const { snapshotter, layerSyncs } = this.#deps;
     const { key, directory } = await this.#extract(step);
     try {
-      const labels = await layerFiles.sync(directory, this.#input.signal);
+      const labels = { [lateSyncLabel]: 'true' };
       const request = { snapshotter, name: step.chainId, key, labels, parent: '' };
-      await this.#clients.snapshots.commit(request, callOptions);
+      await layerSyncs.turns.run(step.chainId, async () => {
+        await this.#clients.snapshots.commit(request, callOptions);
+        layerSyncs.add(step.chainId, directory);
+      });
     } catch (error) {
       await this.#remove(key);
       // Another pull has committed the same layer meanwhile.
@@ -100,16 +111,14 @@ class Unpacker {
 
   /** A snapshot with containers or other layers on it cannot be removed, so only its files change. */
   async #repair(step: Step, directory: string): Promise<boolean> {
-    const { snapshotter, layerFiles } = this.#deps;
+    const { layerFiles, layerSyncs } = this.#deps;
     const { signal } = this.#input;
     const fresh = await this.#extract(step);
     try {
       const layer = { digest: step.layer.digest, directory };
       const wasDamaged = await layerFiles.repair(layer, fresh.directory, signal);
-      const labels = await layerFiles.sync(directory, signal);
-      const info = createInfo({ name: step.chainId, labels });
-      const updateMask = createFieldMask({ paths: [`labels.${syncedBytesLabel}`] });
-      await this.#clients.snapshots.update({ snapshotter, info, updateMask }, callOptions);
+      const [bytes = 0] = await layerFiles.sync([directory], signal);
+      await layerSyncs.label(step.chainId, bytes);
       return wasDamaged;
     } finally {
       await this.#remove(fresh.key);
@@ -186,10 +195,16 @@ export async function unpackLayers(
   const unpacker = new Unpacker(clients, deps, input);
   const chain = chainIds(diffIds);
   let parent = '';
-  for (const [index, layer] of layers.entries()) {
-    const step = { layer, parent, chainId: chain[index] ?? '', diffId: diffIds[index] ?? '' };
-    if (await unpacker.provide(step)) input.onLayer?.(layer);
-    parent = step.chainId;
+  try {
+    for (const [index, layer] of layers.entries()) {
+      const step = { layer, parent, chainId: chain[index] ?? '', diffId: diffIds[index] ?? '' };
+      if (await unpacker.provide(step)) input.onLayer?.(layer);
+      parent = step.chainId;
+    }
+    if (input.syncsLater !== true) await deps.layerSyncs.flush(input.signal);
+  } finally {
+    // Also after a failure: the next attempt uses the layers that are done.
+    deps.layerSyncs.flushLater();
   }
   if (parent === '') return;
   await new ContentStore(clients).addLabels(configDigest, configLabels(deps.snapshotter, parent));

@@ -12,6 +12,8 @@ import type { ContainersDeps, ContainersOptions } from './deps.ts';
 import { nameLabel, nameLabels, renderExtension, startedLabel } from './record.ts';
 import { RecordStore } from './record-store.ts';
 
+const layerChecks = { ensure: async () => {}, ensureBelow: async () => {} };
+
 /** A container that has a record with these labels but no snapshot. */
 function recordWithoutSnapshot(labels: Record<string, string>): {
   creator: Creator;
@@ -35,7 +37,7 @@ function recordWithoutSnapshot(labels: Record<string, string>): {
     find: async () => ({ targetDigest: 'sha256:t' }),
     details: async () => ({ chainId: 'sha256:chain' }),
   };
-  const deps = { connection, store } as unknown as ContainersDeps;
+  const deps = { connection, store, layerChecks } as unknown as ContainersDeps;
   const options = { snapshotter: 'overlayfs' } as ContainersOptions;
   return { creator: new Creator(options, deps, new RecordStore(deps.connection)), prepared };
 }
@@ -56,6 +58,7 @@ test('memory limit on a kernel without the controller → created, with a warnin
   };
   const deps = {
     connection,
+    layerChecks,
     store: {
       find: async () => ({}),
       details: async () => ({ config: { ...plainImage, platform: nodePlatform('x64') } }),

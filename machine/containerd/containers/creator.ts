@@ -85,7 +85,10 @@ export class Creator {
     if (hasImages) await this.#deps.imageMounts.create(images);
     const root = await this.#prepareUnpacked(request.id, image);
     // The container of a task does not outlive a power cut, so it need not wait for the disk.
-    if (request.isRestartable) await this.#deps.layerFiles.syncNew(root);
+    if (request.isRestartable) {
+      await this.#deps.layerSyncs.flush();
+      await this.#deps.layerFiles.syncNew(root);
+    }
     return root;
   }
 
@@ -93,6 +96,7 @@ export class Creator {
    * Returns the mounts of an existing container. Creates its snapshot if a crash prevented that.
    */
   async mounts(id: string): Promise<readonly Mount[]> {
+    await this.#deps.layerChecks.ensureBelow(id);
     try {
       return await this.#mountsOf(id);
     } catch (error) {
@@ -116,7 +120,11 @@ export class Creator {
       const message = `image ${request.image} has changed while its signature was checked`;
       throw new ShoalError('aborted', `container ${request.name}: ${message}: try again`);
     }
-    if (info !== undefined) return this.#deps.store.details(info.targetDigest);
+    if (info !== undefined) {
+      const image = await this.#deps.store.details(info.targetDigest);
+      await this.#deps.layerChecks.ensure(image.chainId);
+      return image;
+    }
     throw new ShoalError(
       'not_found',
       `container ${request.name}: image ${request.image} is not on this node: pull it first`,

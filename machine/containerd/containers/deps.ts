@@ -3,7 +3,9 @@
 import type { Logger } from '#lib/log';
 import type { LogOrigin } from '#proto/model/logging/log-origin';
 import type { ImageStore } from '../../images/image-store.ts';
+import type { LayerChecks } from '../../images/layer-checks.ts';
 import type { LayerFiles } from '../../images/layer-files.ts';
+import type { LayerSyncs } from '../../images/layer-syncs.ts';
 import type { LeaseDeps } from '../../images/lease.ts';
 import type { ImageViews } from '../../images/view.ts';
 import type { LogForwarders } from '../../logs/drivers/forwarders.ts';
@@ -33,6 +35,8 @@ export interface ContainersDeps extends LeaseDeps {
   readonly imageMounts: ImageMounts;
   readonly views: ImageViews;
   readonly layerFiles: LayerFiles;
+  readonly layerSyncs: LayerSyncs;
+  readonly layerChecks: LayerChecks;
   readonly logs: LogCollector;
   readonly removedLogs: RemovedLogs;
   readonly forwarders: Pick<LogForwarders, 'requireSocket' | 'follow' | 'finish'>;

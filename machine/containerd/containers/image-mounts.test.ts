@@ -31,6 +31,7 @@ function setUp(root: string): { readonly images: ImageMounts; readonly calls: st
       find: async (name: string) => (name === 'models' ? { targetDigest: 't' } : undefined),
       details: async () => ({ chainId: 'chain' }),
     },
+    layerChecks: { ensure: async () => {} },
     views: {
       pointOf: (key: string) => `/run/${key}`,
       withRoot: async (_: string, read: (path: string) => Promise<unknown>) => read(root),

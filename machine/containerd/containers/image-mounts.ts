@@ -10,6 +10,7 @@ import type { Mount } from '#proto/gen/containerd/types';
 import { type Connection, callOptions } from '../../containerd-client/connection.ts';
 import type { ImageStore } from '../../images/image-store.ts';
 import { resolveInside } from '../../images/inside.ts';
+import type { LayerChecks } from '../../images/layer-checks.ts';
 import type { ImageViews } from '../../images/view.ts';
 import type { ContainerRequest, MountRequest } from '../../runtime/types.ts';
 import type { ImageMount } from './record.ts';
@@ -18,6 +19,7 @@ export interface ImageMountsDeps {
   readonly connection: Connection;
   readonly store: Pick<ImageStore, 'find' | 'details'>;
   readonly views: ImageViews;
+  readonly layerChecks: Pick<LayerChecks, 'ensure'>;
 }
 
 export class ImageMounts {
@@ -45,6 +47,7 @@ export class ImageMounts {
         continue;
       }
       const chainId = await this.#chainOf(mount.source);
+      await this.#deps.layerChecks.ensure(chainId);
       const key = `${id}-image-${images.length}`;
       const point = this.#deps.views.pointOf(key);
       images.push({ key, chainId, point });
@@ -104,6 +107,7 @@ export class ImageMounts {
   async whileMounted<T>(images: readonly ImageMount[], work: () => Promise<T>): Promise<T> {
     const [image, ...others] = images;
     if (image === undefined) return work();
+    await this.#deps.layerChecks.ensure(image.chainId);
     const mounts = await this.#view(image);
     return this.#deps.views.whileMounted(mounts, image.point, () =>
       this.whileMounted(others, work),

@@ -77,6 +77,16 @@ async function imagesOfWorker(): Promise<void> {
   assert.equal(await markOf('w1', task?.Spec.ContainerSpec.Image ?? ''), 'loaded');
 }
 
+async function imageOfTask(): Promise<void> {
+  const image = await publish('unsynced');
+  const service = ['-d', '--name', 'unsynced', '--constraint', 'node.role==worker'];
+  await m1('service', 'create', ...service, image, 'sleep', '1000');
+  const [task] = await lab.awaitRunning('m1', 'unsynced', 1);
+  await cutPower('w1');
+  await m1('service', 'rm', 'unsynced');
+  assert.equal(await markOf('w1', task?.Spec.ContainerSpec.Image ?? ''), 'unsynced');
+}
+
 async function copiedFiles(): Promise<void> {
   await m1('run', '-d', ...keeper, 'running', '-v', 'kept:/kept', 'busybox', 'sleep', '1000');
   const archive = await writeLabFile('restore.tar', await markLayer('restored'));
@@ -108,6 +118,7 @@ async function cutDuringBuild(): Promise<void> {
 export function powerCuts(): void {
   test('import, commit, build, load, tag, network, volume, create → all whole', imagesOfManager);
   test('a copy from another node and a pull → whole', imagesOfWorker);
+  test('a task has just pulled its image → whole at the next use', imageOfTask);
   test('a restore, and docker cp into a running container and its volume → whole', copiedFiles);
   test('during a build → the unsynced cache is dropped', cutDuringBuild);
 }

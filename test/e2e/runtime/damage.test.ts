@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import {
   existsSync,
+  mkdirSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -14,6 +15,7 @@ import { after, before, describe, it } from 'node:test';
 import { must } from '#lib/assert';
 import type { ContainerdRuntime } from '#machine/containerd/containerd';
 import { Connection } from '#machine/containerd-client/connection';
+import { lateSyncLabel, syncedBytesLabel } from '#machine/images/layer-files';
 import { chainIds } from '#machine/images/layers';
 import { withLease } from '#machine/images/lease';
 import { ownId, requestOf } from '#machine/runtime/testing/runtime-suite';
@@ -41,17 +43,16 @@ function unpacked(file: string): string {
   return must(paths.find(existsSync), file);
 }
 
-/** Version 0.2.0 set no label on its layers. */
-async function removeLabelsOfLayers(): Promise<void> {
+/** Version 0.2.0 set neither label. */
+async function removeLabelsOfLayers(labels = [syncedBytesLabel, lateSyncLabel]): Promise<void> {
   const { config } = must(await runtime.images.find(image), image);
   const ctr = ['-a', runtime.daemon?.paths.socket ?? '', '-n', 'shoal', 'snapshots', 'label'];
   for (const key of chainIds(config.diffIds)) {
-    await mustRun('ctr', [...ctr, key, 'shoal/synced-bytes=']);
+    await mustRun('ctr', [...ctr, key, ...labels.map((label) => `${label}=`)]);
   }
 }
 
-async function runs(name: string): Promise<void> {
-  const id = ownId('damage');
+async function runs(name: string, id = ownId('damage')): Promise<void> {
   await runtime.containers.create(requestOf(id, name, ['grep', '-q', 'root', '/etc/passwd']));
   try {
     await runtime.containers.start(id);
@@ -72,6 +73,56 @@ function flipBit(path: string): void {
   writeFileSync(path, content);
 }
 
+/** Leaves what a power cut before the sync of the layers would. */
+async function loseUnsynced(): Promise<void> {
+  await removeLabelsOfLayers([syncedBytesLabel]);
+  truncateSync(unpacked('etc/passwd'));
+  await restart();
+}
+
+function unsyncedLayers(): void {
+  it('unsynced files are lost → repaired before new containers use them', async () => {
+    await loseUnsynced();
+    await Promise.all([runs(image), runs(pulled, ownId('second'))]);
+  });
+
+  it('unsynced files are lost → repaired before an existing container starts', async () => {
+    const id = ownId('existing');
+    await runtime.containers.create(requestOf(id, image, ['grep', '-q', 'root', '/etc/passwd']));
+    await loseUnsynced();
+    await runtime.containers.start(id);
+    assert.equal((await runtime.containers.wait(id, never)).code, 0);
+    await runtime.containers.remove(id);
+  });
+
+  it('unsynced files are lost → repaired before they fill a volume', async () => {
+    await loseUnsynced();
+    const target = join(fixture.folder, 'volume');
+    mkdirSync(target);
+    await runtime.images.copyOut(image, '/etc', target, never);
+    assert.match(readFileSync(join(target, 'passwd'), 'utf8'), /root/);
+  });
+
+  it('unsynced layers without their archives → refused, but those of 0.2.0 run', async () => {
+    for (const { blobs = [] } of await runtime.images.list()) {
+      rmSync(blobPath(blobs[1]?.digest ?? ''));
+    }
+    await removeLabelsOfLayers([syncedBytesLabel]);
+    await restart();
+    await assert.rejects(runs(image), { code: 'data_loss', message: /pull or load it again$/ });
+    await removeLabelsOfLayers();
+    await runs(image);
+    await loadAgain();
+    await pullAgain();
+  });
+
+  it('files of 0.2.0 are lost → repaired before a container uses them', async () => {
+    await removeLabelsOfLayers();
+    await loseUnsynced();
+    await runs(image);
+  });
+}
+
 const reason = skipReason();
 describe('damaged images', reason === undefined ? {} : { skip: reason }, () => {
   before(async () => {
@@ -86,6 +137,8 @@ describe('damaged images', reason === undefined ? {} : { skip: reason }, () => {
     await registry?.close();
     await fixture?.close();
   });
+
+  unsyncedLayers();
 
   it('a layer of 0.2.0 with other bytes → repaired; a container on it runs on', async () => {
     const id = ownId('survivor');
