@@ -486,7 +486,6 @@ export class Agent {
       bootId: bootIdOf(this.#deps.readKernelFile),
       cgroupVersion,
       edge: this.edge.support,
-      lacksCosign: this.#deps.machine.imageGate.lacksCosign,
       tlsInfo: this.#deps.tlsInfo?.(),
     };
   }

@@ -34,7 +34,7 @@ export interface MachineCoreOptions extends NetworksOptions {
 export interface MachineCoreDeps
   extends Omit<NetworksDeps, 'presence' | 'defaults'>,
     DefaultsDeps,
-    Pick<ImageGateDeps, 'verifier' | 'hasCosign'>,
+    Pick<ImageGateDeps, 'verifier'>,
     Pick<MountParts, 'refuseDockerUsers'>,
     Partial<Pick<PluginVolumesDeps, 'pluginHost' | 'pluginSource'>>,
     VolumeTools {

@@ -21,7 +21,6 @@ import {
 } from './core.ts';
 import { nodePlatform } from './images/registry-client/platform.ts';
 import { LocalRegistry } from './images/registry-server/local-registry.ts';
-import { hasCosign, systemCosign } from './images/signatures/cosign.ts';
 import { SignatureVerifier } from './images/signatures/verifier.ts';
 import { openPlugins } from './plugins/host/open.ts';
 import type { Plugins } from './plugins/plugins.ts';
@@ -67,14 +66,12 @@ export async function openMachine(options: MachineOptions, deps: MachineDeps): P
     host: runtime.pluginHost,
     usageOf: (driver) => core.pluginVolumes?.usageOf(driver) ?? { volumes: [], mounted: [] },
   });
-  const cosign = systemCosign(`${execRoot}/cosign`, deps);
-  const verifier = new SignatureVerifier({ ...deps, registries: runtime.registries, cosign });
+  const verifier = new SignatureVerifier({ ...deps, registries: runtime.registries });
   const core: MachineCore = await openMachineCore(options, {
     ...deps,
     runtime,
     treeCopier,
     verifier,
-    hasCosign: () => hasCosign(deps.environment),
     volumeHost,
     pluginHost,
     pluginSource: plugins,

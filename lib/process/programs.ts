@@ -49,7 +49,6 @@ export const programs = {
   bzip2: optional('bzip2', 'unpack archives'),
   xz: optional('xz-utils', 'unpack archives'),
   zstd: optional('zstd', 'unpack archives'),
-  cosign: optional('cosign', 'verify signed images'),
   // Also stands for the other credential helpers, which the node's settings name.
   'docker-credential-ecr-login': optional('amazon-ecr-credential-helper', 'log in to Amazon ECR'),
   'dpkg-statoverride': optional('dpkg', "protect volumes from a purge of Docker's package"),

@@ -95,7 +95,7 @@ function aboutResults(view: ReadTx): Problem[] {
 function aboutSignatures(view: ReadTx): Problem[] {
   const rules = rulesIn(view);
   if (rules.size === 0) return [];
-  const install = hint('Install cosign 3 in the PATH of its shoald');
+  const install = hint('Upgrade that node: versions after 0.4.0 need no cosign');
   const ofServices = view.service.all().flatMap((service) => {
     const image = coveredImagesOf(rules, service.spec?.task).find((one) => !isAdmitted(view, one));
     if (image === undefined) return [];

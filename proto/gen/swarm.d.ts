@@ -390,7 +390,7 @@ export declare const HealthCheckResponseServingStatus: {
 };
 export type HealthCheckResponseServingStatus = (typeof HealthCheckResponseServingStatus)[keyof typeof HealthCheckResponseServingStatus];
 
-/** A digest whose signature cosign has verified. It counts as long as its key is in the rule. */
+/** A digest whose signature has been verified. It counts as long as its key is in the rule. */
 export interface AdmittedImage {
   /** In the form of `repositoryKey`. */
   readonly repository: string;
@@ -1518,7 +1518,7 @@ export interface NodeDescription {
   readonly oneOffTasks: boolean;
   /** Empty for Docker Engines and for nodes before version 0.4.0, which ignore `shoal.runtime`. */
   readonly runtimes: readonly NodeRuntime[];
-  /** Whether cosign is missing, which verifies signed images. */
+  /** Whether cosign is missing. Only 0.4.0 needs it to verify signed images. */
   readonly lacksCosign: boolean;
   /** The IPv4 networks (CIDR) of the machine's addresses, routes and name servers, apart from those of the swarm. See `hostNetworksMax`. */
   readonly hostNetworks: readonly string[];

@@ -69,7 +69,7 @@ export const adviceKinds = {
   'address-clash': 'a machine uses other [addresses of the swarm](networks.md#addresses)',
   'result-unknown': 'a job has ended, but its runtime has lost the exit code',
   'not-signed': "a rule for signatures covers a service's image, which has no verified one",
-  'no-cosign': 'the swarm requires signatures, and a manager lacks cosign',
+  'no-cosign': 'the swarm requires signatures, and a manager of 0.4.0 lacks cosign',
 } as const;
 
 export type ProblemKind = keyof typeof problemKinds | ConditionType;

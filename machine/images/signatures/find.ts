@@ -12,15 +12,11 @@ import {
   parseManifest,
 } from '../registry-client/manifest.ts';
 import type { FetchedManifest, TaggedSource } from '../registry-client/registry.ts';
-
-export type Signature =
-  /** cosign 3: a Sigstore bundle that refers to the image. */
-  | { readonly kind: 'bundle'; readonly bytes: Uint8Array }
-  /** cosign 1 and 2: a layer under the tag `sha256-HEX.sig`. */
-  | { readonly kind: 'payload'; readonly bytes: Uint8Array; readonly signature: string };
+import type { Signature } from './signature.ts';
 
 /** Other bundles are attestations, such as a scanner's report. They do not approve the image. */
 export const signatureType = 'https://sigstore.dev/cosign/sign/v1';
+const statementType = 'application/vnd.in-toto+json';
 const bundleType = 'application/vnd.dev.sigstore.bundle';
 const signatureAnnotation = 'dev.cosignproject.cosign/signature';
 /** Of each list in a registry. An image has a few platforms, signatures and attestations. */
@@ -36,14 +32,22 @@ function partsOf(manifest: FetchedManifest | undefined): readonly BlobDescriptor
   return (document.kind === 'index' ? document.manifests : document.layers).slice(-entriesMax);
 }
 
-function isBundleFor(bytes: Uint8Array, digest: string): boolean {
-  const { payload } = asObject(parseJson(bytes, 'a signature').dsseEnvelope);
-  if (payload === undefined) return false;
-  const statement = parseJson(Buffer.from(asText(payload), 'base64'), 'a signature');
+/** Reads a Sigstore bundle, the format of cosign 3. Undefined if it does not approve the digest. */
+export function signatureInBundle(bundle: Uint8Array, digest: string): Signature | undefined {
+  const envelope = asObject(parseJson(bundle, 'a signature').dsseEnvelope);
+  if (envelope.payloadType !== statementType) return undefined;
+  const payload = Buffer.from(asText(envelope.payload), 'base64');
+  const statement = parseJson(payload, 'a signature');
+  if (statement.predicateType !== signatureType) return undefined;
   const subjects = asList(statement.subject).map((one) => asObject(asObject(one).digest).sha256);
-  return statement.predicateType === signatureType && subjects.includes(digest.split(':')[1]);
+  if (!subjects.includes(digest.split(':')[1])) return undefined;
+  // A DSSE envelope signs this header with its payload. In a bundle it has exactly one signature.
+  const header = `DSSEv1 ${statementType.length} ${statementType} ${payload.length} `;
+  const signature = asText(asObject(asList(envelope.signatures)[0]).sig);
+  return { bytes: Buffer.concat([Buffer.from(header), payload]), signature };
 }
 
+/** For a layer under the tag `sha256-HEX.sig`, the format of cosign 1 and 2. */
 function isPayloadFor(bytes: Uint8Array, digest: string): boolean {
   const { image } = asObject(parseJson(bytes, 'a signature').critical);
   return asObject(image)['docker-manifest-digest'] === digest;
@@ -70,14 +74,14 @@ export async function* signaturesOf(
     if (layer?.mediaType.startsWith(bundleType) !== true) continue;
     const type = referrer.annotations['dev.sigstore.bundle.predicateType'] ?? signatureType;
     if (type !== signatureType || layer.size > signatureBytesMax) continue;
-    const bytes = await source.document(layer.digest, signal);
-    if (isBundleFor(bytes, digest)) yield { kind: 'bundle', bytes };
+    const signature = signatureInBundle(await source.document(layer.digest, signal), digest);
+    if (signature !== undefined) yield signature;
   }
   for (const layer of await list(source.manifest(`${tag}.sig`, signal))) {
     const signature = layer.annotations[signatureAnnotation];
     if (signature === undefined) continue;
     const bytes = await source.document(layer.digest, signal);
-    if (isPayloadFor(bytes, digest)) yield { kind: 'payload', bytes, signature };
+    if (isPayloadFor(bytes, digest)) yield { bytes, signature };
   }
   if (failures.length > 0) throw failures[0];
 }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { generateKeyPairSync, sign } from 'node:crypto';
 import { test } from 'node:test';
 import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { ShoalError } from '#lib/errors';
@@ -13,6 +14,9 @@ import { SignatureVerifier, verifyDeadlineMs } from './verifier.ts';
 
 const name = 'r.test/shop/web:1';
 const id = `sha256:${'1'.repeat(64)}`;
+const payloadType = 'application/vnd.in-toto+json';
+const own = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+const rule = `r.test/shop=${own.publicKey.export({ format: 'der', type: 'spki' }).toString('base64')}`;
 
 /** A node, and a registry with an index of one platform under the tag. */
 class World {
@@ -24,7 +28,7 @@ class World {
   /** As after `docker pull --platform`. */
   readonly image = { name, configDigest: id, targetDigest: this.platform.digest } as ImageInfo;
   isSilent = false;
-  cosigns = 0;
+  bundleReads = 0;
 
   #put(json: object, tag = ''): { digest: string; size: number } {
     const bytes = Buffer.from(JSON.stringify(json));
@@ -34,9 +38,12 @@ class World {
   }
 
   /** Attaches a bundle to the index, for the referrers API. */
-  sign(key: string, predicateType = signatureType, subject = this.index.digest): void {
+  sign(predicateType = signatureType, subject = this.index.digest): void {
     const statement = { predicateType, subject: [{ digest: { sha256: subject.slice(7) } }] };
-    const bundle = this.#put({ key, dsseEnvelope: { payload: btoa(JSON.stringify(statement)) } });
+    const text = JSON.stringify(statement);
+    const signed = Buffer.from(`DSSEv1 28 ${payloadType} ${text.length} ${text}`);
+    const signatures = [{ sig: sign('sha256', signed, own.privateKey).toString('base64') }];
+    const bundle = this.#put({ dsseEnvelope: { payloadType, payload: btoa(text), signatures } });
     const layers = [{ ...bundle, mediaType: 'application/vnd.dev.sigstore.bundle.v0.3+json' }];
     const manifests = [this.#put({ config: bundle, layers })];
     this.#put({ manifests }, `referrers/${this.index.digest}`);
@@ -53,15 +60,14 @@ class World {
     const source: Partial<TaggedSource> = {
       manifest: this.#read,
       referrers: (digest) => this.#read(`referrers/${digest}`),
-      document: async (digest) => (await this.#read(digest)).bytes,
+      document: async (digest) => {
+        this.bundleReads++;
+        return (await this.#read(digest)).bytes;
+      },
     };
     const verifier = new SignatureVerifier({
       clock: this.clock,
       registries: { withRepository: (_a, _b, _c, _d, read) => read(source as TaggedSource) },
-      cosign: async ({ signature, key }) => {
-        this.cosigns++;
-        return JSON.parse(signature.bytes.toString()).key === key;
-      },
     });
     const images = { list: async () => [this.image] };
     const gate = await ImageGate.open('/data', {
@@ -75,31 +81,31 @@ class World {
   }
 }
 
-test('gate: many tasks with a platform of a signed index → admitted by one cosign', async () => {
+test('gate: many tasks with a platform of a signed index → verified once', async () => {
   const world = new World();
-  world.sign('a');
-  const gate = await world.boot('r.test/shop=a');
+  world.sign();
+  const gate = await world.boot(rule);
   const all = await Promise.all([name, name, id].map((one) => gate.admit(one, world.image)));
   assert.deepEqual(all, Array(3).fill({ admittedId: id }));
-  assert.equal(world.cosigns, 1);
+  assert.equal(world.bundleReads, 1);
   const other = { ...world.image, configDigest: 'sha256:2', targetDigest: 'sha256:3' };
   await assert.rejects(gate.admit(`${name}@${world.index.digest}`, other), /is not the signed/);
 });
 
 test('gate: an attestation, or the signature of another digest → not signed', async () => {
   const world = new World();
-  const gate = await world.boot('r.test/shop=a');
-  world.sign('a', 'https://spdx.dev/Document');
+  const gate = await world.boot(rule);
+  world.sign('https://spdx.dev/Document');
   await assert.rejects(gate.admit(name, world.image), /it is not signed/);
-  world.sign('a', signatureType, world.platform.digest);
+  world.sign(signatureType, world.platform.digest);
   await assert.rejects(gate.admit(name, world.image), /it is not signed/);
   assert.deepEqual(await gate.admit('r.test/blog', world.image), {});
 });
 
 test('gate: reboot without a registry → admitted digests run until their key goes', async () => {
   const world = new World();
-  world.sign('a');
-  await (await world.boot('r.test/shop=b,r.test/shop=a')).admit(name, world.image);
+  world.sign();
+  await (await world.boot(`r.test/shop=b,${rule}`)).admit(name, world.image);
   world.isSilent = true;
   const gate = await world.boot();
   assert.deepEqual(await gate.admit(name, world.image), { admittedId: id });
@@ -112,11 +118,11 @@ test('gate: reboot without a registry → admitted digests run until their key g
 
 test('gate: a damaged file → closed until the rules come; after a leave → open', async () => {
   const world = new World();
-  await world.boot('r.test/shop=a');
+  await world.boot(rule);
   await world.disk.overwrite('/data/signatures.json', '{"rul', 0o600);
   const gate = await world.boot();
   await assert.rejects(gate.admit('nginx', world.image), /are damaged/);
-  await gate.setRules('r.test/shop=a');
+  await gate.setRules(rule);
   assert.deepEqual(await gate.admit('nginx', world.image), {});
   await gate.leave();
   assert.deepEqual(await (await world.boot()).admit(name, world.image), {});

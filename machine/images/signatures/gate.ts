@@ -34,7 +34,6 @@ export interface ImageGateDeps {
   readonly images: Pick<Images, 'list'>;
   /** Without it, only the leader admits images. */
   readonly verifier?: Verifier<Login> | undefined;
-  hasCosign?(): boolean;
 }
 
 export interface Access {
@@ -88,10 +87,6 @@ export class ImageGate {
       gate.#rules = undefined;
     }
     return gate;
-  }
-
-  get lacksCosign(): boolean {
-    return this.#deps.hasCosign?.() === false;
   }
 
   /** Takes the value of the cluster's label. It holds at once; the promise never rejects. */

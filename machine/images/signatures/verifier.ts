@@ -1,7 +1,6 @@
 /** Finds out whether one of a rule's keys has signed an image in a registry, or else why not. */
 import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
-import { Limiter } from '#lib/limiter';
 import { abortable, withEither } from '#lib/signal';
 import { printable } from '#lib/text/printable';
 import type { AdmittedImage } from '#proto/gen/swarm';
@@ -9,16 +8,14 @@ import type { Covered, Verifier, VerifyOptions } from '#proto/model/images/signa
 import { decodeCredentials, type RegistryAuth } from '../registry-client/credentials.ts';
 import type { RegistryQueries } from '../registry-client/queries.ts';
 import type { TaggedSource } from '../registry-client/registry.ts';
-import type { Cosign } from './cosign.ts';
 import { imageIdsOf, signaturesOf } from './find.ts';
+import { isSignedBy } from './signature.ts';
 
 /** A text is encoded as in the spec of a service. */
 export type Login = RegistryAuth | string | undefined;
 
 /** Less than a manager waits for the leader's answer. */
 export const verifyDeadlineMs = 15_000;
-/** Each cosign takes about 70 MB of memory. */
-const cosignsMax = 2;
 /** A refusal may quote the registry. */
 const reasonLengthMax = 400;
 const loginAdvice = 'log in, and then use --with-registry-auth or pull the image again';
@@ -26,7 +23,6 @@ const loginAdvice = 'log in, and then use --with-registry-auth or pull the image
 export interface VerifierDeps {
   readonly clock: Clock;
   readonly registries: Pick<RegistryQueries, 'withRepository'>;
-  readonly cosign: Cosign;
 }
 
 export function refusal({ name, prefix }: Covered, reason: string): string {
@@ -37,7 +33,8 @@ function whyUnsigned(image: Covered, digest: string, earlier: readonly AdmittedI
   const { repository, tag } = image;
   // Without these flags, cosign would publish the image's name in Sigstore's log.
   const flags = '--key KEY --use-signing-config=false --tlog-upload=false';
-  const advice = `sign it with "cosign sign ${flags} ${repository}@${digest}"`;
+  const older = 'before cosign 2.6, omit --use-signing-config';
+  const advice = `sign it with "cosign sign ${flags} ${repository}@${digest}" (${older})`;
   if (tag === undefined) return `it is not signed; ${advice}`;
   const before = earlier.findLast(
     (one) => one.repository === repository && one.tag === tag && one.digest !== digest,
@@ -58,7 +55,6 @@ function whyUnknown(error: unknown): string {
 
 export class SignatureVerifier implements Verifier<Login> {
   readonly #deps: VerifierDeps;
-  readonly #cosigns = new Limiter(cosignsMax);
 
   constructor(deps: VerifierDeps) {
     this.#deps = deps;
@@ -98,18 +94,12 @@ export class SignatureVerifier implements Verifier<Login> {
     if (root === undefined) return 'its registry does not have this image; push it and sign it';
     const { digest } = root;
     let isSigned = false;
-    // A signature that cosign cannot read must not hide a good one.
-    const failures: unknown[] = [];
     for await (const signature of signaturesOf(source, digest, signal)) {
       isSigned = true;
-      for (const key of keys) {
-        const check = (): Promise<boolean> => this.#deps.cosign({ signature, digest, key }, signal);
-        const isValid = await this.#cosigns.run(check, signal).catch((e) => void failures.push(e));
-        if (!isValid) continue;
-        return { repository, digest, key, tag, imageIds: await imageIdsOf(source, root, signal) };
-      }
+      const key = keys.find((one) => isSignedBy(signature, one));
+      if (key === undefined) continue;
+      return { repository, digest, key, tag, imageIds: await imageIdsOf(source, root, signal) };
     }
-    if (failures.length > 0) throw failures[0];
     return isSigned
       ? 'it is signed with another key; sign it with a key of that prefix'
       : whyUnsigned(image, digest, earlier);

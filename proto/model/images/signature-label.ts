@@ -8,7 +8,7 @@ export type SignatureRules = ReadonlyMap<string, readonly string[]>;
 
 /** Each node gets all of them in its session. */
 const entriesMax = 64;
-/** cosign runs once for each key and signature. A rotation needs two. */
+/** Each key is tried on each signature. A rotation needs two. */
 const keysPerPrefixMax = 8;
 
 const hubHost = /^(?:(?:index\.|registry-1\.|registry\.)?docker\.io|registry\.hub\.docker\.com)$/;

@@ -1,6 +1,6 @@
 /** Signed images, with real cosign and the lab's registry. cosign runs only inside the lab. */
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
@@ -18,12 +18,6 @@ const prefix = '10.77.0.254:5000/signed';
 const lockedPrefix = '10.77.0.254:5001/signed';
 const web = `${prefix}/web:1`;
 const folder = join(lab.directory, 'signing');
-const link = join(folder, 'cosign');
-
-/** Call before the lab starts. The tests install and remove cosign in that directory. */
-export function withCosignOnPath(): void {
-  lab.environment.PATH = `${folder}:${process.env.PATH}`;
-}
 
 function cosign(...args: readonly string[]): Promise<string> {
   const env = ['env', 'COSIGN_PASSWORD=', `HOME=${folder}`];
@@ -132,33 +126,24 @@ function changes(): void {
     },
   );
 
-  test(
-    'no cosign, then no registry → new digests are refused; an admitted one moves',
-    long,
-    async () => {
-      rmSync(link);
-      if ((await lab.exec('m1', 'which', 'cosign')).code !== 0) {
-        await refused(update(`${prefix}/other:1`), /cosign is not installed on node m1/);
-      }
-      await lab.registry('down');
-      await refused(update(`${prefix}/other:1`), /its registry is away/);
-      // The image that a manager has loaded under this tag has another digest than the signed one.
-      await lab.mustDocker('m1', 'tag', 'whoami:1', web);
-      const before = await taskIds();
-      await lab.mustDocker('m1', 'service', 'update', '-d', '--image', web, 'web');
-      assert.deepEqual(await taskIds(), before);
-      const move = ['--constraint-rm=node.hostname==w1', '--constraint-add=node.hostname==m1'];
-      await lab.mustShoal('m1', 'service update --update-monitor=1ms', ...move, 'web');
-      assert.match(await lab.mustDocker('m1', 'ps'), /web\.1\./);
-    },
-  );
+  test('no registry → new digests are refused; an admitted one moves', long, async () => {
+    await lab.registry('down');
+    await refused(update(`${prefix}/other:1`), /its registry is away/);
+    // The image that a manager has loaded under this tag has another digest than the signed one.
+    await lab.mustDocker('m1', 'tag', 'whoami:1', web);
+    const before = await taskIds();
+    await lab.mustDocker('m1', 'service', 'update', '-d', '--image', web, 'web');
+    assert.deepEqual(await taskIds(), before);
+    const move = ['--constraint-rm=node.hostname==w1', '--constraint-add=node.hostname==m1'];
+    await lab.mustShoal('m1', 'service update --update-monitor=1ms', ...move, 'web');
+    assert.match(await lab.mustDocker('m1', 'ps'), /web\.1\./);
+  });
 }
 
 export function signedImages(): void {
   describe('with cosign', { skip }, () => {
     before(async () => {
       mkdirSync(folder, { recursive: true });
-      symlinkSync(join(installed, 'bin/cosign'), link);
       await lab.registry('up');
       await Promise.all([
         ...['own', 'other'].map((key) =>

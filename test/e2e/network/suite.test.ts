@@ -13,7 +13,7 @@ import { secrets } from '../cluster/secrets.ts';
 import { stack } from '../cluster/stack.ts';
 import { stackRollback } from '../cluster/stack-rollback.ts';
 import { imagesOfNodes } from '../images/node-images.ts';
-import { signedImages, withCosignOnPath } from '../images/signed.ts';
+import { signedImages } from '../images/signed.ts';
 import { runOptions } from '../runtime/run-options.ts';
 import { registryFlags } from '../support/lab.ts';
 import { lab } from '../support/small-lab.ts';
@@ -30,7 +30,6 @@ import { networkVerify } from './verify.ts';
 describe('one manager and two workers', () => {
   before(async () => {
     lab.environment.SHOALD_ARGS = registryFlags;
-    withCosignOnPath();
     await lab.up('--managers', '1', '--workers', '2');
     await lab.loadImages(['m1', 'w1', 'w2']);
   });
