@@ -4,10 +4,10 @@
  */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { access, rm, stat } from 'node:fs/promises';
+import { access, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { systemDisk } from '#lib/disk/system-disk';
-import { hasCode, ShoalError } from '#lib/errors';
+import { hasCode, ShoalError, unlessMissing } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/collector';
 import { type Clients, callOptions } from '../containerd-client/connection.ts';
 
@@ -56,6 +56,20 @@ export class BlobFiles {
   async pathOf(digest: string): Promise<string | undefined> {
     const root = await this.root();
     return root && join(root, 'blobs', ...digest.split(':'));
+  }
+
+  /** The file of an unfinished transfer; undefined unless exactly one has this `ref`. */
+  async transferPath(ref: string): Promise<string | undefined> {
+    const root = await this.root();
+    if (root === undefined) return undefined;
+    const paths: string[] = [];
+    for (const name of await readdir(join(root, 'ingest'))) {
+      const directory = join(root, 'ingest', name);
+      // It has the form NAMESPACE/NUMBER/REF.
+      const found = await unlessMissing(readFile(join(directory, 'ref'), 'utf8'));
+      if (found?.endsWith(`/${ref}`)) paths.push(join(directory, 'data'));
+    }
+    return paths.length === 1 ? paths[0] : undefined;
   }
 
   /** Makes the names of new blobs durable. Before version 2, containerd syncs only the content. */

@@ -1,5 +1,7 @@
 /** Reads and writes blobs in containerd's content store. Interrupted writes can be resumed. */
 
+import { constants } from 'node:fs';
+import { open as openFile } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/collector';
@@ -21,6 +23,8 @@ import type { BlobPart } from './registry-client/registry.ts';
 const writeBytesMax = 256 * 1024;
 /** Enough to keep containerd busy. */
 const unansweredMax = 4;
+/** For a smaller blob, the second call to containerd costs more than its file saves. */
+const directBytesMin = 1024 * 1024;
 
 export interface BlobWrite {
   /** Names the transfer, to resume it. A transfer can have only one writer at a time. */
@@ -32,6 +36,11 @@ export interface BlobWrite {
   readonly labels: Readonly<Record<string, string>>;
   /** Whether an existing blob of this size counts as whole, without reading it. */
   readonly trustsSize?: boolean;
+  /**
+   * Whether the data may go straight into containerd's file, which is far cheaper than gRPC. The
+   * source must allow a second opening, because gRPC takes over if the file fails.
+   */
+  readonly isDirect?: boolean;
 }
 
 export type OpenSource = (offset: number) => Promise<BlobPart>;
@@ -78,6 +87,12 @@ class WriteCall {
     return value;
   }
 
+  /** Resolves when containerd has closed the transfer's file and accepts another writer. */
+  async release(): Promise<void> {
+    this.#call.end();
+    await this.#responses.next();
+  }
+
   async end(): Promise<void> {
     // A write that is resumed continues after this data. The caller has the first error already.
     await Promise.allSettled([this.#flush()]);
@@ -105,6 +120,35 @@ async function* regroup(body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Ar
     }
   }
   if (size > 0) yield buffer.subarray(0, size);
+}
+
+interface Piece {
+  readonly offset: number;
+  readonly data: Uint8Array;
+}
+
+/** The rest of a blob, or all of it if the source cannot resume. Checks its size. */
+async function* piecesOf(
+  { size, digest }: BlobWrite,
+  resumeAt: number,
+  open: OpenSource,
+  onProgress: (bytes: number) => void,
+): AsyncGenerator<Piece> {
+  if (size > 0 && resumeAt === size) return;
+  const source = await open(resumeAt);
+  let offset = source.offset;
+  for await (const data of regroup(source.body)) {
+    if (size > 0 && offset + data.length > size) {
+      throw new ShoalError('failed_precondition', `more than ${size} bytes arrived`);
+    }
+    yield { offset, data };
+    countSpentBuffer(data);
+    offset += data.length;
+    onProgress(offset);
+  }
+  if (size > 0 && offset !== size) {
+    throw new ShoalError('unavailable', `blob ${digest}: ${offset} of ${size} bytes arrived`);
+  }
 }
 
 async function* dataOf(
@@ -191,10 +235,21 @@ export class ContentStore {
     signal: AbortSignal,
     onProgress: (bytes: number) => void,
   ): Promise<boolean> {
-    const call = new WriteCall(this.#clients, write, signal);
+    let call = new WriteCall(this.#clients, write, signal);
     try {
-      const status = await call.send({ action: WriteAction.STAT });
-      const end = await this.#transfer(call, write, status.offset, open, onProgress);
+      let { offset: end } = await call.send({ action: WriteAction.STAT });
+      if (write.isDirect === true && write.size - end >= directBytesMin) {
+        await call.release();
+        await this.#append(write.ref, end, piecesOf(write, end, open, onProgress));
+        // To containerd this is a resumed transfer, so it hashes all that the file has.
+        call = new WriteCall(this.#clients, write, signal);
+        end = (await call.send({ action: WriteAction.STAT })).offset;
+      }
+      // A write at offset 0 makes containerd drop the data of an earlier attempt.
+      for await (const { offset, data } of piecesOf(write, end, open, onProgress)) {
+        await call.post({ action: WriteAction.WRITE, offset, data });
+        end = offset + data.length;
+      }
       const { labels } = write;
       await call.send({ action: WriteAction.COMMIT, total: end, offset: end, labels });
       await this.files.sync();
@@ -213,33 +268,27 @@ export class ContentStore {
     }
   }
 
-  async #transfer(
-    call: WriteCall,
-    write: BlobWrite,
-    resumeAt: number,
-    open: OpenSource,
-    onProgress: (bytes: number) => void,
-  ): Promise<number> {
-    if (write.size > 0 && resumeAt === write.size) return resumeAt;
-    const source = await open(resumeAt);
-    let offset = source.offset;
-    // A write at offset 0 makes containerd drop the data of an earlier attempt.
-    for await (const data of regroup(source.body)) {
-      if (write.size > 0 && offset + data.length > write.size) {
-        throw new ShoalError('failed_precondition', `more than ${write.size} bytes arrived`);
+  /**
+   * Appends to the file of a transfer that has `size` bytes. It stops at an error of the file:
+   * containerd may be allowed to write it, and otherwise reports the reason.
+   */
+  async #append(ref: string, size: number, pieces: AsyncIterable<Piece>): Promise<void> {
+    try {
+      const path = await this.files.transferPath(ref);
+      if (path === undefined) return;
+      const file = await openFile(path, constants.O_WRONLY | constants.O_APPEND);
+      try {
+        if ((await file.stat()).size !== size) return;
+        for await (const { offset, data } of pieces) {
+          if (offset === 0 && size > 0) await file.truncate();
+          await file.appendFile(data);
+        }
+      } finally {
+        await file.close();
       }
-      await call.post({ action: WriteAction.WRITE, offset, data });
-      countSpentBuffer(data);
-      offset += data.length;
-      onProgress(offset);
+    } catch (error) {
+      if (!(error instanceof Error && 'syscall' in error)) throw error;
     }
-    if (write.size > 0 && offset !== write.size) {
-      throw new ShoalError(
-        'unavailable',
-        `blob ${write.digest}: ${offset} of ${write.size} bytes arrived`,
-      );
-    }
-    return offset;
   }
 
   /** Deletes a damaged transfer, so that it is not resumed. */

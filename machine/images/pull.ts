@@ -235,8 +235,9 @@ class Pull {
   ): Promise<boolean> {
     const { repository, signal } = this.#input;
     const { digest, size } = blob;
+    const trustsSize = !this.#checksFiles;
     return this.#content.write(
-      { ref: `shoal-${digest}`, size, digest, labels: {}, trustsSize: !this.#checksFiles },
+      { ref: `shoal-${digest}`, size, digest, labels: {}, trustsSize, isDirect: true },
       (offset) => repository.blob(digest, offset, signal),
       signal,
       (current) => onProgress({ id, status: 'Downloading', current, total: size }),

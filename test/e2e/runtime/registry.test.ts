@@ -8,6 +8,7 @@ import { gzipSync } from 'node:zlib';
 import type { ContainerdRuntime } from '#machine/containerd/containerd';
 import { ownId, requestOf, withCode } from '#machine/runtime/testing/runtime-suite';
 import { busyboxArchive, tarOf } from './busybox-archive.ts';
+import { directWrites } from './direct-writes.ts';
 import {
   type Faults,
   type FaultyRegistry,
@@ -129,6 +130,8 @@ describe('images of a registry', reason === undefined ? {} : { skip: reason }, (
     await runtime.containers.create(requestOf('r2', `${host}/x:1`, ['true']));
     await runtime.containers.remove('r2');
   });
+
+  directWrites(() => runtime.daemon?.paths.socket ?? '');
 
   it('pull: each request is rate limited once → pulled', async () => {
     await removeAll();
