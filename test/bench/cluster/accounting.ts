@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseStartTicks } from '#lib/process-identity';
+import type { MemoryField } from '../processes/process-usage.ts';
 
 const cgroupRoot = '/sys/fs/cgroup';
 const nsPerMs = 1e6;
@@ -46,7 +47,7 @@ export function ageMs(pid: number): number {
 }
 
 /** `VmRSS` is the resident memory, `VmHWM` its peak. */
-function statusBytes(pids: readonly number[], field: 'VmRSS' | 'VmHWM'): number {
+function statusBytes(pids: readonly number[], field: MemoryField | 'VmHWM'): number {
   const pattern = new RegExp(`^${field}:\\s+(\\d+) kB$`, 'm');
   const kibs = pids.map((pid) => pattern.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]);
   return kibs.reduce((sum, kib) => sum + Number(kib ?? 0), 0) * bytesPerKib;
@@ -62,8 +63,8 @@ function daemonPids(daemonPid: number): number[] {
 }
 
 /** Resident memory of the daemon and its containerd. */
-export function daemonBytes(daemonPid: number): number {
-  return statusBytes(daemonPids(daemonPid), 'VmRSS');
+export function daemonBytes(daemonPid: number, field: MemoryField = 'VmRSS'): number {
+  return statusBytes(daemonPids(daemonPid), field);
 }
 
 /** Returns a function that tells by how much `daemonBytes` has grown since now, at its peak. */

@@ -3,6 +3,7 @@
  * hosts powered off and links cut.
  */
 import type { Socket } from 'node:net';
+import type { MemoryField } from '../processes/process-usage.ts';
 
 /** What the clusters of all orchestrators have in common. */
 export interface Hosts {
@@ -31,7 +32,7 @@ export interface Hosts {
   /** CPU time of the host's daemon, containerd and shims so far, without containers. */
   systemCpuMs(host: string): number;
   /** Resident memory of the host's daemon and its containerd. */
-  memoryBytes(host: string): Promise<number>;
+  memoryBytes(host: string, field?: MemoryField): Promise<number>;
 }
 
 /** A swarm: each host has the Docker API on a socket, and the images of `images.ts`. */

@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mustRun } from '../../e2e/support/command.ts';
 import type { Build } from '../../measure/options.ts';
+import type { MemoryField } from '../processes/process-usage.ts';
 import { cpuMsOf, daemonBytes, labCpuFolder } from './accounting.ts';
 import type { Hosts } from './cluster.ts';
 import { Connector } from './connector.ts';
@@ -87,8 +88,8 @@ export abstract class LabHosts implements Hosts {
     return cpuMsOf(join(this.#cpuFolder, host, 'system'));
   }
 
-  async memoryBytes(host: string): Promise<number> {
-    return daemonBytes(await this.pid(host));
+  async memoryBytes(host: string, field?: MemoryField): Promise<number> {
+    return daemonBytes(await this.pid(host), field);
   }
 
   exec(host: string, command: readonly string[]): Promise<string> {

@@ -73,33 +73,50 @@ function slowestRate(before: Progress, after: Progress): number {
   return Math.min(...rates);
 }
 
+/** The manager's memory and its private part, in MB. */
+async function memoryOf({ cluster, leader }: Setting, id: string): Promise<Record<string, number>> {
+  return {
+    [id]: (await cluster.memoryBytes(leader)) / 1e6,
+    [`${id}Private`]: (await cluster.memoryBytes(leader, 'RssAnon')) / 1e6,
+  };
+}
+
 /** Waits for one phase. Returns the most memory that the manager used in it. */
-async function peakMb({ cluster, leader, quick }: Setting): Promise<number> {
-  let peak = 0;
+async function peakOf(setting: Setting, id: string): Promise<Record<string, number>> {
+  const peaks: Record<string, number> = {};
   for (let sample = 0; sample < samples; sample++) {
-    await pause(quick ? sampleMsQuick : sampleMs);
-    peak = Math.max(peak, await cluster.memoryBytes(leader));
+    await pause(setting.quick ? sampleMsQuick : sampleMs);
+    for (const [key, size] of Object.entries(await memoryOf(setting, id))) {
+      peaks[key] = Math.max(peaks[key] ?? 0, size);
+    }
   }
-  return peak / 1e6;
+  return peaks;
 }
 
 async function follow(setting: Setting, follower: Follower): Promise<Record<string, number>> {
-  const { cluster, leader } = setting;
+  const { cluster } = setting;
   const first = await follower.catchUp();
   const began = performance.now();
   const usedBefore = systemMs(cluster);
-  const followMemory = await peakMb(setting);
+  const followMemory = await peakOf(setting, 'followMemory');
   const followCpu = (systemMs(cluster) - usedBefore) / secondsSince(began);
   const ended = performance.now();
   const followRate = slowestRate(first, await follower.catchUp());
   const followDelay = secondsSince(ended);
   if (!(followRate >= rateMin)) throw new Error(`a task wrote only ${followRate} lines a second`);
   follower.client.stdout.pause();
-  const stalledMemory = await peakMb(setting);
+  const stalledMemory = await peakOf(setting, 'stalledMemory');
   follower.client.stdout.resume();
   await follower.catchUp();
-  const resumedMemory = (await cluster.memoryBytes(leader)) / 1e6;
-  return { followRate, followDelay, followCpu, followMemory, stalledMemory, resumedMemory };
+  const resumedMemory = await memoryOf(setting, 'resumedMemory');
+  return {
+    followRate,
+    followDelay,
+    followCpu,
+    ...followMemory,
+    ...stalledMemory,
+    ...resumedMemory,
+  };
 }
 
 export const followedLogs: Measurement = {
@@ -111,10 +128,10 @@ export const followedLogs: Measurement = {
     const nodes = new Set((await wantedTasks(client, service.name)).map(({ NodeID }) => NodeID));
     if (nodes.size < hostsOf(cluster).length)
       throw new Error(`only ${nodes.size} nodes have tasks`);
-    const unfollowedMemory = (await cluster.memoryBytes(leader)) / 1e6;
+    const unfollowedMemory = await memoryOf(setting, 'unfollowedMemory');
     const follower = new Follower(cluster.socket(leader));
     try {
-      return { unfollowedMemory, ...(await follow(setting, follower)) };
+      return { ...unfollowedMemory, ...(await follow(setting, follower)) };
     } finally {
       follower.client.kill('SIGKILL');
       // The writers would take processor time from the other cluster's round.

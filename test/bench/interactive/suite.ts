@@ -28,9 +28,13 @@ const metrics: readonly Metric[] = [
   { id: 'followDelay', what: '  client is behind by', unit: 's' },
   { id: 'followCpu', what: '  CPU, all nodes', unit: 'ms/s', goal: atMost },
   { id: 'unfollowedMemory', what: '  manager memory, before', unit: 'MB' },
+  { id: 'unfollowedMemoryPrivate', what: '    private', unit: 'MB' },
   { id: 'followMemory', what: '  manager memory, client reads', unit: 'MB' },
+  { id: 'followMemoryPrivate', what: '    private', unit: 'MB' },
   { id: 'stalledMemory', what: '  manager memory, client stalls', unit: 'MB' },
+  { id: 'stalledMemoryPrivate', what: '    private', unit: 'MB' },
   { id: 'resumedMemory', what: '  manager memory, client caught up', unit: 'MB' },
+  { id: 'resumedMemoryPrivate', what: '    private', unit: 'MB' },
 ];
 
 const measurements = [execs, remoteExecs, containerLogs, serviceLogs, followedLogs];

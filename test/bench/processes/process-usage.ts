@@ -51,10 +51,14 @@ export function cpuMsWithChildren(pids: readonly number[]): number {
   return sum(processes.filter(({ pid }) => family.has(pid)).map(({ ms }) => ms));
 }
 
+/** All resident memory, or its private part: that without the pages of programs and other files. */
+export type MemoryField = 'VmRSS' | 'RssAnon';
+
 /** Resident memory of the largest process, in MB. */
-export function largestMB(pids: readonly number[]): number {
+export function largestMB(pids: readonly number[], field: MemoryField = 'VmRSS'): number {
+  const pattern = new RegExp(`^${field}:\\s+(\\d+) kB$`, 'm');
   const sizes = pids.map((pid) => {
-    const line = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'));
+    const line = pattern.exec(readFileSync(`/proc/${pid}/status`, 'latin1'));
     return (Number(line?.[1] ?? 0) * bytesPerKiB) / bytesPerMB;
   });
   return Math.max(...sizes);

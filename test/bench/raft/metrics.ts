@@ -82,8 +82,11 @@ const changes: readonly Metric[] = [
 
 const footprint: readonly Metric[] = [
   { id: 'memoryIdle', what: 'memory, largest member, new', unit: 'MB' },
+  { id: 'memoryIdlePrivate', what: '  private', unit: 'MB' },
   { id: 'memoryLoaded', what: '  after the loads', unit: 'MB' },
+  { id: 'memoryLoadedPrivate', what: '    private', unit: 'MB' },
   { id: 'memorySnapshot', what: '  with 50 MB of state, snapshot sent', unit: 'MB' },
+  { id: 'memorySnapshotPrivate', what: '    private', unit: 'MB' },
   { id: 'lagIdle', what: 'event-loop lag p99, idle', unit: 'ms' },
   {
     id: 'lagSnapshot',

@@ -55,7 +55,7 @@ async function withNewMember(group: OwnGroup): Promise<Values> {
       lagSnapshot: busy.p99Ms,
       lagSnapshotMax: busy.maxMs,
       snapshotSeconds: seconds,
-      memorySnapshot: largestMB(group.pids),
+      ...memoryOf('memorySnapshot', group.pids),
     };
   } finally {
     await group.forget(member);
@@ -70,16 +70,20 @@ export const snapshot: Measurement = {
   },
 };
 
+function memoryOf(id: string, pids: readonly number[]): Record<string, number> {
+  return { [id]: largestMB(pids), [`${id}Private`]: largestMB(pids, 'RssAnon') };
+}
+
 export function memory(name: string, id: string): Measurement {
   return {
     name,
     own: async (group) => {
       await group.settled();
-      return { [id]: largestMB(group.pids) };
+      return memoryOf(id, group.pids);
     },
     peer: async (group) => {
       await group.settled();
-      return { [id]: largestMB(group.pids) };
+      return memoryOf(id, group.pids);
     },
   };
 }

@@ -1,5 +1,6 @@
 /** Measures what a cluster costs while nothing changes. */
 import { type Hosts, hostsOf } from '../cluster/cluster.ts';
+import type { MemoryField } from '../processes/process-usage.ts';
 import { pause } from '../until.ts';
 import { type Measurement, secondsSince, type Values } from './measurement.ts';
 import { timeToRun } from './replicas.ts';
@@ -17,8 +18,8 @@ interface Watched {
   readonly quick: boolean;
 }
 
-async function largestManagerMb(cluster: Hosts): Promise<number> {
-  const sizes = await Promise.all(cluster.managers.map((host) => cluster.memoryBytes(host)));
+async function largestManagerMb(cluster: Hosts, field?: MemoryField): Promise<number> {
+  const sizes = await Promise.all(cluster.managers.map((host) => cluster.memoryBytes(host, field)));
   return Math.max(...sizes) / bytesPerMb;
 }
 
@@ -41,7 +42,8 @@ export async function idleCpu(
 async function idleCost(watched: Watched): Promise<Values> {
   const { node, worker } = await idleCpu(watched, idleMs);
   const memoryIdle = await largestManagerMb(watched.cluster);
-  return { cpuIdle: node, cpuIdleWorker: worker, memoryIdle };
+  const memoryIdlePrivate = await largestManagerMb(watched.cluster, 'RssAnon');
+  return { cpuIdle: node, cpuIdleWorker: worker, memoryIdle, memoryIdlePrivate };
 }
 
 export const idle: Measurement = {
@@ -56,6 +58,10 @@ export const idleWithTasks: Measurement = {
   prepare: (setting) => timeToRun(setting, { name: 'sleeping', replicas: 100 }),
   async run(setting) {
     const { node } = await idleCpu(setting);
-    return { cpuIdle100: node, memory100: await largestManagerMb(setting.cluster) };
+    return {
+      cpuIdle100: node,
+      memory100: await largestManagerMb(setting.cluster),
+      memory100Private: await largestManagerMb(setting.cluster, 'RssAnon'),
+    };
   },
 };

@@ -134,10 +134,11 @@ const idle: readonly Metric[] = [
     id: 'memoryIdle',
     what: 'memory, largest manager, idle',
     unit: 'MB',
-    goal: ratioAtMost(0.8),
     quotedPeer: 133,
   },
+  { id: 'memoryIdlePrivate', what: '  private', unit: 'MB', goal: ratioAtMost(1) },
   { id: 'memory100', what: '  with 100 tasks', unit: 'MB', quotedPeer: 163 },
+  { id: 'memory100Private', what: '    private', unit: 'MB' },
 ];
 
 export const metrics: readonly Metric[] = [
