@@ -68,6 +68,13 @@ export const suites: Readonly<Record<string, Suite>> = {
     peers: ['docker-registry'],
     against: 'runs',
   },
+  pulls: {
+    about: "the processor time of a pull of PostgreSQL's image",
+    run: async (options) => (await import('./pulls.ts')).runPulls(options),
+    rounds: 5,
+    peers: ['docker-registry'],
+    against: 'labs',
+  },
   builds: {
     about: "'docker build' with buildx, compared with buildah run directly; large contexts",
     run: async (options) => (await import('./builds.ts')).runBuilds(options),

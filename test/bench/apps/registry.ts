@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { mustRun } from '../../e2e/support/command.ts';
 import { checkout } from '../checkout.ts';
-import type { Cluster } from '../cluster/cluster.ts';
+import type { Hosts } from '../cluster/cluster.ts';
 
 export const registry = '10.77.0.254:5000';
 
@@ -19,7 +19,7 @@ const timeoutMs = 15 * 60_000;
 export type Version = 'first' | 'next' | 'rebuilt';
 
 /** Starts the lab's registry unless it runs. */
-async function serve({ labDirectory }: Cluster, data: string): Promise<void> {
+async function serve({ labDirectory }: Hosts, data: string): Promise<void> {
   const link = join(labDirectory, 'switch', 'registry', 'data');
   if (existsSync(link)) return;
   for (const directory of [data, dirname(link)]) mkdirSync(directory, { recursive: true });
@@ -28,7 +28,7 @@ async function serve({ labDirectory }: Cluster, data: string): Promise<void> {
 }
 
 /** Puts the image of a recipe into the registry unless it is there. Returns its reference. */
-export async function publish(cluster: Cluster, name: string, version: Version): Promise<string> {
+export async function publish(cluster: Hosts, name: string, version: Version): Promise<string> {
   const archive = (await mustRun(buildScript, [name], { timeoutMs })).trim();
   await serve(cluster, join(dirname(archive), 'registry'));
   // The name of the archive has a hash of the recipe.

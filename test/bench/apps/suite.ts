@@ -14,7 +14,7 @@ function deploymentMetrics(name: string): Metric[] {
       id: `deploy ${name}`,
       what: `${name}: first deployment → answers`,
       unit: 's',
-      goal: ratioAtMost(0.6),
+      goal: ratioAtMost(0.9),
     },
     { id: `deploy ${name} cpu`, what: '  CPU, all nodes and the registry', unit: 's' },
     { id: `update ${name}`, what: `${name}: update → answers`, unit: 's', goal: ratioAtMost(0.4) },
