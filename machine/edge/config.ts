@@ -12,6 +12,7 @@ import {
   hasSafeSlot,
   headersKiBMax,
   passingRules,
+  poolName,
   questionRules,
   requestRules,
   type Scheme,
@@ -41,10 +42,11 @@ const bufferBytes = 71 * 1024 + rewriteBytes;
 /** In HTTP/2, each cookie may be a field of its own. */
 const headerFieldsMax = 1_000;
 
-/** The options that early releases of HAProxy 2.4 lack. */
+/** The options that older releases of HAProxy lack. */
 export interface Features {
   readonly hasIdleClose: boolean;
   readonly hasWebSocketOption: boolean;
+  readonly hasPoolNames: boolean;
 }
 
 export interface Listen {
@@ -88,6 +90,7 @@ export function settingsDigest(settings: Settings): string {
       scripts,
       slotLines(settings),
       idleArguments,
+      poolName,
     ]),
   );
 }
@@ -117,7 +120,8 @@ export function serverArguments(name: string, weight: number, features: Features
   // Tasks have no names that a certificate could be checked against.
   const tls = 'ssl verify none sni var(txn.host) alpn h2,http/1.1';
   const links: Record<Link, string[]> = {
-    h1: [],
+    // Without TLS, `sni` only names the pool.
+    h1: [`${features.hasPoolNames ? 'pool-conn-name' : 'sni'} ${poolName}`],
     h2: [h2Arguments(features)],
     tls: [tls],
     'proxy-http': ['send-proxy-v2'],

@@ -67,11 +67,12 @@ export class Program {
       const message = `HAProxy ${version} is too old: install ${versionMin} or newer on this node`;
       throw new ShoalError('failed_precondition', message);
     }
-    const [hasIdleClose, hasWebSocketOption] = await Promise.all([
+    const [hasIdleClose, hasWebSocketOption, hasPoolNames] = await Promise.all([
       this.#accepts(path, 'option idle-close-on-response'),
       this.#accepts(path, 'server probe unix@/probe proto h2 ws h1'),
+      this.#accepts(path, 'server probe unix@/probe pool-conn-name int(0)'),
     ]);
-    this.#installed = { ...found, hasIdleClose, hasWebSocketOption };
+    this.#installed = { ...found, hasIdleClose, hasWebSocketOption, hasPoolNames };
     return this.#installed;
   }
 

@@ -12,7 +12,7 @@ import { hexPrefixes } from './option-entries.ts';
 import { Program } from './program.ts';
 import { backendOf, certificateFor, desiredOf, routeOf } from './testing/samples.ts';
 
-const features = { hasIdleClose: true, hasWebSocketOption: true };
+const features = { hasIdleClose: true, hasWebSocketOption: true, hasPoolNames: true };
 const certificates = new Map<string, string>();
 const nothing = { ...desiredOf([]), certificates };
 const empty = freshLayout(nothing);
@@ -99,7 +99,7 @@ test('layout: any history → routes keep their slots and take no used or blocke
       slots: { ...empty.slots, plain: { first: 0, count: 6, next: 0 } },
     };
     for (const hosts of steps) {
-      const routes = hosts.map((host) => routeOf(host));
+      const routes = hosts.map((host) => routeOf(host, [], { mayRepeat: false }));
       const next = nextLayout({ ...nothing, routes }, served, [2]);
       assert.equal(
         next === undefined,
@@ -126,7 +126,9 @@ test('commands: two tasks swap their weights → one rises before the other fall
   const rest = { retired: new Set<string>(), pems: new Map<string, string>(), features };
   assert.deepEqual(
     commandsFor({ served, next, ...rest }).map(({ line }) => line.replace(/:\S+/, '')),
-    ['set server r0/green weight 1', 'set server r0/blue weight 0'],
+    ['green weight 1', 'blue weight 0'].flatMap((change) =>
+      [0, empty.slots['safe-plain'].first].map((slot) => `set server r${slot}/${change}`),
+    ),
   );
   assert.deepEqual(commandsFor({ served, next: served, ...rest }), []);
 });

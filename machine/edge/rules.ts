@@ -33,6 +33,13 @@ const isSafe =
   '!{ req.fhdr(transfer-encoding) -m found } !{ req.fhdr(upgrade) -m found }';
 export const hasSafeSlot = '{ var(txn.safe) -m found }';
 
+/**
+ * Names the idle connections that an attempt may take: 0 for the first attempt, and then random
+ * numbers. A retry thus gets a new connection, because a task often closes all idle ones together.
+ */
+export const poolName = 'var(txn.retries),add(1),set-var(txn.retries),mul(txn.random)';
+const beginAttempts = ['set-var(txn.retries) int(-1)', 'set-var(txn.random) rand'];
+
 const isLeaving = '{ str(leaving),map(node.map) -m found }';
 /** A balancer that passes TCP on keeps its open connections to a node that fails the check. */
 export const closeWhileLeaving = `http-response set-header connection close if ${isLeaving} !{ status 101 }`;
@@ -82,6 +89,7 @@ export function requestRules(scheme: Scheme, settings: RuleSettings): string[] {
       // If the header is missing or wrong, the variable keeps its value.
       `set-var(txn.target) ${previewDigest},concat(,txn.target),map(previews.map)`,
       `set-var(txn.safe) var(txn.target),field(1,:),concat(:safe),map(options.map) if ${isSafe}`,
+      ...beginAttempts,
       announceClose(),
       ...options.beginOptions,
       ...accessLogRules,
@@ -117,6 +125,7 @@ export function questionRules(): string[] {
       'set-var(txn.client) req.hdr_ip(x-real-ip)',
       options.readOptions,
       `set-var(txn.target) ${loginSlot}`,
+      ...beginAttempts,
       ...options.beginOptions,
       ...options.admissionRules(),
       ...options.stripRules(),

@@ -78,7 +78,7 @@ test('tables: routes without a published port → rows in the gateway table unti
     await patchTask(bench, 't1', { routePorts });
     await patchTask(bench, 't2', { routePorts, specVersion: serviceOf(bench, 'web').specVersion });
     assert.deepEqual(row(agent, 'gw', 'web')?.routes, [
-      TableRoute.create({ host: 'a.test', path: '/api', isH2c: true }),
+      TableRoute.create({ host: 'a.test', path: '/api', isH2c: true, mayRepeat: true }),
     ]);
     assert.equal(row(agent, 'gw', 'web')?.drainMs, 60_000);
     const first = must(endpoint(agent, 'gw', 't1'), 'a routed task has a row');

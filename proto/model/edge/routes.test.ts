@@ -204,3 +204,9 @@ test('edge settings: proxies → canonical blocks; mistakes are refused', () => 
     assert.throws(() => validateClusterSpec(spec), reason);
   }
 });
+
+test('routes: shoal.route.repeat=never → no request may be repeated', () => {
+  const labels = { 'shoal.route': 'a.test:80', 'shoal.route.repeat': 'never' };
+  const spec = ServiceSpec.create({ annotations: { name: 'web', labels, indices: [] } });
+  assert.equal(routesOf(spec)[0]?.mayRepeat, false);
+});

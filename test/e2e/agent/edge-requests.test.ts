@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { Agent, type IncomingHttpHeaders } from 'node:http';
-import { createServer } from 'node:net';
+import { createServer, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { backendOf, desiredOf, routeOf } from '#machine/edge/testing/samples';
 import type { EdgeBackend, EdgeDesired } from '#machine/edge/types';
@@ -173,6 +173,29 @@ test('edge: a task closes idle connections as requests arrive → none lost', op
       assert.equal((await client('h1.test/', call)).body, 'ok');
     }
   }
+});
+
+test('edge: many idle connections are stale at once → no GET is lost', options, async (t) => {
+  const edge = await Edge.open(t);
+  await edge.proxy.apply(desiredOf([routeOf('first.test')]));
+  const count = 20;
+  const sockets: Socket[] = [];
+  const server = createServer((socket) => {
+    socket.on('error', () => undefined);
+    socket.once('data', () => {
+      socket.once('data', () => socket.destroy());
+      // The first answers wait for each other, so that each has a connection of its own.
+      if (sockets.push(socket) < count) return;
+      for (const one of sockets.length === count ? sockets : [socket])
+        one.write('HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n');
+    });
+  });
+  t.after(() => server.close());
+  await edge.proxy.apply(serving(backendOf('app', { port: await listen(server) })));
+  const ask = (): Promise<unknown> => edge.who('h1.test/', { isPlain: true });
+  await Promise.all(Array.from({ length: count }, ask));
+  for (let n = 0; n < count; n++) assert.equal(await ask(), 200);
+  assert.equal(edge.reloads, 0);
 });
 
 test('edge: many POSTs → a connection each, and no port stays taken', options, async (t) => {
