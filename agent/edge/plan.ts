@@ -70,27 +70,17 @@ export function planEdge(
   const routes = new Map<string, EdgeRoute>();
   const problems = new Map<string, string>();
   for (const service of table.services) {
-    for (const { host, path, isH2c, allowsHttp, mayRepeat } of service.routes) {
-      const key = routeKey({ host, path });
+    for (const row of service.routes) {
+      const key = routeKey(row);
       if (routes.has(key)) continue;
       const owner = service.serviceId;
-      const options = isFallback({ host }) ? undefined : service.routeOptions;
+      const options = isFallback(row) ? undefined : service.routeOptions;
       const portKey = isGuarded(options) ? guardedKey(key) : key;
       const { targets, problem } = targetsOf(portKey, byService.get(owner) ?? [], paths);
       if (problem !== undefined) problems.set(key, problem);
       const backends = backendsOf(service, targets, paths.silentNodes, faulty);
       const previewToken = service.release?.previewToken ?? '';
-      const route = {
-        owner,
-        host,
-        path,
-        isH2c,
-        allowsHttp,
-        mayRepeat,
-        previewToken,
-        options,
-        backends,
-      };
+      const route = { ...row, owner, previewToken, options, backends };
       routes.set(key, { ...route, ...affinityOf(service, targets, backends) });
     }
   }
