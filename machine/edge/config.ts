@@ -110,7 +110,7 @@ export function certificateLine(host: string): string {
 
 /**
  * HAProxy 2.6 keeps no idle connection to an added server without these. Idle connections go within
- * seconds, because each occupies a process of some servers.
+ * seconds, because some servers need a process for each.
  */
 const idleArguments = 'pool-max-conn -1 pool-purge-delay 1s';
 

@@ -28,7 +28,7 @@ export const letters = {
 } as const;
 export type Option = keyof typeof letters;
 
-/** So much of a path is compared with the denied ones. */
+/** The proxy compares at most this many bytes of a path with the denied paths. */
 export const deniedBytesMax = 4_096;
 
 type Entry = readonly [key: string, value: string];

@@ -241,7 +241,7 @@ function headers(scheme: Scheme): string[] {
   ];
 }
 
-/** The address of a client whose trusted proxy has named none that can be read. */
+/** Marks the client as unknown if its trusted proxy has sent no readable address. */
 const unknownClient = 'set-var(txn.client) ipv4(0.0.0.0)';
 
 /** Takes the client from an entry of a header, which may have brackets and a port. */

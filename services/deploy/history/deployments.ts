@@ -135,7 +135,7 @@ export function removedBy({ record, mark }: PastDeployment): readonly string[] {
   return record?.Removed.map(({ Name }) => Name).sort() ?? mark?.Removed ?? [];
 }
 
-/** Whether it has ended while services that it was to remove still ran, as amid a renaming. */
+/** Whether the deployment ended before it had removed its old services, as in an interrupted renaming. */
 function isHalfDone({ record, mark }: PastDeployment): boolean {
   return record !== undefined && (mark?.Removed?.length ?? 0) > record.Removed.length;
 }
