@@ -36,7 +36,9 @@ export function terminals(): void {
       await terminal.answer(/# /, 'stty size\r');
       await terminal.see(/30 90\r\n/);
       await terminal.resize(40, 100);
-      await terminal.answer(/^/, 'until stty size | grep 40.100; do sleep 0.1; done; sleep 1000\r');
+      // The program that waits also prints: the shell may lose a Ctrl-C between two programs.
+      const awaitSize = 'until stty size | grep 40.100 >/tmp/size; do sleep 0.1; done';
+      await terminal.answer(/^/, `${awaitSize}; tail -f /tmp/size\r`);
       await terminal.answer(/40 100\r\n/, keys.ctrlC);
       await terminal.answer(/# /, 'vi /tmp/text\r');
       await terminal.answer(/~.*\/tmp\/text/s, 'ihello');
