@@ -24,8 +24,6 @@ export function postFlags(lab: EdgeLab): string[] {
 /** A number of requests, and their flags of h2load. */
 export type Batch = readonly [requests: number, flags: readonly string[]];
 
-const clientsPerProxy = 4;
-
 /**
  * The processor time of the proxy on m1 for one HTTPS request with an answer of 1 KiB, in µs. That
  * of the edge includes the daemon, which stores the access log. The batches start together.
@@ -49,19 +47,15 @@ export async function cpuPerRequest(
   return ((cpuMs(pids) - beforeMs) * 1000) / batches.reduce((sum, [requests]) => sum + requests, 0);
 }
 
-/** Updates the service again and again, while all proxies get keep-alive GET and POST requests. */
+/** Updates the service again and again, while all proxies get GETs and POSTs by both protocols. */
 export async function updateUnderLoad(
   lab: EdgeLab,
   proxies: readonly Frontend[],
   updates: number,
 ): Promise<Tally[]> {
   const loads = proxies.map(({ ask }) => {
-    const client = { ...ask, path: '/?ms=20' };
-    return new Load(
-      Array.from({ length: clientsPerProxy }, (_, at) =>
-        at % 2 ? client : { ...client, body: 'order' },
-      ),
-    );
+    const readers = [false, true].map((isHttp2) => ({ ...ask, path: '/?ms=20', isHttp2 }));
+    return new Load(readers.flatMap((reader) => [reader, { ...reader, body: 'order' }]));
   });
   try {
     for (let version = 2; version < 2 + updates; version++) {

@@ -38,10 +38,15 @@ export async function addRoutes(lab: EdgeLab, edge: Frontend, count: number): Pr
   }
 }
 
-/** The memory of HAProxy and of shoald on a node, in MB. Shared pages count in part. */
-export function memoryOf(lab: EdgeLab, node: string): { proxyMB: number; daemonMB: number } {
+/** The memory of HAProxy and of shoald on a node, in MB. In `Pss`, shared pages count in part. */
+export function memoryOf(
+  lab: EdgeLab,
+  node: string,
+  field: 'Pss' | 'Anonymous' = 'Pss',
+): { proxyMB: number; daemonMB: number } {
+  const pattern = new RegExp(`^${field}:\\s+(\\d+) kB$`, 'm');
   const sizeOf = (pid: number | undefined): number => {
-    const line = /^Pss:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'latin1'));
+    const line = pattern.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'latin1'));
     return (Number(line?.[1]) * bytesPerKiB) / bytesPerMB;
   };
   return {

@@ -63,6 +63,7 @@ function metricsOf({ updates, routes }: Sizes): Metric[] {
     { id: 'new among', what: `  among ${routes} routes`, unit: 's', goal: valueAtMost(1) },
     { id: 'memory', what: `${routes} routes on a worker`, unit: 'MB', goal: valueAtMost(100) },
     { id: 'proxy', what: '  HAProxy', unit: 'MB' },
+    { id: 'private', what: '    private', unit: 'MB' },
     { id: 'daemon', what: '  growth of shoald', unit: 'MB' },
     { id: 'fresh', what: '  both, right after the routes were added', unit: 'MB' },
   ];
@@ -125,6 +126,7 @@ async function measureRoutes(
   const { proxyMB, daemonMB } = memoryOf(lab, 'w1');
   const growthMB = daemonMB - idleDaemonMB;
   results.add({ memory: proxyMB + growthMB, proxy: proxyMB, daemon: growthMB });
+  results.add({ private: memoryOf(lab, 'w1', 'Anonymous').proxyMB });
 }
 
 export async function runEdge({ quick, rounds, chosen, alone }: BenchOptions): Promise<boolean> {

@@ -1,10 +1,11 @@
 /** Clients of the edge: single requests, steady load and WebSockets. */
 import { once } from 'node:events';
 import * as http from 'node:http';
+import * as http2 from 'node:http2';
 import * as https from 'node:https';
 import type { Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { type PeerCertificate, TLSSocket } from 'node:tls';
+import { connect, type PeerCertificate, TLSSocket } from 'node:tls';
 
 const timeoutMs = 30_000;
 const failuresKeptMax = 10;
@@ -20,6 +21,8 @@ export interface Ask {
   readonly body?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly agent?: http.Agent;
+  /** Only for a `Load`, and with `ca`. */
+  readonly isHttp2?: boolean;
   /** The client gives up after this much silence. */
   readonly patienceMs?: number;
 }
@@ -69,6 +72,46 @@ export async function echo(what: Ask): Promise<Echo> {
   return JSON.parse(body);
 }
 
+/** A client that keeps its connection, and opens another one after that has ended. */
+interface Visitor {
+  echo(): Promise<Echo>;
+  close(): void;
+}
+
+function http1Visitor(what: Ask): Visitor {
+  const agent = new (what.ca ? https : http).Agent({ keepAlive: true });
+  return { echo: () => echo({ ...what, agent }), close: () => agent.destroy() };
+}
+
+function http2Visitor({
+  gate,
+  host,
+  ca,
+  path = '/',
+  body,
+  headers,
+  patienceMs = timeoutMs,
+}: Ask): Visitor {
+  const createConnection = (): TLSSocket =>
+    connect({ path: gate, ca, servername: host, ALPNProtocols: ['h2'] });
+  const open = (): http2.ClientHttp2Session =>
+    http2.connect(`https://${host}`, { createConnection }).on('error', () => undefined);
+  const request = { ':method': body === undefined ? 'GET' : 'POST', ':path': path, ...headers };
+  let session = open();
+  return {
+    async echo() {
+      if (session.closed || session.destroyed) session = open();
+      const signal = AbortSignal.timeout(patienceMs);
+      const stream = session.request(request, { signal }).end(body);
+      const [{ ':status': status }] = await once(stream, 'response', { signal });
+      const answer = await text(stream);
+      if (status !== 200) throw new Error(`status ${status}: ${answer}`);
+      return JSON.parse(answer);
+    },
+    close: () => session.destroy(),
+  };
+}
+
 export interface Tally {
   requests: number;
   failed: number;
@@ -101,10 +144,10 @@ export class Load {
 
   async #run(client: Ask): Promise<void> {
     const { tally } = this;
-    const agent = new (client.ca ? https : http).Agent({ keepAlive: true });
+    const visitor = client.isHttp2 ? http2Visitor(client) : http1Visitor(client);
     while (this.#left-- > 0) {
       try {
-        const { version } = await echo({ ...client, agent });
+        const { version } = await visitor.echo();
         tally.versions[version] = (tally.versions[version] ?? 0) + 1;
       } catch (error) {
         if (tally.failed++ < failuresKeptMax) tally.failures.push(`${client.gate}: ${error}`);
@@ -114,7 +157,7 @@ export class Load {
       }
       tally.requests++;
     }
-    agent.destroy();
+    visitor.close();
   }
 }
 

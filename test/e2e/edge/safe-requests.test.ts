@@ -8,10 +8,13 @@ import { EdgeLab } from './edge-lab.ts';
 
 const lab = new EdgeLab(1, 1);
 const deadlineMs = 120_000;
-const page: Ask = { gate: lab.gate('m1', 80), host: 'web.internal', path: '/?ms=100' };
+const page: Ask = { gate: lab.gate('m1', 443), host: 'web.internal', path: '/?ms=100' };
 
+/** Half of them use HTTP/2. */
 async function visitors(t: TestContext): Promise<Load> {
-  const load = new Load(Array.from({ length: 6 }, () => page));
+  const ca = await lab.mustShoal('m1', 'route ca');
+  await waitFor('the route', deadlineMs, () => echo({ ...page, ca }));
+  const load = new Load(Array.from({ length: 8 }, (_, at) => ({ ...page, ca, isHttp2: at < 4 })));
   t.after(() => load.stop());
   await waitFor('answers', deadlineMs, async () => load.tally.requests > 50);
   return load;
@@ -22,8 +25,7 @@ describe('a site with a task on each of two nodes', long, () => {
     await lab.start();
     // The lost task must stay listed for longer than a client waits.
     await lab.mustDocker('m1', 'swarm', 'update', '--dispatcher-heartbeat', '30s');
-    await lab.createApp('web', '--route web.internal:8080 --route-http serve --replicas 2');
-    await waitFor('the route', deadlineMs, () => echo(page));
+    await lab.createApp('web', '--route web.internal:8080 --replicas 2');
   });
   after(() => lab.down());
 
