@@ -102,7 +102,8 @@ function http2Visitor({
     async echo() {
       if (session.closed || session.destroyed) session = open();
       const signal = AbortSignal.timeout(patienceMs);
-      const stream = session.request(request, { signal }).end(body);
+      const stream = session.request(request, { signal });
+      stream.on('error', () => undefined).end(body);
       const [{ ':status': status }] = await once(stream, 'response', { signal });
       const answer = await text(stream);
       if (status !== 200) throw new Error(`status ${status}: ${answer}`);
