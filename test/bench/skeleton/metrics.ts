@@ -73,6 +73,7 @@ const stopping: readonly Metric[] = [
     goal: ratioAtMost(0.2),
     quotedPeer: 8.5,
   },
+  { id: 'updateCpu', what: '  CPU per replica', unit: 'ms' },
 ];
 
 const writing: readonly Metric[] = [

@@ -7,7 +7,7 @@ import { awaitRunning } from './replicas.ts';
 
 export const rollingUpdate: Measurement = {
   name: 'rolling update',
-  async run({ client }) {
+  async run({ client, cluster }) {
     const init = { name: 'updated', replicas: 20 };
     await createService(client, init);
     await awaitRunning(client, init);
@@ -21,9 +21,11 @@ export const rollingUpdate: Measurement = {
         ContainerSpec: { ...template.ContainerSpec, Image: imageNew },
       },
     };
+    const cpuBefore = await cluster.cpuMs();
     const began = performance.now();
     await client.must('POST', `/services/${init.name}/update?version=${Version.Index}`, changed);
     await awaitRunning(client, init, (task) => task.Spec.ContainerSpec?.Image === imageNew);
-    return { update20: secondsSince(began) };
+    const update20 = secondsSince(began);
+    return { update20, updateCpu: ((await cluster.cpuMs()) - cpuBefore) / init.replicas };
   },
 };
