@@ -95,6 +95,7 @@ export async function openMachineCore(
   let loaded: Standalone | undefined;
   const networks = await Networks.open(places, { ...deps, presence: () => loaded?.presence });
   const imageGate = await ImageGate.open(dataRoot, { ...deps, images: deps.runtime.images });
+  deps.runtime.images.needsSignature = (name: string): boolean => imageGate.covers(name);
   const all = { ...deps, volumes, pluginVolumes, networks, imageGate, bridges: networks.bridges };
   const standalone = await Standalone.open({ ...places, nodeHostname: deps.hostname }, all);
   loaded = standalone;

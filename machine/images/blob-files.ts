@@ -63,7 +63,7 @@ export class BlobFiles {
     const root = await this.root();
     if (root === undefined) return undefined;
     const paths: string[] = [];
-    for (const name of await readdir(join(root, 'ingest'))) {
+    for (const name of (await unlessMissing(readdir(join(root, 'ingest')))) ?? []) {
       const directory = join(root, 'ingest', name);
       // It has the form NAMESPACE/NUMBER/REF.
       const found = await unlessMissing(readFile(join(directory, 'ref'), 'utf8'));

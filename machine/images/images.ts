@@ -69,6 +69,7 @@ interface SharedPull {
 export class ContainerdImages implements Images {
   readonly store: ImageStore;
   readonly layerChecks: LayerChecks;
+  needsSignature?: (name: string) => boolean;
   readonly #options: ContainerdImagesOptions;
   readonly #deps: ContainerdImagesDeps;
   readonly #pulls = new Map<string, SharedPull>();
@@ -189,9 +190,10 @@ export class ContainerdImages implements Images {
     const current = options.isRefresh && (await this.#findCurrent(reference, repository, signal));
     if (current) return current;
     const syncsLater = options.stack !== undefined || options.from !== undefined;
+    const unpacksEarly = !this.needsSignature?.(name);
     await pullImage(
       { ...this.#deps, ...this.#options, store: this.store, transfers: this.#transfers },
-      { reference, repository, origin, platform, syncsLater, signal, onProgress },
+      { reference, repository, origin, platform, syncsLater, unpacksEarly, signal, onProgress },
     );
     const info = await this.store.find(name);
     if (info !== undefined) return info;

@@ -1,16 +1,18 @@
 /**
- * Pulls an image from its registry. Layers are downloaded in parallel, and unpacked in order while
- * later ones are still downloading. The image record is created last, so an image is complete or
- * absent.
+ * Pulls an image from its registry. Layers are downloaded in parallel, and unpacked in order as they
+ * arrive. The image record is created last, so an image is complete or absent.
  */
 
+import { must } from '#lib/assert';
 import { backoffMs } from '#lib/backoff';
 import { sleep } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { KeyedMutex } from '#lib/keyed-mutex';
+import type { Logger } from '#lib/log';
 import { abortable, ignoreRejection } from '#lib/signal';
 import { isWasm } from '#proto/model/platform';
 import { ContentStore } from './content-store.ts';
+import { type Unpack, unpackEarly } from './early-unpack.ts';
 import type { ImageOrigin } from './image-store.ts';
 import { targetOf } from './image-store.ts';
 import type { ImportDeps } from './import.ts';
@@ -42,6 +44,7 @@ const attemptsMax = 5;
 const retryFirstMs = 500;
 
 export interface PullDeps extends ImportDeps {
+  readonly logger: Logger;
   /** Locks each digest across all pulls, because containerd refuses a second writer of a blob. */
   readonly transfers: KeyedMutex;
 }
@@ -55,6 +58,8 @@ export interface PullInput {
   readonly platform: Platform | undefined;
   /** Whether the pull may end before the unpacked files are synced. */
   readonly syncsLater?: boolean;
+  /** Whether a layer may be unpacked before its digest is verified. It is used only afterwards. */
+  readonly unpacksEarly?: boolean;
   readonly signal: AbortSignal;
   readonly onProgress: (progress: PullProgress) => void;
 }
@@ -67,6 +72,7 @@ interface Resolved {
   readonly layers: readonly BlobDescriptor[];
 }
 
+const refOf = (digest: string): string => `shoal-${digest}`;
 const shortId = (digest: string): string => digest.slice(7, 19);
 
 export async function pullImage(deps: PullDeps, input: PullInput): Promise<void> {
@@ -165,17 +171,18 @@ class Pull {
     waiting.forEach((layer, index) => {
       const lane = index % downloadsMax;
       const done = (lanes[lane] ?? Promise.resolve()).then(() => this.#download(layer));
-      // `whenStored` and the final `Promise.all` report the failure.
+      // `whenReadable` and the final `Promise.all` report the failure.
       ignoreRejection(done);
       lanes[lane] = done;
       stored.set(layer.digest, done);
     });
     const onLayer = (layer: BlobDescriptor): void =>
       this.#input.onProgress({ id: shortId(layer.digest), status: 'Pull complete' });
-    const whenStored = async (layer: BlobDescriptor): Promise<void> => stored.get(layer.digest);
+    const whenReadable = <T>(layer: BlobDescriptor, unpack: Unpack<T>): Promise<T> =>
+      this.#unpack(layer, must(stored.get(layer.digest), 'each layer is downloaded'), unpack);
     const input = {
       ...image,
-      whenStored,
+      whenReadable,
       onLayer,
       checksFiles: this.#checksFiles,
       syncsLater,
@@ -184,13 +191,20 @@ class Pull {
     await Promise.all([unpackLayers(this.#clients, this.#deps, input), ...stored.values()]);
   }
 
+  async #unpack<T>(layer: BlobDescriptor, stored: Promise<void>, unpack: Unpack<T>): Promise<T> {
+    const { signal, unpacksEarly } = this.#input;
+    if (unpacksEarly !== true) return stored.then(() => unpack(layer, signal));
+    const download = { layer, ref: refOf(layer.digest), stored, signal };
+    return unpackEarly({ ...this.#deps, content: this.#content }, download, unpack);
+  }
+
   async #writeDocument(
     document: FetchedManifest,
     labels: Readonly<Record<string, string>>,
     signal: AbortSignal,
   ): Promise<void> {
     const { digest, bytes } = document;
-    const write = { ref: `shoal-${digest}`, size: bytes.length, digest, labels };
+    const write = { ref: refOf(digest), size: bytes.length, digest, labels };
     await this.#withLock(digest, () => this.#content.writeBytes(bytes, write, signal));
     // `writeBytes` does not set labels on an existing blob.
     await this.#content.addLabels(digest, labels);
@@ -237,7 +251,7 @@ class Pull {
     const { digest, size } = blob;
     const trustsSize = !this.#checksFiles;
     return this.#content.write(
-      { ref: `shoal-${digest}`, size, digest, labels: {}, trustsSize, isDirect: true },
+      { ref: refOf(digest), size, digest, labels: {}, trustsSize, isDirect: true },
       (offset) => repository.blob(digest, offset, signal),
       signal,
       (current) => onProgress({ id, status: 'Downloading', current, total: size }),

@@ -106,6 +106,8 @@ export interface PullOptions {
 }
 
 export interface Images {
+  /** Set by the machine. A pull of such an image unpacks only verified bytes. */
+  needsSignature?: (name: string) => boolean;
   /** Finds a local image by name, digest or id prefix. Never contacts a registry. */
   find(reference: string): Promise<ImageInfo | undefined>;
   list(): Promise<readonly ImageInfo[]>;

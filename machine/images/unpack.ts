@@ -9,6 +9,7 @@ import type { Random } from '#lib/random';
 import { createDescriptor } from '#proto/gen/containerd/types';
 import { callOptions } from '../containerd-client/connection.ts';
 import { ContentStore } from './content-store.ts';
+import { downloadType, type Unpack } from './early-unpack.ts';
 import { type LayerFiles, lateSyncLabel, syncedBytesLabel, topDirectory } from './layer-files.ts';
 import type { LayerSyncs } from './layer-syncs.ts';
 import { chainIds, configLabels } from './layers.ts';
@@ -26,8 +27,8 @@ export interface UnpackInput {
   readonly layers: readonly BlobDescriptor[];
   readonly diffIds: readonly string[];
   readonly configDigest: string;
-  /** Resolves once the layer's blob is in the content store. Absent if all are. */
-  readonly whenStored?: (layer: BlobDescriptor) => Promise<void>;
+  /** Calls `unpack` when the layer's bytes can be read. Absent if all are in the content store. */
+  readonly whenReadable?: <T>(layer: BlobDescriptor, unpack: Unpack<T>) => Promise<T>;
   /** Called for each layer that had to be unpacked. */
   readonly onLayer?: (layer: BlobDescriptor) => void;
   /** Whether to measure the files of layers that were synced. */
@@ -43,6 +44,11 @@ interface Step {
   readonly parent: string;
   readonly chainId: string;
   readonly diffId: string;
+}
+
+interface Extracted {
+  readonly key: string;
+  readonly directory: string;
 }
 
 class Unpacker {
@@ -126,15 +132,18 @@ class Unpacker {
   }
 
   /** Unpacks the layer into a new snapshot, which the caller commits or removes. */
-  async #extract(step: Step): Promise<{ readonly key: string; readonly directory: string }> {
+  #extract(step: Step): Promise<Extracted> {
+    const unpack: Unpack<Extracted> = (source, signal) => this.#apply(step, source, signal);
+    return this.#input.whenReadable?.(step.layer, unpack) ?? unpack(step.layer, this.#input.signal);
+  }
+
+  async #apply(step: Step, source: BlobDescriptor, signal?: AbortSignal): Promise<Extracted> {
     const { layer, parent, chainId, diffId } = step;
-    const { signal, whenStored } = this.#input;
-    await whenStored?.(layer);
     const key = this.#newKey('extract', chainId);
     const request = { snapshotter: this.#deps.snapshotter, key, parent, labels: {} };
     const { mounts } = await this.#clients.snapshots.prepare(request, callOptions);
     try {
-      const { mediaType, digest, size } = layer;
+      const { mediaType, digest, size } = source;
       const diff = createDescriptor({ mediaType, digest, size });
       const { applied } = await this.#clients.diff.apply(
         // containerd 1.6 ignores `syncFs`.
@@ -143,7 +152,7 @@ class Unpacker {
         signal === undefined ? {} : { signal },
       );
       if (applied?.digest === diffId) return { key, directory: topDirectory(mounts) };
-      const message = `layer ${digest} unpacks to ${applied?.digest}, its image says ${diffId}`;
+      const message = `layer ${layer.digest} unpacks to ${applied?.digest}, its image says ${diffId}`;
       throw new ShoalError('data_loss', message);
     } catch (error) {
       await this.#remove(key);
@@ -191,6 +200,10 @@ export async function unpackLayers(
       'data_loss',
       `the image has ${layers.length} layers but its configuration lists ${diffIds.length}`,
     );
+  }
+  // Such a layer would be read from the download of another image.
+  if (layers.some(({ mediaType }) => mediaType === downloadType)) {
+    throw new ShoalError('data_loss', `the image has a layer of the reserved type ${downloadType}`);
   }
   const unpacker = new Unpacker(clients, deps, input);
   const chain = chainIds(diffIds);

@@ -4,6 +4,7 @@
  */
 import { join } from 'node:path';
 import { ShoalError } from '#lib/errors';
+import { downloadType, followDownload } from '../../images/early-unpack.ts';
 
 export interface DaemonPaths {
   readonly configFile: string;
@@ -77,6 +78,7 @@ const quote = (text: string): string => JSON.stringify(text);
 
 /** Renders configuration version 2, which containerd reads from 1.3 to 2.x. */
 export function renderDaemonConfig(paths: DaemonPaths): string {
+  const ingest = join(paths.root, 'io.containerd.content.v1.content', 'ingest');
   return `version = 2
 root = ${quote(paths.root)}
 state = ${quote(paths.state)}
@@ -93,5 +95,12 @@ ${disabledPlugins.map((plugin) => `  ${quote(plugin)},`).join('\n')}
 
 [plugins."io.containerd.gc.v1.scheduler"]
   pause_threshold = ${collectorShare}
+
+# For this result, containerd detects the compression by itself.
+[stream_processors.download]
+  accepts = [${quote(downloadType)}]
+  returns = "application/vnd.docker.image.rootfs.diff.tar"
+  path = "sh"
+  args = ["-c", ${quote(followDownload)}, ${quote(ingest)}]
 `;
 }

@@ -98,6 +98,11 @@ export class ImageGate {
     await this.#save();
   }
 
+  /** Whether a rule may apply to the image. */
+  covers(name: string): boolean {
+    return this.#rules === undefined || coverOf(this.#rules, name) !== undefined;
+  }
+
   /** Forgets all about the swarm that the node has left. */
   leave(): Promise<void> {
     this.askLeader = undefined;

@@ -18,6 +18,8 @@ export interface RegistryImage {
   readonly manifestType: string;
 }
 
+const noiseBytes = 3 * 1024 * 1024;
+
 const digestOf = (bytes: Uint8Array | string): string => `sha256:${sha256(bytes)}`;
 
 /** Reproducible bytes that do not compress. */
@@ -31,7 +33,7 @@ function noise(length: number): Buffer {
 
 /** The test image as registries store it, with one layer so large that it takes several writes. */
 export async function registryImage(): Promise<RegistryImage> {
-  const large = await tarOf([{ name: 'noise', content: noise(3 * 1024 * 1024) }]);
+  const large = await tarOf([{ name: 'noise', content: noise(noiseBytes) }]);
   const layers = [...(await busyboxLayers()), large];
   const zipped = layers.map((layer) => gzipSync(layer, { level: 1 }));
   const config = Buffer.from(
@@ -124,6 +126,8 @@ ${withPassword ? auth : ''}`,
 export interface Faults {
   /** The first response for each blob breaks off after this many bytes. */
   cutBlobsAt?: number;
+  /** The second half of the largest layer waits for this. */
+  stall?: Promise<unknown>;
   /** The first request for each path gets this status. */
   firstStatus?: number;
   /** Requests are accepted but never answered. */
@@ -203,6 +207,9 @@ export async function startFaultyRegistry(
     if (faults.cutBlobsAt !== undefined && !cut.has(digest) && blob.length > faults.cutBlobsAt) {
       cut.add(digest);
       response.write(blob.subarray(from, faults.cutBlobsAt), () => response.destroy());
+    } else if (faults.stall !== undefined && from === 0 && blob.length > noiseBytes) {
+      response.write(blob.subarray(0, noiseBytes / 2));
+      void faults.stall.then(() => response.end(blob.subarray(noiseBytes / 2)));
     } else response.end(blob.subarray(from));
   };
   const server: Server = createServer(answer);

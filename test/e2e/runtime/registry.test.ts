@@ -18,6 +18,7 @@ import {
   startFaultyRegistry,
   startRegistry,
 } from './registry-server.ts';
+import { slowPulls } from './slow-pulls.ts';
 import { createFixture, type Fixture, never, skipReason } from './support.ts';
 
 const openPort = 15071;
@@ -132,6 +133,7 @@ describe('images of a registry', reason === undefined ? {} : { skip: reason }, (
   });
 
   directWrites(() => runtime.daemon?.paths.socket ?? '');
+  slowPulls(() => ({ images: runtime.images, image, root: runtime.daemon?.paths.root ?? '' }));
 
   it('pull: each request is rate limited once → pulled', async () => {
     await removeAll();
