@@ -80,3 +80,9 @@ test('interim statuses: a task on a network → STARTING is not held', () => {
   for (const state of [PREPARING, READY, STARTING]) offer(state);
   assert.deepEqual(passed, [STARTING]);
 });
+
+test('interim statuses: a task that is to be prepared only → READY is not held', () => {
+  const { passed, offer } = setUp({ ...taskWith([]), desiredState: READY });
+  for (const state of [ACCEPTED, PREPARING, READY]) offer(state);
+  assert.deepEqual(passed, [READY]);
+});

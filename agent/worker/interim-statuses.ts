@@ -75,8 +75,10 @@ export class InterimStatuses {
 /**
  * From the states of a task with mounts, the managers learn which node has a replica's data.
  * STARTING puts the names of a task into the DNS of its networks, where its process may look at once.
+ * An update stops the old task only when the new one, which it holds at READY, has got there.
  */
-function mayWait({ spec, networks }: Task, { state, err }: TaskStatus): boolean {
+function mayWait({ spec, networks, desiredState }: Task, { state, err }: TaskStatus): boolean {
+  if (state === desiredState) return false;
   if (state === TaskState.STARTING && networks.length > 0) return false;
   return state < TaskState.RUNNING && err === '' && spec?.container?.mounts.length === 0;
 }
