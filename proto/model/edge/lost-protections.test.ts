@@ -32,7 +32,7 @@ test('lost protections: other blocks → those with an address that was not admi
   assert.equal(opened(allow, '10.0.0.0/25,10.0.0.0/25', '10.0.0.0/24').length, 1);
 });
 
-test('lost protections: warnings → one for removed labels, one for the rest, none without routes', () => {
+test('lost protections: warnings → one for removed labels, one for the rest, one for the last route', () => {
   const spec = (labels: Record<string, string>): ServiceSpec =>
     ServiceSpec.create({ annotations: { name: 'web', labels, indices: [] } });
   const route = { 'shoal.route': 'a.test:80' };
@@ -41,7 +41,10 @@ test('lost protections: warnings → one for removed labels, one for the rest, n
     'the routes are no longer protected by shoal.route.allow',
     'the routes are less protected: /a is no longer denied, /b is no longer denied',
   ]);
-  assert.deepEqual(lostProtectionWarnings(spec({}), before), []);
+  assert.deepEqual(lostProtectionWarnings(spec({}), before), [
+    `removing the last route also removes ${allow} and ${deny}: a new route would be public`,
+  ]);
+  assert.deepEqual(lostProtectionWarnings(spec({}), spec(route)), []);
 });
 
 test('kept protections: a failed update has changed one → what it has opened closes again', () => {

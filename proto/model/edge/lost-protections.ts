@@ -68,7 +68,6 @@ export function isProtectionLabel(name: string): boolean {
   return Object.hasOwn(openings, name);
 }
 
-/** The caller checks that a route remains: without one, nothing is opened. */
 export function lostProtections(before: Labels, after: Labels): LostProtection[] {
   return Object.entries(openings).flatMap(([label, opened]) => {
     const [old, next] = [before[label], after[label]];

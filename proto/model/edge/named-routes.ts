@@ -18,10 +18,14 @@ export function lostProtectionWarnings(
   spec: ServiceSpec | undefined,
   before: ServiceSpec | undefined,
 ): string[] {
-  if (namedRoutesOf(spec).length === 0) return [];
   const labels = spec?.annotations?.labels ?? {};
   const lost = lostProtections(before?.annotations?.labels ?? {}, labels);
   const removed = lost.flatMap(({ label }) => (label in labels ? [] : label)).join(' and ');
+  if (namedRoutesOf(spec).length === 0) {
+    return removed === ''
+      ? []
+      : [`removing the last route also removes ${removed}: a new route would be public`];
+  }
   const weakened = lost.flatMap(({ label, text }) => (label in labels ? text : [])).join(', ');
   return [
     ...(removed === '' ? [] : [`the routes are no longer protected by ${removed}`]),
