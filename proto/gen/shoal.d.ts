@@ -25,6 +25,13 @@ export declare const CaptureVolumesRequestStep: {
 };
 export type CaptureVolumesRequestStep = (typeof CaptureVolumesRequestStep)[keyof typeof CaptureVolumesRequestStep];
 
+export declare const EndpointRole: {
+  readonly ROLE_NONE: 0;
+  readonly ROLE_PRIMARY: 1;
+  readonly ROLE_REPLICA: 2;
+};
+export type EndpointRole = (typeof EndpointRole)[keyof typeof EndpointRole];
+
 export declare const EndpointState: {
   readonly ENDPOINT_STARTING: 0;
   readonly ENDPOINT_READY: 1;
@@ -1296,8 +1303,9 @@ export interface TableEndpoint {
   readonly revision: number;
   /** For a task with routes: it is on an encrypted network, so the edge must encrypt its requests. */
   readonly isEncrypted: boolean;
-  /** The task's node is down, and the task will be stopped if the node returns. Other nodes end its connections unless its node still answers their probes. */
+  /** The task's node is down, and the task will be stopped if the node returns, or another one has become the primary in its place. Other nodes end its connections unless its node still answers their probes. */
   readonly isGivenUp: boolean;
+  readonly role: EndpointRole;
 }
 export declare const TableEndpoint: MessageType<TableEndpoint>;
 export declare function createTableEndpoint(init?: Partial<TableEndpoint>): TableEndpoint;
@@ -1456,6 +1464,8 @@ export interface ReportTablesRequest {
   readonly versionsOnly: boolean;
   /** Draining tasks that still answer requests of this node's edge. */
   readonly busyTasks: readonly string[];
+  /** Whether each task passes its primary check, by task id. A task without a current result is absent. */
+  readonly primaryChecks: Readonly<Record<string, boolean>>;
 }
 export declare const ReportTablesRequest: MessageType<ReportTablesRequest>;
 export declare function createReportTablesRequest(init?: Partial<ReportTablesRequest>): ReportTablesRequest;

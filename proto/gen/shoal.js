@@ -21,6 +21,12 @@ export const CaptureVolumesRequestStep = globalThis.Object.freeze({
   LIVE: 2,
 });
 
+export const EndpointRole = globalThis.Object.freeze({
+  ROLE_NONE: 0,
+  ROLE_PRIMARY: 1,
+  ROLE_REPLICA: 2,
+});
+
 export const EndpointState = globalThis.Object.freeze({
   ENDPOINT_STARTING: 0,
   ENDPOINT_READY: 1,
@@ -3822,7 +3828,7 @@ export function readTableNode(r, end) {
 export const TableNode = messageType('shoal.v1.TableNode', createTableNode, writeTableNode, readTableNode);
 
 export function createTableEndpoint(init) {
-  return { taskId: '', serviceId: '', nodeId: '', addresses: emptyList, names: emptyList, state: 0, slot: 0, ports: emptyList, started: false, isCanary: false, routePorts: emptyMap, revision: 0, isEncrypted: false, isGivenUp: false, ...init };
+  return { taskId: '', serviceId: '', nodeId: '', addresses: emptyList, names: emptyList, state: 0, slot: 0, ports: emptyList, started: false, isCanary: false, routePorts: emptyMap, revision: 0, isEncrypted: false, isGivenUp: false, role: 0, ...init };
 }
 export function writeTableEndpoint(m, w) {
   if (m.taskId !== '') w.uint32(10).string(m.taskId);
@@ -3843,6 +3849,7 @@ export function writeTableEndpoint(m, w) {
   if (m.revision !== 0) writeUint64(w.uint32(96), m.revision);
   if (m.isEncrypted !== false) w.uint32(104).bool(m.isEncrypted);
   if (m.isGivenUp !== false) w.uint32(112).bool(m.isGivenUp);
+  if (m.role !== 0) w.uint32(120).int32(m.role);
   return w;
 }
 export function readTableEndpoint(r, end) {
@@ -3913,6 +3920,10 @@ export function readTableEndpoint(r, end) {
       }
       case 14: {
         m.isGivenUp = r.bool();
+        break;
+      }
+      case 15: {
+        m.role = r.int32();
         break;
       }
       default:
@@ -4314,7 +4325,7 @@ export function readTablePort(r, end) {
 export const TablePort = messageType('shoal.v1.TablePort', createTablePort, writeTablePort, readTablePort);
 
 export function createReportTablesRequest(init) {
-  return { applied: emptyMap, gatewayAddresses: emptyMap, silentNodes: emptyList, verifications: emptyMap, verified: 0, unhealthyTasks: emptyList, versionsOnly: false, busyTasks: emptyList, ...init };
+  return { applied: emptyMap, gatewayAddresses: emptyMap, silentNodes: emptyList, verifications: emptyMap, verified: 0, unhealthyTasks: emptyList, versionsOnly: false, busyTasks: emptyList, primaryChecks: emptyMap, ...init };
 }
 export function writeReportTablesRequest(m, w) {
   if (m.applied !== emptyMap) for (const k of globalThis.Object.keys(m.applied)) {
@@ -4337,6 +4348,11 @@ export function writeReportTablesRequest(m, w) {
   if (m.unhealthyTasks !== emptyList) for (const v of m.unhealthyTasks) w.uint32(50).string(v);
   if (m.versionsOnly !== false) w.uint32(56).bool(m.versionsOnly);
   if (m.busyTasks !== emptyList) for (const v of m.busyTasks) w.uint32(66).string(v);
+  if (m.primaryChecks !== emptyMap) for (const k of globalThis.Object.keys(m.primaryChecks)) {
+    w.uint32(74).fork().uint32(10).string(k);
+    w.uint32(16).bool(m.primaryChecks[k]);
+    w.ldelim();
+  }
   return w;
 }
 export function readReportTablesRequest(r, end) {
@@ -4401,6 +4417,19 @@ export function readReportTablesRequest(r, end) {
       }
       case 8: {
         m.busyTasks = withElement(m.busyTasks, r.string());
+        break;
+      }
+      case 9: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = false;
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.bool();
+          else r.skipType(entryTag & 7);
+        }
+        m.primaryChecks = withEntry(m.primaryChecks, key, value);
         break;
       }
       default:

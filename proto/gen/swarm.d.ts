@@ -3973,11 +3973,30 @@ export interface Service {
   readonly earlierRevision: EarlierRevision | undefined;
   /** Shoal only. The deployment that created the service, for the first revision of its history. */
   readonly creationMark: DeploymentMark | undefined;
+  /** Shoal only. Set once a task has passed the service's primary check. */
+  readonly primary: PrimaryStatus | undefined;
 }
 export declare const Service: MessageType<Service>;
 export declare function createService(init?: Partial<Service>): Service;
 export declare function readService(reader: Reader, end: number): Service;
 export declare function writeService(message: Service, writer: Writer): Writer;
+
+/** Shoal only. The task to which the address of a service leads. */
+export interface PrimaryStatus {
+  /** It keeps its connections until another task takes its place here. */
+  readonly taskId: string;
+  readonly nodeId: string;
+  /** The task fails the check, stops or has ended. No task gets new connections. */
+  readonly isVacant: boolean;
+  /** The other tasks that pass the check. */
+  readonly rivalIds: readonly string[];
+  /** The previous primary, as long as its node has not reported on it since the change. */
+  readonly unheardId: string;
+}
+export declare const PrimaryStatus: MessageType<PrimaryStatus>;
+export declare function createPrimaryStatus(init?: Partial<PrimaryStatus>): PrimaryStatus;
+export declare function readPrimaryStatus(reader: Reader, end: number): PrimaryStatus;
+export declare function writePrimaryStatus(message: PrimaryStatus, writer: Writer): Writer;
 
 /** The revision that ran before an update. */
 export interface EarlierRevision {

@@ -10886,7 +10886,7 @@ export function readNode(r, end) {
 export const Node = messageType('docker.swarmkit.v1.Node', createNode, writeNode, readNode);
 
 export function createService(init) {
-  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', earlierRevision: undefined, creationMark: undefined, ...init };
+  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', earlierRevision: undefined, creationMark: undefined, primary: undefined, ...init };
 }
 export function writeService(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -10914,6 +10914,7 @@ export function writeService(m, w) {
   if (m.creator !== '') w.uint32(8402).string(m.creator);
   if (m.earlierRevision !== undefined) writeEarlierRevision(m.earlierRevision, w.uint32(8410).fork()).ldelim();
   if (m.creationMark !== undefined) writeDeploymentMark(m.creationMark, w.uint32(8418).fork()).ldelim();
+  if (m.primary !== undefined) writePrimaryStatus(m.primary, w.uint32(8482).fork()).ldelim();
   return w;
 }
 export function readService(r, end) {
@@ -11008,6 +11009,10 @@ export function readService(r, end) {
         m.creationMark = readDeploymentMark(r, readEnd(r));
         break;
       }
+      case 1060: {
+        m.primary = readPrimaryStatus(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -11015,6 +11020,50 @@ export function readService(r, end) {
   return m;
 }
 export const Service = messageType('docker.swarmkit.v1.Service', createService, writeService, readService);
+
+export function createPrimaryStatus(init) {
+  return { taskId: '', nodeId: '', isVacant: false, rivalIds: emptyList, unheardId: '', ...init };
+}
+export function writePrimaryStatus(m, w) {
+  if (m.taskId !== '') w.uint32(10).string(m.taskId);
+  if (m.nodeId !== '') w.uint32(18).string(m.nodeId);
+  if (m.isVacant !== false) w.uint32(24).bool(m.isVacant);
+  if (m.rivalIds !== emptyList) for (const v of m.rivalIds) w.uint32(34).string(v);
+  if (m.unheardId !== '') w.uint32(42).string(m.unheardId);
+  return w;
+}
+export function readPrimaryStatus(r, end) {
+  const m = createPrimaryStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.taskId = r.string();
+        break;
+      }
+      case 2: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 3: {
+        m.isVacant = r.bool();
+        break;
+      }
+      case 4: {
+        m.rivalIds = withElement(m.rivalIds, r.string());
+        break;
+      }
+      case 5: {
+        m.unheardId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const PrimaryStatus = messageType('docker.swarmkit.v1.PrimaryStatus', createPrimaryStatus, writePrimaryStatus, readPrimaryStatus);
 
 export function createEarlierRevision(init) {
   return { spec: undefined, specVersion: undefined, number: 0, ...init };

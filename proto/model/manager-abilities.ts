@@ -17,6 +17,7 @@ import { allowedIn, needsHostAccess, type PolicyView } from './host-access/polic
 import { httpCheckOf } from './http-check.ts';
 import { rulesIn } from './images/signatures.ts';
 import { defaultGatewayRange, gatewayRangeOf, type NetworkView } from './mesh/gateway-range.ts';
+import { hasPrimaryCheck } from './primary.ts';
 import { releasePolicyOf } from './release/release.ts';
 import { needsWasm, runtimeOf } from './runtimes.ts';
 import { hasSecretEnv } from './secret-env.ts';
@@ -133,6 +134,7 @@ const abilities: { readonly [Name in Ability]: Row<Name> } = {
     isLackedBy: ({ description }) => description !== undefined && !description.knowsGatewayRange,
     features: {
       'replicas that stay together': staysTogether,
+      'a primary check': ({ task }) => hasPrimaryCheck(task),
       'a host in its HTTP health check': ({ task }) =>
         httpCheckOf(task?.container)?.host !== undefined,
     },

@@ -19,6 +19,10 @@ export const exemptions: Readonly<Record<string, readonly (keyof typeof settings
     'scaleWarmup',
     'scaleDownDelay',
   ],
+  'it needs a program that elects, which the feature `primaries` of the simulator has': [
+    'primaryHttp',
+    'primaryCmd',
+  ],
   'it makes a mount count as one without data': ['volumesShared'],
   'it only starts an update, as the story does': ['imageFollow'],
   'a move that fails or finds no room leaves the task as it is': ['rebalance', 'rebalanceDelay'],

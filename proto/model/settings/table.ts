@@ -38,6 +38,7 @@ const drains = rowsOf('drains', 'operator', 'service', 'node');
 const backups = rowsOf('backups', 'operator', 'mount');
 const secrets = rowsOf('secrets', 'operator', 'container');
 const health = rowsOf('health', 'operator', 'container');
+const primary = rowsOf('primary', 'operator', 'container');
 // A runtime may hand out GPUs, and the node's default may be a sandbox.
 const runtimes = rowsOf('runtime', 'admin', 'container');
 const hostAccess = rowsOf('host access', 'admin', 'container');
@@ -244,6 +245,14 @@ export const settings = {
     flag: '--health-http <address>',
     compose: ['healthcheck.http'],
     help: 'Check the health by an HTTP request instead of a command ([HOST]:8080/healthz)',
+  }),
+  primaryHttp: primary('shoal.primary-http', httpCheck, {
+    flag: '--primary-http <address>',
+    help: 'Send connections only to the task that passes this HTTP check ([HOST]:8008/primary)',
+  }),
+  primaryCmd: primary('shoal.primary-cmd', values.shellCommand, {
+    flag: '--primary-cmd <string>',
+    help: 'Send connections only to the task in which this shell command succeeds',
   }),
   runtime: runtimes('shoal.runtime', runtimeName, {
     initial: '',

@@ -18,6 +18,7 @@ import { validateDependsOn } from '../depends-on.ts';
 import { validateHttpCheck } from '../http-check.ts';
 import { parseFollowPolicy } from '../images/follow.ts';
 import { completionsMax, portMax, portsMax, replicasMax } from '../limits.ts';
+import { validatePrimaryCheck } from '../primary.ts';
 import { parseRebalancePolicy } from '../scaling/rebalance.ts';
 import { parseScalePolicy } from '../scaling/scale-policy.ts';
 import { parseSchedule } from '../schedule/schedule.ts';
@@ -77,6 +78,7 @@ const topicChecks = [
   [settings.imageFollow, parseFollowPolicy],
   [settings.secretEnv, validateSecretEnv],
   [settings.healthHttp, validateHttpCheck],
+  [settings.primaryHttp, validatePrimaryCheck],
 ] as const;
 
 function validateServiceSettings(spec: ServiceSpec, earlier: (ServiceSpec | undefined)[]): void {
