@@ -334,6 +334,7 @@ export class Agent {
       network: networks,
       dependencies: this.#dependencies,
       describeNode: () => this.description,
+      onPrimaryCheck: this.#tables.setPrimaryCheck.bind(this.#tables),
     };
     const executor = new ContainerExecutor(executorDeps);
     const oneOffs = new OneOffExecutor({ ...executorDeps, users: this.#oneOffUsers });

@@ -169,7 +169,7 @@ export class Leader {
       appliedBy: (id) => this.networkTables.gatewayVersionOf(id),
     });
     this.networkTables = new NetworkTables({
-      ...deps,
+      ...as('primaries'),
       epoch: deps.raft.status().term,
       agentOf,
       onGateway: (table) => protections.follow(table),

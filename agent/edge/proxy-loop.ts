@@ -9,6 +9,7 @@ import { ReconcileLoop } from '#lib/reconcile-loop';
 import { nothingToServe } from '#machine/edge/nothing';
 import type { EdgeProxy } from '#machine/edge/types';
 import type { EdgeNetworks } from '#machine/network/edge/paths';
+import { isReplica } from '#machine/network/rows/backends';
 import type { NetworkReport } from '#machine/network/table-source';
 import type { BackendFault, EdgeTraffic, NetworkTable, TableEndpoint } from '#proto/gen/shoal';
 import { deepEqual } from '#proto/model/equal';
@@ -218,9 +219,11 @@ export class ProxyLoop {
   /**
    * Ends the requests of tasks without a row, because a lost node does not close its connections.
    * A running task loses its row with its service's last route, and may finish its requests.
+   * A former primary counts as gone.
    */
-  async #endRequestsOfGoneTasks({ endpoints, services }: NetworkTable): Promise<void> {
+  async #endRequestsOfGoneTasks({ endpoints: all, services }: NetworkTable): Promise<void> {
     if (!this.#mayRun) return;
+    const endpoints = all.filter((endpoint) => !isReplica(endpoint));
     const { clock, log, proxy, networks } = this.#deps;
     const taskIds = new Set(endpoints.map(({ taskId }) => taskId));
     const left = this.#tasks?.filter(({ taskId }) => !taskIds.has(taskId));

@@ -86,6 +86,7 @@ export class NodeTables implements TableSource {
   /** As the managers sent them. */
   #tables: Tables = new Map();
   readonly #unhealthy = new UnhealthyTasks();
+  readonly #primaryChecks = new Map<string, boolean>();
   /** Belongs to the open stream, and is set once its first message has arrived. */
   #reports: ReportSender | undefined;
   #endStream = new AbortController();
@@ -188,6 +189,14 @@ export class NodeTables implements TableSource {
       (table) => findEndpoint(table, taskId) !== undefined,
     );
     this.#notify(affected.map(({ networkId }) => networkId));
+    this.reportChanged();
+  }
+
+  /** Tells the leader whether a task passes its primary check; undefined if that is unknown. */
+  setPrimaryCheck(taskId: string, passes: boolean | undefined): void {
+    if (this.#primaryChecks.get(taskId) === passes) return;
+    if (passes === undefined) this.#primaryChecks.delete(taskId);
+    else this.#primaryChecks.set(taskId, passes);
     this.reportChanged();
   }
 
@@ -316,6 +325,7 @@ export class NodeTables implements TableSource {
       verified: this.#verified,
       unhealthyTasks: this.#unhealthy.ids,
       busyTasks,
+      primaryChecks: Object.fromEntries(this.#primaryChecks),
     });
     await this.#reports.send(request, { signal, deadlineMs: reportDeadlineMs });
     return clock.now() + idlePeriodMs;

@@ -19,12 +19,15 @@ interface ProbeResult extends ExecResult {
   readonly isHttp?: true;
 }
 
-export interface ProberDeps extends HttpProbeDeps {
-  /** Shared by all containers of the node: a command costs tens of milliseconds of CPU time. */
-  readonly limiter: Limiter;
+export interface ProbeDeps extends HttpProbeDeps {
   exec(command: readonly string[], timeoutMs: number): Promise<ExecResult>;
   /** Delays or repeats a probe, so that the freeze of a backup does not make it fail. */
   outsideFreezes?<T>(probe: () => Promise<T>, signal: AbortSignal): Promise<T>;
+}
+
+export interface ProberDeps extends ProbeDeps {
+  /** Shared by all containers of the node: a command costs tens of milliseconds of CPU time. */
+  readonly limiter: Limiter;
   /** Called after each probe. */
   onProbe(state: HealthState, probe: ProbeRecord & ProbeResult): void;
 }
@@ -75,9 +78,9 @@ function timeText(clock: Clock): string {
 const unreachableCodes: ReadonlySet<ErrorCode> = new Set(['unavailable', 'deadline_exceeded']);
 
 /** A check that cannot be started has failed, unless the runtime is away or does not respond. */
-async function tryProbe(
-  { probe, timeoutMs }: HealthCheck,
-  deps: ProberDeps,
+export async function tryProbe(
+  { probe, timeoutMs }: Pick<HealthCheck, 'probe' | 'timeoutMs'>,
+  deps: ProbeDeps,
   signal: AbortSignal,
 ): Promise<ProbeResult> {
   const kind = 'port' in probe ? ({ isHttp: true } as const) : {};

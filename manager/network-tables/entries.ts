@@ -8,6 +8,7 @@ import { withoutIpv4Mapping } from '#lib/ip/ip-address';
 import { parseIp } from '#lib/ip/ip-block';
 import type { ReadTx } from '#manager/store/types';
 import {
+  EndpointRole,
   EndpointState,
   TableEndpoint,
   TableNode,
@@ -45,12 +46,14 @@ import {
   vniOf,
 } from '#proto/model/network';
 import { isDown } from '#proto/model/node/basics';
+import { isPassedOver, primaryIdOf } from '#proto/model/primary';
 import { isCanary, isStandby, openRelease, tableReleaseOf } from '#proto/model/release/release';
 import { taskName } from '#proto/model/task-name';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import { expandNames, templateContextOf } from '#proto/model/template';
 import { fateOf } from './lost-tasks.ts';
 import type { NodeReports } from './node-reports.ts';
+import { mayServe } from './primary/choose.ts';
 import { tableOptionsOf, tablePortsOf } from './route-options.ts';
 import { revisionOfTask } from './task-revision.ts';
 
@@ -102,9 +105,9 @@ export function endpointOf(
     nodeId: task.nodeId,
     addresses,
     names: namesOf(task, node, network),
-    // A node that is down gets no new connections. If only its daemon died, existing ones live on.
-    state: isDown(node) ? EndpointState.ENDPOINT_DRAINING : stateOf(task, service, reports),
-    isGivenUp: fate === 'given up',
+    state: isDown(node) ? stateWhileDown(view, task, service) : stateOf(task, service, reports),
+    isGivenUp: fate === 'given up' || (isDown(node) && service?.primary?.unheardId === taskId),
+    role: roleOf(task, service),
     isCanary: service !== undefined && isCanary(service, task),
     started: observed >= TaskState.STARTING,
     slot: task.slot,
@@ -183,13 +186,28 @@ function host(cidr: string): string {
   return cidr.split('/')[0] ?? '';
 }
 
+function roleOf(task: Task, service: Service | undefined): EndpointRole {
+  if (service === undefined) return EndpointRole.ROLE_NONE;
+  if (service.primary?.taskId === task.id) return EndpointRole.ROLE_PRIMARY;
+  return isPassedOver(service, task) ? EndpointRole.ROLE_REPLICA : EndpointRole.ROLE_NONE;
+}
+
+/**
+ * If only the node's daemon has died, existing connections live on. New ones go to other tasks,
+ * unless this is the primary.
+ */
+function stateWhileDown(view: ReadTx, task: Task, service: Service | undefined): EndpointState {
+  const serves = primaryIdOf(service) === task.id && mayServe(view, task);
+  return serves ? EndpointState.ENDPOINT_READY : EndpointState.ENDPOINT_DRAINING;
+}
+
 function stateOf(task: Task, service: Service | undefined, reports: NodeReports): EndpointState {
   if (!isActive(task.desiredState)) return EndpointState.ENDPOINT_DRAINING;
   const isReady =
     observedState(task) === TaskState.RUNNING &&
     task.desiredState >= TaskState.RUNNING &&
     !reports.of(task.nodeId).unhealthyTasks.has(task.id);
-  if (!isReady) return EndpointState.ENDPOINT_STARTING;
+  if (!isReady || isPassedOver(service, task)) return EndpointState.ENDPOINT_STARTING;
   const hasNoShare = service !== undefined && isStandby(service, task);
   return hasNoShare ? EndpointState.ENDPOINT_STANDBY : EndpointState.ENDPOINT_READY;
 }

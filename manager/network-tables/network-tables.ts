@@ -11,6 +11,7 @@ import { ReconcileLoop } from '#lib/reconcile-loop';
 import { answerEach } from '#lib/rpc/repeated-call';
 import { StreamWaiter } from '#lib/rpc/stream-waiter';
 import type { CallContext, Handlers } from '#lib/rpc/types';
+import { LeaderLoop } from '#manager/loop/leader-loop';
 import type { Commit, Store } from '#manager/store/types';
 import {
   type NetworkTable,
@@ -24,6 +25,8 @@ import {
 } from '#proto/gen/shoal';
 import { NodeStatusState } from '#proto/gen/swarm';
 import { requestsDrainMs } from '#proto/model/edge/drain';
+import { deepEqual } from '#proto/model/equal';
+import { isDown } from '#proto/model/node/basics';
 import { lacksOf } from '#proto/model/node/conditions';
 import { isKernelCode } from '#proto/model/reasons/kernel-features';
 import { legacyLack } from '#proto/model/reasons/legacy';
@@ -37,6 +40,7 @@ import {
   unpacedStreamsMax,
 } from './limits.ts';
 import { NodeReports } from './node-reports.ts';
+import { PrimaryKeeper } from './primary/keeper.ts';
 import { SendQueue } from './send-queue.ts';
 import type { Table } from './table.ts';
 import { type DrainChange, Tables } from './tables.ts';
@@ -72,6 +76,8 @@ export class NetworkTables {
   readonly #opened = new Set<string>();
   readonly #verifications: Verifications;
   readonly #loop: ReconcileLoop;
+  readonly #primaries: PrimaryKeeper;
+  readonly #primaryLoop: LeaderLoop;
   readonly #abort = new AbortController();
   /** The gateway network, while it has new nodes that the others have not heard of. */
   #unannouncedId: string | undefined;
@@ -89,6 +95,14 @@ export class NetworkTables {
     });
     // One round handles all commits and reports that arrived together.
     this.#loop = new ReconcileLoop({ ...deps, round: (signal) => this.#round(signal) });
+    this.#primaries = new PrimaryKeeper({
+      store: deps.store,
+      resultOf: ({ id, nodeId }) => {
+        const watcher = this.#watchers.get(nodeId);
+        return watcher?.stream.isEnded ? undefined : watcher?.primaryChecks.get(id);
+      },
+    });
+    this.#primaryLoop = new LeaderLoop(this.#primaries, deps);
   }
 
   readonly handlers: Handlers<typeof NetworkTablesService> = {
@@ -109,6 +123,7 @@ export class NetworkTables {
     this.#tables.markAllStale();
     this.#refresh();
     this.#loop.start();
+    this.#primaryLoop.start();
   }
 
   async stop(): Promise<void> {
@@ -117,7 +132,7 @@ export class NetworkTables {
     for (const watcher of this.#watchers.values()) watcher.stream.end(reason);
     this.#watchers.clear();
     this.#abort.abort(reason);
-    await this.#loop.stop();
+    await Promise.all([this.#loop.stop(), this.#primaryLoop.stop()]);
   }
 
   /** Brings the tables up to the last commit. In a large swarm, the loop pauses between rounds. */
@@ -133,8 +148,10 @@ export class NetworkTables {
   #follow(commit: Commit): void {
     this.#tables.follow(commit);
     for (const change of commit.changes) {
-      if (change.table !== 'node' || change.kind !== 'remove') continue;
+      if (change.table !== 'node') continue;
       const { id } = change.object;
+      if (isDown(change.object) && !isDown(change.previous)) this.#dropPrimaryChecks(id);
+      if (change.kind !== 'remove') continue;
       this.#reports.forget(id);
       const reason = new ShoalError('not_found', `node ${id} was removed from the swarm`);
       this.#watchers.get(id)?.stream.end(reason);
@@ -143,6 +160,22 @@ export class NetworkTables {
     // Drains do not wait for nodes that are down or gone.
     const hasNodes = commit.changes.some(({ table }) => table === 'node');
     if (hasNodes || this.#tables.isStale) this.#loop.wake();
+  }
+
+  /** They would be out of date when the node returns. With its next stream, it reports them again. */
+  #dropPrimaryChecks(nodeId: string): void {
+    const watcher = this.#watchers.get(nodeId);
+    if (watcher === undefined || watcher.primaryChecks.size === 0) return;
+    watcher.stream.end(new ShoalError('unavailable', `node ${nodeId} is down`));
+  }
+
+  #takePrimaryChecks(nodeId: string, { primaryChecks }: ReportTablesRequest): void {
+    const watcher = this.#watchers.get(nodeId);
+    if (watcher === undefined) return;
+    if (deepEqual(primaryChecks, Object.fromEntries(watcher.primaryChecks))) return;
+    watcher.primaryChecks = new Map(Object.entries(primaryChecks));
+    this.#primaries.markNode(nodeId);
+    this.#primaryLoop.wake();
   }
 
   get #isPaced(): boolean {
@@ -327,7 +360,9 @@ export class NetworkTables {
     const nodeId = this.#callerOf(context);
     const { applied, gatewayAddresses, verifications, silentNodes, unhealthyTasks } = request;
     const parts = [applied, gatewayAddresses, verifications, silentNodes, unhealthyTasks];
-    const counts = [...parts, request.busyTasks].map((part) => Object.keys(part).length);
+    const counts = [...parts, request.busyTasks, request.primaryChecks].map(
+      (part) => Object.keys(part).length,
+    );
     if (Math.max(...counts) > reportEntriesMax) {
       const message = `a report of node ${nodeId} has ${Math.max(...counts)} entries of one kind`;
       throw new ShoalError('invalid_argument', `${message}: at most ${reportEntriesMax}`);
@@ -336,6 +371,7 @@ export class NetworkTables {
     const { moved, health } = this.#reports.report(store.view, nodeId, request, clock.now());
     this.#tables.markGatewayTasks(moved);
     this.#tables.markTasks(health);
+    if (!request.versionsOnly) this.#takePrimaryChecks(nodeId, request);
     if (this.#tables.isStale || this.#drains.isWaiting) this.#loop.wake();
     return reportResponse;
   }

@@ -248,8 +248,8 @@ export class Tables {
     }
     for (const networkId of networks) this.#staleOf(networkId).services.add(id);
     if (hasRoutes(spec)) this.#areRoutesStale = true;
-    // The rows of such tasks have their revision, or their side of a release.
-    if (hasRoutes(spec) || service.release !== undefined) {
+    // The rows of such tasks have their revision, their side of a release, or their role.
+    if (hasRoutes(spec) || service.release !== undefined || service.primary !== undefined) {
       this.markTasks(this.#view.task.where('service', id).map((task) => task.id));
     }
   }

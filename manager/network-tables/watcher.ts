@@ -19,6 +19,8 @@ import type { Table } from './table.ts';
 export class Watcher {
   readonly nodeId: string;
   readonly stream: StreamWaiter;
+  /** The node's last results, by task id. They count only while this stream lasts. */
+  primaryChecks: ReadonlyMap<string, boolean> = new Map();
   readonly #pacer: Pacer;
   readonly #changed = new Set<string>();
   readonly #sent = new Map<string, number>();

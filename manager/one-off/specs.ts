@@ -19,6 +19,7 @@ import { stackLabel } from '#proto/model/access/roles';
 import { parseImageReference } from '#proto/model/image-reference';
 import { noLogDriver } from '#proto/model/logging/log-driver';
 import { attachmentsOf } from '#proto/model/network';
+import { primaryLabels } from '#proto/model/primary';
 import { settings } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
 import { stopGraceMs } from '#proto/model/spec-defaults';
@@ -69,7 +70,9 @@ function runLabelsOf(
   { labels }: ContainerSpec,
   { env }: CreateOneOffTaskRequest,
 ): ContainerSpec['labels'] {
-  const kept = pick(labels, (name) => name === stackLabel || name.startsWith('shoal.'));
+  const isSetting = (name: string): boolean =>
+    name.startsWith('shoal.') && !primaryLabels.includes(name);
+  const kept = pick(labels, (name) => name === stackLabel || isSetting(name));
   const { name } = settings.secretEnv;
   if (kept[name] === undefined) return kept;
   const isReplaced = (entry: string): boolean =>

@@ -111,8 +111,9 @@ export class QuietSlots {
   }
 }
 
-/** Releases, moves and waits for other services count over all slots. */
+/** Releases, moves, the turn of a primary and waits for other services count over all slots. */
 function hasIndependentSlots(service: Service): boolean {
+  if (service.primary !== undefined) return false;
   if (service.isHeld || openRelease(service) !== undefined || isSideBySide(service)) return false;
   if ((service.rebalance?.moves.length ?? 0) > 0 || service.earlierRevision) return false;
   return dependenciesOf(service.spec).every(({ restarts }) => !restarts && wasReleased(service));

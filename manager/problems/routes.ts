@@ -169,7 +169,8 @@ function verdictOn(
   if (round.rivals.get(service.id)?.has(key)) return { ...down, cause: rivalErrorOf(route) };
   const closed = closedVerdict(round, service, route);
   if (closed !== undefined) return closed;
-  const ownId = ids.tasks(service.id);
+  const primaryId = ids.primary(service.id);
+  const ownId = failing.has(primaryId) ? primaryId : ids.tasks(service.id);
   const ready = view.task
     .where('service', service.id)
     .filter((task) => isReady(view, task) && !isStandby(service, task))

@@ -37,6 +37,7 @@ import { msOfDuration, msOfTimestamp } from '#proto/model/time';
 import { fullDisksOf } from './conditions.ts';
 import { isAway } from './nodes.ts';
 import { outageDeadlineMs, type ServiceFacts } from './outages.ts';
+import { judgePrimary } from './primary.ts';
 import { hasShortHistory } from './reaped.ts';
 import { judgeSchedule } from './schedules.ts';
 import {
@@ -306,6 +307,6 @@ function judgeFollowing({ service }: Scope, findings: readonly Explained[]): Sym
 export async function judgeService(scope: ServiceFacts): Promise<Symptom[]> {
   if (scope.service.isHeld || scope.service.pendingDelete) return [];
   const findings = await findingsOf(scope);
-  const judges = [judgeTasks, judgeRollout, judgeFollowing, judgeSchedule];
+  const judges = [judgeTasks, judgePrimary, judgeRollout, judgeFollowing, judgeSchedule];
   return judges.flatMap((judge) => judge(scope, findings));
 }

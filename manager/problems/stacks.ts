@@ -27,7 +27,7 @@ function stateOf(view: ReadTx, nowMs: number, services: readonly Service[]): Sta
     const ages = tasks.flatMap((task) => (isReady(view, task) ? nowMs - reportedAtMs(task) : []));
     const ageMs = Math.max(...ages);
     if (ageMs >= 0) upMs = Math.min(upMs, ageMs);
-    if (ages.length === 0) absent.push(ids.tasks(id));
+    if (ages.length === 0) absent.push(ids.tasks(id), ids.primary(id));
     for (const task of tasks) if (!hasEnded(task)) nodeIds.add(task.nodeId);
   }
   const unsteady = [...nodeIds].map(ids.node).filter((id) => problemRecords.get(view, id)?.calmMs);

@@ -100,6 +100,7 @@ export const ids = {
   clash: (subnet: string): string => `address-clash/${subnet}`,
   majority: 'majority',
   node: (nodeId: string): string => `node/${nodeId}`,
+  primary: (serviceId: string): string => `primary/${serviceId}`,
   tasks: (serviceId: string): string => `tasks/${serviceId}`,
   target: (name: string): string => `backup-target/${name}`,
 } as const;

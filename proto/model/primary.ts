@@ -1,5 +1,5 @@
 /** The check that tells which task of a service is its primary, and the task that the leader chose. */
-import type { Service, ServiceSpec, TaskSpec } from '#proto/gen/swarm';
+import type { Service, ServiceSpec, Task, TaskSpec } from '#proto/gen/swarm';
 import { isJob } from './revision/iteration.ts';
 import { needsWasm } from './runtimes.ts';
 import type { HttpCheck } from './settings/container-values.ts';
@@ -28,6 +28,15 @@ export function hasPrimaryCheck(spec: TaskSpec | undefined): boolean {
 /** The id of the task that gets the service's new connections; undefined if there is no primary. */
 export function primaryIdOf(service: Service | undefined): string | undefined {
   return service?.primary?.isVacant === false ? service.primary.taskId : undefined;
+}
+
+/**
+ * Whether the service's address must not lead to the task. In the update that adds or removes the
+ * check, some tasks have none: these serve unless there is a primary.
+ */
+export function isPassedOver(service: Service | undefined, task: Task): boolean {
+  const primaryId = primaryIdOf(service);
+  return primaryId === undefined ? hasPrimaryCheck(task.spec) : primaryId !== task.id;
 }
 
 function conflictOf(spec: ServiceSpec): string | undefined {

@@ -38,6 +38,7 @@ const longFiles = [
   'apps/postgres',
   'cluster/chaos',
   'cluster/docker-client',
+  'cluster/primary',
   'combinations/suite',
   'membership/disk',
   'network/overlay',

@@ -17,7 +17,12 @@ import {
   mergeHealthcheck,
 } from '#machine/containers/health';
 import { anonymousPathsOf } from '#machine/containers/mounts';
-import { detailOf, type ProberDeps, probeUntilChange } from '#machine/containers/prober';
+import {
+  detailOf,
+  type ProbeDeps,
+  type ProberDeps,
+  probeUntilChange,
+} from '#machine/containers/prober';
 import type { TaskFiles } from '#machine/containers/task-files';
 import type { Healthcheck } from '#machine/images/registry-client/image-config';
 import type { ImageGate } from '#machine/images/signatures/gate';
@@ -30,17 +35,13 @@ import {
   renderResolvConf,
 } from '#machine/network/resolver/resolv-conf';
 import type { HealthReport } from '#machine/runtime/health-report';
-import type {
-  ContainerInfo,
-  ContainerRequest,
-  MountRequest,
-  Runtime,
-} from '#machine/runtime/types';
+import type { ContainerRequest, MountRequest, Runtime } from '#machine/runtime/types';
 import type { VolumeGate } from '#machine/volumes/gate';
 import type { ContainerSpec, NodeDescription, PortConfig, Task } from '#proto/gen/swarm';
 import { MountType, TaskState } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { removedLogMs } from '#proto/model/logging/removed-log';
+import { hasPrimaryCheck, primaryCheckOf } from '#proto/model/primary';
 import type { Reason } from '#proto/model/reasons/sentences';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel, taskName } from '#proto/model/task-name';
@@ -50,9 +51,11 @@ import type { DependencyStore } from '../../secrets/dependency-store.ts';
 import type { ContainerView } from '../next-step.ts';
 import type { ContainerTaskExecutor, StartObserver, WatchOutcome } from '../types.ts';
 import { containerIdOf, containerRequest, hostnameOf } from './container-request.ts';
+import { viewOf } from './container-view.ts';
 import { ImagePuller, type ImagePullerDeps } from './image-puller.ts';
 import { type ListeningDeps, untilListening } from './listening.ts';
 import { hostPortRequests, portConfigs, shareHostPort } from './ports.ts';
+import { followPrimaryCheck } from './primary-check.ts';
 import { isSameRegistry, parseRegistryAuth } from './registry-auth.ts';
 import { aliasEntries, networkingOf } from './task-networking.ts';
 
@@ -87,6 +90,8 @@ export interface ExecutorDeps extends DefaultsDeps, ListeningDeps {
   readonly clock: Clock;
   readonly log: Logger;
   describeNode(): NodeDescription;
+  /** Gets the results of primary checks; undefined if there is none at present. */
+  onPrimaryCheck(taskId: string, passes: boolean | undefined): void;
 }
 
 export class ContainerExecutor implements ContainerTaskExecutor {
@@ -207,6 +212,8 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   async start(task: Task, signal: AbortSignal): Promise<{ pid: number }> {
     const id = containerIdOf(task.id);
     const { clock, network, runtime, taskFiles } = this.#deps;
+    // A primary that starts again after a reboot may return as a replica.
+    if (hasPrimaryCheck(task.spec)) this.#deps.onPrimaryCheck(task.id, false);
     // After a restart of the node, the namespace and the files on the tmpfs are gone.
     const attachment = await network.attach(id, networkingOf(task));
     if (!this.#prepared.delete(id)) await this.#writeFiles(task, specOf(task), attachment);
@@ -255,16 +262,23 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const broken = this.#deps.taskFiles
       .whenBroken(id, both)
       ?.then((detail): WatchOutcome => ({ kind: 'unhealthy', detail }));
-    if (!isProbed && !broken && !this.#unadopted.has(id)) return ended;
+    const asked = starting ? undefined : this.#followPrimaryCheck(task, both);
+    if (!isProbed && !broken && !asked && !this.#unadopted.has(id)) return ended;
     const probed = isProbed ? this.#probe(id, check, starting, both) : undefined;
     const adopted = this.#keepAdopting(task, both);
     try {
-      return await Promise.race([ended, probed ?? ended, broken ?? ended]);
+      return await Promise.race([ended, probed ?? ended, broken ?? ended, asked ?? ended]);
     } finally {
       either.abort();
       // The abort also ends the other waits, whose results do not matter.
-      await Promise.allSettled([ended, probed, broken, adopted]);
+      await Promise.allSettled([ended, probed, broken, asked, adopted]);
     }
+  }
+
+  #followPrimaryCheck({ id, spec }: Task, signal: AbortSignal): Promise<never> | undefined {
+    const check = primaryCheckOf(spec);
+    const onResult = (passes: boolean | undefined): void => this.#deps.onPrimaryCheck(id, passes);
+    return check && followPrimaryCheck(check, this.#probeDeps(containerIdOf(id)), onResult, signal);
   }
 
   /** Resolves when the container becomes unhealthy or, with `starting`, ready. */
@@ -296,17 +310,23 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     return view.kind === 'running' && (await containers.processIds(id)).includes(view.pid);
   }
 
+  #probeDeps(id: string): ProbeDeps {
+    const { clock, runtime, volumes } = this.#deps;
+    return {
+      clock,
+      exec: (command, timeoutMs) => runtime.containers.exec(id, command, timeoutMs),
+      connect: (port, signal) => runtime.containers.connect(id, port, signal),
+      outsideFreezes: (probe, signal) => volumes.gate.probe(id, probe, signal),
+    };
+  }
+
   #proberDeps(id: string, starting: StartObserver | undefined): ProberDeps {
     const status = starting ? 'starting' : 'healthy';
     const first = this.#health.get(id) ?? { status, failures: 0, probes: [] };
     this.#health.set(id, first);
-    const { runtime, volumes } = this.#deps;
     return {
-      clock: this.#deps.clock,
+      ...this.#probeDeps(id),
       limiter: this.#probes,
-      exec: (command, timeoutMs) => runtime.containers.exec(id, command, timeoutMs),
-      connect: (port, signal) => runtime.containers.connect(id, port, signal),
-      outsideFreezes: (probe, signal) => volumes.gate.probe(id, probe, signal),
       onProbe: (state, probe) => {
         const before = this.#health.get(id) ?? first;
         const after = afterReport(before, state, probe);
@@ -391,6 +411,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     this.#checks.delete(containerId);
     this.#anonymousPaths.delete(containerId);
     this.#health.delete(containerId);
+    this.#deps.onPrimaryCheck(taskId, undefined);
     await taskFiles.remove(taskId, containerId);
   }
 
@@ -452,27 +473,6 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const etc = await taskFiles.writeEtc(containerId, input, spec.readOnly ? 'ro' : 'rw');
     const secrets = dependencies.filesOf(spec, task.id, context);
     return [...(await taskFiles.writeSecrets(containerId, secrets)), ...etc];
-  }
-}
-
-function viewOf(info: ContainerInfo | undefined): ContainerView {
-  switch (info?.state) {
-    case undefined:
-      return { kind: 'absent' };
-    case 'running':
-    case 'paused':
-      return { kind: 'running', pid: info.pid };
-    case 'exited': {
-      const { exit, isWasm } = info;
-      if (exit === undefined || exit.isUnknown === true) return { kind: 'lost' };
-      const doubt = isWasm && exit.code === 0 && { isCodeUnknown: true };
-      return { ...exit, ...doubt, kind: 'exited', exitedAtMs: Date.parse(exit.exitedAt) };
-    }
-    case 'created': {
-      if (info.startedAt !== undefined) return { kind: 'lost' };
-      const { imageDigest } = info.request;
-      return { kind: 'created', ...(imageDigest ? { imageDigest } : {}) };
-    }
   }
 }
 

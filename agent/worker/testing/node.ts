@@ -206,6 +206,7 @@ export class Node {
       dependencies,
       readKernelFile: (path) => (path.endsWith('/net/tcp') ? this.tcpTable : this.processStatus),
       describeNode: () => createNodeDescription({ hostname: 'node1' }),
+      onPrimaryCheck: () => undefined,
     };
     const containers = new ContainerExecutor(executorDeps);
     this.users = new OneOffUsers();

@@ -17,7 +17,7 @@ import type { HostListener, ReadProcNet } from '../listeners.ts';
 import { listListeners } from '../listeners.ts';
 import { sandboxName } from '../names.ts';
 import { ownNode } from '../overlay/desired.ts';
-import { backendsOf } from '../rows/backends.ts';
+import { backendsOf, replicasOf } from '../rows/backends.ts';
 import { type Slice, TableSlicer } from '../rows/slices.ts';
 import { type Desired, type Part, type Revision, wholePart } from '../sandbox/desired.ts';
 import type { Ownership } from '../sandbox/observe.ts';
@@ -245,8 +245,9 @@ export class NodeMesh {
     const sandbox = desiredMesh(table, own, silentNodes, this.#options, members);
     const part = wholePart(sandboxName(this.#options.namespacePrefix), sandbox);
     if (!this.#options.hasConntrack) return part;
+    const backends = backendsOf(table, silentNodes);
     // A running task leaves this table with its last published port or route.
-    return { ...part, backends: backendsOf(table, silentNodes), mayBackendsRunOn: true };
+    return { ...part, backends, replicas: replicasOf(table), mayBackendsRunOn: true };
   }
 
   #silentBlocks({ nodes, services }: NetworkTable): string[] {

@@ -5,7 +5,12 @@
 import type { Clock, Timer } from '#lib/clock';
 import { explain, isShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { EndpointState, type NetworkTable, type TableEndpoint } from '#proto/gen/shoal';
+import {
+  EndpointRole,
+  EndpointState,
+  type NetworkTable,
+  type TableEndpoint,
+} from '#proto/gen/shoal';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { ConnectionsOperation } from '../kernel/operations.ts';
 import { type NamespaceOptions, overlayNamespace, sandboxName } from '../names.ts';
@@ -43,7 +48,11 @@ export function planConnections(
   const kindOf = (endpoint: TableEndpoint): ConnectionsOperation['kind'] | undefined => {
     // The other side may have ended a connection meanwhile, or lost it in a reboot.
     if (!silentNodes.has(endpoint.nodeId)) return 'check-connections';
-    const isOverdue = ageMs >= patienceMs && endpoint.state === EndpointState.ENDPOINT_DRAINING;
+    // The row of a primary does not drain when its node is down.
+    const mayBeDown =
+      endpoint.state === EndpointState.ENDPOINT_DRAINING ||
+      endpoint.role === EndpointRole.ROLE_PRIMARY;
+    const isOverdue = ageMs >= patienceMs && mayBeDown;
     if (isOverdue || isGone(endpoint, silentNodes)) return 'end-connections';
     return ready.has(endpoint.serviceId) ? 'rebalance-flows' : undefined;
   };

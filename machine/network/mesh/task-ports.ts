@@ -8,7 +8,7 @@ import { isIPv4 } from 'node:net';
 import { EndpointState, type NetworkTable } from '#proto/gen/shoal';
 import { endpointKey } from '#proto/model/table-rows';
 import { hostAddress, taskPortMark } from '../names.ts';
-import { inKeyOrder } from '../rows/backends.ts';
+import { inKeyOrder, isReplica } from '../rows/backends.ts';
 import type { NftMap, NftTable } from '../sandbox/nft-table.ts';
 
 const tcp = 6;
@@ -17,9 +17,11 @@ const tcp = 6;
 export function withTaskPorts(mesh: NftTable, table: NetworkTable): NftTable {
   const redirects = new Map<string, string>();
   const open = new Map<string, string>();
-  for (const { state, addresses, ports, routePorts } of inKeyOrder(table.endpoints, endpointKey)) {
+  for (const endpoint of inKeyOrder(table.endpoints, endpointKey)) {
+    const { state, addresses, ports, routePorts } = endpoint;
+    if (state === EndpointState.ENDPOINT_STARTING && !isReplica(endpoint)) continue;
     const address = addresses.find((each) => isIPv4(each));
-    if (address === undefined || state === EndpointState.ENDPOINT_STARTING) continue;
+    if (address === undefined) continue;
     for (const { protocol, hostIp, published, target } of ports) {
       // A port on one address of the nodes, such as localhost, is not meant for every container.
       if (protocol !== tcp || hostIp !== '') continue;

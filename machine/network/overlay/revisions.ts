@@ -3,7 +3,7 @@ import { must } from '#lib/assert';
 import type { NetworkTable } from '#proto/gen/shoal';
 import type { RowChange } from '#proto/model/table-rows';
 import { shortId } from '../names.ts';
-import { backendsOf } from '../rows/backends.ts';
+import { backendsOf, replicasOf } from '../rows/backends.ts';
 import { bothSides, Groups } from '../rows/groups.ts';
 import { rowsIn, type Slice, TableSlicer, undone } from '../rows/slices.ts';
 import { type Part, type Revision, wholePart } from '../sandbox/desired.ts';
@@ -70,7 +70,10 @@ export class OverlayRevisions {
       ...wholePart(sandbox, must(desired, 'the tunnel can end at this node')),
       ...(creation && { creation }),
       ...(keepLink && { keepLink }),
-      ...(hasConntrack && { backends: backendsOf(table, silentNodes) }),
+      ...(hasConntrack && {
+        backends: backendsOf(table, silentNodes),
+        replicas: replicasOf(table),
+      }),
     };
   }
 }

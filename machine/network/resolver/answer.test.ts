@@ -3,6 +3,7 @@ import { describe, test } from 'node:test';
 import fc from 'fast-check';
 import { seededRandom } from '#lib/random';
 import {
+  EndpointRole,
   EndpointState,
   type NetworkTable,
   TableEndpoint,
@@ -39,6 +40,16 @@ function resultOf(resolution: Resolution): readonly string[] | string {
 }
 
 describe('resolve', () => {
+  test('replicas without a primary → they have their names, and none takes itself for the service', () => {
+    const replica = { started: true, role: EndpointRole.ROLE_REPLICA };
+    const endpoints = [1, 2].map((slot) => ({ ...webTask(slot, ENDPOINT_STARTING), ...replica }));
+    const asker = { taskId: 't1', service: { id: 'web-id', stack: '', checkedNames: [] } };
+    const answers = ['web', 'only-2', 'tasks.web'].map((name) =>
+      resultOf(ask(name, 'A', asker, [makeTable({ endpoints })])),
+    );
+    assert.deepEqual(answers, [['10.0.1.2'], ['10.0.1.12'], ['10.0.1.11', '10.0.1.12']]);
+  });
+
   test('round-robin name during a release → the canary comes first in its share', () => {
     const release = TableRelease.create({ canaryPercent: 10 });
     const table = makeTable({

@@ -5,7 +5,13 @@
 import { isIP } from 'node:net';
 import { parseSubnet } from '#lib/ip/ip-address';
 import type { Random } from '#lib/random';
-import { EndpointState, type NetworkTable, type TableEndpoint } from '#proto/gen/shoal';
+import {
+  EndpointRole,
+  EndpointState,
+  type NetworkTable,
+  type TableEndpoint,
+} from '#proto/gen/shoal';
+import { isReplica } from '../rows/backends.ts';
 import { serviceTtlSeconds, taskTtlSeconds } from './limits.ts';
 import { isReady, type NameEntry, type NetworkNames, namesOf } from './network-names.ts';
 import { addressOfReverseName } from './reverse-name.ts';
@@ -67,6 +73,7 @@ function selfInPlaceOf(
   const isFirst =
     own?.serviceId === service?.id &&
     own?.state === EndpointState.ENDPOINT_STARTING &&
+    own.role === EndpointRole.ROLE_NONE &&
     entry.tasks.length === 0;
   if (!isFirst && !service?.checkedNames.includes(name)) return undefined;
   return { addresses: own?.addresses ?? [], ttl: taskTtlSeconds, tasks: [] };
@@ -196,7 +203,8 @@ function addressRecords(question: DnsQuestion, entry: NameEntry, random: Random)
 function portRecords(portText: string, { entry, network }: Found, random: Random) {
   const port = /^\d{1,5}$/.test(portText) ? Number(portText) : 0;
   if (port === 0 || port > 65_535 || network === undefined) return [];
-  const records = entry.tasks.filter(isReady).flatMap((task): ResolvedRecord[] => {
+  const tasks = entry.tasks.filter((task) => isReady(task) || isReplica(task));
+  const records = tasks.flatMap((task): ResolvedRecord[] => {
     const [address = ''] = task.addresses;
     const name = network.names.nameOf(address);
     if (name === undefined) return [];

@@ -10,7 +10,7 @@ import {
   type TableService,
 } from '#proto/gen/shoal';
 import { endpointKey, serviceKey } from '#proto/model/table-rows';
-import { inKeyOrder } from '../rows/backends.ts';
+import { inKeyOrder, isReplica } from '../rows/backends.ts';
 import { Groups, type Replacement } from '../rows/groups.ts';
 import { labelBytesMax, serviceTtlSeconds, taskTtlSeconds } from './limits.ts';
 
@@ -57,9 +57,10 @@ function isStarting({ state, started }: TableEndpoint): boolean {
   return started && state === EndpointState.ENDPOINT_STARTING;
 }
 
-/** A member of a clustered program needs its name until it has left. */
-function isStopping({ state, started, isGivenUp }: TableEndpoint): boolean {
-  return started && state === EndpointState.ENDPOINT_DRAINING && !isGivenUp;
+/** A member of a clustered program needs its name until it has left, as a former primary does. */
+function isStopping(endpoint: TableEndpoint): boolean {
+  const isMember = !endpoint.isGivenUp || isReplica(endpoint);
+  return endpoint.started && endpoint.state === EndpointState.ENDPOINT_DRAINING && isMember;
 }
 
 /** The container's names, also without the task's id at the end: `web.1` for `web.1.4x…`. */

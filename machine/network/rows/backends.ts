@@ -1,6 +1,11 @@
 /** Says which endpoints of a table get connections, and which keep theirs. Pure. */
 import { groupBy } from '#lib/collections';
-import { EndpointState, type NetworkTable, type TableEndpoint } from '#proto/gen/shoal';
+import {
+  EndpointRole,
+  EndpointState,
+  type NetworkTable,
+  type TableEndpoint,
+} from '#proto/gen/shoal';
 
 export function isServing({ state, serviceId }: TableEndpoint): boolean {
   return state === EndpointState.ENDPOINT_READY && serviceId !== '';
@@ -36,6 +41,15 @@ export function backendsOf(
   silentNodes: ReadonlySet<string>,
 ): ReadonlySet<string> {
   return new Set(withoutGone(table, silentNodes).endpoints.flatMap(({ addresses }) => addresses));
+}
+
+export function isReplica({ role }: TableEndpoint): boolean {
+  return role === EndpointRole.ROLE_REPLICA;
+}
+
+/** The addresses that keep only their direct connections, because another task is the primary. */
+export function replicasOf({ endpoints }: NetworkTable): ReadonlySet<string> {
+  return new Set(endpoints.filter(isReplica).flatMap(({ addresses }) => addresses));
 }
 
 /** If two rows claim one address or port, the same one must win whatever their order in the table. */

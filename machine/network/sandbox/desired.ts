@@ -26,6 +26,8 @@ export interface Part extends Partial<SandboxState> {
   readonly isReformatted?: boolean;
   /** Addresses that may have connections. Those of an address that disappears are ended. */
   readonly backends?: ReadonlySet<string>;
+  /** The balanced connections of an address that appears here are ended. */
+  readonly replicas?: ReadonlySet<string>;
   /** Whether a backend may run on after it has disappeared. Only its balanced connections end then. */
   readonly mayBackendsRunOn?: boolean;
   /** Settings that cannot be read back. Written with each change, unless only tables change. */

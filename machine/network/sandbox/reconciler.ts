@@ -9,6 +9,7 @@ import { Limiter } from '#lib/limiter';
 import { renderDifferences } from '#proto/model/mesh/verification';
 import type { NetworkExecutor } from '../executor.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import type { ConnectionsOperation } from '../kernel/operations.ts';
 import type { NamespaceName, NetworkStep } from '../types.ts';
 import { type Desired, isDevice, isPart, isRemoval, type Part, type Revision } from './desired.ts';
 import { KernelReader } from './kernel-reader.ts';
@@ -58,7 +59,7 @@ export interface Verification {
 }
 
 /** By namespace: the addresses that connections may lead to. */
-type Backends = ReadonlyMap<NamespaceName, ReadonlySet<string>>;
+type Backends = ReadonlyMap<NamespaceName, Pick<Part, 'backends' | 'replicas'>>;
 
 export class Reconciler {
   readonly #options: ReconcilerOptions;
@@ -243,18 +244,26 @@ function itemsOf(desired: Desired | Revision): Desired {
 
 function backendsIn(items: Desired): Backends {
   const parts = items.filter(isPart);
-  return new Map(
-    parts.flatMap(({ namespace, backends }) => (backends ? [[namespace, backends]] : [])),
-  );
+  return new Map(parts.flatMap((part) => (part.backends ? [[part.namespace, part]] : [])));
 }
 
-/** Connections to removed backends would hang, or reach the next owner of the address. */
+/**
+ * Connections to removed backends would hang, or reach the next owner of the address. Those to a
+ * former primary would stay with a task that takes no writes.
+ */
 function flowSteps(before: Backends, now: Desired): NetworkStep[] {
-  return now.filter(isPart).flatMap(({ namespace, backends, mayBackendsRunOn }): NetworkStep[] => {
+  return now.filter(isPart).flatMap((part): NetworkStep[] => {
+    const { namespace, backends, replicas = [], mayBackendsRunOn } = part;
     if (backends === undefined) return [];
-    const kind = mayBackendsRunOn ? 'end-balanced' : 'end-connections';
-    const addresses = [...(before.get(namespace) ?? [])].filter((each) => !backends.has(each));
-    return addresses.length === 0 ? [] : [{ namespace, operations: [{ kind, addresses }] }];
+    const was = before.get(namespace);
+    const removed = [...(was?.backends ?? [])].filter((each) => !backends.has(each));
+    const demoted = [...replicas].filter((each) => !was?.replicas?.has(each));
+    const ends: ConnectionsOperation[] = [
+      { kind: mayBackendsRunOn ? 'end-balanced' : 'end-connections', addresses: removed },
+      { kind: 'end-balanced', addresses: demoted },
+    ];
+    const operations = ends.filter(({ addresses }) => addresses.length > 0);
+    return operations.length === 0 ? [] : [{ namespace, operations }];
   });
 }
 

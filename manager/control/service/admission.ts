@@ -22,6 +22,7 @@ import { refuseOverCapacity } from './capacity.ts';
 import { refuseMissingLogDriver } from './log-driver.ts';
 import { withNetworkIds } from './networks.ts';
 import { refusePortConflicts, refuseTunnelPorts } from './ports.ts';
+import { refuseOlderBalancers } from './primary.ts';
 import { refuseMissingData } from './references.ts';
 import { refuseForeignLogins, refuseOlderEdges } from './route-options.ts';
 import { type RouteChange, refuseBadRoutes, refuseWithoutProxy } from './routes.ts';
@@ -152,6 +153,11 @@ const rules = {
       }
     },
     on: { create, update, restore, rollback: unlessAbort, importing: noneOlder, sync: noneOlder },
+  },
+  olderBalancers: {
+    field: `${container}.Labels`,
+    check: ({ view, spec, stored }) => refuseOlderBalancers(view, spec, stored?.spec),
+    on: { create, update, restore, rollback: wayBack, importing: unreported, sync: unreported },
   },
   routes: {
     field: route,

@@ -6,6 +6,7 @@ import {
   TaskState,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
+import { isPassedOver } from '#proto/model/primary';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
@@ -46,6 +47,7 @@ export function isMet(
   // An update that has tolerated a failure may retry the new task for ever, while the old one serves.
   const isUpdated = service.updateStatus?.state === UpdateStatusUpdateState.COMPLETED;
   return slots.flatMap(isUpdated ? representatives : stayingTasks).some((task) => {
+    if (condition === 'healthy' && isPassedOver(service, task)) return false;
     const state = observedState(task);
     return state === COMPLETE || (isActive(task) && state >= from && state <= RUNNING);
   });

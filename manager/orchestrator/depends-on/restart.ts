@@ -38,7 +38,9 @@ export function restartAfterUpdates(draft: Draft, keys: readonly SlotKey[]): voi
   );
   const { parallelism } = updateConfig(service);
   const tasksMax = parallelism === 0 ? outdated.length : parallelism - starting.length;
-  for (const { key, task } of outdated.slice(0, Math.max(0, tasksMax))) {
+  const replicas = outdated.filter(({ task }) => task.id !== service.primary?.taskId);
+  const due = replicas.length + starting.length > 0 ? replicas : outdated;
+  for (const { key, task } of due.slice(0, Math.max(0, tasksMax))) {
     replaceTasks(draft, key, [task]);
   }
 }

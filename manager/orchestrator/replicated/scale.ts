@@ -1,6 +1,7 @@
 /** The scaling part of a plan: chooses the slots to keep, and the numbers of new ones. */
 import { groupBy } from '#lib/collections';
 import { TaskState } from '#proto/gen/swarm';
+import { primaryIdOf } from '#proto/model/primary';
 import { observedState } from '#proto/model/task-state';
 import type { Draft } from '../draft.ts';
 import { isFilled } from '../filled.ts';
@@ -11,7 +12,8 @@ import { activeTasks, representatives, type Slot, type SlotKey } from '../slot.t
 export function scale(
   draft: Draft,
   replicas: number,
-  isPinned: (slot: Slot) => boolean = () => false,
+  isPinned: (slot: Slot) => boolean = ({ tasks }) =>
+    tasks.some(({ id }) => id === primaryIdOf(draft.service)),
 ): SlotKey[] {
   const slots = draft.slots();
   const filled = slots.filter((slot) => isFilled(draft, slot));

@@ -120,7 +120,7 @@ interface SlotState {
 function startPending(
   draft: Draft,
   states: readonly SlotState[],
-  { parallelism, order }: EffectiveUpdateConfig,
+  { parallelism, order, monitorMs }: EffectiveUpdateConfig,
 ): void {
   const slotsMax = parallelism === 0 ? Number.POSITIVE_INFINITY : parallelism;
   const startFirst = order === UpdateConfigUpdateOrder.START_FIRST;
@@ -135,12 +135,32 @@ function startPending(
     if (busy >= slotsMax) return;
     if (progress.kind !== 'pending' || awaitedDrain(draft, key) !== '') continue;
     if (!startFirst && blockingNode(draft, key) !== '') continue;
+    const isPrimary = progress.old.some(({ id }) => id === draft.service.primary?.taskId);
+    if (isPrimary && !areOthersProven(draft, states, key, monitorMs)) continue;
     // After an interrupted update a slot may have two old tasks, of which only one is needed.
     const stays = startFirst ? preferred(progress.old) : taskToReplace(draft, key, []);
     const retired = progress.old.filter((task) => task !== stays);
     replaceTasks(draft, key, retired);
     busy++;
   }
+}
+
+/**
+ * The primary's turn comes when the other slots are updated and have lasted their monitor period. Its
+ * successor then needs no update, and a bad spec fails before it reaches the primary.
+ */
+function areOthersProven(
+  draft: Draft,
+  states: readonly SlotState[],
+  own: SlotKey,
+  monitorMs: number,
+): boolean {
+  const others = states.filter(({ key }) => key !== own);
+  if (others.some(({ progress }) => progress.kind !== 'done')) return false;
+  const keys = others.map(({ key }) => key);
+  const monitoring = monitoringOf(draft, keys, monitorMs);
+  if (monitoring.kind === 'open') draft.wakeAt(monitoring.lookAgainMs);
+  return monitoring.kind === 'over';
 }
 
 /** A drain gives the slot a task with the current spec, so the update waits. Empty without one. */

@@ -17,6 +17,7 @@ import { lacks } from '#proto/model/manager-abilities';
 import { isEncrypted, isLan, isMesh, isNodeLocal, macvlanPlugin } from '#proto/model/network';
 import { hasSwapSettings, isTooOldForSwap } from '#proto/model/node/swap';
 import { isOneOff } from '#proto/model/one-off';
+import { hasPrimaryCheck } from '#proto/model/primary';
 import { hasSecretEnv } from '#proto/model/secret-env';
 import { encryptionPlugin } from '#proto/model/wireguard';
 import { countNodes, type Filter } from './filter.ts';
@@ -89,6 +90,14 @@ export function httpCheckFilter({ spec }: Task): Filter | undefined {
     return requiring((node) => node?.knowsGatewayRange === true, refusal);
   }
   return requiring((node) => node?.httpChecks === true, 'HTTP health checks need a newer shoald');
+}
+
+export function primaryCheckFilter({ spec }: Task): Filter | undefined {
+  if (!hasPrimaryCheck(spec)) return undefined;
+  return requiring(
+    (node) => node?.knowsGatewayRange === true,
+    'primary checks need a newer shoald',
+  );
 }
 
 /** An older node may have any image under a signed digest's name. */

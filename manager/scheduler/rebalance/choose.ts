@@ -65,8 +65,8 @@ export function chooseMoves(input: MovesInput, nodes: NodeSet, count: number): T
   return moves;
 }
 
-/** Tasks that run and are the only active one of their slot. */
-function movableTasks({ tasks, underWay }: MovesInput): Task[] {
+/** Tasks that run and are the only active one of their slot. Moving a primary would cost a failover. */
+function movableTasks({ service, tasks, underWay }: MovesInput): Task[] {
   const runs = (task: Task): boolean =>
     task.desiredState === TaskState.RUNNING && observedState(task) === TaskState.RUNNING;
   const active = new Map<number, number>();
@@ -74,7 +74,9 @@ function movableTasks({ tasks, underWay }: MovesInput): Task[] {
     if (desiredState <= TaskState.RUNNING) active.set(slot, (active.get(slot) ?? 0) + 1);
   }
   const moving = new Set(underWay.map(({ taskId }) => taskId));
-  return tasks.filter((task) => runs(task) && active.get(task.slot) === 1 && !moving.has(task.id));
+  return tasks
+    .filter(({ id }) => id !== service.primary?.taskId)
+    .filter((task) => runs(task) && active.get(task.slot) === 1 && !moving.has(task.id));
 }
 
 function acceptance(input: MovesInput, example: Task): (info: NodeInfo) => boolean {

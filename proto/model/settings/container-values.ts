@@ -42,7 +42,7 @@ export const httpCheck: ValueType<HttpCheck> = {
   parse: (text) => {
     if (text.length > pathBytesMax) throw new Error(`it has more than ${pathBytesMax} characters`);
     const refuse = (why: string): never => {
-      throw new Error(`${JSON.stringify(text)} is not an HTTP health check: ${why}`);
+      throw new Error(`${JSON.stringify(text)} is not an HTTP check: ${why}`);
     };
     const [, host, digits, path = '/'] = /^(?:(\w[\w.-]{0,252})?:)?(\d+)(\/.*)?$/s.exec(text) ?? [];
     if (digits === undefined) refuse('write [HOST]:PORT/PATH, such as :8080/healthz');

@@ -11,6 +11,7 @@ import {
   type UpdateStatus,
 } from '#proto/gen/swarm';
 import { updateStateText } from '#proto/model/events/state-texts';
+import { hasPrimaryCheck } from '#proto/model/primary';
 import type { ReasonCode } from '#proto/model/reasons/sentences';
 import { updateReasonOf } from '#proto/model/reasons/task';
 import { isScheduled, nextDueMs } from '#proto/model/schedule/status';
@@ -92,6 +93,12 @@ function scheduleJson(service: Service, schedule: JobSchedule | undefined) {
   };
 }
 
+/** Empty while a service with a primary check has no primary. */
+function primaryJson({ spec, primary }: Service): { TaskID?: string; NodeID?: string } | undefined {
+  if (primary?.isVacant === false) return { TaskID: primary.taskId, NodeID: primary.nodeId };
+  return hasPrimaryCheck(spec?.task) ? {} : undefined;
+}
+
 /** `status` and the service's worst `problem` are given only if the client asked for the status. */
 export function serviceJson(service: Service, status?: ServiceStatus, problem?: Problem) {
   const { previousSpec, updateStatus, jobStatus } = service;
@@ -119,5 +126,6 @@ export function serviceJson(service: Service, status?: ServiceStatus, problem?: 
     ...ifSet('RebalanceStatus', service.rebalance && rebalanceJson(service.rebalance)),
     ...ifSet<'ReleaseStatus', ReleaseJson>('ReleaseStatus', releaseJson(service)),
     ...ifSet('FollowStatus', followJson(service)),
+    ...ifSet('PrimaryStatus', primaryJson(service)),
   };
 }

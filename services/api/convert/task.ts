@@ -1,5 +1,6 @@
 /** Tasks as the API shows them. */
 import { type Service, type Task, TaskSpec, TaskState } from '#proto/gen/swarm';
+import { primaryIdOf } from '#proto/model/primary';
 import type { Reason } from '#proto/model/reasons/sentences';
 import { reasonOf, statusFor } from '#proto/model/reasons/task';
 import { observedState, taskStateText } from '#proto/model/task-state';
@@ -94,7 +95,8 @@ export function taskJson(task: Task, service?: Service) {
       Source: source,
       Target: target,
     })),
-    // Docker's API does not have this field.
+    // Docker's API does not have these fields.
     ...ifSet('ReleaseRole', releaseRoleOf(service, task)),
+    ...(primaryIdOf(service) === task.id ? { Primary: true } : {}),
   };
 }

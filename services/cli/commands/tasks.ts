@@ -118,11 +118,12 @@ function order(a: Row, b: Row): number {
   return a.task.CreatedAt < b.task.CreatedAt ? 1 : -1;
 }
 
-/** Marks the earlier tasks of a slot, below the current one. */
+/** Marks the primary, and the earlier tasks of a slot, below the current one. */
 function marked(rows: readonly Row[]): Row[] {
   return rows.map((row, index) => {
     const before = rows[index - 1];
-    return before?.name === row.name ? { ...row, name: ` \\_ ${row.name}` } : row;
+    const name = row.task.Primary ? `${row.name} (primary)` : row.name;
+    return { ...row, name: before?.name === row.name ? ` \\_ ${name}` : name };
   });
 }
 

@@ -234,6 +234,15 @@ function health({ Healthcheck, Labels }: ContainerSpecJson): string {
   ]);
 }
 
+function primary({ PrimaryStatus }: ServiceJson, { Labels }: ContainerSpecJson): string {
+  if (PrimaryStatus === undefined) return '';
+  return block('Primary', [
+    ['HTTP', Labels?.[settings.primaryHttp.name]],
+    ['Command', Labels?.[settings.primaryCmd.name]],
+    ['Task', PrimaryStatus.TaskID ?? 'none'],
+  ]);
+}
+
 export function renderService(service: ServiceJson, nowMs: number): string {
   const { Spec } = service;
   const { ContainerSpec, Resources } = Spec.TaskTemplate;
@@ -272,5 +281,6 @@ export function renderService(service: ServiceJson, nowMs: number): string {
     section('Ports', ports(service)),
     prettyRoutes(service),
     health(ContainerSpec),
+    primary(service, ContainerSpec),
   ].join('');
 }

@@ -160,6 +160,13 @@ function runs(task: TaskJson): boolean {
   return task.Status.State === 'running' && rank(task.DesiredState) <= runningRank;
 }
 
+/** Whether the service needs a primary, and some of these tasks run, but none as the primary. */
+export function awaitsPrimary({ PrimaryStatus }: ServiceJson, tasks: readonly TaskJson[]): boolean {
+  if (PrimaryStatus === undefined) return false;
+  const running = tasks.filter(runs);
+  return running.length > 0 && running.every(({ ID }) => ID !== PrimaryStatus.TaskID);
+}
+
 /** Whether a task that exits with code 0 has done its work. */
 export function mayComplete({ Spec }: ServiceJson): boolean {
   const { Condition = 'any' } = Spec.TaskTemplate.RestartPolicy ?? {};

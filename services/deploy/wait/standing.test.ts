@@ -57,3 +57,14 @@ test('standing: a task or an update waits, in other words → the code decides',
     assert.deepEqual([standing.held, standing.obstacle?.reason], [expected, 'no db']);
   }
 });
+
+test('standing: all tasks run → complete only when one of them is the primary', () => {
+  const status = TaskStatus.create({ state: TaskState.RUNNING });
+  const tasks = [taskJson({ ...task, desiredState: TaskState.RUNNING, status })];
+  const outcomes = [{}, { TaskID: 'former' }, { TaskID: 't1' }].map((PrimaryStatus) => {
+    const service = { ...jsonOf({}), PrimaryStatus };
+    const { isComplete, obstacle } = standingOf({ service, tasks, allTasks: tasks, nodes: [] });
+    return isComplete || obstacle?.what;
+  });
+  assert.deepEqual(outcomes, ['it has no primary', 'it has no primary', true]);
+});

@@ -5,6 +5,7 @@ import { isDependency } from '#proto/model/reasons/task';
 import { lostExitCode } from '#proto/model/runtimes';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import {
+  awaitsPrimary,
   checkConvergence,
   checkJob,
   endedSlots,
@@ -241,11 +242,15 @@ export function standingOf(seen: Observation): Standing {
   const isStarting = (task: TaskJson): boolean =>
     startingStates.includes(task.Status.State) && !isHindered(task);
   const isBusy = (job?.running ?? 0) > 0 || tasks.filter(isReleased).some(isStarting);
-  return {
+  const standing: Standing = {
     ...counts,
     isBusy,
     held: hold?.held,
     deadEnd: deadEnd ?? (isCycle ? { what: 'tasks cannot start', reason: hold.text } : undefined),
     obstacle: counts.isComplete || isBusy ? undefined : obstacleOf(seen, total === undefined, hold),
   };
+  if (!counts.isComplete || !awaitsPrimary(service, tasks)) return standing;
+  const obstacle = { what: 'it has no primary', reason: 'no task passes the primary check' };
+  const line = `${counts.line} (waiting for a primary)`;
+  return { ...standing, line, isComplete: false, obstacle };
 }

@@ -1,4 +1,4 @@
-/** Secrets as variables and HTTP health checks, which stack files of both clients can have. */
+/** Secrets as variables, HTTP health checks and primary checks, which are labels of containers. */
 
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
@@ -114,6 +114,18 @@ export function secretVariables(): void {
     const { code, stderr } = await lab.shoal('m1', ...update.split(' '));
     assert.equal(code, 1);
     assert.match(stderr, /GET :81\/: connection refused: nothing listens on port 81/);
+  });
+
+  test('a primary check → the command waits for the one task that gets connections', async (t) => {
+    t.after(() => shoal('service rm pair'));
+    const flags = '--replicas 2 --hostname pair-{{.Task.Slot}} --publish 7432:80 --primary-cmd';
+    const serve = 'hostname >/tmp/index.html; exec httpd -f -h /tmp';
+    const words = ['grep pair-2 /tmp/index.html', 'busybox', 'sh', '-c', serve];
+    await shoal(`service create --name pair ${quick} ${flags}`, ...words);
+    assert.match(await shoal('service ps pair'), /pair\.2 \(primary\)/);
+    const ask = (): Promise<string> => lab.mustExec('w1', 'curl', '-sS', 'http://127.0.0.1:7432/');
+    for (let turn = 0; turn < 4; turn++)
+      assert.equal(await waitFor('an answer', 60_000, ask), 'pair-2\n');
   });
 
   test(

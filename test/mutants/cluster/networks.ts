@@ -105,7 +105,7 @@ const bugs: readonly Omit<Mutant, 'by'>[] = [
     name: 'connections: they outlast the replacement of a lost task',
     needs: ['networks', 'lost backend'],
     path: 'manager/network-tables/entries.ts',
-    search: "isGivenUp: fate === 'given up',",
+    search: "fate === 'given up' ||",
     replace: '',
   },
   {
@@ -114,6 +114,27 @@ const bugs: readonly Omit<Mutant, 'by'>[] = [
     path: 'machine/network/mesh/mesh.ts',
     search: 'mayBackendsRunOn: true',
     replace: 'mayBackendsRunOn: false',
+  },
+  {
+    name: 'primaries: replicas get connections',
+    needs: ['primaries'],
+    path: 'manager/network-tables/entries.ts',
+    search: '!isReady || isPassedOver(service, task)',
+    replace: '!isReady',
+  },
+  {
+    name: 'primaries: an unknown result counts as a failure',
+    needs: ['primaries', 'crashes'],
+    path: 'manager/network-tables/primary/choose.ts',
+    search: '?? task.id === primaryIdOf(service)',
+    replace: '?? false',
+  },
+  {
+    name: 'primaries: a former one keeps its clients',
+    needs: ['primaries'],
+    path: 'machine/network/sandbox/reconciler.ts',
+    search: 'addresses: demoted',
+    replace: 'addresses: []',
   },
 ];
 

@@ -44,6 +44,8 @@ export interface ServiceFlags extends WaitFlags, Readonly<Partial<Record<Rollout
   readonly restartWindow?: string;
   readonly healthCmd?: string;
   readonly healthHttp?: string;
+  readonly primaryHttp?: string;
+  readonly primaryCmd?: string;
   readonly healthInterval?: string;
   readonly healthTimeout?: string;
   readonly healthRetries?: string;

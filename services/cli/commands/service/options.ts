@@ -375,6 +375,7 @@ const restartAndHealth: Group = {
       text: 'Replaces --health-interval within --health-start-period',
     },
     { flags: '--no-healthcheck', text: 'Run no health check, even if the image has one' },
+    ...optionsOf(...topicOf(settings.primaryHttp)),
   ],
 };
 

@@ -44,6 +44,7 @@ function applyContainer(container: ContainerSpecJson, flags: ServiceFlags): void
   });
   Object.assign(container, changes);
   applyHealth(container, flags);
+  dropOtherPrimaryCheck(container, flags);
   applyCapabilities(container, flags);
 }
 
@@ -70,6 +71,13 @@ function applyHealth(container: ContainerSpecJson, flags: ServiceFlags): void {
   }
   // `applyHostAccess` sets the labels of the container's flags, also this one.
   if (healthCmd || flags.healthcheck === false) delete container.Labels?.[settings.healthHttp.name];
+}
+
+function dropOtherPrimaryCheck({ Labels }: ContainerSpecJson, flags: ServiceFlags): void {
+  const { primaryHttp, primaryCmd } = flags;
+  if (primaryHttp && primaryCmd) throw new Error('--primary-http conflicts with --primary-cmd');
+  if (primaryHttp) delete Labels?.[settings.primaryCmd.name];
+  if (primaryCmd) delete Labels?.[settings.primaryHttp.name];
 }
 
 function applyResources(spec: ServiceSpecJson, flags: ServiceFlags): void {

@@ -24,6 +24,7 @@ import {
   guestsOf,
   hasEnded,
   isServing,
+  isSuperseded,
   memberHosts,
   overlayNamespace,
   type Place,
@@ -237,13 +238,15 @@ function expectedOf(cluster: SimCluster): Expected {
   const guests = guestsOf(cluster);
   const serving = guests.filter(({ task }) => isServing(task));
   const fronts = view.service.all().flatMap(frontsOf);
+  // The feature `primaries` checks that the stored primary is the right one.
+  const chosen = serving.filter(({ task }) => !task || !isSuperseded(view, task));
   const isAssigned = (task: Task): boolean =>
     (task.status?.state ?? 0) >= TaskState.ASSIGNED && !hasEnded(task);
   const networkIds = new Set(guests.flatMap(({ places }) => places.map((it) => it.networkId)));
   return {
     guests,
     fronts: fronts.map(({ namespace, key, backendOf }) => {
-      const backends = serving.map(backendOf).filter((backend) => backend !== undefined);
+      const backends = chosen.map(backendOf).filter((backend) => backend !== undefined);
       return { namespace, key, backends };
     }),
     places: view.task.all().filter(isAssigned).flatMap(placesOf),

@@ -1,6 +1,7 @@
 /**
  * Each node holds idle connections to each task: by virtual addresses, published ports and directly.
- * An open connection lasts as long as its task, and is reset when that is gone.
+ * An open connection lasts as long as its task, and is reset when that is gone. One through a
+ * balancer is also reset when another task becomes the primary.
  */
 import type { Random } from '#lib/random';
 import type { ModelConnection } from '#machine/network/kernel/testing/model-connections';
@@ -21,6 +22,7 @@ import {
   guestsOf,
   hasEnded,
   isServing,
+  isSuperseded,
   memberHosts,
   placesOf,
   portsOf,
@@ -66,6 +68,8 @@ class Connections {
   readonly #givenUp = new Set<string>();
   /** When each task last had no published port. Its removal closes a port's connections. */
   readonly #unpublishedAtMs = new Map<string, number>();
+  /** When each task was last a replica beside a primary. */
+  readonly #supersededAtMs = new Map<string, number>();
   #leader: SimHost | undefined;
   #electedAtMs = 0;
 
@@ -75,6 +79,9 @@ class Connections {
       for (const task of view.task.all()) {
         if (isServing(task) && portsOf(task.endpoint, 'INGRESS').length === 0)
           this.#unpublishedAtMs.set(task.id, cluster.nowMs);
+        if (isSuperseded(view, task)) this.#supersededAtMs.set(task.id, cluster.nowMs);
+        if (view.service.get(task.serviceId)?.primary?.unheardId === task.id && isDown(view, task))
+          this.#givenUp.add(task.id);
         if (task.desiredState <= TaskState.RUNNING || !isDown(view, task)) continue;
         if (!task.isLost || successorsOf(view, task).length > 0) this.#givenUp.add(task.id);
       }
@@ -139,7 +146,9 @@ class Connections {
       cluster.count('connections reset');
       return 'over';
     }
-    const isGone = task === undefined || hasEnded(task) || this.#isReplaced(server, task);
+    const isMisled = task && held.dialled !== held.address && isSuperseded(cluster.view, task);
+    const isGone =
+      task === undefined || isMisled || hasEnded(task) || this.#isReplaced(server, task);
     // The edge ends its own connections to a task's gateway address.
     if (isGone && held.dialled === server.gatewayAddress) return 'over';
     // A host that misses changes may see only the next owner of the address.
@@ -153,6 +162,8 @@ class Connections {
   #mayEnd({ host, server, namespace, address, dialled, openedAtMs }: Held, task: Task): boolean {
     const cluster = this.#cluster;
     if (hasEnded(task) || this.#givenUp.has(task.id)) return true;
+    const supersededAtMs = this.#supersededAtMs.get(task.id) ?? -Infinity;
+    if (dialled !== address && supersededAtMs >= openedAtMs - resetMs) return true;
     const isByPort = namespace === gatewayNamespace && dialled !== address;
     const unpublishedAtMs = this.#unpublishedAtMs.get(task.id) ?? -Infinity;
     if (isByPort && unpublishedAtMs >= openedAtMs - resetMs) return true;

@@ -131,6 +131,11 @@ export function isServing(task: Task | undefined): boolean {
   return task?.desiredState === TaskState.RUNNING && task.status?.state === TaskState.RUNNING;
 }
 
+/** Whether the managers have chosen another task as the primary of its service. */
+export function isSuperseded(view: SimCluster['view'], { id, serviceId }: Task): boolean {
+  return (view.service.get(serviceId)?.primary?.taskId ?? id) !== id;
+}
+
 export const frontsOf = perObject(({ id, endpoint, isHeld }: Service): readonly Front[] => {
   if (isHeld) return [];
   const virtual = (endpoint?.virtualIps ?? []).map(({ networkId, addr }): Front => {

@@ -134,16 +134,26 @@ function packageProblem({ node, facts }: Member, wanted: Package): string | unde
   );
 }
 
-/** Nodes that are not up come first: an earlier run may have left them so. */
+/** The names of the services whose primary runs on the node. */
+export function primariesOn({ ID }: NodeJson, services: readonly ServiceJson[]): string[] {
+  return services.filter((one) => one.PrimaryStatus?.NodeID === ID).map(({ Spec }) => Spec.Name);
+}
+
+/**
+ * Nodes that are not up come first: an earlier run may have left them so. The node of a primary is
+ * the last of the managers or of the workers, so that a bad package fails elsewhere.
+ */
 export function planUpgrade(
   nodes: readonly NodeJson[],
   members: readonly Member[],
   wanted: Package,
+  services: readonly ServiceJson[],
 ): Turns {
   const outdated = members.filter((member) => !hasPackage(member, wanted));
-  const turns = inOrder(outdated, ({ node, facts }) =>
-    Number(isUp(node) && facts.state === 'active'),
-  );
+  const turns = inOrder(outdated, ({ node, facts }) => {
+    if (!isUp(node) || facts.state !== 'active') return -1;
+    return (isManager(node) ? 0 : 2) + Number(primariesOn(node, services).length > 0);
+  });
   const own = turns.flatMap((one) => identityProblem(one) ?? packageProblem(one, wanted) ?? []);
   return { turns, problems: [...own, ...majorityProblems(nodes, turns).slice(0, 1)] };
 }
@@ -207,16 +217,23 @@ function absenceProblem({ node, facts }: Member): string | undefined {
   return `node ${nameOf(node)} is not ready: repair it first, or name only the other nodes`;
 }
 
-/** An unfinished reboot comes first. The local machine comes last, because it ends the command. */
+/**
+ * An unfinished reboot comes first. The local machine comes last, because it ends the command. The
+ * nodes of primaries come just before it, so that each primary changes as rarely as possible.
+ */
 export function planReboot(
   nodes: readonly NodeJson[],
   members: readonly Member[],
   request: RebootRequest,
+  services: readonly ServiceJson[],
 ): Turns {
-  const turns = inOrder(
-    members.filter((member) => isDue(member, request)),
-    ({ node, facts }) => (isOpen(node) ? -1 : Number(facts.bootId === request.localBootId)),
-  );
+  const due = members.filter((member) => isDue(member, request));
+  const turns = inOrder(due, ({ node, facts }) => {
+    if (isOpen(node)) return -1;
+    return facts.bootId === request.localBootId
+      ? 2
+      : Number(primariesOn(node, services).length > 0);
+  });
   const others = nodes.filter((node) => !turns.some((turn) => turn.node.ID === node.ID));
   const fresh = turns.filter(({ node }) => !isOpen(node));
   const problems = [
@@ -232,20 +249,32 @@ export function planReboot(
   return { turns, problems };
 }
 
-/** The number of running tasks of each service, by its id. */
-export type Counts = ReadonlyMap<string, number>;
+/** The number of running tasks of each service and whether it has a primary, by its id. */
+export type Counts = ReadonlyMap<string, { readonly tasks: number; readonly hasPrimary: boolean }>;
+
+/** Stands for an unknown count: the service must have all that it should. */
+export const fullCount = { tasks: Number.POSITIVE_INFINITY, hasPrimary: true } as const;
 
 export function runningCounts(services: readonly ServiceJson[]): Counts {
-  return new Map(services.map(({ ID, ServiceStatus }) => [ID, ServiceStatus?.RunningTasks ?? 0]));
+  return new Map(
+    services.map(({ ID, ServiceStatus, PrimaryStatus }) => [
+      ID,
+      { tasks: ServiceStatus?.RunningTasks ?? 0, hasPrimary: PrimaryStatus?.TaskID !== undefined },
+    ]),
+  );
 }
 
-/** Describes each service that runs fewer tasks than it should, and than it did `before`. */
+/** Describes each service that lacks tasks or a primary, unless it did so `before`. */
 export function shortages(services: readonly ServiceJson[], before?: Counts): string[] {
   return services.flatMap((service) => {
-    const { RunningTasks = 0, DesiredTasks = 0, FinishedTasks = 0 } = service.ServiceStatus ?? {};
-    const earlier = before === undefined ? DesiredTasks : (before.get(service.ID) ?? 0);
-    if (isJob(service) || RunningTasks >= Math.min(DesiredTasks - FinishedTasks, earlier))
-      return [];
-    return `service ${service.Spec.Name} runs ${RunningTasks} of ${DesiredTasks} tasks`;
+    const { Spec, ServiceStatus, PrimaryStatus } = service;
+    const { RunningTasks = 0, DesiredTasks = 0, FinishedTasks = 0 } = ServiceStatus ?? {};
+    const earlier = before === undefined ? fullCount : before.get(service.ID);
+    if (isJob(service) || earlier === undefined) return [];
+    if (RunningTasks < Math.min(DesiredTasks - FinishedTasks, earlier.tasks)) {
+      return `service ${Spec.Name} runs ${RunningTasks} of ${DesiredTasks} tasks`;
+    }
+    const isVacant = PrimaryStatus !== undefined && !PrimaryStatus.TaskID && DesiredTasks > 0;
+    return isVacant && earlier.hasPrimary ? `service ${Spec.Name} has no primary` : [];
   });
 }

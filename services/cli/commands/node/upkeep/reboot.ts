@@ -11,6 +11,7 @@ import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
 import {
   batchOf,
   type Counts,
+  fullCount,
   isOpen,
   isSameAs,
   majorityWarnings,
@@ -20,6 +21,7 @@ import {
   otherRebootProblem,
   planReboot,
   predatesReboots,
+  primariesOn,
   runningCounts,
   shortages,
 } from './plan.ts';
@@ -32,7 +34,14 @@ import {
   survey,
   until,
 } from './steps.ts';
-import { drainedProblem, lastingLosses, runs, volumeUsers } from './tasks.ts';
+import {
+  canSpareReplica,
+  drainedProblem,
+  lastingLosses,
+  leftBehind,
+  runs,
+  volumeUsers,
+} from './tasks.ts';
 import type { Member, Plan, Upkeep } from './types.ts';
 
 export interface RebootOptions {
@@ -72,9 +81,9 @@ class Reboot {
     const members = await survey(upkeep, selected);
     const nodes = await swarm.nodes();
     const request = { ...this.#options, batch: batchOf(selected), nowMs: upkeep.nowMs() };
-    const { turns, problems } = planReboot(nodes, members, request);
-    refuse(problems);
     const services = await swarm.services();
+    const { turns, problems } = planReboot(nodes, members, request, services);
+    refuse(problems);
     if (services.some(hasRoute)) this.#balancerMs = this.#options.balancerMs;
     if (turns.length === 0) upkeep.print('No node needs a reboot');
     if (!(await upkeep.agree(await this.#describe(nodes, turns, services)))) return;
@@ -110,6 +119,7 @@ class Reboot {
       const parts = [
         isOpen(node) ? 'finish its reboot' : 'drain and reboot',
         ...(users === '' ? [] : [`what has local volumes ${fate}: ${users}`]),
+        ...primariesOn(node, services).map((name) => `${name} needs a new primary`),
         ...(facts.bootId === localBootId ? ['this machine: repeat the command afterwards'] : []),
       ];
       steps.push({ node, text: parts.join('; ') });
@@ -130,7 +140,7 @@ class Reboot {
     const mark = await this.#open(node, facts.bootId);
     if (facts.bootId === mark.bootId) {
       try {
-        await this.#empty(node, mark);
+        await this.#empty(node, mark, before);
         await requireMajority(upkeep, node);
         const isLocal = facts.bootId === this.#options.localBootId;
         if (isLocal) upkeep.print('This machine reboots now. Repeat the command when it is back');
@@ -150,7 +160,7 @@ class Reboot {
     const { swarm } = this.#upkeep;
     const counts = new Map(runningCounts(await swarm.services()));
     for (const { ServiceID = '' } of isOpen(node) ? await swarm.tasksOn(node) : []) {
-      counts.set(ServiceID, Number.POSITIVE_INFINITY);
+      counts.set(ServiceID, fullCount);
     }
     return counts;
   }
@@ -169,14 +179,14 @@ class Reboot {
   }
 
   /** Tasks that wait for the node stop last, so that they are away for the shortest time. */
-  async #empty(node: NodeJson, mark: OpenMark): Promise<void> {
+  async #empty(node: NodeJson, mark: OpenMark, before: Counts): Promise<void> {
     const upkeep = this.#upkeep;
     const { swarm } = upkeep;
     const startMs = upkeep.nowMs();
     const running = async (): Promise<number> => (await swarm.tasksOn(node)).filter(runs).length;
     const work = async (): Promise<string | undefined> => (await swarm.volumeWorkOn(node))[0];
     const isEmpty = node.Spec.Availability === 'drain' && (await running()) === 0;
-    if (!isEmpty) await this.#drain(node);
+    if (!isEmpty) await this.#drain(node, before);
     await this.#letBalancersSee(node, 'leaves', startMs);
     await until(upkeep, node, 'the work on its volumes', work);
     await requireMajority(upkeep, node);
@@ -192,7 +202,7 @@ class Reboot {
     });
   }
 
-  async #drain(node: NodeJson): Promise<void> {
+  async #drain(node: NodeJson, before: Counts): Promise<void> {
     const { movesVolumes, stopsTasks } = this.#options;
     this.#upkeep.show(node, 'draining');
     try {
@@ -200,10 +210,23 @@ class Reboot {
     } catch (error) {
       // Only a drain that has judged its tasks throws this.
       if (!(error instanceof AggregateError)) throw error;
-      if (stopsTasks) return this.#upkeep.show(node, error.errors.map(messageOf).join('; '));
+      if (stopsTasks || (await this.#hasOnlySpareReplicas(node, before))) {
+        return this.#upkeep.show(node, error.errors.map(messageOf).join('; '));
+      }
       const advice = 'with --stop-tasks, what cannot leave a node stops until the node is back';
       throw new AggregateError([...error.errors, new Error(advice)], error.message);
     }
+  }
+
+  /** Whether the drain has failed only for replicas that their services can do without. */
+  async #hasOnlySpareReplicas(node: NodeJson, before: Counts): Promise<boolean> {
+    const { swarm } = this.#upkeep;
+    const services = await swarm.services();
+    const left = leftBehind(await swarm.tasksOn(node), services, this.#options.movesVolumes);
+    for (const service of left) {
+      if (!canSpareReplica(service, await swarm.tasksOf(service))) return false;
+    }
+    return left.length > 0 && shortages(services, before).length === 0;
   }
 
   async #letBalancersSee(node: NodeJson, what: string, sinceMs?: number): Promise<void> {

@@ -43,6 +43,7 @@ export function swarmThroughApi(context: Context): Swarm {
     nodes: () => persist(() => client.get<NodeJson[]>('/nodes')),
     services: () => persist(() => client.get<ServiceJson[]>('/services', { status: true })),
     tasksOn: ({ ID }) => persist(() => client.list<TaskJson>('/tasks', [`node=${ID}`])),
+    tasksOf: ({ ID }) => persist(() => client.list<TaskJson>('/tasks', [`service=${ID}`])),
     volumeWorkOn: async ({ ID }) =>
       (await persist(() => client.get<OperationJson[]>(operationsPath)))
         .filter((one) => !isEnded(one) && [one.From.NodeID, one.To.NodeID].includes(ID))

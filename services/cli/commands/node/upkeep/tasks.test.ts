@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { lastingLosses } from './tasks.ts';
+import { canSpareReplica, lastingLosses } from './tasks.ts';
 
 const node = { ID: 'n1', Description: { Hostname: 'w1' } } as NodeJson;
 const task = {
@@ -31,4 +31,22 @@ test('node reboot: a task has an anonymous volume → a warning with its path', 
   assert.deepEqual(lastingLosses(node, tasks, [service], true), [
     'The task of db on node w1 loses its anonymous volumes at /data.',
   ]);
+});
+
+test('spare replica: → only with one on each node, no room elsewhere, and a majority left', () => {
+  const task = (State: string, NodeID?: string): TaskJson =>
+    ({ DesiredState: 'running', NodeID, Status: { State } }) as TaskJson;
+  const can = (Replicas: number, MaxReplicas: number, count: number, next: TaskJson): boolean => {
+    const Spec = {
+      Mode: { Replicated: { Replicas } },
+      TaskTemplate: { Placement: { MaxReplicas } },
+    };
+    const running = Array.from({ length: count }, (_, at) => task('running', `n${at}`));
+    return canSpareReplica({ Spec } as ServiceJson, [...running, next]);
+  };
+  assert.equal(can(3, 1, 3, task('pending')), true);
+  assert.equal(can(3, 1, 2, task('pending')), false);
+  assert.equal(can(2, 1, 2, task('pending')), false);
+  assert.equal(can(3, 0, 3, task('pending')), false);
+  assert.equal(can(3, 1, 3, task('rejected', 'n4')), false);
 });

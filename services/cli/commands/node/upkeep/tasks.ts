@@ -5,7 +5,7 @@ import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 import { isDataPath } from '#proto/model/volumes/data-mounts';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { isJob } from '#services/deploy/wait/convergence';
+import { isGlobal, isJob } from '#services/deploy/wait/convergence';
 import { isOpen, nameOf } from './plan.ts';
 
 export function runs({ Status }: TaskJson): boolean {
@@ -28,6 +28,29 @@ export function volumeUsers(
   services: readonly ServiceJson[],
 ): string[] {
   return servicesOf(tasks.filter(hasVolume), services).map(({ Spec }) => `${Spec.Name}`);
+}
+
+/** The services of those tasks of a drained node that should have left it. */
+export function leftBehind(
+  tasks: readonly TaskJson[],
+  services: readonly ServiceJson[],
+  movesVolumes: boolean,
+): ServiceJson[] {
+  const leaving = tasks.filter((task) => movesVolumes || !hasVolume(task));
+  return servicesOf(leaving, services).filter((service) => !isGlobal(service));
+}
+
+/**
+ * Whether the service has one replica on each of its nodes, so that none can move, and keeps a
+ * majority of them while one is away. `tasks` are all of the service.
+ */
+export function canSpareReplica({ Spec }: ServiceJson, tasks: readonly TaskJson[]): boolean {
+  const wanted = tasks.filter(({ DesiredState }) => ['ready', 'running'].includes(DesiredState));
+  const running = wanted.filter(({ Status }) => Status.State === 'running');
+  // A replacement that has got a node does not lack room: it fails.
+  const hasRoom = wanted.some((task) => task.NodeID && !running.includes(task));
+  const keepsMajority = running.length - 1 > (Spec.Mode?.Replicated?.Replicas ?? 1) / 2;
+  return Spec.TaskTemplate.Placement?.MaxReplicas === 1 && !hasRoom && keepsMajority;
 }
 
 /** The node would be drained again after its reboot, so the tasks that it still runs would not return. */

@@ -48,6 +48,7 @@ export interface Swarm {
   /** With their counts of tasks. */
   services(): Promise<readonly ServiceJson[]>;
   tasksOn(node: NodeJson): Promise<readonly TaskJson[]>;
+  tasksOf(service: ServiceJson): Promise<readonly TaskJson[]>;
   /** Describes the open moves, backups and restores in which the node takes part. */
   volumeWorkOn(node: NodeJson): Promise<readonly string[]>;
   /** `change` may be applied more than once. */

@@ -38,7 +38,7 @@ export async function upgradeNodes(
   const members = await survey(upkeep, selected);
   const wanted = await findPackage(upkeep, selected);
   const nodes = await swarm.nodes();
-  const { turns, problems } = planUpgrade(nodes, members, wanted);
+  const { turns, problems } = planUpgrade(nodes, members, wanted, await swarm.services());
   refuse(problems);
   if (turns.length === 0) return upkeep.print(`No node needs an upgrade to ${wanted.version}`);
   const steps = turns.map(({ node, facts }) => ({

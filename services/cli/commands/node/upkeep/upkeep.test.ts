@@ -191,3 +191,20 @@ test('node reboot: an older manager, or the open reboot of another node → refu
   assert.match(await reboot(model), /before 0.4.0: upgrade m3/);
   assert.deepEqual(model.restarted, []);
 });
+
+function withPrimary(electionMs: number): Model {
+  const model = five();
+  Object.assign(model.host('m2'), { hasDatabase: true, electionMs });
+  model.rest(electionMs);
+  return model;
+}
+
+test('a node has a primary → it reboots last, and is the last manager of an upgrade', async () => {
+  const model = withPrimary(20_000);
+  assert.equal((await reboot(model)) + (await upgrade(model)), '');
+  assert.equal(model.restarted.join(' '), 'm3 m1 w1 w2 m2 m3 m1 m2 w1 w2');
+});
+
+test('reboot: the tasks return, but no primary → the command stops', async () => {
+  assert.match(await reboot(withPrimary(600_000)), /service db-m2 has no primary/);
+});

@@ -26,6 +26,8 @@ export class Host {
   isLocked = false;
   /** Whether a task with a volume belongs here. */
   hasDatabase = false;
+  /** If its database has a primary check: how long after its start it passes. */
+  electionMs: number | undefined;
   /** Whether a task has no other node. */
   hasPinnedTask = false;
   /** The database runs between these times. */
@@ -134,11 +136,19 @@ export class Model {
     }
   }
 
+  #primaryOf(host: Host): ServiceJson['PrimaryStatus'] {
+    const { electionMs, database, name } = host;
+    if (electionMs === undefined) return undefined;
+    const isElected = this.databaseRuns(host) && this.#nowMs >= database.fromMs + electionMs;
+    return isElected ? { TaskID: 't', NodeID: name } : {};
+  }
+
   #swarm(): Swarm {
     const serviceOf = (host: Host): ServiceJson =>
       ({
         ID: `db-${host.name}`,
         Spec: { Name: `db-${host.name}`, Labels: { 'shoal.route': 'a.test' } },
+        PrimaryStatus: this.#primaryOf(host),
         ServiceStatus: {
           DesiredTasks: Number(host.hasDatabase),
           RunningTasks: Number(this.databaseRuns(host)),
@@ -155,6 +165,7 @@ export class Model {
       services: () => this.#step(() => this.hosts.map(serviceOf)),
       tasksOn: ({ ID }) =>
         this.#step(() => (this.host(ID).hasDatabase ? [taskOf(this.host(ID))] : [])),
+      tasksOf: () => this.#step(() => []),
       volumeWorkOn: () => this.#step(() => []),
       update: ({ ID }, change) =>
         this.#step(() => this.#setSpec(this.host(ID), change(this.host(ID).spec))),

@@ -1,0 +1,245 @@
+/**
+ * A database whose members elect a primary. Each node sends its clients to at most one member, and
+ * never to one that has not claimed the role. An undisputed primary keeps the address through every
+ * change of the leader and restart of a daemon.
+ */
+import type { Random } from '#lib/random';
+import type { FakeProgram } from '#machine/runtime/testing/fake-container';
+import {
+  Annotations,
+  CreateNetworkRequest,
+  Driver,
+  EndpointSpec,
+  HealthConfig,
+  type Network,
+  NetworkAttachmentConfig,
+  NetworkSpec,
+  PortConfig,
+  RemoveNetworkRequest,
+  type Service,
+} from '#proto/gen/swarm';
+import { durationOfMs } from '#proto/model/time';
+import { pick } from '../../world/world.ts';
+import type { SimCluster } from '../cluster.ts';
+import type { Behaviour, Feature } from '../feature.ts';
+import type { SimHost } from '../host.ts';
+import { isSick } from '../support/containers.ts';
+import { backendsOn, frontsOf, guestsOf, hasEnded, isServing } from '../support/networks.ts';
+import {
+  deploy,
+  findService,
+  remove,
+  runningContainers,
+  specOf,
+  taskIdOf,
+  tasksOf,
+} from '../support/services.ts';
+import { isUpdating } from '../support/settled.ts';
+
+const name = 'elected';
+const check = 'is-primary';
+const electionMs = 2_000;
+/** By then, an answer has reached the leader, or the stream that carried it has ended. */
+const reportedMs = 10_000;
+
+/** Tasks are named by their ids. */
+class Database {
+  readonly #cluster: SimCluster;
+  primary: string | undefined;
+  /** It claims the role, too. */
+  rival: string | undefined;
+  /** What each member has last told its node. */
+  readonly answers = new Map<string, boolean>();
+  readonly claimants = new Set<string>();
+  #ledAtMs = 0;
+
+  constructor(cluster: SimCluster) {
+    this.#cluster = cluster;
+    cluster.publish(name, (request) => this.#program(taskIdOf(request)));
+    cluster.on('container', (_host, { kind }, request) => {
+      if (kind === 'start' && taskIdOf(request) === this.primary) this.primary = undefined;
+    });
+  }
+
+  #program(id: string): FakeProgram {
+    return {
+      exec: (command) => {
+        if (!command.includes(check)) return { code: 0, output: '' };
+        const claims = id === this.primary || id === this.rival;
+        this.answers.set(id, claims);
+        if (claims) this.claimants.add(id);
+        return { code: claims ? 0 : 1, output: '' };
+      },
+    };
+  }
+
+  get members(): string[] {
+    const cluster = this.#cluster;
+    return runningContainers(cluster, name)
+      .filter(({ host, container }) => !isSick(host, container.id))
+      .map(({ taskId }) => taskId)
+      .filter((id) => isServing(cluster.view.task.get(id)));
+  }
+
+  anyMember(random: Random): string | undefined {
+    const { members } = this;
+    return members.length === 0 ? undefined : pick(random, members);
+  }
+
+  elect(): void {
+    const { members } = this;
+    const { nowMs } = this.#cluster;
+    if (members.includes(this.primary ?? '')) this.#ledAtMs = nowMs;
+    else if (nowMs - this.#ledAtMs >= electionMs) this.primary = members[0];
+  }
+}
+
+class Judge {
+  readonly #cluster: SimCluster;
+  readonly #database: Database;
+  /** The backends, with their fronts, of the members that have claimed the role. */
+  readonly #claimed = new Set<string>();
+  #disputedAtMs = 0;
+  #leader: SimHost | undefined;
+
+  constructor(cluster: SimCluster, database: Database) {
+    this.#cluster = cluster;
+    this.#database = database;
+    cluster.on('commit', ({ changes }) => {
+      for (const { table, object, previous } of changes) {
+        if (table === 'service' && previous?.primary) this.#judgeChange(previous, object);
+      }
+    });
+  }
+
+  /** Whether the stored primary runs, and has been the only claimant for a while. */
+  #isUndisputed({ id: serviceId, primary }: Service): boolean {
+    const { nowMs } = this.#cluster;
+    const { answers, members, primary: elected = '' } = this.#database;
+    const claims = tasksOf(this.#cluster, serviceId).filter(
+      (task) => !hasEnded(task) && answers.get(task.id),
+    );
+    const isAlone = claims.length === 1 && claims[0]?.id === elected && members.includes(elected);
+    if (!isAlone || primary?.taskId !== elected || primary.isVacant) this.#disputedAtMs = nowMs;
+    return nowMs - this.#disputedAtMs > reportedMs;
+  }
+
+  #judgeChange(before: Service, { primary }: Service): void {
+    const isOther = primary?.taskId !== before.primary?.taskId;
+    if (isOther) this.#cluster.count('changes of a primary');
+    if ((isOther || primary?.isVacant) && this.#isUndisputed(before))
+      this.#cluster.fail('an undisputed primary keeps the address', JSON.stringify(primary));
+  }
+
+  check(service: Service): void {
+    const cluster = this.#cluster;
+    const leader = cluster.leader ?? this.#leader;
+    if (this.#isUndisputed(service) && leader !== this.#leader)
+      cluster.count('changes of the leader beside a primary');
+    this.#leader = leader;
+    const guests = guestsOf(cluster);
+    const claimants = guests.filter(({ request }) =>
+      this.#database.claimants.has(taskIdOf(request)),
+    );
+    for (const front of frontsOf(service)) {
+      for (const guest of claimants) this.#claimed.add(`${front.key} ${front.backendOf(guest)}`);
+      for (const host of cluster.hosts) {
+        const [backend, ...more] = backendsOn(host, front);
+        const facts = `${host.name} sends ${front.key} to ${[backend, ...more]}`;
+        if (more.length > 0) cluster.fail('a node routes to at most one primary', facts);
+        if (backend === undefined || this.#claimed.has(`${front.key} ${backend}`)) continue;
+        if (guests.some((guest) => front.backendOf(guest) === backend))
+          cluster.fail('no client is sent to a replica', facts);
+      }
+    }
+  }
+}
+
+function ownNetwork({ view }: SimCluster): Network | undefined {
+  return view.network.all().find(({ spec }) => spec?.annotations?.name === name);
+}
+
+async function createNetwork(cluster: SimCluster, random: Random): Promise<void> {
+  const annotations = Annotations.create({ name });
+  const spec = NetworkSpec.create({
+    annotations,
+    driverConfig: Driver.create({ name: 'overlay' }),
+  });
+  await cluster.control(random, `create network ${name}`, (control) =>
+    control.createNetwork(CreateNetworkRequest.create({ spec })),
+  );
+}
+
+async function deployDatabase(cluster: SimCluster, random: Random): Promise<void> {
+  if (ownNetwork(cluster) === undefined) await createNetwork(cluster, random);
+  const second = durationOfMs(1_000);
+  const healthcheck = HealthConfig.create({
+    test: ['CMD', 'ok'],
+    interval: second,
+    timeout: second,
+  });
+  const ports = [PortConfig.create({ publishedPort: 5432, targetPort: 5432 })];
+  const spec = specOf(name, {
+    image: `${name}:${1 + random.integer(3)}`,
+    replicas: 2 + random.integer(2),
+    container: { healthcheck, labels: { 'shoal.primary-cmd': check } },
+    task: { networks: [NetworkAttachmentConfig.create({ target: name })] },
+    service: { endpoint: EndpointSpec.create({ ports }) },
+  });
+  await deploy(cluster, random, spec);
+}
+
+async function tearDown(cluster: SimCluster): Promise<void> {
+  const { random } = cluster.world;
+  await remove(cluster, random, name);
+  const network = ownNetwork(cluster);
+  if (network === undefined || network.pendingDelete) return;
+  const request = RemoveNetworkRequest.create({ networkId: network.id });
+  await cluster.control(random, `remove network ${name}`, (it) => it.removeNetwork(request));
+}
+
+function start(cluster: SimCluster): Behaviour {
+  const database = new Database(cluster);
+  const judge = new Judge(cluster, database);
+  const switchOver = (random: Random): void => {
+    database.primary = database.anyMember(random);
+    cluster.tell(`${name}: ${database.primary} becomes the primary`);
+  };
+  const claimTwice = async (random: Random): Promise<void> => {
+    database.rival = database.anyMember(random);
+    cluster.tell(`${name}: ${database.rival} claims to be the primary, too`);
+    await cluster.sleep(pick(random, [2_000, 8_000]));
+    database.rival = undefined;
+  };
+  return {
+    setUp: (random) => deployDatabase(cluster, random),
+    operations: {
+      'update a primary': { everyMs: 30_000, run: (random) => deployDatabase(cluster, random) },
+      'switch over': { everyMs: 20_000, isAlways: true, run: switchOver },
+      'second claim': { everyMs: 30_000, run: claimTwice },
+    },
+    check: () => {
+      const service = findService(cluster, name);
+      if (service === undefined) return;
+      database.elect();
+      judge.check(service);
+    },
+    unsettled: () => {
+      const service = findService(cluster, name);
+      if (service === undefined || database.members.length === 0) return undefined;
+      if (isUpdating(service)) return `${name} is being updated`;
+      const { taskId, isVacant, rivalIds } = service.primary ?? {};
+      if (taskId === database.primary && !isVacant && rivalIds?.length === 0) return undefined;
+      return `${name} has elected ${database.primary}, not ${JSON.stringify(service.primary)}`;
+    },
+    tearDown: () => tearDown(cluster),
+    leftover: () => (findService(cluster, name) ?? ownNetwork(cluster)) && `${name} is stored`,
+  };
+}
+
+export const feature: Feature = {
+  workloadWeight: 1,
+  drivenBy: ['crashes'],
+  mustBeSeen: ['changes of a primary', 'changes of the leader beside a primary'],
+  start,
+};
