@@ -28,6 +28,7 @@ run npm run --silent sim -- --profile raft --profile store --profile consensus \
 run npm run --silent sim -- --profile cluster --seed "$first" --seeds "$CLUSTER_SEEDS" \
   --jobs "$(nproc)"
 run npm run --silent sim -- --profile combinations --seed "$first" --jobs "$(nproc)"
+run npm run --silent sim -- --profile losses --seed "$first" --jobs "$(nproc)"
 run npm test --silent -- --all --seed "$first"
 ((failed == 0)) || printf 'FAILED: repeat it with infra/seeds.sh %s\n' "$day" >&2
 exit "$failed"

@@ -142,6 +142,7 @@ export class Leader {
   readonly listeners: Listeners;
   readonly logBroker: LogBroker;
   readonly edge: LeaderEdge;
+  readonly spares: SpareKeeper;
   readonly volumeOperations: VolumeOperations;
   readonly backups: BackupKeeper | undefined;
   readonly alerter: Alerter | undefined;
@@ -186,6 +187,7 @@ export class Leader {
     });
     this.listeners = new Listeners({ ...deps, onListen: (id) => this.edge.nodeListens(id) });
     this.logBroker = new LogBroker(deps);
+    this.spares = new SpareKeeper({ ...deps, agentOf });
     this.backups = backupKeeperOf(as('backups'));
     const volumeDeps = volumeDepsOf(as('volumes'), this.backups);
     this.volumeOperations = new VolumeOperations(volumeDeps);
@@ -206,7 +208,7 @@ export class Leader {
       new Autoscaler({ ...as('autoscaler'), agentOf, fetch, traffic: this.edge }),
       new Judge({ ...as('judge'), fetch, traffic: this.edge }),
       ...followerOf(deps),
-      new SpareKeeper({ ...deps, agentOf }),
+      this.spares,
       new LeaderLoop(new Rebalancer(deps), as('rebalancer')),
       new RoleManager(as('roles')),
       new RootRotation(as('ca')),

@@ -148,6 +148,7 @@ export class Manager {
       previewMoves,
       agentOf: (nodeId) => this.agentOf(nodeId),
       edge: () => this.#serving?.edge,
+      servicesRelyingOn: (nodeId) => this.#serving?.spares.servicesRelyingOn(nodeId),
       alerter: () => this.#serving?.alerter,
       backups: () => this.#serving?.backups,
       volumeOperations: () => this.#serving?.volumeOperations,

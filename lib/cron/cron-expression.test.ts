@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { runs } from '#test/support/runs';
-import { CronExpression, cronExpression, expressionsMax } from './cron-expression.ts';
+import { CronExpression, cronExpression, expressionsMax, longestGapMs } from './cron-expression.ts';
 import { plainCronForm } from './plain-form.ts';
 
 function timesFrom(text: string, timezone: string, start: string, count: number): string[] {
@@ -147,4 +147,19 @@ test('cron: a shared expression, asked in any order → the answers of a new one
     }
   });
   fc.assert(property, { seed: 1, numRuns: 20 });
+});
+
+test('longestGapMs: gaps within an hour, a day, a week and a year → the longest, in minutes', () => {
+  const day = 24 * 60;
+  const gaps = {
+    '* * * * *': 1,
+    '0,5,50 * * * *': 45,
+    '*/10 0-2,20-23 * * *': 17 * 60 + 10,
+    '15,45 9-17 * * 1-5': 2 * day + 15 * 60 + 30,
+    '@monthly': 31 * day,
+    '0 0 * 1-11 *': 32 * day,
+    '0 0 29 2 *': 1_461 * day,
+  };
+  for (const [text, minutes] of Object.entries(gaps))
+    assert.equal(longestGapMs(text) / 60_000, minutes, text);
 });

@@ -79,3 +79,29 @@ const checkTimezone: (name: string) => string = /* @__PURE__ */ memoize(timezone
   }
   throw new Error(`"${name}" is not a time zone: write a name such as Europe/Berlin or UTC`);
 });
+
+const hourMs = 3_600_000;
+const dayMs = 24 * hourMs;
+
+/**
+ * The longest time between two times of a valid expression within a year, without summer time. All
+ * its hours have the same minutes, and all its days the same hours, so only the first are read in full.
+ */
+export function longestGapMs(text: string): number {
+  const cron = new Cron(plainCronForm(text), { mode: '5-part', utcOffset: 0 });
+  const next = (ms: number): number => cron.nextRun(new Date(ms))?.getTime() ?? Infinity;
+  const firstMs = next(dayMs - 1);
+  const endOf = (unitMs: number): number => firstMs - (firstMs % unitMs) + unitMs;
+  let lastMs = firstMs;
+  let gapMs = 0;
+  for (const endMs of [endOf(hourMs), endOf(dayMs), firstMs + 366 * dayMs]) {
+    const knownMs = lastMs - firstMs;
+    for (;;) {
+      const nextMs = next(lastMs);
+      gapMs = Math.max(gapMs, nextMs - lastMs);
+      if (nextMs >= endMs) break;
+      lastMs = nextMs + knownMs;
+    }
+  }
+  return gapMs;
+}

@@ -1,4 +1,5 @@
 /** All that the leader does for backups by itself. It does nothing until the swarm has a target. */
+
 import { ShoalError } from '#lib/errors';
 import type { BackUpState, Repositories } from '#lib/restic/types';
 import { abortable } from '#lib/signal';
@@ -8,12 +9,12 @@ import { backupTargets, targetName, targetsUsing } from '#proto/model/backups/ta
 import { deepEqual } from '#proto/model/equal';
 import { volumeOperations } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
+import { Recoverer, type RecovererDeps } from './recovery/recoverer.ts';
 import { type Digests, digestsOf } from './state.ts';
 import { TargetUpkeep } from './upkeep.ts';
 import { VolumeSchedules, type VolumeSchedulesDeps } from './volume-schedules.ts';
 
-export interface BackupKeeperDeps extends VolumeSchedulesDeps {
-  readonly repositories: Repositories;
+export interface BackupKeeperDeps extends VolumeSchedulesDeps, RecovererDeps {
   readonly backUpState: BackUpState;
 }
 
@@ -23,6 +24,7 @@ export class BackupKeeper {
   readonly repositories: Repositories;
   readonly #deps: BackupKeeperDeps;
   readonly #schedules: VolumeSchedules;
+  readonly #recoverer: Recoverer;
   /** By the name of the target. */
   readonly #upkeeps = new Map<string, TargetUpkeep>();
   /** The loops of removed targets, until they have ended. */
@@ -33,6 +35,7 @@ export class BackupKeeper {
   constructor(deps: BackupKeeperDeps) {
     this.#deps = deps;
     this.repositories = deps.repositories;
+    this.#recoverer = new Recoverer(deps);
     this.#schedules = new VolumeSchedules(
       deps,
       (target) => this.#upkeeps.get(target)?.holdsBackups === true,
@@ -43,11 +46,12 @@ export class BackupKeeper {
     this.#unwatch = this.#deps.store.watch((commit) => this.#follow(commit));
     this.#matchTargets();
     this.#schedules.start();
+    this.#recoverer.start();
   }
 
   async stop(): Promise<void> {
     this.#unwatch?.();
-    const loops = [this.#schedules, ...this.#upkeeps.values()];
+    const loops = [this.#schedules, this.#recoverer, ...this.#upkeeps.values()];
     this.#upkeeps.clear();
     await Promise.all([this.#ending, ...loops.map((loop) => loop.stop())]);
   }

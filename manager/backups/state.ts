@@ -9,7 +9,7 @@ import { backupTargets } from '#proto/model/backups/targets';
 import { problemRecords } from '#proto/model/problems';
 import { msOfTimestamp } from '#proto/model/time';
 import { volumeOperations } from '#proto/model/volumes/operations';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
+import { nodeOutages, trackedVolumes } from '#proto/model/volumes/tracked';
 import { never } from './schedule.ts';
 
 export const dayMs = 24 * 3_600_000;
@@ -20,7 +20,7 @@ export type Digests = Pick<BackupTarget, 'stateDigest' | 'ownersDigest'>;
 
 /** Backups change these themselves; one that fails becomes a problem and an alert. */
 const bookkeepingKinds = [
-  ...[backupTargets, trackedVolumes, volumeOperations],
+  ...[backupTargets, trackedVolumes, volumeOperations, nodeOutages],
   ...[problemRecords, alertLedgers, alertFailures],
 ].map(({ kind }) => kind);
 

@@ -15,6 +15,7 @@ import { clusterHandlers } from './clusters.ts';
 import { dataHandlers } from './data/handlers.ts';
 import { deploymentHandlers } from './deployments.ts';
 import { networkHandlers } from './networks.ts';
+import { Forecasts } from './node/forecasts.ts';
 import { nodeHandlers } from './node/nodes.ts';
 import { oneOffHandlers } from './one-off.ts';
 import { RemovedTasks } from './removed-tasks.ts';
@@ -45,6 +46,7 @@ type MakeHandlers<T = Partial<ControlHandlers>> = (deps: ControlDeps) => T;
 export function createControl(deps: ControlDeps): ControlHandlers {
   const removedTasks = new RemovedTasks(deps.clock);
   deps.store.watch((commit) => removedTasks.follow(commit));
+  const forecasts = new Forecasts(deps);
   const group = <T extends Partial<ControlHandlers>>(make: MakeHandlers<T>): T =>
     withActors(deps, make) as T;
   return {
@@ -58,7 +60,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group(signatureHandlers),
     ...group(rebalanceHandlers),
     ...group(routeListHandlers),
-    ...group(statusHandlers),
+    ...group((own) => statusHandlers(own, forecasts)),
     ...group(alertHandlers),
     ...group(networkHandlers),
     ...group((own) => taskHandlers(own, removedTasks)),

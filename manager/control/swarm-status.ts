@@ -1,4 +1,5 @@
 /** Answers `shoal status`. */
+
 import { groupBy, sum } from '#lib/collections';
 import { adviceOf } from '#manager/problems/advice';
 import type { ReadTx } from '#manager/store/types';
@@ -6,6 +7,7 @@ import { GetStatusResponse, NodeStatusState, type StackCounts } from '#proto/gen
 import { stackOf } from '#proto/model/access/roles';
 import { openProblems } from '#proto/model/problems';
 import { isJob } from '#proto/model/revision/iteration';
+import type { Forecasts } from './node/forecasts.ts';
 import { listStatusesInTurns } from './service/status.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 
@@ -29,8 +31,14 @@ async function countStacks(view: ReadTx): Promise<StackCounts[]> {
   return stacks.sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-export function statusHandlers(deps: ControlDeps): Pick<ControlHandlers, 'getStatus'> {
+export function statusHandlers(
+  deps: ControlDeps,
+  forecasts: Forecasts,
+): Pick<ControlHandlers, 'getForecast' | 'getStatus'> {
   return {
+    getForecast: async ({ node }, { signal }) => ({
+      forecasts: await (node === '' ? forecasts.ofAll(signal) : forecasts.of(node, signal)),
+    }),
     getStatus: async ({ onlyProblems }) => {
       const { view } = deps.store;
       const problems = openProblems(view);
@@ -39,7 +47,7 @@ export function statusHandlers(deps: ControlDeps): Pick<ControlHandlers, 'getSta
       const nodes = view.node.all();
       return {
         problems,
-        advice: adviceOf(view, voters),
+        advice: adviceOf(view, voters, await forecasts.neededNodeIds()),
         stacks: await countStacks(view),
         nodes: nodes.length,
         readyNodes: nodes.filter(({ status }) => status?.state === NodeStatusState.READY).length,

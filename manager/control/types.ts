@@ -73,6 +73,8 @@ export interface ControlDeps {
   readonly volumeOperations?: () => Pick<VolumeOperations, 'statusOf'> | undefined;
   /** The leader's access to backup targets; undefined while this manager does not lead. */
   readonly backups?: () => BackupKeeper | undefined;
+  /** The ids of the services whose image only this node has; undefined if that is not known. */
+  readonly servicesRelyingOn?: (nodeId: string) => ReadonlySet<string> | undefined;
   /** Sends alerts; undefined while this manager does not lead. */
   readonly alerter?: () => Pick<Alerter, 'test'> | undefined;
   /** Calls the agent of a node. */

@@ -12,7 +12,7 @@ import {
 import { hostnameOf } from '#proto/model/node/basics';
 import { settings } from '#proto/model/settings/table';
 import { reportedVolume } from '#proto/model/volumes/report';
-import { trackedOn } from '#proto/model/volumes/tracked';
+import { nodeOutages, trackedOn } from '#proto/model/volumes/tracked';
 import { type Finding, type Hint, hint, nodeName, type Scope, updateHint } from './finding.ts';
 import type { Verdict } from './refusals.ts';
 
@@ -36,7 +36,9 @@ export function explainVolume(
   const isLost = nodes.every(({ status }) => status?.state === NodeStatusState.DOWN);
   const heir = place && isLost ? homes.heirOf(place) : undefined;
   const { refusals, hints } = judge((heir ? [heir] : nodes).map(({ id }) => id));
-  const finding = { kind: 'volume', needsAction: true, reason, refusals } as const;
+  const note = nodeOutages.get(view, nodeId)?.notes[name];
+  const whole = note === undefined ? reason : `${reason}; ${note}`;
+  const finding = { kind: 'volume', needsAction: true, reason: whole, refusals } as const;
   if (place && heir) return { ...finding, hints: [...hints, ...heirHints(scope, place, heir)] };
   const move = hint(
     'Move the volume to a node that can run the task',

@@ -80,6 +80,15 @@ export class SpareKeeper extends ReconcileLoop {
     this.#deps = deps;
   }
 
+  /** The ids of the services with an image that only this node had at the last check. */
+  servicesRelyingOn(nodeId: string): ReadonlySet<string> {
+    const alone = [...this.#tracked.values()].filter(
+      ({ dueAtMs, holderIds }) =>
+        dueAtMs !== never && holderIds.length === 1 && holderIds[0] === nodeId,
+    );
+    return new Set(alone.flatMap(({ services }) => services.map(({ id }) => id)));
+  }
+
   #follow(changes: readonly Change[]): void {
     const matters = (change: Change): boolean =>
       change.table === 'service'

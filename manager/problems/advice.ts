@@ -2,6 +2,7 @@
 
 import { groupBy } from '#lib/collections';
 import { configuredVolumes, placeKey } from '#manager/backups/configured';
+import { listed } from '#manager/edge/publication';
 import { type Hint, hint } from '#manager/explain/finding';
 import { hasUnknownResult } from '#manager/orchestrator/depends-on/conditions';
 import { serviceVolumes } from '#manager/scheduler/volumes/inventory';
@@ -16,6 +17,7 @@ import {
   noCosign,
   rulesIn,
 } from '#proto/model/images/signatures';
+import { hostnameOf } from '#proto/model/node/basics';
 import { nodeClashes, otherClaims } from '#proto/model/node/claims';
 import { clashKind } from '#proto/model/node/clashes';
 import type { AdviceKind } from '#proto/model/problem-kinds';
@@ -38,6 +40,13 @@ function aboutManagers({ length }: readonly Voter[]): Problem[] {
       ? 'has a single manager: while it is away, no task is replaced'
       : 'has two managers: if either fails, the swarm has no leader';
   return [advice('few-managers', theSwarm, cause, hint('Have three', 'node', 'promote', 'NODE'))];
+}
+
+function aboutNeededNodes(view: ReadTx, nodeIds: readonly string[]): Problem[] {
+  const names = nodeIds.flatMap((id) => view.node.get(id) ?? []).map(hostnameOf);
+  if (names.length === 0) return [];
+  const cause = `depends on ${listed(names)}: something stops if ${names.length > 1 ? 'one of them' : 'it'} fails`;
+  return [advice('node-needed', theSwarm, cause, hint('See what', 'status', '--without', 'any'))];
 }
 
 function aboutNode(node: Node): Problem[] {
@@ -129,9 +138,14 @@ function aboutClashes(view: ReadTx): Problem[] {
   }));
 }
 
-export function adviceOf(view: ReadTx, voters: readonly Voter[]): Problem[] {
+export function adviceOf(
+  view: ReadTx,
+  voters: readonly Voter[],
+  neededNodeIds: readonly string[] = [],
+): Problem[] {
   return [
     ...aboutManagers(voters),
+    ...aboutNeededNodes(view, neededNodeIds),
     ...aboutAlerts(view),
     ...view.node.all().flatMap(aboutNode),
     ...aboutClashes(view),

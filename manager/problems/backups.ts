@@ -1,4 +1,5 @@
 /** Judges the backups of volumes and their targets, by the warnings of `backup status`. Pure. */
+
 import { backupStatus } from '#manager/backups/status';
 import { hint } from '#manager/explain/finding';
 import type { ReadTx } from '#manager/store/types';
@@ -10,6 +11,7 @@ import {
   type VolumeBackupStatus,
 } from '#proto/gen/swarm';
 import { targetName } from '#proto/model/backups/targets';
+import { judgeLostWrites } from './lost-writes.ts';
 import { ids, ofService, type Symptom, symptom } from './symptom.ts';
 
 const { WARNING, CRITICAL } = ProblemSeverity;
@@ -57,5 +59,9 @@ function judgeVolume(view: ReadTx, status: VolumeBackupStatus): Symptom[] {
 
 export function judgeBackups(view: ReadTx, nowMs: number): Symptom[] {
   const { targets, volumes } = backupStatus(view, nowMs);
-  return [...targets.flatMap(judgeTarget), ...volumes.flatMap((one) => judgeVolume(view, one))];
+  return [
+    ...targets.flatMap(judgeTarget),
+    ...volumes.flatMap((one) => judgeVolume(view, one)),
+    ...judgeLostWrites(view),
+  ];
 }

@@ -10,7 +10,7 @@ import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { probes } from '#lib/metrics/probes';
 import { LeaderLoop, type Planner } from '#manager/loop/leader-loop';
-import type { Commit, Store, WriteTx } from '#manager/store/types';
+import type { Commit, ReadTx, Store, WriteTx } from '#manager/store/types';
 import {
   type Node,
   NodeSpecAvailability,
@@ -47,6 +47,25 @@ export interface SchedulerDeps {
 
 /** What to write for one pending task. */
 type Step = Decision | { readonly kind: 'shut-down'; readonly task: Task };
+
+/** Decides about pending tasks, and counts the assigned ones in the mirror. */
+export function decide(
+  view: ReadTx,
+  mirror: Mirror,
+  tasks: Iterable<Task>,
+  now: number,
+): Decision[] {
+  return planSchedule(
+    tasks,
+    mirror.nodes,
+    now,
+    readHomes(view),
+    allowedIn(view),
+    readFormerNodes(view),
+    readOutgoing(view),
+    readRemovedWriters(view, mirror.removedServices(view)),
+  );
+}
 
 export class Scheduler implements Planner {
   readonly #deps: SchedulerDeps;
@@ -91,16 +110,7 @@ export class Scheduler implements Planner {
     const continues = this.#portions.isAmidPass;
     const decisions =
       (mirror.hasWork && mirror.pending.size > 0) || continues
-        ? planSchedule(
-            this.#portions.take(mirror.pending),
-            mirror.nodes,
-            this.#deps.clock.monotonic(),
-            readHomes(view),
-            allowedIn(view),
-            readFormerNodes(view),
-            readOutgoing(view),
-            readRemovedWriters(view, mirror.removedServices(view)),
-          )
+        ? decide(view, mirror, this.#portions.take(mirror.pending), this.#deps.clock.monotonic())
         : [];
     if (decisions.length > 0) endTiming?.({});
     // A change during a pass needs another one, for the tasks that have had their turn.

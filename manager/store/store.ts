@@ -3,6 +3,7 @@
  * proposed state and become committed state when the log returns them. Followers only apply the
  * log. docs/internals/store.md explains the design.
  */
+
 import { assert } from '#lib/assert';
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
@@ -16,6 +17,7 @@ import { type Pending, Pipeline, type Proposer, resolveAll, type Waiter } from '
 import { confirmRefusal, refusalWaiter } from './refusal.ts';
 import { decodeSnapshot, encodeSnapshot } from './snapshot.ts';
 import { asChange, difference, emptyState, readers, type State, withChange } from './state.ts';
+import { TableReader } from './table.ts';
 import { type Outcome, Transaction } from './transaction.ts';
 import type {
   Change,
@@ -46,6 +48,12 @@ export interface StoreDeps {
 export interface LogEntry {
   readonly index: number;
   readonly data: Uint8Array;
+}
+
+/** A transaction on a committed view that is never proposed. It costs only what it changes. */
+export function scratchCopy({ node }: ReadTx, nowMs: number): WriteTx {
+  assert(node instanceof TableReader, 'the view is one of a store');
+  return new Transaction({ version: 0, tables: node.tables }, Number.MAX_SAFE_INTEGER, nowMs, '');
 }
 
 export class MemoryStore implements Store {

@@ -131,6 +131,10 @@ export class TableReader<T extends TableName> implements TableView<T> {
     this.#tables = tables;
   }
 
+  get tables(): Readonly<Record<TableName, Table>> {
+    return this.#tables();
+  }
+
   #current(): Table {
     return this.#tables()[this.#name];
   }

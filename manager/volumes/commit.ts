@@ -34,7 +34,7 @@ export function changeOwner(tx: WriteTx, operation: VolumeOperation, nowMs: numb
 function recordAfter(
   tx: WriteTx,
   { toNodeId, toHostname, isRecovery }: VolumeOperation,
-  { id, name, generation, backup, presentId }: OperationVolume,
+  { id, name, generation, backup, presentId, lostWrites }: OperationVolume,
   nowMs: number,
 ): TrackedVolume {
   const before = trackedVolumes.get(tx, id);
@@ -46,7 +46,7 @@ function recordAfter(
   if (before !== undefined && !before.isRetired && before.nodeId !== toNodeId) {
     const isMoved = backup === undefined && !isRecovery;
     const expiresAt = isMoved ? timestampOfMs(nowMs + movedCopyKeptMs) : undefined;
-    copies.push(FormerCopy.create({ ...copyOf(before), expiresAt }));
+    copies.push(FormerCopy.create({ ...copyOf(before), expiresAt, lostWrites }));
   }
   const known = [generation, before?.generation ?? 0, before?.abandonedGeneration ?? 0];
   return TrackedVolume.create({

@@ -12,6 +12,13 @@ export declare const ProblemSeverity: {
 };
 export type ProblemSeverity = (typeof ProblemSeverity)[keyof typeof ProblemSeverity];
 
+export declare const LossEffectOutcome: {
+  readonly CONTINUES: 0;
+  readonly PAUSES: 1;
+  readonly STOPS: 2;
+};
+export type LossEffectOutcome = (typeof LossEffectOutcome)[keyof typeof LossEffectOutcome];
+
 export declare const TargetDamageKind: {
   readonly LOST: 0;
   readonly MISSING: 1;
@@ -635,6 +642,53 @@ export declare function createStackCounts(init?: Partial<StackCounts>): StackCou
 export declare function readStackCounts(reader: Reader, end: number): StackCounts;
 export declare function writeStackCounts(message: StackCounts, writer: Writer): Writer;
 
+export interface GetForecastRequest {
+  /** A name or an id. Empty for each node that is not down. */
+  readonly node: string;
+}
+export declare const GetForecastRequest: MessageType<GetForecastRequest>;
+export declare function createGetForecastRequest(init?: Partial<GetForecastRequest>): GetForecastRequest;
+export declare function readGetForecastRequest(reader: Reader, end: number): GetForecastRequest;
+export declare function writeGetForecastRequest(message: GetForecastRequest, writer: Writer): Writer;
+
+export interface GetForecastResponse {
+  readonly forecasts: readonly Forecast[];
+}
+export declare const GetForecastResponse: MessageType<GetForecastResponse>;
+export declare function createGetForecastResponse(init?: Partial<GetForecastResponse>): GetForecastResponse;
+export declare function readGetForecastResponse(reader: Reader, end: number): GetForecastResponse;
+export declare function writeGetForecastResponse(message: GetForecastResponse, writer: Writer): Writer;
+
+/** What would happen if one node lost its power now. */
+export interface Forecast {
+  readonly nodeId: string;
+  readonly hostname: string;
+  /** Leaves out what the loss would not touch. */
+  readonly effects: readonly LossEffect[];
+}
+export declare const Forecast: MessageType<Forecast>;
+export declare function createForecast(init?: Partial<Forecast>): Forecast;
+export declare function readForecast(reader: Reader, end: number): Forecast;
+export declare function writeForecast(message: Forecast, writer: Writer): Writer;
+
+export interface LossEffect {
+  /** `managers`, `address`, `routes` or `service`. */
+  readonly objectType: string;
+  readonly objectName: string;
+  /** Only for a service. */
+  readonly serviceId: string;
+  readonly stack: string;
+  readonly outcome: LossEffectOutcome;
+  /** One line, for people. */
+  readonly detail: string;
+  /** The replicas of the service that have a node in the end. */
+  readonly replicas: number;
+}
+export declare const LossEffect: MessageType<LossEffect>;
+export declare function createLossEffect(init?: Partial<LossEffect>): LossEffect;
+export declare function readLossEffect(reader: Reader, end: number): LossEffect;
+export declare function writeLossEffect(message: LossEffect, writer: Writer): Writer;
+
 /** A restic repository. Stored as the payload of a Resource. It has no credentials itself. */
 export interface BackupTarget {
   readonly spec: BackupTargetSpec | undefined;
@@ -944,11 +998,41 @@ export interface FormerCopy {
   readonly asideName: string;
   /** Only after a move. Other copies have data that exists nowhere else, and are never deleted. */
   readonly expiresAt: Timestamp | undefined;
+  /** Only after a recovery that the leader has begun by itself. */
+  readonly lostWrites: LostWrites | undefined;
 }
 export declare const FormerCopy: MessageType<FormerCopy>;
 export declare function createFormerCopy(init?: Partial<FormerCopy>): FormerCopy;
 export declare function readFormerCopy(reader: Reader, end: number): FormerCopy;
 export declare function writeFormerCopy(message: FormerCopy, writer: Writer): Writer;
+
+/** The writes that a recovered volume lacks. */
+export interface LostWrites {
+  readonly backupTime: Timestamp | undefined;
+  /** As in `NodeOutage`. A machine that was only cut off may have written after it. */
+  readonly silentSince: Timestamp | undefined;
+  /** The service that has asked for the recovery. */
+  readonly serviceId: string;
+}
+export declare const LostWrites: MessageType<LostWrites>;
+export declare function createLostWrites(init?: Partial<LostWrites>): LostWrites;
+export declare function readLostWrites(reader: Reader, end: number): LostWrites;
+export declare function writeLostWrites(message: LostWrites, writer: Writer): Writer;
+
+/** A node that is down, and has volumes of services with `shoal.volumes.away=recover`. */
+export interface NodeOutage {
+  readonly nodeId: string;
+  /** Absent while the machine answers probes. */
+  readonly silentSince: Timestamp | undefined;
+  /** By the name of a volume: when it is recovered, or why it is not. For people. */
+  readonly notes: Readonly<Record<string, string>>;
+  /** By the name of a volume: the last recovery that the leader has begun. */
+  readonly operationIds: Readonly<Record<string, string>>;
+}
+export declare const NodeOutage: MessageType<NodeOutage>;
+export declare function createNodeOutage(init?: Partial<NodeOutage>): NodeOutage;
+export declare function readNodeOutage(reader: Reader, end: number): NodeOutage;
+export declare function writeNodeOutage(message: NodeOutage, writer: Writer): Writer;
 
 /** A snapshot of restic. */
 export interface Backup {
@@ -1029,6 +1113,8 @@ export interface OperationVolume {
   /** The volume that has the name at the beginning, on the node that `holderOf` names; empty if there is none. Only in a restore can it differ from `id` and `generation`. */
   readonly presentId: string;
   readonly presentGeneration: number;
+  /** Only in a recovery that the leader has begun by itself. */
+  readonly lostWrites: LostWrites | undefined;
 }
 export declare const OperationVolume: MessageType<OperationVolume>;
 export declare function createOperationVolume(init?: Partial<OperationVolume>): OperationVolume;
@@ -6020,6 +6106,7 @@ export declare const ControlService: {
     readonly rebalanceService: Method<RebalanceServiceRequest, RebalanceServiceResponse, false, false>;
     readonly getRebalancePlan: Method<GetRebalancePlanRequest, GetRebalancePlanResponse, false, false>;
     readonly getStatus: Method<GetStatusRequest, GetStatusResponse, false, false>;
+    readonly getForecast: Method<GetForecastRequest, GetForecastResponse, false, false>;
     readonly listAlerts: Method<ListAlertsRequest, ListAlertsResponse, false, false>;
     readonly testAlerts: Method<TestAlertsRequest, TestAlertsResponse, false, false>;
     readonly muteAlerts: Method<MuteAlertsRequest, MuteAlertsResponse, false, false>;

@@ -10,6 +10,12 @@ export const ProblemSeverity = globalThis.Object.freeze({
   CRITICAL: 2,
 });
 
+export const LossEffectOutcome = globalThis.Object.freeze({
+  CONTINUES: 0,
+  PAUSES: 1,
+  STOPS: 2,
+});
+
 export const TargetDamageKind = globalThis.Object.freeze({
   LOST: 0,
   MISSING: 1,
@@ -1034,6 +1040,142 @@ export function readStackCounts(r, end) {
 }
 export const StackCounts = messageType('docker.swarmkit.v1.StackCounts', createStackCounts, writeStackCounts, readStackCounts);
 
+export function createGetForecastRequest(init) {
+  return { node: '', ...init };
+}
+export function writeGetForecastRequest(m, w) {
+  if (m.node !== '') w.uint32(10).string(m.node);
+  return w;
+}
+export function readGetForecastRequest(r, end) {
+  const m = createGetForecastRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.node = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetForecastRequest = messageType('docker.swarmkit.v1.GetForecastRequest', createGetForecastRequest, writeGetForecastRequest, readGetForecastRequest);
+
+export function createGetForecastResponse(init) {
+  return { forecasts: emptyList, ...init };
+}
+export function writeGetForecastResponse(m, w) {
+  if (m.forecasts !== emptyList) for (const v of m.forecasts) writeForecast(v, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readGetForecastResponse(r, end) {
+  const m = createGetForecastResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.forecasts = withElement(m.forecasts, readForecast(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetForecastResponse = messageType('docker.swarmkit.v1.GetForecastResponse', createGetForecastResponse, writeGetForecastResponse, readGetForecastResponse);
+
+export function createForecast(init) {
+  return { nodeId: '', hostname: '', effects: emptyList, ...init };
+}
+export function writeForecast(m, w) {
+  if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
+  if (m.hostname !== '') w.uint32(18).string(m.hostname);
+  if (m.effects !== emptyList) for (const v of m.effects) writeLossEffect(v, w.uint32(26).fork()).ldelim();
+  return w;
+}
+export function readForecast(r, end) {
+  const m = createForecast();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 2: {
+        m.hostname = r.string();
+        break;
+      }
+      case 3: {
+        m.effects = withElement(m.effects, readLossEffect(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Forecast = messageType('docker.swarmkit.v1.Forecast', createForecast, writeForecast, readForecast);
+
+export function createLossEffect(init) {
+  return { objectType: '', objectName: '', serviceId: '', stack: '', outcome: 0, detail: '', replicas: 0, ...init };
+}
+export function writeLossEffect(m, w) {
+  if (m.objectType !== '') w.uint32(10).string(m.objectType);
+  if (m.objectName !== '') w.uint32(18).string(m.objectName);
+  if (m.serviceId !== '') w.uint32(26).string(m.serviceId);
+  if (m.stack !== '') w.uint32(34).string(m.stack);
+  if (m.outcome !== 0) w.uint32(40).int32(m.outcome);
+  if (m.detail !== '') w.uint32(50).string(m.detail);
+  if (m.replicas !== 0) writeUint64(w.uint32(56), m.replicas);
+  return w;
+}
+export function readLossEffect(r, end) {
+  const m = createLossEffect();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.objectType = r.string();
+        break;
+      }
+      case 2: {
+        m.objectName = r.string();
+        break;
+      }
+      case 3: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 4: {
+        m.stack = r.string();
+        break;
+      }
+      case 5: {
+        m.outcome = r.int32();
+        break;
+      }
+      case 6: {
+        m.detail = r.string();
+        break;
+      }
+      case 7: {
+        m.replicas = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const LossEffect = messageType('docker.swarmkit.v1.LossEffect', createLossEffect, writeLossEffect, readLossEffect);
+
 export function createBackupTarget(init) {
   return { spec: undefined, repositoryId: '', createdAt: undefined, lastStateBackup: undefined, stateError: '', prunedAt: undefined, pruneError: '', lineage: '', stateDigest: '', ownersDigest: '', garbageSince: undefined, formerLineages: emptyList, checkedAt: undefined, checkError: '', damage: undefined, doubtedUntil: undefined, wantedCheck: undefined, checkCount: 0, ...init };
 }
@@ -1899,13 +2041,14 @@ export function readTrackedVolume(r, end) {
 export const TrackedVolume = messageType('docker.swarmkit.v1.TrackedVolume', createTrackedVolume, writeTrackedVolume, readTrackedVolume);
 
 export function createFormerCopy(init) {
-  return { nodeId: '', generation: 0, asideName: '', expiresAt: undefined, ...init };
+  return { nodeId: '', generation: 0, asideName: '', expiresAt: undefined, lostWrites: undefined, ...init };
 }
 export function writeFormerCopy(m, w) {
   if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
   if (m.generation !== 0) writeUint64(w.uint32(16), m.generation);
   if (m.asideName !== '') w.uint32(26).string(m.asideName);
   if (m.expiresAt !== undefined) writeTimestamp(m.expiresAt, w.uint32(34).fork()).ldelim();
+  if (m.lostWrites !== undefined) writeLostWrites(m.lostWrites, w.uint32(42).fork()).ldelim();
   return w;
 }
 export function readFormerCopy(r, end) {
@@ -1929,6 +2072,10 @@ export function readFormerCopy(r, end) {
         m.expiresAt = readTimestamp(r, readEnd(r));
         break;
       }
+      case 5: {
+        m.lostWrites = readLostWrites(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -1936,6 +2083,105 @@ export function readFormerCopy(r, end) {
   return m;
 }
 export const FormerCopy = messageType('docker.swarmkit.v1.FormerCopy', createFormerCopy, writeFormerCopy, readFormerCopy);
+
+export function createLostWrites(init) {
+  return { backupTime: undefined, silentSince: undefined, serviceId: '', ...init };
+}
+export function writeLostWrites(m, w) {
+  if (m.backupTime !== undefined) writeTimestamp(m.backupTime, w.uint32(10).fork()).ldelim();
+  if (m.silentSince !== undefined) writeTimestamp(m.silentSince, w.uint32(18).fork()).ldelim();
+  if (m.serviceId !== '') w.uint32(26).string(m.serviceId);
+  return w;
+}
+export function readLostWrites(r, end) {
+  const m = createLostWrites();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.backupTime = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.silentSince = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.serviceId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const LostWrites = messageType('docker.swarmkit.v1.LostWrites', createLostWrites, writeLostWrites, readLostWrites);
+
+export function createNodeOutage(init) {
+  return { nodeId: '', silentSince: undefined, notes: emptyMap, operationIds: emptyMap, ...init };
+}
+export function writeNodeOutage(m, w) {
+  if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
+  if (m.silentSince !== undefined) writeTimestamp(m.silentSince, w.uint32(18).fork()).ldelim();
+  if (m.notes !== emptyMap) for (const k of globalThis.Object.keys(m.notes)) {
+    w.uint32(26).fork().uint32(10).string(k);
+    w.uint32(18).string(m.notes[k]);
+    w.ldelim();
+  }
+  if (m.operationIds !== emptyMap) for (const k of globalThis.Object.keys(m.operationIds)) {
+    w.uint32(34).fork().uint32(10).string(k);
+    w.uint32(18).string(m.operationIds[k]);
+    w.ldelim();
+  }
+  return w;
+}
+export function readNodeOutage(r, end) {
+  const m = createNodeOutage();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 2: {
+        m.silentSince = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.notes = withEntry(m.notes, key, value);
+        break;
+      }
+      case 4: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.operationIds = withEntry(m.operationIds, key, value);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NodeOutage = messageType('docker.swarmkit.v1.NodeOutage', createNodeOutage, writeNodeOutage, readNodeOutage);
 
 export function createBackup(init) {
   return { id: '', target: '', time: undefined, volumeId: '', volumeName: '', hostname: '', operationId: '', sizeBytes: 0, flaw: '', isOfUnusedVolume: false, ...init };
@@ -2141,7 +2387,7 @@ export function readVolumeOperation(r, end) {
 export const VolumeOperation = messageType('docker.swarmkit.v1.VolumeOperation', createVolumeOperation, writeVolumeOperation, readVolumeOperation);
 
 export function createOperationVolume(init) {
-  return { id: '', name: '', generation: 0, backup: undefined, presentId: '', presentGeneration: 0, ...init };
+  return { id: '', name: '', generation: 0, backup: undefined, presentId: '', presentGeneration: 0, lostWrites: undefined, ...init };
 }
 export function writeOperationVolume(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -2150,6 +2396,7 @@ export function writeOperationVolume(m, w) {
   if (m.backup !== undefined) writeBackup(m.backup, w.uint32(34).fork()).ldelim();
   if (m.presentId !== '') w.uint32(42).string(m.presentId);
   if (m.presentGeneration !== 0) writeUint64(w.uint32(48), m.presentGeneration);
+  if (m.lostWrites !== undefined) writeLostWrites(m.lostWrites, w.uint32(58).fork()).ldelim();
   return w;
 }
 export function readOperationVolume(r, end) {
@@ -2179,6 +2426,10 @@ export function readOperationVolume(r, end) {
       }
       case 6: {
         m.presentGeneration = readUint64(r);
+        break;
+      }
+      case 7: {
+        m.lostWrites = readLostWrites(r, readEnd(r));
         break;
       }
       default:
@@ -17198,6 +17449,15 @@ export const ControlService = {
       path: '/docker.swarmkit.v1.Control/GetStatus',
       request: GetStatusRequest,
       response: GetStatusResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    getForecast: {
+      path: '/docker.swarmkit.v1.Control/GetForecast',
+      request: GetForecastRequest,
+      response: GetForecastResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

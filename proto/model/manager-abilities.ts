@@ -26,6 +26,7 @@ import { settings } from './settings/table.ts';
 import type { Ability, KindWith } from './stored/kinds.ts';
 import type { ResourceView } from './stored/stored-kind.ts';
 import { isTakingOver } from './takeover.ts';
+import { recoveryPolicyOf } from './volumes/away.ts';
 import { staysTogether } from './volumes/local-data.ts';
 import { openOperations } from './volumes/operations.ts';
 import { trackedVolumes } from './volumes/tracked.ts';
@@ -133,6 +134,7 @@ const abilities: { readonly [Name in Ability]: Row<Name> } = {
     olderVersion: 'a version before 0.5.0',
     isLackedBy: ({ description }) => description !== undefined && !description.knowsGatewayRange,
     features: {
+      'automatic recovery': (spec) => recoveryPolicyOf(spec) !== undefined,
       'replicas that stay together': staysTogether,
       'a primary check': ({ task }) => hasPrimaryCheck(task),
       'a host in its HTTP health check': ({ task }) =>

@@ -56,12 +56,16 @@ export const problemKinds = {
     'from a secret, 14 days',
   backup: '`shoal backup status` warns: for example, a backup has failed or is 10 minutes late',
   'backup-damaged': 'a backup target is damaged',
+  'writes-lost':
+    'a volume was [recovered without a command](backups.md#recovery-without-a-command). It is ' +
+    'listed until you remove the old copy or its node',
   'alerts-failing': '[alerts or heartbeats](alerts.md#if-messages-do-not-arrive) do not arrive',
   'not-judged': 'a bug keeps the leader from judging an object. Its earlier problems stay listed',
 } as const;
 
 export const adviceKinds = {
   'few-managers': 'the swarm has fewer than three managers',
+  'node-needed': 'something would stop [without one of the nodes](lost-node.md)',
   'no-alerts': 'the swarm has no [receiver of alerts](alerts.md)',
   'no-backup': 'a service writes to a volume that has no scheduled backup',
   'split-data':

@@ -44,3 +44,26 @@ export interface StatusJson {
     readonly ReachableManagers: number;
   };
 }
+
+export interface LossEffectJson {
+  /** `Type` is `managers`, `address`, `routes` or `service`. */
+  readonly Object: { readonly Type: string; readonly Name: string };
+  /** What `pauses` returns without a command. */
+  readonly Outcome: 'continues' | 'pauses' | 'stops';
+  readonly Detail: string;
+  readonly ServiceID?: string;
+  readonly Stack?: string;
+  /** Those of the service that have a node in the end. */
+  readonly Replicas?: number;
+}
+
+/** The JSON of `/shoal/v1/status/without/{node}`. */
+export interface ForecastJson {
+  /** Whether nothing would stop. */
+  readonly Survives: boolean;
+  readonly Nodes: readonly {
+    readonly ID: string;
+    readonly Name: string;
+    readonly Effects: readonly LossEffectJson[];
+  }[];
+}

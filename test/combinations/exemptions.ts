@@ -24,6 +24,7 @@ export const exemptions: Readonly<Record<string, readonly (keyof typeof settings
     'primaryCmd',
   ],
   'it makes a mount count as one without data': ['volumesShared'],
+  'it acts only on a lost node, which the profile `losses` covers': ['recoverAfter', 'lossMax'],
   'it only starts an update, as the story does': ['imageFollow'],
   'a move that fails or finds no room leaves the task as it is': ['rebalance', 'rebalanceDelay'],
   'it changes how requests are treated, and no task starts or waits because of it': [

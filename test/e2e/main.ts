@@ -44,6 +44,7 @@ const longFiles = [
   'network/overlay',
   'network/resolver',
   'runtime/process',
+  'volumes/recovery',
 ];
 /** These files need no cluster and are short. They run last, so that all jobs end together. */
 const shortFile = /^(agent|runtime|smoke)\//;

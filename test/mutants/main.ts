@@ -25,6 +25,7 @@ const seedsMax = {
   consensus: 2_000,
   cluster: 500,
   combinations: 500,
+  losses: 100,
 } as const;
 const violationShown = 160;
 

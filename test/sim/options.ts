@@ -1,7 +1,14 @@
 /** Reads the command lines of the simulator and the mutants. A mistake ends the process. */
 import { type ParseArgsConfig, parseArgs } from 'node:util';
 
-export const profileNames = ['raft', 'store', 'consensus', 'cluster', 'combinations'] as const;
+export const profileNames = [
+  'raft',
+  'store',
+  'consensus',
+  'cluster',
+  'combinations',
+  'losses',
+] as const;
 export type ProfileName = (typeof profileNames)[number];
 
 export class Arguments {

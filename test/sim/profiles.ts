@@ -1,8 +1,10 @@
 /** The simulation profiles by name, and the events that many seeds of each must have seen. */
+
 import { loadFeatures } from './cluster/load-features.ts';
 import { runCluster } from './cluster/run.ts';
 import { runCombination } from './combinations/run.ts';
 import { mustBeSeen as consensusMustSee, runConsensus } from './consensus/run.ts';
+import { mustBeSeen as lossesMustSee, runLoss } from './losses/run.ts';
 import type { ProfileName } from './options.ts';
 import { raftProfile } from './profiles/raft.ts';
 import { storeProfile } from './profiles/store.ts';
@@ -37,7 +39,7 @@ const groupMustSee = [
 
 /** The profiles of consensus and store. */
 export const profiles: Readonly<
-  Record<Exclude<ProfileName, 'cluster' | 'combinations'>, SimulationProfile>
+  Record<Exclude<ProfileName, 'cluster' | 'combinations' | 'losses'>, SimulationProfile>
 > = {
   raft: {
     run: (seed, options) => runSeed(seed, raftProfile(), options),
@@ -65,5 +67,10 @@ export async function loadProfiles(): Promise<Readonly<Record<ProfileName, Simul
     run: (seed, options) => runCombination(seed, features, options),
     mustBeSeen: [],
   };
-  return { ...profiles, cluster, combinations };
+  return {
+    ...profiles,
+    cluster,
+    combinations,
+    losses: { run: runLoss, mustBeSeen: lossesMustSee },
+  };
 }

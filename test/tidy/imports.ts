@@ -218,7 +218,12 @@ const managerPart = [
 
 /** Functions over a view of the store that a part of the manager borrows from other parts. */
 const borrowed: Readonly<Record<string, readonly string[]>> = {
-  'manager/backups': ['manager/cron', 'manager/scheduler', 'manager/volumes'],
+  'manager/backups': [
+    'manager/cron',
+    'manager/network-tables',
+    'manager/scheduler',
+    'manager/volumes',
+  ],
   'manager/one-off': ['manager/scheduler'],
   'manager/control': [
     'manager/alerts',
@@ -226,6 +231,7 @@ const borrowed: Readonly<Record<string, readonly string[]>> = {
     'manager/backups',
     'manager/edge',
     'manager/explain',
+    'manager/forecast',
     'manager/history',
     'manager/one-off',
     'manager/problems',
@@ -235,6 +241,15 @@ const borrowed: Readonly<Record<string, readonly string[]>> = {
   'manager/events': ['manager/history'],
   'manager/explain': ['manager/history', 'manager/orchestrator', 'manager/scheduler'],
   'manager/follow': ['manager/history'],
+  'manager/forecast': [
+    'manager/allocator',
+    'manager/backups',
+    'manager/dispatcher',
+    'manager/edge',
+    'manager/orchestrator',
+    'manager/scheduler',
+    'manager/volumes',
+  ],
   'manager/images': ['manager/scheduler'],
   'manager/network-tables': ['manager/history'],
   'manager/orchestrator': ['manager/history'],

@@ -56,7 +56,7 @@ function madeWith({ view, found }: RestoreFacts, backup: Found): readonly Found[
   return [...byName.values()].filter((one) => one.volumeName !== volumeName);
 }
 
-function lacksRestic({ description }: Node): string | undefined {
+export function lacksRestic({ description }: Node): string | undefined {
   const { resticVersion, resticError } = description?.volumeSupport ?? {};
   if (resticVersion !== '') return undefined;
   return resticError || `it does not have restic: run "${installCommand('restic')}" there`;

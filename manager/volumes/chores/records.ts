@@ -125,6 +125,7 @@ export function noteSetAside(tx: WriteTx, chore: SetAside, asideName: string, no
     generation: volume.generation,
     asideName,
     expiresAt: expires ? timestampOfMs(nowMs + movedCopyKeptMs) : undefined,
+    lostWrites: record.formerCopies.find(isThis)?.lostWrites,
   });
   const copies = [
     ...record.formerCopies.filter((copy) => !isThis(copy)),

@@ -188,9 +188,18 @@ export const settings = {
     flag: '--image-follow <duration>',
     help: "Look this often for a new digest of the image's tag, and update to it",
   }),
-  volumesAway: volumes('shoal.volumes.away', word('wait', 'move'), {
+  volumesAway: volumes('shoal.volumes.away', word('wait', 'move', 'recover'), {
     initial: 'wait',
-    help: 'Whether a task waits for the node that has its volumes, or moves and gets new ones',
+    help: 'Whether a task waits for the node that has its volumes, moves and gets new ones, or gets their backups',
+  }),
+  recoverAfter: volumes('shoal.volumes.recover-after', duration('2m', '168h'), {
+    initial: '10m',
+    needs: 'shoal.volumes.away=recover',
+    help: 'How long the node must be down before its volumes are recovered',
+  }),
+  lossMax: volumes('shoal.volumes.loss-max', duration('2m', '1000h'), {
+    needs: 'shoal.volumes.away=recover',
+    help: 'Recover only from a backup that was at most this old when the node went down; required',
   }),
   volumesTogether: data('shoal.volumes.together', word('true', 'false'), {
     initial: 'false',

@@ -29,6 +29,7 @@ const kinds = {
   'shoal.certificate': { hasEvents: true, needs: 'nothing' },
   'shoal.confirmed-protections': { hasEvents: false, needs: 'nothing' },
   'shoal.deployment': { isPublic: true, hasEvents: true, needs: 'nothing' },
+  'shoal.node-outage': { hasEvents: false, needs: 'nothing' },
   'shoal.problem': { hasEvents: false, needs: 'nothing' },
   'shoal.protected-service': { hasEvents: false, needs: 'nothing' },
   'shoal.replica-folders': { isPublic: true, hasEvents: false, needs: 'nothing' },

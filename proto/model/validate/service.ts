@@ -39,6 +39,7 @@ import {
   validateWhole,
 } from './common.ts';
 import { validateMountSettings } from './mount-settings.ts';
+import { validateRecovery } from './recovery.ts';
 import { validateRoutes } from './routes.ts';
 import { validateAttachments, validateTask } from './task.ts';
 import { unsupportedSettings } from './unsupported.ts';
@@ -74,6 +75,7 @@ const topicChecks = [
   [settings.rebalance, parseRebalancePolicy],
   [settings.dependsOn, validateDependsOn],
   [settings.volumesTogether, validateTogether],
+  [settings.volumesAway, validateRecovery],
   [settings.route, validateRoutes],
   [settings.imageFollow, parseFollowPolicy],
   [settings.secretEnv, validateSecretEnv],
@@ -88,7 +90,9 @@ function validateServiceSettings(spec: ServiceSpec, earlier: (ServiceSpec | unde
   validateSettings('container', inner(spec), earlier.map(inner));
   validateMountSettings(spec, earlier);
   for (const [setting, check] of topicChecks) {
-    const labelsOf = setting.on[0] === 'container' ? inner : own;
+    const isOnContainer =
+      setting.on.includes('container') && inner(spec)?.[setting.name] !== undefined;
+    const labelsOf = setting.on[0] === 'container' || isOnContainer ? inner : own;
     if (!hasSettings(labelsOf(spec))) continue;
     for (const refusal of refusalOf(() => check(spec))) {
       const alike = earlier.filter((one) => hasSameTopic(setting, labelsOf(spec), labelsOf(one)));

@@ -1,11 +1,13 @@
 /** Reads and writes the records that say which node owns a volume. */
-import { TrackedVolume } from '#proto/gen/swarm';
+import { NodeOutage, TrackedVolume } from '#proto/gen/swarm';
 import { type ResourceView, type ResourceWriter, StoredKind } from '../stored/stored-kind.ts';
 
 /** How long the copy that a move leaves behind is kept. */
 export const movedCopyKeptMs = 24 * 3_600_000;
 
 export const trackedVolumes = new StoredKind('shoal.volume', TrackedVolume);
+/** The key is the id of the node. */
+export const nodeOutages = new StoredKind('shoal.node-outage', NodeOutage);
 
 export function putTracked(tx: ResourceWriter, volume: TrackedVolume): void {
   trackedVolumes.put(tx, volume.id, volume);

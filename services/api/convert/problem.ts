@@ -1,7 +1,12 @@
 /** The JSON of the swarm's problems. */
-import type { GetStatusResponse, Problem } from '#proto/gen/swarm';
+import type { Forecast, GetStatusResponse, LossEffect, Problem } from '#proto/gen/swarm';
 import { problemFields } from '#proto/model/problems';
-import type { StatusJson, SwarmProblemJson } from '#services/api-types/status';
+import type {
+  ForecastJson,
+  LossEffectJson,
+  StatusJson,
+  SwarmProblemJson,
+} from '#services/api-types/status';
 
 export const problemJson: (problem: Problem) => SwarmProblemJson = problemFields;
 
@@ -26,4 +31,27 @@ export function statusJson(status: GetStatusResponse): StatusJson {
     })),
     ...(nodes === 0 ? {} : { Counts }),
   };
+}
+
+const outcomes = ['continues', 'pauses', 'stops'] as const;
+
+function effectJson(effect: LossEffect): LossEffectJson {
+  const { objectType, objectName, outcome, detail, serviceId, stack, replicas } = effect;
+  return {
+    Object: { Type: objectType, Name: objectName },
+    Outcome: outcomes[outcome] ?? 'stops',
+    Detail: detail,
+    ...(serviceId ? { ServiceID: serviceId, Replicas: replicas } : {}),
+    ...(stack ? { Stack: stack } : {}),
+  };
+}
+
+export function forecastJson(forecasts: readonly Forecast[]): ForecastJson {
+  const Nodes = forecasts.map(({ nodeId, hostname, effects }) => ({
+    ID: nodeId,
+    Name: hostname,
+    Effects: effects.map(effectJson),
+  }));
+  const effects = Nodes.flatMap(({ Effects }) => Effects);
+  return { Survives: effects.every(({ Outcome }) => Outcome !== 'stops'), Nodes };
 }

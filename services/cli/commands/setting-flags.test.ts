@@ -69,8 +69,14 @@ describe('settings', () => {
       [`${update} --container-label-add shoal.gpu=all a`, /mean shoal\.gpus\? \(TaskTemplate\./],
       [`${update} --label-add shoal.privileged=true a`, /belongs on .*--container-label/],
       [`${update} --container-label-add shoal.schedule=@daily a`, /belongs on .*deploy\.labels/],
-      [`${update} --container-label-add shoal.volumes.away= a`, /"" is not wait or move \(Task/],
-      [`${update} --label-add shoal.volumes.away=yes a`, /"yes" is not wait or move \(Labels/],
+      [
+        `${update} --container-label-add shoal.volumes.away= a`,
+        /"" is not wait, move or recover \(Task/,
+      ],
+      [
+        `${update} --label-add shoal.volumes.away=yes a`,
+        /"yes" is not wait, move or recover \(Labels/,
+      ],
       ['node update --label-add shoal.image-tag=trusted n1', /did you mean shoal\.image-tags\?/],
       ['node update --label-add shoal.image-tags=yes n1', /"yes" is not trusted or ignored/],
       [

@@ -117,6 +117,11 @@ export function dashboardTests(): void {
     await see('seen.1', '[aria-label=w1] .running');
   });
 
+  it("a node's page → says what would stop without it", async () => {
+    await goTo('w1');
+    await see('stops', 'tr:has-text("seen") [data-label=Outcome]');
+  });
+
   it('markup in a log → shown as text; usage → a chart; settings → the command', async () => {
     await goTo('seen');
     await tab('logs');

@@ -32,7 +32,15 @@ export async function enter(
 export async function commit(cluster: DataCluster, operation: VolumeOperation): Promise<void> {
   const { fromNodeId, toNodeId } = operation;
   const names = volumeNamesOf(operation);
-  const formerCopies = [{ nodeId: fromNodeId, generation: 1, asideName: '', expiresAt: undefined }];
+  const formerCopies = [
+    {
+      nodeId: fromNodeId,
+      generation: 1,
+      asideName: '',
+      expiresAt: undefined,
+      lostWrites: undefined,
+    },
+  ];
   await cluster.store.update((tx) => {
     putOperation(tx, { ...operation, phase: VolumeOperationPhase.COMMITTED });
     handOver(tx, { names, fromNodeId, toNodeId });

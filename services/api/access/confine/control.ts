@@ -19,7 +19,7 @@ import { isOneOff } from '#proto/model/one-off';
 import { isActive } from '#proto/model/task-state';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
-import { ownStatus } from './problems.ts';
+import { forecastsFor, ownStatus } from './problems.ts';
 import { ownRoutes } from './routes.ts';
 import { type Labelled, notFound, type Scope } from './scope.ts';
 import { storageFilters } from './storage.ts';
@@ -97,6 +97,9 @@ function readFilters(scope: Scope): ReadFilters {
     getRebalancePlan: ofService,
     listRoutes: (response) => ownRoutes(user, response),
     getStatus: (response) => ownStatus(user, response),
+    getForecast: ({ forecasts }) => ({
+      forecasts: forecastsFor(forecasts, (stack) => coversStack(user, stack)),
+    }),
     getRouteAuthority: (response) => response,
     getTask: ({ task }) => ({ task: seen('task', task && withoutOneOffEnv(task), seesTask) }),
     listTasks: ({ tasks }) => ({ tasks: tasks.filter(seesTask).map(withoutOneOffEnv) }),

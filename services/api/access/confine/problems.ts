@@ -1,10 +1,12 @@
 /** What a viewer or operator sees of the swarm's problems. */
-import type { GetStatusResponse, Problem, UserSpec } from '#proto/gen/swarm';
+import type { Forecast, GetStatusResponse, Problem, UserSpec } from '#proto/gen/swarm';
 import { coversStack } from '#proto/model/access/roles';
 import { viewerCause } from '#proto/model/problems';
 
 /** Every user sees the nodes. Backup targets belong to no stack. */
-function sees(user: UserSpec, { objectType, stack }: Problem): boolean {
+function sees(user: UserSpec, { kind, objectType, stack }: Problem): boolean {
+  // This advice sums up the services of all stacks.
+  if (kind === 'node-needed') return user.stacks.length === 0;
   return objectType === 'node' || objectType === 'swarm' || coversStack(user, stack);
 }
 
@@ -31,4 +33,15 @@ export function ownStatus(user: UserSpec, status: GetStatusResponse): GetStatusR
     advice: ownProblems(user, status.advice),
     stacks: status.stacks.filter(({ name }) => coversStack(user, name)),
   };
+}
+
+/** Keeps the services of some stacks, and what concerns the whole swarm. */
+export function forecastsFor(
+  all: readonly Forecast[],
+  isWanted: (stack: string) => boolean,
+): Forecast[] {
+  return all.map((forecast) => ({
+    ...forecast,
+    effects: forecast.effects.filter(({ serviceId, stack }) => serviceId === '' || isWanted(stack)),
+  }));
 }

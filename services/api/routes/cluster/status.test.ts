@@ -4,7 +4,7 @@ import { ShoalError } from '#lib/errors';
 import { Problem, ProblemSeverity } from '#proto/gen/swarm';
 import { problemRecords } from '#proto/model/problems';
 import { timestampOfMs } from '#proto/model/time';
-import type { StatusJson } from '#services/api-types/status';
+import type { ForecastJson, StatusJson } from '#services/api-types/status';
 import { type Outcome, shoal } from '#services/cli/testing/shoal';
 import { Site } from '../../access/testing/site.ts';
 
@@ -95,6 +95,32 @@ describe('status', () => {
     const ofAll = await read('val', []);
     assert.equal(ofAll.Problems.length, 4);
     assert.doesNotMatch(JSON.stringify(ofAll), /secret/);
+  });
+
+  test('--without → exit code 1 if something stops; a stack and its users see only its services', async () => {
+    const { code, out } = await run('status --without any --all');
+    assert.equal(code, 1);
+    assert.match(out, /something stops\.\n +managers +STOPS +0 of 1 are no quorum/);
+    assert.match(out, /bank_app/);
+    const user = await site.user('vera', 'viewer', ['shop']);
+    const seen: ForecastJson = await user.ok('GET /shoal/v1/status/without/any');
+    for (const text of [JSON.stringify(seen), (await run('status --without any -a shop')).out]) {
+      assert.match(text, /shop_app/);
+      assert.doesNotMatch(text, /bank|blog/);
+    }
+    assert.match((await run('status --without any shpo')).err, /nothing found in stack: shpo/);
+    assert.match((await run('status --without nobody')).err, /node nobody not found/);
+  });
+
+  test('--without under an older leader → says to upgrade', async (t) => {
+    const { swarm } = site.api.backend;
+    const refusal = new ShoalError('unimplemented', 'unknown method');
+    const control = { ...swarm.control(), getForecast: () => Promise.reject(refusal) };
+    t.mock.method(swarm, 'control', () => control);
+    assert.match(
+      (await run('status --without any')).err,
+      /lost node would cost: upgrade all managers/,
+    );
   });
 
   test('no leader → says so first, with what to do, and exit code 1 for every stack', async (t) => {

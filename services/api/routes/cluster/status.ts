@@ -2,8 +2,8 @@
 import { isShoalError, ShoalError } from '#lib/errors';
 import { GetStatusResponse, Problem, ProblemSeverity } from '#proto/gen/swarm';
 import { openProblems } from '#proto/model/problems';
-import { ownProblems } from '../../access/confine/problems.ts';
-import { statusJson } from '../../convert/problem.ts';
+import { forecastsFor, ownProblems } from '../../access/confine/problems.ts';
+import { forecastJson, statusJson } from '../../convert/problem.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { controlDeadlineMs } from '../../limits.ts';
@@ -53,9 +53,27 @@ async function status(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   return json(statusJson(stack === '' ? whole : ofStack(whole, stack)));
 }
 
+async function without({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const [node, stack] = [request.param('node'), request.text('stack')];
+  const control = backend.swarm.control();
+  const options = { signal: request.signal, deadlineMs: controlDeadlineMs };
+  const { forecasts } = await control
+    .getForecast({ node: node === 'any' ? '' : node }, options)
+    .catch(olderLeader('that cannot tell what a lost node would cost'));
+  if (stack === '') return json(forecastJson(forecasts));
+  // A mistyped stack has nothing that could stop, and must not pass.
+  ofStack(await control.getStatus({ onlyProblems: false }, options), stack);
+  return json(forecastJson(forecastsFor(forecasts, (name) => name === stack)));
+}
+
 export const statusRoutes: Routes = [
   route('GET', '/shoal/v1/status', status, {
     role: 'viewer',
     description: 'Lists the problems of the swarm or of one `stack`, with advice and counts.',
+  }),
+  route('GET', '/shoal/v1/status/without/{node}', without, {
+    role: 'viewer',
+    description:
+      'Says what the loss of the node, or of `any`, would cost the swarm or one `stack`.',
   }),
 ];

@@ -1,19 +1,23 @@
 /** `shoal status`: whether all is well, in one screen and an exit code. */
-import type { Command } from 'commander';
+
+import { type Command, Option } from 'commander';
 import { messageOf } from '#lib/errors';
 import { Exit, withInterrupt } from '#lib/process/exit';
-import type { StatusJson } from '#services/api-types/status';
-import { ApiError } from '#services/client/api';
+import type { ForecastJson, StatusJson } from '#services/api-types/status';
+import { ApiError, path } from '#services/client/api';
 import { printStyled } from '#services/terminal/streams';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type FormatFlags, formatOption } from '../../output/format-option.ts';
 import { clearScreen } from '../container/usage-table.ts';
+import { notEmpty } from '../not-empty.ts';
+import { renderForecast } from './forecast.ts';
 import { renderStatus } from './render.ts';
 
 interface StatusFlags extends FormatFlags {
   readonly all?: boolean;
   readonly watch?: boolean;
+  readonly without?: string;
 }
 
 const watchMs = 2_000;
@@ -49,11 +53,26 @@ async function watch(
   }
 }
 
+async function forecast(
+  context: Context,
+  stack: string | undefined,
+  { without = '', format, all }: StatusFlags,
+): Promise<void> {
+  const found = await context
+    .client()
+    .get<ForecastJson>(path`/shoal/v1/status/without/${without}`, { stack });
+  const showsAll = all === true || without !== 'any';
+  if (format === 'json') context.print(`${JSON.stringify(found)}\n`);
+  else printStyled(context, (style) => renderForecast(found, showsAll, style));
+  if (!found.Survives) throw new Exit(1);
+}
+
 async function status(
   context: Context,
   stack: string | undefined,
   flags: StatusFlags,
 ): Promise<void> {
+  if (flags.without !== undefined) return forecast(context, stack, flags);
   const read = (): Promise<StatusJson> => context.client().get('/shoal/v1/status', { stack });
   if (flags.watch) return withInterrupt(context, (signal) => watch(context, read, flags, signal));
   const found = await read();
@@ -68,6 +87,11 @@ export function statusCommand(context: Context): Command {
     .option('-a, --all', 'Shorten no list')
     .addOption(formatOption('How to print the status; JSON is one line'))
     .option('-w, --watch', 'Keep showing the status until Ctrl-C')
-    .examples('shoal status', 'shoal status --watch shop')
+    .addOption(
+      new Option('--without <node>', 'Show what the loss of this node, or of "any", would stop')
+        .argParser(notEmpty)
+        .conflicts('watch'),
+    )
+    .examples('shoal status', 'shoal status --watch shop', 'shoal status --without any')
     .action((stack: string | undefined, flags: StatusFlags) => status(context, stack, flags));
 }

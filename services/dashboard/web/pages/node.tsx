@@ -1,4 +1,5 @@
 /** One node: its machine, its use, its tasks and its availability. */
+
 import type { VNode } from 'preact';
 import type { Cluster } from '../../model/cluster.ts';
 import { nodeHealth } from '../../model/health.ts';
@@ -10,6 +11,7 @@ import { useLive } from '../data/live.ts';
 import { backupFact, useBackups } from '../parts/backups.tsx';
 import { DayCharts } from '../parts/day-charts.tsx';
 import { Action, type Closable, Confirm } from '../parts/dialog.tsx';
+import { Forecast } from '../parts/forecast.tsx';
 import { Facts, NotFound, Notice, PageHead } from '../parts/layout.tsx';
 import { ProblemCards } from '../parts/problem-list.tsx';
 import { Badge } from '../parts/status.tsx';
@@ -122,6 +124,7 @@ export function NodePage({ id }: { readonly id: string }): VNode {
         }}
       />
       <DayCharts of={`nodes/${id}`} />
+      {node.State !== 'down' && <Forecast nodeId={id} />}
       <h2>Tasks</h2>
       <TaskTable tasks={cluster.tasksByNode.get(id)} />
     </>

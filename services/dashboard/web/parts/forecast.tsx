@@ -1,0 +1,36 @@
+/** What the loss of a node would cost, as `shoal status --without` says it. */
+import type { VNode } from 'preact';
+import type { ForecastJson } from '#services/api-types/status';
+import { get } from '../data/api.ts';
+import { useLoad } from '../data/hooks.ts';
+import { useLive } from '../data/live.ts';
+import { Empty } from './layout.tsx';
+import { Badge } from './status.tsx';
+import { Table } from './table.tsx';
+
+/** Each forecast makes the leader read all tasks. */
+const reloadMs = 30_000;
+const tones = { continues: 'good', pauses: 'warn', stops: 'bad' } as const;
+
+export function Forecast({ nodeId }: { readonly nodeId: string }): VNode {
+  const causes = [Math.floor(useLive().nowMs / reloadMs)];
+  const { value, error } = useLoad(get<ForecastJson>, `/shoal/v1/status/without/${nodeId}`, causes);
+  const effects = value?.Nodes[0]?.Effects ?? [];
+  return (
+    <>
+      <h2>Without this node</h2>
+      <Table
+        rows={effects.map((effect) => ({ ...effect, ID: effect.ServiceID ?? effect.Object.Type }))}
+        columns={{
+          Name: (effect) => effect.Object.Name,
+          Outcome: ({ Outcome }) => <Badge label={Outcome} tone={tones[Outcome]} />,
+          Detail: ({ Detail }) => Detail,
+        }}
+        empty={<Empty>{value ? 'Nothing would change.' : (error ?? 'Loading…')}</Empty>}
+      />
+      <p class="muted">
+        This knows neither real memory use, nor DNS, nor what a service needs from others.
+      </p>
+    </>
+  );
+}

@@ -1,0 +1,20 @@
+/** Bugs in forecasts, and in the recovery without a command. */
+import type { Mutant } from '../mutant.ts';
+
+const by = 'losses';
+const tests = 'test/sim/losses';
+
+export const mutants: readonly Mutant[] = [
+  {
+    ...{ by, tests, path: 'manager/backups/recovery/recoverer.ts' },
+    name: 'a volume is recovered although other nodes reach its machine',
+    search: 'witnessOfLife(store.view, node)',
+    replace: 'undefined',
+  },
+  {
+    ...{ by, tests, path: 'manager/forecast/forecast.ts' },
+    name: 'a forecast replaces tasks without a quorum',
+    search: 'if (keepsQuorum(loss)) rehearsal',
+    replace: 'rehearsal',
+  },
+];
