@@ -15,9 +15,8 @@ import type { SwarmSource } from '#machine/network/table-source';
 import type { Runtime } from '#machine/runtime/types';
 import type { LocalVolumes } from '#machine/volumes/volumes';
 import { AgentService, type CallNotice } from '#proto/gen/shoal';
-import type { Node, NodeDescription, Task } from '#proto/gen/swarm';
+import type { Node, NodeDescription } from '#proto/gen/swarm';
 import { AssignmentsMessageType, createAssignmentsMessage } from '#proto/gen/swarm';
-import { isOneOff } from '#proto/model/one-off';
 import { messagesOf } from '#proto/model/reasons/lacks';
 import { managerCalls } from './calls/manager-calls.ts';
 import { Relay } from './calls/relay.ts';
@@ -25,6 +24,7 @@ import { bootIdOf } from './description/boot-id.ts';
 import { Describer } from './description/describer.ts';
 import { describeNode } from './description/node-description.ts';
 import { NodeEdge } from './edge/edge.ts';
+import { FloatingLoop } from './edge/floating-loop.ts';
 import { DependencyStore } from './secrets/dependency-store.ts';
 import { SavedDependencies } from './secrets/saved-dependencies.ts';
 import type { ManagerAddress } from './session/remotes.ts';
@@ -32,10 +32,9 @@ import type { SessionState } from './session/session.ts';
 import { Session } from './session/session.ts';
 import { StartRetries } from './start-retries.ts';
 import { NodeTables } from './tables/tables.ts';
-import { AttachmentExecutor, isAttachment } from './task/executor/attachment-executor.ts';
 import { containerIdOf } from './task/executor/container-request.ts';
-import { ContainerExecutor } from './task/executor/executor.ts';
-import { OneOffExecutor } from './task/executor/one-off-executor.ts';
+import type { ContainerExecutor } from './task/executor/executor.ts';
+import { makeExecutors } from './task/executor/executors.ts';
 import { OneOffUsers } from './task/executor/one-off-users.ts';
 import { inUseBy } from './task/in-use.ts';
 import { runningTasks } from './task/running-tasks.ts';
@@ -49,13 +48,6 @@ import { Worker } from './worker/worker.ts';
 /** Containers without a task only appear after failures, and those wake the loop anyway. */
 const orphanPeriodMs = 60_000;
 const startRetryMs = 1_000;
-
-const nothingToReport = {
-  applied: new Map(),
-  gatewayAddresses: new Map(),
-  silentNodes: [],
-  verifications: new Map(),
-};
 
 interface Parts {
   readonly networks: ContainerNetworks;
@@ -87,6 +79,9 @@ export class Agent {
   #node: Node | undefined;
   #reporting: Promise<void> | undefined;
   #stopWatching: () => void = () => undefined;
+  /** Whether the worker has the assignments of the present session. */
+  #isCurrent = false;
+  readonly #floating: FloatingLoop;
   readonly edge: NodeEdge;
   /** Repeats a start that has failed. Pause it while the node leaves its swarm. */
   readonly retries: StartRetries;
@@ -102,6 +97,14 @@ export class Agent {
       proxy: deps.machine.edgeProxy,
       tables: this.#tables,
       isLeader: (managerId) => this.#hasSessionWith(managerId),
+    });
+    this.#floating = new FloatingLoop(options.nodeId, {
+      ...deps,
+      floating: deps.machine.floating,
+      tables: this.#tables,
+      edge: this.edge,
+      isSilent: (nodeId) => this.networks?.edge.silentNodes.has(nodeId) === true,
+      onReport: () => this.#describer.wake(),
     });
     this.#describer = new Describer({
       ...deps,
@@ -169,7 +172,7 @@ export class Agent {
       this.#tables.start(),
       this.#describer.readVolumes(),
       this.edge.load(),
-    ]);
+    ]).then(() => this.#floating.load());
     const [abilities] = await Promise.all([
       this.#insist(endMs, () => networks.probe(this.#options.dataPathAddress)),
       this.#loading,
@@ -243,6 +246,7 @@ export class Agent {
     this.#reporting = parts.reporter.run(this.#stop.signal).catch(this.#deps.onBroken);
     this.#orphans.start();
     this.edge.start(networks.edge);
+    this.#floating.start();
     this.#describer.start();
     if (this.#session.state.manager !== undefined) this.#reportToSession(parts);
     if (this.#deps.clone?.isSet === true) await this.dropTasks();
@@ -275,7 +279,7 @@ export class Agent {
     await this.#relay.stop();
     await this.#session.stop();
     await Promise.all([this.#orphans.stop(), this.#describer.stop(), this.#reporting]);
-    await Promise.all([this.#parts?.worker.stop(), this.edge.stop()]);
+    await Promise.all([this.#parts?.worker.stop(), this.edge.stop(), this.#floating.stop()]);
     await this.#deps.machine.networks.suspend();
     await this.#tables.stop();
   }
@@ -327,7 +331,7 @@ export class Agent {
       join(this.#options.dataRoot, 'worker', 'tasks'),
       deps.log,
     );
-    const executorDeps = {
+    const executors = makeExecutors({
       ...deps,
       taskFiles: deps.machine.taskFiles,
       imageGate: deps.machine.imageGate,
@@ -335,37 +339,26 @@ export class Agent {
       dependencies: this.#dependencies,
       describeNode: () => this.description,
       onPrimaryCheck: this.#tables.setPrimaryCheck.bind(this.#tables),
-    };
-    const executor = new ContainerExecutor(executorDeps);
-    const oneOffs = new OneOffExecutor({ ...executorDeps, users: this.#oneOffUsers });
+      users: this.#oneOffUsers,
+      standalone: deps.machine.standalone.presence,
+      isCurrent: () => this.#isCurrent,
+    });
     const reporter = new Reporter({
       ...deps,
       send: (updates, signal) => this.#session.report(updates, signal),
     });
     const dependencies = this.#dependencies;
-    const attachments = new AttachmentExecutor({
+    const worker = new Worker({
       ...deps,
-      network: networks,
-      standalone: deps.machine.standalone.presence,
-    });
-    const executorOf = (task: Task) =>
-      isAttachment(task) ? attachments : isOneOff(task) ? oneOffs : executor;
-    const tables = this.#tables;
-    const isRefused = (): boolean => this.#session.wasRefused;
-    const parts = {
-      containers: executor,
-      executorOf,
-      file,
+      ...executors,
+      ...{ file, reporter, dependencies },
       marker: await openBootMarker(this.#options.execRoot, deps),
-      reporter,
-      dependencies,
-      tables,
-      isRefused,
-    };
-    const worker = new Worker({ ...deps, ...parts });
+      tables: this.#tables,
+      isRefused: () => this.#session.wasRefused,
+    });
     await dependencies.load();
     worker.start();
-    return { networks, executor, reporter, worker };
+    return { networks, executor: executors.containers, reporter, worker };
   }
 
   #listener(): ConstructorParameters<typeof Session>[1]['listener'] {
@@ -376,6 +369,7 @@ export class Agent {
         if (this.#parts !== undefined) this.#reportToSession(this.#parts);
       },
       onDisconnected: () => {
+        this.#isCurrent = false;
         this.edge.sessionChanged();
         this.#relay.sessionChanged();
         this.#parts?.reporter.disconnected();
@@ -393,7 +387,9 @@ export class Agent {
       onAssignments: async (message) => {
         await abortable(this.#started.promise, this.#stop.signal);
         await this.#parts?.worker.apply(message);
-        if (message.type === AssignmentsMessageType.COMPLETE) this.#orphans.wake();
+        if (message.type !== AssignmentsMessageType.COMPLETE) return;
+        this.#isCurrent = this.#session.state.manager !== undefined;
+        this.#orphans.wake();
       },
     };
   }
@@ -441,7 +437,7 @@ export class Agent {
         underlayMtu: this.#abilities?.underlayMtuBytes ?? 0,
         lacks: this.warnings,
       }),
-      report: () => this.edge.confirm(this.#parts?.networks.report() ?? nothingToReport),
+      report: () => this.edge.confirm(this.#parts?.networks.report()),
       verify: async () => this.networks?.verifyForManager(),
     });
   }
@@ -487,6 +483,7 @@ export class Agent {
       bootId: bootIdOf(this.#deps.readKernelFile),
       cgroupVersion,
       edge: this.edge.support,
+      floating: this.#floating.report,
       tlsInfo: this.#deps.tlsInfo?.(),
     };
   }

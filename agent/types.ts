@@ -40,6 +40,7 @@ export type AgentMachine = Pick<
   | 'runtime'
   | 'networks'
   | 'edgeProxy'
+  | 'floating'
   | 'volumes'
   | 'pluginVolumes'
   | 'volumeArchives'

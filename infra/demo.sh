@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Demonstrates Shoal on this machine: starts five hosts, forms a swarm, scales and updates a
-# service, kills the leader and a worker, serves the service by HTTPS and tries a bad release. Leaves
-# the cluster running. Can be run again at any time.
+# service, kills the leader and a worker, serves the service by HTTPS, tries a bad release, and cuts
+# the power of the host that holds the site's address. Leaves the cluster running. Can be run again
+# at any time.
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
 PATH=$PATH:/usr/sbin:/sbin
@@ -22,6 +23,7 @@ HOSTS=(m1 m2 m3 w1 w2)
 # A rolling update of ten tasks takes seconds, so something is stuck if it takes longer than this.
 WAIT_SECONDS=60
 NAME=web.localhost
+ADDRESS=10.77.0.250
 ROOT_CERTIFICATE=$LAB_STATE/route-ca.pem
 
 title() { printf '\n\033[1m== %s\033[0m\n' "$*"; }
@@ -169,6 +171,60 @@ release_badly() {
   shoal m1 service history web
 }
 
+# holder HOST: prints the host that holds the floating address, as HOST sees it.
+holder() {
+  { quietly "$1" status 2>/dev/null || true; } | sed -n 's/^Address .* is on \([mw][0-9]\);.*/\1/p'
+}
+
+# has_holder HOST [FORMER_HOLDER]
+has_holder() {
+  local host
+  host=$(holder "$1")
+  [[ -n $host && $host != "${2:-}" ]]
+}
+
+# A client outside the swarm. Until the file "visiting" is removed, it prints the time of each answer
+# in milliseconds.
+visit_address() {
+  # shellcheck disable=SC2016 # expanded in the switch
+  "$LAB" exec switch -- bash -c 'while [[ -e $0 ]]; do { "$@" && date +%s%3N; } & sleep 0.1; done; wait' \
+    "$IMAGES/visiting" curl --silent --fail --noproxy '*' --max-time 2 --output /dev/null \
+    --cacert "$ROOT_CERTIFICATE" --connect-to "::$ADDRESS:" "https://$NAME"
+}
+
+has_answer_after() { (($(tail -n 1 "$IMAGES/answers") + 0 > $1)); }
+
+await_answer() {
+  wait_until "$WAIT_SECONDS" has_answer_after "$(date +%s%3N)" || die "$ADDRESS does not answer"
+}
+
+lose_holder() {
+  title '11. One address for the site, and a power cut of the host that holds it'
+  local old visitor survivor=m1
+  shoal m1 swarm update --edge-address "$ADDRESS"
+  : >"$IMAGES/visiting"
+  : >"$IMAGES/answers"
+  visit_address >>"$IMAGES/answers" &
+  visitor=$!
+  await_answer
+  wait_until "$WAIT_SECONDS" has_holder m1 || die "no host holds $ADDRESS"
+  old=$(holder m1)
+  [[ $old != m1 ]] || survivor=m2
+  printf '%s holds %s, and loses power while a client asks ten times a second:\n' "$old" "$ADDRESS"
+  "$LAB" power-off "$old"
+  wait_until "$WAIT_SECONDS" has_holder "$survivor" "$old" || die "$ADDRESS has not moved"
+  await_answer
+  rm "$IMAGES/visiting"
+  wait "$visitor"
+  sort -n "$IMAGES/answers" | awk -v host="$(holder "$survivor")" '
+    NR > 1 && $1 - last > gap { gap = $1 - last }
+    { last = $1 }
+    END { printf "\033[1m%s took over. The client had no answer for %.1f s.\033[0m\n", host, gap / 1000 }'
+  "$LAB" power-on "$old"
+  wait_until "$WAIT_SECONDS" all_ready m1 || die "$old did not come back"
+  await_running m1 web 10
+}
+
 explain() {
   title 'Done: the cluster is up'
   shoal m1 node ls
@@ -200,6 +256,7 @@ main() {
   lose_worker
   serve_https
   release_badly
+  lose_holder
   explain
   printf '\nThe demo took %d s.\n' $((SECONDS - began))
 }

@@ -9,7 +9,7 @@ packages_node() {
   printf '%s\n' \
     containerd:containerd runc:runc ip:iproute2 nft:nftables \
     nsenter:util-linux mount:mount ps:procps wg:wireguard-tools haproxy:haproxy \
-    restic:restic rsync:rsync
+    keepalived:keepalived restic:restic rsync:rsync
 }
 
 # What the lab, the demo and the tests use.

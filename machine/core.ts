@@ -13,6 +13,7 @@ import { Standalone } from './containers/standalone/standalone.ts';
 import type { StandaloneRecord } from './containers/standalone/types.ts';
 import { TaskFiles } from './containers/task-files.ts';
 import type { EdgeProxy } from './edge/types.ts';
+import type { FloatingHost } from './floating/types.ts';
 import { ImageGate, type ImageGateDeps } from './images/signatures/gate.ts';
 import type { ContainerStatus } from './network/attachment/container-status.ts';
 import type { NetworksDeps, NetworksOptions } from './network/attachment/networks-deps.ts';
@@ -39,6 +40,7 @@ export interface MachineCoreDeps
     Partial<Pick<PluginVolumesDeps, 'pluginHost' | 'pluginSource'>>,
     VolumeTools {
   readonly edgeProxy: EdgeProxy;
+  readonly floating: FloatingHost;
   hostname(): string;
   /** Reads a file in /proc or of a cgroup; empty if it does not exist. */
   readKernelFile(path: string): string;
@@ -57,6 +59,7 @@ export interface MachineCore {
   readonly networks: Networks;
   /** Serves the routes of a swarm. It runs only while there are some. */
   readonly edgeProxy: EdgeProxy;
+  readonly floating: FloatingHost;
   readonly volumes: LocalVolumes;
   /** Undefined on a machine without a `pluginHost`. */
   readonly pluginVolumes: PluginVolumes | undefined;
@@ -104,6 +107,7 @@ export async function openMachineCore(
   const holdVolumes = (names: readonly string[]) => volumes.hold(names);
   return {
     ...{ runtime: deps.runtime, edgeProxy: deps.edgeProxy, networks, volumes, standalone, tasks },
+    floating: deps.floating,
     volumeWork,
     pluginVolumes,
     imageGate,

@@ -25,9 +25,11 @@ import { RootRotation } from './ca/rotation/root-rotation.ts';
 import { UnseenNodes } from './ca/unseen-nodes.ts';
 import { CertificateKeeper } from './certificates/keeper.ts';
 import { Orders } from './certificates/orders.ts';
+import { planOneOffTask } from './control/one-off.ts';
 import { JobSchedules } from './cron/job-schedules.ts';
 import { Dispatcher, type DispatcherDeps } from './dispatcher/dispatcher.ts';
 import { LeaderEdge } from './edge/edge.ts';
+import { AddressMover } from './edge/floating/mover.ts';
 import { ProtectionKeeper } from './edge/protections/keeper.ts';
 import { followActor } from './follow/decide.ts';
 import { Follower } from './follow/follower.ts';
@@ -210,6 +212,7 @@ export class Leader {
       ...followerOf(deps),
       this.spares,
       new LeaderLoop(new Rebalancer(deps), as('rebalancer')),
+      new LeaderLoop(new AddressMover({ ...deps, planOneOffTask }), as('address')),
       new RoleManager(as('roles')),
       new RootRotation(as('ca')),
       new UnseenNodes(as('ca')),

@@ -29,6 +29,13 @@ export interface NodeEdgeDeps extends SavedKeysDeps {
 
 const conditionKey = 'edge';
 
+const nothingToReport: NetworkReport = {
+  applied: new Map(),
+  gatewayAddresses: new Map(),
+  silentNodes: [],
+  verifications: new Map(),
+};
+
 export class NodeEdge implements EdgeFigures {
   readonly #deps: NodeEdgeDeps;
   readonly #saved: SavedKeys;
@@ -87,12 +94,21 @@ export class NodeEdge implements EdgeFigures {
     return this.#loop?.isUp;
   }
 
+  get isUnfit(): boolean {
+    return this.#loop?.isUnfit ?? false;
+  }
+
+  /** Whether the managers refuse this node, or have told it not to serve. */
+  get isDismissed(): boolean {
+    return this.#saved.keys?.isServing === false;
+  }
+
   totals(): readonly NodeTrafficTotal[] {
     return this.#loop?.traffic.totals() ?? [];
   }
 
   /** See `ProxyLoop.confirm`. */
-  confirm(report: NetworkReport): NetworkReport {
+  confirm(report: NetworkReport = nothingToReport): NetworkReport {
     return this.#loop?.confirm(report) ?? { ...report, applied: new Map() };
   }
 

@@ -109,6 +109,11 @@ export class ProxyLoop {
     return this.#mayRun && this.#outcome.failure === undefined;
   }
 
+  /** Whether clients would fare better at another node. */
+  get isUnfit(): boolean {
+    return this.isUp === false || this.#reach.isCutOff;
+  }
+
   /**
    * Holds back the version of the gateway table until the proxy has applied it, so that a task does
    * not stop while this node sends it requests.

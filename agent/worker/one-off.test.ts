@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { createAnnotations, createRestartPolicy, type Task, TaskState } from '#proto/gen/swarm';
-import { type OneOff, oneOffLabels } from '#proto/model/one-off';
+import { asUnattended, type OneOff, oneOffLabels, unattendedMsMax } from '#proto/model/one-off';
 import { isTerminal } from '#proto/model/task-state';
 import { containerIdOf } from '../task/executor/container-request.ts';
 import { attachWithinMs } from '../task/executor/one-off-executor.ts';
@@ -62,7 +62,7 @@ test('one-off: any history → it starts at most once, with a user, and never ru
         }
         user?.leave();
         await pass(node, 200);
-        node.clock.advance(attachWithinMs);
+        node.clock.advanceAsync(attachWithinMs);
         await node.until('ended', async () => hasEnded(node) && !(await runs(node)));
         await node.change([], [oneOff()]);
         await node.until('removed', async () => (await node.runtime.ids()).length === 0);
@@ -110,4 +110,17 @@ test('debug: → in the namespaces of its target, as the user of that process, a
     );
     await node.runtime.end(containerIdOf('a'), 1);
     await node.until('ended', async () => hasEnded(node) && !(await runs(node)));
+  }));
+
+test('one-off: unattended → it starts only while the node has a leader, and ends at its deadline', () =>
+  onNode(async (node) => {
+    node.isCurrent = false;
+    await prepared(node, [asUnattended(oneOff())]);
+    await pass(node, 5_000);
+    assert.equal(await runs(node), false);
+    node.isCurrent = true;
+    await node.until('running', () => node.stateOf('x') === TaskState.RUNNING);
+    await node.clock.advanceAsync(unattendedMsMax);
+    await node.until('ended', () => hasEnded(node));
+    assert.equal(await runs(node), false);
   }));

@@ -39,6 +39,7 @@ export const programs = {
   netavark: recommended('netavark', 'run buildah 1.35 or newer'),
   haproxy: recommended('haproxy', 'serve routes'),
   igzip: recommended('isal', 'unpack images faster'),
+  keepalived: recommended('keepalived', 'hold a floating address on a LAN'),
   restic: recommended('restic', 'back up or restore volumes'),
   rsync: recommended('rsync', 'move volumes, or copy them for a backup'),
   wg: recommended('wireguard-tools', 'encrypt networks'),

@@ -8,6 +8,7 @@ import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { type MachineCore, type MachineCoreDeps, openMachineCore } from '../core.ts';
 import { ModelProxy } from '../edge/testing/model-proxy.ts';
+import { ModelFloating } from '../floating/testing/model-floating.ts';
 import { ModelKernel } from '../network/kernel/testing/model-kernel.ts';
 import { Directory } from '../network/resolver/directory/directory.ts';
 import { memoryResolver } from '../network/resolver/testing/memory-resolver.ts';
@@ -45,6 +46,7 @@ export class ModelHost {
       runtime: this.runtime,
       kernel: this.kernel,
       edgeProxy: this.edgeProxy,
+      floating: new ModelFloating(),
       disk: this.disk,
       treeCopier: new ModelCopier(this.disk),
       runCommand: async () => {

@@ -11,6 +11,7 @@ import type { Random } from '#lib/random';
 import { LeaderLoop, type Planner } from '#manager/loop/leader-loop';
 import type { Commit, Store, WriteTx } from '#manager/store/types';
 import { TaskState } from '#proto/gen/swarm';
+import { floatingPolicyOf } from '#proto/model/edge/floating';
 import { gatewayRangeOf } from '#proto/model/mesh/gateway-range';
 import { addressesOfNodes } from '#proto/model/node/addresses';
 import { isTakingOver } from '#proto/model/takeover';
@@ -123,7 +124,12 @@ export class Allocator implements Planner {
   fill(tx: WriteTx, changesMax: number): void {
     const index = this.#index ?? AddressIndex.of([this.#deps.store.view, tx]);
     this.#index = index;
-    const allocator = new AddressAllocator(index, this.#deps.releases, () => addressesOfNodes(tx));
+    const ofMachines = (): ReadonlySet<string> =>
+      new Set([
+        ...addressesOfNodes(tx),
+        ...(floatingPolicyOf(tx.cluster.all()[0])?.addresses ?? []),
+      ]);
+    const allocator = new AddressAllocator(index, this.#deps.releases, ofMachines);
     let writesLeft = changesMax;
     if (this.#worklist.nodes) writesLeft -= this.#allocateNodes(tx, writesLeft);
     if (this.#worklist.networks) {

@@ -9,6 +9,7 @@ import {
 import { validateClusterSpec, validateDataPathPort } from '#proto/model/validate/cluster';
 import { refuseAlertsOfNewSwarm } from './alerts/checks.ts';
 import { refuseBadAcmeRoots } from './data/certificate-checks.ts';
+import { refuseFloatingOfNewSwarm } from './floating.ts';
 
 export interface NewCluster {
   /** Also used as the organization in all certificates. */
@@ -29,6 +30,7 @@ export function newCluster(options: NewCluster): Cluster {
   validateClusterSpec(spec);
   refuseBadAcmeRoots(spec);
   refuseAlertsOfNewSwarm(spec);
+  refuseFloatingOfNewSwarm(spec);
   validateDataPathPort(options.vxlanPort ?? 0);
   const pools = options.defaultAddressPools ?? [];
   return Cluster.create({

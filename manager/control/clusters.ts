@@ -25,6 +25,7 @@ import { refuseBadAcmeSettings } from './data/certificate-checks.ts';
 import { refuseBadDnsSettings } from './data/dns-secret-checks.ts';
 import { refuseBadPrometheusSettings } from './data/prometheus-checks.ts';
 import { matchesFilters } from './filters.ts';
+import { refuseBadFloatingSettings } from './floating.ts';
 import { refuseUnenforceablePolicy, withStoredPolicy } from './policy.ts';
 import { redactCluster } from './redact.ts';
 import { requireId, requireObject, requireVersion } from './request.ts';
@@ -83,6 +84,7 @@ function updateCluster(deps: ControlDeps, request: UpdateClusterRequest): Promis
     const caConfig = withoutReplacedRoot(requested, authority !== cluster.rootCa);
     const newSpec = storedSpec(spec, cluster.spec, caConfig);
     refuseEdgeOnTakenPorts(tx, newSpec);
+    refuseBadFloatingSettings(tx, cluster, newSpec);
     refuseBadAcmeSettings(tx, newSpec, cluster.spec);
     refuseBadDnsSettings(tx, newSpec);
     refuseBadPrometheusSettings(tx, newSpec);

@@ -7,6 +7,7 @@ import { GetStatusResponse, NodeStatusState, type StackCounts } from '#proto/gen
 import { stackOf } from '#proto/model/access/roles';
 import { openProblems } from '#proto/model/problems';
 import { isJob } from '#proto/model/revision/iteration';
+import { floatingStatusOf } from './floating.ts';
 import type { Forecasts } from './node/forecasts.ts';
 import { listStatusesInTurns } from './service/status.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
@@ -50,6 +51,7 @@ export function statusHandlers(
         advice: adviceOf(view, voters, await forecasts.neededNodeIds()),
         stacks: await countStacks(view),
         nodes: nodes.length,
+        floating: floatingStatusOf(view),
         readyNodes: nodes.filter(({ status }) => status?.state === NodeStatusState.READY).length,
         managers: voters.length,
         reachableManagers: voters.filter(({ reachable }) => reachable).length,

@@ -4,14 +4,11 @@ import type { ReadTx } from '#manager/store/types';
 import { type EdgeCertificate, EdgeSettings, EdgeUpdate } from '#proto/gen/shoal';
 import type { Cluster, Node } from '#proto/gen/swarm';
 import { certificateOf } from '#proto/model/edge/certificates';
-import { edgeSettingsOf, servesRoutes } from '#proto/model/edge/edge-settings';
+import { edgeSettingsOf, isLeavingEdge, servesRoutes } from '#proto/model/edge/edge-settings';
 import { routedHosts } from '#proto/model/edge/routes';
 import { usersKeyOf } from '#proto/model/edge/users';
 import { isHostWaiting } from '#proto/model/edge/waits';
 import { deepEqual } from '#proto/model/equal';
-import { isDrainedForReboot } from '#proto/model/node/reboot';
-import { readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
 import { updateBytesMax } from './limits.ts';
 
 export interface EdgeState {
@@ -49,8 +46,7 @@ export function servingStateOf(view: ReadTx): EdgeState {
 
 export function stateFor(node: Node, cluster: Cluster | undefined, serving: EdgeState): EdgeState {
   if (!servesRoutes(node, cluster)) return notServing;
-  const health = readStored(node.spec?.annotations?.labels, settings.edgeHealth);
-  if (health === 'pass' && !isDrainedForReboot(node)) return serving;
+  if (!isLeavingEdge(node)) return serving;
   return { ...serving, settings: { ...serving.settings, isLeaving: true } };
 }
 

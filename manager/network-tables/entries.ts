@@ -30,6 +30,7 @@ import {
 import { composeNamesOf } from '#proto/model/compose-names';
 import { specInForce } from '#proto/model/depends-on';
 import { hasProxy, servesRoutes } from '#proto/model/edge/edge-settings';
+import { floatingRowOf } from '#proto/model/edge/floating';
 import { drainMsOf, isRouted, servedRoutesOf } from '#proto/model/edge/routes';
 import { isRouteWaiting } from '#proto/model/edge/waits';
 import { hostnameBytesMax } from '#proto/model/limits';
@@ -251,6 +252,7 @@ export function nodeOf(
     wireguardKey: gateway || isEncrypted(network.spec) ? reports.of(nodeId).wireguardKey : '',
     gatewaySubnet: gateway ? node.gatewaySubnet : '',
     isEdge: gateway && hasProxy(node) && servesRoutes(node, view.cluster.all()[0]),
+    floating: gateway ? floatingRowOf(node, view.cluster.all()[0]) : undefined,
   });
 }
 

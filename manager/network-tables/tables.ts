@@ -7,6 +7,7 @@ import type { Change, Commit, ReadTx, Store } from '#manager/store/types';
 import type { Cluster, Network, Node, Service } from '#proto/gen/swarm';
 import { hostCertificates, routeAuthorities } from '#proto/model/edge/certificates';
 import { edgeSettingsOf } from '#proto/model/edge/edge-settings';
+import { floatingPolicyOf } from '#proto/model/edge/floating';
 import { optionsOf } from '#proto/model/edge/options';
 import { hasRoutes, routingOf } from '#proto/model/edge/routes';
 import { servicesThatWait } from '#proto/model/edge/waits';
@@ -277,7 +278,10 @@ export class Tables {
 
   #markEdgeNodes(now: Cluster, before: Cluster | undefined, gatewayId: string | undefined): void {
     if (gatewayId === undefined) return;
-    if (deepEqual(edgeSettingsOf(now).constraints, edgeSettingsOf(before).constraints)) return;
+    const isSame =
+      deepEqual(edgeSettingsOf(now).constraints, edgeSettingsOf(before).constraints) &&
+      deepEqual(floatingPolicyOf(now), floatingPolicyOf(before));
+    if (isSame) return;
     for (const { id } of this.#view.node.all()) this.#staleOf(gatewayId).nodes.add(id);
   }
 

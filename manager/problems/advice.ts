@@ -10,6 +10,7 @@ import type { ReadTx } from '#manager/store/types';
 import { splitOf } from '#manager/volumes/split';
 import { type Node, type Problem, ProblemSeverity } from '#proto/gen/swarm';
 import { secretNameOf, swarmLabels } from '#proto/model/alerts/records';
+import { floatingPolicyOf } from '#proto/model/edge/floating';
 import {
   coveredImagesOf,
   isAdmitted,
@@ -24,6 +25,7 @@ import type { AdviceKind } from '#proto/model/problem-kinds';
 import { isJob } from '#proto/model/revision/iteration';
 import { lostExitCode } from '#proto/model/runtimes';
 import { settings } from '#proto/model/settings/table';
+import { isGlobal } from '#proto/model/spec-defaults';
 import { splitRemedy } from '#proto/model/volumes/split';
 import { isRetired, type Voter } from './nodes.ts';
 import { ofNode, ofService, type ProblemObject, problemOf, theSwarm } from './symptom.ts';
@@ -131,6 +133,14 @@ function aboutAlerts(view: ReadTx): Problem[] {
   ];
 }
 
+function aboutAddressJob(view: ReadTx): Problem[] {
+  const [service] = view.service.where('name', floatingPolicyOf(view.cluster.all()[0])?.job ?? '');
+  if (service === undefined || isGlobal(service)) return [];
+  const cause = 'moves the floating address, but a node may have to pull its image first';
+  const help = hint('Make it a global job that does nothing without SHOAL_NODE');
+  return [advice('address-job-image', ofService(service), cause, help)];
+}
+
 function aboutClashes(view: ReadTx): Problem[] {
   return nodeClashes(view, otherClaims(view)).map(({ node, claim, cause, remedy }) => ({
     ...advice(clashKind, ofNode(node), cause, hint(remedy)),
@@ -149,6 +159,7 @@ export function adviceOf(
     ...aboutAlerts(view),
     ...view.node.all().flatMap(aboutNode),
     ...aboutClashes(view),
+    ...aboutAddressJob(view),
     ...aboutVolumes(view),
     ...aboutSplitData(view),
     ...aboutResults(view),

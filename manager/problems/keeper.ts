@@ -16,6 +16,7 @@ import { problemRecords } from '#proto/model/problems';
 import { judgeAlerts } from './alerts.ts';
 import { judgeBackups } from './backups.ts';
 import { judgeDrains } from './drains.ts';
+import { judgeFloating } from './floating.ts';
 import { NodeLosses } from './losses.ts';
 import { judgeNodes, type NodeFacts, type Voter } from './nodes.ts';
 import { ReapedTasks } from './reaped.ts';
@@ -194,6 +195,7 @@ export class ProblemKeeper extends ReconcileLoop {
       this.#losses.unsteadinessOf(node, calmMs, clock.monotonic());
     const ofNodes = await this.#ask(nodes, () => [
       ...judgeNodes({ view, voters: voters(), nowMs, unsteadinessOf }),
+      ...judgeFloating(view),
       ...judgeDrains(view, nowMs),
     ]);
     const failing = new Set(

@@ -1274,11 +1274,28 @@ export interface TableNode {
   readonly gatewaySubnet: string;
   /** On the gateway network: the node has HAProxy, and serves routes if the swarm has any. */
   readonly isEdge: boolean;
+  /** On the gateway network, if the swarm has floating addresses and the node should serve routes. */
+  readonly floating: TableFloating | undefined;
 }
 export declare const TableNode: MessageType<TableNode>;
 export declare function createTableNode(init?: Partial<TableNode>): TableNode;
 export declare function readTableNode(reader: Reader, end: number): TableNode;
 export declare function writeTableNode(message: TableNode, writer: Writer): Writer;
+
+export interface TableFloating {
+  /** Without prefix length. VRRP runs on the LAN of the first. */
+  readonly addresses: readonly string[];
+  /** Of VRRP; 0 if a provider routes the addresses. */
+  readonly routerId: number;
+  /** The address from which the node speaks VRRP; empty until it has reported one. */
+  readonly source: string;
+  /** The node reboots or leaves soon, so it holds the addresses only if no other can. */
+  readonly isLeaving: boolean;
+}
+export declare const TableFloating: MessageType<TableFloating>;
+export declare function createTableFloating(init?: Partial<TableFloating>): TableFloating;
+export declare function readTableFloating(reader: Reader, end: number): TableFloating;
+export declare function writeTableFloating(message: TableFloating, writer: Writer): Writer;
 
 /** One container on the network. */
 export interface TableEndpoint {

@@ -3774,7 +3774,7 @@ export function readTableChange(r, end) {
 export const TableChange = messageType('shoal.v1.TableChange', createTableChange, writeTableChange, readTableChange);
 
 export function createTableNode(init) {
-  return { nodeId: '', hostname: '', address: '', number: 0, wireguardKey: '', gatewaySubnet: '', isEdge: false, ...init };
+  return { nodeId: '', hostname: '', address: '', number: 0, wireguardKey: '', gatewaySubnet: '', isEdge: false, floating: undefined, ...init };
 }
 export function writeTableNode(m, w) {
   if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
@@ -3784,6 +3784,7 @@ export function writeTableNode(m, w) {
   if (m.wireguardKey !== '') w.uint32(42).string(m.wireguardKey);
   if (m.gatewaySubnet !== '') w.uint32(50).string(m.gatewaySubnet);
   if (m.isEdge !== false) w.uint32(56).bool(m.isEdge);
+  if (m.floating !== undefined) writeTableFloating(m.floating, w.uint32(66).fork()).ldelim();
   return w;
 }
 export function readTableNode(r, end) {
@@ -3819,6 +3820,10 @@ export function readTableNode(r, end) {
         m.isEdge = r.bool();
         break;
       }
+      case 8: {
+        m.floating = readTableFloating(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -3826,6 +3831,45 @@ export function readTableNode(r, end) {
   return m;
 }
 export const TableNode = messageType('shoal.v1.TableNode', createTableNode, writeTableNode, readTableNode);
+
+export function createTableFloating(init) {
+  return { addresses: emptyList, routerId: 0, source: '', isLeaving: false, ...init };
+}
+export function writeTableFloating(m, w) {
+  if (m.addresses !== emptyList) for (const v of m.addresses) w.uint32(10).string(v);
+  if (m.routerId !== 0) w.uint32(16).uint32(m.routerId);
+  if (m.source !== '') w.uint32(26).string(m.source);
+  if (m.isLeaving !== false) w.uint32(32).bool(m.isLeaving);
+  return w;
+}
+export function readTableFloating(r, end) {
+  const m = createTableFloating();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.addresses = withElement(m.addresses, r.string());
+        break;
+      }
+      case 2: {
+        m.routerId = r.uint32();
+        break;
+      }
+      case 3: {
+        m.source = r.string();
+        break;
+      }
+      case 4: {
+        m.isLeaving = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TableFloating = messageType('shoal.v1.TableFloating', createTableFloating, writeTableFloating, readTableFloating);
 
 export function createTableEndpoint(init) {
   return { taskId: '', serviceId: '', nodeId: '', addresses: emptyList, names: emptyList, state: 0, slot: 0, ports: emptyList, started: false, isCanary: false, routePorts: emptyMap, revision: 0, isEncrypted: false, isGivenUp: false, role: 0, ...init };

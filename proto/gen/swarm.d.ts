@@ -621,11 +621,39 @@ export interface GetStatusResponse {
   /** The members of the Raft group that have a vote. */
   readonly managers: number;
   readonly reachableManagers: number;
+  /** Absent if the swarm has no floating address. */
+  readonly floating: FloatingStatus | undefined;
 }
 export declare const GetStatusResponse: MessageType<GetStatusResponse>;
 export declare function createGetStatusResponse(init?: Partial<GetStatusResponse>): GetStatusResponse;
 export declare function readGetStatusResponse(reader: Reader, end: number): GetStatusResponse;
 export declare function writeGetStatusResponse(message: GetStatusResponse, writer: Writer): Writer;
+
+export interface FloatingStatus {
+  readonly addresses: readonly string[];
+  /** Empty on a LAN. */
+  readonly job: string;
+  /** 0 with a job. */
+  readonly routerId: number;
+  /** Those that should serve routes. */
+  readonly nodes: readonly FloatingNode[];
+}
+export declare const FloatingStatus: MessageType<FloatingStatus>;
+export declare function createFloatingStatus(init?: Partial<FloatingStatus>): FloatingStatus;
+export declare function readFloatingStatus(reader: Reader, end: number): FloatingStatus;
+export declare function writeFloatingStatus(message: FloatingStatus, writer: Writer): Writer;
+
+export interface FloatingNode {
+  readonly nodeId: string;
+  readonly hostname: string;
+  readonly isHolder: boolean;
+  /** Why it could not take the addresses over; empty if it could. */
+  readonly exclusion: string;
+}
+export declare const FloatingNode: MessageType<FloatingNode>;
+export declare function createFloatingNode(init?: Partial<FloatingNode>): FloatingNode;
+export declare function readFloatingNode(reader: Reader, end: number): FloatingNode;
+export declare function writeFloatingNode(message: FloatingNode, writer: Writer): Writer;
 
 export interface StackCounts {
   /** Empty for the services outside of stacks. */
@@ -1610,6 +1638,8 @@ export interface NodeDescription {
   readonly hostNetworks: readonly string[];
   /** Whether the node reports `host_networks`, and routes only the nodes' blocks of the gateway range. */
   readonly knowsGatewayRange: boolean;
+  /** Absent unless the node's row in the gateway table has floating addresses. */
+  readonly floating: FloatingReport | undefined;
 }
 export declare const NodeDescription: MessageType<NodeDescription>;
 export declare function createNodeDescription(init?: Partial<NodeDescription>): NodeDescription;
@@ -1656,6 +1686,27 @@ export declare const EdgeSupport: MessageType<EdgeSupport>;
 export declare function createEdgeSupport(init?: Partial<EdgeSupport>): EdgeSupport;
 export declare function readEdgeSupport(reader: Reader, end: number): EdgeSupport;
 export declare function writeEdgeSupport(message: EdgeSupport, writer: Writer): Writer;
+
+/** Shoal only. What a node does about the swarm's floating addresses. */
+export interface FloatingReport {
+  /** The addresses that this report is about. */
+  readonly addresses: readonly string[];
+  /** The address from which the node speaks VRRP; empty if it cannot. */
+  readonly source: string;
+  readonly canHold: boolean;
+  /** Only on a LAN. With a job, see `AddressMove`. */
+  readonly isHolding: boolean;
+  /** Its proxy has failed, or reaches no task. */
+  readonly isUnfit: boolean;
+  /** Why it cannot hold all addresses. */
+  readonly problem: string;
+  /** That is no fault, as for a node on another LAN. */
+  readonly isOutside: boolean;
+}
+export declare const FloatingReport: MessageType<FloatingReport>;
+export declare function createFloatingReport(init?: Partial<FloatingReport>): FloatingReport;
+export declare function readFloatingReport(reader: Reader, end: number): FloatingReport;
+export declare function writeFloatingReport(message: FloatingReport, writer: Writer): Writer;
 
 /** A named volume on one node, without its options, which may contain a password. */
 export interface NodeVolume {
@@ -5224,6 +5275,28 @@ export declare const GetRouteAuthorityResponse: MessageType<GetRouteAuthorityRes
 export declare function createGetRouteAuthorityResponse(init?: Partial<GetRouteAuthorityResponse>): GetRouteAuthorityResponse;
 export declare function readGetRouteAuthorityResponse(reader: Reader, end: number): GetRouteAuthorityResponse;
 export declare function writeGetRouteAuthorityResponse(message: GetRouteAuthorityResponse, writer: Writer): Writer;
+
+/** The last run of the job that moves a provider's address. Stored as the payload of one Resource. */
+export interface AddressMove {
+  /** The target of the last run that has succeeded. */
+  readonly holderId: string;
+  readonly targetId: string;
+  /** The name of the service. */
+  readonly job: string;
+  /** `NAME=VALUE`. */
+  readonly variables: readonly string[];
+  /** Empty once the run has ended. */
+  readonly taskId: string;
+  /** The runs that have failed since the last success, and why the last one has. */
+  readonly failures: number;
+  readonly error: string;
+  /** A run was given up while it could still call the provider. */
+  readonly isInDoubt: boolean;
+}
+export declare const AddressMove: MessageType<AddressMove>;
+export declare function createAddressMove(init?: Partial<AddressMove>): AddressMove;
+export declare function readAddressMove(reader: Reader, end: number): AddressMove;
+export declare function writeAddressMove(message: AddressMove, writer: Writer): Writer;
 
 /** One entry of the managers' log. It contains the results of a leader's transactions, so that followers only need to copy them into their tables. */
 export interface InternalRaftRequest {

@@ -943,7 +943,7 @@ export function readGetStatusRequest(r, end) {
 export const GetStatusRequest = messageType('docker.swarmkit.v1.GetStatusRequest', createGetStatusRequest, writeGetStatusRequest, readGetStatusRequest);
 
 export function createGetStatusResponse(init) {
-  return { problems: emptyList, advice: emptyList, stacks: emptyList, nodes: 0, readyNodes: 0, managers: 0, reachableManagers: 0, ...init };
+  return { problems: emptyList, advice: emptyList, stacks: emptyList, nodes: 0, readyNodes: 0, managers: 0, reachableManagers: 0, floating: undefined, ...init };
 }
 export function writeGetStatusResponse(m, w) {
   if (m.problems !== emptyList) for (const v of m.problems) writeProblem(v, w.uint32(10).fork()).ldelim();
@@ -953,6 +953,7 @@ export function writeGetStatusResponse(m, w) {
   if (m.readyNodes !== 0) w.uint32(40).uint32(m.readyNodes);
   if (m.managers !== 0) w.uint32(48).uint32(m.managers);
   if (m.reachableManagers !== 0) w.uint32(56).uint32(m.reachableManagers);
+  if (m.floating !== undefined) writeFloatingStatus(m.floating, w.uint32(98).fork()).ldelim();
   return w;
 }
 export function readGetStatusResponse(r, end) {
@@ -988,6 +989,10 @@ export function readGetStatusResponse(r, end) {
         m.reachableManagers = r.uint32();
         break;
       }
+      case 12: {
+        m.floating = readFloatingStatus(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -995,6 +1000,84 @@ export function readGetStatusResponse(r, end) {
   return m;
 }
 export const GetStatusResponse = messageType('docker.swarmkit.v1.GetStatusResponse', createGetStatusResponse, writeGetStatusResponse, readGetStatusResponse);
+
+export function createFloatingStatus(init) {
+  return { addresses: emptyList, job: '', routerId: 0, nodes: emptyList, ...init };
+}
+export function writeFloatingStatus(m, w) {
+  if (m.addresses !== emptyList) for (const v of m.addresses) w.uint32(10).string(v);
+  if (m.job !== '') w.uint32(18).string(m.job);
+  if (m.routerId !== 0) w.uint32(24).uint32(m.routerId);
+  if (m.nodes !== emptyList) for (const v of m.nodes) writeFloatingNode(v, w.uint32(34).fork()).ldelim();
+  return w;
+}
+export function readFloatingStatus(r, end) {
+  const m = createFloatingStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.addresses = withElement(m.addresses, r.string());
+        break;
+      }
+      case 2: {
+        m.job = r.string();
+        break;
+      }
+      case 3: {
+        m.routerId = r.uint32();
+        break;
+      }
+      case 4: {
+        m.nodes = withElement(m.nodes, readFloatingNode(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FloatingStatus = messageType('docker.swarmkit.v1.FloatingStatus', createFloatingStatus, writeFloatingStatus, readFloatingStatus);
+
+export function createFloatingNode(init) {
+  return { nodeId: '', hostname: '', isHolder: false, exclusion: '', ...init };
+}
+export function writeFloatingNode(m, w) {
+  if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
+  if (m.hostname !== '') w.uint32(18).string(m.hostname);
+  if (m.isHolder !== false) w.uint32(24).bool(m.isHolder);
+  if (m.exclusion !== '') w.uint32(34).string(m.exclusion);
+  return w;
+}
+export function readFloatingNode(r, end) {
+  const m = createFloatingNode();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 2: {
+        m.hostname = r.string();
+        break;
+      }
+      case 3: {
+        m.isHolder = r.bool();
+        break;
+      }
+      case 4: {
+        m.exclusion = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FloatingNode = messageType('docker.swarmkit.v1.FloatingNode', createFloatingNode, writeFloatingNode, readFloatingNode);
 
 export function createStackCounts(init) {
   return { name: '', services: 0, runningTasks: 0, desiredTasks: 0, finishedTasks: 0, ...init };
@@ -3683,7 +3766,7 @@ export function readEngineDescription(r, end) {
 export const EngineDescription = messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
 
 export function createNodeDescription(init) {
-  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: emptyList, copiesImages: false, hostAccess: false, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, lackCodes: emptyList, unchecked: emptyList, unconfirmed: emptyList, cgroupVersion: 0, edge: undefined, volumeSupport: undefined, bootId: '', secretEnv: false, httpChecks: false, oneOffTasks: false, runtimes: emptyList, lacksCosign: false, hostNetworks: emptyList, knowsGatewayRange: false, ...init };
+  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: emptyList, copiesImages: false, hostAccess: false, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, lackCodes: emptyList, unchecked: emptyList, unconfirmed: emptyList, cgroupVersion: 0, edge: undefined, volumeSupport: undefined, bootId: '', secretEnv: false, httpChecks: false, oneOffTasks: false, runtimes: emptyList, lacksCosign: false, hostNetworks: emptyList, knowsGatewayRange: false, floating: undefined, ...init };
 }
 export function writeNodeDescription(m, w) {
   if (m.hostname !== '') w.uint32(10).string(m.hostname);
@@ -3718,6 +3801,7 @@ export function writeNodeDescription(m, w) {
   if (m.lacksCosign !== false) w.uint32(12168).bool(m.lacksCosign);
   if (m.hostNetworks !== emptyList) for (const v of m.hostNetworks) w.uint32(12802).string(v);
   if (m.knowsGatewayRange !== false) w.uint32(12808).bool(m.knowsGatewayRange);
+  if (m.floating !== undefined) writeFloatingReport(m.floating, w.uint32(13202).fork()).ldelim();
   return w;
 }
 export function readNodeDescription(r, end) {
@@ -3853,6 +3937,10 @@ export function readNodeDescription(r, end) {
         m.knowsGatewayRange = r.bool();
         break;
       }
+      case 1650: {
+        m.floating = readFloatingReport(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -3967,6 +4055,60 @@ export function readEdgeSupport(r, end) {
   return m;
 }
 export const EdgeSupport = messageType('docker.swarmkit.v1.EdgeSupport', createEdgeSupport, writeEdgeSupport, readEdgeSupport);
+
+export function createFloatingReport(init) {
+  return { addresses: emptyList, source: '', canHold: false, isHolding: false, isUnfit: false, problem: '', isOutside: false, ...init };
+}
+export function writeFloatingReport(m, w) {
+  if (m.addresses !== emptyList) for (const v of m.addresses) w.uint32(10).string(v);
+  if (m.source !== '') w.uint32(18).string(m.source);
+  if (m.canHold !== false) w.uint32(24).bool(m.canHold);
+  if (m.isHolding !== false) w.uint32(32).bool(m.isHolding);
+  if (m.isUnfit !== false) w.uint32(40).bool(m.isUnfit);
+  if (m.problem !== '') w.uint32(50).string(m.problem);
+  if (m.isOutside !== false) w.uint32(56).bool(m.isOutside);
+  return w;
+}
+export function readFloatingReport(r, end) {
+  const m = createFloatingReport();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.addresses = withElement(m.addresses, r.string());
+        break;
+      }
+      case 2: {
+        m.source = r.string();
+        break;
+      }
+      case 3: {
+        m.canHold = r.bool();
+        break;
+      }
+      case 4: {
+        m.isHolding = r.bool();
+        break;
+      }
+      case 5: {
+        m.isUnfit = r.bool();
+        break;
+      }
+      case 6: {
+        m.problem = r.string();
+        break;
+      }
+      case 7: {
+        m.isOutside = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FloatingReport = messageType('docker.swarmkit.v1.FloatingReport', createFloatingReport, writeFloatingReport, readFloatingReport);
 
 export function createNodeVolume(init) {
   return { name: '', driver: '', nodeBound: false, createdAt: undefined, hasOptions: false, optionsDigest: '', isDamaged: false, trackedId: '', generation: 0, setAside: '', createdMs: 0, ...init };
@@ -14640,6 +14782,65 @@ export function readGetRouteAuthorityResponse(r, end) {
   return m;
 }
 export const GetRouteAuthorityResponse = messageType('docker.swarmkit.v1.GetRouteAuthorityResponse', createGetRouteAuthorityResponse, writeGetRouteAuthorityResponse, readGetRouteAuthorityResponse);
+
+export function createAddressMove(init) {
+  return { holderId: '', targetId: '', job: '', variables: emptyList, taskId: '', failures: 0, error: '', isInDoubt: false, ...init };
+}
+export function writeAddressMove(m, w) {
+  if (m.holderId !== '') w.uint32(10).string(m.holderId);
+  if (m.targetId !== '') w.uint32(18).string(m.targetId);
+  if (m.job !== '') w.uint32(26).string(m.job);
+  if (m.variables !== emptyList) for (const v of m.variables) w.uint32(34).string(v);
+  if (m.taskId !== '') w.uint32(42).string(m.taskId);
+  if (m.failures !== 0) w.uint32(48).uint32(m.failures);
+  if (m.error !== '') w.uint32(58).string(m.error);
+  if (m.isInDoubt !== false) w.uint32(64).bool(m.isInDoubt);
+  return w;
+}
+export function readAddressMove(r, end) {
+  const m = createAddressMove();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.holderId = r.string();
+        break;
+      }
+      case 2: {
+        m.targetId = r.string();
+        break;
+      }
+      case 3: {
+        m.job = r.string();
+        break;
+      }
+      case 4: {
+        m.variables = withElement(m.variables, r.string());
+        break;
+      }
+      case 5: {
+        m.taskId = r.string();
+        break;
+      }
+      case 6: {
+        m.failures = r.uint32();
+        break;
+      }
+      case 7: {
+        m.error = r.string();
+        break;
+      }
+      case 8: {
+        m.isInDoubt = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AddressMove = messageType('docker.swarmkit.v1.AddressMove', createAddressMove, writeAddressMove, readAddressMove);
 
 export function createInternalRaftRequest(init) {
   return { id: 0, action: emptyList, baseVersion: 0, transactions: emptyList, ...init };

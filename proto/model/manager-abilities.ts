@@ -10,6 +10,7 @@ import { type ClusterView, hasAlerts, swarmLabels } from './alerts/records.ts';
 import { mountsWithBackups } from './backups/labels.ts';
 import { backupTargets } from './backups/targets.ts';
 import { usesCloudflare } from './edge/acme-settings.ts';
+import { floatingPolicyOf } from './edge/floating.ts';
 import { hasFallback } from './edge/named-routes.ts';
 import { optionName, optionNamesIn, optionSettings } from './edge/option-labels.ts';
 import { hasRoutes } from './edge/routes.ts';
@@ -141,6 +142,9 @@ const abilities: { readonly [Name in Ability]: Row<Name> } = {
         httpCheckOf(task?.container)?.host !== undefined,
     },
     obstacles: {
+      floating: (view) =>
+        floatingPolicyOf(view.cluster.all()[0]) !== undefined &&
+        ignored('the swarm has a floating address'),
       range: (view) =>
         gatewayRangeOf(view) !== defaultGatewayRange &&
         ignored(`the swarm has the gateway range ${gatewayRangeOf(view)}`),

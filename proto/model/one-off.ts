@@ -22,6 +22,10 @@ export interface OneOff {
 
 const prefix = 'shoal.one-off.';
 const serviceLabel = `${prefix}service`;
+const unattendedLabel = `${prefix}unattended`;
+
+/** Three times what slow providers need to move an address. */
+export const unattendedMsMax = 180_000;
 
 /** The runtime in the filters of task lists. Docker's clients ask only for containers. */
 export const oneOffRuntime = 'one-off';
@@ -47,6 +51,16 @@ export function oneOffOf({ annotations }: Pick<Task, 'annotations'>): OneOff | u
 
 export function isOneOff(task: Pick<Task, 'annotations'>): boolean {
   return oneOffOf(task) !== undefined;
+}
+
+/** Whether the leader has started it. It needs no user, and stays until the leader has its result. */
+export function isUnattended({ annotations }: Pick<Task, 'annotations'>): boolean {
+  return annotations?.labels[unattendedLabel] !== undefined;
+}
+
+export function asUnattended(task: Task): Task {
+  const labels = { ...task.annotations?.labels, [unattendedLabel]: 'true' };
+  return { ...task, annotations: task.annotations && { ...task.annotations, labels } };
 }
 
 /** The id of the service whose settings the task has. */

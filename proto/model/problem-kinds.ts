@@ -49,6 +49,10 @@ export const problemKinds = {
     'over 20% of the requests get no answer before their clients give up, or a task does not ' +
     "answer a node's probe",
   proxy: 'a node does not serve its routes',
+  'address-unheld': 'no node holds the [floating address](floating-address.md)',
+  'address-split': 'several nodes hold the floating address, because VRRP is blocked',
+  'address-node': 'a node cannot hold the floating address, for example without keepalived',
+  'address-job': 'the job that moves the floating address is missing, or has failed twice in a row',
   'protection-lags':
     'for 10 s, a node has not confirmed a [new or narrower protection](route-options.md#nodes-that-lag)',
   certificate:
@@ -73,6 +77,7 @@ export const adviceKinds = {
   'node-retired': 'a worker is drained and down',
   'reboot-required': 'a node needs a reboot after an update',
   'address-clash': 'a machine uses other [addresses of the swarm](networks.md#addresses)',
+  'address-job-image': 'the job that moves the floating address is not a global job',
   'result-unknown': 'a job has ended, but its runtime has lost the exit code',
   'not-signed': "a rule for signatures covers a service's image, which has no verified one",
   'no-cosign': 'the swarm requires signatures, and a manager of 0.4.0 lacks cosign',

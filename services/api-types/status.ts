@@ -19,6 +19,21 @@ export interface SwarmProblemJson {
   readonly RootID?: string;
 }
 
+export interface EdgeAddressJson {
+  readonly Addresses: readonly string[];
+  /** One of these two is set. */
+  readonly Job?: string;
+  readonly RouterID?: number;
+  /** The nodes that should serve routes. */
+  readonly Nodes: readonly {
+    readonly ID: string;
+    readonly Hostname: string;
+    readonly Holds: boolean;
+    /** Why it could not take the addresses over. */
+    readonly Excluded?: string;
+  }[];
+}
+
 export interface StackCountsJson {
   /** Empty for the services outside of stacks. */
   readonly Name: string;
@@ -36,6 +51,8 @@ export interface StatusJson {
   readonly Problems: readonly SwarmProblemJson[];
   readonly Advice: readonly SwarmProblemJson[];
   readonly Stacks: readonly StackCountsJson[];
+  /** Absent without a floating address, and whenever `Counts` is. */
+  readonly EdgeAddress?: EdgeAddressJson;
   /** Absent without a leader, and with `only=problems`. */
   readonly Counts?: {
     readonly Nodes: number;

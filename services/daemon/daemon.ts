@@ -30,6 +30,8 @@ import { rebootWatch } from '#machine/conditions/reboot-watch';
 import { Reserve } from '#machine/conditions/reserve';
 import { Haproxy } from '#machine/edge/haproxy';
 import { nothingToServe } from '#machine/edge/nothing';
+import { SystemFloatingHost } from '#machine/floating/system-host';
+import { noAddresses } from '#machine/floating/types';
 import { AccessLogs } from '#machine/logs/access-logs';
 import { accessLogLimits } from '#machine/logs/access-retention';
 import { type Machine, type MachineDeps, openMachine } from '#machine/machine';
@@ -83,6 +85,7 @@ export interface DaemonDeps extends Pick<MachineDeps, 'environment'> {
 interface SharedDeps extends DaemonDeps, MachineDeps {
   readonly diskWatch: DiskWatch;
   readonly repositories: Repositories;
+  readonly floating: SystemFloatingHost;
 }
 
 export class Daemon {
@@ -118,6 +121,11 @@ export class Daemon {
         deps,
       ),
       edgeProxy: new Haproxy({ directory: `${flags.execRoot}/edge` }, { ...deps, accessLogs }),
+      floating: new SystemFloatingHost(`${flags.execRoot}/floating`, {
+        ...deps,
+        kernel,
+        networkInterfaces,
+      }),
       dockerFirewall: new DockerFirewall({ ...deps, kernel, runCommand, readProcNet, hasChain }),
       ...{ readResolvConf, readProcNet, readKernelFile },
       defaults: flags.defaults,
@@ -134,7 +142,7 @@ export class Daemon {
     const { dataRoot, execRoot, cgroupParent, registries, containerd } = this.#flags;
     const paths = pathsOf(dataRoot, execRoot);
     const groupId = await socketGroupId(this.#flags.group);
-    await diskWatch.start();
+    await Promise.all([diskWatch.start(), this.#deps.floating.load()]);
     this.#rebootWatch.start();
     this.#accessLogs.start();
     const version = readVersion();
@@ -170,7 +178,7 @@ export class Daemon {
         lock,
         transport: systemTransport,
         readMachine: readResources,
-        networkInterfaces,
+        networkInterfaces: () => this.#deps.floating.ownInterfaces(),
         daemonCalls: this.#callsWith(() => backend),
         ...leaderNetworksOf(registries),
         tagDigests: machine.runtime.registries,
@@ -334,6 +342,9 @@ export class Daemon {
 
   /** Clients and outside balancers then try another node, instead of tasks that are ending. */
   async #endProxy(): Promise<void> {
+    await this.#deps.floating.apply(noAddresses).catch((error: unknown) => {
+      this.#deps.log.warn('the floating addresses were not given up', { reason: explain(error) });
+    });
     await this.#machine?.edgeProxy.apply(nothingToServe).catch((error: unknown) => {
       this.#deps.log.warn('the proxy of the edge has not ended', { reason: explain(error) });
     });

@@ -4,7 +4,7 @@ import { describeChain } from '#machine/network/firewall/firewall';
 import { parseIptables } from '#machine/network/firewall/parse-iptables';
 import { parseNftRuleset } from '#machine/network/firewall/parse-nft';
 import type { FirewallTable } from '#machine/network/firewall/verdict';
-import { checkFirewall, checkRouting } from './checks/firewall.ts';
+import { checkFirewall, checkRouting, checkVrrp } from './checks/firewall.ts';
 import { healthyMachine, idleInfo } from './testing/machine.ts';
 import { firewalldRules, iptablesRules, plainRules, ufwRules } from './testing/rulesets.ts';
 import type { DaemonInfo, Machine } from './types.ts';
@@ -209,4 +209,15 @@ test('firewall: forwarding between two networks → advice, unless a table drops
   assert.equal(advice({ firewallTables: nft('table ip shoal_forward {\n}') }), open);
   assert.equal(advice(withChain('inet site', 'drop')), '');
   assert.equal(advice(withChain('ip6 site', 'drop')), open);
+});
+
+test('firewall: it drops VRRP → a finding, but only on a node that speaks it', () => {
+  for (const rules of [ufwRules, firewalldRules, plainRules, iptablesRules]) {
+    const machine = { ...healthyMachine, firewallTables: nft(rules) };
+    assert.deepEqual(checkVrrp({ machine }), []);
+    const [finding] = checkVrrp({
+      machine: { ...machine, edge: { ...machine.edge, vrrpFamilies: [4] } },
+    });
+    assert.match(finding?.fix ?? '', /112|vrrp/);
+  }
 });

@@ -1,7 +1,7 @@
 /** Runs the checks and renders their findings, grouped by topic. Pure. */
 import { checkAddresses } from './checks/addresses.ts';
 import { checkDocker, checkNames, checkPeers } from './checks/connections.ts';
-import { checkFirewall, checkRouting } from './checks/firewall.ts';
+import { checkFirewall, checkRouting, checkVrrp } from './checks/firewall.ts';
 import {
   checkBuilds,
   checkDisk,
@@ -21,6 +21,7 @@ import { warningsOf } from './warnings.ts';
 const checks = [
   ...[checkKernel, checkFirewall, checkRouting, checkLinks, checkPeers, checkDocker, checkDisk],
   ...[checkTime, checkNames, checkBuilds, checkRoutes, checkStorage, checkSwarm, checkPasswords],
+  checkVrrp,
   ...[checkAddresses, checkProblems, checkBenchmark],
 ];
 

@@ -79,6 +79,8 @@ export interface Entrance {
 export interface Edge {
   readonly hasHaproxy: boolean;
   readonly lacksFilters?: boolean;
+  /** The families in which a program waits for packets of VRRP. */
+  readonly vrrpFamilies?: readonly (4 | 6)[];
   /** Whether the HAProxy of shoald runs. */
   readonly isRunning: boolean;
   /** Those of its processes that do not answer. */

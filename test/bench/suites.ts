@@ -108,6 +108,12 @@ export const suites: Readonly<Record<string, Suite>> = {
     peers: ['traefik'],
     against: 'runs',
   },
+  address: {
+    about: 'from a power cut of its holder to the next answer at a floating address',
+    run: async (options) => (await import('./edge/address.ts')).runAddress(options),
+    rounds: 5,
+    against: 'runs',
+  },
   volumes: {
     about: 'moves of 2 GB in 20,000 files under writes, compared with rsync over ssh',
     run: async (options) => (await import('./volumes/suite.ts')).runVolumes(options),

@@ -275,7 +275,7 @@ const machineLayers: readonly (readonly string[])[] = [
   ['machine/images'],
   ['machine/runtime'],
   ['machine/network', 'machine/oci', 'machine/pipes'],
-  ['machine/edge', 'machine/logs', 'machine/volumes'],
+  ['machine/edge', 'machine/floating', 'machine/logs', 'machine/volumes'],
   ['machine/containerd'],
   ['machine/containers', 'machine/plugins'],
   ['machine/builds'],

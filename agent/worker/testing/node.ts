@@ -29,13 +29,11 @@ import {
   createTaskStatus,
   TaskState,
 } from '#proto/gen/swarm';
-import { isOneOff } from '#proto/model/one-off';
 import { noCopies } from '../../images/testing/no-copies.ts';
 import { DependencyStore } from '../../secrets/dependency-store.ts';
 import { SavedDependencies, type Sealing } from '../../secrets/saved-dependencies.ts';
-import { AttachmentExecutor, isAttachment } from '../../task/executor/attachment-executor.ts';
-import { ContainerExecutor, type ExecutorDeps } from '../../task/executor/executor.ts';
-import { OneOffExecutor } from '../../task/executor/one-off-executor.ts';
+import type { ExecutorDeps } from '../../task/executor/executor.ts';
+import { makeExecutors } from '../../task/executor/executors.ts';
 import { OneOffUsers } from '../../task/executor/one-off-users.ts';
 import { openBootMarker } from '../boot-marker.ts';
 import type { StatusUpdate } from '../reporter.ts';
@@ -90,6 +88,7 @@ export class Node {
   /** The text of `/proc/PID/status` for all containers. */
   processStatus = '';
   /** Those of the present agent. */
+  isCurrent = true;
   users = new OneOffUsers();
   /** Whether managers refuse the node. */
   isRefused = false;
@@ -208,16 +207,14 @@ export class Node {
       describeNode: () => createNodeDescription({ hostname: 'node1' }),
       onPrimaryCheck: () => undefined,
     };
-    const containers = new ContainerExecutor(executorDeps);
     this.users = new OneOffUsers();
-    const oneOffs = new OneOffExecutor({ ...executorDeps, users: this.users });
-    const attachments = new AttachmentExecutor({
-      runtime,
+    const { containers, executorOf } = makeExecutors({
+      ...executorDeps,
       network: this.network,
+      users: this.users,
       standalone: this.presence,
+      isCurrent: () => this.isCurrent,
     });
-    const executorOf = (task: Task) =>
-      isAttachment(task) ? attachments : isOneOff(task) ? oneOffs : containers;
     const reporter = new Reporter({
       ...shared,
       send: async (updates) => void this.reports.push(...updates),

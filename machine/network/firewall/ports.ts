@@ -5,7 +5,8 @@
 import { type FirewallRule, type FirewallTable, matches } from './verdict.ts';
 
 export interface NodePort {
-  readonly protocol: 'tcp' | 'udp';
+  readonly protocol: 'tcp' | 'udp' | 'vrrp';
+  /** 0 for VRRP, which has no ports. */
   readonly port: number;
 }
 
@@ -132,7 +133,7 @@ const fields: readonly (readonly [RegExp, (packet: Packet) => readonly string[]]
 ];
 
 function protocolNames({ protocol }: Packet): readonly string[] {
-  return [protocol, protocol === 'tcp' ? '6' : '17'];
+  return [protocol, { tcp: '6', udp: '17', vrrp: '112' }[protocol]];
 }
 
 /** Conditions on headers that packets of TCP and UDP do not have. */

@@ -11,6 +11,7 @@ import {
   type WriteTx,
 } from '#manager/store/types';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
+import { isUnattended } from '#proto/model/one-off';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
@@ -143,6 +144,7 @@ export class TaskReaper implements Planner {
 
   /** Returns the number of changes. */
   #reapWithoutService(tx: WriteTx, task: Task): number {
+    if (isUnattended(task) && task.desiredState < TaskState.REMOVE) return 0;
     const isOver =
       isFinished(task, (id) => tx.node.get(id)) || isAbandoned(tx, task, this.#deps.clock.now());
     return isOver ? reapOrphans(tx, [task], 1).written : 0;

@@ -16,7 +16,7 @@ import { coveredImagesOf } from '#proto/model/images/signatures';
 import { lacks } from '#proto/model/manager-abilities';
 import { isEncrypted, isLan, isMesh, isNodeLocal, macvlanPlugin } from '#proto/model/network';
 import { hasSwapSettings, isTooOldForSwap } from '#proto/model/node/swap';
-import { isOneOff } from '#proto/model/one-off';
+import { isOneOff, isUnattended } from '#proto/model/one-off';
 import { hasPrimaryCheck } from '#proto/model/primary';
 import { hasSecretEnv } from '#proto/model/secret-env';
 import { encryptionPlugin } from '#proto/model/wireguard';
@@ -120,5 +120,8 @@ export function hostAccessFilter({ spec }: Task): Filter | undefined {
 /** An older node would start the container without its user, and leave it running. */
 export function oneOffFilter(task: Task): Filter | undefined {
   if (!isOneOff(task)) return undefined;
+  if (isUnattended(task)) {
+    return requiring((node) => node?.knowsGatewayRange === true, 'the job needs a newer shoald');
+  }
   return requiring((node) => node?.oneOffTasks === true, 'run and debug need a newer shoald');
 }

@@ -2,6 +2,7 @@
 import { unlessInvalid } from '#lib/errors';
 import type { Cluster, ClusterSpec, Node } from '#proto/gen/swarm';
 import { type Constraint, nodeMatches, parseConstraints } from '../constraint.ts';
+import { isDrainedForReboot } from '../node/reboot.ts';
 import { forStored, readStored } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
 import { entriesOf } from '../settings/values.ts';
@@ -35,4 +36,10 @@ export function hasProxy({ description }: Node): boolean {
 export function servesRoutes(node: Node, cluster: Pick<Cluster, 'spec'> | undefined): boolean {
   if (node.description?.edge === undefined) return false;
   return nodeMatches(edgeSettingsOf(cluster).constraints, node);
+}
+
+/** Whether clients should go to other nodes, because this one reboots or leaves soon. */
+export function isLeavingEdge(node: Node): boolean {
+  const health = readStored(node.spec?.annotations?.labels, settings.edgeHealth);
+  return health !== 'pass' || isDrainedForReboot(node);
 }

@@ -7,7 +7,12 @@
 import { plainCronForm } from '#lib/cron/plain-form';
 import { defaultVolumeRetention, retention } from '../backups/retention.ts';
 import { acmeDirectory, acmeDns, acmeEmail, acmeProfile } from '../edge/acme-values.ts';
-import { addressBlock, edgeConstraint } from '../edge/edge-values.ts';
+import {
+  addressBlock,
+  edgeConstraint,
+  floatingAddresses,
+  routerIdMax,
+} from '../edge/edge-values.ts';
 import { parseGpus } from '../host-access/gpus.ts';
 import { signatureRules } from '../images/signature-label.ts';
 import { deviceKey } from '../kernel/devices.ts';
@@ -59,11 +64,7 @@ const device = { syntax: '/PATH[:/PATH][:rwm] or a CDI name', parse: deviceKey }
 const gpuRequest = { syntax: 'all, a number or device=ID,…', parse: parseGpus };
 const steps = { syntax: stepsSyntax, parse: parseSteps, joiner: ',', plain: plainSteps };
 const cron = { ...text('a cron expression'), plain: plainCronForm };
-const formats = word('json', 'slack', 'discord', 'ntfy');
-const alertFormat = {
-  ...formats,
-  parse: (value: string) => (value ? formats.parse(value) : undefined),
-};
+const alertFormat = values.orEmpty(word('json', 'slack', 'discord', 'ntfy'));
 
 export const settings = {
   // `schedule/schedule.ts` parses these two together, which keeps the cron library out of `shoal`.
@@ -334,6 +335,21 @@ export const settings = {
     initial: '',
     flag: '--edge-trusted-proxies <list>',
     help: 'Balancers in front of the nodes, whose forwarded headers are believed',
+  }),
+  edgeAddress: edge('shoal.edge.address', floatingAddresses, {
+    initial: '',
+    flag: '--edge-address <list>',
+    help: 'Floating addresses, which move to another node when their holder is lost ("" for none)',
+  }),
+  edgeAddressJob: edge('shoal.edge.address-job', values.orEmpty(values.objectName('service')), {
+    initial: '',
+    flag: '--edge-address-job <service>',
+    help: 'Job that tells a provider or DNS where to send clients, instead of VRRP on a LAN',
+  }),
+  edgeRouterId: edge('shoal.edge.router-id', values.orEmpty(count(routerIdMax)), {
+    initial: '',
+    flag: '--edge-router-id <uint>',
+    help: "VRRP's router id for the floating addresses (default: derived from the swarm's id)",
   }),
   acmeEmail: acme('shoal.acme.email', acmeEmail, {
     initial: '',

@@ -34,6 +34,11 @@ export function text(syntax: string): ValueType<string> {
   return { syntax, parse: (value) => value };
 }
 
+/** For a setting of the swarm, which an empty value removes. */
+export function orEmpty<T>(type: ValueType<T>): ValueType<T | undefined> {
+  return { ...type, parse: (value) => (value === '' ? undefined : type.parse(value)) };
+}
+
 /** Only admins reach a secret that the swarm names in a setting of this type. */
 export const secretName: ValueType<string> = text('the name of a secret');
 

@@ -21,6 +21,7 @@ interface KindRow {
 
 const kinds = {
   'shoal.acme-account': { hasEvents: false, needs: 'nothing' },
+  'shoal.address-move': { hasEvents: false, needs: 'nothing' },
   'shoal.admitted-image': { hasEvents: false, needs: 'nothing' },
   'shoal.alert-failure': { hasEvents: false, needs: 'nothing' },
   'shoal.alert-ledger': { hasEvents: false, needs: 'nothing' },

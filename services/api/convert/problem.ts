@@ -1,7 +1,14 @@
 /** The JSON of the swarm's problems. */
-import type { Forecast, GetStatusResponse, LossEffect, Problem } from '#proto/gen/swarm';
+import type {
+  FloatingStatus,
+  Forecast,
+  GetStatusResponse,
+  LossEffect,
+  Problem,
+} from '#proto/gen/swarm';
 import { problemFields } from '#proto/model/problems';
 import type {
+  EdgeAddressJson,
   ForecastJson,
   LossEffectJson,
   StatusJson,
@@ -9,6 +16,19 @@ import type {
 } from '#services/api-types/status';
 
 export const problemJson: (problem: Problem) => SwarmProblemJson = problemFields;
+
+function addressJson({ addresses, job, routerId, nodes }: FloatingStatus): EdgeAddressJson {
+  return {
+    Addresses: addresses,
+    ...(job === '' ? { RouterID: routerId } : { Job: job }),
+    Nodes: nodes.map(({ nodeId, hostname, isHolder, exclusion }) => ({
+      ID: nodeId,
+      Hostname: hostname,
+      Holds: isHolder,
+      ...(exclusion === '' ? {} : { Excluded: exclusion }),
+    })),
+  };
+}
 
 export function statusJson(status: GetStatusResponse): StatusJson {
   const { problems, advice, stacks, nodes, readyNodes, managers, reachableManagers } = status;
@@ -29,6 +49,7 @@ export function statusJson(status: GetStatusResponse): StatusJson {
       DesiredTasks: desiredTasks,
       ...(finishedTasks === 0 ? {} : { FinishedTasks: finishedTasks }),
     })),
+    ...(status.floating && { EdgeAddress: addressJson(status.floating) }),
     ...(nodes === 0 ? {} : { Counts }),
   };
 }

@@ -116,6 +116,39 @@ export function checkPorts(
   );
 }
 
+function openVrrp(manager: Manager, chain: string, family: 4 | 6): string {
+  switch (manager) {
+    case 'ufw': {
+      // The command of older versions does not know the protocol.
+      const six = family === 6 ? '6' : '';
+      const rule = `-A ufw${six}-before-input -p 112 -j ACCEPT`;
+      return `sed -i '/^# End required lines/a ${rule}' /etc/ufw/before${six}.rules && ufw reload`;
+    }
+    case 'firewalld':
+      return 'firewall-cmd --permanent --add-protocol=vrrp && firewall-cmd --reload';
+    case 'iptables':
+      return `${iptablesOf(chain)} -I INPUT -p 112 -j ACCEPT`;
+    case 'nft':
+      return `nft insert rule ${chain} meta l4proto 112 accept`;
+  }
+}
+
+export function checkVrrp({ machine }: Pick<Facts, 'machine'>): Finding[] {
+  const { firewallTables: tables, edge, links } = machine;
+  const link = links.length === 1 ? links[0]?.name : undefined;
+  return (edge.vrrpFamilies ?? []).flatMap((family) =>
+    closedPorts(tables, [{ protocol: 'vrrp', port: 0 }], { family, link }).map(
+      ({ chain }): Finding => {
+        const manager = managerOf(chain, tables);
+        const message =
+          `the chain ${chain} drops VRRP (IP protocol 112): this node takes the floating address ` +
+          `while another one holds it${kept(manager)}`;
+        return { topic, level: 'problem', message, fix: openVrrp(manager, chain, family) };
+      },
+    ),
+  );
+}
+
 /**
  * The daemon opens Docker's chain FORWARD when its networks start: in a swarm, or for the first
  * container. After that, a chain that still drops packets is one that it could not open.

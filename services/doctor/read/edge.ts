@@ -29,6 +29,14 @@ async function runningProxyDirectory(): Promise<string | undefined> {
   return undefined;
 }
 
+/** A raw socket shows its protocol in the place of the port. */
+async function readVrrpFamilies(): Promise<(4 | 6)[]> {
+  const hasSocket = async (file: string): Promise<boolean> =>
+    /^ *\d+: \w+:0070 /m.test((await unlessMissing(readFile(`/proc/net/${file}`, 'utf8'))) ?? '');
+  const found = { 4: await hasSocket('raw'), 6: await hasSocket('raw6') };
+  return ([4, 6] as const).filter((family) => found[family]);
+}
+
 export async function readEdge(run: RunCommand, clock: Clock): Promise<Edge> {
   const directory = await runningProxyDirectory();
   const isRunning = directory !== undefined;
@@ -41,5 +49,6 @@ export async function readEdge(run: RunCommand, clock: Clock): Promise<Edge> {
   const program = new Program(programPaths(), run);
   const hasHaproxy = (await program.version()) !== '';
   const lacksFilters = await program.lacksFilters();
-  return { hasHaproxy, lacksFilters, isRunning, silentPids, takenPorts };
+  const vrrpFamilies = await readVrrpFamilies();
+  return { hasHaproxy, lacksFilters, vrrpFamilies, isRunning, silentPids, takenPorts };
 }

@@ -8,6 +8,7 @@ import { FakeClock } from '#lib/testing/fake-clock';
 import { TaskFiles } from '#machine/containers/task-files';
 import { nothingToServe } from '#machine/edge/nothing';
 import { ModelProxy } from '#machine/edge/testing/model-proxy';
+import { ModelFloating } from '#machine/floating/testing/model-floating';
 import { FakeRuntime } from '#machine/runtime/testing/fake';
 import { LocalVolumes } from '#machine/volumes/volumes';
 import { NodeLock } from '../lock/node-lock.ts';
@@ -28,6 +29,7 @@ function setUp() {
     volumes,
     volumeWork: { releaseAll: async (): Promise<void> => undefined },
     edgeProxy: new ModelProxy(),
+    floating: new ModelFloating(),
     taskFiles: new TaskFiles(paths, {
       ...parts,
       runtime,

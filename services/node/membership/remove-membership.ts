@@ -7,6 +7,7 @@ import type { Logger } from '#lib/log';
 import type { TaskFiles } from '#machine/containers/task-files';
 import { nothingToServe } from '#machine/edge/nothing';
 import type { EdgeProxy } from '#machine/edge/types';
+import { type FloatingHost, noAddresses } from '#machine/floating/types';
 import type { Runtime } from '#machine/runtime/types';
 import { taskIdLabel } from '#proto/model/task-name';
 import { certificateName } from '../identity/files.ts';
@@ -81,6 +82,7 @@ export interface RemoveSwarmDeps extends RemoveMembershipDeps {
     ClonedVolumesDeps['machine'] & {
       readonly runtime: Runtime;
       readonly edgeProxy: Pick<EdgeProxy, 'apply'>;
+      readonly floating: Pick<FloatingHost, 'apply'>;
       readonly taskFiles: Pick<TaskFiles, 'removeStrays'>;
       readonly volumeWork: { releaseAll(): Promise<void> };
       readonly imageGate: { leave(): Promise<void> };
@@ -100,6 +102,10 @@ export async function removeSwarm(
     if (!mayKeepRemnants) throw error;
     log.error('this node leaves by force', { reason: explain(error) });
   };
+  await machine.floating.apply(noAddresses).catch((error: unknown) => {
+    const why = `this node may still hold the floating addresses (${explain(error)})`;
+    failed(new ShoalError('unavailable', `${why}, so ${leaveUnfinished}`));
+  });
   await machine.edgeProxy.apply(nothingToServe).catch((error: unknown) => {
     const why = `the proxy may still serve the routes of the swarm (${explain(error)})`;
     failed(new ShoalError('unavailable', `${why}, so ${leaveUnfinished}`));

@@ -20,6 +20,7 @@ import {
   Version,
 } from '#proto/gen/swarm';
 import { backupTargets } from '#proto/model/backups/targets';
+import { addressMoves } from '#proto/model/edge/floating';
 import { gatewayRangeOf, ipv4Blocks, networksWithin } from '#proto/model/mesh/gateway-range';
 import { timestampOfMs } from '#proto/model/time';
 import { type Bootstrapped, bootstrapIdentity } from '../identity/bootstrap.ts';
@@ -63,6 +64,13 @@ function withLineage(resource: Resource, lineage: string): Resource {
   return { ...resource, payload };
 }
 
+/** A provider's address may have moved since the backup, so its job must run again. */
+function withoutHolder(resource: Resource): Resource {
+  if (resource.kind !== addressMoves.kind) return resource;
+  const move = { ...addressMoves.of(resource), holderId: '', variables: [] };
+  return { ...resource, payload: addressMoves.resourceOf('', move).payload };
+}
+
 /** Takes the blocks from the nodes that would hide this machine's networks: they get new ones. */
 function nodesClearOf({ nodes, networks }: StoreSnapshot, hostNetworks: readonly string[]): Node[] {
   const range = requireIpv4Block(gatewayRangeOf({ network: { all: () => networks } }));
@@ -102,7 +110,9 @@ export function restoredState(
     }),
   });
   const nodes = [...nodesClearOf(snapshot, joinNetworks), node];
-  const resources = snapshot.resources.map((resource) => withLineage(resource, nodeId));
+  const resources = snapshot.resources.map((resource) =>
+    withoutHolder(withLineage(resource, nodeId)),
+  );
   return { cluster, material, chunks: [StoreSnapshot.encode({ ...snapshot, nodes, resources })] };
 }
 

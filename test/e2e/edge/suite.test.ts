@@ -4,6 +4,7 @@ import { after, before, describe } from 'node:test';
 import { skipWithoutClients } from '../../support/current-clients.ts';
 import { accessLogTests } from './access-logs.ts';
 import { certificateTests } from './certificates.ts';
+import { floatingTests } from './floating.ts';
 import { lab } from './lab.ts';
 import { optionTests } from './options.ts';
 import { problemTests } from './problems.ts';
@@ -18,6 +19,7 @@ describe('three managers and a worker', () => {
   describe('routes', routeTests);
   describe('access logs', accessLogTests);
   describe('problems', problemTests);
+  describe('a floating address', floatingTests);
   describe('releases', releaseTests);
   describe('options', optionTests);
   describe('from Traefik to routes', { skip: skipWithoutClients }, traefikTests);

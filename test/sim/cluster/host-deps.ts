@@ -156,6 +156,7 @@ export function hostDeps(host: SimHost, process: SimProcess) {
     runtime: runtimeOf(host.runtime, host.random, { process, before }),
     kernel: kernelOf(host, { process, before }),
     edgeProxy: proxyOf(host, process),
+    floating: host.floating,
     transport: stacks.transport(host.address, process),
     openProbe: probesOf(host, process),
     alertNetwork: receiverOf(host),

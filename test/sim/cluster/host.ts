@@ -6,6 +6,8 @@ import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import type { ModelStorage } from '#lib/restic/testing/model';
 import { ModelProxy } from '#machine/edge/testing/model-proxy';
+import { ModelFloating } from '#machine/floating/testing/model-floating';
+import { noAddresses } from '#machine/floating/types';
 import type { ModelKernel } from '#machine/network/kernel/testing/model-kernel';
 import { Directory } from '#machine/network/resolver/directory/directory';
 import { FakeRuntime } from '#machine/runtime/testing/fake';
@@ -40,6 +42,7 @@ export class SimHost {
   readonly runtime: FakeRuntime;
   kernel: ModelKernel;
   readonly edgeProxy = new ModelProxy();
+  readonly floating = new ModelFloating();
   /** What the resolver knows. It runs in a process of its own. */
   names = new Directory();
   daemon: SimDaemon | undefined;
@@ -117,6 +120,7 @@ export class SimHost {
     this.kill();
     this.runtime.powerOff();
     this.edgeProxy.crash();
+    this.floating.applied = noAddresses;
     this.kernel = bootKernel(this.address, this.random);
     this.names = new Directory();
     this.disk.memory.powerCut(this.random);

@@ -4,6 +4,7 @@ import { objectWords, problemWords } from '#lib/text/problem-text';
 import { visible } from '#lib/text/visible';
 import type { StackCountsJson, StatusJson, SwarmProblemJson } from '#services/api-types/status';
 import type { Style } from '#services/terminal/streams';
+import { addressLines } from './address.ts';
 
 /** More lines would push the first ones off the screen. */
 const followersMax = 5;
@@ -90,7 +91,7 @@ export function renderStatus(
     return [...lines(root), ...limited(followers, limit(followersMax), lines)];
   });
   const blocks = [
-    [headline(status, style)],
+    [headline(status, style), ...addressLines(status.EdgeAddress, limit(followersMax))],
     ...groups,
     stackLines(Stacks, limit(stacksMax), style),
     limited(Advice, limit(adviceMax), lines),

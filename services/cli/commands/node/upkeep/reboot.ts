@@ -188,6 +188,9 @@ class Reboot {
     const isEmpty = node.Spec.Availability === 'drain' && (await running()) === 0;
     if (!isEmpty) await this.#drain(node, before);
     await this.#letBalancersSee(node, 'leaves', startMs);
+    await until(upkeep, node, 'the floating address to move', async () =>
+      (await swarm.mustHandOver(node)) ? 'it is still here: see "shoal status"' : undefined,
+    );
     await until(upkeep, node, 'the work on its volumes', work);
     await requireMajority(upkeep, node);
     if (isEmpty && mark.availability === 'drain') return;

@@ -1,6 +1,7 @@
 /** `Swarm` through the API of the client's manager, which restarts in its turn like any other. */
 import { systemClock, within } from '#lib/clock';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
+import type { StatusJson } from '#services/api-types/status';
 import type { OperationJson } from '#services/api-types/storage';
 import { ApiError, path } from '#services/client/api';
 import type { Context } from '../../../context.ts';
@@ -48,6 +49,11 @@ export function swarmThroughApi(context: Context): Swarm {
       (await persist(() => client.get<OperationJson[]>(operationsPath)))
         .filter((one) => !isEnded(one) && [one.From.NodeID, one.To.NodeID].includes(ID))
         .map(operationText),
+    mustHandOver: async ({ ID }) => {
+      const { EdgeAddress } = await persist(() => client.get<StatusJson>('/shoal/v1/status'));
+      const able = EdgeAddress?.Nodes.filter(({ Excluded }) => Excluded === undefined) ?? [];
+      return able.length > 1 && able.some((node) => node.ID === ID && node.Holds);
+    },
     update: ({ ID }, change) =>
       persist(async () => {
         const { Version, Spec } = await client.get<NodeJson>(path`/nodes/${ID}`);

@@ -51,6 +51,8 @@ export interface Swarm {
   tasksOf(service: ServiceJson): Promise<readonly TaskJson[]>;
   /** Describes the open moves, backups and restores in which the node takes part. */
   volumeWorkOn(node: NodeJson): Promise<readonly string[]>;
+  /** Whether the node holds the floating address, although another one could. */
+  mustHandOver(node: NodeJson): Promise<boolean>;
   /** `change` may be applied more than once. */
   update(node: NodeJson, change: (spec: NodeJson['Spec']) => NodeJson['Spec']): Promise<void>;
   /** Rejects if a task that should leave the node cannot. */

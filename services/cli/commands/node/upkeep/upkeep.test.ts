@@ -208,3 +208,14 @@ test('a node has a primary → it reboots last, and is the last manager of an up
 test('reboot: the tasks return, but no primary → the command stops', async () => {
   assert.match(await reboot(withPrimary(600_000)), /service db-m2 has no primary/);
 });
+
+test('node reboot: the floating address does not move → the node does not reboot', async () => {
+  const model = five();
+  const upkeep = model.upkeep();
+  const swarm = { ...upkeep.swarm, mustHandOver: async () => true };
+  assert.match(
+    await errorsOf(rebootNodes({ ...upkeep, swarm }, model.nodes(), usual)),
+    /floating address/,
+  );
+  assert.deepEqual(model.restarted, []);
+});

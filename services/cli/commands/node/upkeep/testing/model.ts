@@ -166,6 +166,7 @@ export class Model {
       tasksOn: ({ ID }) =>
         this.#step(() => (this.host(ID).hasDatabase ? [taskOf(this.host(ID))] : [])),
       tasksOf: () => this.#step(() => []),
+      mustHandOver: async () => false,
       volumeWorkOn: () => this.#step(() => []),
       update: ({ ID }, change) =>
         this.#step(() => this.#setSpec(this.host(ID), change(this.host(ID).spec))),

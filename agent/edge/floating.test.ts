@@ -1,0 +1,108 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { nullLogger } from '#lib/log';
+import { FakeClock } from '#lib/testing/fake-clock';
+import { ModelFloating } from '#machine/floating/testing/model-floating';
+import { noAddresses } from '#machine/floating/types';
+import { NetworkTable, type TableFloating, TableNode } from '#proto/gen/shoal';
+import { vrrpNodesMax } from '#proto/model/edge/floating';
+import { FloatingLoop } from './floating-loop.ts';
+import { type FloatingPlan, type FloatingSituation, planFloating } from './floating-plan.ts';
+
+function rowOf(number: number): TableFloating {
+  return { addresses: ['192.0.2.200'], routerId: 7, source: `192.0.2.${number}`, isLeaving: false };
+}
+
+function tableOf(numbers: readonly number[]): NetworkTable {
+  const nodes = numbers.map((number) =>
+    TableNode.create({ nodeId: `n${number}`, number, floating: rowOf(number) }),
+  );
+  return NetworkTable.create({ gateway: true, nodes });
+}
+
+function planOf(change: Partial<FloatingSituation>, number = 1): FloatingPlan {
+  const own = [
+    { device: 'eth0', address: '10.0.0.1/8' },
+    { device: 'eth1', address: `192.0.2.${number}/24` },
+  ];
+  return planFloating({
+    ...{ nodeId: `n${number}`, table: tableOf([1, 2, 3]), row: rowOf(number), own, held: [] },
+    ...{ hasKeepalived: true, isActive: true, isIsolated: false, ...change },
+  });
+}
+
+test('floating: any nodes → those that speak VRRP know exactly each other, and are equals', () => {
+  const swarms = fc.uniqueArray(fc.integer({ min: 1, max: 99 }), {
+    minLength: 1,
+    maxLength: 30,
+    size: 'max',
+  });
+  const property = fc.property(swarms, (numbers) => {
+    const plans = numbers.map((number) =>
+      planOf({ table: tableOf(number % 2 ? numbers : numbers.toReversed()) }, number),
+    );
+    const all = plans.flatMap(({ desired }) => desired.vrrp ?? []);
+    assert.equal(all.length, Math.min(numbers.length, vrrpNodesMax));
+    for (const { source, peers, priority } of all) {
+      assert.deepEqual([source, ...peers].sort(), all.map((one) => one.source).sort());
+      assert.equal(priority, all[0]?.priority);
+    }
+  });
+  fc.assert(property, { seed: 1, numRuns: 30 });
+});
+
+test('floating: a node that cannot take part → it changes nothing, and says why', () => {
+  const on = (address: string): Partial<FloatingSituation> => ({
+    own: [{ device: 'eth0', address }],
+  });
+  const cases = [
+    [on('10.0.0.1/8'), /no interface in the subnet of 192.0.2.200/],
+    [on('192.0.2.200/24'), /already configured on eth0/],
+    [{ hasKeepalived: false }, /apt-get install keepalived/],
+    // Its peers do not know its new address yet.
+    [on('192.0.2.9/24'), /^$/],
+  ] as const;
+  for (const [change, problem] of cases) {
+    const { desired, report } = planOf(change);
+    assert.deepEqual([desired, report.canHold], [noAddresses, false]);
+    assert.match(report.problem, problem);
+  }
+});
+
+test('floating: no subnet for a further address → the node holds the others, as a last resort', () => {
+  const { desired, report } = planOf({
+    row: { ...rowOf(1), addresses: ['192.0.2.200', '2001:db8::1'] },
+  });
+  assert.deepEqual(desired.addresses, [{ device: 'eth1', address: '192.0.2.200/32' }]);
+  assert.ok(Number(desired.vrrp?.priority) < Number(planOf({}).desired.vrrp?.priority));
+  assert.match(report.problem, /2001:db8::1/);
+});
+
+test('floating: a boot without a leader → it waits, then takes part until it is dismissed', async (t) => {
+  const [clock, floating] = [new FakeClock(), new ModelFloating()];
+  floating.own = [{ device: 'eth0', address: '192.0.2.1/24' }];
+  const saved = [tableOf([1, 2])];
+  const tables = { tables: () => saved, onChange: () => () => undefined, isConnected: false };
+  const edge = { isDismissed: false, isUnfit: false };
+  const deps = { clock, log: nullLogger, floating, tables, edge };
+  const loop = new FloatingLoop('n1', {
+    ...deps,
+    isSilent: () => false,
+    onReport: () => undefined,
+  });
+  const isAppliedAfter = async (ms: number): Promise<boolean> => {
+    await clock.advanceAsync(ms);
+    return floating.applied !== noAddresses;
+  };
+  await loop.load();
+  assert.equal(loop.report?.source, '192.0.2.1');
+  loop.start();
+  t.after(() => loop.stop());
+  assert.equal(await isAppliedAfter(5_000), false);
+  assert.equal(await isAppliedAfter(7_000), true);
+  saved.pop();
+  assert.equal(await isAppliedAfter(2_000), true, 'an unknown table is not an empty one');
+  edge.isDismissed = true;
+  assert.equal(await isAppliedAfter(2_000), false);
+});

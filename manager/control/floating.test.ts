@@ -1,0 +1,198 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { must } from '#lib/assert';
+import { seededRandom } from '#lib/random';
+import { doubtMs } from '#manager/edge/floating/decide';
+import { AddressMover } from '#manager/edge/floating/mover';
+import { judgeFloating } from '#manager/problems/floating';
+import {
+  Annotations,
+  CreateServiceRequest,
+  FloatingReport,
+  NodeDescription,
+  NodeRole,
+  NodeStatus,
+  NodeStatusState,
+  type Task,
+  TaskState,
+  TaskStatus,
+  UpdateClusterRequest,
+} from '#proto/gen/swarm';
+import { floatingOf, floatingRowOf } from '#proto/model/edge/floating';
+import { obstacleFor } from '#proto/model/manager-abilities';
+import { planOneOffTask } from './one-off.ts';
+import { addCluster, addNode, context, createFixture, serviceSpec } from './testing/fixture.ts';
+
+const { READY, DOWN, UNKNOWN } = NodeStatusState;
+const address = '192.0.2.100';
+
+class Swarm {
+  readonly fixture = createFixture();
+  readonly store = this.fixture.store;
+  readonly #mover = new AddressMover({ ...this.fixture, random: seededRandom(1), planOneOffTask });
+
+  static async with(job = ''): Promise<Swarm> {
+    const swarm = new Swarm();
+    await addCluster(swarm.store);
+    for (const id of ['1', '2', '3']) {
+      await addNode(swarm.fixture, id, NodeRole.MANAGER);
+      await swarm.report(id, {});
+    }
+    const request = CreateServiceRequest.create({ spec: serviceSpec('move-ip') });
+    await swarm.fixture.control.createService(request, context);
+    await swarm.set('address', address);
+    await swarm.set('address-job', job);
+    return swarm;
+  }
+
+  async set(name: string, value: string): Promise<void> {
+    const { id, meta, spec } = must(this.store.view.cluster.all()[0], 'there is a cluster');
+    const annotations = Annotations.create({
+      name: 'default',
+      labels: { [`shoal.edge.${name}`]: value },
+    });
+    const request = {
+      clusterId: id,
+      clusterVersion: meta?.version,
+      spec: spec && { ...spec, annotations },
+    };
+    await this.fixture.control.updateCluster(UpdateClusterRequest.create(request), context);
+  }
+
+  /** Without `fields`, the node has an older version. */
+  async report(
+    id: string,
+    fields?: Partial<FloatingReport>,
+    state: NodeStatusState = READY,
+  ): Promise<void> {
+    const description = NodeDescription.create({
+      hostname: `m${id}`,
+      edge: { haproxyVersion: '2.6' },
+      knowsGatewayRange: fields !== undefined,
+      floating: fields && FloatingReport.create({ addresses: [address], canHold: true, ...fields }),
+    });
+    const status = NodeStatus.create({ state, addr: `192.0.2.${id}` });
+    await this.store.update((tx) =>
+      tx.update('node', {
+        ...must(tx.node.get(id), 'it exists'),
+        number: Number(id),
+        description,
+        status,
+      }),
+    );
+  }
+
+  symptoms(): string[] {
+    return judgeFloating(this.store.view).map(({ problem }) =>
+      `${problem?.kind} ${problem?.rootId}`.trim(),
+    );
+  }
+
+  /** Returns the target of the job that is then under way. */
+  async jobAfter(ms = 0): Promise<string | undefined> {
+    for (const delayMs of [0, 0, ms]) {
+      this.fixture.clock.advance(delayMs);
+      await this.store.update((tx) => this.#mover.fill(tx));
+    }
+    return this.#run()?.spec?.container?.env[1]?.replace('SHOAL_NODE=', '');
+  }
+
+  async setRun(state: TaskState, nodeId = '3'): Promise<void> {
+    const task = {
+      ...must(this.#run(), 'a job runs'),
+      nodeId,
+      status: TaskStatus.create({ state }),
+    };
+    await this.store.update((tx) => tx.update('task', task));
+  }
+
+  #run(): Task | undefined {
+    return this.store.view.task
+      .all()
+      .find(({ desiredState }) => desiredState === TaskState.RUNNING);
+  }
+}
+
+test('floating address: bad settings, or an older manager → refused with the reason', async () => {
+  const swarm = await Swarm.with();
+  const nine = Array.from({ length: 9 }, (_, at) => `192.0.2.1${at}`).join();
+  const cases = [
+    ['address', '192.0.2.9/24', /without a prefix length/],
+    ['address', 'fe80::1', /clients cannot reach/],
+    ['address', nine, /8 are allowed/],
+    ['address', '192.0.2.2', /belongs to node m2/],
+    ['address', '10.240.0.9', /containers get/],
+    ['router-id', '256', /from 1 to 255/],
+    ['address-job', 'other', /create it first/],
+  ] as const;
+  for (const [name, value, reason] of cases) await assert.rejects(swarm.set(name, value), reason);
+  assert.match(obstacleFor(swarm.store.view, () => true) ?? '', /has a floating address/);
+  await swarm.report('3');
+  await swarm.set('address', '');
+  await assert.rejects(swarm.set('address', address), /before 0.5.0: upgrade or demote m3/);
+});
+
+test('floating address: a node reports a source that is no address → its peers do not get it', async () => {
+  const swarm = await Swarm.with();
+  await swarm.report('1', { source: '192.0.2.1\n}' });
+  const { node, cluster } = swarm.store.view;
+  assert.equal(floatingRowOf(must(node.get('1'), 'it exists'), cluster.all()[0])?.source, '');
+});
+
+test('floating address: a lost daemon or machine → one holder and no symptom; two ready holders → one', async () => {
+  const swarm = await Swarm.with();
+  const seen = (): unknown => [
+    floatingOf(swarm.store.view)?.holders.map(({ id }) => id),
+    swarm.symptoms(),
+  ];
+  await swarm.report('1', { isHolding: true }, DOWN);
+  assert.deepEqual(seen(), [['1'], []]);
+  await swarm.report('2', { isHolding: true });
+  assert.deepEqual(seen(), [['2'], []]);
+  await swarm.report('3', { isHolding: true });
+  assert.deepEqual(swarm.symptoms(), ['address-split']);
+  await swarm.report('2', { canHold: false, problem: 'another LAN', isOutside: true });
+  await swarm.report('3', { canHold: false, problem: 'no keepalived' });
+  assert.deepEqual(swarm.symptoms(), ['address-unheld node/1', 'address-node address/holder']);
+});
+
+test('address job: the holder is unknown, unfit or down → it runs only if another node is better', async () => {
+  const swarm = await Swarm.with('move-ip');
+  assert.equal(await swarm.jobAfter(), 'm1');
+  await swarm.setRun(TaskState.COMPLETE);
+  await swarm.report('1', {}, UNKNOWN);
+  assert.equal(await swarm.jobAfter(), undefined);
+  for (const id of ['1', '2', '3']) await swarm.report(id, { isUnfit: true });
+  assert.equal(await swarm.jobAfter(), undefined);
+  await swarm.report('2', {});
+  assert.equal(await swarm.jobAfter(), 'm2');
+  await swarm.setRun(TaskState.COMPLETE);
+  await swarm.report('2', {}, DOWN);
+  assert.equal(await swarm.jobAfter(), 'm1');
+  assert.deepEqual(swarm.symptoms(), ['address-unheld node/2']);
+});
+
+test('address job: it fails → repeated after growing pauses, then for another node', async () => {
+  const swarm = await Swarm.with('move-ip');
+  const targets = [await swarm.jobAfter()];
+  for (const pauseMs of [2_000, 4_000, 8_000]) {
+    await swarm.setRun(TaskState.FAILED);
+    assert.equal(await swarm.jobAfter(pauseMs - 1), undefined);
+    targets.push(await swarm.jobAfter(1));
+  }
+  assert.deepEqual(targets, ['m1', 'm1', 'm1', 'm2']);
+  assert.deepEqual(swarm.symptoms(), ['address-unheld address/job', 'address-job']);
+});
+
+test('address job: its node is lost → repeated, and once more when the lost run must have ended', async () => {
+  const swarm = await Swarm.with('move-ip');
+  await swarm.jobAfter();
+  await swarm.setRun(TaskState.RUNNING, '1');
+  await swarm.report('1', {}, DOWN);
+  assert.equal(await swarm.jobAfter(2_000), 'm2');
+  await swarm.setRun(TaskState.COMPLETE);
+  assert.equal(await swarm.jobAfter(doubtMs - 1), undefined);
+  assert.equal(await swarm.jobAfter(1), 'm2');
+  await swarm.setRun(TaskState.COMPLETE);
+  assert.equal(await swarm.jobAfter(doubtMs), undefined);
+});

@@ -1,0 +1,29 @@
+/** The lines of `shoal status` about the floating addresses. */
+import { printable } from '#lib/text/printable';
+import type { EdgeAddressJson } from '#services/api-types/status';
+
+/** `max` limits the nodes of each list. */
+export function addressLines(address: EdgeAddressJson | undefined, max: number): string[] {
+  if (address === undefined) return [];
+  const { Addresses, Job, Nodes } = address;
+  const names = (nodes: EdgeAddressJson['Nodes']): string => {
+    const more = nodes.length > max ? ` and ${nodes.length - max} more` : '';
+    return (
+      (nodes
+        .slice(0, max)
+        .map(({ Hostname }) => Hostname)
+        .join(', ') || 'no node') + more
+    );
+  };
+  const holders = Nodes.filter(({ Holds }) => Holds);
+  const others = Nodes.filter(({ Holds }) => !Holds);
+  const spares = others.filter(({ Excluded }) => Excluded === undefined);
+  const excluded = others.filter(({ Excluded }) => Excluded !== undefined).slice(0, max);
+  const means = Job === undefined ? '' : ` by job ${Job}`;
+  return [
+    `Address ${Addresses.join(', ') || 'in DNS'} is on ${names(holders)}; ${names(spares)} can take over${means}.`,
+    ...excluded.map(
+      ({ Hostname, Excluded = '' }) => `  ${Hostname} cannot: ${printable(Excluded)}`,
+    ),
+  ];
+}
