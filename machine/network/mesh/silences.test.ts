@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { EndpointState, NetworkTable, TableEndpoint } from '#proto/gen/shoal';
+import { EndpointRole, EndpointState, NetworkTable, TableEndpoint } from '#proto/gen/shoal';
 import { ModelKernel } from '../kernel/testing/model-kernel.ts';
-import { patienceMs, Silences } from './silences.ts';
+import { patienceMs, planConnections, Silences } from './silences.ts';
 
 test('silence: short, long, over → datagrams move; connections end; they are checked', async () => {
   const { ENDPOINT_READY: ready, ENDPOINT_DRAINING: draining } = EndpointState;
@@ -38,4 +38,12 @@ test('silence: short, long, over → datagrams move; connections end; they are c
   silences.setConnected(true);
   assert.deepEqual(await during(patienceMs), []);
   silences.stop();
+});
+
+test('silence of a primary without a successor → attempts are forgotten, and later all connections end', () => {
+  const [state, role] = [EndpointState.ENDPOINT_READY, EndpointRole.ROLE_PRIMARY];
+  const row = TableEndpoint.create({ nodeId: 'b', serviceId: 'db', state, role, addresses: ['x'] });
+  const [table, silent] = [NetworkTable.create({ endpoints: [row] }), new Set(['b'])];
+  const kinds = [0, patienceMs].map((ms) => planConnections(table, silent, silent, ms)[0]?.kind);
+  assert.deepEqual(kinds, ['rebalance-flows', 'end-connections']);
 });

@@ -48,13 +48,13 @@ export function planConnections(
   const kindOf = (endpoint: TableEndpoint): ConnectionsOperation['kind'] | undefined => {
     // The other side may have ended a connection meanwhile, or lost it in a reboot.
     if (!silentNodes.has(endpoint.nodeId)) return 'check-connections';
+    const isPrimary = endpoint.role === EndpointRole.ROLE_PRIMARY;
     // The row of a primary does not drain when its node is down.
-    const mayBeDown =
-      endpoint.state === EndpointState.ENDPOINT_DRAINING ||
-      endpoint.role === EndpointRole.ROLE_PRIMARY;
+    const mayBeDown = isPrimary || endpoint.state === EndpointState.ENDPOINT_DRAINING;
     const isOverdue = ageMs >= patienceMs && mayBeDown;
     if (isOverdue || isGone(endpoint, silentNodes)) return 'end-connections';
-    return ready.has(endpoint.serviceId) ? 'rebalance-flows' : undefined;
+    // An attempt to reach a primary is then refused. Its growing pauses would outlast the election.
+    return isPrimary || ready.has(endpoint.serviceId) ? 'rebalance-flows' : undefined;
   };
   const concerned = endpoints.filter(({ nodeId }) => nodeIds.has(nodeId));
   return (['end-connections', 'rebalance-flows', 'check-connections'] as const).flatMap((kind) => {

@@ -157,10 +157,10 @@ function areOthersProven(
 ): boolean {
   const others = states.filter(({ key }) => key !== own);
   if (others.some(({ progress }) => progress.kind !== 'done')) return false;
-  const keys = others.map(({ key }) => key);
-  const monitoring = monitoringOf(draft, keys, monitorMs);
-  if (monitoring.kind === 'open') draft.wakeAt(monitoring.lookAgainMs);
-  return monitoring.kind === 'over';
+  const updated = others.map(({ key }) => key);
+  const period = monitoringOf(draft, updated, monitorMs);
+  if (period.kind === 'open') draft.wakeAt(period.lookAgainMs);
+  return period.kind === 'over';
 }
 
 /** A drain gives the slot a task with the current spec, so the update waits. Empty without one. */

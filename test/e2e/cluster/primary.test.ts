@@ -67,6 +67,14 @@ async function slotOn(host: string): Promise<number> {
   return tasks.find(({ NodeID }) => NodeID === node?.ID)?.Slot ?? assert.fail(`none on ${host}`);
 }
 
+async function awaitDown(host: string): Promise<void> {
+  await waitFor(`${host} is down`, deadlineMs, async () =>
+    (await lab.nodes(host === 'm1' ? 'm2' : 'm1')).some(
+      ({ Description, Status }) => Description.Hostname === host && Status.State === 'down',
+    ),
+  );
+}
+
 function alerted(kind: string, list: 'Begun' | 'Ended'): Promise<string[]> {
   return waitFor(`an alert about ${kind}`, 2 * deadlineMs, async () => {
     const alerts = linesOf(lab.logOf('receiver')).map((line): Alert => JSON.parse(line));
@@ -135,11 +143,7 @@ test("a switchover → clients follow, and a connection to the member's own name
 test('each daemon is killed until its node is down → no client notices', async () => {
   for (const host of [...managers, 'w1']) {
     await lab.lab('kill', host);
-    await waitFor(`${host} is down`, deadlineMs, async () =>
-      (await lab.nodes(host === 'm1' ? 'm2' : 'm1')).some(
-        ({ Description, Status }) => Description.Hostname === host && Status.State === 'down',
-      ),
-    );
+    await awaitDown(host);
     const ask = 'echo | busybox nc 127.0.0.1 7000';
     assert.match(await lab.mustExec('w1', 'sh', '-c', ask), /member 2/);
     await lab.lab('start', host);
@@ -154,6 +158,8 @@ for (const fault of ['power-off', 'partition']) {
     const slot = await slotOn(host);
     await promote(t, slot);
     await lab.lab(fault, host);
+    // Most elections end after the node is down, but some before.
+    if (fault === 'partition') await awaitDown(host);
     await promote(t, (slot % 3) + 1);
     const connections = balanced.map(reached);
     await lab.lab(...(fault === 'partition' ? ['heal'] : ['power-on', host]));
