@@ -1,6 +1,6 @@
 /** What the parts of a forecast know, and what they say. */
 import type { ReadTx } from '#manager/store/types';
-import type { LossEffect, Node } from '#proto/gen/swarm';
+import type { LossEffect, Node, Task } from '#proto/gen/swarm';
 
 export interface Loss {
   /** A committed state, in which the node is not down yet. */
@@ -11,6 +11,8 @@ export interface Loss {
   /** The ids of the services whose image only this node has. */
   readonly withoutImage?: ReadonlySet<string> | undefined;
   readonly nowMs: number;
+  /** Makes the task of `service run`, or throws why there is none. */
+  planRun(view: ReadTx, serviceId: string): Task;
 }
 
 export type Verdict = Pick<LossEffect, 'outcome' | 'detail'>;

@@ -93,6 +93,12 @@ export class Rehearsal {
     return this.#removeTasks(job);
   }
 
+  /** Whether a one-off task would get a node. */
+  places(run: Task): boolean {
+    const task = allocatedTask(run, this.#allocation) ?? run;
+    return isPending(task) && decide(this.#tx, this.#mirror, [task], 0)[0]?.kind === 'assign';
+  }
+
   #removeTasks({ id }: Service): readonly Task[] {
     const tasks = this.#tx.task.where('service', id);
     for (const task of tasks) {

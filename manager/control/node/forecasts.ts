@@ -1,13 +1,21 @@
 /** Answers `shoal status --without`, and remembers the result for the advice of `shoal status`. */
+
 import { within } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { nextTurn } from '#lib/slices';
 import { forecastOf } from '#manager/forecast/forecast';
+import type { Loss } from '#manager/forecast/loss';
 import { isAway } from '#manager/problems/nodes';
 import { findNode } from '#manager/volumes/nodes';
-import { type Forecast, LossEffectOutcome, type Node } from '#proto/gen/swarm';
+import {
+  CreateOneOffTaskRequest,
+  type Forecast,
+  LossEffectOutcome,
+  type Node,
+} from '#proto/gen/swarm';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
+import { planOneOffTask } from '../one-off.ts';
 import type { ControlDeps } from '../types.ts';
 
 /** Each forecast reads all nodes, services and tasks. This many take a few seconds. */
@@ -74,7 +82,10 @@ export class Forecasts {
   async #compute(nodes: readonly Node[], signal?: AbortSignal): Promise<Forecast[]> {
     const { store, clock, membership, servicesRelyingOn } = this.#deps;
     const voters = membership().members.filter(({ learner }) => learner !== true);
-    const facts = { view: store.view, voters, nowMs: clock.now() };
+    const nowMs = clock.now();
+    const planRun: Loss['planRun'] = (view, serviceId) =>
+      planOneOffTask(view, CreateOneOffTaskRequest.create({ serviceId }), 'run', nowMs);
+    const facts = { view: store.view, voters, nowMs, planRun };
     const forecasts: Forecast[] = [];
     for (const node of nodes) {
       await this.#turns.run(async () => {
