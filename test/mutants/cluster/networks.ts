@@ -124,7 +124,7 @@ const bugs: readonly Omit<Mutant, 'by'>[] = [
   },
   {
     name: 'primaries: an unknown result counts as a failure',
-    needs: ['primaries', 'crashes'],
+    needs: ['primaries', 'lost leader beside a primary'],
     path: 'manager/network-tables/primary/choose.ts',
     search: '?? task.id === primaryIdOf(service)',
     replace: '?? false',

@@ -113,7 +113,7 @@ class Judge {
   }
 
   /** Whether the stored primary runs, and has been the only claimant for a while. */
-  #isUndisputed({ id: serviceId, primary }: Service): boolean {
+  isUndisputed({ id: serviceId, primary }: Service): boolean {
     const { nowMs } = this.#cluster;
     const { answers, members, primary: elected = '' } = this.#database;
     const claims = tasksOf(this.#cluster, serviceId).filter(
@@ -127,14 +127,14 @@ class Judge {
   #judgeChange(before: Service, { primary }: Service): void {
     const isOther = primary?.taskId !== before.primary?.taskId;
     if (isOther) this.#cluster.count('changes of a primary');
-    if ((isOther || primary?.isVacant) && this.#isUndisputed(before))
+    if ((isOther || primary?.isVacant) && this.isUndisputed(before))
       this.#cluster.fail('an undisputed primary keeps the address', JSON.stringify(primary));
   }
 
   check(service: Service): void {
     const cluster = this.#cluster;
     const leader = cluster.leader ?? this.#leader;
-    if (this.#isUndisputed(service) && leader !== this.#leader)
+    if (this.isUndisputed(service) && leader !== this.#leader)
       cluster.count('changes of the leader beside a primary');
     this.#leader = leader;
     const guests = guestsOf(cluster);
@@ -198,6 +198,17 @@ async function tearDown(cluster: SimCluster): Promise<void> {
   await cluster.control(random, `remove network ${name}`, (it) => it.removeNetwork(request));
 }
 
+async function killLeader(cluster: SimCluster, judge: Judge): Promise<void> {
+  const { leader, nowMs } = cluster;
+  const service = findService(cluster, name);
+  if (leader?.daemon === undefined || !service || !judge.isUndisputed(service)) return;
+  if (cluster.faultsSince(nowMs - reportedMs).some(({ kind }) => kind === 'kill')) return;
+  const over = cluster.fault('kill', [leader], electionMs);
+  leader.kill();
+  await over;
+  leader.start();
+}
+
 function start(cluster: SimCluster): Behaviour {
   const database = new Database(cluster);
   const judge = new Judge(cluster, database);
@@ -217,6 +228,9 @@ function start(cluster: SimCluster): Behaviour {
       'update a primary': { everyMs: 30_000, run: (random) => deployDatabase(cluster, random) },
       'switch over': { everyMs: 20_000, isAlways: true, run: switchOver },
       'second claim': { everyMs: 30_000, run: claimTwice },
+    },
+    faults: {
+      'lost leader beside a primary': { everyMs: 2_000, run: () => killLeader(cluster, judge) },
     },
     check: () => {
       const service = findService(cluster, name);
@@ -239,7 +253,6 @@ function start(cluster: SimCluster): Behaviour {
 
 export const feature: Feature = {
   workloadWeight: 1,
-  drivenBy: ['crashes'],
   mustBeSeen: ['changes of a primary', 'changes of the leader beside a primary'],
   start,
 };
