@@ -47,8 +47,15 @@ function aboutManagers({ length }: readonly Voter[]): Problem[] {
 function aboutNeededNodes(view: ReadTx, nodeIds: readonly string[]): Problem[] {
   const names = nodeIds.flatMap((id) => view.node.get(id) ?? []).map(hostnameOf);
   if (names.length === 0) return [];
-  const cause = `depends on ${listed(names)}: something stops if ${names.length > 1 ? 'one of them' : 'it'} fails`;
-  return [advice('node-needed', theSwarm, cause, hint('See what', 'status', '--without', 'any'))];
+  const cause = `has a single point of failure in ${listed(names)}`;
+  return [
+    advice(
+      'node-needed',
+      theSwarm,
+      cause,
+      hint('See what would stop', 'status', '--without', 'any'),
+    ),
+  ];
 }
 
 function aboutNode(node: Node): Problem[] {

@@ -3,16 +3,18 @@
  * at which a machine fell silent, because that bounds the loss. The waiting time is only in memory,
  * so a new leader starts it again.
  */
+
 import { backoffMs } from '#lib/backoff';
 import { explain, isShoalError } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { withoutStorageDetail } from '#lib/restic/problems';
 import type { Repositories } from '#lib/restic/types';
 import { shortened } from '#lib/text/printable';
+import { serviceVolumes } from '#manager/scheduler/volumes/inventory';
 import type { Change } from '#manager/store/types';
 import { isReady } from '#manager/volumes/nodes';
 import { limitText } from '#manager/volumes/wording';
-import { type Node, NodeOutage } from '#proto/gen/swarm';
+import { type Node, NodeOutage, type Service } from '#proto/gen/swarm';
 import { accessOf } from '#proto/model/backups/targets';
 import { deepEqual } from '#proto/model/equal';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
@@ -100,13 +102,17 @@ export class Recoverer extends ReconcileLoop {
       if (node !== undefined && !isReady(node)) continue;
       await store.update((tx) => nodeOutages.put(tx, nodeId, undefined));
     }
-    const isWanted = view.service.all().some(({ spec }) => recoveryPolicyOf(spec) !== undefined);
+    const down = view.node.all().filter(isDown);
+    if (down.length === 0) return never;
+    const asks = ({ spec }: Service): boolean => recoveryPolicyOf(spec) !== undefined;
+    const volumes = view.service.all().some(asks)
+      ? serviceVolumes(view).filter(({ service }) => asks(service))
+      : [];
     // A machine that has been watched stays so, because its stored time must remain true.
-    const watched = view.node
-      .all()
-      .filter((node) => isDown(node) && (isWanted || nodeOutages.get(view, node.id)));
-    for (const node of watched) if (!signal.aborted) await this.#attend(node, signal);
-    return watched.length === 0 ? never : clock.now() + lookMs;
+    const ids = new Set([...volumes, ...nodeOutages.all(view)].map(({ nodeId }) => nodeId));
+    for (const node of down)
+      if (ids.has(node.id) && !signal.aborted) await this.#attend(node, signal);
+    return ids.size === 0 ? never : clock.now() + lookMs;
   }
 
   async #answersLeader({ status }: Node): Promise<boolean> {

@@ -166,8 +166,8 @@ test('advice: a needed node → named after ten minutes, or after --without any'
   await run(fixture, 'db', 'n2', { isPinned: true });
   assert.equal(await advice(), undefined);
   clock.advance(10 * 60_000);
-  assert.equal(await advice(), 'depends on n2: something stops if it fails');
+  assert.equal(await advice(), 'has a single point of failure in n2');
   await run(fixture, 'files', 'n3', { isPinned: true });
   await control.getForecast({ node: '' }, context);
-  assert.match(`${await advice()}`, /depends on n2, n3:/);
+  assert.match(`${await advice()}`, / in n2, n3$/);
 });
