@@ -10,6 +10,7 @@ import { versionNumber } from '#proto/model/revision/data-version';
 import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 import type { DataJson, ServiceJson } from '#services/api-types/cluster';
+import type { StatusJson } from '#services/api-types/status';
 import { hasStatus, path } from '#services/client/api';
 import type { Client } from '#services/client/client';
 import { awaitProtections } from '#services/deploy/routes/protections';
@@ -83,6 +84,15 @@ function runsOnUpdate(service: ServiceJson): boolean {
   return isJob(service) && service.Spec.Labels?.[settings.schedule.name] === undefined;
 }
 
+/** The job that moves the floating address is not among them: its next run needs the new token. */
+async function jobsToSkip(client: Client, users: readonly ServiceJson[]): Promise<ServiceJson[]> {
+  const jobs = users.filter(runsOnUpdate);
+  if (jobs.length === 0) return [];
+  // Leaders before version 0.4.0 have no status.
+  const status = await client.get<StatusJson>('/shoal/v1/status').catch(() => undefined);
+  return jobs.filter(({ Spec }) => Spec.Name !== status?.EdgeAddress?.Job);
+}
+
 /** Warns if a release holds whose stable tasks have other data under this name. */
 function warnOfStable(
   context: Context,
@@ -137,10 +147,11 @@ export async function update(
     await awaitProtections(context, idsGuardedBy(all, spec.Name), flags);
   }
   const users = all.filter(({ Spec }) => dataReferences(Spec).some(follows));
-  for (const job of users.filter(runsOnUpdate)) {
+  const skipped = await jobsToSkip(client, users);
+  for (const job of skipped) {
     context.note(`${job.Spec.Name}: keeps the old version, because an update runs the job again\n`);
   }
-  const services = users.filter((service) => !runsOnUpdate(service));
+  const services = users.filter((service) => !skipped.includes(service));
   // An earlier attempt may have given services the new data, and broken them.
   const earlier = all
     .filter((service) => !isJob(service) && !users.includes(service))
