@@ -10,6 +10,7 @@ import {
   floatingOf,
   floatingReportOf,
 } from '#proto/model/edge/floating';
+import { heartbeatSettingMs } from '#proto/model/heartbeat';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
 import {
   ids,
@@ -27,8 +28,8 @@ const { WARNING, CRITICAL } = ProblemSeverity;
 const holderId = 'address/holder';
 const jobId = 'address/job';
 const reasonsMax = 3;
-/** A lost holder's last report counts until its node is down. */
-const splitMs = 45_000;
+/** A lost holder's last report counts until its node is down, which an election may delay. */
+const split = { heartbeats: 4, moreMs: 30_000 };
 
 function nameOf({ addresses }: Floating): string {
   return addresses.join(', ') || 'the address in DNS';
@@ -108,7 +109,7 @@ function unheldVerdict(floating: Floating): Verdict {
   return { ...common, cause: `${cause}: job ${job} has not moved it yet`, patienceMs: outageMs };
 }
 
-function holderVerdict(floating: Floating): Verdict | undefined {
+function holderVerdict(view: ReadTx, floating: Floating): Verdict | undefined {
   const { holders, job } = floating;
   if (holders.length === 0 || (job !== '' && holders.some(isDown))) return unheldVerdict(floating);
   if (holders.length === 1) return undefined;
@@ -118,14 +119,14 @@ function holderVerdict(floating: Floating): Verdict | undefined {
     severity: CRITICAL,
     cause: `${names} each hold ${nameOf(floating)}: VRRP (IP protocol 112) does not pass between them`,
     hints: [hint('Allow that protocol in all firewalls. On these nodes, run', 'doctor')],
-    patienceMs: splitMs,
+    patienceMs: split.heartbeats * heartbeatSettingMs(view.cluster.all()[0]?.spec) + split.moreMs,
   };
 }
 
 export function judgeFloating(view: ReadTx): Symptom[] {
   const floating = floatingOf(view);
   if (floating === undefined) return [];
-  const [ofHolder, ofJob] = [holderVerdict(floating), jobVerdict(view, floating)];
+  const [ofHolder, ofJob] = [holderVerdict(view, floating), jobVerdict(view, floating)];
   return [
     ...(ofHolder === undefined ? [] : [symptom(holderId, theSwarm, ofHolder)]),
     ...(ofJob === undefined ? [] : [symptom(jobId, theSwarm, ofJob)]),

@@ -47,7 +47,7 @@ export class FloatingLab extends EdgeLab {
     for (const host of this.hosts) {
       await waitFor(`${host} is fit`, deadlineMs, async () => {
         const log = await this.inFolder(host, 'grep VRRP_Script keepalived.log');
-        return log.trim().endsWith('succeeded');
+        return / (succeeded|successful on reload)$/.test(log.trim());
       });
     }
   }
