@@ -2,17 +2,16 @@
 import type { Mutant } from '../mutant.ts';
 
 const by = 'losses';
-const tests = 'test/sim/losses';
 
 export const mutants: readonly Mutant[] = [
   {
-    ...{ by, tests, path: 'manager/backups/recovery/recoverer.ts' },
+    ...{ by, path: 'manager/backups/recovery/recoverer.ts' },
     name: 'a volume is recovered although other nodes reach its machine',
     search: 'witnessOfLife(store.view, node)',
     replace: 'undefined',
   },
   {
-    ...{ by, tests, path: 'manager/forecast/forecast.ts' },
+    ...{ by, path: 'manager/forecast/forecast.ts' },
     name: 'a forecast replaces tasks without a quorum',
     search: 'if (keepsQuorum(loss)) rehearsal',
     replace: 'rehearsal',

@@ -129,7 +129,9 @@ async function populate(cluster: SimCluster, random: Random): Promise<string[]> 
   for (const { disk } of cluster.hosts) disk.memory.place('/srv/data/file', '');
   await formSwarm(cluster, pick(random, [1, 3, 3]));
   await createTarget(cluster);
-  const chosen = Object.entries(kinds).filter(() => random.integer(2) === 0);
+  const chosen = Object.entries(kinds).filter(
+    ([name]) => name === 'recovered' || random.integer(2) === 0,
+  );
   for (const [name, options] of chosen) {
     const task = { ...options.task, placement: randomPlacement(cluster, random, name) };
     await createService(cluster, name, {
@@ -180,7 +182,7 @@ function judge(
 export async function tellForecast(cluster: SimCluster): Promise<void> {
   const random = cluster.world.fork();
   const names = await populate(cluster, random);
-  const victim = pick(random, cluster.hosts);
+  const victim = (random.integer(2) === 0 && cluster.leader) || pick(random, cluster.hosts);
   const { forecasts } = await ask(cluster, 'status --without any', (it) =>
     it.getForecast({ node: '' }),
   );
