@@ -57,8 +57,13 @@ export class EdgeLab extends Lab {
     const targets = this.hosts.flatMap((host) =>
       [80, 443, publishedPort, peerPort].map((port) => `${this.address(host)}:${port}`),
     );
+    await this.openGates('gate', targets);
+  }
+
+  /** Makes a unix socket for each ADDRESS:PORT. `name` is that of the process. */
+  async openGates(name: string, targets: readonly string[]): Promise<void> {
     const gate = [process.execPath, join(testdata, 'gate.mjs'), this.directory, ...targets];
-    await this.spawn('switch', 'gate', ...gate);
+    await this.spawn('switch', name, ...gate);
     await waitFor('the gate', deadlineMs, async () =>
       targets.every((target) => existsSync(join(this.directory, target))),
     );

@@ -1,0 +1,74 @@
+/** Customers of the shop. They arrive at a fixed rate, each on a new connection, and repeat nothing. */
+import { type Ask, ask } from '../../edge/client.ts';
+import { waitFor } from '../../support/wait.ts';
+import { deadlineMs } from '../lab.ts';
+
+const periodMs = 330;
+
+export interface Visit {
+  /** Absent for a page that needs no database. */
+  readonly order?: string;
+  readonly beganMs: number;
+  readonly endedMs: number;
+  /** Empty after a success. */
+  readonly failure: string;
+}
+
+export class Customers {
+  /** Both are in the order of their ends. */
+  readonly pages: Visit[] = [];
+  readonly orders: Visit[] = [];
+  #timer: NodeJS.Timeout | undefined;
+
+  start(site: Ask): Promise<void> {
+    this.#timer = setInterval(() => {
+      const order = `order-${process.hrtime.bigint()}`;
+      void visit(site).then((page) => this.pages.push(page));
+      void visit({ ...site, path: '/orders', body: order }).then((one) =>
+        this.orders.push({ ...one, order }),
+      );
+    }, periodMs);
+    return this.awaitService();
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+  }
+
+  acknowledged(): string[] {
+    return this.orders.flatMap(({ order, failure }) => (failure === '' && order) || []);
+  }
+
+  /** Waits until ten new orders in a row have succeeded, and as many pages. */
+  async awaitService(): Promise<void> {
+    const fromMs = Date.now();
+    await waitFor('the shop serves', 2 * deadlineMs, async () =>
+      [this.pages, this.orders].every((visits) => {
+        const last = visits.filter(({ beganMs }) => beganMs > fromMs).slice(-10);
+        for (const { failure } of last) if (failure !== '') throw new Error(failure);
+        return last.length === 10;
+      }),
+    );
+  }
+}
+
+async function visit(what: Ask): Promise<Visit> {
+  const beganMs = Date.now();
+  const failure = await ask(what).then(
+    ({ status }) => (status < 300 ? '' : `status ${status}`),
+    String,
+  );
+  return { beganMs, endedMs: Date.now(), failure };
+}
+
+/** The longest time without a success since `fromMs`, and when it ended. */
+export function longestGap(
+  visits: readonly Visit[],
+  fromMs: number,
+): { ms: number; endMs: number } {
+  const ends = visits
+    .filter((one) => one.failure === '' && one.endedMs > fromMs)
+    .map((one) => one.endedMs);
+  const gaps = ends.map((endMs, at) => ({ ms: endMs - (ends[at - 1] ?? fromMs), endMs }));
+  return gaps.reduce((longest, gap) => (gap.ms > longest.ms ? gap : longest));
+}
