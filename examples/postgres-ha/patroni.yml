@@ -40,3 +40,5 @@ postgresql:
     # Commits wait this long for a lost replica, and then the other one takes its place.
     wal_sender_timeout: 5s
     wal_receiver_timeout: 5s
+    # A new primary takes writes only once a replica follows it.
+    wal_retrieve_retry_interval: 500ms

@@ -1,6 +1,7 @@
 /** Planned work on the example `postgres-ha`, and the procedures of its page. */
 import assert from 'node:assert/strict';
-import { rmSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { mustType } from '../../support/manual.ts';
 import { waitFor } from '../../support/wait.ts';
@@ -31,7 +32,8 @@ async function replaceMachine(): Promise<void> {
     /shop_etcd-\d/.test((await lab.shoal('m1', 'status')).stdout),
   );
   await mustType(lab, 'm1', steps);
-  rmSync(lab.path('m3', 'data'), { recursive: true });
+  const disk = lab.path('m3', 'data');
+  for (const name of readdirSync(disk)) rmSync(join(disk, name), { recursive: true });
   await lab.lab('power-on', 'm3');
   const token = (await lab.cli('swarm join-token --quiet manager')).trim();
   await lab.mustShoal('m3', `swarm join --token ${token} ${lab.address('m1')}`);
