@@ -53,10 +53,10 @@ async function lose(t: TestContext, host: string, fault: 'power-off' | 'partitio
       await lab.lab(...(fault === 'partition' ? ['heal'] : ['power-on', host]));
     }
   });
-  const alerts = await waitFor('the end of each problem', 2 * deadlineMs, async () => {
+  await waitFor('no problem', 2 * deadlineMs, () => lab.cli('status'));
+  const alerts = await waitFor('the end of the alert', deadlineMs, async () => {
     const sent = receiver.alerts().slice(from);
-    const ended = sent.flatMap(({ Ended }) => Ended.map(({ ID }) => ID));
-    return sent.every(({ Begun }) => Begun.every(({ ID }) => ended.includes(ID))) && sent;
+    return sent.some(({ Ended }) => Ended.some(({ Kind }) => Kind === 'node-down')) && sent;
   });
   assert.equal(alerts.length, 2, alerts.map(({ Text }) => Text).join('\n\n'));
   assert.ok(alerts[0]?.Begun.some((one) => one.Kind === 'node-down' && one.Object.Name === host));
