@@ -2,7 +2,9 @@
 scope: shop
 restapi:
   listen: 0.0.0.0:8008
-etcd3:
+# Do not use `etcd3` with Patroni 3.0.2: there, a primary that was cut off overwrites the lock of
+# its successor when it returns, and the successor's writes are lost.
+etcd:
   hosts: [etcd-1:2379, etcd-2:2379, etcd-3:2379]
 
 # This part applies to a new database. Change `dcs` later with `patronictl edit-config`.
