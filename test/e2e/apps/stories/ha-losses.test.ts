@@ -64,13 +64,9 @@ async function lose(t: TestContext, host: string, fault: 'power-off' | 'partitio
 }
 
 describe('the shop on three machines', () => {
-  /** The holder of the address comes first. */
-  let hosts: string[] = [];
-  const hostAt = (at: number): string => hosts[at] ?? assert.fail();
   before(async () => {
     await lab.startShop();
     await receiver.start();
-    hosts = [...new Set([...(await lab.holders()), ...lab.hosts])];
   });
   after(() => lab.down());
 
@@ -78,15 +74,17 @@ describe('the shop on three machines', () => {
     t.diagnostic(await lab.cli('status --without any'));
   });
 
-  test('the first machine gets the address, the primary and the lead', async () => {
-    await gatherRoles(hostAt(0));
-    assert.deepEqual(await rolesOf(hostAt(0)), ['address', 'primary', 'lead']);
-  });
-
-  for (const fault of ['power-off', 'partition'] as const) {
-    for (const at of lab.hosts.keys()) {
-      test(`${fault} of machine ${at + 1} → the shop goes on with all orders; one alert, and its end`, (t) =>
-        lose(t, hostAt(at), fault));
+  for (const fault of ['partition', 'power-off'] as const) {
+    const turns = new Set<string>();
+    test('one machine gets the address, the primary and the lead', async () => {
+      const [holder = ''] = await lab.holders();
+      for (const host of [holder, ...lab.hosts]) turns.add(host);
+      await gatherRoles(holder);
+      assert.deepEqual(await rolesOf(holder), ['address', 'primary', 'lead']);
+    });
+    for (const [at, which] of ['that machine', 'the second', 'the third'].entries()) {
+      test(`${fault} of ${which} → the shop goes on with all orders; one alert, and its end`, (t) =>
+        lose(t, [...turns][at] ?? assert.fail(), fault));
     }
   }
 

@@ -1,6 +1,6 @@
 /** Planned work on the example `postgres-ha`, and the procedures of its page. */
 import assert from 'node:assert/strict';
-import { readdirSync, rmSync } from 'node:fs';
+import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { mustType } from '../../support/manual.ts';
@@ -33,7 +33,7 @@ async function replaceMachine(): Promise<void> {
   );
   await mustType(lab, 'm1', steps);
   const disk = lab.path('m3', 'data');
-  for (const name of readdirSync(disk)) rmSync(join(disk, name), { recursive: true });
+  for (const name of await readdir(disk)) await rm(join(disk, name), { recursive: true });
   await lab.lab('power-on', 'm3');
   const token = (await lab.cli('swarm join-token --quiet manager')).trim();
   await lab.mustShoal('m3', `swarm join --token ${token} ${lab.address('m1')}`);
@@ -63,7 +63,9 @@ describe('the upkeep of the shop on three machines', () => {
   });
 
   test('node reboot → no order is lost, and nothing of this has sent an alert', async (t) => {
-    t.diagnostic(`changes of the primary: ${await lab.withCustomers(t, () => mustDo('reboot'))}`);
+    t.diagnostic(
+      `changes of the primary: ${await lab.withCustomers(t, () => mustDo('reboot --yes'))}`,
+    );
     assert.deepEqual(receiver.alerts(), []);
   });
 
