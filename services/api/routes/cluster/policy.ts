@@ -1,6 +1,7 @@
 /** Keeps newer settings from an older leader, which would store them without effect. */
 import { ShoalError } from '#lib/errors';
-import { type Node, NodeRole, type ServiceSpec } from '#proto/gen/swarm';
+import { type ClusterSpec, type Node, NodeRole, type ServiceSpec } from '#proto/gen/swarm';
+import { floatingPolicyOf } from '#proto/model/edge/floating';
 import { needsHostAccess } from '#proto/model/host-access/policy';
 import { addedNeeds, lacks } from '#proto/model/manager-abilities';
 import type { ApiRequest } from '../../http/request.ts';
@@ -23,10 +24,27 @@ export async function refuseIgnoredFeatures(
   const leader = needs.length === 0 ? undefined : await findLeader(control, request);
   const need = leader && needs.find(({ ability }) => lacks(leader, ability));
   if (need === undefined) return;
+  const name = spec.annotations?.name;
   throw new ShoalError(
     'unimplemented',
-    `service ${spec.annotations?.name} cannot have ${need.feature}, because the leader ` +
+    `${name ? `service ${name}` : 'the service'} cannot have ${need.feature}, because the leader ` +
       `${leader?.description?.hostname} runs ${need.olderVersion}: upgrade all managers`,
+  );
+}
+
+/** An older leader would only say that the label is unknown. */
+export async function refuseUnknownAddress(
+  control: Control,
+  request: ApiRequest,
+  spec: ClusterSpec,
+): Promise<void> {
+  if (floatingPolicyOf({ id: '', spec }) === undefined) return;
+  const leader = await findLeader(control, request);
+  if (leader === undefined || !lacks(leader, 'knowsGatewayRange')) return;
+  throw new ShoalError(
+    'unimplemented',
+    `the swarm cannot have a floating address, because the leader ${leader.description?.hostname} ` +
+      'runs a version before 0.5.0: upgrade all managers',
   );
 }
 

@@ -2,6 +2,7 @@
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { type Cluster, ClusterSpec, KeyRotation, Version } from '#proto/gen/swarm';
+import { floatingPolicyOf } from '#proto/model/edge/floating';
 import { allowedBy } from '#proto/model/host-access/policy';
 import { parseUnlockKey, renderUnlockKey } from '#proto/model/unlock-key';
 import { mergeClusterSpec, swarmJson } from '../../convert/cluster.ts';
@@ -12,7 +13,7 @@ import { type ApiRequest, versionParam } from '../../http/request.ts';
 import { readBody, requiredJson } from '../body.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { type Control, callOptions } from './control.ts';
-import { refuseOlderLeader } from './policy.ts';
+import { refuseOlderLeader, refuseUnknownAddress } from './policy.ts';
 
 function availabilityOf(body: Reader): string {
   const value = body.text('Availability').toLowerCase();
@@ -102,6 +103,8 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
       managerUnlockKey: request.flag('rotateManagerUnlockKey'),
     }),
   };
+  if (floatingPolicyOf(cluster) === undefined)
+    await refuseUnknownAddress(control, request, query.spec);
   await control.updateCluster(query, callOptions(request));
   return empty();
 }
