@@ -30,7 +30,9 @@ function drain(
     'GET /shoal/v1/volume-operations': lists.map((body) => ({ body })),
     'GET /shoal/v1/volume-operations/op1/replicas': [replica('preparing'), replica('running')],
     'GET /tasks': tasks.map((body) => ({ body })),
-    'GET /nodes/id-w1': { body: { Version: { Index: 1 }, Spec: { Availability: 'drain' } } },
+    'GET /nodes/id-w1': {
+      body: { ID: 'id-w1', Version: { Index: 1 }, Spec: { Availability: 'drain' } },
+    },
     'POST /nodes/id-w1/update': {},
     'GET /services': { body: [{ ID: 's1', Spec: { Name: 'web' } }] },
     'POST /shoal/v1/volumes/db/move': { body: operation() },

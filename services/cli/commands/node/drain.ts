@@ -20,6 +20,7 @@ import {
 } from '../await-operations.ts';
 import { beginMove } from '../volume/move.ts';
 import { LeavingTasks } from './leaving-tasks.ts';
+import { saveSpec } from './save-spec.ts';
 
 /** Longer than usual grace periods, and the two minutes that a failing replacement gets. */
 const stopWaitMsMax = 15 * 60_000;
@@ -170,10 +171,9 @@ function drainedText({ Hostname, NodeState, TasksKept = 0 }: DrainJson): string 
 
 /** Goes on as a plain drain, which stops tasks without a replacement, and waits for that. */
 async function stopRest(context: Context, follower: Follower, nodeId: string): Promise<DrainJson> {
-  const { Version, Spec } = await follower.read<NodeJson>(path`/nodes/${nodeId}`);
-  const body = { ...Spec, Labels: { ...Spec.Labels, [settings.volumesDrain.name]: 'wait' } };
-  const query = { version: String(Version.Index) };
-  await context.client().post(path`/nodes/${nodeId}/update`, { query, body });
+  const node = await follower.read<NodeJson>(path`/nodes/${nodeId}`);
+  const Labels = { ...node.Spec.Labels, [settings.volumesDrain.name]: 'wait' };
+  await saveSpec(context.client(), node, { ...node.Spec, Labels });
   const endMs = context.nowMs() + stopWaitMsMax;
   for (;;) {
     const drain = await follower.read<DrainJson>(routeOf(nodeId));

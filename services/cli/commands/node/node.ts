@@ -20,6 +20,7 @@ import { addCommand } from './add.ts';
 import { addDrain } from './drain.ts';
 import { warnOfWaits } from './plain-drain.ts';
 import { announceRole } from './role-change.ts';
+import { saveSpec } from './save-spec.ts';
 import { addUpkeep } from './upkeep/commands.ts';
 import { healthLabelWarning } from './upkeep/plan.ts';
 
@@ -103,8 +104,7 @@ async function findNode(context: Context, name: string): Promise<NodeJson> {
 
 async function send(context: Context, node: NodeJson, spec: NodeJson['Spec']): Promise<void> {
   await announceRole(context, node, spec.Role);
-  const query = { version: String(node.Version.Index) };
-  await context.client().post(path`/nodes/${node.ID}/update`, { query, body: spec });
+  await saveSpec(context.client(), node, spec);
 }
 
 async function update(context: Context, name: string, flags: UpdateFlags): Promise<void> {
