@@ -24,6 +24,8 @@ const longest = [
   'cluster/suite',
   'takeover/suite',
   'volumes/suite',
+  'volumes/recovery',
+  'cluster/primary',
   'cluster/failures',
   'network/overlay',
   'membership/suite',
