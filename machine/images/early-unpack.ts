@@ -62,7 +62,7 @@ export async function unpackEarly<T>(
   const early = ignoreRejection(withEither([signal, giveUp.signal], attempt));
   try {
     await stored;
-    // The blob existed, and an earlier pull has left this file. Nobody will finish it.
+    // If the blob already existed, this file is from an earlier pull and will never be complete.
     if ((await deps.content.files.transferPath(ref)) !== undefined) giveUp.abort();
     const result = await early.catch((error: unknown) => {
       signal.throwIfAborted();

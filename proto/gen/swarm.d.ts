@@ -1700,7 +1700,7 @@ export interface FloatingReport {
   readonly isUnfit: boolean;
   /** Why it cannot hold all addresses. */
   readonly problem: string;
-  /** That is no fault, as for a node on another LAN. */
+  /** The node is not expected to take part, for example because it is on another LAN. */
   readonly isOutside: boolean;
 }
 export declare const FloatingReport: MessageType<FloatingReport>;

@@ -41,7 +41,7 @@ export function choosePrimary(
   const present = members.find(
     (task) => task.id === before?.taskId && (passes(task) ?? task.id === primaryIdOf(service)),
   );
-  // A claim that the present primary has outlasted is no sign that it has stepped down.
+  // Only a new claim suggests that the primary has stepped down. That of a known rival does not.
   const succeeds = (task: Task): boolean =>
     present === undefined || !isUp(present) || (!passes(present) && !wasRival(task));
   const chosen = members.find((task) => passes(task) && succeeds(task)) ?? present;

@@ -107,7 +107,7 @@ export function floatingOf(view: FloatingView): Floating | undefined {
   return { ...common, holders: claims.sort((a, b) => versionOf(b) - versionOf(a)).slice(0, 1) };
 }
 
-/** Why a node is no candidate. */
+/** Why the node cannot hold the addresses. */
 export function exclusionOf(node: Node, policy: FloatingPolicy): string {
   if (!isReady(node)) return 'it is not ready';
   if (!node.description?.knowsGatewayRange) return 'it runs a version before 0.5.0';
