@@ -1,9 +1,8 @@
 /** PostgreSQL with a volume on the worker, and its backups, which the manager stores through sftp. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { mustRun } from '../e2e/support/command.ts';
 import { onWorker } from './containers.ts';
-import { addresses, buildMs, eventually, root, type VmLab } from './lab.ts';
+import { addresses, eventually, type VmLab } from './lab.ts';
 
 /** Uses TCP, on which the server does not listen while the image sets up its data. */
 export async function query(lab: VmLab, sql: string): Promise<string> {
@@ -25,9 +24,7 @@ export async function databaseStarts(lab: VmLab): Promise<string[]> {
 }
 
 export async function createDatabase(lab: VmLab): Promise<void> {
-  const build = join(root, 'test', 'e2e', 'apps', 'images', 'build.sh');
-  const archive = (await mustRun(build, ['postgres'], { timeoutMs: buildMs })).trim();
-  await lab.mustDocker('w1', 'load', '--quiet', '--input', archive);
+  await lab.loadApp('w1', 'postgres');
   // A slow guest cannot copy the last changes within the 10 s of a freeze.
   const mount = 'src=db,dst=/var/lib/postgresql/data,volume-label=shoal.backup.quiesce=none';
   // The log lies in the volume, so it has the starts of all containers.

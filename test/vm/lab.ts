@@ -8,6 +8,8 @@ import { waitFor } from '../e2e/support/wait.ts';
 
 export const root = join(import.meta.dirname, '..', '..');
 export const hosts = ['m1', 'w1'] as const;
+/** The guests of the suite `availability`. */
+export const managers = ['m1', 'm2', 'm3'] as const;
 export type Host = (typeof hosts)[number];
 export const addresses: Readonly<Record<Host, string>> = { m1: '10.77.0.11', w1: '10.77.0.21' };
 
@@ -16,7 +18,7 @@ const script = join(root, 'infra', 'lab', 'vm');
 const stepMs = 10 * 60_000;
 /** The first `up` also builds the image. */
 export const buildMs = 30 * 60_000;
-/** One command reboots both guests. */
+/** One command reboots all guests. */
 const commandMs = 60 * 60_000;
 /** Each probe takes processor time from what it waits for. */
 const pollMs = 2_000;
@@ -58,6 +60,27 @@ export class VmLab extends Lab {
       `shoal ${line}`,
       await run(script, ['exec', 'switch', '--', ...words], options),
     );
+  }
+
+  /** Runs `shoal node …` with the lab's key, and with time for emulated guests. */
+  maintain(line: string): Promise<string> {
+    const options = [
+      ...[
+        `IdentityFile=${this.sshKey}`,
+        'StrictHostKeyChecking=no',
+        'UserKnownHostsFile=/dev/null',
+      ],
+      ...['LogLevel=ERROR', 'ConnectTimeout=60', 'ServerAliveCountMax=18'],
+    ];
+    const flags = options.flatMap((option) => ['--ssh-option', option]);
+    return this.cli(`node ${line} --yes --wait-timeout 20m`, ...flags);
+  }
+
+  /** Loads the image of an application on a host. */
+  async loadApp(host: string, name: string): Promise<void> {
+    const build = join(root, 'test', 'e2e', 'apps', 'images', 'build.sh');
+    const archive = (await mustRun(build, [name], { timeoutMs: buildMs })).trim();
+    await this.mustDocker(host, 'load', '--quiet', '--input', archive);
   }
 
   /** Creates a service whose image the nodes have, without waiting for its tasks. */
@@ -105,7 +128,7 @@ export class VmLab extends Lab {
 
   /** Saves the journals where `Lab` expects the logs of daemons. */
   override async down(): Promise<void> {
-    for (const host of hosts.filter((each) => existsSync(this.path(each)))) {
+    for (const host of [...managers, 'w1'].filter((each) => existsSync(this.path(each)))) {
       const { stdout, stderr } = await this.exec(host, 'journalctl', '--output=short-precise');
       writeFileSync(this.path(host, 'shoald.log'), stdout + stderr);
     }

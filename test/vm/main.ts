@@ -1,18 +1,19 @@
 /**
- * `npm run e2e:vm [-- fresh|cloud-init|upgrade|takeover]`: tests on two virtual machines what
- * namespaces cannot show. Each suite boots its own guests, and its tests build on one another. Needs
- * root.
+ * `npm run e2e:vm [-- fresh|cloud-init|upgrade|takeover|availability]`: tests on virtual machines
+ * what namespaces cannot show. Each suite boots its own guests, and its tests build on one another.
+ * Needs root.
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import { after, before, describe } from 'node:test';
 import { removeLeftovers } from '../e2e/runner/leftovers.ts';
 import { environmentOf, logFolder } from '../e2e/support/daemon-logs.ts';
+import { availability } from './availability.ts';
 import { cloudInit } from './cloud-init.ts';
 import { containers } from './containers.ts';
 import { install } from './install.ts';
 import { VmLab } from './lab.ts';
 import { network } from './network.ts';
-import { releasedPackage } from './packages.ts';
+import { currentPackage, releasedPackage } from './packages.ts';
 import { restarts } from './restarts.ts';
 import { takeover } from './takeover.ts';
 import { upgrade } from './upgrade.ts';
@@ -39,6 +40,13 @@ const suites: Readonly<Record<string, (lab: VmLab) => void>> = {
   takeover(lab: VmLab): void {
     before(() => lab.up('--package', 'none'));
     takeover(lab);
+  },
+  availability(lab: VmLab): void {
+    before(async () => {
+      await lab.buildCheckout();
+      await lab.up('--managers', '3', '--workers', '0', '--package', await currentPackage());
+    });
+    availability(lab);
   },
 };
 

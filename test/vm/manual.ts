@@ -23,11 +23,15 @@ function installGuide(): string {
   return readFileSync(join(root, 'docs', 'guides', 'install.md'), 'utf8');
 }
 
+/** The commands for ufw in a page's table of firewalls. */
+export function ufwRules(page: string): string {
+  const rules = /^\| ufw \| `(.+)` \|$/m.exec(readFileSync(join(root, 'docs', page), 'utf8'));
+  return rules?.[1] ?? assert.fail(`${page} has no rules for ufw`);
+}
+
 /** A script that turns ufw on with the rules of the install guide, and one for the lab's ssh. */
 export function enableUfw(): string {
-  const rules = /^\| ufw \| `(.+)` \|$/m.exec(installGuide())?.[1];
-  assert.ok(rules !== undefined, 'the install guide has rules for ufw');
-  return `ufw allow 22/tcp; ${rules}; ufw --force enable`;
+  return `ufw allow 22/tcp; ${ufwRules('guides/install.md')}; ufw --force enable`;
 }
 
 /** The install guide's file for cloud-init, with the lab's values in its variables. */

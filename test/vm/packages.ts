@@ -41,3 +41,13 @@ export async function releasedPackage(): Promise<string> {
   if (name === undefined) throw new Error(`${folder} has no package: remove that directory`);
   return join(folder, name);
 }
+
+/** The package of this checkout under a higher version. */
+export async function nextPackage(directory: string): Promise<string> {
+  const script = `dpkg-deb --raw-extract "$1" "$0"
+    sed -i '/^Version:/s/$/+next/' "$0/DEBIAN/control"
+    dpkg-deb -Zzstd -z1 --build "$0"`;
+  const folder = join(directory, 'next');
+  await mustRun('sh', ['-ec', script, folder, await currentPackage()], { timeoutMs: buildMs });
+  return `${folder}.deb`;
+}

@@ -43,16 +43,6 @@ async function awaitVersions(lab: VmLab, ...expected: readonly string[]): Promis
   });
 }
 
-/** Runs `shoal node …` with the lab's key, and with time for emulated guests. */
-function maintain(lab: VmLab, line: string): Promise<string> {
-  const options = [
-    ...[`IdentityFile=${lab.sshKey}`, 'StrictHostKeyChecking=no', 'UserKnownHostsFile=/dev/null'],
-    ...['LogLevel=ERROR', 'ConnectTimeout=60', 'ServerAliveCountMax=18'],
-  ];
-  const flags = options.flatMap((option) => ['--ssh-option', option]);
-  return lab.cli(`node ${line} --yes --wait-timeout 20m`, ...flags);
-}
-
 async function deploy(story: Story): Promise<void> {
   const { lab } = story;
   await awaitVersions(lab, release.version, release.version);
@@ -92,7 +82,7 @@ async function upgradeNodes(story: Story, which: string, ...versions: string[]):
     Promise.all(hosts.map((each) => lab.processes(each)));
   const before = await processes();
   const failures = await failuresIn(lab, async () => {
-    assert.equal((await maintain(lab, `upgrade ${which}`)).match(/^Node \w+ runs /gm)?.length, 1);
+    assert.equal((await lab.maintain(`upgrade ${which}`)).match(/^Node \w+ runs /gm)?.length, 1);
   });
   assert.deepEqual(failures, []);
   await awaitVersions(lab, ...versions);
@@ -123,7 +113,7 @@ async function reboot(story: Story): Promise<void> {
   const bootIds = (): Promise<string[]> =>
     Promise.all(hosts.map((host) => lab.sh(host, 'cat /proc/sys/kernel/random/boot_id')));
   const before = await bootIds();
-  await maintain(lab, 'reboot --all --balancer-delay 1s');
+  await lab.maintain('reboot --all --balancer-delay 1s');
   assert.equal(new Set([...before, ...(await bootIds())]).size, 2 * hosts.length);
   assert.equal(await lab.cli('node ls --format {{.Availability}}'), 'Active\nActive');
   await assertServed(story, 2);

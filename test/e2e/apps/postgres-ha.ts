@@ -5,7 +5,7 @@ import type { TestContext } from 'node:test';
 import type { ServiceJson } from '#services/api-types/cluster';
 import { mustType, scriptsOf } from '../support/manual.ts';
 import { waitFor } from '../support/wait.ts';
-import { Customers, longestGap, type Visit } from './clients/customers.ts';
+import { Customers, longestGap, seconds } from './clients/customers.ts';
 import { assertEachOnce } from './clients/writers.ts';
 import { AppsLab, deadlineMs, exampleFile } from './lab.ts';
 
@@ -15,8 +15,6 @@ export const address = '10.77.0.100';
 export function stepsOf(heading: string): string[] {
   return scriptsOf('../../examples/postgres-ha/README.md', heading);
 }
-
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
 export class HaLab extends AppsLab {
   readonly customers = new Customers();
@@ -96,24 +94,17 @@ export class HaLab extends AppsLab {
     await work();
     await this.awaitMembers();
     await this.customers.awaitService();
-    const { pages, orders } = this.customers;
-    t.diagnostic(`pages: ${summaryOf(pages, fromMs)}; orders: ${summaryOf(orders, fromMs)}`);
+    t.diagnostic(this.customers.summary(fromMs));
     const changes = (await timeline()) - before;
     if (changes > 0) {
       // A promotion writes this file. Its time is rounded down to a second.
       const sql = `select extract(epoch from max(modification)) from pg_ls_waldir() where name ~ 'history'`;
       const promotedMs = 1000 * Number(await this.query(sql));
       t.diagnostic(
-        `orders went on ${seconds(longestGap(orders, fromMs).endMs - promotedMs)} after the promotion`,
+        `orders went on ${seconds(longestGap(this.customers.orders, fromMs).endMs - promotedMs)} after the promotion`,
       );
     }
     assertEachOnce(this.customers.acknowledged(), await this.query('select item from orders'));
     return changes;
   }
-}
-
-function summaryOf(visits: readonly Visit[], fromMs: number): string {
-  const failed = visits.filter(({ beganMs, failure }) => beganMs > fromMs && failure !== '');
-  const kinds = [...new Set(failed.map(({ failure }) => ` (${failure})`))].join('');
-  return `none for ${seconds(longestGap(visits, fromMs).ms)}, ${failed.length} failed${kinds}`;
 }

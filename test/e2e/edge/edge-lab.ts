@@ -3,7 +3,6 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildImages } from '../support/images.ts';
 import { Lab } from '../support/lab.ts';
-import { waitFor } from '../support/wait.ts';
 
 export const switchAddress = '10.77.0.254';
 export const publishedPort = 8000;
@@ -11,7 +10,6 @@ export const publishedPort = 8000;
 export const peerPort = 8443;
 
 const testdata = join(import.meta.dirname, 'testdata');
-const deadlineMs = 60_000;
 
 /** What a container needs to run a program of this machine. */
 export const libraries = ['/lib', '/lib64', '/usr/lib'].filter((path) => existsSync(path));
@@ -58,15 +56,6 @@ export class EdgeLab extends Lab {
       [80, 443, publishedPort, peerPort].map((port) => `${this.address(host)}:${port}`),
     );
     await this.openGates('gate', targets);
-  }
-
-  /** Makes a unix socket for each ADDRESS:PORT. `name` is that of the process. */
-  async openGates(name: string, targets: readonly string[]): Promise<void> {
-    const gate = [process.execPath, join(testdata, 'gate.mjs'), this.directory, ...targets];
-    await this.spawn('switch', name, ...gate);
-    await waitFor('the gate', deadlineMs, async () =>
-      targets.every((target) => existsSync(join(this.directory, target))),
-    );
   }
 
   /** Creates a service with the application, and waits until it runs. */

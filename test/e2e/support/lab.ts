@@ -2,7 +2,7 @@
  * A lab for tests: several hosts on one kernel, driven through `infra/lab/lab` and their sockets.
  */
 
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as api from '#services/api-types/cluster';
 import type { ContainerSummaryJson } from '#services/api-types/node';
@@ -14,6 +14,7 @@ import { labScript, makeLabFolder, recordedPid } from './lab-folder.ts';
 import { waitFor } from './wait.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
+const gateProgram = join(root, 'test', 'e2e', 'edge', 'testdata', 'gate.mjs');
 const updateTriesMax = 3;
 const buildMs = 30 * 60_000;
 
@@ -146,6 +147,15 @@ export class Lab {
   async spawn(host: string, name: string, ...command: readonly string[]): Promise<string> {
     const script = 'setsid "$@" >>"$0" 2>&1 </dev/null & echo $!';
     return (await this.mustExec(host, 'sh', '-c', script, this.logOf(name), ...command)).trim();
+  }
+
+  /** Makes a unix socket for each ADDRESS:PORT. `name` is that of the process. */
+  async openGates(name: string, targets: readonly string[]): Promise<void> {
+    const gate = [process.execPath, gateProgram, this.directory, ...targets];
+    await this.spawn('switch', name, ...gate);
+    await waitFor('the gate', 60_000, async () =>
+      targets.every((target) => existsSync(join(this.directory, target))),
+    );
   }
 
   logOf(name: string): string {

@@ -3,8 +3,6 @@ import { type Ask, ask } from '../../edge/client.ts';
 import { waitFor } from '../../support/wait.ts';
 import { deadlineMs } from '../lab.ts';
 
-const periodMs = 330;
-
 export interface Visit {
   /** Absent for a page that needs no database. */
   readonly order?: string;
@@ -20,7 +18,7 @@ export class Customers {
   readonly orders: Visit[] = [];
   #timer: NodeJS.Timeout | undefined;
 
-  start(site: Ask): Promise<void> {
+  start(site: Ask, periodMs = 330): Promise<void> {
     this.#timer = setInterval(() => {
       const order = `order-${process.hrtime.bigint()}`;
       void visit(site).then((page) => this.pages.push(page));
@@ -37,6 +35,11 @@ export class Customers {
 
   acknowledged(): string[] {
     return this.orders.flatMap(({ order, failure }) => (failure === '' && order) || []);
+  }
+
+  /** What the customers have got since that time. */
+  summary(fromMs: number): string {
+    return `pages: ${summaryOf(this.pages, fromMs)}; orders: ${summaryOf(this.orders, fromMs)}`;
   }
 
   /** Waits until ten new orders in a row have succeeded, and as many pages. */
@@ -71,4 +74,12 @@ export function longestGap(
     .map((one) => one.endedMs);
   const gaps = ends.map((endMs, at) => ({ ms: endMs - (ends[at - 1] ?? fromMs), endMs }));
   return gaps.reduce((longest, gap) => (gap.ms > longest.ms ? gap : longest));
+}
+
+export const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
+
+function summaryOf(visits: readonly Visit[], fromMs: number): string {
+  const failed = visits.filter(({ beganMs, failure }) => beganMs > fromMs && failure !== '');
+  const kinds = [...new Set(failed.map(({ failure }) => ` (${failure})`))].join('');
+  return `none for ${seconds(longestGap(visits, fromMs).ms)}, ${failed.length} failed${kinds}`;
 }
