@@ -100,3 +100,18 @@ export async function settleAll<T extends readonly unknown[]>(
   await Promise.allSettled(promises);
   return (await Promise.all(promises)) as unknown as T;
 }
+
+/** Settles as the first of the promises does, after it has aborted the others and they have ended. */
+export async function firstOf<T>(
+  signal: AbortSignal,
+  start: (signal: AbortSignal) => readonly Promise<T>[],
+): Promise<T> {
+  const done = new AbortController();
+  const promises = start(AbortSignal.any([signal, done.signal]));
+  try {
+    return await Promise.race(promises);
+  } finally {
+    done.abort();
+    await Promise.allSettled(promises);
+  }
+}

@@ -4,7 +4,7 @@
  */
 import { within } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
-import { abortable } from '#lib/signal';
+import { abortable, firstOf } from '#lib/signal';
 import type { ContainerRequest } from '#machine/runtime/types';
 import type { Task } from '#proto/gen/swarm';
 import { oneOffOf } from '#proto/model/one-off';
@@ -61,26 +61,23 @@ export class OneOffExecutor extends ContainerExecutor {
     starting: StartObserver | undefined,
     signal: AbortSignal,
   ): Promise<WatchOutcome> {
-    const done = new AbortController();
-    const both = AbortSignal.any([signal, done.signal]);
     const { targetTaskId = '' } = oneOffOf(task) ?? {};
     const ending = (detail: string) => (): WatchOutcome => ({ kind: 'unhealthy', detail });
-    const outcomes = [
-      super.watch(task, starting, both),
-      abortable(this.#deps.users.whenLeft(task.id), both).then(ending('its user is gone')),
-    ];
-    if (targetTaskId !== '') {
-      // The kernel ends the container with its target, unless that is in the node's pid namespace.
-      const exit = this.#deps.runtime.containers.wait(containerIdOf(targetTaskId), both);
-      const ended = ending('the task that it debugs has ended');
-      outcomes.push(exit.then(ended, (error) => (both.aborted ? Promise.reject(error) : ended())));
-    }
-    try {
-      return await Promise.race(outcomes);
-    } finally {
-      done.abort();
-      await Promise.allSettled(outcomes);
-    }
+    return firstOf(signal, (both) => {
+      const outcomes = [
+        super.watch(task, starting, both),
+        abortable(this.#deps.users.whenLeft(task.id), both).then(ending('its user is gone')),
+      ];
+      if (targetTaskId !== '') {
+        // The kernel ends the container with its target, unless that is in the node's pid namespace.
+        const exit = this.#deps.runtime.containers.wait(containerIdOf(targetTaskId), both);
+        const ended = ending('the task that it debugs has ended');
+        outcomes.push(
+          exit.then(ended, (error) => (both.aborted ? Promise.reject(error) : ended())),
+        );
+      }
+      return outcomes;
+    });
   }
 
   /** Waits until the user has the last output and the exit code. */

@@ -3,6 +3,7 @@
  * task when it loses the node, so a node that is cut off must not start it, nor let it run for long.
  */
 import { sleep } from '#lib/clock';
+import { firstOf } from '#lib/signal';
 import type { Task } from '#proto/gen/swarm';
 import { unattendedMsMax } from '#proto/model/one-off';
 import { AwaitedError } from '../temporary.ts';
@@ -32,18 +33,10 @@ export class UnattendedExecutor extends ContainerExecutor {
     starting: StartObserver | undefined,
     signal: AbortSignal,
   ): Promise<WatchOutcome> {
-    const done = new AbortController();
-    const both = AbortSignal.any([signal, done.signal]);
     const late: WatchOutcome = { kind: 'unhealthy', detail: 'it has not ended in time' };
-    const outcomes = [
+    return firstOf(signal, (both) => [
       super.watch(task, starting, both),
       sleep(this.#deps.clock, unattendedMsMax, both).then(() => late),
-    ];
-    try {
-      return await Promise.race(outcomes);
-    } finally {
-      done.abort();
-      await Promise.allSettled(outcomes);
-    }
+    ]);
   }
 }
