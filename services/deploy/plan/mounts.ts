@@ -61,7 +61,10 @@ export function hasTemplate({ source }: DataMount): boolean {
 }
 
 /** The volumes of all nodes that the mount may mean. */
-function copiesOf({ volumes }: Observed, mount: DataMount): NodeVolumeJson[] {
+export function copiesOf(
+  { volumes }: Pick<Observed, 'volumes'>,
+  mount: DataMount,
+): NodeVolumeJson[] {
   const [start = '', ...rest] = mount.source.split(template);
   const end = rest.at(-1);
   return volumes

@@ -8,6 +8,7 @@ import type { Answer } from '#services/client/api';
 import { Api, type CallOptions, hasStatus, path } from '#services/client/api';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import type { DeployContext } from '../context.ts';
+import { copiesOf, dataMounts } from '../plan/mounts.ts';
 import { announce } from './announce.ts';
 
 const coveredPaths = /^\/(services|networks|secrets|configs)(\/|$)/;
@@ -84,14 +85,13 @@ export class ReadingClient extends Api {
 
 /** Nodes create volumes when their first task needs them, so a deployment has no step for them. */
 export async function planVolumes(context: DeployContext, { services }: StackSpecs): Promise<void> {
-  const mounts = services.flatMap(({ TaskTemplate }) => TaskTemplate.ContainerSpec.Mounts ?? []);
-  const volumes = mounts.filter(({ Type, Source = '' }) => Type === 'volume' && Source !== '');
-  const names = new Set(volumes.map(({ Source = '' }) => Source));
-  if (names.size === 0) return;
+  const mounts = services.flatMap(dataMounts).filter(({ kind }) => kind === 'volume');
+  if (mounts.length === 0) return;
   const { Volumes } = await context
     .client()
     .get<{ Volumes: readonly NodeVolumeJson[] }>('/shoal/v1/volumes');
-  for (const { Name, NodeState } of Volumes) if (NodeState !== 'removed') names.delete(Name);
-  for (const Name of [...names].sort())
+  const volumes = Volumes.filter(({ NodeState }) => NodeState !== 'removed');
+  const missing = mounts.filter((mount) => copiesOf({ volumes }, mount).length === 0);
+  for (const Name of new Set(missing.map(({ source }) => source).sort()))
     announce(context, { Action: 'create', Kind: 'volume', Name });
 }
