@@ -11,7 +11,7 @@ import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 import type { DataJson, ServiceJson } from '#services/api-types/cluster';
 import type { StatusJson } from '#services/api-types/status';
-import { hasStatus, path } from '#services/client/api';
+import { hasStatus, path, unlessUnsupported } from '#services/client/api';
 import type { Client } from '#services/client/client';
 import { awaitProtections } from '#services/deploy/routes/protections';
 import {
@@ -88,8 +88,7 @@ function runsOnUpdate(service: ServiceJson): boolean {
 async function jobsToSkip(client: Client, users: readonly ServiceJson[]): Promise<ServiceJson[]> {
   const jobs = users.filter(runsOnUpdate);
   if (jobs.length === 0) return [];
-  // Leaders before version 0.4.0 have no status.
-  const status = await client.get<StatusJson>('/shoal/v1/status').catch(() => undefined);
+  const status = await unlessUnsupported(client.get<StatusJson>('/shoal/v1/status'));
   return jobs.filter(({ Spec }) => Spec.Name !== status?.EdgeAddress?.Job);
 }
 
