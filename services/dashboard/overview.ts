@@ -55,6 +55,8 @@ export interface ServiceRow extends StackedRow {
   readonly Routes?: readonly string[];
   /** The current or last release, without its preview token. */
   readonly Release?: ReleaseJson;
+  /** The task that the service's address leads to, if it has a primary. */
+  readonly PrimaryID?: string;
   /** Why the service does not follow the tag of its image, if it should. */
   readonly FollowProblem?: string;
   /** Set while a takeover has not moved the service to Shoal. */

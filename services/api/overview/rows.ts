@@ -21,6 +21,7 @@ import { hasFinishedWork } from '#proto/model/finished-work';
 import { followStatusOf } from '#proto/model/images/follow';
 import { attachmentsOf, driverOf, isEncrypted, isPredefined } from '#proto/model/network';
 import { conditionsOf, isSilence, lacksOf } from '#proto/model/node/conditions';
+import { primaryIdOf } from '#proto/model/primary';
 import { messagesOf } from '#proto/model/reasons/lacks';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { matchesSpec } from '#proto/model/revision/revision';
@@ -133,6 +134,7 @@ function serviceRow(service: Service): ServiceRow {
     UpdateMessage: updateStatus?.message ?? '',
     ...(routes.length === 0 ? {} : { Routes: routes }),
     ...ifSet('Release', releaseJson(service)),
+    ...ifSet('PrimaryID', primaryIdOf(service)),
     ...ifSet('FollowProblem', followStatusOf(service)?.problem),
     ...(service.isHeld ? { RunsInDocker: true } : {}),
   };

@@ -34,10 +34,11 @@ export function stateText(task: TaskRow, phase: Phase): string {
   return phase === 'lost' || phase === 'stopping' ? phase : task.State;
 }
 
-/** Says which side of a release a running task is on, while both sides run. */
+/** Marks the primary, and says which side of a release a task is on while both sides run. */
 export function sideText(cluster: Cluster, task: TaskRow): string | undefined {
-  const release = cluster.rows.service.get(task.ServiceID)?.Release;
+  const { Release: release, PrimaryID } = cluster.rows.service.get(task.ServiceID) ?? {};
   if (!isUp(phaseOf(cluster, task))) return undefined;
+  if (task.ID === PrimaryID) return 'running, primary';
   if (release?.State === 'holding') return task.Outdated ? 'running, stable' : 'running, canary';
   return release?.KeepsOldTasks && task.Outdated ? 'running, standby' : undefined;
 }
