@@ -21,6 +21,7 @@ import {
 import { hostnameOf } from '#proto/model/node/basics';
 import { nodeClashes, otherClaims } from '#proto/model/node/claims';
 import { clashKind } from '#proto/model/node/clashes';
+import { hasPrimaryCheck } from '#proto/model/primary';
 import type { AdviceKind } from '#proto/model/problem-kinds';
 import { isJob } from '#proto/model/revision/iteration';
 import { lostExitCode } from '#proto/model/runtimes';
@@ -81,7 +82,11 @@ function aboutVolumes(view: ReadTx): Problem[] {
       others.length === 0
         ? `volume ${first} has`
         : `volume ${first} and ${others.length} more have`;
-    const help = hint(`Give the volume the label ${settings.backupSchedule.name}`);
+    const help = hint(
+      hasPrimaryCheck(service.spec?.task)
+        ? 'Back up a dump instead, because a backup that freezes the primary can cause a failover'
+        : `Give the volume the label ${settings.backupSchedule.name}`,
+    );
     return advice('no-backup', ofService(service), `${names} no scheduled backup`, help);
   });
 }

@@ -125,6 +125,7 @@ describe('schedule', () => {
         { knowsGatewayRange: true },
         'HTTP health checks with a host',
       ],
+      [{ 'shoal.primary-cmd': 'true' }, { knowsGatewayRange: true }, 'primary checks'],
     ] as const;
     for (const [labels, ability, feature] of cases) {
       const old = makeNode('a');

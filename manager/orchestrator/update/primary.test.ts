@@ -51,3 +51,18 @@ test('primary: none yet → a service that needs a healthy one waits', async (t)
   await elect(cluster, first);
   await cluster.runUntil(() => cluster.running('healthy').length === 1);
 });
+
+test('primary: a restart after the update of another service → it goes last', async (t) => {
+  const [cluster, first, ...others] = await started(t);
+  await elect(cluster, first);
+  await cluster.createService('etcd', { replicas: 1 });
+  const labels = { 'shoal.depends-on': 'etcd:started:restart' };
+  await cluster.updateService('db', {
+    spec: { annotations: Annotations.create({ name: 'db', labels }) },
+  });
+  await cluster.run(1_000);
+  await cluster.updateService('etcd', { image: 'etcd:2' });
+  const runs = (task: Task): boolean => cluster.running('db').some(({ id }) => id === task.id);
+  await cluster.runUntil(() => !runs(first));
+  assert.deepEqual(others.filter(runs), []);
+});

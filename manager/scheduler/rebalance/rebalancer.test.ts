@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { elect } from '#manager/orchestrator/testing/primary';
 import type { Behaviour, ServiceChange } from '#manager/orchestrator/testing/test-cluster';
 import {
   Annotations,
@@ -46,6 +47,16 @@ function idsOf(cluster: RebalanceCluster): string[] {
 }
 
 describe('rebalancing', () => {
+  test('the task that would move first is the primary → others move instead', async () => {
+    const cluster = await crowded();
+    const primary = cluster.running('web').find(({ slot }) => slot === 6) ?? assert.fail();
+    await elect(cluster, primary);
+    await cluster.rebalance('web');
+    await cluster.finish();
+    assert.deepEqual(cluster.spread('web'), [2, 2, 2]);
+    assert.ok(idsOf(cluster).includes(primary.id));
+  });
+
   for (const parallelism of [1, 3]) {
     test(`${parallelism} at a time → even with the fewest moves, never a replica short`, async () => {
       const cluster = await crowded();
