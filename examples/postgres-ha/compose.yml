@@ -70,6 +70,7 @@ services:
     hostname: "etcd-{{.Task.Slot}}"
     networks: [election]
     init: true
+    stop_grace_period: 30s
     volumes:
       - etcd:/data
     labels:
