@@ -147,6 +147,7 @@ main() {
   infra/clients.sh true || step 'tests with the current Docker clients will be skipped'
   infra/tools.sh storage true || step 'tests with rclone and SeaweedFS will be skipped'
   infra/tools.sh cosign true || step 'tests with cosign will be skipped'
+  infra/tools.sh git true || step 'tests with Gitea, sops and age will be skipped'
   infra/tools.sh actionlint true || step 'the test of the workflows will be skipped'
   IS_COMPLETE=0
   trap conclude EXIT

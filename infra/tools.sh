@@ -7,7 +7,7 @@ set -euo pipefail
 source "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/conda.sh"
 
 usage() {
-  printf 'usage: %s actionlint|cosign|storage COMMAND ...\n' "${0##*/}" >&2
+  printf 'usage: %s actionlint|cosign|git|storage COMMAND ...\n' "${0##*/}" >&2
   exit 2
 }
 
@@ -16,6 +16,8 @@ case $1 in
   # actionlint checks .github/workflows, and uses shellcheck for their commands.
   actionlint) PACKAGES=(actionlint=1 shellcheck) ;;
   cosign) PACKAGES=(cosign=3) ;;
+  # A Git server, and the programs that encrypt the secrets in a repository.
+  git) PACKAGES=(gitea=1 go-sops=3 age=1) ;;
   # A volume plugin, and servers for backups.
   storage) PACKAGES=(rclone=1 seaweedfs=4) ;;
   *) usage ;;

@@ -14,7 +14,14 @@ import { openOutput } from '#services/terminal/open';
 import { runWith } from '#services/terminal/run-with';
 import type { Output } from '#services/terminal/streams';
 
+/** A commit that the swarm deploys. Its author may not read the other files of this machine. */
+export interface Checkout {
+  readonly directory: string;
+  readonly ageKey?: string | undefined;
+}
+
 export interface Context extends TerminalContext {
+  readonly checkout?: Checkout;
   /** Reads this machine, and connects to addresses that the user named or configured. */
   machine(): Promise<MachineReader>;
 }

@@ -1,5 +1,6 @@
 /** `include`: the services and other objects of another project join this one. */
 import { dirname } from 'node:path';
+import { ShoalError } from '#lib/errors';
 import { chargeAt, chargeCopy, charging } from '../document/budget.ts';
 import { addDotEnv } from '../document/dot-env.ts';
 import { warnAt } from '../document/findings.ts';
@@ -37,8 +38,9 @@ function exists({ source }: Node, path: string): boolean {
   try {
     source.readFile(path);
     return true;
-  } catch {
-    return false;
+  } catch (error) {
+    // The reader has refused the file, for example because no key fits.
+    return error instanceof ShoalError;
   }
 }
 

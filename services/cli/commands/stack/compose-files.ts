@@ -1,10 +1,9 @@
 /** Reads the Compose files for `stack deploy` and `stack config`. */
 
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { explain } from '#lib/errors';
-import { readTextFile } from '#lib/files/read-text';
 import { decodeText } from '#lib/text/text-file';
 import { addDotEnv, parseDotEnv } from '#services/compose/document/dot-env';
 import { type Findings, noFindings, warningsOf } from '#services/compose/document/findings';
@@ -12,6 +11,7 @@ import { type ComposeFile, type Loaded, loadCompose } from '#services/compose/lo
 import type { Lookup } from '#services/parse/env-file';
 import type { Context } from '../../context.ts';
 import { defaultFiles } from './default-files.ts';
+import { type FileReader, fileReader } from './files/reader.ts';
 
 export interface ComposeFlags {
   readonly composeFile: readonly string[];
@@ -19,26 +19,31 @@ export interface ComposeFlags {
   readonly profile: readonly string[];
   /** Variables for the files; the user's environment wins. */
   readonly envFile: readonly string[];
+  readonly decrypt?: boolean;
 }
 
-async function variablesOf(
+function textFile(read: FileReader, name: string): ComposeFile {
+  return { name, text: decodeText(read(name), name) };
+}
+
+function variablesOf(
   context: Context,
-  envFiles: readonly string[],
+  envFiles: readonly ComposeFile[],
   { remarks }: Findings,
-): Promise<Lookup> {
+): Lookup {
   const values = new Map<string, string>();
   const given = { variable: (name: string) => context.variable(name), remarks };
-  for (const name of envFiles) addDotEnv(values, { name, text: await readTextFile(name) }, given);
+  for (const file of envFiles) addDotEnv(values, file, given);
   return (name) => context.variable(name) ?? values.get(name);
 }
 
 /** Warns if the `.env` that Compose reads unasked has one of the `missing` variables. */
-async function dotEnvWarnings(path: string, missing: ReadonlySet<string>): Promise<string[]> {
+function dotEnvWarnings(read: FileReader, path: string, missing: ReadonlySet<string>): string[] {
   const readers = 'Shoal and docker stack do not read the file; Compose does';
   const advice = `Give --env-file ${path} to read it, or --env-file /dev/null to leave it`;
   try {
     // Only the names matter, so every variable has a value.
-    const values = parseDotEnv(await readTextFile(path), path, { variable: () => 'set' });
+    const values = parseDotEnv(textFile(read, path).text, path, { variable: () => 'set' });
     const names = [...values.keys()].filter((name) => missing.has(name));
     return names.length === 0 ? [] : [`${path} sets ${names.join(', ')}. ${readers}. ${advice}`];
   } catch (error) {
@@ -46,10 +51,14 @@ async function dotEnvWarnings(path: string, missing: ReadonlySet<string>): Promi
   }
 }
 
-async function readFiles(context: Context, paths: readonly string[]): Promise<ComposeFile[]> {
+async function readFiles(
+  context: Context,
+  read: FileReader,
+  paths: readonly string[],
+): Promise<ComposeFile[]> {
   const files: ComposeFile[] = [];
   for (const path of paths) {
-    if (path !== '-') files.push({ name: path, text: await readTextFile(path) });
+    if (path !== '-') files.push(textFile(read, path));
     else files.push({ name: 'STDIN', text: decodeText(await buffer(context.input()), 'STDIN') });
   }
   return files;
@@ -58,15 +67,20 @@ async function readFiles(context: Context, paths: readonly string[]): Promise<Co
 /** Prints the warnings and the unset variables, also before an error, which they often explain. */
 export async function readStack(
   context: Context,
-  { composeFile, profile, envFile }: ComposeFlags,
+  { composeFile, profile, envFile, decrypt = false }: ComposeFlags,
   stack?: string,
 ): Promise<Loaded> {
   const paths = composeFile.length > 0 ? composeFile : defaultFiles(context);
   const [first = ''] = paths;
-  const files = await readFiles(context, paths);
+  const read = fileReader(context, decrypt);
+  const files = await readFiles(context, read, paths);
   const directory = first === '-' ? process.cwd() : dirname(resolve(first));
   const findings = noFindings();
-  const lookup = await variablesOf(context, envFile, findings);
+  const lookup = variablesOf(
+    context,
+    envFile.map((name) => textFile(read, name)),
+    findings,
+  );
   const missing = new Set<string>();
   const variable: Lookup = (name) => {
     const value = lookup(name);
@@ -77,7 +91,7 @@ export async function readStack(
   const outside = {
     variable,
     resolvePath: (path: string) => resolve(directory, path),
-    readFile: (path: string) => readFileSync(path),
+    readFile: read,
     stack,
     findings,
   };
@@ -94,7 +108,7 @@ export async function readStack(
     const isUnread = envFile.length === 0 && existsSync(usual) && statSync(usual).isFile();
     const advice = isUnread ? ` (--env-file ${usual} reads more)` : '';
     if (unset !== '') warnings.push(`Variables without a value count as empty: ${unset}${advice}`);
-    if (isUnread) warnings.push(...(await dotEnvWarnings(usual, missing)));
+    if (isUnread) warnings.push(...dotEnvWarnings(read, usual, missing));
     for (const warning of warnings) context.note(`${warning}\n`);
   }
 }

@@ -10,10 +10,33 @@ import type { FormatFlags } from '../../output/format-option.ts';
 import { sendBuild } from '../build/send.ts';
 import { buildSource } from '../build/sources.ts';
 import { type ComposeFlags, readStack } from './compose-files.ts';
+import { confineBuild, refuseMounts } from './files/confine.ts';
 import { commitOf } from './git-commit.ts';
 import { deployContext } from './progress.ts';
 
 export type DeployCommandFlags = DeployFlags & ComposeFlags & FormatFlags;
+
+export async function sourceOf(
+  context: Context,
+  stack: string,
+  flags: DeployCommandFlags,
+): Promise<StackSource> {
+  const { checkout } = context;
+  const loaded = await readStack(context, flags, stack);
+  if (checkout !== undefined) refuseMounts(checkout, loaded);
+  return {
+    loaded,
+    loginHeaders: (image) => registryHeaders(context, image),
+    build: async (settings, tags) => {
+      if (checkout !== undefined) confineBuild(checkout, settings);
+      return sendBuild(context, { ...settings, tags, isQuiet: flags.quiet === true });
+    },
+    checkBuild: async (settings) => {
+      if (checkout !== undefined) confineBuild(checkout, settings);
+      return buildSource(context, settings.path, settings.file, settings.instructions);
+    },
+  };
+}
 
 export async function deploy(
   context: Context,
@@ -27,13 +50,7 @@ export async function deploy(
   if (!['always', 'changed', 'never'].includes(flags.resolveImage)) {
     throw new Error(`Invalid option ${flags.resolveImage} for flag --resolve-image`);
   }
-  const isQuiet = flags.quiet === true;
-  const source: StackSource = {
-    loaded: await readStack(context, flags, stack),
-    loginHeaders: (image) => registryHeaders(context, image),
-    build: (settings, tags) => sendBuild(context, { ...settings, tags, isQuiet }),
-    checkBuild: ({ path, file, instructions }) => buildSource(context, path, file, instructions),
-  };
+  const source = await sourceOf(context, stack, flags);
   const commit =
     flags.commit ?? (await commitOf(context, source.loaded.document.source.resolvePath('.')));
   await deployStack(deployContext(context, flags), stack, source, { ...flags, commit });

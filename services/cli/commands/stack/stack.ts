@@ -107,6 +107,7 @@ function addComposeCommand(stack: ShoalCommand, name: string): ShoalCommand {
       '-c, --compose-file <path>',
       'Compose file to read (default compose.yml, "-" is STDIN); later files change earlier ones',
     )
+    .option('--decrypt', 'Decrypt the files that sops or age has encrypted, with your key')
     .listOption('--env-file <path>', 'Read variables for the Compose files from a file')
     .listOption('--profile <name>', 'Include the services of a profile, or "*" for all');
 }
