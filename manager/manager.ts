@@ -141,6 +141,7 @@ export class Manager {
       random,
       taskMemoryBytes: taskMemoryBytes(),
       verifier: deps.verifier,
+      web: deps.acmeNetwork,
       membership: () => this.#controlMembership(),
       allocateNetwork: (view, network) => allocateNetwork(view, network, this.#releases),
       rotateJoinTokens: ({ joinTokens }, roles) =>

@@ -13,6 +13,8 @@ export interface WebRequest {
   readonly body?: string;
   /** Roots to trust beside the system's, PEM. */
   readonly ca: string;
+  /** The flag that sets `ca`, if not `--acme-ca`. */
+  readonly caFlag?: string;
 }
 
 export interface WebResponse {

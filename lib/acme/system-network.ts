@@ -27,14 +27,19 @@ export interface SystemNetworkOptions {
   readonly resolvers?: readonly string[];
 }
 
-function failureOf(error: unknown, peer: string, signal: AbortSignal): unknown {
+function failureOf(
+  error: unknown,
+  peer: string,
+  signal: AbortSignal,
+  caFlag = '--acme-ca',
+): unknown {
   if (signal.aborted) return signal.reason;
   if (isShoalError(error)) return error;
   const inner: unknown = error instanceof AggregateError ? error.errors[0] : error;
   const code = String((inner as NodeJS.ErrnoException | undefined)?.code ?? '');
   if (unknownAuthority.test(code)) {
     return unavailable(
-      `the certificate of ${peer} is signed by an unknown authority: give its root with --acme-ca`,
+      `the certificate of ${peer} is signed by an unknown authority: give its root with ${caFlag}`,
     );
   }
   if (metPlainText(messageOf(inner))) return unavailable(`${peer} does not speak TLS`);
@@ -86,7 +91,8 @@ export class SystemNetwork implements AcmeNetwork {
       const dispatcher = await this.dispatcher(proxy, request.ca);
       return await send(dispatcher, url, request, signal);
     } catch (error) {
-      throw failureOf(error, `${url.host}${proxy === '' ? '' : ' through the proxy'}`, signal);
+      const peer = `${url.host}${proxy === '' ? '' : ' through the proxy'}`;
+      throw failureOf(error, peer, signal, request.caFlag);
     }
   }
 

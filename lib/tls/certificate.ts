@@ -34,6 +34,8 @@ export interface LeafContent extends Validity {
   readonly only?: 'client' | 'server';
   /** DNS names and IP addresses of the subject. */
   readonly names: readonly string[];
+  /** A further name of the subject. */
+  readonly uri?: string | undefined;
   /** SubjectPublicKeyInfo in DER. */
   readonly publicKey: Uint8Array;
 }
@@ -80,6 +82,7 @@ export function issueLeaf(content: LeafContent, issuer: KeyPair, random: Random)
   const names = content.names.map(
     (name) => new asn1.GeneralName(isIP(name) === 0 ? { dNSName: name } : { iPAddress: name }),
   );
+  if (content.uri) names.push(new asn1.GeneralName({ uniformResourceIdentifier: content.uri }));
   return signed(issuerKey, {
     ...content,
     issuer: authority.subject,

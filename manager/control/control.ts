@@ -3,6 +3,7 @@
  * on the leader, and reads return the leader's committed state.
  */
 
+import { Issuers } from '#lib/oidc/issuers';
 import type { Service } from '#lib/rpc/service';
 import type { CallContext } from '#lib/rpc/types';
 import { actingAs } from '#manager/store/types';
@@ -33,6 +34,7 @@ import { taskHandlers } from './tasks.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 import { markUnapplied } from './unapplied.ts';
 import { unimplementedHandlers } from './unimplemented.ts';
+import { userLoginHandlers } from './users/logins.ts';
 import { userHandlers } from './users/users.ts';
 import { volumeHandlers } from './volumes/handlers.ts';
 
@@ -47,6 +49,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
   const removedTasks = new RemovedTasks(deps.clock);
   deps.store.watch((commit) => removedTasks.follow(commit));
   const forecasts = new Forecasts(deps);
+  const issuers = new Issuers(deps);
   const group = <T extends Partial<ControlHandlers>>(make: MakeHandlers<T>): T =>
     withActors(deps, make) as T;
   return {
@@ -68,7 +71,8 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group(auditHandlers),
     ...group(clusterHandlers),
     ...group(dataHandlers),
-    ...group(userHandlers),
+    ...group((own) => userHandlers(own, issuers)),
+    ...group((own) => userLoginHandlers(own, issuers)),
     ...group(takeoverHandlers),
     ...group(volumeHandlers),
     ...group(backupHandlers),

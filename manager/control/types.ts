@@ -3,6 +3,7 @@
  * allocator are passed in as functions.
  */
 
+import type { AcmeNetwork } from '#lib/acme/network';
 import type { Clock } from '#lib/clock';
 import type { Random } from '#lib/random';
 import type { Client, Handlers } from '#lib/rpc/types';
@@ -81,6 +82,8 @@ export interface ControlDeps {
   readonly agentOf?: (nodeId: string) => Pick<Client<typeof AgentService>, 'checkTaskPorts'>;
   /** Without it, no image that needs a signature is admitted. */
   readonly verifier?: Verifier<string> | undefined;
+  /** Reaches the issuers of logins. */
+  readonly web?: Pick<AcmeNetwork, 'fetch'> | undefined;
   /** Creates a key that locks the managers' disks. */
   readonly newUnlockKey: () => EncryptionKey;
 }

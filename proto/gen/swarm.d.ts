@@ -5635,11 +5635,72 @@ export interface User {
   readonly id: string;
   readonly version: number;
   readonly createdAtMs: number;
+  /** Makes this user a rule: it has no certificates, and gives its role to those who log in. */
+  readonly trust: Trust | undefined;
 }
 export declare const User: MessageType<User>;
 export declare function createUser(init?: Partial<User>): User;
 export declare function readUser(reader: Reader, end: number): User;
 export declare function writeUser(message: User, writer: Writer): Writer;
+
+/** Which ID tokens of OpenID Connect a rule accepts. */
+export interface Trust {
+  readonly issuer: string;
+  /** The audience of the tokens. */
+  readonly clientId: string;
+  /** `NAME=VALUE`. A token must have all of them. */
+  readonly claims: readonly string[];
+  /** Subjects and verified email addresses. */
+  readonly excluded: readonly string[];
+  /** Accepts tokens that the client brings, instead of logins in a browser. */
+  readonly isPipeline: boolean;
+  /** Random. The leader replaces it when a claim is added, which ends the earlier logins. */
+  readonly generation: string;
+}
+export declare const Trust: MessageType<Trust>;
+export declare function createTrust(init?: Partial<Trust>): Trust;
+export declare function readTrust(reader: Reader, end: number): Trust;
+export declare function writeTrust(message: Trust, writer: Writer): Writer;
+
+/** What the rules with one issuer and client id share. In a request, an absent field keeps its value. */
+export interface ProviderSettings {
+  /** Roots to trust beside the machine's. */
+  readonly caPem: string | undefined;
+  /** A response only shows whether there is one. */
+  readonly clientSecret: string | undefined;
+  /** Further scopes, separated by spaces. */
+  readonly scopes: string | undefined;
+  /** Where the command line waits for the browser. 0 = any port. */
+  readonly redirectPort: number | undefined;
+}
+export declare const ProviderSettings: MessageType<ProviderSettings>;
+export declare function createProviderSettings(init?: Partial<ProviderSettings>): ProviderSettings;
+export declare function readProviderSettings(reader: Reader, end: number): ProviderSettings;
+export declare function writeProviderSettings(message: ProviderSettings, writer: Writer): Writer;
+
+/** A user, or someone who has logged in by a rule. It has no rights: those are looked up at each use. */
+export interface Principal {
+  /** The id of the user or rule. A user has no other field. */
+  readonly userId: string;
+  readonly generation: string;
+  readonly subject: string;
+  /** Empty unless the issuer has verified it. */
+  readonly email: string;
+}
+export declare const Principal: MessageType<Principal>;
+export declare function createPrincipal(init?: Partial<Principal>): Principal;
+export declare function readPrincipal(reader: Reader, end: number): Principal;
+export declare function writePrincipal(message: Principal, writer: Writer): Writer;
+
+/** A token that must not be accepted again. Its key is a hash. */
+export interface SpentToken {
+  readonly userId: string;
+  readonly keptUntilMs: number;
+}
+export declare const SpentToken: MessageType<SpentToken>;
+export declare function createSpentToken(init?: Partial<SpentToken>): SpentToken;
+export declare function readSpentToken(reader: Reader, end: number): SpentToken;
+export declare function writeSpentToken(message: SpentToken, writer: Writer): Writer;
 
 /** Signs the certificates of users and of the managers' API listeners. No node trusts it. */
 export interface UserAuthority {
@@ -5661,6 +5722,9 @@ export declare function writeListUsersRequest(message: ListUsersRequest, writer:
 
 export interface ListUsersResponse {
   readonly users: readonly User[];
+  /** By the id of the provider. */
+  readonly providers: Readonly<Record<string, ProviderSettings>>;
+  readonly authorityPem: string;
 }
 export declare const ListUsersResponse: MessageType<ListUsersResponse>;
 export declare function createListUsersResponse(init?: Partial<ListUsersResponse>): ListUsersResponse;
@@ -5705,6 +5769,9 @@ export interface UpdateUserRequest {
   readonly spec: UserSpec | undefined;
   /** The version of the user that the caller has read. */
   readonly version: number;
+  /** For a rule. Only `claims` and `excluded` are read. If absent, both stay. */
+  readonly trust: Trust | undefined;
+  readonly provider: ProviderSettings | undefined;
 }
 export declare const UpdateUserRequest: MessageType<UpdateUserRequest>;
 export declare function createUpdateUserRequest(init?: Partial<UpdateUserRequest>): UpdateUserRequest;
@@ -5746,6 +5813,78 @@ export declare const RotateUserAuthorityResponse: MessageType<RotateUserAuthorit
 export declare function createRotateUserAuthorityResponse(init?: Partial<RotateUserAuthorityResponse>): RotateUserAuthorityResponse;
 export declare function readRotateUserAuthorityResponse(reader: Reader, end: number): RotateUserAuthorityResponse;
 export declare function writeRotateUserAuthorityResponse(message: RotateUserAuthorityResponse, writer: Writer): Writer;
+
+export interface CreateRuleRequest {
+  readonly spec: UserSpec | undefined;
+  readonly trust: Trust | undefined;
+  readonly provider: ProviderSettings | undefined;
+}
+export declare const CreateRuleRequest: MessageType<CreateRuleRequest>;
+export declare function createCreateRuleRequest(init?: Partial<CreateRuleRequest>): CreateRuleRequest;
+export declare function readCreateRuleRequest(reader: Reader, end: number): CreateRuleRequest;
+export declare function writeCreateRuleRequest(message: CreateRuleRequest, writer: Writer): Writer;
+
+export interface CreateRuleResponse {
+}
+export declare const CreateRuleResponse: MessageType<CreateRuleResponse>;
+export declare function createCreateRuleResponse(init?: Partial<CreateRuleResponse>): CreateRuleResponse;
+export declare function readCreateRuleResponse(reader: Reader, end: number): CreateRuleResponse;
+export declare function writeCreateRuleResponse(message: CreateRuleResponse, writer: Writer): Writer;
+
+export interface BeginLoginRequest {
+  readonly providerId: string;
+}
+export declare const BeginLoginRequest: MessageType<BeginLoginRequest>;
+export declare function createBeginLoginRequest(init?: Partial<BeginLoginRequest>): BeginLoginRequest;
+export declare function readBeginLoginRequest(reader: Reader, end: number): BeginLoginRequest;
+export declare function writeBeginLoginRequest(message: BeginLoginRequest, writer: Writer): Writer;
+
+export interface BeginLoginResponse {
+  /** The issuer's login page, with the client id and the scopes. */
+  readonly url: string;
+  readonly redirectPort: number;
+}
+export declare const BeginLoginResponse: MessageType<BeginLoginResponse>;
+export declare function createBeginLoginResponse(init?: Partial<BeginLoginResponse>): BeginLoginResponse;
+export declare function readBeginLoginResponse(reader: Reader, end: number): BeginLoginResponse;
+export declare function writeBeginLoginResponse(message: BeginLoginResponse, writer: Writer): Writer;
+
+export interface FinishLoginRequest {
+  /** The ID token of a pipeline. Without it, the next four fields describe a login in a browser. */
+  readonly token: string;
+  readonly providerId: string;
+  readonly code: string;
+  readonly verifier: string;
+  readonly redirectUri: string;
+  /** Asks for a certificate. In a browser, the nonce must have been the hash of its key. */
+  readonly csr: string;
+  /** The expected nonce, if there is no `csr`. */
+  readonly nonce: string;
+  /** The name of a rule. The default is the strongest that matches. */
+  readonly rule: string;
+  /** The client's IP address, for the audit log. */
+  readonly address: string;
+  /** The client's context, for the message about an expired certificate. */
+  readonly contextName: string;
+}
+export declare const FinishLoginRequest: MessageType<FinishLoginRequest>;
+export declare function createFinishLoginRequest(init?: Partial<FinishLoginRequest>): FinishLoginRequest;
+export declare function readFinishLoginRequest(reader: Reader, end: number): FinishLoginRequest;
+export declare function writeFinishLoginRequest(message: FinishLoginRequest, writer: Writer): Writer;
+
+export interface FinishLoginResponse {
+  readonly principal: Principal | undefined;
+  readonly expiresAtMs: number;
+  /** The names of the other rules that match. */
+  readonly otherRules: readonly string[];
+  readonly certPem: string;
+  /** The caller's name and present rights. */
+  readonly spec: UserSpec | undefined;
+}
+export declare const FinishLoginResponse: MessageType<FinishLoginResponse>;
+export declare function createFinishLoginResponse(init?: Partial<FinishLoginResponse>): FinishLoginResponse;
+export declare function readFinishLoginResponse(reader: Reader, end: number): FinishLoginResponse;
+export declare function writeFinishLoginResponse(message: FinishLoginResponse, writer: Writer): Writer;
 
 export interface SessionRequest {
   readonly description: NodeDescription | undefined;
@@ -6159,6 +6298,9 @@ export declare const ControlService: {
     readonly renewUser: Method<RenewUserRequest, IssuedUserResponse, false, false>;
     readonly updateUser: Method<UpdateUserRequest, UpdateUserResponse, false, false>;
     readonly removeUser: Method<RemoveUserRequest, RemoveUserResponse, false, false>;
+    readonly createRule: Method<CreateRuleRequest, CreateRuleResponse, false, false>;
+    readonly beginLogin: Method<BeginLoginRequest, BeginLoginResponse, false, false>;
+    readonly finishLogin: Method<FinishLoginRequest, FinishLoginResponse, false, false>;
     readonly rotateUserAuthority: Method<RotateUserAuthorityRequest, RotateUserAuthorityResponse, false, false>;
     readonly getTask: Method<GetTaskRequest, GetTaskResponse, false, false>;
     readonly listTasks: Method<ListTasksRequest, ListTasksResponse, false, false>;

@@ -15846,7 +15846,7 @@ export function readUserCertificate(r, end) {
 export const UserCertificate = messageType('docker.swarmkit.v1.UserCertificate', createUserCertificate, writeUserCertificate, readUserCertificate);
 
 export function createUser(init) {
-  return { spec: undefined, certificates: emptyList, id: '', version: 0, createdAtMs: 0, ...init };
+  return { spec: undefined, certificates: emptyList, id: '', version: 0, createdAtMs: 0, trust: undefined, ...init };
 }
 export function writeUser(m, w) {
   if (m.spec !== undefined) writeUserSpec(m.spec, w.uint32(10).fork()).ldelim();
@@ -15854,6 +15854,7 @@ export function writeUser(m, w) {
   if (m.id !== '') w.uint32(26).string(m.id);
   if (m.version !== 0) writeUint64(w.uint32(32), m.version);
   if (m.createdAtMs !== 0) writeUint64(w.uint32(40), m.createdAtMs);
+  if (m.trust !== undefined) writeTrust(m.trust, w.uint32(50).fork()).ldelim();
   return w;
 }
 export function readUser(r, end) {
@@ -15881,6 +15882,10 @@ export function readUser(r, end) {
         m.createdAtMs = readUint64(r);
         break;
       }
+      case 6: {
+        m.trust = readTrust(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -15888,6 +15893,162 @@ export function readUser(r, end) {
   return m;
 }
 export const User = messageType('docker.swarmkit.v1.User', createUser, writeUser, readUser);
+
+export function createTrust(init) {
+  return { issuer: '', clientId: '', claims: emptyList, excluded: emptyList, isPipeline: false, generation: '', ...init };
+}
+export function writeTrust(m, w) {
+  if (m.issuer !== '') w.uint32(10).string(m.issuer);
+  if (m.clientId !== '') w.uint32(18).string(m.clientId);
+  if (m.claims !== emptyList) for (const v of m.claims) w.uint32(26).string(v);
+  if (m.excluded !== emptyList) for (const v of m.excluded) w.uint32(34).string(v);
+  if (m.isPipeline !== false) w.uint32(40).bool(m.isPipeline);
+  if (m.generation !== '') w.uint32(50).string(m.generation);
+  return w;
+}
+export function readTrust(r, end) {
+  const m = createTrust();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.issuer = r.string();
+        break;
+      }
+      case 2: {
+        m.clientId = r.string();
+        break;
+      }
+      case 3: {
+        m.claims = withElement(m.claims, r.string());
+        break;
+      }
+      case 4: {
+        m.excluded = withElement(m.excluded, r.string());
+        break;
+      }
+      case 5: {
+        m.isPipeline = r.bool();
+        break;
+      }
+      case 6: {
+        m.generation = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Trust = messageType('docker.swarmkit.v1.Trust', createTrust, writeTrust, readTrust);
+
+export function createProviderSettings(init) {
+  return { caPem: undefined, clientSecret: undefined, scopes: undefined, redirectPort: undefined, ...init };
+}
+export function writeProviderSettings(m, w) {
+  if (m.caPem !== undefined) w.uint32(10).string(m.caPem);
+  if (m.clientSecret !== undefined) w.uint32(18).string(m.clientSecret);
+  if (m.scopes !== undefined) w.uint32(26).string(m.scopes);
+  if (m.redirectPort !== undefined) w.uint32(32).uint32(m.redirectPort);
+  return w;
+}
+export function readProviderSettings(r, end) {
+  const m = createProviderSettings();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.caPem = r.string();
+        break;
+      }
+      case 2: {
+        m.clientSecret = r.string();
+        break;
+      }
+      case 3: {
+        m.scopes = r.string();
+        break;
+      }
+      case 4: {
+        m.redirectPort = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ProviderSettings = messageType('docker.swarmkit.v1.ProviderSettings', createProviderSettings, writeProviderSettings, readProviderSettings);
+
+export function createPrincipal(init) {
+  return { userId: '', generation: '', subject: '', email: '', ...init };
+}
+export function writePrincipal(m, w) {
+  if (m.userId !== '') w.uint32(10).string(m.userId);
+  if (m.generation !== '') w.uint32(18).string(m.generation);
+  if (m.subject !== '') w.uint32(26).string(m.subject);
+  if (m.email !== '') w.uint32(34).string(m.email);
+  return w;
+}
+export function readPrincipal(r, end) {
+  const m = createPrincipal();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.userId = r.string();
+        break;
+      }
+      case 2: {
+        m.generation = r.string();
+        break;
+      }
+      case 3: {
+        m.subject = r.string();
+        break;
+      }
+      case 4: {
+        m.email = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Principal = messageType('docker.swarmkit.v1.Principal', createPrincipal, writePrincipal, readPrincipal);
+
+export function createSpentToken(init) {
+  return { userId: '', keptUntilMs: 0, ...init };
+}
+export function writeSpentToken(m, w) {
+  if (m.userId !== '') w.uint32(10).string(m.userId);
+  if (m.keptUntilMs !== 0) writeUint64(w.uint32(16), m.keptUntilMs);
+  return w;
+}
+export function readSpentToken(r, end) {
+  const m = createSpentToken();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.userId = r.string();
+        break;
+      }
+      case 2: {
+        m.keptUntilMs = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const SpentToken = messageType('docker.swarmkit.v1.SpentToken', createSpentToken, writeSpentToken, readSpentToken);
 
 export function createUserAuthority(init) {
   return { certPem: '', keyPem: '', ...init };
@@ -15938,10 +16099,16 @@ export function readListUsersRequest(r, end) {
 export const ListUsersRequest = messageType('docker.swarmkit.v1.ListUsersRequest', createListUsersRequest, writeListUsersRequest, readListUsersRequest);
 
 export function createListUsersResponse(init) {
-  return { users: emptyList, ...init };
+  return { users: emptyList, providers: emptyMap, authorityPem: '', ...init };
 }
 export function writeListUsersResponse(m, w) {
   if (m.users !== emptyList) for (const v of m.users) writeUser(v, w.uint32(10).fork()).ldelim();
+  if (m.providers !== emptyMap) for (const k of globalThis.Object.keys(m.providers)) {
+    w.uint32(18).fork().uint32(10).string(k);
+    writeProviderSettings(m.providers[k], w.uint32(18).fork()).ldelim();
+    w.ldelim();
+  }
+  if (m.authorityPem !== '') w.uint32(26).string(m.authorityPem);
   return w;
 }
 export function readListUsersResponse(r, end) {
@@ -15951,6 +16118,23 @@ export function readListUsersResponse(r, end) {
     switch (tag >>> 3) {
       case 1: {
         m.users = withElement(m.users, readUser(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = createProviderSettings();
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = readProviderSettings(r, readEnd(r));
+          else r.skipType(entryTag & 7);
+        }
+        m.providers = withEntry(m.providers, key, value);
+        break;
+      }
+      case 3: {
+        m.authorityPem = r.string();
         break;
       }
       default:
@@ -16069,11 +16253,13 @@ export function readIssuedUserResponse(r, end) {
 export const IssuedUserResponse = messageType('docker.swarmkit.v1.IssuedUserResponse', createIssuedUserResponse, writeIssuedUserResponse, readIssuedUserResponse);
 
 export function createUpdateUserRequest(init) {
-  return { spec: undefined, version: 0, ...init };
+  return { spec: undefined, version: 0, trust: undefined, provider: undefined, ...init };
 }
 export function writeUpdateUserRequest(m, w) {
   if (m.spec !== undefined) writeUserSpec(m.spec, w.uint32(10).fork()).ldelim();
   if (m.version !== 0) writeUint64(w.uint32(16), m.version);
+  if (m.trust !== undefined) writeTrust(m.trust, w.uint32(26).fork()).ldelim();
+  if (m.provider !== undefined) writeProviderSettings(m.provider, w.uint32(34).fork()).ldelim();
   return w;
 }
 export function readUpdateUserRequest(r, end) {
@@ -16087,6 +16273,14 @@ export function readUpdateUserRequest(r, end) {
       }
       case 2: {
         m.version = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.trust = readTrust(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.provider = readProviderSettings(r, readEnd(r));
         break;
       }
       default:
@@ -16196,6 +16390,225 @@ export function readRotateUserAuthorityResponse(r, end) {
   return m;
 }
 export const RotateUserAuthorityResponse = messageType('docker.swarmkit.v1.RotateUserAuthorityResponse', createRotateUserAuthorityResponse, writeRotateUserAuthorityResponse, readRotateUserAuthorityResponse);
+
+export function createCreateRuleRequest(init) {
+  return { spec: undefined, trust: undefined, provider: undefined, ...init };
+}
+export function writeCreateRuleRequest(m, w) {
+  if (m.spec !== undefined) writeUserSpec(m.spec, w.uint32(10).fork()).ldelim();
+  if (m.trust !== undefined) writeTrust(m.trust, w.uint32(18).fork()).ldelim();
+  if (m.provider !== undefined) writeProviderSettings(m.provider, w.uint32(26).fork()).ldelim();
+  return w;
+}
+export function readCreateRuleRequest(r, end) {
+  const m = createCreateRuleRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.spec = readUserSpec(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.trust = readTrust(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.provider = readProviderSettings(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CreateRuleRequest = messageType('docker.swarmkit.v1.CreateRuleRequest', createCreateRuleRequest, writeCreateRuleRequest, readCreateRuleRequest);
+
+export function createCreateRuleResponse(init) {
+  return { ...init };
+}
+export function writeCreateRuleResponse(m, w) {
+  return w;
+}
+export function readCreateRuleResponse(r, end) {
+  const m = createCreateRuleResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CreateRuleResponse = messageType('docker.swarmkit.v1.CreateRuleResponse', createCreateRuleResponse, writeCreateRuleResponse, readCreateRuleResponse);
+
+export function createBeginLoginRequest(init) {
+  return { providerId: '', ...init };
+}
+export function writeBeginLoginRequest(m, w) {
+  if (m.providerId !== '') w.uint32(10).string(m.providerId);
+  return w;
+}
+export function readBeginLoginRequest(r, end) {
+  const m = createBeginLoginRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.providerId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const BeginLoginRequest = messageType('docker.swarmkit.v1.BeginLoginRequest', createBeginLoginRequest, writeBeginLoginRequest, readBeginLoginRequest);
+
+export function createBeginLoginResponse(init) {
+  return { url: '', redirectPort: 0, ...init };
+}
+export function writeBeginLoginResponse(m, w) {
+  if (m.url !== '') w.uint32(10).string(m.url);
+  if (m.redirectPort !== 0) w.uint32(16).uint32(m.redirectPort);
+  return w;
+}
+export function readBeginLoginResponse(r, end) {
+  const m = createBeginLoginResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.url = r.string();
+        break;
+      }
+      case 2: {
+        m.redirectPort = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const BeginLoginResponse = messageType('docker.swarmkit.v1.BeginLoginResponse', createBeginLoginResponse, writeBeginLoginResponse, readBeginLoginResponse);
+
+export function createFinishLoginRequest(init) {
+  return { token: '', providerId: '', code: '', verifier: '', redirectUri: '', csr: '', nonce: '', rule: '', address: '', contextName: '', ...init };
+}
+export function writeFinishLoginRequest(m, w) {
+  if (m.token !== '') w.uint32(10).string(m.token);
+  if (m.providerId !== '') w.uint32(18).string(m.providerId);
+  if (m.code !== '') w.uint32(26).string(m.code);
+  if (m.verifier !== '') w.uint32(34).string(m.verifier);
+  if (m.redirectUri !== '') w.uint32(42).string(m.redirectUri);
+  if (m.csr !== '') w.uint32(50).string(m.csr);
+  if (m.nonce !== '') w.uint32(58).string(m.nonce);
+  if (m.rule !== '') w.uint32(66).string(m.rule);
+  if (m.address !== '') w.uint32(74).string(m.address);
+  if (m.contextName !== '') w.uint32(82).string(m.contextName);
+  return w;
+}
+export function readFinishLoginRequest(r, end) {
+  const m = createFinishLoginRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.token = r.string();
+        break;
+      }
+      case 2: {
+        m.providerId = r.string();
+        break;
+      }
+      case 3: {
+        m.code = r.string();
+        break;
+      }
+      case 4: {
+        m.verifier = r.string();
+        break;
+      }
+      case 5: {
+        m.redirectUri = r.string();
+        break;
+      }
+      case 6: {
+        m.csr = r.string();
+        break;
+      }
+      case 7: {
+        m.nonce = r.string();
+        break;
+      }
+      case 8: {
+        m.rule = r.string();
+        break;
+      }
+      case 9: {
+        m.address = r.string();
+        break;
+      }
+      case 10: {
+        m.contextName = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FinishLoginRequest = messageType('docker.swarmkit.v1.FinishLoginRequest', createFinishLoginRequest, writeFinishLoginRequest, readFinishLoginRequest);
+
+export function createFinishLoginResponse(init) {
+  return { principal: undefined, expiresAtMs: 0, otherRules: emptyList, certPem: '', spec: undefined, ...init };
+}
+export function writeFinishLoginResponse(m, w) {
+  if (m.principal !== undefined) writePrincipal(m.principal, w.uint32(10).fork()).ldelim();
+  if (m.expiresAtMs !== 0) writeUint64(w.uint32(16), m.expiresAtMs);
+  if (m.otherRules !== emptyList) for (const v of m.otherRules) w.uint32(26).string(v);
+  if (m.certPem !== '') w.uint32(34).string(m.certPem);
+  if (m.spec !== undefined) writeUserSpec(m.spec, w.uint32(42).fork()).ldelim();
+  return w;
+}
+export function readFinishLoginResponse(r, end) {
+  const m = createFinishLoginResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.principal = readPrincipal(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.expiresAtMs = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.otherRules = withElement(m.otherRules, r.string());
+        break;
+      }
+      case 4: {
+        m.certPem = r.string();
+        break;
+      }
+      case 5: {
+        m.spec = readUserSpec(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FinishLoginResponse = messageType('docker.swarmkit.v1.FinishLoginResponse', createFinishLoginResponse, writeFinishLoginResponse, readFinishLoginResponse);
 
 export function createSessionRequest(init) {
   return { description: undefined, sessionId: '', running: undefined, startingTaskIds: emptyList, ...init };
@@ -17481,6 +17894,31 @@ export const ControlService = {
       path: '/docker.swarmkit.v1.Control/RemoveUser',
       request: RemoveUserRequest,
       response: RemoveUserResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    createRule: {
+      path: '/docker.swarmkit.v1.Control/CreateRule',
+      request: CreateRuleRequest,
+      response: CreateRuleResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    beginLogin: {
+      path: '/docker.swarmkit.v1.Control/BeginLogin',
+      request: BeginLoginRequest,
+      response: BeginLoginResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    finishLogin: {
+      path: '/docker.swarmkit.v1.Control/FinishLogin',
+      request: FinishLoginRequest,
+      response: FinishLoginResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

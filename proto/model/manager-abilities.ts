@@ -6,6 +6,7 @@
 
 import { ShoalError } from '#lib/errors';
 import { type Node, NodeRole, type ServiceSpec } from '#proto/gen/swarm';
+import { rulesOf } from './access/trust.ts';
 import { type ClusterView, hasAlerts, swarmLabels } from './alerts/records.ts';
 import { mountsWithBackups } from './backups/labels.ts';
 import { backupTargets } from './backups/targets.ts';
@@ -145,6 +146,8 @@ const abilities: { readonly [Name in Ability]: Row<Name> } = {
       floating: (view) =>
         floatingPolicyOf(view.cluster.all()[0]) !== undefined &&
         ignored('the swarm has a floating address'),
+      'shoal.login-provider': (view) =>
+        rulesOf(view).length > 0 && ignored('the swarm has rules of "shoal user trust"'),
       range: (view) =>
         gatewayRangeOf(view) !== defaultGatewayRange &&
         ignored(`the swarm has the gateway range ${gatewayRangeOf(view)}`),

@@ -35,6 +35,8 @@ export interface ContextMeta {
     /** `shoal user` adds the name of the user and the id of the swarm. */
     readonly ShoalUser?: string;
     readonly ShoalCluster?: string;
+    /** The flags of `shoal user login`, for the next time. */
+    readonly ShoalLogin?: Readonly<Record<string, string | undefined>>;
   };
   readonly Endpoints?: {
     readonly docker?: { readonly Host?: string; readonly SkipTLSVerify?: boolean };

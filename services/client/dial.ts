@@ -55,10 +55,15 @@ export function dialerOf({ host, tls }: Endpoint): () => Duplex {
   return () => loadTls().connect(options).setNoDelay();
 }
 
+export function isUnknownAuthority(error: unknown): boolean {
+  const { code = '' } = (error ?? {}) as NodeJS.ErrnoException;
+  return /SELF_SIGNED|UNABLE_TO_|CERT_SIGNATURE/.test(code);
+}
+
 function hintAt({ host, tls }: Endpoint, { code = '', message }: NodeJS.ErrnoException): string {
   if (!host.startsWith('tcp://')) return '';
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return '; start shoald with --tls-san for this name';
-  if (/SELF_SIGNED|UNABLE_TO_|CERT_SIGNATURE/.test(code)) {
+  if (isUnknownAuthority({ code })) {
     return "; the daemon belongs to another swarm, or the users' authority was replaced";
   }
   if (code !== 'ECONNRESET') return '';

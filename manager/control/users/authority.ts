@@ -46,6 +46,7 @@ export function issueCertificate(
   tx: WriteTx,
   name: string,
   { csr, validSeconds }: { readonly csr: string; readonly validSeconds: number },
+  uri?: string,
 ): Issued {
   if (validSeconds > validDaysMax * daySeconds) {
     const message = `user ${name}: a certificate is valid for at most ${validDaysMax} days`;
@@ -61,6 +62,7 @@ export function issueCertificate(
       subject: { commonName: name, organizationalUnit: userUnit, organization },
       only: 'client',
       names: [],
+      uri,
       publicKey,
       notBeforeMs: nowMs - backdateMs,
       notAfterMs: expiresAtMs,

@@ -1,23 +1,35 @@
 /** Users of the API: their roles and the certificates that identify them. */
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
-import type { WriteTx } from '#manager/store/types';
+import type { Issuers } from '#lib/oidc/issuers';
+import type { ReadTx, WriteTx } from '#manager/store/types';
 import {
   Annotations,
+  type CreateRuleRequest,
   type CreateUserRequest,
   type IssuedUserResponse,
   type RenewUserRequest,
   type Resource,
+  Trust,
   type UpdateUserRequest,
   User,
   UserSpec,
 } from '#proto/gen/swarm';
 import { validateUserSpec } from '#proto/model/access/roles';
-import { findUserResource, userOf, userResourceName, users } from '#proto/model/access/users';
+import {
+  authorityIn,
+  findUserResource,
+  userOf,
+  userResourceName,
+  users,
+} from '#proto/model/access/users';
+import { validateTrust } from '#proto/model/access/validate-trust';
+import { requireOfManagers } from '#proto/model/manager-abilities';
 import { refusedAs } from '#proto/model/reasons/refusals';
 import { requireObject } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { createAuthority, issueCertificate } from './authority.ts';
+import { providerWith, pruneProviders, saveProvider, shownProviders } from './providers.ts';
 
 /** All users are listed in one answer. */
 const usersMax = 1_000;
@@ -26,15 +38,16 @@ export const certificatesMax = 10;
 
 type UserMethods =
   | `${'create' | 'renew' | 'update' | 'remove'}User`
+  | 'createRule'
   | 'listUsers'
   | 'rotateUserAuthority';
 
 function save(
   tx: WriteTx,
   { id, annotations }: Pick<Resource, 'id' | 'annotations'>,
-  { spec, certificates }: Pick<User, 'spec' | 'certificates'>,
+  { spec, certificates, trust }: Pick<User, 'spec' | 'certificates'> & Partial<User>,
 ): Resource {
-  return users.write(tx, id, User.create({ spec, certificates }), annotations);
+  return users.write(tx, id, User.create({ spec, certificates, trust }), annotations);
 }
 
 function requireUser(tx: WriteTx, name: string): Resource {
@@ -45,33 +58,76 @@ function requireUser(tx: WriteTx, name: string): Resource {
 function recorded(tx: WriteTx, action: string, resource: Resource): User {
   const user = userOf(tx, resource);
   const { name, role, stacks, shared } = user.spec ?? UserSpec.create();
-  const all = Object.entries({ name, role, stacks: stacks.join(), shared: shared.join() });
+  const { issuer, clientId, claims, excluded } = user.trust ?? Trust.create();
+  const all = Object.entries({
+    name,
+    role,
+    stacks: stacks.join(),
+    shared: shared.join(),
+    issuer,
+    client: clientId,
+    claims: claims.join(),
+    excluded: excluded.join(),
+  });
   const attributes = Object.fromEntries(all.filter(([, value]) => value !== ''));
   tx.record({ type: 'user', action, id: user.id, attributes });
   return user;
 }
 
-function create(deps: ControlDeps, tx: WriteTx, request: CreateUserRequest): IssuedUserResponse {
-  const { spec = UserSpec.create() } = request;
+function admit(tx: ReadTx, spec: UserSpec): void {
   const { name } = spec;
   validateUserSpec(spec);
-  if (findUserResource(tx, name) !== undefined) {
-    const message = `user ${name} already exists: "shoal user renew" issues another certificate`;
+  const existing = findUserResource(tx, name);
+  if (existing !== undefined) {
+    const message = users.of(existing).trust
+      ? `rule ${name} already exists: "shoal user update" changes it`
+      : `user ${name} already exists: "shoal user renew" issues another certificate`;
     throw new ShoalError('already_exists', message);
   }
   if (users.resources(tx).length >= usersMax) {
     throw new ShoalError('resource_exhausted', `a swarm has at most ${usersMax} users`);
   }
+}
+
+function create(deps: ControlDeps, tx: WriteTx, request: CreateUserRequest): IssuedUserResponse {
+  const { spec = UserSpec.create() } = request;
+  const { name } = spec;
+  admit(tx, spec);
   const { entry, ...issued } = issueCertificate(deps, tx, name, request);
   const annotations = Annotations.create({ name: userResourceName(name) });
   const saved = save(tx, { id: newId(deps.random), annotations }, { spec, certificates: [entry] });
   return { ...issued, user: recorded(tx, 'create', saved) };
 }
 
+async function createRule(
+  deps: ControlDeps,
+  issuers: Issuers,
+  { spec = UserSpec.create(), trust: given = Trust.create(), provider }: CreateRuleRequest,
+): Promise<void> {
+  const { store, random } = deps;
+  const trust = { ...given, generation: newId(random) };
+  admit(store.view, spec);
+  validateTrust(trust);
+  await issuers.check(providerWith(store.view, trust, provider), !trust.isPipeline);
+  await store.update((tx) => {
+    admit(tx, spec);
+    requireOfManagers(tx, 'knowsGatewayRange', `rule ${spec.name} cannot be created`);
+    if (authorityIn(tx) === undefined) createAuthority(deps, tx);
+    saveProvider(tx, trust, provider);
+    const annotations = Annotations.create({ name: userResourceName(spec.name) });
+    const saved = save(tx, { id: newId(random), annotations }, { spec, certificates: [], trust });
+    recorded(tx, 'create', saved);
+  });
+}
+
 function renew(deps: ControlDeps, tx: WriteTx, request: RenewUserRequest): IssuedUserResponse {
   const { name, keepOld } = request;
   const resource = requireUser(tx, name);
-  const { spec, certificates } = userOf(tx, resource);
+  const { spec, certificates, trust } = userOf(tx, resource);
+  if (trust !== undefined) {
+    const message = `${name} is a rule: "shoal user login" issues its certificates`;
+    throw new ShoalError('failed_precondition', message);
+  }
   const kept = certificates.filter(({ expiresAtMs }) => keepOld && expiresAtMs > deps.clock.now());
   if (kept.length >= certificatesMax) {
     throw new ShoalError(
@@ -84,7 +140,21 @@ function renew(deps: ControlDeps, tx: WriteTx, request: RenewUserRequest): Issue
   return { ...issued, user: recorded(tx, 'renew', saved) };
 }
 
-function update(tx: WriteTx, { spec = UserSpec.create(), version }: UpdateUserRequest): void {
+function updatedTrust(
+  { random }: ControlDeps,
+  old: Trust,
+  { claims, excluded }: Trust = old,
+): Trust {
+  // Nothing says whether those who have logged in have a new claim.
+  const isNarrowed = claims.some((claim) => !old.claims.includes(claim));
+  const generation = isNarrowed ? newId(random) : old.generation;
+  const trust = { ...old, claims, excluded, generation };
+  validateTrust(trust);
+  return trust;
+}
+
+function update(deps: ControlDeps, tx: WriteTx, request: UpdateUserRequest): void {
+  const { spec = UserSpec.create(), version } = request;
   validateUserSpec(spec);
   const resource = requireUser(tx, spec.name);
   const user = userOf(tx, resource);
@@ -92,10 +162,24 @@ function update(tx: WriteTx, { spec = UserSpec.create(), version }: UpdateUserRe
     throw new ShoalError('aborted', 'update out of sequence', {
       details: refusedAs('out-of-sequence'),
     });
-  recorded(tx, 'update', save(tx, resource, { ...user, spec }));
+  const trust = user.trust && updatedTrust(deps, user.trust, request.trust);
+  if (trust !== undefined) saveProvider(tx, trust, request.provider);
+  else if (request.trust ?? request.provider) {
+    const message = `user ${spec.name} has no claims and no issuer: "shoal user trust" makes a rule`;
+    throw new ShoalError('failed_precondition', message);
+  }
+  recorded(tx, 'update', save(tx, resource, { ...user, spec, trust }));
 }
 
-export function userHandlers(deps: ControlDeps): Pick<ControlHandlers, UserMethods> {
+function remove(tx: WriteTx, name: string): void {
+  tx.remove('resource', recorded(tx, 'remove', requireUser(tx, name)).id);
+  pruneProviders(tx);
+}
+
+export function userHandlers(
+  deps: ControlDeps,
+  issuers: Issuers,
+): Pick<ControlHandlers, UserMethods> {
   const { store } = deps;
   const write = async (body: (tx: WriteTx) => void): Promise<Record<string, never>> => {
     await store.update(body);
@@ -104,13 +188,17 @@ export function userHandlers(deps: ControlDeps): Pick<ControlHandlers, UserMetho
   return {
     listUsers: async () => {
       const { view } = store;
-      return { users: users.resources(view).map((each) => userOf(view, each)) };
+      return {
+        users: users.resources(view).map((each) => userOf(view, each)),
+        providers: shownProviders(view),
+        authorityPem: authorityIn(view)?.certPem ?? '',
+      };
     },
+    createRule: (request) => createRule(deps, issuers, request).then(() => ({})),
     createUser: (request) => store.update((tx) => create(deps, tx, request)),
     renewUser: (request) => store.update((tx) => renew(deps, tx, request)),
-    updateUser: (request) => write((tx) => update(tx, request)),
-    removeUser: ({ name }) =>
-      write((tx) => tx.remove('resource', recorded(tx, 'remove', requireUser(tx, name)).id)),
+    updateUser: (request) => write((tx) => update(deps, tx, request)),
+    removeUser: ({ name }) => write((tx) => remove(tx, name)),
     rotateUserAuthority: () =>
       write((tx) => {
         tx.record({ type: 'user', action: 'rotate-ca', id: createAuthority(deps, tx).id });

@@ -47,7 +47,7 @@ export function roleText({ role, stacks }: UserSpec): string {
   return stacks.length === 0 ? role : `${role} of ${stacks.join(', ')}`;
 }
 
-function check(isValid: boolean, message: string): void {
+export function check(isValid: boolean, message: string): void {
   if (!isValid) throw new ShoalError('invalid_argument', message);
 }
 

@@ -32,9 +32,10 @@ export function authorityIn(view: UserView): Authority | undefined {
 /** Leaves out the certificates of replaced authorities. */
 export function userOf(view: UserView, resource: Resource): User {
   const [authority] = userAuthorities.resources(view);
-  const { spec, certificates } = users.of(resource);
+  const { spec, certificates, trust } = users.of(resource);
   return {
     spec,
+    trust,
     certificates: certificates.filter(({ authorityId }) => authorityId === authority?.id),
     id: resource.id,
     version: resource.meta?.version?.index ?? 0,

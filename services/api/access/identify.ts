@@ -1,8 +1,15 @@
 /** Decides who a client is, from its certificate and the users that the swarm has now. */
 import { explain } from '#lib/errors';
-import { UserSpec } from '#proto/gen/swarm';
+import { Principal, UserSpec } from '#proto/gen/swarm';
+import { type Caller, type CertifiedLogin, callerOf } from '#proto/model/access/callers';
 import { validateUserSpec } from '#proto/model/access/roles';
-import { findUserResource, type UserView, userOf, userUnit } from '#proto/model/access/users';
+import {
+  authorityIn,
+  findUserResource,
+  type UserView,
+  userOf,
+  userUnit,
+} from '#proto/model/access/users';
 
 /** A certificate whose key the client has proved to have. Its content is not trusted yet. */
 export interface ClientCertificate {
@@ -12,10 +19,12 @@ export interface ClientCertificate {
   readonly notAfterMs: number;
   /** The authority of `--tlscacert` has signed it for a client. */
   readonly isExternal: boolean;
+  /** What it says of a login, and the users' authority that has signed that. */
+  readonly login?: (CertifiedLogin & { readonly authorityId: string }) | undefined;
 }
 
 /** The user, or why the client is refused. */
-export type Identity = UserSpec | string;
+export type Identity = Caller | string;
 
 const nodeUnits = ['swarm-manager', 'swarm-worker'];
 const rolePrefix = 'shoal:';
@@ -35,6 +44,16 @@ function externalUser({ commonName, units }: ClientCertificate): Identity {
   return { ...user, name: `CN=${encodeURIComponent(commonName).replaceAll('%40', '@')}` };
 }
 
+function loggedIn(
+  { principal, contextName, isPipeline }: CertifiedLogin,
+  view: UserView,
+  hasExpired: boolean,
+): Identity {
+  const caller = hasExpired ? 'the login has expired' : callerOf(view, principal);
+  if (typeof caller !== 'string') return caller;
+  return `${caller}: run "shoal user login ${contextName}${isPipeline ? ' --token-stdin' : ''}"`;
+}
+
 /** `view` is undefined unless this node is a running manager. */
 export function identify(
   certificate: ClientCertificate | undefined,
@@ -44,11 +63,15 @@ export function identify(
   if (certificate === undefined) {
     return 'this address needs a client certificate: an admin issues one with "shoal user add"';
   }
-  const { commonName, units, notAfterMs, fingerprint } = certificate;
+  const { commonName, units, notAfterMs, fingerprint, login } = certificate;
   if (units.some((unit) => nodeUnits.includes(unit))) {
     return 'the certificate is that of a node, which gives no access to the API';
   }
-  if (!(nowMs <= notAfterMs)) {
+  const hasExpired = !(nowMs <= notAfterMs);
+  if (login && view && login.authorityId === authorityIn(view)?.id) {
+    return loggedIn(login, view, hasExpired);
+  }
+  if (hasExpired) {
     return 'the client certificate has expired: an admin issues a new one with "shoal user renew"';
   }
   if (!units.includes(userUnit)) {
@@ -59,7 +82,7 @@ export function identify(
   const resource = findUserResource(view, commonName);
   const user = resource && userOf(view, resource);
   if (user?.spec && user.certificates.some((known) => known.fingerprint === fingerprint)) {
-    return user.spec;
+    return callerOf(view, Principal.create({ userId: user.id }));
   }
   // One text for all cases, so that strangers learn no names.
   return 'the client certificate is not valid in this swarm: it was replaced, or its user removed';

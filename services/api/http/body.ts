@@ -28,8 +28,8 @@ function checkContentType(message: RequestSource): void {
   );
 }
 
-function tooLarge(): HttpError {
-  return new HttpError(413, `request body is larger than ${jsonBodyBytesMax} bytes`, {
+function tooLarge(bytesMax: number): HttpError {
+  return new HttpError(413, `request body is larger than ${bytesMax} bytes`, {
     connection: 'close',
   });
 }
@@ -44,14 +44,14 @@ function readAnnounced(message: IncomingMessage): Promise<Buffer> {
   });
 }
 
-async function readBounded(message: RequestSource): Promise<Buffer> {
+async function readBounded(message: RequestSource, bytesMax: number): Promise<Buffer> {
   const length = message.headers['content-length'];
-  if (Number(length ?? 0) > jsonBodyBytesMax) throw tooLarge();
+  if (Number(length ?? 0) > bytesMax) throw tooLarge(bytesMax);
   if (length !== undefined && message instanceof IncomingMessage && message.readable) {
     return await readAnnounced(message);
   }
-  const bytes = await readAtMost(message, jsonBodyBytesMax);
-  if (bytes === undefined) throw tooLarge();
+  const bytes = await readAtMost(message, bytesMax);
+  if (bytes === undefined) throw tooLarge(bytesMax);
   return bytes;
 }
 
@@ -59,9 +59,10 @@ async function readBounded(message: RequestSource): Promise<Buffer> {
 export async function readJson(
   message: RequestSource,
   limits: JsonLimits = bodyJsonLimits,
+  bytesMax = jsonBodyBytesMax,
 ): Promise<unknown> {
   checkContentType(message);
-  const bytes = await readBounded(message);
+  const bytes = await readBounded(message, bytesMax);
   const body = bytes.toString('utf8').trim();
   if (body === '') return undefined;
   try {

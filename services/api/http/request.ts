@@ -131,8 +131,8 @@ export class ApiRequest {
   }
 
   /** The body as JSON; undefined when there is none. */
-  json(limits?: JsonLimits): Promise<unknown> {
-    return readJson(this.#message, limits);
+  json(limits?: JsonLimits, bytesMax?: number): Promise<unknown> {
+    return readJson(this.#message, limits, bytesMax);
   }
 
   /** The raw body, of any size. */

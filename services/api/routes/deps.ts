@@ -7,7 +7,8 @@ import type { Random } from '#lib/random';
 import type { CallOptions } from '#lib/rpc/types';
 import type { BuildKit } from '#machine/builds/buildkit/buildkit';
 import type { Callbacks } from '#machine/builds/callbacks';
-import type { Task, UserSpec } from '#proto/gen/swarm';
+import type { Task } from '#proto/gen/swarm';
+import type { Caller } from '#proto/model/access/callers';
 import type { Reachability } from '../access/tls/options.ts';
 import type { Backend } from '../backend.ts';
 import type { EventHub } from '../events/hub.ts';
@@ -42,7 +43,7 @@ export interface RouteDeps {
   /** Aborts when the server stops. For work that outlasts its request. */
   readonly stopping: AbortSignal;
   /** Who uses these routes over the network. Undefined on the unix sockets. */
-  readonly user?: UserSpec;
+  readonly user?: Caller;
   /** For viewers and operators: the backend without their limits, and how to limit another one. */
   readonly confinement?: {
     readonly whole: Backend;

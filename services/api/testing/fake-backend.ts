@@ -3,6 +3,8 @@
  * control service.
  */
 
+import { lookup } from 'node:dns';
+import { SystemNetwork } from '#lib/acme/system-network';
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
@@ -63,6 +65,7 @@ function controlDeps(store: MemoryStore, clock: Clock): ControlDeps & { store: M
     }),
     allocateNetwork: (view, network) => allocateNetwork(view, network, releases),
     previewMoves,
+    web: new SystemNetwork({ proxyFor: () => '', roots: async () => [], lookup }),
     newUnlockKey: () => newUnlockKey(seededRandom(++rotations)),
     updateRootCa: (rootCa) => rootCa,
     rotateJoinTokens: (rootCa, roles) => {

@@ -107,7 +107,7 @@ export async function shoal(words: readonly string[], options: RunOptions = {}):
   let interrupt: (() => void) | undefined;
   let watching: Promise<void> | undefined;
   const client = new Client(`unix://${options.socket ?? socket}`);
-  const input = Readable.from([options.input ?? '']);
+  const input = Readable.from([Buffer.from(options.input ?? '')]);
   const clock = new FakeClock();
   const streamOf = (isTTY: boolean, add: (text: string) => unknown): Stream => ({
     isTTY,

@@ -11,7 +11,7 @@ import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
-import { TaskState } from '#proto/gen/swarm';
+import { NodeDescription, TaskState } from '#proto/gen/swarm';
 import { stackLabel } from '#proto/model/access/roles';
 import { taskIdLabel } from '#proto/model/task-name';
 import { stopGraceMs } from '../../limits.ts';
@@ -104,6 +104,16 @@ export class Site {
     // The visitors keep their connections.
     this.clock.advance(stopGraceMs);
     await stopped;
+  }
+
+  /** Lets the manager report the version that rules for logins need, or an older one. */
+  allowRules(knowsGatewayRange = true): Promise<void> {
+    return this.api.backend.store.update((tx) => {
+      for (const node of tx.node.all()) {
+        const description = NodeDescription.create({ ...node.description, knowsGatewayRange });
+        tx.update('node', { ...node, description });
+      }
+    });
   }
 
   /** Posts on the unix socket. */

@@ -12,6 +12,8 @@ import { fingerprintOf, issueLeaf, type KeyPair, parseCertificate } from '#lib/t
 import { generateKey, privateKeyOf, publicKeyDer } from '#lib/tls/keys';
 import { dersOf, pemOf } from '#lib/tls/pem';
 import { chainProblem, isKeyOf } from '#lib/tls/verify';
+import { loginOfUri } from '#proto/model/access/callers';
+import type { Authority } from '#proto/model/access/users';
 import type { ClientCertificate } from '../identify.ts';
 import type { NetworkOptions } from './options.ts';
 
@@ -96,9 +98,21 @@ export function contextOptions(
   };
 }
 
+/** The certificates of logins are not stored, so only the signature vouches for them. */
+function loginOf(
+  { raw, subjectaltname = '' }: DetailedPeerCertificate,
+  authority: Authority,
+): ClientCertificate['login'] {
+  const login = loginOfUri(subjectaltname.replace(/^URI:/, ''));
+  const isSigned =
+    login && chainProblem(pemOf('CERTIFICATE', raw), authority.certPem) === undefined;
+  return isSigned ? { ...login, authorityId: authority.id } : undefined;
+}
+
 export function clientCertificateOf(
   socket: TLSSocket,
   caPem: string,
+  authority: Authority | undefined,
 ): ClientCertificate | undefined {
   const leaf = socket.getPeerCertificate(true);
   if (leaf?.raw === undefined) return undefined;
@@ -110,6 +124,7 @@ export function clientCertificateOf(
     commonName: String(leaf.subject?.CN ?? ''),
     units: [leaf.subject?.OU ?? []].flat(),
     notAfterMs: Date.parse(leaf.valid_to),
+    login: authority && loginOf(leaf, authority),
     // OpenSSL also accepts the users' authority, which must not be able to make admins this way.
     isExternal: caPem !== '' && socket.authorized && chainProblem(chainPem, caPem) === undefined,
   };

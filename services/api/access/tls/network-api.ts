@@ -24,6 +24,7 @@ import {
   issueServerPair,
   readGivenFiles,
 } from './credentials.ts';
+import { isLoginPath, loginRouter } from './login-routes.ts';
 import type { NetworkOptions, Reachability, TcpAddress } from './options.ts';
 import { Strangers } from './strangers.ts';
 
@@ -56,11 +57,16 @@ export class NetworkApi {
     this.#options = options;
     this.#deps = deps;
     this.#strangers = new Strangers(deps.clock);
-    const router = new Gate({
+    const gate = new Gate({
       ...deps,
       identityOf: (socket) => this.#identityOf(socket),
       nodePorts: () => this.#nodePorts(),
     });
+    const logins = loginRouter(this.#strangers, (socket, reason) => this.#warn(socket, reason));
+    const router: HttpServerDeps<RouteDeps>['router'] = {
+      find: (method, path, message) =>
+        isLoginPath(path) ? logins.find(method, path) : gate.find(method, path, message),
+    };
     this.#http = new HttpServer({ ...deps, router });
   }
 
@@ -163,7 +169,11 @@ export class NetworkApi {
 
   #onSecure(socket: TLSSocket): void {
     try {
-      this.#certificates.set(socket, clientCertificateOf(socket, this.#given.caPem));
+      const view = this.#view();
+      const certificate = clientCertificateOf(socket, this.#given.caPem, view && authorityIn(view));
+      // Such a client may have come to log in.
+      if (certificate === undefined) return;
+      this.#certificates.set(socket, certificate);
       const identity = this.#identityOf(socket);
       if (typeof identity === 'string') this.#warn(socket, identity);
       else this.#strangers.forget(socket);

@@ -1,8 +1,9 @@
 /** Limits the connections that have shown no valid certificate, so that they cannot keep users out. */
 import type { Socket } from 'node:net';
 import type { Clock, Timer } from '#lib/clock';
+import { HttpError } from '../../http/http-error.ts';
 
-/** Time for a handshake on a slow link, and to read the refusal. */
+/** Time for a handshake on a slow link, and to log in or read the refusal. */
 export const strangerMs = 20_000;
 /** Beyond this the oldest is closed. A user is a stranger only during the handshake. */
 const strangersMax = 256;
@@ -15,6 +16,7 @@ function keyOf({ remoteAddress, remotePort, localAddress, localPort }: Socket): 
 export class Strangers {
   readonly #clock: Clock;
   readonly #open = new Map<string, { readonly socket: Socket; readonly timer: Timer }>();
+  readonly #busy = new WeakSet<Socket>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -27,6 +29,13 @@ export class Strangers {
     if (this.#open.size >= strangersMax) this.#take(oldest)?.destroy();
     const timer = this.#clock.schedule(strangerMs, () => this.#take(key)?.destroy());
     this.#open.set(key, { socket, timer });
+  }
+
+  /** A connection has one request at a time, so that these limits hold for requests, too. */
+  async serve<T>(socket: Socket, answer: () => Promise<T>): Promise<T> {
+    if (this.#busy.has(socket)) throw new HttpError(429, 'send one request at a time');
+    this.#busy.add(socket);
+    return answer().finally(() => this.#busy.delete(socket));
   }
 
   forget(socket: Socket): void {

@@ -2,10 +2,16 @@
 
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
-import { type IssuedUserResponse, type User, UserSpec } from '#proto/gen/swarm';
+import {
+  type IssuedUserResponse,
+  type ListUsersResponse,
+  type User,
+  UserSpec,
+} from '#proto/gen/swarm';
 import { localActor } from '#proto/model/events/actor';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
 import type { Reader } from '../../convert/reader.ts';
+import { ruleFields, ruleJson } from '../../convert/trust.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
 import { readBody } from '../body.ts';
@@ -17,7 +23,10 @@ export function specJson({ name, role, stacks, shared }: UserSpec) {
   return { Name: name, Role: role, Stacks: stacks, Shared: shared };
 }
 
-function userJson({ id, version, createdAtMs, spec, certificates }: User) {
+function userJson(
+  { id, version, createdAtMs, spec, certificates, trust }: User,
+  all?: ListUsersResponse,
+) {
   return {
     ID: id,
     Version: { Index: version },
@@ -27,6 +36,7 @@ function userJson({ id, version, createdAtMs, spec, certificates }: User) {
       Fingerprint: fingerprint,
       ExpiresAt: rfc3339(timestampOfMs(expiresAtMs)),
     })),
+    ...(trust && all && ruleJson(trust, all)),
   };
 }
 
@@ -52,15 +62,31 @@ function specOf(name: string, body: Reader): UserSpec {
 }
 
 async function allUsers({ backend }: RouteDeps, request: ApiRequest) {
-  const { users } = await backend.swarm.control().listUsers({}, callOptions(request));
-  return users.map(userJson).sort((a, b) => (a.Name < b.Name ? -1 : 1));
+  const all = await backend.swarm.control().listUsers({}, callOptions(request));
+  return all.users.map((user) => userJson(user, all)).sort((a, b) => (a.Name < b.Name ? -1 : 1));
+}
+
+async function findUser(deps: RouteDeps, request: ApiRequest, name: string) {
+  const user = (await allUsers(deps, request)).find(({ Name }) => Name === name);
+  if (user === undefined) throw new ShoalError('not_found', `user ${name} not found`);
+  return user;
 }
 
 async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const name = request.param('name');
-  const user = (await allUsers(deps, request)).find(({ Name }) => Name === name);
-  if (user === undefined) throw new ShoalError('not_found', `user ${name} not found`);
-  return json(user);
+  return json(await findUser(deps, request, request.param('name')));
+}
+
+async function createRule(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const { swarm } = deps.backend;
+  const body = await readBody(request);
+  const spec = specOf(body.text('Name'), body);
+  await swarm
+    .control()
+    .createRule({ spec, ...ruleFields(body) }, callOptions(request))
+    .catch(olderLeader('without logins'));
+  const rule = await findUser(deps, request, spec.name);
+  const Hosts = deps.reachability?.()?.hosts ?? [];
+  return json({ User: rule, Hosts, NodeAddr: swarm.membership().nodeAddr }, 201);
 }
 
 async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -89,8 +115,9 @@ async function renew(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 async function update({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const version = versionParam(request, 'user');
-  const spec = specOf(request.param('name'), await readBody(request));
-  await control.updateUser({ spec, version }, callOptions(request));
+  const body = await readBody(request);
+  const spec = specOf(request.param('name'), body);
+  await control.updateUser({ spec, version, ...ruleFields(body) }, callOptions(request));
   return empty();
 }
 
@@ -120,10 +147,17 @@ const routes = [
     role: 'viewer',
     description: "Returns the caller's name, role and stacks.",
   }),
-  route('GET', '/shoal/v1/users', list, { role: 'admin', description: 'Lists the users.' }),
+  route('GET', '/shoal/v1/users', list, {
+    role: 'admin',
+    description: 'Lists the users and rules.',
+  }),
   route('POST', '/shoal/v1/users/create', create, {
     role: 'admin',
     description: 'Creates a user and issues a certificate.',
+  }),
+  route('POST', '/shoal/v1/users/trust', createRule, {
+    role: 'admin',
+    description: 'Creates a rule, which gives a role to logins with OpenID Connect.',
   }),
   route('POST', '/shoal/v1/users/rotate-ca', rotate, {
     role: 'admin',
@@ -137,7 +171,7 @@ const routes = [
   route('POST', '/shoal/v1/users/{name}/update', update, {
     role: 'admin',
     changesAccess: true,
-    description: "Changes a user's role, stacks or shared objects.",
+    description: "Changes a user's role, stacks or shared objects, or a rule.",
   }),
   route('POST', '/shoal/v1/users/{name}/renew', renew, {
     role: 'admin',

@@ -49,7 +49,7 @@ function secondsOf(expiry: string): number {
   return Math.floor(seconds);
 }
 
-function tcpHost(address: string): string {
+export function tcpHost(address: string): string {
   const bare = address.replace(/^tcp:\/\//, '');
   const host = `tcp://${isIPv6(bare) ? `[${bare}]` : bare}`;
   if (bare.includes('/')) throw new Error(`invalid --address "${address}": want HOST[:PORT]`);

@@ -11,6 +11,14 @@ import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { changeEach } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 import type { IssueFlags, issue as issueNow } from './issue.ts';
+import type { LoginFlags } from './login.ts';
+import {
+  type ProviderFlags,
+  providerJson,
+  type TrustFlags,
+  trust,
+  withProviderFlags,
+} from './trust.ts';
 
 type List = readonly string[];
 
@@ -20,13 +28,17 @@ interface AddFlags extends IssueFlags {
   readonly share: List;
 }
 
-interface UpdateFlags {
+interface UpdateFlags extends ProviderFlags {
   readonly role?: string;
   readonly allStacks?: boolean;
   readonly stackAdd: List;
   readonly stackRm: List;
   readonly shareAdd: List;
   readonly shareRm: List;
+  readonly claimAdd: List;
+  readonly claimRm: List;
+  readonly excludeAdd: List;
+  readonly excludeRm: List;
 }
 
 const roleHelp = 'Role (viewer, operator, admin)';
@@ -36,7 +48,8 @@ const userPath = (name: string): string => path`/shoal/v1/users/${name}`;
 /** The libraries for certificates would slow the start of every other command. */
 const issue: typeof issueNow = async (...args) => (await import('./issue.ts')).issue(...args);
 
-function expiryText({ Certificates }: UserJson, nowMs: number): string {
+function expiryText({ Certificates, Trust }: UserJson, nowMs: number): string {
+  if (Trust !== undefined) return 'never';
   const last = Certificates.map(({ ExpiresAt }) => ExpiresAt)
     .sort()
     .at(-1);
@@ -44,8 +57,15 @@ function expiryText({ Certificates }: UserJson, nowMs: number): string {
   return Date.parse(last) < nowMs ? 'expired' : last.slice(0, last.indexOf('T'));
 }
 
+function trustText({ Trust }: UserJson): string {
+  if (Trust === undefined) return '';
+  const { Pipeline, Issuer, Claims, Excluded } = Trust;
+  const except = Excluded.length > 0 ? ` (${Excluded.length} excluded)` : '';
+  return `${Pipeline ? 'pipelines' : 'people'} of ${Issuer} with ${Claims.join(', ')}${except}`;
+}
+
 async function list(context: Context, flags: ListOptions): Promise<void> {
-  const columns: readonly Column<UserJson>[] = [
+  const columns: Column<UserJson>[] = [
     { head: 'NAME', name: 'Name', cell: ({ Name }) => Name },
     { head: 'ROLE', name: 'Role', cell: ({ Role }) => Role },
     { head: 'STACKS', name: 'Stacks', cell: ({ Stacks }) => Stacks.join(', ') || '*' },
@@ -53,6 +73,9 @@ async function list(context: Context, flags: ListOptions): Promise<void> {
     { head: 'EXPIRES', name: 'Expires', cell: (user) => expiryText(user, context.nowMs()) },
   ];
   const users = await context.client().get<UserJson[]>('/shoal/v1/users');
+  if (flags.format?.includes('.Trusts') || users.some(({ Trust }) => Trust)) {
+    columns.push({ head: 'TRUSTS', name: 'Trusts', cell: trustText });
+  }
   printList(context, users, columns, ({ Name }) => Name, flags);
 }
 
@@ -74,11 +97,21 @@ async function update(context: Context, name: string, flags: UpdateFlags): Promi
     );
   }
   const Shared = edited(user.Shared, flags.shareAdd, flags.shareRm);
+  const Claims = edited(user.Trust?.Claims ?? [], flags.claimAdd, flags.claimRm);
+  const Excluded = edited(user.Trust?.Excluded ?? [], flags.excludeAdd, flags.excludeRm);
+  const Provider = await providerJson(context, flags);
+  if (user.Trust === undefined && (Provider || Claims.length + Excluded.length > 0)) {
+    throw new Error(`user ${name} has no claims and no issuer: "shoal user trust" makes a rule`);
+  }
+  const Trust = user.Trust && { Claims, Excluded };
   await context.client().post(`${userPath(name)}/update`, {
     query: { version: String(user.Version.Index) },
-    body: { Role: flags.role ?? user.Role, Stacks, Shared },
+    body: { Role: flags.role ?? user.Role, Stacks, Shared, Trust, Provider },
   });
   context.print(`${name}\n`);
+  if (Claims.some((claim) => !user.Trust?.Claims.includes(claim))) {
+    context.note('The new claim has ended all logins by this rule.\n');
+  }
 }
 
 async function whoami(context: Context, format: string | undefined): Promise<void> {
@@ -138,29 +171,66 @@ function addCertificateCommands(user: ShoalCommand, context: Context): void {
     .action(({ force }) => rotate(context, force));
 }
 
+function addLoginCommands(user: ShoalCommand, context: Context): void {
+  const rule = user
+    .command('trust')
+    .description('Add a rule that gives a role to logins with OpenID Connect')
+    .argument('<name>')
+    .requiredOption('--issuer <url>', 'Issuer of the ID tokens')
+    .requiredOption('--client-id <string>', "Client id at the issuer, or a pipeline's audience")
+    .listOption('--claim <list>', 'Require a claim, as NAME=VALUE')
+    .listOption('--exclude <list>', 'Refuse a subject or email address')
+    .option('--pipeline', 'Accept tokens of pipelines instead of people')
+    .requiredOption('--role <string>', roleHelp)
+    .listOption('--stack <list>', 'Limit the role to a stack')
+    .listOption('--share <list>', 'Allow the use of another object, as KIND:NAME');
+  withProviderFlags(rule)
+    .examples('shoal user trust me --issuer $URL --client-id $ID --claim sub=42 --role admin')
+    .action((name: string, flags: TrustFlags) => trust(context, name, flags));
+  user
+    .command('login')
+    .description('Log in with OpenID Connect, and save a Docker context')
+    .argument('<context>')
+    .option('--address <string>', 'HOST[:PORT] of a manager (default: as last time)')
+    .option('--ca-hash <string>', 'Hash that "user trust" has printed')
+    .option('--token-stdin', "Read a pipeline's ID token instead of using a browser")
+    .option('--rule <string>', 'Rule to use (default: the strongest that matches)')
+    .option('--issuer <url>', 'Issuer to use, if the swarm has several')
+    .option('--client-id <string>', 'Client id to use, if the issuer has several')
+    .option('--no-open', 'Only print the link')
+    .examples(
+      'shoal user login prod --address m1.example.com --ca-hash "$HASH"',
+      'shoal user login prod',
+    )
+    .action(async (name: string, flags: LoginFlags) =>
+      (await import('./login.ts')).login(context, name, flags),
+    );
+}
+
 export function userCommand(context: Context): Command {
   const user = new ShoalCommand('user').description('Manage access over the network');
   addCertificateCommands(user, context);
+  addLoginCommands(user, context);
   user
     .command('ls')
     .alias('list')
-    .description('List users')
+    .description('List users and rules')
     .option('-q, --quiet', 'Print only names')
     .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal user ls')
     .action((flags: ListOptions) => list(context, flags));
   user
     .command('inspect')
-    .description('Show the details of users')
+    .description('Show the details of users and rules')
     .argument('<name...>')
     .option('-f, --format <string>', formatHelp)
     .examples('shoal user inspect ci')
     .action((names: List, flags: InspectFlags) =>
       inspectNames(context, names, flags, (name) => context.client().get(userPath(name))),
     );
-  user
+  const change = user
     .command('update')
-    .description('Change the rights of a user')
+    .description('Change the rights of a user or rule')
     .argument('<name>')
     .option('--role <string>', roleHelp)
     .listOption('--stack-add <list>', 'Add a stack to those that limit the role')
@@ -168,12 +238,20 @@ export function userCommand(context: Context): Command {
     .option('--all-stacks', 'Apply the role to the whole swarm')
     .listOption('--share-add <list>', 'Allow the use of another object, as KIND:NAME')
     .listOption('--share-rm <list>', 'Remove a shared object')
-    .examples('shoal user update ci --stack-add blog')
+    .listOption('--claim-add <list>', 'Require another claim, which ends all logins')
+    .listOption('--claim-rm <list>', 'Remove a claim from a rule')
+    .listOption('--exclude-add <list>', 'Refuse a subject or email address')
+    .listOption('--exclude-rm <list>', 'Accept an excluded subject again');
+  withProviderFlags(change)
+    .examples(
+      'shoal user update ci --stack-add blog',
+      'shoal user update ops --exclude-add bo@example.com',
+    )
     .action((name: string, flags: UpdateFlags) => update(context, name, flags));
   user
     .command('rm')
     .alias('remove')
-    .description('Remove users and end their connections')
+    .description('Remove users or rules, and end their connections')
     .argument('<name...>')
     .examples('shoal user rm ci')
     .action((names: List) =>

@@ -1,0 +1,154 @@
+/**
+ * Logins with OpenID Connect. The leader redeems the code, so clients never need the client secret.
+ * A refused login writes nothing.
+ */
+import { ShoalError } from '#lib/errors';
+import { nonceOfKey } from '#lib/oidc/code-flow';
+import type { Issuers } from '#lib/oidc/issuers';
+import {
+  type Claims,
+  endMsOf,
+  invalidToken,
+  isFor,
+  tokenHash,
+  unverifiedClaims,
+} from '#lib/oidc/tokens';
+import { printable } from '#lib/text/printable';
+import { publicKeyOfCsr } from '#lib/tls/csr';
+import type { ReadTx, WriteTx } from '#manager/store/types';
+import type { FinishLoginRequest, FinishLoginResponse } from '#proto/gen/swarm';
+import { loginName, uriOfLogin } from '#proto/model/access/callers';
+import { providerIdOf, type Rule, rulesOf, spentTokens } from '#proto/model/access/trust';
+import { userActor } from '#proto/model/events/actor';
+import type { ControlDeps, ControlHandlers } from '../types.ts';
+import { issueCertificate } from './authority.ts';
+import { type Choice, chooseRule, claimNamesOf, valuesOf } from './match.ts';
+import { providerWith } from './providers.ts';
+import { spend } from './spent.ts';
+
+/** Someone who is removed at the issuer keeps access for so long. */
+const personSeconds = 12 * 3_600;
+const pipelineSeconds = 3_600;
+/** Claims that help a reader of the audit log to find the account, or the run of a pipeline. */
+const auditedClaims = ['preferred_username', 'actor', 'user_login', 'run_id', 'pipeline_id', 'sha'];
+
+type Rules = readonly [Rule, ...Rule[]];
+
+function browserRules(view: ReadTx, providerId: string): Rules {
+  const [first, ...rest] = rulesOf(view).filter(
+    ({ trust }) => !trust.isPipeline && providerIdOf(trust) === providerId,
+  );
+  if (first !== undefined) return [first, ...rest];
+  throw new ShoalError(
+    'not_found',
+    'no rule trusts this issuer: an admin adds one with "shoal user trust"',
+  );
+}
+
+function pipelineRules(view: ReadTx, claims: Claims): Rules {
+  const [first, ...rest] = rulesOf(view).filter(
+    ({ trust }) => trust.isPipeline && isFor(claims, trust),
+  );
+  if (first !== undefined) return [first, ...rest];
+  const [issuer, audience] = ['iss', 'aud'].map((name) =>
+    printable(valuesOf(claims, name).join(), 200),
+  );
+  throw invalidToken(
+    `no rule with --pipeline has the issuer "${issuer}" and the client id "${audience}"`,
+  );
+}
+
+async function claimsOf(
+  view: ReadTx,
+  issuers: Issuers,
+  request: FinishLoginRequest,
+): Promise<Claims> {
+  const { token, csr } = request;
+  if (token !== '') {
+    const [{ trust }] = pipelineRules(view, await unverifiedClaims(token));
+    return issuers.verify(providerWith(view, trust), token);
+  }
+  const rules = browserRules(view, request.providerId);
+  const nonce = csr === '' ? request.nonce : nonceOfKey(publicKeyOfCsr(csr));
+  if ([nonce, request.code, request.verifier].includes('')) {
+    throw new ShoalError('invalid_argument', 'a login needs a code, a verifier and a nonce');
+  }
+  return issuers.redeem(providerWith(view, rules[0].trust), { ...request, nonce }, (claims) =>
+    ['email_verified', ...claimNamesOf(rules)].every(
+      (name) => name in claims || valuesOf(claims, name).length > 0,
+    ),
+  );
+}
+
+function record(tx: WriteTx, { rule, person }: Choice, claims: Claims, address: string): void {
+  const { name, role, stacks } = rule.spec;
+  const all = [
+    ...Object.entries({
+      name,
+      role,
+      stacks: stacks.join(),
+      issuer: rule.trust.issuer,
+      ...person,
+      address,
+    }),
+    ...auditedClaims.map((claim) => [claim, printable(valuesOf(claims, claim).join(), 100)]),
+  ];
+  const attributes = Object.fromEntries(all.filter(([, value]) => value !== ''));
+  tx.record({ type: 'user', action: 'login', id: rule.id, attributes });
+}
+
+function finish(
+  deps: ControlDeps,
+  request: FinishLoginRequest,
+  claims: Claims,
+): Promise<FinishLoginResponse> {
+  const { store, clock } = deps;
+  const { token, csr, contextName } = request;
+  const isPipeline = token !== '';
+  const rules = isPipeline
+    ? pipelineRules(store.view, claims)
+    : browserRules(store.view, request.providerId);
+  // If the rule changes before the commit, that applies to this login as to any earlier one.
+  const choice = chooseRule(rules, claims, request.rule);
+  const { rule, person, others } = choice;
+  const principal = { ...person, userId: rule.id, generation: rule.trust.generation };
+  const name = loginName(rule.spec, person);
+  const validSeconds = isPipeline ? pipelineSeconds : personSeconds;
+  return store.update((tx) => {
+    if (isPipeline) {
+      const key = tokenHash(token);
+      if (spentTokens.get(tx, key)) throw invalidToken('it was used before: get a new one');
+      spend(tx, key, { userId: rule.id, keptUntilMs: endMsOf(claims) }, clock.now());
+    }
+    record(tx, choice, claims, request.address);
+    const uri = uriOfLogin({ principal, contextName, isPipeline });
+    const issued =
+      csr === ''
+        ? undefined
+        : issueCertificate(deps, tx, rule.spec.name, { csr, validSeconds }, uri);
+    return {
+      principal,
+      spec: { ...rule.spec, name },
+      otherRules: others.map(({ spec }) => spec.name),
+      certPem: issued?.certPem ?? '',
+      expiresAtMs: issued?.entry.expiresAtMs ?? Math.floor(clock.now()) + validSeconds * 1000,
+    };
+  }, userActor(name));
+}
+
+export function userLoginHandlers(
+  deps: ControlDeps,
+  issuers: Issuers,
+): Pick<ControlHandlers, 'beginLogin' | 'finishLogin'> {
+  const { store } = deps;
+  return {
+    beginLogin: async ({ providerId }) => {
+      const rules = browserRules(store.view, providerId);
+      const provider = providerWith(store.view, rules[0].trust);
+      const url = await issuers.page(provider, claimNamesOf(rules));
+      return { url, redirectPort: provider.redirectPort };
+    },
+    finishLogin: async (request) =>
+      finish(deps, request, await claimsOf(store.view, issuers, request)),
+  };
+}

@@ -1,0 +1,120 @@
+/** `/shoal/v1/login`: the only routes of the TLS listener that need no certificate. */
+import { sign } from 'node:crypto';
+import type { Socket } from 'node:net';
+import { must } from '#lib/assert';
+import { explain, ShoalError } from '#lib/errors';
+import { tokenBytesMax } from '#lib/oidc/code-flow';
+import type { BeginLoginResponse, FinishLoginRequest, FinishLoginResponse } from '#proto/gen/swarm';
+import { browserProviders, rulesOf } from '#proto/model/access/trust';
+import { authorityIn } from '#proto/model/access/users';
+import { rfc3339, timestampOfMs } from '#proto/model/time';
+import { readerOf } from '../../convert/reader.ts';
+import { type Answer, json } from '../../http/answer.ts';
+import type { ApiRequest } from '../../http/request.ts';
+import { type Route, Router, type Verb } from '../../http/router.ts';
+import { callOptions, localView, olderLeader } from '../../routes/cluster/control.ts';
+import { specJson } from '../../routes/cluster/users.ts';
+import { type RouteDeps, route } from '../../routes/deps.ts';
+import type { Strangers } from './strangers.ts';
+
+const loginPath = '/shoal/v1/login';
+/** A token and a certificate request. */
+const bodyBytesMax = 2 * tokenBytesMax;
+/** Ends before the connection of a stranger does, so that the client reads the reason. */
+const deadlineMs = 15_000;
+
+export function isLoginPath(path: string): boolean {
+  return path === loginPath || path.startsWith(`${loginPath}/`);
+}
+
+export function offerJson({ backend: { swarm }, reachability }: RouteDeps) {
+  const view = localView(swarm);
+  if (view === undefined)
+    throw new ShoalError('unavailable', 'only an unlocked manager takes logins');
+  const authority = authorityIn(view);
+  if (authority === undefined || rulesOf(view).length === 0) {
+    throw new ShoalError(
+      'failed_precondition',
+      'the swarm trusts no issuer: an admin adds one with "shoal user trust"',
+    );
+  }
+  const anchor = reachability?.()?.caPem ?? '';
+  return {
+    Providers: browserProviders(view).map(({ id, issuer, clientId }) => ({
+      ID: id,
+      Issuer: issuer,
+      ClientID: clientId,
+    })),
+    /** The users' authority, whose hash the client knows. */
+    CA: authority.certPem,
+    /** Vouches for `--tlscert`. The authority signs it, so that one hash fits all managers. */
+    ServerCA: anchor,
+    ServerCASignature: sign('sha256', Buffer.from(anchor), authority.keyPem).toString('base64'),
+  };
+}
+
+export function pageJson({ url, redirectPort }: BeginLoginResponse) {
+  return { URL: url, RedirectPort: redirectPort };
+}
+
+export function loginJson({ spec, certPem, expiresAtMs, otherRules }: FinishLoginResponse) {
+  return {
+    User: specJson(must(spec, 'control returns the rights')),
+    Certificate: certPem,
+    ExpiresAt: rfc3339(timestampOfMs(expiresAtMs)),
+    OtherRules: otherRules,
+  };
+}
+
+async function begin({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const query = { providerId: request.param('provider') };
+  const options = { ...callOptions(request), deadlineMs };
+  return json(pageJson(await backend.swarm.control().beginLogin(query, options)));
+}
+
+async function finish({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const body = readerOf((await request.json(undefined, bodyBytesMax)) ?? {}, '');
+  const name = body.text('Context');
+  const query: FinishLoginRequest = {
+    token: body.text('Token'),
+    providerId: body.text('Provider'),
+    code: body.text('Code'),
+    verifier: body.text('Verifier'),
+    redirectUri: body.text('RedirectURI'),
+    csr: body.text('CSR'),
+    nonce: '',
+    rule: body.text('Rule'),
+    address: (request.connection as Socket).remoteAddress ?? '',
+    contextName: /^[\w.+-]{1,64}$/.test(name) ? name : 'CONTEXT',
+  };
+  if (query.csr === '')
+    throw new ShoalError('invalid_argument', 'CSR: a login needs a certificate request');
+  const options = { ...callOptions(request), deadlineMs };
+  return json(loginJson(await backend.swarm.control().finishLogin(query, options)));
+}
+
+/** Refusals go to `warn`. In the audit log, strangers could push out what users have done. */
+export function loginRouter(
+  strangers: Strangers,
+  warn: (socket: Socket, reason: string) => void,
+): Router<RouteDeps> {
+  const open = (verb: Verb, pattern: string, answer: typeof begin): Route<RouteDeps> => {
+    const handle: typeof begin = (deps, request) => {
+      const socket = request.connection as Socket;
+      // The next step gets the whole time of a new connection.
+      request.answerHeaders.set('connection', 'close');
+      return strangers
+        .serve(socket, () => answer(deps, request))
+        .catch((error: unknown) => {
+          warn(socket, explain(error));
+          return olderLeader('without logins')(error);
+        });
+    };
+    return route(verb, pattern, handle, { role: 'viewer' });
+  };
+  return new Router([
+    open('GET', loginPath, async (deps) => json(offerJson(deps))),
+    open('GET', `${loginPath}/{provider}`, begin),
+    open('POST', loginPath, finish),
+  ]);
+}

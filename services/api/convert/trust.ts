@@ -1,0 +1,63 @@
+/** The fields that a rule has beside those of a user. */
+import { rootDigest } from '#lib/tls/verify';
+import {
+  type CreateRuleRequest,
+  type ListUsersResponse,
+  type ProviderSettings,
+  Trust,
+} from '#proto/gen/swarm';
+import { providerIdOf } from '#proto/model/access/trust';
+import type { Reader } from './reader.ts';
+
+export function ruleJson(trust: Trust, { providers, authorityPem }: ListUsersResponse) {
+  const {
+    caPem = '',
+    clientSecret = '',
+    scopes = '',
+    redirectPort = 0,
+  } = providers[providerIdOf(trust)] ?? {};
+  return {
+    Trust: {
+      Issuer: trust.issuer,
+      ClientID: trust.clientId,
+      Claims: trust.claims,
+      Excluded: trust.excluded,
+      Pipeline: trust.isPipeline,
+    },
+    Provider: {
+      CA: caPem,
+      HasClientSecret: clientSecret !== '',
+      Scopes: scopes,
+      RedirectPort: redirectPort,
+    },
+    /** For `shoal user login --ca-hash`. */
+    CAHash: rootDigest(authorityPem),
+  };
+}
+
+function trustOf(body: Reader): Trust {
+  return Trust.create({
+    issuer: body.text('Issuer'),
+    clientId: body.text('ClientID'),
+    claims: [...new Set(body.texts('Claims'))],
+    excluded: [...new Set(body.texts('Excluded'))],
+    isPipeline: body.flag('Pipeline'),
+  });
+}
+
+function settingsOf(body: Reader): ProviderSettings {
+  const text = (name: string): string | undefined => (body.has(name) ? body.text(name) : undefined);
+  return {
+    caPem: text('CA'),
+    clientSecret: text('ClientSecret'),
+    scopes: text('Scopes'),
+    redirectPort: body.has('RedirectPort') ? body.number('RedirectPort') : undefined,
+  };
+}
+
+export function ruleFields(body: Reader): Pick<CreateRuleRequest, 'trust' | 'provider'> {
+  return {
+    trust: body.has('Trust') ? trustOf(body.object('Trust')) : undefined,
+    provider: body.has('Provider') ? settingsOf(body.object('Provider')) : undefined,
+  };
+}

@@ -1,0 +1,120 @@
+/** `shoal user trust` and `login` against the real API and oidc-provider. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { type AddressInfo, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, test } from 'node:test';
+import { systemRandom } from '#lib/random';
+import { createRoot } from '#lib/tls/certificate';
+import { generateKey } from '#lib/tls/keys';
+import { Site } from '#services/api/access/testing/site';
+import { dayMs, issueServerPair } from '#services/api/access/tls/credentials';
+import { Client } from '#services/client/client';
+import { endpointOf } from '#services/client/endpoint';
+import { TestIssuer } from '#test/support/issuer';
+import { type RunOptions, shoal } from '../../testing/shoal.ts';
+
+let site: Site;
+let issuer: TestIssuer;
+let env: { readonly DOCKER_CONFIG: string };
+
+async function user(line: string, options: RunOptions = {}): Promise<string> {
+  const words = ['user', ...line.split(' ')];
+  const { out, err } = await shoal(words, { socket: site.api.socketPath, env, ...options });
+  return out + err;
+}
+
+/** Returns the command that it prints. */
+async function trust(flags: string): Promise<string> {
+  await site.allowRules();
+  const line = `trust --issuer ${issuer.url} --issuer-ca - --client-id shoal ${flags}`;
+  const text = await user(line, { input: issuer.caPem });
+  return /shoal user (login .*)/.exec(text)?.[1] ?? assert.fail(text);
+}
+
+function asAna(line: string, edit = (url: string): string => url): Promise<string> {
+  const whenPrinted = async (link: string): Promise<void> => {
+    const url = await issuer.signIn(link.trim(), 'ana');
+    assert.equal((await fetch(url.replace('state=', 'state=x'))).status, 404);
+    assert.match(await (await fetch(edit(url))).text(), /close this page/);
+  };
+  return user(`${line} --no-open`, { whenPrinted });
+}
+
+async function whoami(): Promise<unknown> {
+  return (await new Client(endpointOf({ context: 'swarm' }, env)).get('/shoal/v1/whoami')).Name;
+}
+
+describe('shoal user login', () => {
+  beforeEach(async () => {
+    [site, issuer] = [await Site.start(), await TestIssuer.start()];
+    env = { DOCKER_CONFIG: await mkdtemp(join(tmpdir(), 'shoal-login-')) };
+  });
+  afterEach(() =>
+    Promise.all([site.stop(), issuer.stop(), rm(env.DOCKER_CONFIG, { recursive: true })]),
+  );
+
+  test('two rules match → the strongest, or the one that the context remembers', async () => {
+    const login = await trust('all --claim sub=ana --role viewer');
+    await trust('shop --claim groups=shop --role operator --stack shop');
+    assert.match(await asAna(login), /operator of shop.*also use: all/s);
+    assert.equal(await whoami(), 'shop/ana@example.com');
+    await asAna('login swarm --rule all');
+    assert.match(await asAna('login swarm'), /viewer of the whole swarm/);
+    await user('update all --exclude-add ana');
+    await assert.rejects(whoami(), /excludes/);
+    assert.match(await user('ls'), /all +viewer .* people of https.* with sub=ana \(1 excluded\)/);
+    assert.match(await asAna('login swarm'), /choose one of shop/);
+    assert.match(await asAna(login, (url) => url.replace('iss=', 'iss=x')), /another issuer/);
+    await trust('more --claim sub=ana --role viewer --client-id second');
+    assert.match(await user(login), /choose where to log in: .*--client-id second/);
+  });
+
+  test('an unverified manager, or a context of another kind → the token is not sent', async () => {
+    const login = await trust('ci --claim id=7 --role viewer --pipeline');
+    const input = `${await issuer.token({ id: 7 })}\r\n`;
+    await user('add bo --role viewer');
+    for (const [line, reason] of [
+      [login.replace(/\w{64}/, '0'.repeat(64)), /does not match --ca-hash/],
+      [login.replace(/ --ca-hash \w+/, ''), /cannot verify/],
+      [login.replace('swarm', 'bo'), /not from a login/],
+      [login.replace(' --token-stdin', ''), /only pipelines/],
+      ['login swarm', /give --address/],
+      ['update bo --exclude-add ana', /has no claims/],
+    ] as const) {
+      assert.match(await user(line, { input }), reason);
+    }
+    assert.match(await user(login), /input is empty/);
+    await user(login, { input });
+    assert.equal(await whoami(), 'ci/repo:shop');
+  });
+
+  test('a manager with --tlscert → the hash verifies it, too', async () => {
+    const nowMs = site.clock.now();
+    const validity = { notBeforeMs: nowMs - dayMs, notAfterMs: nowMs + dayMs };
+    const root = createRoot(generateKey(), { commonName: 'company' }, validity, systemRandom);
+    const { certPem, keyPem } = issueServerPair(root, ['127.0.0.1'], nowMs, systemRandom);
+    const file = join(env.DOCKER_CONFIG, 'server.pem');
+    await writeFile(file, certPem + keyPem);
+    await site.stop();
+    site = await Site.start({ certFile: file, keyFile: file });
+    await asAna(await trust('all --claim sub=ana --role viewer'));
+    assert.equal(await whoami(), 'all/ana@example.com');
+  });
+
+  test('an issuer that wants a secret and one port → works once that port is free', async (t) => {
+    const other = createServer().listen(0, '127.0.0.1');
+    t.after(() => void other.close());
+    await once(other, 'listening');
+    const { port } = other.address() as AddressInfo;
+    await issuer.stop();
+    issuer = await TestIssuer.start({ redirectPort: port, clientSecret: 'sesame' });
+    const login = await trust(`all --claim sub=ana --role viewer --redirect-port ${port}`);
+    await user('update all --client-secret-file -', { input: 'sesame\n' });
+    assert.match(await user(login), /needs port \d+ of this machine/);
+    other.close();
+    assert.match(await asAna(login), /The login is valid/);
+  });
+});

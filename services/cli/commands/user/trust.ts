@@ -1,0 +1,106 @@
+/** `shoal user trust`, and the flags for a provider that `user update` has, too. */
+import { createReadStream } from 'node:fs';
+import { explain } from '#lib/errors';
+import { readAtMost } from '#lib/read-at-most';
+import { decodeText } from '#lib/text/text-file';
+import type { CreatedRuleJson } from '#services/api-types/users';
+import { hasStatus, type Json } from '#services/client/api';
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+
+export interface ProviderFlags {
+  readonly issuerCa?: string;
+  readonly clientSecretFile?: string;
+  readonly scopes?: string;
+  readonly redirectPort?: string;
+}
+
+export interface TrustFlags
+  extends ProviderFlags,
+    Readonly<Record<'claim' | 'exclude' | 'stack' | 'share', readonly string[]>> {
+  readonly issuer: string;
+  readonly clientId: string;
+  readonly role: string;
+  readonly pipeline?: boolean;
+}
+
+/** The daemon takes no longer token or CA. */
+const inputBytesMax = 32_768;
+
+export function withProviderFlags(command: ShoalCommand): ShoalCommand {
+  return command
+    .option('--issuer-ca <file>', "Private root of the issuer's certificate")
+    .option('--client-secret-file <file>', 'File with the client secret, or "-" for stdin')
+    .option('--scopes <string>', 'Further scopes to ask for, separated by commas')
+    .option('--redirect-port <port>', 'Loopback port for "user login" (default: any)');
+}
+
+/** The file `-` is the standard input. */
+export async function readInput(context: Context, flag: string, file: string): Promise<string> {
+  try {
+    const bytes = await readAtMost(
+      file === '-' ? context.input() : createReadStream(file),
+      inputBytesMax,
+    );
+    if (bytes === undefined) throw new Error(`it has over ${inputBytesMax} bytes`);
+    return decodeText(bytes, 'it').trim();
+  } catch (error) {
+    throw new Error(`cannot read the input of ${flag}: ${explain(error)}`);
+  }
+}
+
+/** Undefined without any of the flags. An empty value removes a setting. */
+export async function providerJson(
+  context: Context,
+  { issuerCa, clientSecretFile: secret, scopes, redirectPort: port }: ProviderFlags,
+): Promise<Json | undefined> {
+  if ((issuerCa ?? secret ?? scopes ?? port) === undefined) return undefined;
+  if (!/^\d{0,5}$/.test(port ?? ''))
+    throw new Error(`invalid --redirect-port "${port}": want a port`);
+  return {
+    CA: issuerCa && (await readInput(context, '--issuer-ca', issuerCa)),
+    ClientSecret: secret && (await readInput(context, '--client-secret-file', secret)),
+    Scopes: scopes?.replaceAll(',', ' '),
+    RedirectPort: port === undefined ? undefined : Number(port),
+  };
+}
+
+export async function trust(context: Context, name: string, flags: TrustFlags): Promise<void> {
+  const client = context.client();
+  const { issuer: Issuer, clientId: ClientID, pipeline: Pipeline } = flags;
+  const body = {
+    Name: name,
+    Role: flags.role,
+    Stacks: flags.stack,
+    Shared: flags.share,
+    Trust: { Issuer, ClientID, Pipeline, Claims: flags.claim, Excluded: flags.exclude },
+    Provider: await providerJson(context, flags),
+  };
+  const { User, Hosts, NodeAddr } = await client
+    .post<CreatedRuleJson>('/shoal/v1/users/trust', { body })
+    .catch((error: unknown) => {
+      // Such a daemon takes "trust" for the name of a user.
+      throw hasStatus(error, 405)
+        ? new Error('this daemon has no logins: upgrade all managers')
+        : error;
+    });
+  const host = client.endpoint.tls ? client.host : Hosts[0];
+  const address = host?.replace('tcp://', '') ?? NodeAddr;
+  const command = `shoal user login swarm --address ${address} --ca-hash ${User.CAHash}`;
+  context.print(`${name}\n`);
+  if (Pipeline)
+    context.note(`A pipeline sends its ID token to:\n\n    ${command} --token-stdin\n\n`);
+  else {
+    const port = User.Provider?.RedirectPort;
+    const uri = port
+      ? `http://127.0.0.1:${port}/callback`
+      : 'http://127.0.0.1/callback, with any port';
+    context.note(
+      `The issuer must allow the redirect URI ${uri}. People run:\n\n    ${command}\n\n`,
+    );
+  }
+  if (host !== undefined) return;
+  context.note(
+    'This manager does not listen on the network yet: add -H tcp://0.0.0.0:2376 to shoald.\n',
+  );
+}
