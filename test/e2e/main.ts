@@ -25,6 +25,7 @@ const longest = [
   'takeover/suite',
   'volumes/suite',
   'volumes/recovery',
+  'cluster/login',
   'cluster/primary',
   'cluster/failures',
   'network/overlay',

@@ -1,4 +1,4 @@
-/** A headless Chromium that talks to loopback only. */
+/** A headless Chromium that talks only to loopback, and to an address that the test names. */
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { type Browser, chromium } from 'playwright-core';
@@ -6,7 +6,7 @@ import { type Browser, chromium } from 'playwright-core';
 const names = ['chromium', 'chromium-browser', 'google-chrome'];
 
 /** With `httpsPort`, the names below example.com lead to that port of loopback. */
-export function launchBrowser(httpsPort?: number): Promise<Browser> {
+export function launchBrowser(httpsPort?: number, address = '127.0.0.1'): Promise<Browser> {
   const { CHROMIUM, PATH = '' } = process.env;
   const candidates = PATH.split(delimiter).flatMap((folder) =>
     names.map((name) => join(folder, name)),
@@ -25,7 +25,7 @@ export function launchBrowser(httpsPort?: number): Promise<Browser> {
       '--disable-component-update',
       '--disable-sync',
       '--no-proxy-server',
-      `--host-resolver-rules=${mapped}MAP * ~NOTFOUND, EXCLUDE 127.0.0.1`,
+      `--host-resolver-rules=${mapped}MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE ${address}`,
     ],
   });
 }

@@ -106,12 +106,15 @@ async function createRule(
 ): Promise<void> {
   const { store, random } = deps;
   const trust = { ...given, generation: newId(random) };
-  admit(store.view, spec);
+  const admitRule = (view: ReadTx): void => {
+    admit(view, spec);
+    requireOfManagers(view, 'knowsGatewayRange', `rule ${spec.name} cannot be created`);
+  };
+  admitRule(store.view);
   validateTrust(trust);
   await issuers.check(providerWith(store.view, trust, provider), !trust.isPipeline);
   await store.update((tx) => {
-    admit(tx, spec);
-    requireOfManagers(tx, 'knowsGatewayRange', `rule ${spec.name} cannot be created`);
+    admitRule(tx);
     if (authorityIn(tx) === undefined) createAuthority(deps, tx);
     saveProvider(tx, trust, provider);
     const annotations = Annotations.create({ name: userResourceName(spec.name) });

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, it } from 'node:test';
 import { Laptop } from '../apps/clients/laptop.ts';
 import type { CommandResult } from '../support/command.ts';
+import { trustPipeline } from '../support/pipeline.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
 
@@ -63,6 +64,13 @@ export function accessTests(): void {
       echo hello >note && shoal -c olga service cp note olgas_app:/data/ >&2
       shoal -c olga service exec olgas_app cat /data/note`;
     assert.equal(await laptop.mustType(script), 'hello\n');
+  });
+
+  it("user login: a pipeline's token → docker works in the rule's stack", async (t) => {
+    const [login] = await trustPipeline(lab, 'olgas');
+    t.after(() => lab.shoal('m1', 'user', 'rm', 'ci'));
+    const script = `${login} >&2; docker -c swarm service ls --format '{{.Name}}'`;
+    assert.equal(await outputOf(onWorker(script)), 'olgas_app\n');
   });
 
   it('exec: the input ends first → the output still arrives', async () => {

@@ -1,6 +1,7 @@
 /**
  * Serves the API on TCP addresses, always with TLS and client certificates. The handshake accepts
- * any certificate, and the gate judges each request, so that a refusal can say why.
+ * any certificate, and the gate judges each request, so that a refusal can say why. Only the routes for
+ * logins need no certificate.
  */
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:https';

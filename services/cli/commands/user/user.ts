@@ -185,7 +185,10 @@ function addLoginCommands(user: ShoalCommand, context: Context): void {
     .listOption('--stack <list>', 'Limit the role to a stack')
     .listOption('--share <list>', 'Allow the use of another object, as KIND:NAME');
   withProviderFlags(rule)
-    .examples('shoal user trust me --issuer $URL --client-id $ID --claim sub=42 --role admin')
+    .examples(
+      'shoal user trust staff --issuer https://id.example.com --client-id shoal \\',
+      '  --claim groups=ops --role admin',
+    )
     .action((name: string, flags: TrustFlags) => trust(context, name, flags));
   user
     .command('login')

@@ -2,7 +2,7 @@
  * Managers of the last release and of this checkout form one swarm, once under a leader of each. They
  * are killed, promoted and demoted while a client writes through all of them. In a second swarm, a
  * node with data is lost. In a third, a stack is deployed. A fourth tries the features for high
- * availability.
+ * availability, and a fifth logins.
  */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -18,6 +18,7 @@ import {
 } from '../../membership/swarm.ts';
 import { mustRun, run } from '../../support/command.ts';
 import { isError } from '../../support/daemon-logs.ts';
+import { asUser, trustPipeline } from '../../support/pipeline.ts';
 import { waitFor } from '../../support/wait.ts';
 import { commits, deadlineMs, root, versions } from '../../upgrade/lab.ts';
 
@@ -457,6 +458,36 @@ function availabilityStory(): void {
   });
 }
 
+function loginStory(): void {
+  const lab = new MixedLab(2, 0);
+  after(() => lab.down());
+
+  test('a manager is downgraded → it refuses the certificate of a login, and new rules', async () => {
+    lab.environment.SHOALD_ARGS = '-H tcp://0.0.0.0:2376';
+    await lab.startAs('checkout');
+    const [login, next] = await trustPipeline(lab, 'shop');
+    const whoami = (): Promise<string> => asUser(lab, 'shoal -c swarm user whoami');
+    await asUser(lab, login);
+    await lab.restart('m1', 'release');
+    await waitFor('the refusal', deadlineMs, () =>
+      assert.rejects(whoami(), /not valid in this swarm/).then(() => true),
+    );
+    await assert.rejects(asUser(lab, next), /a version without logins/);
+    const trust =
+      'user trust more --issuer https://10.77.0.254:1 --client-id a --claim a=b --role viewer';
+    for (const host of ['m1', 'm2']) {
+      await waitFor(`${host} refuses a rule`, deadlineMs, () =>
+        assert
+          .rejects(lab.mustShoal(host, trust), /upgrade (all managers|or demote m1)/)
+          .then(() => true),
+      );
+    }
+    await lab.restart('m1', 'checkout');
+    assert.match(await waitFor('the login works', deadlineMs, whoami), /operator of shop/);
+  });
+}
+
+describe(`logins beside a manager of ${release}`, { skip }, loginStory);
 describe(`high availability beside nodes of ${release}`, { skip }, availabilityStory);
 describe(`a stack is deployed beside nodes of ${release}`, { skip }, stackStory);
 describe(`a node with data is lost beside nodes of ${release}`, { skip }, dataStory);
