@@ -15,7 +15,7 @@ import {
   User,
   UserSpec,
 } from '#proto/gen/swarm';
-import { validateUserSpec } from '#proto/model/access/roles';
+import { check, validateUserSpec } from '#proto/model/access/roles';
 import {
   authorityIn,
   findUserResource,
@@ -146,8 +146,14 @@ function renew(deps: ControlDeps, tx: WriteTx, request: RenewUserRequest): Issue
 function updatedTrust(
   { random }: ControlDeps,
   old: Trust,
-  { claims, excluded }: Trust = old,
+  { issuer, clientId, isPipeline, claims, excluded }: Trust = old,
 ): Trust {
+  check(
+    ['', old.issuer].includes(issuer) &&
+      ['', old.clientId].includes(clientId) &&
+      (old.isPipeline || !isPipeline),
+    'the issuer, the client id and --pipeline of a rule cannot change: add another rule',
+  );
   // Nothing says whether those who have logged in have a new claim.
   const isNarrowed = claims.some((claim) => !old.claims.includes(claim));
   const generation = isNarrowed ? newId(random) : old.generation;

@@ -14,7 +14,7 @@ try {
     await page.locator('aside').getByText('Stacks').click();
     await page.locator('h1').getByText('Stacks').waitFor();
     await page.locator('main').getByText('shop').first().waitFor();
-    process.stdout.write(await page.locator('main').innerText());
+    process.stdout.write((await page.locator('main').textContent()) ?? '');
   } else {
     await page.locator('#user_name').fill(name);
     await page.locator('#password').fill(password);

@@ -9,6 +9,7 @@ import { systemRandom } from '#lib/random';
 import { certificateInfo, createRoot, issueLeaf, parseCertificate } from '#lib/tls/certificate';
 import { createCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
+import { spentTokensMax } from '#manager/control/users/spent';
 import { providerSettings, spentTokens } from '#proto/model/access/trust';
 import { obstacleFor } from '#proto/model/manager-abilities';
 import { TestIssuer } from '#test/support/issuer';
@@ -107,6 +108,20 @@ test('a pipeline: an hour later → the certificate and the record of its token 
   await job.refused(401, /login prod --token-stdin/, whoami);
   await at.pipeline();
   assert.equal(spentTokens.all(at.site.api.backend.store.view).length, 1);
+});
+
+test('a rule with too many used tokens → refuses more, and other rules work', async (t) => {
+  const at = await LoginSite.start(t);
+  const { User } = await at.trust('ci', ci);
+  await at.trust('next', { ...ci, Claims: ['ref=next'] });
+  const token = { userId: User.ID, keptUntilMs: Math.floor(at.site.clock.now()) };
+  for (let count = 0; count < spentTokensMax; count++) {
+    await at.site.api.backend.store.update((tx) => spentTokens.put(tx, String(count), token));
+  }
+  await assert.rejects(at.pipeline(), /1000 used tokens/);
+  await at.pipeline({ ref: 'next' });
+  at.site.clock.advance(hourMs);
+  await at.pipeline();
 });
 
 test('a rule: changed, narrowed, or removed and made again → applies to open logins', async (t) => {
@@ -222,6 +237,7 @@ test('a new rule: bad input, or an older manager → the reason', async (t) => {
   await at.trust('staff');
   await assert.rejects(at.trust('staff'), /rule staff already exists/);
   await assert.rejects(at.site.issue('staff/renew', {}), /is a rule/);
+  await assert.rejects(at.update('staff', { Trust: ci }), /cannot change/);
   await assert.rejects(at.update('staff', { Trust: {} }), /needs a claim/);
   const { store } = at.site.api.backend;
   assert.match(obstacleFor(store.view, (one) => one === 'knowsGatewayRange') ?? '', /user trust/);
