@@ -12,6 +12,15 @@ export function localActor(hostname: string): string {
   return `local:${hostname}`;
 }
 
+/** The deployment of a commit, for the actor that has made the stack follow its repository. */
+export function gitActor(owner: string): string {
+  return `git:${owner}`;
+}
+
+export function isGitActor(actor: string): boolean {
+  return actor.startsWith('git:');
+}
+
 /** A part of the leader, such as the scheduler. */
 export function systemActor(part: string): string {
   return `system:${part}`;
@@ -19,5 +28,5 @@ export function systemActor(part: string): string {
 
 /** Whether the change was asked for through the API. */
 export function isClientActor(actor: string): boolean {
-  return actor.startsWith('user:') || actor.startsWith('local:');
+  return actor.startsWith('user:') || actor.startsWith('local:') || isGitActor(actor);
 }

@@ -5,6 +5,7 @@
 import { definedFields } from '#lib/objects';
 import { Exit } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
+import { isGitActor } from '#proto/model/events/actor';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { checkVersionName } from '#proto/model/revision/deployment';
 import { withoutBuildSecrets } from '#services/compose/build/plan';
@@ -12,6 +13,7 @@ import { asksForHostAccess, policyWarning } from '#services/compose/specs/host-a
 import { stackSpecs } from '#services/compose/specs/stack-specs';
 import { versionText } from '#services/service-spec/version-text';
 import type { DeployContext } from '../context.ts';
+import type { PastDeployment } from '../history/deployments.ts';
 import { rollback } from '../history/rollback.ts';
 import { awaitTurn, errorText, type Intent, Run } from '../history/run.ts';
 import { noteWayBack, soundTarget } from '../history/way-back.ts';
@@ -91,6 +93,10 @@ function intentOf({ stack, past, specs, flags, steps }: Prepared): Intent {
   };
 }
 
+function isUnfinished({ record }: PastDeployment): boolean {
+  return isGitActor(record?.Actor ?? '') && record?.State !== 'succeeded';
+}
+
 /** Plans again if another deployment comes first. One that changes nothing gets no record. */
 async function begin(
   context: DeployContext,
@@ -102,11 +108,12 @@ async function begin(
     const prepared = await prepare(context, draft);
     if (prepared.past.records?.at(-1)?.State === 'running') continue;
     await review.accept(prepared.findings);
+    const resumes = draft.flags.resumes && prepared.past.deployments.slice(-1).some(isUnfinished);
     if (!prepared.isChecked) {
       context.note(
         'No dry run is possible here, so the daemon checks each change as it is made.\n',
       );
-    } else if (prepared.steps.length === 0) return [prepared];
+    } else if (prepared.steps.length === 0 && !resumes) return [prepared];
     try {
       return [prepared, await Run.begin(context, prepared.past, intentOf(prepared))];
     } catch (error) {
@@ -139,7 +146,7 @@ async function fail(
   if (error instanceof Exit || isConnectionLoss(error)) throw error;
   // This keeps the lease, so that no other deployment comes before the rollback.
   await run?.report('running', error);
-  const previous = past.deployments.at(-1);
+  const previous = past.deployments.findLast((one) => !(flags.resumes && isUnfinished(one)));
   const sound = previous?.record?.State === 'failed' ? soundTarget(past, false) : undefined;
   const to = sound ?? previous?.number;
   if (flags.rollbackOnFailure !== true || run === undefined) {

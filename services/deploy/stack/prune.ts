@@ -16,10 +16,16 @@ import { inRemovalOrder, type StackObject, type StackObjects } from './objects.t
  * Replaced versions of secrets and configs are left to the managers, who keep them for rollbacks.
  * An external object that a service uses is in the files, although it may have the stack's label.
  */
-export function leftoversOf(found: StackObjects, specs: StackSpecs): StackObject[] {
+export function leftoversOf(
+  found: StackObjects,
+  specs: StackSpecs,
+  keptSecrets: readonly string[] = [],
+): StackObject[] {
   const isCurrent = ({ Spec }: DataJson): boolean =>
     Spec.Labels?.[settings.versionOf.name] === undefined;
-  const secrets = found.secrets.filter(isCurrent);
+  const secrets = found.secrets.filter(
+    (one) => isCurrent(one) && !keptSecrets.includes(one.Spec.Name),
+  );
   const configs = found.configs.filter(isCurrent);
   const used = new Set(specs.services.flatMap(objectsUsedBy));
   return inRemovalOrder({ ...found, secrets, configs }).filter(

@@ -34,7 +34,11 @@ import type { StackSource } from './source.ts';
 export interface DeployFlags extends WaitFlags, ReviewFlags, VersionName {
   readonly build?: boolean;
   readonly prune?: boolean;
+  /** The names of secrets that `prune` leaves, although the files lack them. */
+  readonly keptSecrets?: readonly string[];
   readonly resolveImage: string;
+  /** Gives unfinished deployments from Git a result, and never rolls back to one of them. */
+  readonly resumes?: boolean;
   /** Overrides the key of the files. */
   readonly rollbackOnFailure?: boolean;
   readonly withRegistryAuth?: boolean;

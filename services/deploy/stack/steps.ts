@@ -104,7 +104,7 @@ export async function applyStack(context: DeployContext, deployment: Deployment)
   const { stack, specs, refuse, flags, isChecked, handover } = deployment;
   await requireExternals(context, refuse, specs);
   const found = await findStack(context.client(), stack);
-  const leftovers = leftoversOf(found, specs);
+  const leftovers = leftoversOf(found, specs, flags.keptSecrets);
   if (flags.prune === true)
     await pruneServices(
       context,
