@@ -25,6 +25,9 @@ type Entries = readonly Entry[];
 const entryOf = (name: string): Entry => [name, `services/${name}/main.ts`];
 const helperOf = (name: string): Entry => [name, `services/helpers/${name}.ts`];
 
+/** One module, because it can read no more chunks once it has given up root. */
+const gitDeploy: Entry = ['git-deploy', 'services/cli/git-deploy/main.ts'];
+
 const separateTakeover: Plugin = {
   name: 'separate-takeover',
   setup: (bundler) => {
@@ -103,7 +106,7 @@ export async function bundlePrograms(root: string): Promise<ProgramBundles> {
     return outputFiles.map(({ path, text }) => [basename(path, '.js'), text]);
   };
   const files = new Map<string, string>();
-  for (const [name, code] of await bundle(small.map(helperOf), {})) {
+  for (const [name, code] of await bundle([...small.map(helperOf), gitDeploy], {})) {
     files.set(join(name, 'main.js'), code);
   }
   const asScript = { ...commonJs, banner: {}, plugins: [separateTakeover] };

@@ -34,6 +34,7 @@ import { ProtectionKeeper } from './edge/protections/keeper.ts';
 import { followActor } from './follow/decide.ts';
 import { Follower } from './follow/follower.ts';
 import type { TagDigests } from './follow/lookups.ts';
+import { GitFollower, type GitRunner } from './git/follower.ts';
 import { createHistorySweeper } from './history/sweeper.ts';
 import type { SpareGrant } from './images/access.ts';
 import { SpareKeeper } from './images/spare-keeper.ts';
@@ -85,6 +86,8 @@ export interface LeaderDeps
   readonly acmeNetwork?: AcmeNetwork | undefined;
   /** Absent where no alerts can be sent. */
   readonly alertNetwork?: AlertNetwork | undefined;
+  /** Absent where no repository can be read. */
+  readonly gitRunner?: GitRunner | undefined;
   /** Absent where no backups can be made. */
   readonly repositories?: Repositories | undefined;
   readonly backUpState?: BackUpState | undefined;
@@ -103,6 +106,10 @@ function followerOf({ tagDigests, ...deps }: LeaderDeps): Loop[] {
   const updateService = (request: UpdateServiceRequest): Promise<unknown> =>
     deps.updateServiceIn(store, request);
   return [new Follower({ ...deps, store, tagDigests, updateService })];
+}
+
+function gitFollowerOf({ gitRunner, ...deps }: LeaderDeps): Loop[] {
+  return gitRunner === undefined ? [] : [new GitFollower({ ...deps, gitRunner })];
 }
 
 function backupKeeperOf(deps: LeaderDeps): BackupKeeper | undefined {
@@ -226,6 +233,7 @@ export class Leader {
       new Drainer(as('drain')),
       new ProblemKeeper({ ...as('problems'), edge: this.edge, voters: () => this.#voters() }),
       ...(this.alerter ? [this.alerter] : []),
+      ...gitFollowerOf(as('git')),
     ];
   }
 

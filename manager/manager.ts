@@ -76,7 +76,7 @@ type NodeImages = Pick<Client<typeof AgentService>, 'findImage' | 'readImage'>;
 export type ManagerOptions = RaftOptions;
 export type ManagerDeps = Omit<RaftDeps, 'stateMachine'> &
   Pick<ControlDeps, 'verifier'> &
-  Pick<LeaderDeps, 'readTcpTable' | 'isMachineUp' | 'tagDigests' | 'acmeNetwork'> &
+  Pick<LeaderDeps, 'readTcpTable' | 'isMachineUp' | 'tagDigests' | 'acmeNetwork' | 'gitRunner'> &
   Pick<LeaderDeps, 'alertNetwork' | 'repositories' | 'backUpState' | 'ownGatewayTable'> & {
     /** Connects to the leader, to call nodes. A transfer must not delay the messages of Raft. */
     connectRelay(address: string, nodeId: string, use?: 'transfer'): Client<typeof RelayService>;
@@ -378,6 +378,7 @@ export class Manager {
       bootId: this.#options.bootId,
       acmeNetwork: this.#deps.acmeNetwork,
       alertNetwork: this.#deps.alertNetwork,
+      gitRunner: this.#deps.gitRunner,
       tagDigests: this.#deps.tagDigests,
       repositories: this.#deps.repositories,
       backUpState: this.#deps.backUpState,

@@ -35,6 +35,8 @@ export const programs = {
   umount: required('mount', 'unmount secrets, volumes and images'),
   ps: required('procps', 'list the processes of a container'),
 
+  age: recommended('age', 'decrypt files that end in .age'),
+  git: recommended('git', 'build or deploy from a repository'),
   buildah: recommended('buildah', 'build images'),
   netavark: recommended('netavark', 'run buildah 1.35 or newer'),
   haproxy: recommended('haproxy', 'serve routes'),
@@ -53,10 +55,11 @@ export const programs = {
   // Also stands for the other credential helpers, which the node's settings name.
   'docker-credential-ecr-login': optional('amazon-ecr-credential-helper', 'log in to Amazon ECR'),
   'dpkg-statoverride': optional('dpkg', "protect volumes from a purge of Docker's package"),
-  git: optional('git', 'build from a repository'),
   journalctl: optional('systemd', "read the daemon's log for a bug report"),
   snap: optional('snapd', "stop Docker's snap"),
-  ssh: optional('openssh-client', 'back up over SFTP'),
+  // Debian has no such package.
+  sops: optional('sops', 'decrypt the files of sops'),
+  ssh: optional('openssh-client', 'reach repositories and backup targets over ssh'),
   systemctl: optional('systemd', 'notice a shutdown, and stop Docker'),
   timedatectl: optional('systemd', 'check the clock'),
   'wireguard-go': optional('wireguard-go', 'encrypt networks where the kernel cannot'),
@@ -83,6 +86,7 @@ export const programs = {
   mountpoint: base('util-linux', 'find mounts that a crash has left'),
   nice: base('coreutils', 'copy volumes at a low priority'),
   node: base('nodejs', "run Shoal's own programs"),
+  prlimit: base('util-linux', 'limit the memory of git'),
   rm: base('coreutils', 'remove deep directory trees'),
   setpriv: base('util-linux', 'end programs with the daemon'),
   sh: base('dash', 'run scripts'),
@@ -133,6 +137,6 @@ export function cannotRun(program: Executable, cause: unknown): ShoalError {
   return new ShoalError('unavailable', `${program} cannot be run now: ${explain(cause)}`);
 }
 
-function isProgramName(name: string): name is ProgramName {
+export function isProgramName(name: string): name is ProgramName {
   return Object.hasOwn(programs, name);
 }

@@ -15,7 +15,7 @@ const inherited = /^(PATH|SSL_CERT_(FILE|DIR)|(HTTPS?|NO)_PROXY|(https?|no)_prox
 /** Replacing a shorter text would garble messages, and show by its places what it is. */
 const hiddenCharsMin = 4;
 
-const sshOptions = [
+export const sshOptions = [
   'BatchMode=yes',
   'IdentitiesOnly=yes',
   'IdentityAgent=none',

@@ -58,7 +58,7 @@ export function passwordOf({ password }: Pick<Repository, 'password'>): string {
   return decodeLoosely(Buffer.from(password)).trim();
 }
 
-const knownHost = /^(@[\w-]+\s+)?\S+\s+(ssh|ecdsa|sk)-\S+\s+AAAA[A-Za-z0-9+/]+=*(\s|$)/;
+export const knownHost = /^(@[\w-]+\s+)?\S+\s+(ssh|ecdsa|sk)-\S+\s+AAAA[A-Za-z0-9+/]+=*(\s|$)/;
 const section = /^\[[^\]]*\]$/;
 
 /** Returns what is wrong with the line, or undefined after it has added it. */
@@ -80,7 +80,7 @@ function addLine(found: Credentials, line: string): string | undefined {
   return undefined;
 }
 
-function needsPassphrase(lines: readonly string[]): boolean {
+export function needsPassphrase(lines: readonly string[]): boolean {
   if (lines.some((line) => /^(-----BEGIN |Proc-Type: .*)ENCRYPTED/.test(line))) return true;
   // A key of OpenSSH begins with a mark of 15 bytes, and the length and name of its cipher.
   const body = Buffer.from(lines.slice(1, -1).join(''), 'base64').toString('latin1');

@@ -15,6 +15,7 @@ import { backupHandlers } from './backups/handlers.ts';
 import { clusterHandlers } from './clusters.ts';
 import { dataHandlers } from './data/handlers.ts';
 import { deploymentHandlers } from './deployments.ts';
+import { gitHandlers } from './git/handlers.ts';
 import { networkHandlers } from './networks.ts';
 import { Forecasts } from './node/forecasts.ts';
 import { nodeHandlers } from './node/nodes.ts';
@@ -57,6 +58,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group(serviceHandlers),
     ...group(historyHandlers),
     ...group(deploymentHandlers),
+    ...group(gitHandlers),
     ...group((own) => ({ updateService: (request) => updateService(own, request) })),
     ...group((own) => ({ moveRoutes: (request) => moveRoutes(own, request) })),
     ...group(loginHandlers),

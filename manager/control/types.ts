@@ -79,7 +79,9 @@ export interface ControlDeps {
   /** Sends alerts; undefined while this manager does not lead. */
   readonly alerter?: () => Pick<Alerter, 'test'> | undefined;
   /** Calls the agent of a node. */
-  readonly agentOf?: (nodeId: string) => Pick<Client<typeof AgentService>, 'checkTaskPorts'>;
+  readonly agentOf?: (
+    nodeId: string,
+  ) => Pick<Client<typeof AgentService>, 'checkTaskPorts' | 'findPrograms'>;
   /** Without it, no image that needs a signature is admitted. */
   readonly verifier?: Verifier<string> | undefined;
   /** Reaches the issuers of logins. */

@@ -14,6 +14,7 @@ import {
   DeploymentState as State,
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
+import { followedStacks, paused } from '#proto/model/git/followed';
 import { refusedAs } from '#proto/model/reasons/refusals';
 import { leaseMs } from '#proto/model/revision/deployment';
 import { StoredKind } from '#proto/model/stored/stored-kind';
@@ -37,7 +38,7 @@ export function storedDeployment(
 }
 
 /** Oldest first. */
-function storedDeployments(view: ReadTx, stack: string): Deployment[] {
+export function storedDeployments(view: ReadTx, stack: string): Deployment[] {
   const resources = view.resource.withIdPrefix(deployments.idOf(`${stack}@`));
   return resources.map((resource) => deployments.of(resource));
 }
@@ -117,7 +118,10 @@ export function recordRemoval(tx: WriteTx, service: Service, mark?: DeploymentMa
   }
   removeRevisions(tx, id);
   const records = storedDeployments(tx, stack);
-  if (records.length === 0 || servicesOf(tx, stack).length > 0) return;
+  const followed = followedStacks.get(tx, stack);
+  if ((records.length === 0 && !followed) || servicesOf(tx, stack).length > 0) return;
+  // The next commit must not bring back what `docker stack rm` has removed.
+  followedStacks.put(tx, stack, followed && paused(followed, 'its services were removed'));
   for (const each of records) deployments.put(tx, keyOf(each), undefined);
 }
 

@@ -17,6 +17,7 @@ import { judgeAlerts } from './alerts.ts';
 import { judgeBackups } from './backups.ts';
 import { judgeDrains } from './drains.ts';
 import { judgeFloating } from './floating.ts';
+import { judgeFollowedStacks } from './git.ts';
 import { NodeLosses } from './losses.ts';
 import { judgeNodes, type NodeFacts, type Voter } from './nodes.ts';
 import { ReapedTasks } from './reaped.ts';
@@ -202,7 +203,14 @@ export class ProblemKeeper extends ReconcileLoop {
       [...ofNodes, ...ofServices].flatMap(({ problem }) => problem?.id ?? []),
     );
     const ofRoutes = await this.#ask(routes, () => judgeRoutes({ ...moment, view, edge }, failing));
-    const symptoms = [ofNodes, this.#ofBackups, ofServices, ofRoutes, judgeAlerts(view)].flat();
+    const symptoms = [
+      ofNodes,
+      this.#ofBackups,
+      ofServices,
+      ofRoutes,
+      judgeAlerts(view),
+      judgeFollowedStacks(view),
+    ].flat();
     const stored = problemRecords.all(store.view);
     // After --force-new-cluster, the leader knows at once that no manager is missing.
     const kept = stored.filter(({ id }) => id !== ids.majority || voters().length !== 1);

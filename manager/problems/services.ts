@@ -289,7 +289,10 @@ function judgeRollout(scope: ServiceFacts, findings: readonly Explained[]): Symp
   const id = `update/${service.id}`;
   const found = findings.find(({ finding }) => ['update', 'release'].includes(finding.kind));
   const verdict = found && rolloutVerdict(scope, found.finding);
-  if (verdict !== undefined) return [symptom(id, ofService(service), verdict)];
+  const object = ofService(service);
+  const commitId = ids.commit(object.stack ?? '');
+  const root = problemRecords.get(scope.view, commitId) && { rootId: commitId };
+  if (verdict !== undefined) return [symptom(id, object, { ...verdict, ...root })];
   return isUpdateOpen(service) ? [undecided(id)] : [];
 }
 

@@ -98,6 +98,7 @@ export function undecided(id: string, lingersMs = 0): Symptom {
 /** The ids that are needed outside their judges, mostly as roots. */
 export const ids = {
   clash: (subnet: string): string => `address-clash/${subnet}`,
+  commit: (stack: string): string => `commit/${stack}`,
   majority: 'majority',
   node: (nodeId: string): string => `node/${nodeId}`,
   primary: (serviceId: string): string => `primary/${serviceId}`,

@@ -550,6 +550,22 @@ export declare function createRunTakeoverStepResponse(init?: Partial<RunTakeover
 export declare function readRunTakeoverStepResponse(reader: Reader, end: number): RunTakeoverStepResponse;
 export declare function writeRunTakeoverStepResponse(message: RunTakeoverStepResponse, writer: Writer): Writer;
 
+export interface FindProgramsRequest {
+  readonly programs: readonly string[];
+}
+export declare const FindProgramsRequest: MessageType<FindProgramsRequest>;
+export declare function createFindProgramsRequest(init?: Partial<FindProgramsRequest>): FindProgramsRequest;
+export declare function readFindProgramsRequest(reader: Reader, end: number): FindProgramsRequest;
+export declare function writeFindProgramsRequest(message: FindProgramsRequest, writer: Writer): Writer;
+
+export interface FindProgramsResponse {
+  readonly missing: readonly string[];
+}
+export declare const FindProgramsResponse: MessageType<FindProgramsResponse>;
+export declare function createFindProgramsResponse(init?: Partial<FindProgramsResponse>): FindProgramsResponse;
+export declare function readFindProgramsResponse(reader: Reader, end: number): FindProgramsResponse;
+export declare function writeFindProgramsResponse(message: FindProgramsResponse, writer: Writer): Writer;
+
 /** Changes the settings, certificates and challenges of a node. */
 export interface EdgeUpdate {
   /** Increases with each update of one call. */
@@ -1825,6 +1841,7 @@ export declare const AgentService: {
     readonly readTaskFiles: Method<ReadTaskFilesRequest, ReadTaskFilesResponse, false, true>;
     readonly writeTaskFiles: Method<WriteTaskFilesRequest, WriteTaskFilesResponse, true, false>;
     readonly watchEvents: Method<WatchEventsRequest, WatchEventsResponse, false, true>;
+    readonly findPrograms: Method<FindProgramsRequest, FindProgramsResponse, false, false>;
     readonly findImage: Method<FindImageRequest, NodeImage, false, false>;
     readonly readImage: Method<ReadImageRequest, ImageChunk, false, true>;
     readonly verifyNetworks: Method<VerifyNetworksRequest, VerifyNetworksResponse, false, false>;

@@ -1651,6 +1651,54 @@ export function readRunTakeoverStepResponse(r, end) {
 }
 export const RunTakeoverStepResponse = messageType('shoal.v1.RunTakeoverStepResponse', createRunTakeoverStepResponse, writeRunTakeoverStepResponse, readRunTakeoverStepResponse);
 
+export function createFindProgramsRequest(init) {
+  return { programs: emptyList, ...init };
+}
+export function writeFindProgramsRequest(m, w) {
+  if (m.programs !== emptyList) for (const v of m.programs) w.uint32(10).string(v);
+  return w;
+}
+export function readFindProgramsRequest(r, end) {
+  const m = createFindProgramsRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.programs = withElement(m.programs, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FindProgramsRequest = messageType('shoal.v1.FindProgramsRequest', createFindProgramsRequest, writeFindProgramsRequest, readFindProgramsRequest);
+
+export function createFindProgramsResponse(init) {
+  return { missing: emptyList, ...init };
+}
+export function writeFindProgramsResponse(m, w) {
+  if (m.missing !== emptyList) for (const v of m.missing) w.uint32(10).string(v);
+  return w;
+}
+export function readFindProgramsResponse(r, end) {
+  const m = createFindProgramsResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.missing = withElement(m.missing, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FindProgramsResponse = messageType('shoal.v1.FindProgramsResponse', createFindProgramsResponse, writeFindProgramsResponse, readFindProgramsResponse);
+
 export function createEdgeUpdate(init) {
   return { version: 0, settings: undefined, setCertificates: emptyList, removedCertificates: emptyList, setChallenges: emptyMap, removedChallenges: emptyList, isComplete: false, ...init };
 }
@@ -5617,6 +5665,14 @@ export const AgentService = {
       response: WatchEventsResponse,
       requestStream: false,
       responseStream: true,
+      roles: ["manager"],
+    },
+    findPrograms: {
+      path: '/shoal.v1.Agent/FindPrograms',
+      request: FindProgramsRequest,
+      response: FindProgramsResponse,
+      requestStream: false,
+      responseStream: false,
       roles: ["manager"],
     },
     findImage: {

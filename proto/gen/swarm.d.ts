@@ -371,6 +371,17 @@ export declare const HostCertificateIssuer: {
 };
 export type HostCertificateIssuer = (typeof HostCertificateIssuer)[keyof typeof HostCertificateIssuer];
 
+export declare const GitStatusState: {
+  readonly WAITING: 0;
+  readonly DEPLOYING: 1;
+  readonly DEPLOYED: 2;
+  readonly REFUSED: 3;
+  readonly FAILED: 4;
+  readonly PAUSED: 5;
+  readonly OVERRIDDEN: 6;
+};
+export type GitStatusState = (typeof GitStatusState)[keyof typeof GitStatusState];
+
 export declare const StoreActionKind: {
   readonly UNKNOWN: 0;
   readonly STORE_ACTION_CREATE: 1;
@@ -5298,6 +5309,435 @@ export declare function createAddressMove(init?: Partial<AddressMove>): AddressM
 export declare function readAddressMove(reader: Reader, end: number): AddressMove;
 export declare function writeAddressMove(message: AddressMove, writer: Writer): Writer;
 
+export interface GitSpec {
+  readonly url: string;
+  /** A branch or tag. Empty for the default branch. */
+  readonly ref: string;
+  /** Paths in the repository. */
+  readonly composeFiles: readonly string[];
+  readonly envFiles: readonly string[];
+  readonly profiles: readonly string[];
+  readonly build: boolean;
+  readonly prune: boolean;
+  /** The names of secrets, or empty. */
+  readonly gitSecret: string;
+  readonly decryptSecret: string;
+}
+export declare const GitSpec: MessageType<GitSpec>;
+export declare function createGitSpec(init?: Partial<GitSpec>): GitSpec;
+export declare function readGitSpec(reader: Reader, end: number): GitSpec;
+export declare function writeGitSpec(message: GitSpec, writer: Writer): Writer;
+
+/** What has become of the last commit. */
+export interface GitStatus {
+  readonly state: GitStatusState;
+  readonly commit: string;
+  readonly subject: string;
+  readonly updatedAt: Timestamp | undefined;
+  /** The number of the stack's newest deployment at that time. */
+  readonly deployment: number;
+  readonly error: string;
+  readonly warnings: readonly string[];
+  /** Earlier warnings of this commit that a user has accepted. */
+  readonly accepted: readonly string[];
+  /** The end of what the deployment has printed. */
+  readonly output: string;
+}
+export declare const GitStatus: MessageType<GitStatus>;
+export declare function createGitStatus(init?: Partial<GitStatus>): GitStatus;
+export declare function readGitStatus(reader: Reader, end: number): GitStatus;
+export declare function writeGitStatus(message: GitStatus, writer: Writer): Writer;
+
+/** Stored as the payload of a Resource. */
+export interface FollowedStack {
+  readonly stack: string;
+  /** Changes with each FollowStack. */
+  readonly id: string;
+  readonly spec: GitSpec | undefined;
+  /** The actor that has set it up. */
+  readonly owner: string;
+  /** Whose rights apply. Absent for the unix socket, which has all. */
+  readonly principal: Principal | undefined;
+  /** Whether the owner was an admin then. */
+  readonly byAdmin: boolean;
+  readonly status: GitStatus | undefined;
+  /** Why the last check came to no result. The leader tries again. */
+  readonly obstacle: string;
+  /** How many checks users have asked for, and how many of those have ended. */
+  readonly asked: number;
+  readonly answered: number;
+}
+export declare const FollowedStack: MessageType<FollowedStack>;
+export declare function createFollowedStack(init?: Partial<FollowedStack>): FollowedStack;
+export declare function readFollowedStack(reader: Reader, end: number): FollowedStack;
+export declare function writeFollowedStack(message: FollowedStack, writer: Writer): Writer;
+
+/** Replaces earlier settings, and deploys the branch's commit. */
+export interface FollowStackRequest {
+  readonly stack: string;
+  readonly spec: GitSpec | undefined;
+  readonly principal: Principal | undefined;
+}
+export declare const FollowStackRequest: MessageType<FollowStackRequest>;
+export declare function createFollowStackRequest(init?: Partial<FollowStackRequest>): FollowStackRequest;
+export declare function readFollowStackRequest(reader: Reader, end: number): FollowStackRequest;
+export declare function writeFollowStackRequest(message: FollowStackRequest, writer: Writer): Writer;
+
+export interface FollowStackResponse {
+}
+export declare const FollowStackResponse: MessageType<FollowStackResponse>;
+export declare function createFollowStackResponse(init?: Partial<FollowStackResponse>): FollowStackResponse;
+export declare function readFollowStackResponse(reader: Reader, end: number): FollowStackResponse;
+export declare function writeFollowStackResponse(message: FollowStackResponse, writer: Writer): Writer;
+
+export interface UnfollowStackRequest {
+  readonly stack: string;
+  readonly byAdmin: boolean;
+}
+export declare const UnfollowStackRequest: MessageType<UnfollowStackRequest>;
+export declare function createUnfollowStackRequest(init?: Partial<UnfollowStackRequest>): UnfollowStackRequest;
+export declare function readUnfollowStackRequest(reader: Reader, end: number): UnfollowStackRequest;
+export declare function writeUnfollowStackRequest(message: UnfollowStackRequest, writer: Writer): Writer;
+
+export interface UnfollowStackResponse {
+}
+export declare const UnfollowStackResponse: MessageType<UnfollowStackResponse>;
+export declare function createUnfollowStackResponse(init?: Partial<UnfollowStackResponse>): UnfollowStackResponse;
+export declare function readUnfollowStackResponse(reader: Reader, end: number): UnfollowStackResponse;
+export declare function writeUnfollowStackResponse(message: UnfollowStackResponse, writer: Writer): Writer;
+
+/** Asks for a check now, ends a pause, and tries a refused or failed commit again. */
+export interface SyncStackRequest {
+  readonly stack: string;
+  /** The refused commit whose warnings the user accepts, or its first digits. */
+  readonly accept: string;
+}
+export declare const SyncStackRequest: MessageType<SyncStackRequest>;
+export declare function createSyncStackRequest(init?: Partial<SyncStackRequest>): SyncStackRequest;
+export declare function readSyncStackRequest(reader: Reader, end: number): SyncStackRequest;
+export declare function writeSyncStackRequest(message: SyncStackRequest, writer: Writer): Writer;
+
+export interface SyncStackResponse {
+}
+export declare const SyncStackResponse: MessageType<SyncStackResponse>;
+export declare function createSyncStackResponse(init?: Partial<SyncStackResponse>): SyncStackResponse;
+export declare function readSyncStackResponse(reader: Reader, end: number): SyncStackResponse;
+export declare function writeSyncStackResponse(message: SyncStackResponse, writer: Writer): Writer;
+
+export interface ListFollowedStacksRequest {
+  /** Empty for all. */
+  readonly stack: string;
+  readonly checkManagers: boolean;
+}
+export declare const ListFollowedStacksRequest: MessageType<ListFollowedStacksRequest>;
+export declare function createListFollowedStacksRequest(init?: Partial<ListFollowedStacksRequest>): ListFollowedStacksRequest;
+export declare function readListFollowedStacksRequest(reader: Reader, end: number): ListFollowedStacksRequest;
+export declare function writeListFollowedStacksRequest(message: ListFollowedStacksRequest, writer: Writer): Writer;
+
+export interface ManagerLack {
+  readonly hostname: string;
+  readonly programs: readonly string[];
+}
+export declare const ManagerLack: MessageType<ManagerLack>;
+export declare function createManagerLack(init?: Partial<ManagerLack>): ManagerLack;
+export declare function readManagerLack(reader: Reader, end: number): ManagerLack;
+export declare function writeManagerLack(message: ManagerLack, writer: Writer): Writer;
+
+export interface ListFollowedStacksResponse {
+  readonly stacks: readonly FollowedStack[];
+  /** With check_managers: the programs that these stacks need and managers lack. */
+  readonly lacks: readonly ManagerLack[];
+}
+export declare const ListFollowedStacksResponse: MessageType<ListFollowedStacksResponse>;
+export declare function createListFollowedStacksResponse(init?: Partial<ListFollowedStacksResponse>): ListFollowedStacksResponse;
+export declare function readListFollowedStacksResponse(reader: Reader, end: number): ListFollowedStacksResponse;
+export declare function writeListFollowedStacksResponse(message: ListFollowedStacksResponse, writer: Writer): Writer;
+
+export interface UserSpec {
+  readonly name: string;
+  /** `viewer`, `operator` or `admin`. */
+  readonly role: string;
+  /** The stacks to which the role applies; empty for the whole swarm. */
+  readonly stacks: readonly string[];
+  /** Other objects that the user's services may use, such as `network:proxy`. */
+  readonly shared: readonly string[];
+}
+export declare const UserSpec: MessageType<UserSpec>;
+export declare function createUserSpec(init?: Partial<UserSpec>): UserSpec;
+export declare function readUserSpec(reader: Reader, end: number): UserSpec;
+export declare function writeUserSpec(message: UserSpec, writer: Writer): Writer;
+
+export interface UserCertificate {
+  /** SHA-256 of the certificate in DER, in hexadecimal. */
+  readonly fingerprint: string;
+  readonly expiresAtMs: number;
+  /** The id of the authority that signed it. It is valid only as long as that one. */
+  readonly authorityId: string;
+}
+export declare const UserCertificate: MessageType<UserCertificate>;
+export declare function createUserCertificate(init?: Partial<UserCertificate>): UserCertificate;
+export declare function readUserCertificate(reader: Reader, end: number): UserCertificate;
+export declare function writeUserCertificate(message: UserCertificate, writer: Writer): Writer;
+
+export interface User {
+  readonly spec: UserSpec | undefined;
+  /** Only these certificates identify the user. The newest is last. */
+  readonly certificates: readonly UserCertificate[];
+  /** The following fields are those of the resource, and are not stored in the payload. */
+  readonly id: string;
+  readonly version: number;
+  readonly createdAtMs: number;
+  /** Makes this user a rule: it has no certificates, and gives its role to those who log in. */
+  readonly trust: Trust | undefined;
+}
+export declare const User: MessageType<User>;
+export declare function createUser(init?: Partial<User>): User;
+export declare function readUser(reader: Reader, end: number): User;
+export declare function writeUser(message: User, writer: Writer): Writer;
+
+/** Which ID tokens of OpenID Connect a rule accepts. */
+export interface Trust {
+  readonly issuer: string;
+  /** The audience of the tokens. */
+  readonly clientId: string;
+  /** `NAME=VALUE`. A token must have all of them. */
+  readonly claims: readonly string[];
+  /** Subjects and verified email addresses. */
+  readonly excluded: readonly string[];
+  /** Accepts tokens that the client brings, instead of logins in a browser. */
+  readonly isPipeline: boolean;
+  /** Random. The leader replaces it when a claim is added, which ends the earlier logins. */
+  readonly generation: string;
+}
+export declare const Trust: MessageType<Trust>;
+export declare function createTrust(init?: Partial<Trust>): Trust;
+export declare function readTrust(reader: Reader, end: number): Trust;
+export declare function writeTrust(message: Trust, writer: Writer): Writer;
+
+/** What the rules with one issuer and client id share. In a request, an absent field keeps its value. */
+export interface ProviderSettings {
+  /** Roots to trust beside the machine's. */
+  readonly caPem: string | undefined;
+  /** A response only shows whether there is one. */
+  readonly clientSecret: string | undefined;
+  /** Further scopes, separated by spaces. */
+  readonly scopes: string | undefined;
+  /** Where the command line waits for the browser. 0 = any port. */
+  readonly redirectPort: number | undefined;
+}
+export declare const ProviderSettings: MessageType<ProviderSettings>;
+export declare function createProviderSettings(init?: Partial<ProviderSettings>): ProviderSettings;
+export declare function readProviderSettings(reader: Reader, end: number): ProviderSettings;
+export declare function writeProviderSettings(message: ProviderSettings, writer: Writer): Writer;
+
+/** A user, or someone who has logged in by a rule. It has no rights: those are looked up at each use. */
+export interface Principal {
+  /** The id of the user or rule. A user has no other field. */
+  readonly userId: string;
+  readonly generation: string;
+  readonly subject: string;
+  /** Empty unless the issuer has verified it. */
+  readonly email: string;
+}
+export declare const Principal: MessageType<Principal>;
+export declare function createPrincipal(init?: Partial<Principal>): Principal;
+export declare function readPrincipal(reader: Reader, end: number): Principal;
+export declare function writePrincipal(message: Principal, writer: Writer): Writer;
+
+/** A token that must not be accepted again. Its key is a hash. */
+export interface SpentToken {
+  readonly userId: string;
+  readonly keptUntilMs: number;
+}
+export declare const SpentToken: MessageType<SpentToken>;
+export declare function createSpentToken(init?: Partial<SpentToken>): SpentToken;
+export declare function readSpentToken(reader: Reader, end: number): SpentToken;
+export declare function writeSpentToken(message: SpentToken, writer: Writer): Writer;
+
+/** Signs the certificates of users and of the managers' API listeners. No node trusts it. */
+export interface UserAuthority {
+  readonly certPem: string;
+  /** Never in a response. */
+  readonly keyPem: string;
+}
+export declare const UserAuthority: MessageType<UserAuthority>;
+export declare function createUserAuthority(init?: Partial<UserAuthority>): UserAuthority;
+export declare function readUserAuthority(reader: Reader, end: number): UserAuthority;
+export declare function writeUserAuthority(message: UserAuthority, writer: Writer): Writer;
+
+export interface ListUsersRequest {
+}
+export declare const ListUsersRequest: MessageType<ListUsersRequest>;
+export declare function createListUsersRequest(init?: Partial<ListUsersRequest>): ListUsersRequest;
+export declare function readListUsersRequest(reader: Reader, end: number): ListUsersRequest;
+export declare function writeListUsersRequest(message: ListUsersRequest, writer: Writer): Writer;
+
+export interface ListUsersResponse {
+  readonly users: readonly User[];
+  /** By the id of the provider. */
+  readonly providers: Readonly<Record<string, ProviderSettings>>;
+  readonly authorityPem: string;
+}
+export declare const ListUsersResponse: MessageType<ListUsersResponse>;
+export declare function createListUsersResponse(init?: Partial<ListUsersResponse>): ListUsersResponse;
+export declare function readListUsersResponse(reader: Reader, end: number): ListUsersResponse;
+export declare function writeListUsersResponse(message: ListUsersResponse, writer: Writer): Writer;
+
+export interface CreateUserRequest {
+  readonly spec: UserSpec | undefined;
+  /** A certificate request in PEM. Only its public key is used. */
+  readonly csr: string;
+  /** 0 = the default. */
+  readonly validSeconds: number;
+}
+export declare const CreateUserRequest: MessageType<CreateUserRequest>;
+export declare function createCreateUserRequest(init?: Partial<CreateUserRequest>): CreateUserRequest;
+export declare function readCreateUserRequest(reader: Reader, end: number): CreateUserRequest;
+export declare function writeCreateUserRequest(message: CreateUserRequest, writer: Writer): Writer;
+
+export interface RenewUserRequest {
+  readonly name: string;
+  readonly csr: string;
+  readonly validSeconds: number;
+  /** Earlier certificates stay valid until they expire. */
+  readonly keepOld: boolean;
+}
+export declare const RenewUserRequest: MessageType<RenewUserRequest>;
+export declare function createRenewUserRequest(init?: Partial<RenewUserRequest>): RenewUserRequest;
+export declare function readRenewUserRequest(reader: Reader, end: number): RenewUserRequest;
+export declare function writeRenewUserRequest(message: RenewUserRequest, writer: Writer): Writer;
+
+export interface IssuedUserResponse {
+  readonly user: User | undefined;
+  readonly certPem: string;
+  readonly authorityPem: string;
+}
+export declare const IssuedUserResponse: MessageType<IssuedUserResponse>;
+export declare function createIssuedUserResponse(init?: Partial<IssuedUserResponse>): IssuedUserResponse;
+export declare function readIssuedUserResponse(reader: Reader, end: number): IssuedUserResponse;
+export declare function writeIssuedUserResponse(message: IssuedUserResponse, writer: Writer): Writer;
+
+export interface UpdateUserRequest {
+  readonly spec: UserSpec | undefined;
+  /** The version of the user that the caller has read. */
+  readonly version: number;
+  /** For a rule. Only `claims` and `excluded` are read. If absent, both stay. */
+  readonly trust: Trust | undefined;
+  readonly provider: ProviderSettings | undefined;
+}
+export declare const UpdateUserRequest: MessageType<UpdateUserRequest>;
+export declare function createUpdateUserRequest(init?: Partial<UpdateUserRequest>): UpdateUserRequest;
+export declare function readUpdateUserRequest(reader: Reader, end: number): UpdateUserRequest;
+export declare function writeUpdateUserRequest(message: UpdateUserRequest, writer: Writer): Writer;
+
+export interface UpdateUserResponse {
+}
+export declare const UpdateUserResponse: MessageType<UpdateUserResponse>;
+export declare function createUpdateUserResponse(init?: Partial<UpdateUserResponse>): UpdateUserResponse;
+export declare function readUpdateUserResponse(reader: Reader, end: number): UpdateUserResponse;
+export declare function writeUpdateUserResponse(message: UpdateUserResponse, writer: Writer): Writer;
+
+export interface RemoveUserRequest {
+  readonly name: string;
+}
+export declare const RemoveUserRequest: MessageType<RemoveUserRequest>;
+export declare function createRemoveUserRequest(init?: Partial<RemoveUserRequest>): RemoveUserRequest;
+export declare function readRemoveUserRequest(reader: Reader, end: number): RemoveUserRequest;
+export declare function writeRemoveUserRequest(message: RemoveUserRequest, writer: Writer): Writer;
+
+export interface RemoveUserResponse {
+}
+export declare const RemoveUserResponse: MessageType<RemoveUserResponse>;
+export declare function createRemoveUserResponse(init?: Partial<RemoveUserResponse>): RemoveUserResponse;
+export declare function readRemoveUserResponse(reader: Reader, end: number): RemoveUserResponse;
+export declare function writeRemoveUserResponse(message: RemoveUserResponse, writer: Writer): Writer;
+
+export interface RotateUserAuthorityRequest {
+}
+export declare const RotateUserAuthorityRequest: MessageType<RotateUserAuthorityRequest>;
+export declare function createRotateUserAuthorityRequest(init?: Partial<RotateUserAuthorityRequest>): RotateUserAuthorityRequest;
+export declare function readRotateUserAuthorityRequest(reader: Reader, end: number): RotateUserAuthorityRequest;
+export declare function writeRotateUserAuthorityRequest(message: RotateUserAuthorityRequest, writer: Writer): Writer;
+
+export interface RotateUserAuthorityResponse {
+}
+export declare const RotateUserAuthorityResponse: MessageType<RotateUserAuthorityResponse>;
+export declare function createRotateUserAuthorityResponse(init?: Partial<RotateUserAuthorityResponse>): RotateUserAuthorityResponse;
+export declare function readRotateUserAuthorityResponse(reader: Reader, end: number): RotateUserAuthorityResponse;
+export declare function writeRotateUserAuthorityResponse(message: RotateUserAuthorityResponse, writer: Writer): Writer;
+
+export interface CreateRuleRequest {
+  readonly spec: UserSpec | undefined;
+  readonly trust: Trust | undefined;
+  readonly provider: ProviderSettings | undefined;
+}
+export declare const CreateRuleRequest: MessageType<CreateRuleRequest>;
+export declare function createCreateRuleRequest(init?: Partial<CreateRuleRequest>): CreateRuleRequest;
+export declare function readCreateRuleRequest(reader: Reader, end: number): CreateRuleRequest;
+export declare function writeCreateRuleRequest(message: CreateRuleRequest, writer: Writer): Writer;
+
+export interface CreateRuleResponse {
+}
+export declare const CreateRuleResponse: MessageType<CreateRuleResponse>;
+export declare function createCreateRuleResponse(init?: Partial<CreateRuleResponse>): CreateRuleResponse;
+export declare function readCreateRuleResponse(reader: Reader, end: number): CreateRuleResponse;
+export declare function writeCreateRuleResponse(message: CreateRuleResponse, writer: Writer): Writer;
+
+export interface BeginLoginRequest {
+  readonly providerId: string;
+}
+export declare const BeginLoginRequest: MessageType<BeginLoginRequest>;
+export declare function createBeginLoginRequest(init?: Partial<BeginLoginRequest>): BeginLoginRequest;
+export declare function readBeginLoginRequest(reader: Reader, end: number): BeginLoginRequest;
+export declare function writeBeginLoginRequest(message: BeginLoginRequest, writer: Writer): Writer;
+
+export interface BeginLoginResponse {
+  /** The issuer's login page, with the client id and the scopes. */
+  readonly url: string;
+  readonly redirectPort: number;
+}
+export declare const BeginLoginResponse: MessageType<BeginLoginResponse>;
+export declare function createBeginLoginResponse(init?: Partial<BeginLoginResponse>): BeginLoginResponse;
+export declare function readBeginLoginResponse(reader: Reader, end: number): BeginLoginResponse;
+export declare function writeBeginLoginResponse(message: BeginLoginResponse, writer: Writer): Writer;
+
+export interface FinishLoginRequest {
+  /** The ID token of a pipeline. Without it, the next four fields describe a login in a browser. */
+  readonly token: string;
+  readonly providerId: string;
+  readonly code: string;
+  readonly verifier: string;
+  readonly redirectUri: string;
+  /** Asks for a certificate. In a browser, the nonce must have been the hash of its key. */
+  readonly csr: string;
+  /** The expected nonce, if there is no `csr`. */
+  readonly nonce: string;
+  /** The name of a rule. The default is the strongest that matches. */
+  readonly rule: string;
+  /** The client's IP address, for the audit log. */
+  readonly address: string;
+  /** The client's context, for the message about an expired certificate. */
+  readonly contextName: string;
+}
+export declare const FinishLoginRequest: MessageType<FinishLoginRequest>;
+export declare function createFinishLoginRequest(init?: Partial<FinishLoginRequest>): FinishLoginRequest;
+export declare function readFinishLoginRequest(reader: Reader, end: number): FinishLoginRequest;
+export declare function writeFinishLoginRequest(message: FinishLoginRequest, writer: Writer): Writer;
+
+export interface FinishLoginResponse {
+  readonly principal: Principal | undefined;
+  readonly expiresAtMs: number;
+  /** The names of the other rules that match. */
+  readonly otherRules: readonly string[];
+  readonly certPem: string;
+  /** The caller's name and present rights. */
+  readonly spec: UserSpec | undefined;
+}
+export declare const FinishLoginResponse: MessageType<FinishLoginResponse>;
+export declare function createFinishLoginResponse(init?: Partial<FinishLoginResponse>): FinishLoginResponse;
+export declare function readFinishLoginResponse(reader: Reader, end: number): FinishLoginResponse;
+export declare function writeFinishLoginResponse(message: FinishLoginResponse, writer: Writer): Writer;
+
 /** One entry of the managers' log. It contains the results of a leader's transactions, so that followers only need to copy them into their tables. */
 export interface InternalRaftRequest {
   /** Identifies this entry among those of the same proposer. */
@@ -5600,291 +6040,6 @@ export declare const TakeoverResults: MessageType<TakeoverResults>;
 export declare function createTakeoverResults(init?: Partial<TakeoverResults>): TakeoverResults;
 export declare function readTakeoverResults(reader: Reader, end: number): TakeoverResults;
 export declare function writeTakeoverResults(message: TakeoverResults, writer: Writer): Writer;
-
-export interface UserSpec {
-  readonly name: string;
-  /** `viewer`, `operator` or `admin`. */
-  readonly role: string;
-  /** The stacks to which the role applies; empty for the whole swarm. */
-  readonly stacks: readonly string[];
-  /** Other objects that the user's services may use, such as `network:proxy`. */
-  readonly shared: readonly string[];
-}
-export declare const UserSpec: MessageType<UserSpec>;
-export declare function createUserSpec(init?: Partial<UserSpec>): UserSpec;
-export declare function readUserSpec(reader: Reader, end: number): UserSpec;
-export declare function writeUserSpec(message: UserSpec, writer: Writer): Writer;
-
-export interface UserCertificate {
-  /** SHA-256 of the certificate in DER, in hexadecimal. */
-  readonly fingerprint: string;
-  readonly expiresAtMs: number;
-  /** The id of the authority that signed it. It is valid only as long as that one. */
-  readonly authorityId: string;
-}
-export declare const UserCertificate: MessageType<UserCertificate>;
-export declare function createUserCertificate(init?: Partial<UserCertificate>): UserCertificate;
-export declare function readUserCertificate(reader: Reader, end: number): UserCertificate;
-export declare function writeUserCertificate(message: UserCertificate, writer: Writer): Writer;
-
-export interface User {
-  readonly spec: UserSpec | undefined;
-  /** Only these certificates identify the user. The newest is last. */
-  readonly certificates: readonly UserCertificate[];
-  /** The following fields are those of the resource, and are not stored in the payload. */
-  readonly id: string;
-  readonly version: number;
-  readonly createdAtMs: number;
-  /** Makes this user a rule: it has no certificates, and gives its role to those who log in. */
-  readonly trust: Trust | undefined;
-}
-export declare const User: MessageType<User>;
-export declare function createUser(init?: Partial<User>): User;
-export declare function readUser(reader: Reader, end: number): User;
-export declare function writeUser(message: User, writer: Writer): Writer;
-
-/** Which ID tokens of OpenID Connect a rule accepts. */
-export interface Trust {
-  readonly issuer: string;
-  /** The audience of the tokens. */
-  readonly clientId: string;
-  /** `NAME=VALUE`. A token must have all of them. */
-  readonly claims: readonly string[];
-  /** Subjects and verified email addresses. */
-  readonly excluded: readonly string[];
-  /** Accepts tokens that the client brings, instead of logins in a browser. */
-  readonly isPipeline: boolean;
-  /** Random. The leader replaces it when a claim is added, which ends the earlier logins. */
-  readonly generation: string;
-}
-export declare const Trust: MessageType<Trust>;
-export declare function createTrust(init?: Partial<Trust>): Trust;
-export declare function readTrust(reader: Reader, end: number): Trust;
-export declare function writeTrust(message: Trust, writer: Writer): Writer;
-
-/** What the rules with one issuer and client id share. In a request, an absent field keeps its value. */
-export interface ProviderSettings {
-  /** Roots to trust beside the machine's. */
-  readonly caPem: string | undefined;
-  /** A response only shows whether there is one. */
-  readonly clientSecret: string | undefined;
-  /** Further scopes, separated by spaces. */
-  readonly scopes: string | undefined;
-  /** Where the command line waits for the browser. 0 = any port. */
-  readonly redirectPort: number | undefined;
-}
-export declare const ProviderSettings: MessageType<ProviderSettings>;
-export declare function createProviderSettings(init?: Partial<ProviderSettings>): ProviderSettings;
-export declare function readProviderSettings(reader: Reader, end: number): ProviderSettings;
-export declare function writeProviderSettings(message: ProviderSettings, writer: Writer): Writer;
-
-/** A user, or someone who has logged in by a rule. It has no rights: those are looked up at each use. */
-export interface Principal {
-  /** The id of the user or rule. A user has no other field. */
-  readonly userId: string;
-  readonly generation: string;
-  readonly subject: string;
-  /** Empty unless the issuer has verified it. */
-  readonly email: string;
-}
-export declare const Principal: MessageType<Principal>;
-export declare function createPrincipal(init?: Partial<Principal>): Principal;
-export declare function readPrincipal(reader: Reader, end: number): Principal;
-export declare function writePrincipal(message: Principal, writer: Writer): Writer;
-
-/** A token that must not be accepted again. Its key is a hash. */
-export interface SpentToken {
-  readonly userId: string;
-  readonly keptUntilMs: number;
-}
-export declare const SpentToken: MessageType<SpentToken>;
-export declare function createSpentToken(init?: Partial<SpentToken>): SpentToken;
-export declare function readSpentToken(reader: Reader, end: number): SpentToken;
-export declare function writeSpentToken(message: SpentToken, writer: Writer): Writer;
-
-/** Signs the certificates of users and of the managers' API listeners. No node trusts it. */
-export interface UserAuthority {
-  readonly certPem: string;
-  /** Never in a response. */
-  readonly keyPem: string;
-}
-export declare const UserAuthority: MessageType<UserAuthority>;
-export declare function createUserAuthority(init?: Partial<UserAuthority>): UserAuthority;
-export declare function readUserAuthority(reader: Reader, end: number): UserAuthority;
-export declare function writeUserAuthority(message: UserAuthority, writer: Writer): Writer;
-
-export interface ListUsersRequest {
-}
-export declare const ListUsersRequest: MessageType<ListUsersRequest>;
-export declare function createListUsersRequest(init?: Partial<ListUsersRequest>): ListUsersRequest;
-export declare function readListUsersRequest(reader: Reader, end: number): ListUsersRequest;
-export declare function writeListUsersRequest(message: ListUsersRequest, writer: Writer): Writer;
-
-export interface ListUsersResponse {
-  readonly users: readonly User[];
-  /** By the id of the provider. */
-  readonly providers: Readonly<Record<string, ProviderSettings>>;
-  readonly authorityPem: string;
-}
-export declare const ListUsersResponse: MessageType<ListUsersResponse>;
-export declare function createListUsersResponse(init?: Partial<ListUsersResponse>): ListUsersResponse;
-export declare function readListUsersResponse(reader: Reader, end: number): ListUsersResponse;
-export declare function writeListUsersResponse(message: ListUsersResponse, writer: Writer): Writer;
-
-export interface CreateUserRequest {
-  readonly spec: UserSpec | undefined;
-  /** A certificate request in PEM. Only its public key is used. */
-  readonly csr: string;
-  /** 0 = the default. */
-  readonly validSeconds: number;
-}
-export declare const CreateUserRequest: MessageType<CreateUserRequest>;
-export declare function createCreateUserRequest(init?: Partial<CreateUserRequest>): CreateUserRequest;
-export declare function readCreateUserRequest(reader: Reader, end: number): CreateUserRequest;
-export declare function writeCreateUserRequest(message: CreateUserRequest, writer: Writer): Writer;
-
-export interface RenewUserRequest {
-  readonly name: string;
-  readonly csr: string;
-  readonly validSeconds: number;
-  /** Earlier certificates stay valid until they expire. */
-  readonly keepOld: boolean;
-}
-export declare const RenewUserRequest: MessageType<RenewUserRequest>;
-export declare function createRenewUserRequest(init?: Partial<RenewUserRequest>): RenewUserRequest;
-export declare function readRenewUserRequest(reader: Reader, end: number): RenewUserRequest;
-export declare function writeRenewUserRequest(message: RenewUserRequest, writer: Writer): Writer;
-
-export interface IssuedUserResponse {
-  readonly user: User | undefined;
-  readonly certPem: string;
-  readonly authorityPem: string;
-}
-export declare const IssuedUserResponse: MessageType<IssuedUserResponse>;
-export declare function createIssuedUserResponse(init?: Partial<IssuedUserResponse>): IssuedUserResponse;
-export declare function readIssuedUserResponse(reader: Reader, end: number): IssuedUserResponse;
-export declare function writeIssuedUserResponse(message: IssuedUserResponse, writer: Writer): Writer;
-
-export interface UpdateUserRequest {
-  readonly spec: UserSpec | undefined;
-  /** The version of the user that the caller has read. */
-  readonly version: number;
-  /** For a rule. Only `claims` and `excluded` are read. If absent, both stay. */
-  readonly trust: Trust | undefined;
-  readonly provider: ProviderSettings | undefined;
-}
-export declare const UpdateUserRequest: MessageType<UpdateUserRequest>;
-export declare function createUpdateUserRequest(init?: Partial<UpdateUserRequest>): UpdateUserRequest;
-export declare function readUpdateUserRequest(reader: Reader, end: number): UpdateUserRequest;
-export declare function writeUpdateUserRequest(message: UpdateUserRequest, writer: Writer): Writer;
-
-export interface UpdateUserResponse {
-}
-export declare const UpdateUserResponse: MessageType<UpdateUserResponse>;
-export declare function createUpdateUserResponse(init?: Partial<UpdateUserResponse>): UpdateUserResponse;
-export declare function readUpdateUserResponse(reader: Reader, end: number): UpdateUserResponse;
-export declare function writeUpdateUserResponse(message: UpdateUserResponse, writer: Writer): Writer;
-
-export interface RemoveUserRequest {
-  readonly name: string;
-}
-export declare const RemoveUserRequest: MessageType<RemoveUserRequest>;
-export declare function createRemoveUserRequest(init?: Partial<RemoveUserRequest>): RemoveUserRequest;
-export declare function readRemoveUserRequest(reader: Reader, end: number): RemoveUserRequest;
-export declare function writeRemoveUserRequest(message: RemoveUserRequest, writer: Writer): Writer;
-
-export interface RemoveUserResponse {
-}
-export declare const RemoveUserResponse: MessageType<RemoveUserResponse>;
-export declare function createRemoveUserResponse(init?: Partial<RemoveUserResponse>): RemoveUserResponse;
-export declare function readRemoveUserResponse(reader: Reader, end: number): RemoveUserResponse;
-export declare function writeRemoveUserResponse(message: RemoveUserResponse, writer: Writer): Writer;
-
-export interface RotateUserAuthorityRequest {
-}
-export declare const RotateUserAuthorityRequest: MessageType<RotateUserAuthorityRequest>;
-export declare function createRotateUserAuthorityRequest(init?: Partial<RotateUserAuthorityRequest>): RotateUserAuthorityRequest;
-export declare function readRotateUserAuthorityRequest(reader: Reader, end: number): RotateUserAuthorityRequest;
-export declare function writeRotateUserAuthorityRequest(message: RotateUserAuthorityRequest, writer: Writer): Writer;
-
-export interface RotateUserAuthorityResponse {
-}
-export declare const RotateUserAuthorityResponse: MessageType<RotateUserAuthorityResponse>;
-export declare function createRotateUserAuthorityResponse(init?: Partial<RotateUserAuthorityResponse>): RotateUserAuthorityResponse;
-export declare function readRotateUserAuthorityResponse(reader: Reader, end: number): RotateUserAuthorityResponse;
-export declare function writeRotateUserAuthorityResponse(message: RotateUserAuthorityResponse, writer: Writer): Writer;
-
-export interface CreateRuleRequest {
-  readonly spec: UserSpec | undefined;
-  readonly trust: Trust | undefined;
-  readonly provider: ProviderSettings | undefined;
-}
-export declare const CreateRuleRequest: MessageType<CreateRuleRequest>;
-export declare function createCreateRuleRequest(init?: Partial<CreateRuleRequest>): CreateRuleRequest;
-export declare function readCreateRuleRequest(reader: Reader, end: number): CreateRuleRequest;
-export declare function writeCreateRuleRequest(message: CreateRuleRequest, writer: Writer): Writer;
-
-export interface CreateRuleResponse {
-}
-export declare const CreateRuleResponse: MessageType<CreateRuleResponse>;
-export declare function createCreateRuleResponse(init?: Partial<CreateRuleResponse>): CreateRuleResponse;
-export declare function readCreateRuleResponse(reader: Reader, end: number): CreateRuleResponse;
-export declare function writeCreateRuleResponse(message: CreateRuleResponse, writer: Writer): Writer;
-
-export interface BeginLoginRequest {
-  readonly providerId: string;
-}
-export declare const BeginLoginRequest: MessageType<BeginLoginRequest>;
-export declare function createBeginLoginRequest(init?: Partial<BeginLoginRequest>): BeginLoginRequest;
-export declare function readBeginLoginRequest(reader: Reader, end: number): BeginLoginRequest;
-export declare function writeBeginLoginRequest(message: BeginLoginRequest, writer: Writer): Writer;
-
-export interface BeginLoginResponse {
-  /** The issuer's login page, with the client id and the scopes. */
-  readonly url: string;
-  readonly redirectPort: number;
-}
-export declare const BeginLoginResponse: MessageType<BeginLoginResponse>;
-export declare function createBeginLoginResponse(init?: Partial<BeginLoginResponse>): BeginLoginResponse;
-export declare function readBeginLoginResponse(reader: Reader, end: number): BeginLoginResponse;
-export declare function writeBeginLoginResponse(message: BeginLoginResponse, writer: Writer): Writer;
-
-export interface FinishLoginRequest {
-  /** The ID token of a pipeline. Without it, the next four fields describe a login in a browser. */
-  readonly token: string;
-  readonly providerId: string;
-  readonly code: string;
-  readonly verifier: string;
-  readonly redirectUri: string;
-  /** Asks for a certificate. In a browser, the nonce must have been the hash of its key. */
-  readonly csr: string;
-  /** The expected nonce, if there is no `csr`. */
-  readonly nonce: string;
-  /** The name of a rule. The default is the strongest that matches. */
-  readonly rule: string;
-  /** The client's IP address, for the audit log. */
-  readonly address: string;
-  /** The client's context, for the message about an expired certificate. */
-  readonly contextName: string;
-}
-export declare const FinishLoginRequest: MessageType<FinishLoginRequest>;
-export declare function createFinishLoginRequest(init?: Partial<FinishLoginRequest>): FinishLoginRequest;
-export declare function readFinishLoginRequest(reader: Reader, end: number): FinishLoginRequest;
-export declare function writeFinishLoginRequest(message: FinishLoginRequest, writer: Writer): Writer;
-
-export interface FinishLoginResponse {
-  readonly principal: Principal | undefined;
-  readonly expiresAtMs: number;
-  /** The names of the other rules that match. */
-  readonly otherRules: readonly string[];
-  readonly certPem: string;
-  /** The caller's name and present rights. */
-  readonly spec: UserSpec | undefined;
-}
-export declare const FinishLoginResponse: MessageType<FinishLoginResponse>;
-export declare function createFinishLoginResponse(init?: Partial<FinishLoginResponse>): FinishLoginResponse;
-export declare function readFinishLoginResponse(reader: Reader, end: number): FinishLoginResponse;
-export declare function writeFinishLoginResponse(message: FinishLoginResponse, writer: Writer): Writer;
 
 export interface SessionRequest {
   readonly description: NodeDescription | undefined;
@@ -6313,6 +6468,10 @@ export declare const ControlService: {
     readonly beginDeployment: Method<BeginDeploymentRequest, BeginDeploymentResponse, false, false>;
     readonly reportDeployment: Method<ReportDeploymentRequest, ReportDeploymentResponse, false, false>;
     readonly listDeployments: Method<ListDeploymentsRequest, ListDeploymentsResponse, false, false>;
+    readonly followStack: Method<FollowStackRequest, FollowStackResponse, false, false>;
+    readonly syncStack: Method<SyncStackRequest, SyncStackResponse, false, false>;
+    readonly unfollowStack: Method<UnfollowStackRequest, UnfollowStackResponse, false, false>;
+    readonly listFollowedStacks: Method<ListFollowedStacksRequest, ListFollowedStacksResponse, false, false>;
     readonly getRollbackSpec: Method<GetRollbackSpecRequest, GetRollbackSpecResponse, false, false>;
     readonly getServiceExplanation: Method<GetServiceExplanationRequest, GetServiceExplanationResponse, false, false>;
     readonly createService: Method<CreateServiceRequest, CreateServiceResponse, false, false>;

@@ -322,6 +322,16 @@ export const HostCertificateIssuer = globalThis.Object.freeze({
   SECRET: 2,
 });
 
+export const GitStatusState = globalThis.Object.freeze({
+  WAITING: 0,
+  DEPLOYING: 1,
+  DEPLOYED: 2,
+  REFUSED: 3,
+  FAILED: 4,
+  PAUSED: 5,
+  OVERRIDDEN: 6,
+});
+
 export const StoreActionKind = globalThis.Object.freeze({
   UNKNOWN: 0,
   STORE_ACTION_CREATE: 1,
@@ -14842,6 +14852,1277 @@ export function readAddressMove(r, end) {
 }
 export const AddressMove = messageType('docker.swarmkit.v1.AddressMove', createAddressMove, writeAddressMove, readAddressMove);
 
+export function createGitSpec(init) {
+  return { url: '', ref: '', composeFiles: emptyList, envFiles: emptyList, profiles: emptyList, build: false, prune: false, gitSecret: '', decryptSecret: '', ...init };
+}
+export function writeGitSpec(m, w) {
+  if (m.url !== '') w.uint32(10).string(m.url);
+  if (m.ref !== '') w.uint32(18).string(m.ref);
+  if (m.composeFiles !== emptyList) for (const v of m.composeFiles) w.uint32(26).string(v);
+  if (m.envFiles !== emptyList) for (const v of m.envFiles) w.uint32(34).string(v);
+  if (m.profiles !== emptyList) for (const v of m.profiles) w.uint32(42).string(v);
+  if (m.build !== false) w.uint32(48).bool(m.build);
+  if (m.prune !== false) w.uint32(56).bool(m.prune);
+  if (m.gitSecret !== '') w.uint32(66).string(m.gitSecret);
+  if (m.decryptSecret !== '') w.uint32(74).string(m.decryptSecret);
+  return w;
+}
+export function readGitSpec(r, end) {
+  const m = createGitSpec();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.url = r.string();
+        break;
+      }
+      case 2: {
+        m.ref = r.string();
+        break;
+      }
+      case 3: {
+        m.composeFiles = withElement(m.composeFiles, r.string());
+        break;
+      }
+      case 4: {
+        m.envFiles = withElement(m.envFiles, r.string());
+        break;
+      }
+      case 5: {
+        m.profiles = withElement(m.profiles, r.string());
+        break;
+      }
+      case 6: {
+        m.build = r.bool();
+        break;
+      }
+      case 7: {
+        m.prune = r.bool();
+        break;
+      }
+      case 8: {
+        m.gitSecret = r.string();
+        break;
+      }
+      case 9: {
+        m.decryptSecret = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GitSpec = messageType('docker.swarmkit.v1.GitSpec', createGitSpec, writeGitSpec, readGitSpec);
+
+export function createGitStatus(init) {
+  return { state: 0, commit: '', subject: '', updatedAt: undefined, deployment: 0, error: '', warnings: emptyList, accepted: emptyList, output: '', ...init };
+}
+export function writeGitStatus(m, w) {
+  if (m.state !== 0) w.uint32(8).int32(m.state);
+  if (m.commit !== '') w.uint32(18).string(m.commit);
+  if (m.subject !== '') w.uint32(26).string(m.subject);
+  if (m.updatedAt !== undefined) writeTimestamp(m.updatedAt, w.uint32(34).fork()).ldelim();
+  if (m.deployment !== 0) w.uint32(40).uint32(m.deployment);
+  if (m.error !== '') w.uint32(50).string(m.error);
+  if (m.warnings !== emptyList) for (const v of m.warnings) w.uint32(58).string(v);
+  if (m.accepted !== emptyList) for (const v of m.accepted) w.uint32(66).string(v);
+  if (m.output !== '') w.uint32(74).string(m.output);
+  return w;
+}
+export function readGitStatus(r, end) {
+  const m = createGitStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.state = r.int32();
+        break;
+      }
+      case 2: {
+        m.commit = r.string();
+        break;
+      }
+      case 3: {
+        m.subject = r.string();
+        break;
+      }
+      case 4: {
+        m.updatedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 5: {
+        m.deployment = r.uint32();
+        break;
+      }
+      case 6: {
+        m.error = r.string();
+        break;
+      }
+      case 7: {
+        m.warnings = withElement(m.warnings, r.string());
+        break;
+      }
+      case 8: {
+        m.accepted = withElement(m.accepted, r.string());
+        break;
+      }
+      case 9: {
+        m.output = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GitStatus = messageType('docker.swarmkit.v1.GitStatus', createGitStatus, writeGitStatus, readGitStatus);
+
+export function createFollowedStack(init) {
+  return { stack: '', id: '', spec: undefined, owner: '', principal: undefined, byAdmin: false, status: undefined, obstacle: '', asked: 0, answered: 0, ...init };
+}
+export function writeFollowedStack(m, w) {
+  if (m.stack !== '') w.uint32(10).string(m.stack);
+  if (m.id !== '') w.uint32(18).string(m.id);
+  if (m.spec !== undefined) writeGitSpec(m.spec, w.uint32(26).fork()).ldelim();
+  if (m.owner !== '') w.uint32(34).string(m.owner);
+  if (m.principal !== undefined) writePrincipal(m.principal, w.uint32(42).fork()).ldelim();
+  if (m.byAdmin !== false) w.uint32(48).bool(m.byAdmin);
+  if (m.status !== undefined) writeGitStatus(m.status, w.uint32(58).fork()).ldelim();
+  if (m.obstacle !== '') w.uint32(66).string(m.obstacle);
+  if (m.asked !== 0) w.uint32(72).uint32(m.asked);
+  if (m.answered !== 0) w.uint32(80).uint32(m.answered);
+  return w;
+}
+export function readFollowedStack(r, end) {
+  const m = createFollowedStack();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.stack = r.string();
+        break;
+      }
+      case 2: {
+        m.id = r.string();
+        break;
+      }
+      case 3: {
+        m.spec = readGitSpec(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.owner = r.string();
+        break;
+      }
+      case 5: {
+        m.principal = readPrincipal(r, readEnd(r));
+        break;
+      }
+      case 6: {
+        m.byAdmin = r.bool();
+        break;
+      }
+      case 7: {
+        m.status = readGitStatus(r, readEnd(r));
+        break;
+      }
+      case 8: {
+        m.obstacle = r.string();
+        break;
+      }
+      case 9: {
+        m.asked = r.uint32();
+        break;
+      }
+      case 10: {
+        m.answered = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FollowedStack = messageType('docker.swarmkit.v1.FollowedStack', createFollowedStack, writeFollowedStack, readFollowedStack);
+
+export function createFollowStackRequest(init) {
+  return { stack: '', spec: undefined, principal: undefined, ...init };
+}
+export function writeFollowStackRequest(m, w) {
+  if (m.stack !== '') w.uint32(10).string(m.stack);
+  if (m.spec !== undefined) writeGitSpec(m.spec, w.uint32(18).fork()).ldelim();
+  if (m.principal !== undefined) writePrincipal(m.principal, w.uint32(26).fork()).ldelim();
+  return w;
+}
+export function readFollowStackRequest(r, end) {
+  const m = createFollowStackRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.stack = r.string();
+        break;
+      }
+      case 2: {
+        m.spec = readGitSpec(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.principal = readPrincipal(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FollowStackRequest = messageType('docker.swarmkit.v1.FollowStackRequest', createFollowStackRequest, writeFollowStackRequest, readFollowStackRequest);
+
+export function createFollowStackResponse(init) {
+  return { ...init };
+}
+export function writeFollowStackResponse(m, w) {
+  return w;
+}
+export function readFollowStackResponse(r, end) {
+  const m = createFollowStackResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FollowStackResponse = messageType('docker.swarmkit.v1.FollowStackResponse', createFollowStackResponse, writeFollowStackResponse, readFollowStackResponse);
+
+export function createUnfollowStackRequest(init) {
+  return { stack: '', byAdmin: false, ...init };
+}
+export function writeUnfollowStackRequest(m, w) {
+  if (m.stack !== '') w.uint32(10).string(m.stack);
+  if (m.byAdmin !== false) w.uint32(16).bool(m.byAdmin);
+  return w;
+}
+export function readUnfollowStackRequest(r, end) {
+  const m = createUnfollowStackRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.stack = r.string();
+        break;
+      }
+      case 2: {
+        m.byAdmin = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UnfollowStackRequest = messageType('docker.swarmkit.v1.UnfollowStackRequest', createUnfollowStackRequest, writeUnfollowStackRequest, readUnfollowStackRequest);
+
+export function createUnfollowStackResponse(init) {
+  return { ...init };
+}
+export function writeUnfollowStackResponse(m, w) {
+  return w;
+}
+export function readUnfollowStackResponse(r, end) {
+  const m = createUnfollowStackResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UnfollowStackResponse = messageType('docker.swarmkit.v1.UnfollowStackResponse', createUnfollowStackResponse, writeUnfollowStackResponse, readUnfollowStackResponse);
+
+export function createSyncStackRequest(init) {
+  return { stack: '', accept: '', ...init };
+}
+export function writeSyncStackRequest(m, w) {
+  if (m.stack !== '') w.uint32(10).string(m.stack);
+  if (m.accept !== '') w.uint32(18).string(m.accept);
+  return w;
+}
+export function readSyncStackRequest(r, end) {
+  const m = createSyncStackRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.stack = r.string();
+        break;
+      }
+      case 2: {
+        m.accept = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const SyncStackRequest = messageType('docker.swarmkit.v1.SyncStackRequest', createSyncStackRequest, writeSyncStackRequest, readSyncStackRequest);
+
+export function createSyncStackResponse(init) {
+  return { ...init };
+}
+export function writeSyncStackResponse(m, w) {
+  return w;
+}
+export function readSyncStackResponse(r, end) {
+  const m = createSyncStackResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const SyncStackResponse = messageType('docker.swarmkit.v1.SyncStackResponse', createSyncStackResponse, writeSyncStackResponse, readSyncStackResponse);
+
+export function createListFollowedStacksRequest(init) {
+  return { stack: '', checkManagers: false, ...init };
+}
+export function writeListFollowedStacksRequest(m, w) {
+  if (m.stack !== '') w.uint32(10).string(m.stack);
+  if (m.checkManagers !== false) w.uint32(16).bool(m.checkManagers);
+  return w;
+}
+export function readListFollowedStacksRequest(r, end) {
+  const m = createListFollowedStacksRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.stack = r.string();
+        break;
+      }
+      case 2: {
+        m.checkManagers = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListFollowedStacksRequest = messageType('docker.swarmkit.v1.ListFollowedStacksRequest', createListFollowedStacksRequest, writeListFollowedStacksRequest, readListFollowedStacksRequest);
+
+export function createManagerLack(init) {
+  return { hostname: '', programs: emptyList, ...init };
+}
+export function writeManagerLack(m, w) {
+  if (m.hostname !== '') w.uint32(10).string(m.hostname);
+  if (m.programs !== emptyList) for (const v of m.programs) w.uint32(18).string(v);
+  return w;
+}
+export function readManagerLack(r, end) {
+  const m = createManagerLack();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.hostname = r.string();
+        break;
+      }
+      case 2: {
+        m.programs = withElement(m.programs, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ManagerLack = messageType('docker.swarmkit.v1.ManagerLack', createManagerLack, writeManagerLack, readManagerLack);
+
+export function createListFollowedStacksResponse(init) {
+  return { stacks: emptyList, lacks: emptyList, ...init };
+}
+export function writeListFollowedStacksResponse(m, w) {
+  if (m.stacks !== emptyList) for (const v of m.stacks) writeFollowedStack(v, w.uint32(10).fork()).ldelim();
+  if (m.lacks !== emptyList) for (const v of m.lacks) writeManagerLack(v, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readListFollowedStacksResponse(r, end) {
+  const m = createListFollowedStacksResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.stacks = withElement(m.stacks, readFollowedStack(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        m.lacks = withElement(m.lacks, readManagerLack(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListFollowedStacksResponse = messageType('docker.swarmkit.v1.ListFollowedStacksResponse', createListFollowedStacksResponse, writeListFollowedStacksResponse, readListFollowedStacksResponse);
+
+export function createUserSpec(init) {
+  return { name: '', role: '', stacks: emptyList, shared: emptyList, ...init };
+}
+export function writeUserSpec(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.role !== '') w.uint32(18).string(m.role);
+  if (m.stacks !== emptyList) for (const v of m.stacks) w.uint32(26).string(v);
+  if (m.shared !== emptyList) for (const v of m.shared) w.uint32(34).string(v);
+  return w;
+}
+export function readUserSpec(r, end) {
+  const m = createUserSpec();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.role = r.string();
+        break;
+      }
+      case 3: {
+        m.stacks = withElement(m.stacks, r.string());
+        break;
+      }
+      case 4: {
+        m.shared = withElement(m.shared, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UserSpec = messageType('docker.swarmkit.v1.UserSpec', createUserSpec, writeUserSpec, readUserSpec);
+
+export function createUserCertificate(init) {
+  return { fingerprint: '', expiresAtMs: 0, authorityId: '', ...init };
+}
+export function writeUserCertificate(m, w) {
+  if (m.fingerprint !== '') w.uint32(10).string(m.fingerprint);
+  if (m.expiresAtMs !== 0) writeUint64(w.uint32(16), m.expiresAtMs);
+  if (m.authorityId !== '') w.uint32(26).string(m.authorityId);
+  return w;
+}
+export function readUserCertificate(r, end) {
+  const m = createUserCertificate();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.fingerprint = r.string();
+        break;
+      }
+      case 2: {
+        m.expiresAtMs = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.authorityId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UserCertificate = messageType('docker.swarmkit.v1.UserCertificate', createUserCertificate, writeUserCertificate, readUserCertificate);
+
+export function createUser(init) {
+  return { spec: undefined, certificates: emptyList, id: '', version: 0, createdAtMs: 0, trust: undefined, ...init };
+}
+export function writeUser(m, w) {
+  if (m.spec !== undefined) writeUserSpec(m.spec, w.uint32(10).fork()).ldelim();
+  if (m.certificates !== emptyList) for (const v of m.certificates) writeUserCertificate(v, w.uint32(18).fork()).ldelim();
+  if (m.id !== '') w.uint32(26).string(m.id);
+  if (m.version !== 0) writeUint64(w.uint32(32), m.version);
+  if (m.createdAtMs !== 0) writeUint64(w.uint32(40), m.createdAtMs);
+  if (m.trust !== undefined) writeTrust(m.trust, w.uint32(50).fork()).ldelim();
+  return w;
+}
+export function readUser(r, end) {
+  const m = createUser();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.spec = readUserSpec(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.certificates = withElement(m.certificates, readUserCertificate(r, readEnd(r)));
+        break;
+      }
+      case 3: {
+        m.id = r.string();
+        break;
+      }
+      case 4: {
+        m.version = readUint64(r);
+        break;
+      }
+      case 5: {
+        m.createdAtMs = readUint64(r);
+        break;
+      }
+      case 6: {
+        m.trust = readTrust(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const User = messageType('docker.swarmkit.v1.User', createUser, writeUser, readUser);
+
+export function createTrust(init) {
+  return { issuer: '', clientId: '', claims: emptyList, excluded: emptyList, isPipeline: false, generation: '', ...init };
+}
+export function writeTrust(m, w) {
+  if (m.issuer !== '') w.uint32(10).string(m.issuer);
+  if (m.clientId !== '') w.uint32(18).string(m.clientId);
+  if (m.claims !== emptyList) for (const v of m.claims) w.uint32(26).string(v);
+  if (m.excluded !== emptyList) for (const v of m.excluded) w.uint32(34).string(v);
+  if (m.isPipeline !== false) w.uint32(40).bool(m.isPipeline);
+  if (m.generation !== '') w.uint32(50).string(m.generation);
+  return w;
+}
+export function readTrust(r, end) {
+  const m = createTrust();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.issuer = r.string();
+        break;
+      }
+      case 2: {
+        m.clientId = r.string();
+        break;
+      }
+      case 3: {
+        m.claims = withElement(m.claims, r.string());
+        break;
+      }
+      case 4: {
+        m.excluded = withElement(m.excluded, r.string());
+        break;
+      }
+      case 5: {
+        m.isPipeline = r.bool();
+        break;
+      }
+      case 6: {
+        m.generation = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Trust = messageType('docker.swarmkit.v1.Trust', createTrust, writeTrust, readTrust);
+
+export function createProviderSettings(init) {
+  return { caPem: undefined, clientSecret: undefined, scopes: undefined, redirectPort: undefined, ...init };
+}
+export function writeProviderSettings(m, w) {
+  if (m.caPem !== undefined) w.uint32(10).string(m.caPem);
+  if (m.clientSecret !== undefined) w.uint32(18).string(m.clientSecret);
+  if (m.scopes !== undefined) w.uint32(26).string(m.scopes);
+  if (m.redirectPort !== undefined) w.uint32(32).uint32(m.redirectPort);
+  return w;
+}
+export function readProviderSettings(r, end) {
+  const m = createProviderSettings();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.caPem = r.string();
+        break;
+      }
+      case 2: {
+        m.clientSecret = r.string();
+        break;
+      }
+      case 3: {
+        m.scopes = r.string();
+        break;
+      }
+      case 4: {
+        m.redirectPort = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ProviderSettings = messageType('docker.swarmkit.v1.ProviderSettings', createProviderSettings, writeProviderSettings, readProviderSettings);
+
+export function createPrincipal(init) {
+  return { userId: '', generation: '', subject: '', email: '', ...init };
+}
+export function writePrincipal(m, w) {
+  if (m.userId !== '') w.uint32(10).string(m.userId);
+  if (m.generation !== '') w.uint32(18).string(m.generation);
+  if (m.subject !== '') w.uint32(26).string(m.subject);
+  if (m.email !== '') w.uint32(34).string(m.email);
+  return w;
+}
+export function readPrincipal(r, end) {
+  const m = createPrincipal();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.userId = r.string();
+        break;
+      }
+      case 2: {
+        m.generation = r.string();
+        break;
+      }
+      case 3: {
+        m.subject = r.string();
+        break;
+      }
+      case 4: {
+        m.email = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Principal = messageType('docker.swarmkit.v1.Principal', createPrincipal, writePrincipal, readPrincipal);
+
+export function createSpentToken(init) {
+  return { userId: '', keptUntilMs: 0, ...init };
+}
+export function writeSpentToken(m, w) {
+  if (m.userId !== '') w.uint32(10).string(m.userId);
+  if (m.keptUntilMs !== 0) writeUint64(w.uint32(16), m.keptUntilMs);
+  return w;
+}
+export function readSpentToken(r, end) {
+  const m = createSpentToken();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.userId = r.string();
+        break;
+      }
+      case 2: {
+        m.keptUntilMs = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const SpentToken = messageType('docker.swarmkit.v1.SpentToken', createSpentToken, writeSpentToken, readSpentToken);
+
+export function createUserAuthority(init) {
+  return { certPem: '', keyPem: '', ...init };
+}
+export function writeUserAuthority(m, w) {
+  if (m.certPem !== '') w.uint32(10).string(m.certPem);
+  if (m.keyPem !== '') w.uint32(18).string(m.keyPem);
+  return w;
+}
+export function readUserAuthority(r, end) {
+  const m = createUserAuthority();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.certPem = r.string();
+        break;
+      }
+      case 2: {
+        m.keyPem = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UserAuthority = messageType('docker.swarmkit.v1.UserAuthority', createUserAuthority, writeUserAuthority, readUserAuthority);
+
+export function createListUsersRequest(init) {
+  return { ...init };
+}
+export function writeListUsersRequest(m, w) {
+  return w;
+}
+export function readListUsersRequest(r, end) {
+  const m = createListUsersRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListUsersRequest = messageType('docker.swarmkit.v1.ListUsersRequest', createListUsersRequest, writeListUsersRequest, readListUsersRequest);
+
+export function createListUsersResponse(init) {
+  return { users: emptyList, providers: emptyMap, authorityPem: '', ...init };
+}
+export function writeListUsersResponse(m, w) {
+  if (m.users !== emptyList) for (const v of m.users) writeUser(v, w.uint32(10).fork()).ldelim();
+  if (m.providers !== emptyMap) for (const k of globalThis.Object.keys(m.providers)) {
+    w.uint32(18).fork().uint32(10).string(k);
+    writeProviderSettings(m.providers[k], w.uint32(18).fork()).ldelim();
+    w.ldelim();
+  }
+  if (m.authorityPem !== '') w.uint32(26).string(m.authorityPem);
+  return w;
+}
+export function readListUsersResponse(r, end) {
+  const m = createListUsersResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.users = withElement(m.users, readUser(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = createProviderSettings();
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = readProviderSettings(r, readEnd(r));
+          else r.skipType(entryTag & 7);
+        }
+        m.providers = withEntry(m.providers, key, value);
+        break;
+      }
+      case 3: {
+        m.authorityPem = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListUsersResponse = messageType('docker.swarmkit.v1.ListUsersResponse', createListUsersResponse, writeListUsersResponse, readListUsersResponse);
+
+export function createCreateUserRequest(init) {
+  return { spec: undefined, csr: '', validSeconds: 0, ...init };
+}
+export function writeCreateUserRequest(m, w) {
+  if (m.spec !== undefined) writeUserSpec(m.spec, w.uint32(10).fork()).ldelim();
+  if (m.csr !== '') w.uint32(18).string(m.csr);
+  if (m.validSeconds !== 0) w.uint32(24).uint32(m.validSeconds);
+  return w;
+}
+export function readCreateUserRequest(r, end) {
+  const m = createCreateUserRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.spec = readUserSpec(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.csr = r.string();
+        break;
+      }
+      case 3: {
+        m.validSeconds = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CreateUserRequest = messageType('docker.swarmkit.v1.CreateUserRequest', createCreateUserRequest, writeCreateUserRequest, readCreateUserRequest);
+
+export function createRenewUserRequest(init) {
+  return { name: '', csr: '', validSeconds: 0, keepOld: false, ...init };
+}
+export function writeRenewUserRequest(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.csr !== '') w.uint32(18).string(m.csr);
+  if (m.validSeconds !== 0) w.uint32(24).uint32(m.validSeconds);
+  if (m.keepOld !== false) w.uint32(32).bool(m.keepOld);
+  return w;
+}
+export function readRenewUserRequest(r, end) {
+  const m = createRenewUserRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.csr = r.string();
+        break;
+      }
+      case 3: {
+        m.validSeconds = r.uint32();
+        break;
+      }
+      case 4: {
+        m.keepOld = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RenewUserRequest = messageType('docker.swarmkit.v1.RenewUserRequest', createRenewUserRequest, writeRenewUserRequest, readRenewUserRequest);
+
+export function createIssuedUserResponse(init) {
+  return { user: undefined, certPem: '', authorityPem: '', ...init };
+}
+export function writeIssuedUserResponse(m, w) {
+  if (m.user !== undefined) writeUser(m.user, w.uint32(10).fork()).ldelim();
+  if (m.certPem !== '') w.uint32(18).string(m.certPem);
+  if (m.authorityPem !== '') w.uint32(26).string(m.authorityPem);
+  return w;
+}
+export function readIssuedUserResponse(r, end) {
+  const m = createIssuedUserResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.user = readUser(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.certPem = r.string();
+        break;
+      }
+      case 3: {
+        m.authorityPem = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const IssuedUserResponse = messageType('docker.swarmkit.v1.IssuedUserResponse', createIssuedUserResponse, writeIssuedUserResponse, readIssuedUserResponse);
+
+export function createUpdateUserRequest(init) {
+  return { spec: undefined, version: 0, trust: undefined, provider: undefined, ...init };
+}
+export function writeUpdateUserRequest(m, w) {
+  if (m.spec !== undefined) writeUserSpec(m.spec, w.uint32(10).fork()).ldelim();
+  if (m.version !== 0) writeUint64(w.uint32(16), m.version);
+  if (m.trust !== undefined) writeTrust(m.trust, w.uint32(26).fork()).ldelim();
+  if (m.provider !== undefined) writeProviderSettings(m.provider, w.uint32(34).fork()).ldelim();
+  return w;
+}
+export function readUpdateUserRequest(r, end) {
+  const m = createUpdateUserRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.spec = readUserSpec(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.version = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.trust = readTrust(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.provider = readProviderSettings(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UpdateUserRequest = messageType('docker.swarmkit.v1.UpdateUserRequest', createUpdateUserRequest, writeUpdateUserRequest, readUpdateUserRequest);
+
+export function createUpdateUserResponse(init) {
+  return { ...init };
+}
+export function writeUpdateUserResponse(m, w) {
+  return w;
+}
+export function readUpdateUserResponse(r, end) {
+  const m = createUpdateUserResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UpdateUserResponse = messageType('docker.swarmkit.v1.UpdateUserResponse', createUpdateUserResponse, writeUpdateUserResponse, readUpdateUserResponse);
+
+export function createRemoveUserRequest(init) {
+  return { name: '', ...init };
+}
+export function writeRemoveUserRequest(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  return w;
+}
+export function readRemoveUserRequest(r, end) {
+  const m = createRemoveUserRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RemoveUserRequest = messageType('docker.swarmkit.v1.RemoveUserRequest', createRemoveUserRequest, writeRemoveUserRequest, readRemoveUserRequest);
+
+export function createRemoveUserResponse(init) {
+  return { ...init };
+}
+export function writeRemoveUserResponse(m, w) {
+  return w;
+}
+export function readRemoveUserResponse(r, end) {
+  const m = createRemoveUserResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RemoveUserResponse = messageType('docker.swarmkit.v1.RemoveUserResponse', createRemoveUserResponse, writeRemoveUserResponse, readRemoveUserResponse);
+
+export function createRotateUserAuthorityRequest(init) {
+  return { ...init };
+}
+export function writeRotateUserAuthorityRequest(m, w) {
+  return w;
+}
+export function readRotateUserAuthorityRequest(r, end) {
+  const m = createRotateUserAuthorityRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RotateUserAuthorityRequest = messageType('docker.swarmkit.v1.RotateUserAuthorityRequest', createRotateUserAuthorityRequest, writeRotateUserAuthorityRequest, readRotateUserAuthorityRequest);
+
+export function createRotateUserAuthorityResponse(init) {
+  return { ...init };
+}
+export function writeRotateUserAuthorityResponse(m, w) {
+  return w;
+}
+export function readRotateUserAuthorityResponse(r, end) {
+  const m = createRotateUserAuthorityResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RotateUserAuthorityResponse = messageType('docker.swarmkit.v1.RotateUserAuthorityResponse', createRotateUserAuthorityResponse, writeRotateUserAuthorityResponse, readRotateUserAuthorityResponse);
+
+export function createCreateRuleRequest(init) {
+  return { spec: undefined, trust: undefined, provider: undefined, ...init };
+}
+export function writeCreateRuleRequest(m, w) {
+  if (m.spec !== undefined) writeUserSpec(m.spec, w.uint32(10).fork()).ldelim();
+  if (m.trust !== undefined) writeTrust(m.trust, w.uint32(18).fork()).ldelim();
+  if (m.provider !== undefined) writeProviderSettings(m.provider, w.uint32(26).fork()).ldelim();
+  return w;
+}
+export function readCreateRuleRequest(r, end) {
+  const m = createCreateRuleRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.spec = readUserSpec(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.trust = readTrust(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.provider = readProviderSettings(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CreateRuleRequest = messageType('docker.swarmkit.v1.CreateRuleRequest', createCreateRuleRequest, writeCreateRuleRequest, readCreateRuleRequest);
+
+export function createCreateRuleResponse(init) {
+  return { ...init };
+}
+export function writeCreateRuleResponse(m, w) {
+  return w;
+}
+export function readCreateRuleResponse(r, end) {
+  const m = createCreateRuleResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CreateRuleResponse = messageType('docker.swarmkit.v1.CreateRuleResponse', createCreateRuleResponse, writeCreateRuleResponse, readCreateRuleResponse);
+
+export function createBeginLoginRequest(init) {
+  return { providerId: '', ...init };
+}
+export function writeBeginLoginRequest(m, w) {
+  if (m.providerId !== '') w.uint32(10).string(m.providerId);
+  return w;
+}
+export function readBeginLoginRequest(r, end) {
+  const m = createBeginLoginRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.providerId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const BeginLoginRequest = messageType('docker.swarmkit.v1.BeginLoginRequest', createBeginLoginRequest, writeBeginLoginRequest, readBeginLoginRequest);
+
+export function createBeginLoginResponse(init) {
+  return { url: '', redirectPort: 0, ...init };
+}
+export function writeBeginLoginResponse(m, w) {
+  if (m.url !== '') w.uint32(10).string(m.url);
+  if (m.redirectPort !== 0) w.uint32(16).uint32(m.redirectPort);
+  return w;
+}
+export function readBeginLoginResponse(r, end) {
+  const m = createBeginLoginResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.url = r.string();
+        break;
+      }
+      case 2: {
+        m.redirectPort = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const BeginLoginResponse = messageType('docker.swarmkit.v1.BeginLoginResponse', createBeginLoginResponse, writeBeginLoginResponse, readBeginLoginResponse);
+
+export function createFinishLoginRequest(init) {
+  return { token: '', providerId: '', code: '', verifier: '', redirectUri: '', csr: '', nonce: '', rule: '', address: '', contextName: '', ...init };
+}
+export function writeFinishLoginRequest(m, w) {
+  if (m.token !== '') w.uint32(10).string(m.token);
+  if (m.providerId !== '') w.uint32(18).string(m.providerId);
+  if (m.code !== '') w.uint32(26).string(m.code);
+  if (m.verifier !== '') w.uint32(34).string(m.verifier);
+  if (m.redirectUri !== '') w.uint32(42).string(m.redirectUri);
+  if (m.csr !== '') w.uint32(50).string(m.csr);
+  if (m.nonce !== '') w.uint32(58).string(m.nonce);
+  if (m.rule !== '') w.uint32(66).string(m.rule);
+  if (m.address !== '') w.uint32(74).string(m.address);
+  if (m.contextName !== '') w.uint32(82).string(m.contextName);
+  return w;
+}
+export function readFinishLoginRequest(r, end) {
+  const m = createFinishLoginRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.token = r.string();
+        break;
+      }
+      case 2: {
+        m.providerId = r.string();
+        break;
+      }
+      case 3: {
+        m.code = r.string();
+        break;
+      }
+      case 4: {
+        m.verifier = r.string();
+        break;
+      }
+      case 5: {
+        m.redirectUri = r.string();
+        break;
+      }
+      case 6: {
+        m.csr = r.string();
+        break;
+      }
+      case 7: {
+        m.nonce = r.string();
+        break;
+      }
+      case 8: {
+        m.rule = r.string();
+        break;
+      }
+      case 9: {
+        m.address = r.string();
+        break;
+      }
+      case 10: {
+        m.contextName = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FinishLoginRequest = messageType('docker.swarmkit.v1.FinishLoginRequest', createFinishLoginRequest, writeFinishLoginRequest, readFinishLoginRequest);
+
+export function createFinishLoginResponse(init) {
+  return { principal: undefined, expiresAtMs: 0, otherRules: emptyList, certPem: '', spec: undefined, ...init };
+}
+export function writeFinishLoginResponse(m, w) {
+  if (m.principal !== undefined) writePrincipal(m.principal, w.uint32(10).fork()).ldelim();
+  if (m.expiresAtMs !== 0) writeUint64(w.uint32(16), m.expiresAtMs);
+  if (m.otherRules !== emptyList) for (const v of m.otherRules) w.uint32(26).string(v);
+  if (m.certPem !== '') w.uint32(34).string(m.certPem);
+  if (m.spec !== undefined) writeUserSpec(m.spec, w.uint32(42).fork()).ldelim();
+  return w;
+}
+export function readFinishLoginResponse(r, end) {
+  const m = createFinishLoginResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.principal = readPrincipal(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.expiresAtMs = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.otherRules = withElement(m.otherRules, r.string());
+        break;
+      }
+      case 4: {
+        m.certPem = r.string();
+        break;
+      }
+      case 5: {
+        m.spec = readUserSpec(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FinishLoginResponse = messageType('docker.swarmkit.v1.FinishLoginResponse', createFinishLoginResponse, writeFinishLoginResponse, readFinishLoginResponse);
+
 export function createInternalRaftRequest(init) {
   return { id: 0, action: emptyList, baseVersion: 0, transactions: emptyList, ...init };
 }
@@ -15771,844 +17052,6 @@ export function readTakeoverResults(r, end) {
   return m;
 }
 export const TakeoverResults = messageType('docker.swarmkit.v1.TakeoverResults', createTakeoverResults, writeTakeoverResults, readTakeoverResults);
-
-export function createUserSpec(init) {
-  return { name: '', role: '', stacks: emptyList, shared: emptyList, ...init };
-}
-export function writeUserSpec(m, w) {
-  if (m.name !== '') w.uint32(10).string(m.name);
-  if (m.role !== '') w.uint32(18).string(m.role);
-  if (m.stacks !== emptyList) for (const v of m.stacks) w.uint32(26).string(v);
-  if (m.shared !== emptyList) for (const v of m.shared) w.uint32(34).string(v);
-  return w;
-}
-export function readUserSpec(r, end) {
-  const m = createUserSpec();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.name = r.string();
-        break;
-      }
-      case 2: {
-        m.role = r.string();
-        break;
-      }
-      case 3: {
-        m.stacks = withElement(m.stacks, r.string());
-        break;
-      }
-      case 4: {
-        m.shared = withElement(m.shared, r.string());
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const UserSpec = messageType('docker.swarmkit.v1.UserSpec', createUserSpec, writeUserSpec, readUserSpec);
-
-export function createUserCertificate(init) {
-  return { fingerprint: '', expiresAtMs: 0, authorityId: '', ...init };
-}
-export function writeUserCertificate(m, w) {
-  if (m.fingerprint !== '') w.uint32(10).string(m.fingerprint);
-  if (m.expiresAtMs !== 0) writeUint64(w.uint32(16), m.expiresAtMs);
-  if (m.authorityId !== '') w.uint32(26).string(m.authorityId);
-  return w;
-}
-export function readUserCertificate(r, end) {
-  const m = createUserCertificate();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.fingerprint = r.string();
-        break;
-      }
-      case 2: {
-        m.expiresAtMs = readUint64(r);
-        break;
-      }
-      case 3: {
-        m.authorityId = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const UserCertificate = messageType('docker.swarmkit.v1.UserCertificate', createUserCertificate, writeUserCertificate, readUserCertificate);
-
-export function createUser(init) {
-  return { spec: undefined, certificates: emptyList, id: '', version: 0, createdAtMs: 0, trust: undefined, ...init };
-}
-export function writeUser(m, w) {
-  if (m.spec !== undefined) writeUserSpec(m.spec, w.uint32(10).fork()).ldelim();
-  if (m.certificates !== emptyList) for (const v of m.certificates) writeUserCertificate(v, w.uint32(18).fork()).ldelim();
-  if (m.id !== '') w.uint32(26).string(m.id);
-  if (m.version !== 0) writeUint64(w.uint32(32), m.version);
-  if (m.createdAtMs !== 0) writeUint64(w.uint32(40), m.createdAtMs);
-  if (m.trust !== undefined) writeTrust(m.trust, w.uint32(50).fork()).ldelim();
-  return w;
-}
-export function readUser(r, end) {
-  const m = createUser();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.spec = readUserSpec(r, readEnd(r));
-        break;
-      }
-      case 2: {
-        m.certificates = withElement(m.certificates, readUserCertificate(r, readEnd(r)));
-        break;
-      }
-      case 3: {
-        m.id = r.string();
-        break;
-      }
-      case 4: {
-        m.version = readUint64(r);
-        break;
-      }
-      case 5: {
-        m.createdAtMs = readUint64(r);
-        break;
-      }
-      case 6: {
-        m.trust = readTrust(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const User = messageType('docker.swarmkit.v1.User', createUser, writeUser, readUser);
-
-export function createTrust(init) {
-  return { issuer: '', clientId: '', claims: emptyList, excluded: emptyList, isPipeline: false, generation: '', ...init };
-}
-export function writeTrust(m, w) {
-  if (m.issuer !== '') w.uint32(10).string(m.issuer);
-  if (m.clientId !== '') w.uint32(18).string(m.clientId);
-  if (m.claims !== emptyList) for (const v of m.claims) w.uint32(26).string(v);
-  if (m.excluded !== emptyList) for (const v of m.excluded) w.uint32(34).string(v);
-  if (m.isPipeline !== false) w.uint32(40).bool(m.isPipeline);
-  if (m.generation !== '') w.uint32(50).string(m.generation);
-  return w;
-}
-export function readTrust(r, end) {
-  const m = createTrust();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.issuer = r.string();
-        break;
-      }
-      case 2: {
-        m.clientId = r.string();
-        break;
-      }
-      case 3: {
-        m.claims = withElement(m.claims, r.string());
-        break;
-      }
-      case 4: {
-        m.excluded = withElement(m.excluded, r.string());
-        break;
-      }
-      case 5: {
-        m.isPipeline = r.bool();
-        break;
-      }
-      case 6: {
-        m.generation = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const Trust = messageType('docker.swarmkit.v1.Trust', createTrust, writeTrust, readTrust);
-
-export function createProviderSettings(init) {
-  return { caPem: undefined, clientSecret: undefined, scopes: undefined, redirectPort: undefined, ...init };
-}
-export function writeProviderSettings(m, w) {
-  if (m.caPem !== undefined) w.uint32(10).string(m.caPem);
-  if (m.clientSecret !== undefined) w.uint32(18).string(m.clientSecret);
-  if (m.scopes !== undefined) w.uint32(26).string(m.scopes);
-  if (m.redirectPort !== undefined) w.uint32(32).uint32(m.redirectPort);
-  return w;
-}
-export function readProviderSettings(r, end) {
-  const m = createProviderSettings();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.caPem = r.string();
-        break;
-      }
-      case 2: {
-        m.clientSecret = r.string();
-        break;
-      }
-      case 3: {
-        m.scopes = r.string();
-        break;
-      }
-      case 4: {
-        m.redirectPort = r.uint32();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ProviderSettings = messageType('docker.swarmkit.v1.ProviderSettings', createProviderSettings, writeProviderSettings, readProviderSettings);
-
-export function createPrincipal(init) {
-  return { userId: '', generation: '', subject: '', email: '', ...init };
-}
-export function writePrincipal(m, w) {
-  if (m.userId !== '') w.uint32(10).string(m.userId);
-  if (m.generation !== '') w.uint32(18).string(m.generation);
-  if (m.subject !== '') w.uint32(26).string(m.subject);
-  if (m.email !== '') w.uint32(34).string(m.email);
-  return w;
-}
-export function readPrincipal(r, end) {
-  const m = createPrincipal();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.userId = r.string();
-        break;
-      }
-      case 2: {
-        m.generation = r.string();
-        break;
-      }
-      case 3: {
-        m.subject = r.string();
-        break;
-      }
-      case 4: {
-        m.email = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const Principal = messageType('docker.swarmkit.v1.Principal', createPrincipal, writePrincipal, readPrincipal);
-
-export function createSpentToken(init) {
-  return { userId: '', keptUntilMs: 0, ...init };
-}
-export function writeSpentToken(m, w) {
-  if (m.userId !== '') w.uint32(10).string(m.userId);
-  if (m.keptUntilMs !== 0) writeUint64(w.uint32(16), m.keptUntilMs);
-  return w;
-}
-export function readSpentToken(r, end) {
-  const m = createSpentToken();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.userId = r.string();
-        break;
-      }
-      case 2: {
-        m.keptUntilMs = readUint64(r);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const SpentToken = messageType('docker.swarmkit.v1.SpentToken', createSpentToken, writeSpentToken, readSpentToken);
-
-export function createUserAuthority(init) {
-  return { certPem: '', keyPem: '', ...init };
-}
-export function writeUserAuthority(m, w) {
-  if (m.certPem !== '') w.uint32(10).string(m.certPem);
-  if (m.keyPem !== '') w.uint32(18).string(m.keyPem);
-  return w;
-}
-export function readUserAuthority(r, end) {
-  const m = createUserAuthority();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.certPem = r.string();
-        break;
-      }
-      case 2: {
-        m.keyPem = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const UserAuthority = messageType('docker.swarmkit.v1.UserAuthority', createUserAuthority, writeUserAuthority, readUserAuthority);
-
-export function createListUsersRequest(init) {
-  return { ...init };
-}
-export function writeListUsersRequest(m, w) {
-  return w;
-}
-export function readListUsersRequest(r, end) {
-  const m = createListUsersRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ListUsersRequest = messageType('docker.swarmkit.v1.ListUsersRequest', createListUsersRequest, writeListUsersRequest, readListUsersRequest);
-
-export function createListUsersResponse(init) {
-  return { users: emptyList, providers: emptyMap, authorityPem: '', ...init };
-}
-export function writeListUsersResponse(m, w) {
-  if (m.users !== emptyList) for (const v of m.users) writeUser(v, w.uint32(10).fork()).ldelim();
-  if (m.providers !== emptyMap) for (const k of globalThis.Object.keys(m.providers)) {
-    w.uint32(18).fork().uint32(10).string(k);
-    writeProviderSettings(m.providers[k], w.uint32(18).fork()).ldelim();
-    w.ldelim();
-  }
-  if (m.authorityPem !== '') w.uint32(26).string(m.authorityPem);
-  return w;
-}
-export function readListUsersResponse(r, end) {
-  const m = createListUsersResponse();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.users = withElement(m.users, readUser(r, readEnd(r)));
-        break;
-      }
-      case 2: {
-        const entryEnd = readEnd(r);
-        let key = '';
-        let value = createProviderSettings();
-        while (r.pos < entryEnd) {
-          const entryTag = r.uint32();
-          if (entryTag >>> 3 === 1) key = r.string();
-          else if (entryTag >>> 3 === 2) value = readProviderSettings(r, readEnd(r));
-          else r.skipType(entryTag & 7);
-        }
-        m.providers = withEntry(m.providers, key, value);
-        break;
-      }
-      case 3: {
-        m.authorityPem = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ListUsersResponse = messageType('docker.swarmkit.v1.ListUsersResponse', createListUsersResponse, writeListUsersResponse, readListUsersResponse);
-
-export function createCreateUserRequest(init) {
-  return { spec: undefined, csr: '', validSeconds: 0, ...init };
-}
-export function writeCreateUserRequest(m, w) {
-  if (m.spec !== undefined) writeUserSpec(m.spec, w.uint32(10).fork()).ldelim();
-  if (m.csr !== '') w.uint32(18).string(m.csr);
-  if (m.validSeconds !== 0) w.uint32(24).uint32(m.validSeconds);
-  return w;
-}
-export function readCreateUserRequest(r, end) {
-  const m = createCreateUserRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.spec = readUserSpec(r, readEnd(r));
-        break;
-      }
-      case 2: {
-        m.csr = r.string();
-        break;
-      }
-      case 3: {
-        m.validSeconds = r.uint32();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const CreateUserRequest = messageType('docker.swarmkit.v1.CreateUserRequest', createCreateUserRequest, writeCreateUserRequest, readCreateUserRequest);
-
-export function createRenewUserRequest(init) {
-  return { name: '', csr: '', validSeconds: 0, keepOld: false, ...init };
-}
-export function writeRenewUserRequest(m, w) {
-  if (m.name !== '') w.uint32(10).string(m.name);
-  if (m.csr !== '') w.uint32(18).string(m.csr);
-  if (m.validSeconds !== 0) w.uint32(24).uint32(m.validSeconds);
-  if (m.keepOld !== false) w.uint32(32).bool(m.keepOld);
-  return w;
-}
-export function readRenewUserRequest(r, end) {
-  const m = createRenewUserRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.name = r.string();
-        break;
-      }
-      case 2: {
-        m.csr = r.string();
-        break;
-      }
-      case 3: {
-        m.validSeconds = r.uint32();
-        break;
-      }
-      case 4: {
-        m.keepOld = r.bool();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const RenewUserRequest = messageType('docker.swarmkit.v1.RenewUserRequest', createRenewUserRequest, writeRenewUserRequest, readRenewUserRequest);
-
-export function createIssuedUserResponse(init) {
-  return { user: undefined, certPem: '', authorityPem: '', ...init };
-}
-export function writeIssuedUserResponse(m, w) {
-  if (m.user !== undefined) writeUser(m.user, w.uint32(10).fork()).ldelim();
-  if (m.certPem !== '') w.uint32(18).string(m.certPem);
-  if (m.authorityPem !== '') w.uint32(26).string(m.authorityPem);
-  return w;
-}
-export function readIssuedUserResponse(r, end) {
-  const m = createIssuedUserResponse();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.user = readUser(r, readEnd(r));
-        break;
-      }
-      case 2: {
-        m.certPem = r.string();
-        break;
-      }
-      case 3: {
-        m.authorityPem = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const IssuedUserResponse = messageType('docker.swarmkit.v1.IssuedUserResponse', createIssuedUserResponse, writeIssuedUserResponse, readIssuedUserResponse);
-
-export function createUpdateUserRequest(init) {
-  return { spec: undefined, version: 0, trust: undefined, provider: undefined, ...init };
-}
-export function writeUpdateUserRequest(m, w) {
-  if (m.spec !== undefined) writeUserSpec(m.spec, w.uint32(10).fork()).ldelim();
-  if (m.version !== 0) writeUint64(w.uint32(16), m.version);
-  if (m.trust !== undefined) writeTrust(m.trust, w.uint32(26).fork()).ldelim();
-  if (m.provider !== undefined) writeProviderSettings(m.provider, w.uint32(34).fork()).ldelim();
-  return w;
-}
-export function readUpdateUserRequest(r, end) {
-  const m = createUpdateUserRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.spec = readUserSpec(r, readEnd(r));
-        break;
-      }
-      case 2: {
-        m.version = readUint64(r);
-        break;
-      }
-      case 3: {
-        m.trust = readTrust(r, readEnd(r));
-        break;
-      }
-      case 4: {
-        m.provider = readProviderSettings(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const UpdateUserRequest = messageType('docker.swarmkit.v1.UpdateUserRequest', createUpdateUserRequest, writeUpdateUserRequest, readUpdateUserRequest);
-
-export function createUpdateUserResponse(init) {
-  return { ...init };
-}
-export function writeUpdateUserResponse(m, w) {
-  return w;
-}
-export function readUpdateUserResponse(r, end) {
-  const m = createUpdateUserResponse();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const UpdateUserResponse = messageType('docker.swarmkit.v1.UpdateUserResponse', createUpdateUserResponse, writeUpdateUserResponse, readUpdateUserResponse);
-
-export function createRemoveUserRequest(init) {
-  return { name: '', ...init };
-}
-export function writeRemoveUserRequest(m, w) {
-  if (m.name !== '') w.uint32(10).string(m.name);
-  return w;
-}
-export function readRemoveUserRequest(r, end) {
-  const m = createRemoveUserRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.name = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const RemoveUserRequest = messageType('docker.swarmkit.v1.RemoveUserRequest', createRemoveUserRequest, writeRemoveUserRequest, readRemoveUserRequest);
-
-export function createRemoveUserResponse(init) {
-  return { ...init };
-}
-export function writeRemoveUserResponse(m, w) {
-  return w;
-}
-export function readRemoveUserResponse(r, end) {
-  const m = createRemoveUserResponse();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const RemoveUserResponse = messageType('docker.swarmkit.v1.RemoveUserResponse', createRemoveUserResponse, writeRemoveUserResponse, readRemoveUserResponse);
-
-export function createRotateUserAuthorityRequest(init) {
-  return { ...init };
-}
-export function writeRotateUserAuthorityRequest(m, w) {
-  return w;
-}
-export function readRotateUserAuthorityRequest(r, end) {
-  const m = createRotateUserAuthorityRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const RotateUserAuthorityRequest = messageType('docker.swarmkit.v1.RotateUserAuthorityRequest', createRotateUserAuthorityRequest, writeRotateUserAuthorityRequest, readRotateUserAuthorityRequest);
-
-export function createRotateUserAuthorityResponse(init) {
-  return { ...init };
-}
-export function writeRotateUserAuthorityResponse(m, w) {
-  return w;
-}
-export function readRotateUserAuthorityResponse(r, end) {
-  const m = createRotateUserAuthorityResponse();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const RotateUserAuthorityResponse = messageType('docker.swarmkit.v1.RotateUserAuthorityResponse', createRotateUserAuthorityResponse, writeRotateUserAuthorityResponse, readRotateUserAuthorityResponse);
-
-export function createCreateRuleRequest(init) {
-  return { spec: undefined, trust: undefined, provider: undefined, ...init };
-}
-export function writeCreateRuleRequest(m, w) {
-  if (m.spec !== undefined) writeUserSpec(m.spec, w.uint32(10).fork()).ldelim();
-  if (m.trust !== undefined) writeTrust(m.trust, w.uint32(18).fork()).ldelim();
-  if (m.provider !== undefined) writeProviderSettings(m.provider, w.uint32(26).fork()).ldelim();
-  return w;
-}
-export function readCreateRuleRequest(r, end) {
-  const m = createCreateRuleRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.spec = readUserSpec(r, readEnd(r));
-        break;
-      }
-      case 2: {
-        m.trust = readTrust(r, readEnd(r));
-        break;
-      }
-      case 3: {
-        m.provider = readProviderSettings(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const CreateRuleRequest = messageType('docker.swarmkit.v1.CreateRuleRequest', createCreateRuleRequest, writeCreateRuleRequest, readCreateRuleRequest);
-
-export function createCreateRuleResponse(init) {
-  return { ...init };
-}
-export function writeCreateRuleResponse(m, w) {
-  return w;
-}
-export function readCreateRuleResponse(r, end) {
-  const m = createCreateRuleResponse();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const CreateRuleResponse = messageType('docker.swarmkit.v1.CreateRuleResponse', createCreateRuleResponse, writeCreateRuleResponse, readCreateRuleResponse);
-
-export function createBeginLoginRequest(init) {
-  return { providerId: '', ...init };
-}
-export function writeBeginLoginRequest(m, w) {
-  if (m.providerId !== '') w.uint32(10).string(m.providerId);
-  return w;
-}
-export function readBeginLoginRequest(r, end) {
-  const m = createBeginLoginRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.providerId = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const BeginLoginRequest = messageType('docker.swarmkit.v1.BeginLoginRequest', createBeginLoginRequest, writeBeginLoginRequest, readBeginLoginRequest);
-
-export function createBeginLoginResponse(init) {
-  return { url: '', redirectPort: 0, ...init };
-}
-export function writeBeginLoginResponse(m, w) {
-  if (m.url !== '') w.uint32(10).string(m.url);
-  if (m.redirectPort !== 0) w.uint32(16).uint32(m.redirectPort);
-  return w;
-}
-export function readBeginLoginResponse(r, end) {
-  const m = createBeginLoginResponse();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.url = r.string();
-        break;
-      }
-      case 2: {
-        m.redirectPort = r.uint32();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const BeginLoginResponse = messageType('docker.swarmkit.v1.BeginLoginResponse', createBeginLoginResponse, writeBeginLoginResponse, readBeginLoginResponse);
-
-export function createFinishLoginRequest(init) {
-  return { token: '', providerId: '', code: '', verifier: '', redirectUri: '', csr: '', nonce: '', rule: '', address: '', contextName: '', ...init };
-}
-export function writeFinishLoginRequest(m, w) {
-  if (m.token !== '') w.uint32(10).string(m.token);
-  if (m.providerId !== '') w.uint32(18).string(m.providerId);
-  if (m.code !== '') w.uint32(26).string(m.code);
-  if (m.verifier !== '') w.uint32(34).string(m.verifier);
-  if (m.redirectUri !== '') w.uint32(42).string(m.redirectUri);
-  if (m.csr !== '') w.uint32(50).string(m.csr);
-  if (m.nonce !== '') w.uint32(58).string(m.nonce);
-  if (m.rule !== '') w.uint32(66).string(m.rule);
-  if (m.address !== '') w.uint32(74).string(m.address);
-  if (m.contextName !== '') w.uint32(82).string(m.contextName);
-  return w;
-}
-export function readFinishLoginRequest(r, end) {
-  const m = createFinishLoginRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.token = r.string();
-        break;
-      }
-      case 2: {
-        m.providerId = r.string();
-        break;
-      }
-      case 3: {
-        m.code = r.string();
-        break;
-      }
-      case 4: {
-        m.verifier = r.string();
-        break;
-      }
-      case 5: {
-        m.redirectUri = r.string();
-        break;
-      }
-      case 6: {
-        m.csr = r.string();
-        break;
-      }
-      case 7: {
-        m.nonce = r.string();
-        break;
-      }
-      case 8: {
-        m.rule = r.string();
-        break;
-      }
-      case 9: {
-        m.address = r.string();
-        break;
-      }
-      case 10: {
-        m.contextName = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const FinishLoginRequest = messageType('docker.swarmkit.v1.FinishLoginRequest', createFinishLoginRequest, writeFinishLoginRequest, readFinishLoginRequest);
-
-export function createFinishLoginResponse(init) {
-  return { principal: undefined, expiresAtMs: 0, otherRules: emptyList, certPem: '', spec: undefined, ...init };
-}
-export function writeFinishLoginResponse(m, w) {
-  if (m.principal !== undefined) writePrincipal(m.principal, w.uint32(10).fork()).ldelim();
-  if (m.expiresAtMs !== 0) writeUint64(w.uint32(16), m.expiresAtMs);
-  if (m.otherRules !== emptyList) for (const v of m.otherRules) w.uint32(26).string(v);
-  if (m.certPem !== '') w.uint32(34).string(m.certPem);
-  if (m.spec !== undefined) writeUserSpec(m.spec, w.uint32(42).fork()).ldelim();
-  return w;
-}
-export function readFinishLoginResponse(r, end) {
-  const m = createFinishLoginResponse();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.principal = readPrincipal(r, readEnd(r));
-        break;
-      }
-      case 2: {
-        m.expiresAtMs = readUint64(r);
-        break;
-      }
-      case 3: {
-        m.otherRules = withElement(m.otherRules, r.string());
-        break;
-      }
-      case 4: {
-        m.certPem = r.string();
-        break;
-      }
-      case 5: {
-        m.spec = readUserSpec(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const FinishLoginResponse = messageType('docker.swarmkit.v1.FinishLoginResponse', createFinishLoginResponse, writeFinishLoginResponse, readFinishLoginResponse);
 
 export function createSessionRequest(init) {
   return { description: undefined, sessionId: '', running: undefined, startingTaskIds: emptyList, ...init };
@@ -18020,6 +18463,39 @@ export const ControlService = {
       path: '/docker.swarmkit.v1.Control/ListDeployments',
       request: ListDeploymentsRequest,
       response: ListDeploymentsResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    followStack: {
+      path: '/docker.swarmkit.v1.Control/FollowStack',
+      request: FollowStackRequest,
+      response: FollowStackResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    syncStack: {
+      path: '/docker.swarmkit.v1.Control/SyncStack',
+      request: SyncStackRequest,
+      response: SyncStackResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    unfollowStack: {
+      path: '/docker.swarmkit.v1.Control/UnfollowStack',
+      request: UnfollowStackRequest,
+      response: UnfollowStackResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    listFollowedStacks: {
+      path: '/docker.swarmkit.v1.Control/ListFollowedStacks',
+      request: ListFollowedStacksRequest,
+      response: ListFollowedStacksResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

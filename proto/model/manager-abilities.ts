@@ -15,6 +15,7 @@ import { floatingPolicyOf } from './edge/floating.ts';
 import { hasFallback } from './edge/named-routes.ts';
 import { optionName, optionNamesIn, optionSettings } from './edge/option-labels.ts';
 import { hasRoutes } from './edge/routes.ts';
+import { followedStacks } from './git/followed.ts';
 import { allowedIn, needsHostAccess, type PolicyView } from './host-access/policy.ts';
 import { httpCheckOf } from './http-check.ts';
 import { rulesIn } from './images/signatures.ts';
@@ -148,6 +149,8 @@ const abilities: { readonly [Name in Ability]: Row<Name> } = {
         ignored('the swarm has a floating address'),
       'shoal.login-provider': (view) =>
         rulesOf(view).length > 0 && ignored('the swarm has rules of "shoal user trust"'),
+      'shoal.followed-stack': (view) =>
+        followedStacks.resources(view).length > 0 && ignored('a stack follows a repository'),
       range: (view) =>
         gatewayRangeOf(view) !== defaultGatewayRange &&
         ignored(`the swarm has the gateway range ${gatewayRangeOf(view)}`),

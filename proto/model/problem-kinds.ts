@@ -33,6 +33,10 @@ export const problemKinds = {
     'succeeded, or `stack rollback`, for at most a day',
   'release-stalled': 'for an hour, a [release](releases.md) has had no verdict',
   'tag-not-followed': 'for an hour, the tag of an image could not be followed',
+  'commit-refused': 'the plan of a [commit](git.md#results) has warnings, so nothing was changed',
+  'commit-failed': 'a commit could not be deployed. It is listed until one is',
+  'repository-not-followed':
+    'a followed stack is [paused, or has been blocked](git.md#results) for 5 minutes',
   'route-down':
     'no task of the route is ready, or another service has its host. With 0 replicas, it is a ' +
     'warning while requests keep coming',

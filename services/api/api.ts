@@ -8,6 +8,8 @@ import type { Clock } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
+import type { Caller } from '#proto/model/access/callers';
+import { nodePortsOf } from './access/node-ports.ts';
 import type { NetworkApi, NetworkApiDeps } from './access/tls/network-api.ts';
 import type { NetworkOptions } from './access/tls/options.ts';
 import type { Backend } from './backend.ts';
@@ -45,6 +47,16 @@ export interface ApiServerDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
+}
+
+/** A process of the daemon that works for a user. */
+export interface Delegate {
+  readonly socket: string;
+  readonly groupId: number;
+  readonly user: Caller;
+  readonly actor: string;
+  /** Ends its rights. */
+  readonly signal: AbortSignal;
 }
 
 export class ApiServer {
@@ -105,6 +117,22 @@ export class ApiServer {
       await this.stop();
       throw error;
     }
+  }
+
+  /** Serves one more socket, with the checks that the user's own requests get. */
+  async serveDelegate(delegate: Delegate): Promise<{ stop(): Promise<void> }> {
+    const { socket, groupId, user, actor, signal } = delegate;
+    const { Gate } = await import('./access/gate.ts');
+    const deps = this.#networkDeps;
+    const router = new Gate({
+      ...deps,
+      actor,
+      identityOf: () => (signal.aborted ? 'this work was cancelled' : user),
+      nodePorts: () => nodePortsOf(deps.backend.swarm, this.#options.network?.addresses ?? []),
+    });
+    const server = new HttpServer({ ...deps, router });
+    await server.listen(socket, groupId);
+    return server;
   }
 
   async #listenOnNetwork(): Promise<void> {

@@ -56,6 +56,7 @@ import { NodeLock } from '../node/lock/node-lock.ts';
 import { namespacePrefix, netnsDirectory, pathsOf } from '../node/paths.ts';
 import { SwarmBackend } from '../node/swarm-backend.ts';
 import { UsageRecorder } from '../usage/recorder.ts';
+import { SystemGit } from './git/runner.ts';
 import { leaderNetworksOf } from './leader-networks.ts';
 import { dockerGuard, NodeTakeover } from './node-takeover.ts';
 import { openArchive } from './open-archive.ts';
@@ -86,6 +87,7 @@ interface SharedDeps extends DaemonDeps, MachineDeps {
   readonly diskWatch: DiskWatch;
   readonly repositories: Repositories;
   readonly floating: SystemFloatingHost;
+  readonly gitRunner: SystemGit;
 }
 
 export class Daemon {
@@ -126,6 +128,14 @@ export class Daemon {
         kernel,
         networkInterfaces,
       }),
+      gitRunner: new SystemGit(
+        {
+          directory: `${flags.execRoot}/git`,
+          searchPath: deps.environment.PATH ?? '',
+          proxies: flags.registries.proxies,
+        },
+        { serveDelegate: (one) => must(this.#api, 'it starts before a leader').serveDelegate(one) },
+      ),
       dockerFirewall: new DockerFirewall({ ...deps, kernel, runCommand, readProcNet, hasChain }),
       ...{ readResolvConf, readProcNet, readKernelFile },
       defaults: flags.defaults,
@@ -229,10 +239,11 @@ export class Daemon {
   }
 
   #callsWith(backend: () => Backend): Handlers<typeof AgentService> {
-    const { clock, diskWatch } = this.#deps;
+    const { clock, diskWatch, gitRunner } = this.#deps;
     return {
       ...routeLogCalls({ clock, accessLogs: this.#accessLogs }),
       ...removalCalls(backend, diskWatch),
+      findPrograms: async ({ programs }) => ({ missing: await gitRunner.missingOf(programs) }),
       watchEvents: (request, { signal }) => {
         const hub = must(this.#api, 'the API starts before the agent').events;
         return serveNodeEvents({ hub, clock }, request, signal);

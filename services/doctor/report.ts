@@ -2,6 +2,7 @@
 import { checkAddresses } from './checks/addresses.ts';
 import { checkDocker, checkNames, checkPeers } from './checks/connections.ts';
 import { checkFirewall, checkRouting, checkVrrp } from './checks/firewall.ts';
+import { checkGit } from './checks/git.ts';
 import {
   checkBuilds,
   checkDisk,
@@ -20,7 +21,8 @@ import { warningsOf } from './warnings.ts';
 
 const checks = [
   ...[checkKernel, checkFirewall, checkRouting, checkLinks, checkPeers, checkDocker, checkDisk],
-  ...[checkTime, checkNames, checkBuilds, checkRoutes, checkStorage, checkSwarm, checkPasswords],
+  ...[checkTime, checkNames, checkBuilds, checkRoutes, checkStorage, checkSwarm, checkGit],
+  checkPasswords,
   checkVrrp,
   ...[checkAddresses, checkProblems, checkBenchmark],
 ];

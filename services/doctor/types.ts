@@ -4,6 +4,7 @@ import type { FirewallTable } from '#machine/network/firewall/verdict';
 import type { IpFamily } from '#machine/network/types';
 import type { Lack } from '#proto/model/reasons/lacks';
 import type { RoutesJson } from '#services/api-types/edge';
+import type { FollowedStacksJson } from '#services/api-types/git';
 import type { InfoJson, NodeVolumeJson } from '#services/api-types/node';
 import type { SwarmProblemJson } from '#services/api-types/status';
 import type { BackupStatusJson } from '#services/api-types/storage';
@@ -181,6 +182,7 @@ export interface Facts extends EntranceFacts {
   /** The leader's problems and advice, or why they are unknown. Only managers know them. */
   readonly listed?: readonly Listed[] | string | undefined;
   readonly storage?: Storage | undefined;
+  readonly followed?: FollowedStacksJson | undefined;
   /** The plain variables of each service. Only managers know them. */
   readonly environments?: readonly { service: string; env: readonly string[] }[] | undefined;
 }

@@ -19,6 +19,7 @@ import type { Server, Transport } from '#lib/rpc/transport';
 import type { Client, Peer } from '#lib/rpc/types';
 import type { TagDigests } from '#machine/images/types';
 import type { ReadProcNet } from '#machine/network/listeners';
+import type { GitRunner } from '#manager/git/follower';
 import { Manager, type ManagerDeps } from '#manager/manager';
 import type { Member, RaftOptions, StartMode } from '#manager/raft/types';
 import { CorruptionError, WalFailure } from '#manager/raft/wal/failure';
@@ -81,6 +82,7 @@ export interface LocalManagerDeps {
   readonly verifier?: Verifier<string>;
   readonly acmeNetwork?: AcmeNetwork;
   readonly alertNetwork?: AlertNetwork;
+  readonly gitRunner?: GitRunner;
   readonly repositories?: Repositories;
   /** The manager has stopped by itself, usually because of its disk. */
   readonly onFailed: (error: Error) => void;
@@ -147,6 +149,7 @@ export class LocalManager {
         verifier: deps.verifier,
         acmeNetwork: deps.acmeNetwork,
         alertNetwork: deps.alertNetwork,
+        gitRunner: deps.gitRunner,
         ...{ repositories: deps.repositories, backUpState },
         notifyOwnAgent: deps.notifyOwnAgent,
       },

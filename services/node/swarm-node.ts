@@ -61,7 +61,13 @@ export interface SwarmNodeDeps
   extends DefaultsDeps,
     Pick<
       LocalManagerDeps,
-      'raftLimits' | 'tagDigests' | 'verifier' | 'acmeNetwork' | 'alertNetwork' | 'repositories'
+      | 'raftLimits'
+      | 'tagDigests'
+      | 'verifier'
+      | 'acmeNetwork'
+      | 'alertNetwork'
+      | 'gitRunner'
+      | 'repositories'
     > {
   readonly clock: Clock;
   readonly random: Random;

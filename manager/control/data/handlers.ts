@@ -8,6 +8,7 @@ import { Config, Secret } from '#proto/gen/swarm';
 import { validateConfigSpec, validateSecretSpec } from '#proto/model/validate/data';
 import { refuseBadAlertSecret, refuseUsedForAlerts } from '../alerts/checks.ts';
 import { refuseLockout, refuseUsedByTargets } from '../backups/secrets.ts';
+import { refuseBadGitSecret, refuseUsedForGit } from '../git/secrets.ts';
 import { redactSecret } from '../redact.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { refuseBadReplacement, refuseUsedForCertificates } from './certificate-checks.ts';
@@ -32,12 +33,14 @@ export function dataHandlers(deps: ControlDeps): Pick<ControlHandlers, DataMetho
       refuseBadUsersReplacement(view, next);
       refuseBadPrometheusSecret(view, next);
       refuseBadAlertSecret(view, next);
+      refuseBadGitSecret(view, next);
     },
     beforeRemove: (view, secret) => {
       refuseUsedForCertificates(view, secret);
       refuseUsedForUsers(view, secret);
       refuseUsedByTargets(view, secret);
       refuseUsedForAlerts(view, secret);
+      refuseUsedForGit(view, secret);
     },
   });
   const configs = new DataObjects('config', store);

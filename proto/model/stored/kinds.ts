@@ -31,6 +31,7 @@ const kinds = {
   'shoal.confirmed-protections': { hasEvents: false, needs: 'nothing' },
   'shoal.deployment': { isPublic: true, hasEvents: true, needs: 'nothing' },
   'shoal.login-provider': { hasEvents: false, needs: 'knowsGatewayRange' },
+  'shoal.followed-stack': { hasEvents: false, needs: 'knowsGatewayRange' },
   'shoal.node-outage': { hasEvents: false, needs: 'nothing' },
   'shoal.problem': { hasEvents: false, needs: 'nothing' },
   'shoal.protected-service': { hasEvents: false, needs: 'nothing' },

@@ -33,6 +33,8 @@ export interface GateDeps {
   readonly identityOf: (socket: Socket) => Identity;
   /** Ports of the nodes that operators must not publish. */
   readonly nodePorts: () => readonly number[];
+  /** Who makes the changes, if that is not the user in person. */
+  readonly actor?: string;
 }
 
 type Caller = Pick<IncomingMessage, 'socket' | 'headers' | 'complete'>;
@@ -59,7 +61,7 @@ export class Gate {
       const findRoute: RouteDeps['findRoute'] = (verb, target) =>
         bind(this.find(verb, target, { socket, headers, complete: true }), whole);
       const deps = { ...whole, findRoute };
-      request.actor = userActor(user.name);
+      request.actor = this.#deps.actor ?? userActor(user.name);
       const isUnderWay = (): boolean => route.changesAccess === true && message.complete;
       this.#open.add(request, () => isUnderWay() || deepEqual(identityOf(socket), user));
       try {

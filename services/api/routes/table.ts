@@ -47,6 +47,7 @@ import { takeoverStepRoutes } from './node/takeover-steps.ts';
 import { volumeArchiveRoutes } from './node/volume-archive.ts';
 import { volumeRoutes } from './node/volumes.ts';
 import { pluginRoutes } from './plugins/plugins.ts';
+import { gitRoutes } from './stack/git.ts';
 import { stackRoutes } from './stack/routes.ts';
 import { storageRoutes } from './storage/routes.ts';
 import { takeoverRecordRoutes } from './takeover/records.ts';
@@ -65,6 +66,7 @@ export const routeTable: Routes = withAudit([
   ...serviceRoutes,
   ...deploymentRoutes,
   ...stackRoutes,
+  ...gitRoutes,
   ...edgeRoutes,
   ...routeLogRoutes,
   ...taskRoutes,

@@ -94,10 +94,14 @@ async function readListed(client: Reader, info: DaemonInfo | undefined): Promise
 }
 
 /** Undefined on workers, without a leader, and with an older one. */
-async function readRoutes(client: Reader, info: DaemonInfo | undefined): Promise<Facts['routes']> {
+async function askLeader<T>(
+  client: Reader,
+  info: DaemonInfo | undefined,
+  path: string,
+): Promise<T | undefined> {
   if (info?.Swarm.ControlAvailable !== true) return undefined;
   try {
-    return await client.get<RoutesJson>('/shoal/v1/routes');
+    return await client.get<T>(path);
   } catch (error) {
     if (error instanceof ApiError) return undefined;
     throw error;
@@ -160,7 +164,8 @@ async function readFacts(context: Context, client: Reader, flags: DoctorFlags): 
     settings: await readSettings(client, info),
     overlays: await readOverlays(client, info),
     listed: await readListed(client, info),
-    routes: await readRoutes(client, info),
+    routes: await askLeader<RoutesJson>(client, info, '/shoal/v1/routes'),
+    followed: await askLeader(client, info, '/shoal/v1/followed-stacks?managers=1'),
     storage: await readStorage(context, client, info),
     environments: await readEnvironments(client, info),
     registries: info === undefined ? [] : await reachRegistries(info, machine.reach),

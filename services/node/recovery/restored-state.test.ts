@@ -10,6 +10,8 @@ import { newCluster } from '#manager/control/cluster-object';
 import {
   BackupTarget,
   CAConfig,
+  FollowedStack,
+  GitStatusState,
   Node,
   NodeRole,
   Resource,
@@ -17,6 +19,7 @@ import {
   StoreSnapshot,
 } from '#proto/gen/swarm';
 import { backupTargets } from '#proto/model/backups/targets';
+import { followedStacks } from '#proto/model/git/followed';
 import { restoredState } from './restored-state.ts';
 
 const random = seededRandom(1);
@@ -110,4 +113,14 @@ test('restore on a machine in the gateway range → only the blocks that would h
     ['', '10.240.2.0/23', ''],
   );
   assert.deepEqual(restored.at(-1)?.joinNetworks, networks);
+});
+
+test('restored cluster: a followed stack → paused', () => {
+  const resources = [followedStacks.resourceOf('shop', FollowedStack.create({ stack: 'shop' }))];
+  const { chunks } = restoredState(stateOf({ clusters: [cluster], resources }), 'n', nowMs, random);
+  const restored = StoreSnapshot.decode(Buffer.concat(chunks)).resources;
+  assert.deepEqual(
+    restored.map((one) => followedStacks.of(one).status?.state),
+    [GitStatusState.PAUSED],
+  );
 });

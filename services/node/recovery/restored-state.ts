@@ -21,6 +21,7 @@ import {
 } from '#proto/gen/swarm';
 import { backupTargets } from '#proto/model/backups/targets';
 import { addressMoves } from '#proto/model/edge/floating';
+import { followedStacks, paused } from '#proto/model/git/followed';
 import { gatewayRangeOf, ipv4Blocks, networksWithin } from '#proto/model/mesh/gateway-range';
 import { timestampOfMs } from '#proto/model/time';
 import { type Bootstrapped, bootstrapIdentity } from '../identity/bootstrap.ts';
@@ -71,6 +72,13 @@ function withoutHolder(resource: Resource): Resource {
   return { ...resource, payload: addressMoves.resourceOf('', move).payload };
 }
 
+/** A restore may be a trial, and its volumes come later: no commit may start a migration there. */
+function withPause(resource: Resource): Resource {
+  if (resource.kind !== followedStacks.kind) return resource;
+  const followed = paused(followedStacks.of(resource), 'the swarm was restored from a backup');
+  return { ...resource, payload: followedStacks.resourceOf('', followed).payload };
+}
+
 /** Takes the blocks from the nodes that would hide this machine's networks: they get new ones. */
 function nodesClearOf({ nodes, networks }: StoreSnapshot, hostNetworks: readonly string[]): Node[] {
   const range = requireIpv4Block(gatewayRangeOf({ network: { all: () => networks } }));
@@ -111,7 +119,7 @@ export function restoredState(
   });
   const nodes = [...nodesClearOf(snapshot, joinNetworks), node];
   const resources = snapshot.resources.map((resource) =>
-    withoutHolder(withLineage(resource, nodeId)),
+    withPause(withoutHolder(withLineage(resource, nodeId))),
   );
   return { cluster, material, chunks: [StoreSnapshot.encode({ ...snapshot, nodes, resources })] };
 }

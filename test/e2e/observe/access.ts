@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, it } from 'node:test';
 import { Laptop } from '../apps/clients/laptop.ts';
 import type { CommandResult } from '../support/command.ts';
+import { GitServer } from '../support/git-server.ts';
 import { trustPipeline } from '../support/pipeline.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
@@ -92,6 +93,20 @@ export function accessTests(): void {
       /^olgas_app\.run\./,
     );
     assert.match((await running).stderr, /a user has ended it/);
+  });
+
+  it('stack follow → the leader deploys a commit as the operator', async (t) => {
+    t.after(() => lab.shoal('m1', 'stack', 'unfollow', 'olgas'));
+    const server = new GitServer(lab);
+    await server.start();
+    const idle = 'services:\n  idle: { image: busybox, deploy: { replicas: 0 } }';
+    const commit = await server.commit('Idle', { 'compose.yml': idle });
+    const { stderr } = await onWorker(`${shoal} secret create olgas_git ${server.path('https')}
+      ${shoal} stack follow --git ${server.url} --git-secret olgas_git olgas`);
+    assert.match(stderr, /is refused.*\n.*olgas_app is no longer in the files/);
+    await lab.mustShoal('m1', `stack sync --accept ${commit} olgas`);
+    assert.match(await lab.mustShoal('m1', 'stack history olgas'), /git:user:olga .* olgas_idle/);
+    await lab.mustDocker('m1', 'service', 'rm', 'olgas_idle');
   });
 
   it('operator: a bind mount → refused with the reason', async () => {

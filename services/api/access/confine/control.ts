@@ -92,6 +92,10 @@ function readFilters(scope: Scope): ReadFilters {
       if (coversStack(user, stack)) return response;
       throw notFound('stack', stack);
     },
+    listFollowedStacks: (response) => {
+      const stacks = response.stacks.filter(({ stack }) => coversStack(user, stack));
+      return { stacks, lacks: stacks.length === 0 ? [] : response.lacks };
+    },
     getRollbackSpec: ofService,
     getServiceExplanation: ofService,
     getRebalancePlan: ofService,

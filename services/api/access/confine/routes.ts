@@ -8,6 +8,7 @@ import {
   type UserSpec,
 } from '#proto/gen/swarm';
 import { coversStack } from '#proto/model/access/roles';
+import { swarmUseOf } from '#proto/model/access/swarm-secrets';
 import type { ClusterView } from '#proto/model/alerts/records';
 import { hasFallback } from '#proto/model/edge/named-routes';
 import { optionsOf } from '#proto/model/edge/options';
@@ -16,7 +17,6 @@ import { settings } from '#proto/model/settings/table';
 import type { ResourceView } from '#proto/model/stored/stored-kind';
 import type { Control } from '../../routes/cluster/control.ts';
 import { mayUse } from './service-spec.ts';
-import { swarmUseOf } from './swarm-secrets.ts';
 
 /** The problem of a node may name the routes of any stack. */
 export function ownRoutes(user: UserSpec, response: ListRoutesResponse): ListRoutesResponse {

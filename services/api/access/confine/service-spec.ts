@@ -16,6 +16,7 @@ import {
   type UserSpec,
 } from '#proto/gen/swarm';
 import { coversStack, isSharedWith, type SharedKind, stackOf } from '#proto/model/access/roles';
+import { swarmUseOf } from '#proto/model/access/swarm-secrets';
 import type { ClusterView } from '#proto/model/alerts/records';
 import { deepEqual } from '#proto/model/equal';
 import { neededBy } from '#proto/model/host-access/policy';
@@ -24,7 +25,6 @@ import { isFileLogDriver, noLogDriver } from '#proto/model/logging/log-driver';
 import { driverOf, networkName, overlayDriver } from '#proto/model/network';
 import { settings } from '#proto/model/settings/table';
 import type { ResourceView } from '#proto/model/stored/stored-kind';
-import { swarmUseOf } from './swarm-secrets.ts';
 import { type VolumeView, volumeObjection } from './volumes.ts';
 
 /** What the decision needs to know besides the spec. */

@@ -17,6 +17,7 @@ import {
   type VolumeRights,
 } from '#proto/gen/swarm';
 import { coversStack } from '#proto/model/access/roles';
+import { swarmUseOf } from '#proto/model/access/swarm-secrets';
 import { parseImageReference } from '#proto/model/image-reference';
 import { driverOf, overlayDriver, vniOption } from '#proto/model/network';
 import { provenSpecOf } from '#proto/model/one-off';
@@ -26,7 +27,6 @@ import { refusal } from '../refusal.ts';
 import { fallbackObjections } from './routes.ts';
 import type { Labelled, Scope } from './scope.ts';
 import { checkRunBackup } from './storage.ts';
-import { swarmUseOf } from './swarm-secrets.ts';
 
 type WriteChecks = {
   readonly [M in keyof Control]?: (...call: Parameters<Control[M]>) => unknown;
@@ -164,6 +164,10 @@ export function writeChecks(scope: Scope): WriteChecks {
     ...dataChecks(scope),
     beginDeployment: ofStack,
     reportDeployment: ofStack,
+    // The leader checks the secrets, now and before each use.
+    followStack: ofStack,
+    syncStack: ofStack,
+    unfollowStack: ofStack,
     createService: ({ spec = ServiceSpec.create() }, options) =>
       scope.requireSpec(spec, undefined, options),
     updateService: (request, options) => checkUpdate(scope, request, options),

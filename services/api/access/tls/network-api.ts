@@ -16,6 +16,7 @@ import { localView } from '../../routes/cluster/control.ts';
 import type { RouteDeps } from '../../routes/deps.ts';
 import { Gate, type GateDeps } from '../gate.ts';
 import { type ClientCertificate, type Identity, identify } from '../identify.ts';
+import { nodePortsOf } from '../node-ports.ts';
 import {
   anchorOf,
   clientCertificateOf,
@@ -39,8 +40,6 @@ const connectionsMax = 4_096;
 const probeAfterMs = 60_000;
 /** Any client can connect, and must not be able to fill the log. */
 const warningPauseMs = 10_000;
-/** ssh, this API and the swarm. */
-const usualNodePorts = [22, 2376, 2377];
 const anyAddress = ['0.0.0.0', '::'];
 
 export class NetworkApi {
@@ -61,7 +60,7 @@ export class NetworkApi {
     const gate = new Gate({
       ...deps,
       identityOf: (socket) => this.#identityOf(socket),
-      nodePorts: () => this.#nodePorts(),
+      nodePorts: () => nodePortsOf(deps.backend.swarm, this.#bound),
     });
     const logins = loginRouter(this.#strangers, (socket, reason) => this.#warn(socket, reason));
     const router: HttpServerDeps<RouteDeps>['router'] = {
@@ -190,12 +189,6 @@ export class NetworkApi {
 
   #view(): UserView | undefined {
     return localView(this.#deps.backend.swarm);
-  }
-
-  #nodePorts(): readonly number[] {
-    const { remoteManagers } = this.#deps.backend.swarm.membership();
-    const ofManagers = remoteManagers.map(({ addr }) => Number(addr.split(':').at(-1)));
-    return [...usualNodePorts, ...ofManagers, ...this.#bound.map(({ port }) => port)];
   }
 
   #warn(socket: Socket | undefined, reason: string): void {

@@ -10,6 +10,7 @@ import {
   stackFilter,
 } from '#services/deploy/stack/objects';
 import type { Context } from '../../context.ts';
+import { readFollowed, unfollow } from './follow.ts';
 
 const pollMs = 200;
 const endedStates = new Set(['complete', 'shutdown', 'failed', 'rejected', 'remove', 'orphaned']);
@@ -30,6 +31,7 @@ async function waitForTasks(
 /** Returns whether everything could be removed. */
 async function removeStack(context: Context, stack: string): Promise<boolean> {
   const client = context.client();
+  if ((await readFollowed(context, stack)).length > 0) await unfollow(context, stack);
   const removals = inRemovalOrder(await findStack(client, stack));
   if (removals.length === 0) context.note(`Nothing found in stack: ${stack}\n`);
   let isComplete = true;

@@ -1,10 +1,7 @@
 /** `shoal stack`: groups of services with the networks, secrets and configs that they use. */
 
 import type { Command } from 'commander';
-import { addCount } from '#lib/collections';
-import { compareNatural } from '#lib/text/natural';
-import { stackLabel } from '#proto/model/access/roles';
-import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
+import type { TaskJson } from '#services/api-types/cluster';
 import { path } from '#services/client/api';
 import { renderProject } from '#services/compose/render';
 import { readVersions } from '#services/deploy/history/versions';
@@ -12,32 +9,19 @@ import { checkStackName, stackFilter } from '#services/deploy/stack/objects';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { formatOption } from '../../output/format-option.ts';
-import { type Column, type ListOptions, printList } from '../../output/list.ts';
+import type { ListOptions } from '../../output/list.ts';
 import { addTaskLogFlags, printTaskLogs, type ServiceLogFlags } from '../service/logs.ts';
 import { findServices, type ListFlags, printServices } from '../service/show.ts';
 import { printTasks, type TaskFlags } from '../tasks.ts';
 import { waitTimeoutOption } from '../wait-option.ts';
 import { type ComposeFlags, readStack } from './compose-files.ts';
 import { type DeployCommandFlags, deploy } from './deploy.ts';
+import { addFollowCommands } from './follow.ts';
 import { addHistoryCommand } from './history.ts';
+import { listStacks } from './list.ts';
 import { addPlanOptions } from './progress.ts';
 import { removeStacks } from './remove.ts';
 import { addRollbackCommand } from './rollback.ts';
-
-type StackRow = readonly [name: string, services: number];
-
-const columns: readonly Column<StackRow>[] = [
-  { head: 'NAME', name: 'Name', cell: ([name]) => name },
-  { head: 'SERVICES', name: 'Services', cell: ([, services]) => String(services) },
-];
-
-async function list(context: Context, flags: ListOptions): Promise<void> {
-  const services = await context.client().list<ServiceJson>('/services', [`label=${stackLabel}`]);
-  const counts = new Map<string, number>();
-  for (const { Spec } of services) addCount(counts, Spec.Labels?.[stackLabel] ?? '', 1);
-  const rows = [...counts].sort(([a], [b]) => compareNatural(a, b));
-  printList(context, rows, columns, ([name]) => name, flags);
-}
 
 async function ps(context: Context, stack: string, flags: TaskFlags): Promise<void> {
   checkStackName(stack);
@@ -63,7 +47,7 @@ function addListCommands(stack: ShoalCommand, context: Context): void {
     .description('List stacks')
     .option('--format <string>', format)
     .examples('shoal stack ls')
-    .action((flags: ListOptions) => list(context, flags));
+    .action((flags: ListOptions) => listStacks(context, flags));
   stack
     .command('ps')
     .description('Show where the tasks of a stack run, and their state')
@@ -154,6 +138,7 @@ export function stackCommand(context: Context): Command {
   addLogsCommand(stack, context);
   addHistoryCommand(stack, context);
   addRollbackCommand(stack, context);
+  addFollowCommands(stack, context);
   stack
     .command('rm')
     .aliases(['remove', 'down'])

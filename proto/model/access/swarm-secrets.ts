@@ -1,10 +1,11 @@
 /** The secrets that the swarm itself uses, which only admins may mount or replace. */
 import type { Annotations } from '#proto/gen/swarm';
-import { type ClusterView, swarmLabels } from '#proto/model/alerts/records';
-import { targetsUsing } from '#proto/model/backups/targets';
-import { settings, settingsOn } from '#proto/model/settings/table';
-import { secretName } from '#proto/model/settings/values';
-import type { ResourceView } from '#proto/model/stored/stored-kind';
+import { type ClusterView, swarmLabels } from '../alerts/records.ts';
+import { targetsUsing } from '../backups/targets.ts';
+import { stacksUsing } from '../git/followed.ts';
+import { settings, settingsOn } from '../settings/table.ts';
+import { secretName } from '../settings/values.ts';
+import type { ResourceView } from '../stored/stored-kind.ts';
 
 const secretSettings = settingsOn('cluster').filter(({ type }) => type === secretName);
 
@@ -19,6 +20,9 @@ export function swarmUseOf(
   const name = secret?.labels[settings.versionOf.name] ?? secret?.name ?? '';
   if (targetsUsing(view, name).length > 0) return { name, user: 'a backup target' };
   if (name === '') return undefined;
+  if (stacksUsing(view, name).some(({ byAdmin }) => byAdmin)) {
+    return { name, user: "an admin's followed stack" };
+  }
   const labels = swarmLabels(view);
   // The names of secrets are unique ignoring case.
   const setting = secretSettings.find(

@@ -1,0 +1,133 @@
+/** The routes for stacks that follow a Git repository. */
+import { ShoalError } from '#lib/errors';
+import { type FollowedStack, GitSpec, GitStatus } from '#proto/gen/swarm';
+import { rfc3339 } from '#proto/model/time';
+import { type Answer, empty, json } from '../../http/answer.ts';
+import type { ApiRequest } from '../../http/request.ts';
+import { callOptions, olderLeader } from '../cluster/control.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
+import { readFields } from '../storage/calls.ts';
+
+const explainOlderLeader = olderLeader('that cannot follow repositories');
+
+/** By the number of `GitStatus.State`. */
+const states = [
+  'waiting',
+  'deploying',
+  'deployed',
+  'refused',
+  'failed',
+  'paused',
+  'overridden',
+] as const;
+
+function specJson(spec: GitSpec) {
+  return {
+    URL: spec.url,
+    Ref: spec.ref,
+    ComposeFiles: spec.composeFiles,
+    EnvFiles: spec.envFiles,
+    Profiles: spec.profiles,
+    Build: spec.build,
+    Prune: spec.prune,
+    GitSecret: spec.gitSecret,
+    DecryptSecret: spec.decryptSecret,
+  };
+}
+
+function followedJson(followed: FollowedStack) {
+  const { spec = GitSpec.create(), status = GitStatus.create() } = followed;
+  return {
+    Stack: followed.stack,
+    ...specJson(spec),
+    Owner: followed.owner,
+    ByAdmin: followed.byAdmin,
+    State: states[status.state] ?? 'waiting',
+    Commit: status.commit,
+    Subject: status.subject,
+    UpdatedAt: status.updatedAt ? rfc3339(status.updatedAt) : '',
+    Error: status.error,
+    Warnings: status.warnings,
+    Output: status.output,
+    /** Why the last check came to no result. The leader tries again. */
+    Obstacle: followed.obstacle,
+    /** Whether a check that a user has asked for is still to end. */
+    Syncing: followed.answered < followed.asked,
+  };
+}
+
+export async function list({ backend }: RouteDeps, request: ApiRequest) {
+  const control = backend.swarm.control();
+  const query = { stack: request.text('stack'), checkManagers: request.flag('managers') };
+  const { stacks, lacks } = await control
+    .listFollowedStacks(query, callOptions(request))
+    .catch(explainOlderLeader);
+  return {
+    Stacks: stacks.map(followedJson),
+    Lacks: lacks.map(({ hostname, programs }) => ({ Hostname: hostname, Programs: programs })),
+  };
+}
+
+async function follow({ backend, user }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const control = backend.swarm.control();
+  if (user !== undefined && user.principal === undefined) {
+    const message = `the swarm cannot look up the role of ${user.name} later: follow as a user of "shoal user add", or on the unix socket`;
+    throw new ShoalError('failed_precondition', message);
+  }
+  const body = await readFields(request, Object.keys(specJson(GitSpec.create())));
+  const spec: GitSpec = {
+    url: body.text('URL'),
+    ref: body.text('Ref'),
+    composeFiles: body.texts('ComposeFiles'),
+    envFiles: body.texts('EnvFiles'),
+    profiles: body.texts('Profiles'),
+    build: body.flag('Build'),
+    prune: body.flag('Prune'),
+    gitSecret: body.text('GitSecret'),
+    decryptSecret: body.text('DecryptSecret'),
+  };
+  const query = { stack: request.param('name'), spec, principal: user?.principal };
+  await control.followStack(query, callOptions(request)).catch(explainOlderLeader);
+  return empty(202);
+}
+
+async function sync({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const control = backend.swarm.control();
+  const body = await readFields(request, ['Accept']);
+  const query = { stack: request.param('name'), accept: body.text('Accept') };
+  await control.syncStack(query, callOptions(request)).catch(explainOlderLeader);
+  return empty(202);
+}
+
+async function unfollow({ backend, confinement }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const control = backend.swarm.control();
+  const query = { stack: request.param('name'), byAdmin: confinement === undefined };
+  await control.unfollowStack(query, callOptions(request)).catch(explainOlderLeader);
+  return empty(204);
+}
+
+export const gitRoutes: Routes = [
+  route(
+    'GET',
+    '/shoal/v1/followed-stacks',
+    async (deps, request) => json(await list(deps, request)),
+    {
+      role: 'viewer',
+      description:
+        'Lists the stacks that follow a repository, or only `stack`; with `managers=1`, also the programs that managers lack.',
+    },
+  ),
+  route('POST', '/shoal/v1/stacks/{name}/follow', follow, {
+    role: 'operator',
+    description: 'Makes a stack follow the repository at `URL`, with the rights of the caller.',
+  }),
+  route('DELETE', '/shoal/v1/stacks/{name}/follow', unfollow, {
+    role: 'operator',
+    description: 'Ends the following. The services stay.',
+  }),
+  route('POST', '/shoal/v1/stacks/{name}/sync', sync, {
+    role: 'operator',
+    description:
+      'Begins a check of the repository. `Accept` names a refused commit that may be deployed.',
+  }),
+];

@@ -1,0 +1,170 @@
+/** `shoal stack follow`, `sync` and `unfollow`. The leader does the work, and these wait for it. */
+import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
+import { visible } from '#lib/text/visible';
+import type { FollowedStackJson, FollowedStacksJson } from '#services/api-types/git';
+import { hasStatus, path } from '#services/client/api';
+import { checkGit } from '#services/doctor/checks/git';
+import { shortCommit } from '#services/service-spec/version-text';
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+
+interface SyncFlags {
+  readonly accept?: string;
+  readonly detach?: boolean;
+}
+
+interface FollowFlags {
+  readonly git: string;
+  readonly ref?: string;
+  readonly composeFile: readonly string[];
+  readonly envFile: readonly string[];
+  readonly profile: readonly string[];
+  readonly build?: boolean;
+  readonly prune?: boolean;
+  readonly gitSecret?: string;
+  readonly decryptSecret?: string;
+  readonly detach?: boolean;
+}
+
+const listPath = '/shoal/v1/followed-stacks';
+const pollMs = 500;
+/** A wait outlasts the election of a leader. */
+const leaderlessMsMax = 60_000;
+
+/** Empty if the daemon or the leader is too old to follow repositories. */
+export async function readFollowed(
+  context: Context,
+  stack?: string,
+): Promise<readonly FollowedStackJson[]> {
+  try {
+    return (await context.client().get<FollowedStacksJson>(listPath, { stack })).Stacks;
+  } catch (error) {
+    if (hasStatus(error, 404, 501)) return [];
+    throw error;
+  }
+}
+
+async function awaitResult(
+  context: Context,
+  stack: string,
+  interrupted: AbortSignal,
+): Promise<FollowedStackJson> {
+  let answeredMs = context.nowMs();
+  let named = '';
+  while (!interrupted.aborted) {
+    try {
+      const [followed] = await readFollowed(context, stack);
+      if (followed === undefined) throw new Error(`stack ${stack} no longer follows a repository`);
+      if (!followed.Syncing && (followed.State !== 'deploying' || followed.Obstacle))
+        return followed;
+      answeredMs = context.nowMs();
+      if (followed.State === 'deploying' && named !== followed.Commit) {
+        named = followed.Commit;
+        context.note(`Deploying commit ${shortCommit(named)}\n`);
+      }
+    } catch (error) {
+      if (!hasStatus(error, 500, 503) || context.nowMs() - answeredMs > leaderlessMsMax)
+        throw error;
+    }
+    await context.sleep(pollMs, interrupted);
+  }
+  context.note('The leader goes on in the background: "shoal stack ls" shows the result.\n');
+  throw new Exit(interruptedCode);
+}
+
+/** Throws unless the branch's commit runs. `before` is the status from before the request. */
+async function report(context: Context, stack: string, before?: FollowedStackJson): Promise<void> {
+  const followed = await withInterrupt(context, (signal) => awaitResult(context, stack, signal));
+  const { State, Obstacle, Output, Warnings, UpdatedAt } = followed;
+  const commit = shortCommit(followed.Commit);
+  if (Obstacle !== '') throw new Error(`${visible(Obstacle)}\nThe leader tries again each minute.`);
+  if (UpdatedAt !== before?.UpdatedAt) context.note(Output.split('\n').map(visible).join('\n'));
+  if (State === 'refused') {
+    const losses = Warnings.map((text) => `  ${visible(text)}\n`).join('');
+    const advice = `Push a correction, or accept this with "shoal stack sync --accept ${commit} ${stack}"`;
+    throw new Error(`commit ${commit} is refused, and nothing was changed:\n${losses}${advice}`);
+  }
+  if (State === 'overridden') {
+    throw new Error(
+      `stack ${stack} was deployed or rolled back by hand after commit ${commit}. That holds until the next commit or "shoal stack follow"`,
+    );
+  }
+  if (State === 'failed')
+    throw new Error(`commit ${commit} has failed: ${visible(followed.Error)}`);
+  if (State !== 'deployed')
+    throw new Error(`stack ${stack} is ${State}: ${visible(followed.Error)}`);
+  context.print(`Stack ${stack} runs commit ${commit}: ${visible(followed.Subject)}\n`);
+}
+
+async function follow(context: Context, stack: string, flags: FollowFlags): Promise<void> {
+  const body = {
+    URL: flags.git,
+    Ref: flags.ref,
+    ComposeFiles: flags.composeFile,
+    EnvFiles: flags.envFile,
+    Profiles: flags.profile,
+    Build: flags.build,
+    Prune: flags.prune,
+    GitSecret: flags.gitSecret,
+    DecryptSecret: flags.decryptSecret,
+  };
+  await context.client().post(path`/shoal/v1/stacks/${stack}/follow`, { body });
+  context.print(`Stack ${stack} follows ${flags.ref || 'the default branch'} of ${flags.git}\n`);
+  const followed = await context
+    .client()
+    .get<FollowedStacksJson>(listPath, { stack, managers: true });
+  context.note(
+    followed.Stacks[0]?.ByAdmin
+      ? 'warning: whoever can push there deploys as an admin, and so is root on every node. To limit that, follow as an operator\n'
+      : 'Whoever can push there deploys with your rights.\n',
+  );
+  for (const { message, fix } of checkGit({ followed }))
+    context.note(`warning: ${message}: ${fix}\n`);
+  if (flags.detach !== true) await report(context, stack);
+}
+
+async function sync(context: Context, stack: string, flags: SyncFlags): Promise<void> {
+  const [before] = await readFollowed(context, stack);
+  await context
+    .client()
+    .post(path`/shoal/v1/stacks/${stack}/sync`, { body: { Accept: flags.accept } });
+  if (flags.detach !== true) await report(context, stack, before);
+}
+
+export async function unfollow(context: Context, stack: string): Promise<void> {
+  await context.client().delete(path`/shoal/v1/stacks/${stack}/follow`);
+  context.print(`Stack ${stack} no longer follows a repository\n`);
+}
+
+export function addFollowCommands(stack: ShoalCommand, context: Context): void {
+  stack
+    .command('follow')
+    .description('Deploy each new commit of a Git repository, with your rights')
+    .argument('<stack>')
+    .requiredOption('--git <url>', 'The repository, over HTTPS or ssh')
+    .option('--ref <name>', 'The branch or tag (default: the default branch)')
+    .listOption('-c, --compose-file <path>', 'Compose file in the repository (default compose.yml)')
+    .listOption('--env-file <path>', 'Read variables from a file in the repository')
+    .listOption('--profile <name>', 'Include the services of a profile, or "*" for all')
+    .option('--build', 'Build the images of services with "build" first')
+    .option('--prune', 'Remove services and other objects that the files no longer contain')
+    .option('--git-secret <secret>', "Secret with a token, or with an ssh key and the host's key")
+    .option('--decrypt-secret <secret>', 'Secret with the age key for encrypted files')
+    .option('-d, --detach', 'Do not wait for the first deployment')
+    .examples('shoal stack follow --git https://git.example.com/shop.git --ref main shop')
+    .action((name: string, flags: FollowFlags) => follow(context, name, flags));
+  stack
+    .command('sync')
+    .description('Check the repository of a stack now, and try a failed commit again')
+    .argument('<stack>')
+    .option('--accept <commit>', 'Deploy this refused commit despite the warnings of its plan')
+    .option('-d, --detach', 'Do not wait for the result')
+    .examples('shoal stack sync shop', 'shoal stack sync --accept 3f2a9c1 shop')
+    .action((name: string, flags: SyncFlags) => sync(context, name, flags));
+  stack
+    .command('unfollow')
+    .description('Stop deploying the commits of a repository, and keep the services')
+    .argument('<stack>')
+    .examples('shoal stack unfollow shop')
+    .action((name: string) => unfollow(context, name));
+}

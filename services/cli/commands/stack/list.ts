@@ -1,0 +1,58 @@
+/** `shoal stack ls`. */
+import { addCount } from '#lib/collections';
+import { compareNatural } from '#lib/text/natural';
+import { stackLabel } from '#proto/model/access/roles';
+import type { ServiceJson } from '#services/api-types/cluster';
+import type { FollowedStackJson } from '#services/api-types/git';
+import { shortCommit } from '#services/service-spec/version-text';
+import type { Context } from '../../context.ts';
+import { type Column, type ListOptions, printList } from '../../output/list.ts';
+import { readFollowed } from './follow.ts';
+
+interface Row {
+  readonly name: string;
+  readonly services: number;
+  readonly git: FollowedStackJson | undefined;
+}
+
+const columns: readonly Column<Row>[] = [
+  { head: 'NAME', name: 'Name', cell: ({ name }) => name },
+  { head: 'SERVICES', name: 'Services', cell: ({ services }) => String(services) },
+];
+
+const gitColumns: readonly Column<Row>[] = [
+  { head: 'COMMIT', name: 'Commit', cell: ({ git }) => shortCommit(git?.Commit ?? '') },
+  {
+    head: 'RESULT',
+    name: 'Result',
+    cell: ({ git }) => (git?.Obstacle ? 'blocked' : (git?.State ?? '')),
+  },
+  {
+    head: 'FOLLOWS',
+    name: 'Follows',
+    cell: ({ git }) => [git?.URL, git?.Ref].filter(Boolean).join('#'),
+  },
+];
+
+export async function listStacks(context: Context, flags: ListOptions): Promise<void> {
+  const all = await context.client().list<ServiceJson>('/services', [`label=${stackLabel}`]);
+  const followed = await readFollowed(context);
+  const counts = new Map(followed.map(({ Stack }) => [Stack, 0]));
+  for (const { Spec } of all) addCount(counts, Spec.Labels?.[stackLabel] ?? '', 1);
+  const rows = [...counts]
+    .sort(([a], [b]) => compareNatural(a, b))
+    .map(([name, services]) => ({
+      name,
+      services,
+      git: followed.find(({ Stack }) => Stack === name),
+    }));
+  // Without followed stacks, the output is Docker's.
+  const hasGit = followed.length > 0 || /\.(Commit|Result|Follows)\b/.test(flags.format ?? '');
+  printList(
+    context,
+    rows,
+    hasGit ? [...columns, ...gitColumns] : columns,
+    ({ name }) => name,
+    flags,
+  );
+}

@@ -1,0 +1,62 @@
+/** Fetches the files of one commit into the sandbox, without history, hooks or submodules. */
+import { readdir, rm, statfs } from 'node:fs/promises';
+import { join } from 'node:path';
+import { runProgram } from '#lib/process/run';
+import { smallJob } from '#lib/process/start';
+import { complaintOf, gitCommand } from '#proto/model/git/command';
+import { gitLimits } from '#proto/model/git/limits';
+import { type GitOrder, type GitOutcome, sandbox } from '#proto/model/git/order';
+
+export interface Checkout {
+  readonly directory: string;
+  /** The first line of the commit's message. */
+  readonly subject: string;
+}
+
+const sha1Digits = 40;
+/** git removes its locks after a failure, which frees a few blocks and files. */
+const freeMin = 16;
+
+/** Returns the output, or the outcome of a failure. */
+async function git(
+  result: GitOutcome['result'],
+  ...args: readonly string[]
+): Promise<string | GitOutcome> {
+  const { checkoutMiB, checkoutFiles, fetchMs } = gitLimits;
+  const command = gitCommand(
+    `--git-dir=${sandbox.home}/git`,
+    `--work-tree=${sandbox.checkout}`,
+    ...args,
+  );
+  const { code, isLate, stdout, stderr } = await runProgram(command, {
+    ...smallJob,
+    deadlineMs: fetchMs,
+  });
+  const { bavail, ffree } = await statfs(sandbox.root);
+  if (Math.min(bavail, ffree) < freeMin) {
+    const error = `it takes more than ${checkoutMiB} MiB or ${checkoutFiles} files: follow a smaller repository`;
+    return { result: 'failed', error };
+  }
+  if (code === 0) return stdout;
+  const why = isLate ? `not finished after ${fetchMs / 1000} s` : complaintOf(stderr);
+  return { result, error: `git ${args[0]}: ${why.slice(0, gitLimits.outputChars)}` };
+}
+
+export async function checkOut({ spec, commit }: GitOrder): Promise<Checkout | GitOutcome> {
+  const format = commit.length === sha1Digits ? 'sha1' : 'sha256';
+  const steps = [
+    ['postponed', 'init', '--quiet', '--template=', `--object-format=${format}`],
+    ['postponed', 'fetch', '--quiet', '--depth=1', '--no-tags', '--', spec.url, commit],
+    ['failed', 'reset', '--quiet', '--hard', commit],
+  ] as const;
+  for (const [result, ...args] of steps) {
+    const answer = await git(result, ...args);
+    if (typeof answer !== 'string') return answer;
+  }
+  const subject = await git('failed', 'log', '-1', '--format=%s');
+  if (typeof subject !== 'string') return subject;
+  // The credentials are gone before any file of the repository is read.
+  for (const name of await readdir(sandbox.home))
+    await rm(join(sandbox.home, name), { recursive: true });
+  return { directory: sandbox.checkout, subject: subject.trim().slice(0, gitLimits.nameChars) };
+}

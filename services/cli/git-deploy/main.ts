@@ -1,0 +1,23 @@
+/**
+ * The process in which the leader deploys one commit. It reads a `GitOrder` and prints a `GitOutcome`.
+ * It starts as root, because other users may be unable to read Shoal's files, and gives that up
+ * before it reads any input.
+ */
+import { json } from 'node:stream/consumers';
+import { Command } from 'commander';
+import { assert } from '#lib/assert';
+import { type GitOrder, sandbox } from '#proto/model/git/order';
+import { makeContext } from '../context.ts';
+import { checkOut } from './checkout.ts';
+import { deployCommit } from './deploy.ts';
+
+process.setgroups?.([]);
+process.setgid?.(sandbox.userId);
+process.setuid?.(sandbox.userId);
+assert(process.getuid?.() === sandbox.userId, 'a commit is not deployed as root');
+
+const order = (await json(process.stdin)) as GitOrder;
+const context = await makeContext(new Command(), { SHOAL_HOST: `unix://${sandbox.socket}` });
+const found = await checkOut(order);
+const outcome = 'result' in found ? found : await deployCommit(context, order, found);
+process.stdout.write(JSON.stringify(outcome), () => process.exit(0));

@@ -1,0 +1,15 @@
+/** Checks that every manager has the programs for the stacks that follow a repository. Pure. */
+import { installCommand, isProgramName, programs } from '#lib/process/programs';
+import type { Facts, Finding } from '../types.ts';
+
+export function checkGit({ followed }: Pick<Facts, 'followed'>): Finding[] {
+  return (followed?.Lacks ?? []).flatMap(({ Hostname, Programs }) =>
+    Programs.filter(isProgramName).map((name) => ({
+      topic: 'Swarm',
+      // A repository may need only one of these two.
+      level: name === 'sops' || name === 'age' ? 'advice' : 'problem',
+      message: `manager ${Hostname} lacks ${name}, which it needs as the leader to ${programs[name].use}`,
+      fix: name === 'sops' ? 'install a release of sops in /usr/local/bin' : installCommand(name),
+    })),
+  );
+}
