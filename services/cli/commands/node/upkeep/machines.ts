@@ -23,7 +23,7 @@ const timeouts = ['ConnectTimeout=10', 'ServerAliveInterval=5'];
 const linesShownMax = 10;
 
 /** systemd holds the socket open, so a client waits for a daemon that cannot start. */
-const shoal = '$sudo timeout 20 shoal -H unix:///run/shoal/docker.sock';
+const shoal = '$sudo timeout 60 shoal -H unix:///run/shoal/docker.sock';
 
 const readFacts = `$sudo true
 boot=$(cat ${bootIdFile})
