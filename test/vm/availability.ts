@@ -3,13 +3,14 @@
  * orders while the machines are upgraded and rebooted, and while one loses power.
  */
 import assert from 'node:assert/strict';
+import { createHmac, hash, pbkdf2Sync } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, type TestContext } from 'node:test';
 import type { ServiceJson } from '#services/api-types/cluster';
 import { Customers } from '../e2e/apps/clients/customers.ts';
 import { assertEachOnce } from '../e2e/apps/clients/writers.ts';
-import { exampleFile } from '../e2e/apps/lab.ts';
+import { exampleFile, password } from '../e2e/apps/lab.ts';
 import { eventually, managers, type VmLab } from './lab.ts';
 import { enableUfw, ufwRules } from './manual.ts';
 import { nextPackage } from './packages.ts';
@@ -22,7 +23,13 @@ interface Story {
 }
 
 const address = '10.77.0.100';
-const customerPeriodMs = 2_000;
+const customerPeriodMs = 3_000;
+/** The dump would need a backup target. */
+const patientServices = `services:
+  dump: !reset null
+  etcd: {environment: {ETCD_HEARTBEAT_INTERVAL: 1000, ETCD_ELECTION_TIMEOUT: 10000}}
+  migrate: {deploy: {restart_policy: {max_attempts: 20}}}
+`;
 
 function onAll(lab: VmLab, script: string): Promise<string[]> {
   return Promise.all(managers.map((host) => lab.sh(host, script)));
@@ -63,23 +70,29 @@ function writePatience(lab: VmLab): string {
     patroni,
     settings.replace(times, (time) => `${4 * Number(time)}`),
   );
-  const environment = { ETCD_HEARTBEAT_INTERVAL: '1000', ETCD_ELECTION_TIMEOUT: '10000' };
-  const services = {
-    etcd: { environment },
-    migrate: { deploy: { restart_policy: { max_attempts: 20 } } },
-  };
-  writeFileSync(file, JSON.stringify({ services, configs: { patroni: { file: patroni } } }));
+  writeFileSync(file, `${patientServices}configs: {patroni: {file: ${patroni}}}\n`);
   return file;
+}
+
+/** With the usual 4,096 rounds, an emulated client takes longer to log in than the shop waits. */
+function quickVerifier(): string {
+  const salted = pbkdf2Sync(password, 'salt', 1, 32, 'sha256');
+  const key = (name: string): Buffer => createHmac('sha256', salted).update(`${name} Key`).digest();
+  const keys = [hash('sha256', key('Client'), 'base64'), key('Server').toString('base64')];
+  return `SCRAM-SHA-256$1:${btoa('salt')}$${keys.join(':')}`;
 }
 
 async function prepare({ lab }: Story): Promise<void> {
   await lab.lengthenHeartbeat();
-  await onAll(lab, `${enableUfw()}; ${ufwRules('reference/floating-address.md')}`);
+  await onAll(
+    lab,
+    `${enableUfw()}; ufw allow 80,443/tcp; ${ufwRules('reference/floating-address.md')}`,
+  );
   for (const name of ['shop', 'postgres-ha']) {
     await Promise.all(managers.map((host) => lab.loadApp(host, name)));
   }
   const file = join(lab.directory, 'password');
-  writeFileSync(file, 'open-sesame\n');
+  writeFileSync(file, password);
   for (const name of ['db', 'admin']) await lab.cli(`secret create shop_${name}-password ${file}`);
   await lab.cli(`swarm update --edge-address ${address}`);
   await lab.openGates('gate', [`${address}:443`]);
@@ -87,11 +100,12 @@ async function prepare({ lab }: Story): Promise<void> {
 
 async function deploy({ lab, customers }: Story): Promise<void> {
   lab.environment.DOMAIN = domain;
-  await lab.cli(
-    `stack deploy --detach -c ${exampleFile('postgres-ha')} -c ${writePatience(lab)} shop`,
-  );
+  const files = `-c ${exampleFile('postgres-ha')} -c ${writePatience(lab)}`;
+  // A leader that starts a container can be too slow for its followers, which then elect another.
+  await eventually('the deployment', () => lab.cli(`stack deploy --detach ${files} shop`));
   await lab.awaitRunning('m1', 'shop_db', 3);
   await awaitReplicas(lab);
+  await query(lab, `alter user shop password '${quickVerifier()}'`);
   await lab.awaitRunning('m1', 'shop_web', 3);
   await awaitHolder(lab);
   const gate = join(lab.directory, `${address}:443`);

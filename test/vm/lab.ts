@@ -80,7 +80,8 @@ export class VmLab extends Lab {
   async loadApp(host: string, name: string): Promise<void> {
     const build = join(root, 'test', 'e2e', 'apps', 'images', 'build.sh');
     const archive = (await mustRun(build, [name], { timeoutMs: buildMs })).trim();
-    await this.mustDocker(host, 'load', '--quiet', '--input', archive);
+    const load = ['-H', `unix://${this.socket(host)}`, 'load', '--quiet', '--input', archive];
+    await mustRun('docker', load, { timeoutMs: buildMs });
   }
 
   /** Creates a service whose image the nodes have, without waiting for its tasks. */
