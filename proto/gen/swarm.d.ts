@@ -5683,23 +5683,23 @@ export declare function createCreateRuleResponse(init?: Partial<CreateRuleRespon
 export declare function readCreateRuleResponse(reader: Reader, end: number): CreateRuleResponse;
 export declare function writeCreateRuleResponse(message: CreateRuleResponse, writer: Writer): Writer;
 
-export interface BeginLoginRequest {
+export interface GetLoginPageRequest {
   readonly providerId: string;
 }
-export declare const BeginLoginRequest: MessageType<BeginLoginRequest>;
-export declare function createBeginLoginRequest(init?: Partial<BeginLoginRequest>): BeginLoginRequest;
-export declare function readBeginLoginRequest(reader: Reader, end: number): BeginLoginRequest;
-export declare function writeBeginLoginRequest(message: BeginLoginRequest, writer: Writer): Writer;
+export declare const GetLoginPageRequest: MessageType<GetLoginPageRequest>;
+export declare function createGetLoginPageRequest(init?: Partial<GetLoginPageRequest>): GetLoginPageRequest;
+export declare function readGetLoginPageRequest(reader: Reader, end: number): GetLoginPageRequest;
+export declare function writeGetLoginPageRequest(message: GetLoginPageRequest, writer: Writer): Writer;
 
-export interface BeginLoginResponse {
+export interface GetLoginPageResponse {
   /** The issuer's login page, with the client id and the scopes. */
   readonly url: string;
   readonly redirectPort: number;
 }
-export declare const BeginLoginResponse: MessageType<BeginLoginResponse>;
-export declare function createBeginLoginResponse(init?: Partial<BeginLoginResponse>): BeginLoginResponse;
-export declare function readBeginLoginResponse(reader: Reader, end: number): BeginLoginResponse;
-export declare function writeBeginLoginResponse(message: BeginLoginResponse, writer: Writer): Writer;
+export declare const GetLoginPageResponse: MessageType<GetLoginPageResponse>;
+export declare function createGetLoginPageResponse(init?: Partial<GetLoginPageResponse>): GetLoginPageResponse;
+export declare function readGetLoginPageResponse(reader: Reader, end: number): GetLoginPageResponse;
+export declare function writeGetLoginPageResponse(message: GetLoginPageResponse, writer: Writer): Writer;
 
 export interface FinishLoginRequest {
   /** The ID token of a pipeline. Without it, the next four fields describe a login in a browser. */
@@ -6454,7 +6454,7 @@ export declare const ControlService: {
     readonly updateUser: Method<UpdateUserRequest, UpdateUserResponse, false, false>;
     readonly removeUser: Method<RemoveUserRequest, RemoveUserResponse, false, false>;
     readonly createRule: Method<CreateRuleRequest, CreateRuleResponse, false, false>;
-    readonly beginLogin: Method<BeginLoginRequest, BeginLoginResponse, false, false>;
+    readonly getLoginPage: Method<GetLoginPageRequest, GetLoginPageResponse, false, false>;
     readonly finishLogin: Method<FinishLoginRequest, FinishLoginResponse, false, false>;
     readonly rotateUserAuthority: Method<RotateUserAuthorityRequest, RotateUserAuthorityResponse, false, false>;
     readonly getTask: Method<GetTaskRequest, GetTaskResponse, false, false>;

@@ -15957,15 +15957,15 @@ export function readCreateRuleResponse(r, end) {
 }
 export const CreateRuleResponse = messageType('docker.swarmkit.v1.CreateRuleResponse', createCreateRuleResponse, writeCreateRuleResponse, readCreateRuleResponse);
 
-export function createBeginLoginRequest(init) {
+export function createGetLoginPageRequest(init) {
   return { providerId: '', ...init };
 }
-export function writeBeginLoginRequest(m, w) {
+export function writeGetLoginPageRequest(m, w) {
   if (m.providerId !== '') w.uint32(10).string(m.providerId);
   return w;
 }
-export function readBeginLoginRequest(r, end) {
-  const m = createBeginLoginRequest();
+export function readGetLoginPageRequest(r, end) {
+  const m = createGetLoginPageRequest();
   while (r.pos < end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
@@ -15979,18 +15979,18 @@ export function readBeginLoginRequest(r, end) {
   }
   return m;
 }
-export const BeginLoginRequest = messageType('docker.swarmkit.v1.BeginLoginRequest', createBeginLoginRequest, writeBeginLoginRequest, readBeginLoginRequest);
+export const GetLoginPageRequest = messageType('docker.swarmkit.v1.GetLoginPageRequest', createGetLoginPageRequest, writeGetLoginPageRequest, readGetLoginPageRequest);
 
-export function createBeginLoginResponse(init) {
+export function createGetLoginPageResponse(init) {
   return { url: '', redirectPort: 0, ...init };
 }
-export function writeBeginLoginResponse(m, w) {
+export function writeGetLoginPageResponse(m, w) {
   if (m.url !== '') w.uint32(10).string(m.url);
   if (m.redirectPort !== 0) w.uint32(16).uint32(m.redirectPort);
   return w;
 }
-export function readBeginLoginResponse(r, end) {
-  const m = createBeginLoginResponse();
+export function readGetLoginPageResponse(r, end) {
+  const m = createGetLoginPageResponse();
   while (r.pos < end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
@@ -16008,7 +16008,7 @@ export function readBeginLoginResponse(r, end) {
   }
   return m;
 }
-export const BeginLoginResponse = messageType('docker.swarmkit.v1.BeginLoginResponse', createBeginLoginResponse, writeBeginLoginResponse, readBeginLoginResponse);
+export const GetLoginPageResponse = messageType('docker.swarmkit.v1.GetLoginPageResponse', createGetLoginPageResponse, writeGetLoginPageResponse, readGetLoginPageResponse);
 
 export function createFinishLoginRequest(init) {
   return { token: '', providerId: '', code: '', verifier: '', redirectUri: '', csr: '', nonce: '', rule: '', address: '', contextName: '', ...init };
@@ -18349,10 +18349,10 @@ export const ControlService = {
       responseStream: false,
       roles: ["manager"],
     },
-    beginLogin: {
-      path: '/docker.swarmkit.v1.Control/BeginLogin',
-      request: BeginLoginRequest,
-      response: BeginLoginResponse,
+    getLoginPage: {
+      path: '/docker.swarmkit.v1.Control/GetLoginPage',
+      request: GetLoginPageRequest,
+      response: GetLoginPageResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

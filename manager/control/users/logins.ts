@@ -139,10 +139,10 @@ function finish(
 export function userLoginHandlers(
   deps: ControlDeps,
   issuers: Issuers,
-): Pick<ControlHandlers, 'beginLogin' | 'finishLogin'> {
+): Pick<ControlHandlers, 'getLoginPage' | 'finishLogin'> {
   const { store } = deps;
   return {
-    beginLogin: async ({ providerId }) => {
+    getLoginPage: async ({ providerId }) => {
       const rules = browserRules(store.view, providerId);
       const provider = providerWith(store.view, rules[0].trust);
       const url = await issuers.page(provider, claimNamesOf(rules));

@@ -4,7 +4,11 @@ import type { Socket } from 'node:net';
 import { must } from '#lib/assert';
 import { explain, ShoalError } from '#lib/errors';
 import { tokenBytesMax } from '#lib/oidc/code-flow';
-import type { BeginLoginResponse, FinishLoginRequest, FinishLoginResponse } from '#proto/gen/swarm';
+import type {
+  FinishLoginRequest,
+  FinishLoginResponse,
+  GetLoginPageResponse,
+} from '#proto/gen/swarm';
 import { browserProviders, rulesOf } from '#proto/model/access/trust';
 import { authorityIn } from '#proto/model/access/users';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
@@ -53,7 +57,7 @@ export function offerJson({ backend: { swarm }, reachability }: RouteDeps) {
   };
 }
 
-export function pageJson({ url, redirectPort }: BeginLoginResponse) {
+export function pageJson({ url, redirectPort }: GetLoginPageResponse) {
   return { URL: url, RedirectPort: redirectPort };
 }
 
@@ -69,7 +73,7 @@ export function loginJson({ spec, certPem, expiresAtMs, otherRules }: FinishLogi
 async function begin({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const query = { providerId: request.param('provider') };
   const options = { ...callOptions(request), deadlineMs };
-  return json(pageJson(await backend.swarm.control().beginLogin(query, options)));
+  return json(pageJson(await backend.swarm.control().getLoginPage(query, options)));
 }
 
 async function finish({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
