@@ -2,7 +2,7 @@
 import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
 import type { FollowedStackJson, FollowedStacksJson } from '#services/api-types/git';
-import { hasStatus, path } from '#services/client/api';
+import { hasStatus, path, unlessUnsupported } from '#services/client/api';
 import { checkGit } from '#services/doctor/checks/git';
 import { shortCommit } from '#services/service-spec/version-text';
 import type { ShoalCommand } from '../../command.ts';
@@ -31,17 +31,13 @@ const pollMs = 500;
 /** A wait outlasts the election of a leader. */
 const leaderlessMsMax = 60_000;
 
-/** Empty if the daemon or the leader is too old to follow repositories. */
+/** Empty if the daemon or the leader is too old, or a proxy does not pass the call. */
 export async function readFollowed(
   context: Context,
   stack?: string,
 ): Promise<readonly FollowedStackJson[]> {
-  try {
-    return (await context.client().get<FollowedStacksJson>(listPath, { stack })).Stacks;
-  } catch (error) {
-    if (hasStatus(error, 404, 501)) return [];
-    throw error;
-  }
+  const call = context.client().get<FollowedStacksJson>(listPath, { stack });
+  return (await unlessUnsupported(call))?.Stacks ?? [];
 }
 
 async function awaitResult(
