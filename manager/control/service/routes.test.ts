@@ -75,6 +75,7 @@ class Swarm {
   openPorts: readonly number[] | undefined;
   readonly fixture: Fixture = createFixture({
     agentOf: () => ({
+      findPrograms: async () => ({ missing: [] }),
       checkTaskPorts: async ({ ports }) => {
         const open = this.openPorts;
         if (open === undefined) throw new Error('unknown method');

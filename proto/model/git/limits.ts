@@ -7,6 +7,8 @@ export const gitLimits = {
   /** For the server to name its commit. */
   lookMs: 20_000,
   fetchMs: 120_000,
+  /** For the tasks to start. It leaves time for a rollback. */
+  waitMs: 1_800_000,
   /** For one commit, with its builds and its rollback. */
   runMs: 3_600_000,
   /** Each has a Node.js process, and its checkout in memory. */

@@ -16,27 +16,38 @@ export interface Checkout {
 const sha1Digits = 40;
 /** git removes its locks after a failure, which frees a few blocks and files. */
 const freeMin = 16;
+const { checkoutMiB, checkoutFiles, fetchMs } = gitLimits;
+/** Enough to list all files with their ids and paths. */
+const outputBytesMax = checkoutFiles * 300;
+
+const tooLarge: GitOutcome = {
+  result: 'failed',
+  error: `it takes more than ${checkoutMiB} MiB or ${checkoutFiles} files: follow a smaller repository`,
+};
+
+/** git writes runs of zeros as holes, which the file system does not count. */
+function isTooLarge(listing: string): boolean {
+  const sizes = Array.from(listing.matchAll(/^\d+ blob \w+ +(\d+)\t/gm), (row) => Number(row[1]));
+  return sizes.reduce((sum, size) => sum + size, 0) > checkoutMiB * 2 ** 20;
+}
 
 /** Returns the output, or the outcome of a failure. */
 async function git(
   result: GitOutcome['result'],
   ...args: readonly string[]
 ): Promise<string | GitOutcome> {
-  const { checkoutMiB, checkoutFiles, fetchMs } = gitLimits;
   const command = gitCommand(
     `--git-dir=${sandbox.home}/git`,
     `--work-tree=${sandbox.checkout}`,
     ...args,
   );
-  const { code, isLate, stdout, stderr } = await runProgram(command, {
+  const { code, isLate, isTooLong, stdout, stderr } = await runProgram(command, {
     ...smallJob,
+    outputBytesMax,
     deadlineMs: fetchMs,
   });
   const { bavail, ffree } = await statfs(sandbox.root);
-  if (Math.min(bavail, ffree) < freeMin) {
-    const error = `it takes more than ${checkoutMiB} MiB or ${checkoutFiles} files: follow a smaller repository`;
-    return { result: 'failed', error };
-  }
+  if (isTooLong || Math.min(bavail, ffree) < freeMin) return tooLarge;
   if (code === 0) return stdout;
   const why = isLate ? `not finished after ${fetchMs / 1000} s` : complaintOf(stderr);
   return { result, error: `git ${args[0]}: ${why.slice(0, gitLimits.outputChars)}` };
@@ -47,11 +58,13 @@ export async function checkOut({ spec, commit }: GitOrder): Promise<Checkout | G
   const steps = [
     ['postponed', 'init', '--quiet', '--template=', `--object-format=${format}`],
     ['postponed', 'fetch', '--quiet', '--depth=1', '--no-tags', '--', spec.url, commit],
+    ['failed', 'ls-tree', '-r', '--long', commit],
     ['failed', 'reset', '--quiet', '--hard', commit],
   ] as const;
   for (const [result, ...args] of steps) {
     const answer = await git(result, ...args);
     if (typeof answer !== 'string') return answer;
+    if (args[0] === 'ls-tree' && isTooLarge(answer)) return tooLarge;
   }
   const subject = await git('failed', 'log', '-1', '--format=%s');
   if (typeof subject !== 'string') return subject;

@@ -26,6 +26,7 @@ function flagsOf(
     // A commit that leaves an image line alone must not move its service to another digest.
     resolveImage: 'changed',
     strict: true,
+    waitMsMax: gitLimits.waitMs,
     resumes: true,
     rollbackOnFailure: true,
   };

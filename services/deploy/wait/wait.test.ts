@@ -296,6 +296,17 @@ describe('waiting: giving up', () => {
     assert.deepEqual((await wait(cluster, [...web, { name: 'db' }])).errors, []);
   });
 
+  test('waitMsMax → ends a start that takes for ever, and adds no patience', async () => {
+    const flags = { waitMsMax: 120_000 };
+    const starting = await wait(
+      () => ({ web: { tasks: [{ ID: 'w', State: 'starting' }] } }),
+      web,
+      flags,
+    );
+    assert.match(starting.errors.join(), /^not finished after 2m/);
+    assert.match((await wait(() => ({ web: pending }), web, flags)).errors.join(), /^tasks cannot/);
+  });
+
   test('no suitable node → fails after the limit, unless --wait-timeout allows more', async () => {
     const cluster: Cluster = (s) => ({ web: s < 100 ? pending : { tasks: [running] } });
     assert.deepEqual((await wait(cluster, web)).errors, ['tasks cannot start: no suitable node']);

@@ -37,6 +37,8 @@ export interface WaitFlags {
   readonly quiet?: boolean;
   /** In milliseconds. */
   readonly waitTimeout?: number;
+  /** Like `waitTimeout`, but tasks that keep failing still end the wait early. */
+  readonly waitMsMax?: number;
 }
 
 export interface Target extends Omit<Goal, 'resumes' | 'isDependency'> {
@@ -70,7 +72,8 @@ interface Watched {
 class Wait {
   readonly #context: DeployContext;
   readonly #live: DeployContext['live'];
-  readonly #timeoutMs: number | undefined;
+  readonly #timeoutMs: number;
+  readonly #isPatient: boolean;
   readonly #watched: readonly Watched[];
   readonly #dependencies: Dependencies;
   readonly #over = new AbortController();
@@ -78,8 +81,9 @@ class Wait {
   constructor(context: DeployContext, targets: readonly Target[], flags: WaitFlags) {
     this.#context = context;
     this.#live = flags.quiet === true ? undefined : context.live;
-    this.#timeoutMs = flags.waitTimeout;
+    this.#timeoutMs = flags.waitTimeout ?? flags.waitMsMax ?? Infinity;
     const isPatient = flags.waitTimeout !== undefined;
+    this.#isPatient = isPatient;
     this.#dependencies = new Dependencies(isPatient);
     const { signal } = this.#over;
     setMaxListeners(0, signal);
@@ -110,16 +114,15 @@ class Wait {
         if (verdicts.every(({ kind }) => kind === 'done')) {
           await this.#finishInquiries();
           this.#warn();
-          await this.#warnOfOldTasks(startMs + (this.#timeoutMs ?? Infinity), interrupted);
+          await this.#warnOfOldTasks(startMs + this.#timeoutMs, interrupted);
           this.#adviseBelow();
           return true;
         }
         const nowMs = this.#context.nowMs();
         if (verdicts.some(({ moves }) => moves)) movedMs = nowMs;
         await this.#refuse(({ kind, problem }) => (kind === 'failed' ? problem : undefined));
-        if (this.#timeoutMs === undefined) {
-          if (nowMs - movedMs >= stalledMsMax) await this.#refuse(stalled);
-        } else if (nowMs - startMs >= this.#timeoutMs) await this.#refuse(late(this.#timeoutMs));
+        if (!this.#isPatient && nowMs - movedMs >= stalledMsMax) await this.#refuse(stalled);
+        if (nowMs - startMs >= this.#timeoutMs) await this.#refuse(late(this.#timeoutMs));
         await this.#context.sleep(pollMs, interrupted);
       }
       return false;

@@ -146,6 +146,7 @@ test('a bind mount, a link out of the checkout, too much data → nothing change
     [':', `volumes: ['${server.path('')}:/data']`, /olga .* may not update/],
     [`ln -s ${server.path('token')} out.env`, 'env_file: out.env', /out\.env/],
     ['for i in $(seq 30); do truncate -s 10M large$i; done', '', /more than 256 MiB/],
+    ['git config core.compression 0; head -c 260M /dev/zero >pack', '', /more than 256 MiB/],
   ] as const;
   for (const [script, more, reason] of cases) {
     await server.shell(script);
@@ -220,6 +221,16 @@ test('ssh → only with the stored key of the host', {
   await shoal(`secret update key ${server.path('ssh')}`);
   await shoal('stack sync shop');
   await assertRuns('5');
+});
+
+test('a commit renames the only service → the stack still follows', async () => {
+  const commit = await server.commit('Rename', {
+    'compose.yml': 'services: { idle: { image: busybox, deploy: { replicas: 0 } } }',
+  });
+  const follow = `stack follow --git ${server.url} --git-secret shop_git --prune shop`;
+  assert.match(await refusal(follow), /every service of the stack is removed/);
+  await shoal(`stack sync --accept ${commit} shop`);
+  assert.equal(await shoal('service ls --format {{.Name}}'), 'shop_idle\n');
 });
 
 test('stack rm → nothing follows, and no log or event has the token', async () => {

@@ -26,9 +26,14 @@ createServer({ key: read('tls.key'), cert: read('tls.pem') }, async (request, re
   };
   const backend = spawn('git', ['http-backend'], { env });
   request.pipe(backend.stdin.on('error', () => {}));
-  const answer = Buffer.concat(await backend.stdout.toArray());
+  let answer = Buffer.alloc(0);
+  for await (const chunk of backend.stdout.iterator({ destroyOnReturn: false })) {
+    answer = Buffer.concat([answer, chunk]);
+    if (answer.includes('\r\n\r\n')) break;
+  }
   const end = answer.indexOf('\r\n\r\n');
   const lines = answer.subarray(0, end).toString().split('\r\n');
   const { Status = '200', ...others } = Object.fromEntries(lines.map((line) => line.split(': ')));
-  response.writeHead(Number.parseInt(Status, 10), others).end(answer.subarray(end + 4));
+  response.writeHead(Number.parseInt(Status, 10), others).write(answer.subarray(end + 4));
+  backend.stdout.pipe(response).on('close', () => backend.stdout.destroy());
 }).listen(Number(port), () => console.log('listening'));
