@@ -10,7 +10,7 @@ import { Cluster } from './cluster.ts';
 import { eventText, objectName } from './events.ts';
 import { serviceHealth, swarmState } from './health.ts';
 import { LogParser, lineCharsMax } from './log-parser.ts';
-import { isPresent, moveText } from './tasks.ts';
+import { isPresent, moveText, sideText } from './tasks.ts';
 import { ageText, bytesText, shortImage } from './text.ts';
 import { chartsOf, currentUse, usagePoint } from './usage.ts';
 import { isOfStack } from './volumes.ts';
@@ -249,4 +249,14 @@ it("dashboard: a node's use → its last sample, unless that is old", () => {
     MemoryBytes: [4, null, null],
   };
   assert.deepEqual(currentUse(history as NodeUsageJson), [['CPU', 25]]);
+});
+
+it('dashboard: a service has a primary → only that task is marked, and only while it runs', () => {
+  const textsOf = (first: Partial<TaskRow>): unknown[] => {
+    const cluster = clusterOf({ PrimaryID: 't0' }, [first, second]);
+    return [...cluster.rows.task.values()].map((task) => sideText(cluster, task));
+  };
+  assert.deepEqual(textsOf({}), ['running, primary', undefined]);
+  assert.deepEqual(textsOf(failed), [undefined, undefined]);
+  assert.deepEqual(textsOf({ NodeID: 'down' }), [undefined, undefined]);
 });
