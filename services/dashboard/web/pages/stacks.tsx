@@ -1,4 +1,5 @@
 /** Stacks: the objects that share a stack label. */
+
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Cluster } from '../../model/cluster.ts';
@@ -10,10 +11,12 @@ import { href } from '../data/route.ts';
 import { Empty, Filter, PageHead } from '../parts/layout.tsx';
 import { Badge } from '../parts/status.tsx';
 import { Table } from '../parts/table.tsx';
+import { LastCommit, useFollowed } from '../stack/repository.tsx';
 import { ServiceLinks } from './services.tsx';
 
-export function stackNames(cluster: Cluster): string[] {
-  const names = new Set(cluster.list('service').map(({ Stack }) => Stack));
+/** A stack that follows a repository may have no service yet. */
+export function stackNames(cluster: Cluster, followed: Iterable<string> = []): string[] {
+  const names = new Set([...followed, ...cluster.list('service').map(({ Stack }) => Stack)]);
   names.delete('');
   return [...names].sort(compareNames);
 }
@@ -29,7 +32,12 @@ export function membersOf<K extends 'service' | 'network' | 'secret' | 'config'>
 export function StacksPage(): VNode {
   const { cluster } = useLive();
   const [query, setQuery] = useState('');
-  const names = stackNames(cluster);
+  const { value: repositories } = useFollowed();
+  const names = stackNames(cluster, repositories?.keys());
+  const commitOf = ({ ID }: { readonly ID: string }): VNode | undefined => {
+    const followed = repositories?.get(ID);
+    return followed && <LastCommit followed={followed} />;
+  };
   return (
     <>
       <PageHead title="Stacks" note={counted(names.length, 'stack')}>
@@ -45,6 +53,7 @@ export function StacksPage(): VNode {
             </a>
           ),
           State: ({ ID }) => <Badge {...stackHealth(cluster, ID)} />,
+          ...(repositories?.size ? { Follows: commitOf } : {}),
           Services: ({ ID }) => <ServiceLinks services={membersOf(cluster, 'service', ID)} />,
         }}
       />

@@ -14,6 +14,7 @@ const pageSize = 50;
 function linkOf({ Object: { Type, Name }, NodeID = '' }: SwarmProblemJson): string {
   if (Type === 'node') return href('nodes', NodeID);
   if (Type === 'service') return href('services', Name);
+  if (Type === 'stack') return href('stacks', Name);
   if (Type === 'route') return href('routes');
   return href(Type === 'volume' || Type === 'backup-target' ? 'volumes' : 'cluster');
 }

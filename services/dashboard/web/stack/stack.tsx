@@ -1,4 +1,5 @@
 /** One stack: its state and its tabs. */
+
 import type { VNode } from 'preact';
 import type { DeploymentsJson } from '#services/api-types/deployments';
 import type { StackHistoryJson } from '#services/api-types/stacks';
@@ -19,6 +20,7 @@ import { ProblemCards } from '../parts/problem-list.tsx';
 import { Badge } from '../parts/status.tsx';
 import { Logs } from '../service/logs.tsx';
 import { Deployments } from './deployments.tsx';
+import { Repository, SyncAction, useFollowed } from './repository.tsx';
 import { RollbackAction, stackPath } from './rollback.tsx';
 
 const tabs = ['services', 'deployments', 'logs', 'routes', 'volumes', 'resources'];
@@ -33,7 +35,12 @@ export function StackPage({ name, tab }: { readonly name: string; readonly tab: 
     JSON.stringify(records.value?.Deployments.at(-1)),
     services.map(({ Version }) => Version).join(),
   ]);
-  if (services.length === 0) return <NotFound what={`stack "${name}"`} />;
+  const repositories = useFollowed();
+  const followed = repositories.value?.get(name);
+  if (services.length === 0 && followed === undefined) {
+    const isKnown = repositories.value ?? repositories.error;
+    return isKnown ? <NotFound what={`stack "${name}"`} /> : <Pending error={undefined} />;
+  }
   const shown = tabs.includes(tab) ? tab : 'services';
   const deployments = (from: number): VNode =>
     value ? (
@@ -48,15 +55,17 @@ export function StackPage({ name, tab }: { readonly name: string; readonly tab: 
         badge={<Badge {...stackHealth(cluster, name)} />}
         note={`Stack of ${counted(services.length, 'service')}`}
       >
+        {followed && <SyncAction followed={followed} />}
         <RollbackAction label="Roll back" stack={name} to={value?.RollbackTarget} />
       </PageHead>
       <ProblemCards problems={cluster.problems.ofStack(name)} />
+      {followed && <Repository followed={followed} />}
       <Tabs label="Stack" page={href('stacks', name)} tabs={tabs} shown={shown} />
       {shown === 'services' && (
         <>
           <ServiceTable services={services} />
-          <h2>Last deployment</h2>
-          {deployments(-1)}
+          {services.length > 0 && <h2>Last deployment</h2>}
+          {services.length > 0 && deployments(-1)}
         </>
       )}
       {shown === 'deployments' && deployments(0)}
