@@ -1,13 +1,16 @@
 /** Certificates from the swarm's authority and from secrets. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseCertificate } from '#lib/tls/certificate';
 import { serverCertificate } from '#lib/tls/testing/server-certificate';
 import { chainProblem, isKeyOf } from '#lib/tls/verify';
+import { servingStateOf } from '#manager/edge/updates';
+import { judgeDashboard } from '#manager/problems/edge';
 import { HostCertificateIssuer } from '#proto/gen/swarm';
 import { routeAuthorityOf } from '#proto/model/edge/certificates';
 import { storedCertificates } from './records.ts';
-import { setAcme, setRoutes, setSecret, World } from './testing/world.ts';
+import { setAcme, setRoutes, setSecret, setTopic, World } from './testing/world.ts';
 
 const dayMs = 86_400_000;
 const host = 'shop.example.com';
@@ -98,4 +101,32 @@ test('certificates: a new version of a secret drops the intermediate → served,
     assert.equal(world.certificate(host).chain, chain);
     assert.match(world.problem(host), chain === leaf ? /^secret tls lacks the issuer/ : /^$/);
   }
+});
+
+test("certificates: the dashboard's host → each issuer in turn, and no key for the edge", async () => {
+  const world = new World();
+  const { store, clock } = world;
+  const issuerAfter = async (topic: string, values: Record<string, string>): Promise<number> => {
+    await setTopic(store, topic, values);
+    await world.run(30_000);
+    assert.equal(servingStateOf(store.view).certificates.size, 0);
+    return world.certificate(host).issuer;
+  };
+  world.challenges = {
+    whenPublished: async (token) => assert.ok(servingStateOf(store.view).challenges.has(token)),
+  };
+  await world.run();
+  assert.equal(await issuerAfter('dashboard', { host }), HostCertificateIssuer.SWARM);
+  assert.equal(await issuerAfter('acme', { email: 'ops@example.com' }), HostCertificateIssuer.ACME);
+  const { leaf, intermediate, key } = serverCertificate([host], clock.now() + dayMs);
+  await setSecret(store, 'own', leaf + intermediate + key);
+  assert.equal(
+    await issuerAfter('dashboard', { certificate: 'own' }),
+    HostCertificateIssuer.SECRET,
+  );
+  const [found] = judgeDashboard({ view: store.view, nowMs: clock.now() });
+  assert.match(found?.problem?.cause ?? '', /dashboard's certificate: .*expires/);
+  await setTopic(store, 'dashboard', { host: '' });
+  await world.run();
+  assert.deepEqual(storedCertificates(store.view), []);
 });

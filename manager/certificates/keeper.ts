@@ -1,7 +1,7 @@
 /**
  * Gives each routed host a certificate at once, from a secret or from the swarm's authority, and
  * marks the hosts for which `orders.ts` orders one. It also ends the waits of `moves.ts`. The loop's
- * periodic rounds notice expiry.
+ * periodic rounds notice expiry. The host of the dashboard counts as routed.
  */
 
 import type { Clock } from '#lib/clock';
@@ -11,6 +11,7 @@ import { generateKeys } from '#lib/tls/keys';
 import type { Planner } from '#manager/loop/leader-loop';
 import type { Change, Commit, ReadTx, Store, WriteTx } from '#manager/store/types';
 import { type HostCertificate, HostCertificateIssuer } from '#proto/gen/swarm';
+import { certifiedHosts, dashboardIn } from '#proto/model/dashboard/site';
 import { certificateOf, routeAuthorityOf } from '#proto/model/edge/certificates';
 import { optionsOf } from '#proto/model/edge/options';
 import { ensureRouteAuthority } from '#proto/model/edge/route-authority';
@@ -42,14 +43,18 @@ export interface KeeperDeps {
 function plannerOf(view: ReadTx, nowMs: number): (host: string) => HostPlan | undefined {
   const hosts = routedHosts(view);
   const settings = acmeIn(view);
+  const dashboard = dashboardIn(view);
   return (host) => {
     const stored = certificateOf(view, host);
-    const services = hosts.get(host);
-    if (services === undefined) {
+    const secrets =
+      host === dashboard?.host
+        ? [dashboard.secret]
+        : hosts.get(host)?.flatMap(({ spec }) => certificateSecretOf(spec) ?? []);
+    if (secrets === undefined) {
       const record = stored && planUnrouted(stored, nowMs);
       return record && { record, needsSigning: false };
     }
-    const [name] = services.flatMap(({ spec }) => certificateSecretOf(spec) ?? []);
+    const [name] = secrets;
     const secret =
       name === undefined ? undefined : { name, content: secretCertificate(view, name, host) };
     const plan = planRouted(stored, { host, secret, ...settings }, nowMs);
@@ -89,7 +94,7 @@ export class CertificateKeeper implements Planner {
     if (!isFull && !this.#isStale) return;
     this.#isStale = false;
     const { view } = this.#deps.store;
-    const routed = [...routedHosts(view).keys()];
+    const routed = certifiedHosts(view);
     const lacking = routed.filter((host) => certificateOf(view, host) === undefined);
     const stored = storedCertificates(view);
     this.#hasHosts = routed.length + stored.length > 0;
@@ -119,7 +124,8 @@ export class CertificateKeeper implements Planner {
 
   #matters(change: Change): boolean {
     if (this.#hasWaitingRoutes && mayEndWait(change)) return true;
-    if (change.table === 'cluster' || change.table === 'secret') return this.#hasHosts;
+    if (change.table === 'cluster') return true;
+    if (change.table === 'secret') return this.#hasHosts;
     if (change.table !== 'service') return false;
     const { kind, object, previous } = change;
     if (!hasRoutes(object.spec) && !hasRoutes(previous?.spec)) return false;

@@ -21,6 +21,7 @@ import {
 import { managerSubsystem } from '#proto/model/unlock-key';
 import { validateClusterSpec } from '#proto/model/validate/cluster';
 import { refuseBadAlertSettings } from './alerts/checks.ts';
+import { refuseBadDashboardSettings } from './dashboard.ts';
 import { refuseBadAcmeSettings } from './data/certificate-checks.ts';
 import { refuseBadDnsSettings } from './data/dns-secret-checks.ts';
 import { refuseBadPrometheusSettings } from './data/prometheus-checks.ts';
@@ -86,6 +87,7 @@ function updateCluster(deps: ControlDeps, request: UpdateClusterRequest): Promis
     refuseEdgeOnTakenPorts(tx, newSpec);
     refuseBadFloatingSettings(tx, cluster, newSpec);
     refuseBadAcmeSettings(tx, newSpec, cluster.spec);
+    refuseBadDashboardSettings(tx, newSpec, deps.clock.now());
     refuseBadDnsSettings(tx, newSpec);
     refuseBadPrometheusSettings(tx, newSpec);
     refuseBadAlertSettings(tx, newSpec);

@@ -36,6 +36,7 @@ import type { ControlDeps, ControlHandlers } from './types.ts';
 import { markUnapplied } from './unapplied.ts';
 import { unimplementedHandlers } from './unimplemented.ts';
 import { userLoginHandlers } from './users/logins.ts';
+import { sessionHandlers } from './users/sessions.ts';
 import { userHandlers } from './users/users.ts';
 import { volumeHandlers } from './volumes/handlers.ts';
 
@@ -75,6 +76,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group(dataHandlers),
     ...group((own) => userHandlers(own, issuers)),
     ...group((own) => userLoginHandlers(own, issuers)),
+    ...group(sessionHandlers),
     ...group(takeoverHandlers),
     ...group(volumeHandlers),
     ...group(backupHandlers),

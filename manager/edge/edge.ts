@@ -53,7 +53,7 @@ export class LeaderEdge implements ChallengeBoard, TrafficSource, EdgeObservatio
   #serving: EdgeState | undefined;
   /** By the state that was sent: most nodes need the same updates to reach `#serving`. */
   readonly #updates = new Map<EdgeState | undefined, readonly EdgeUpdate[]>();
-  #hasRoutes = false;
+  #isNeeded = false;
   #sweptAtMs: number;
 
   constructor(deps: LeaderEdgeDeps) {
@@ -83,7 +83,7 @@ export class LeaderEdge implements ChallengeBoard, TrafficSource, EdgeObservatio
 
   /** The node has a new session, so it has ended the call of its former one. */
   nodeListens(nodeId: string): void {
-    if (!this.#hasRoutes) return;
+    if (!this.#isNeeded) return;
     this.#retries.delete(nodeId);
     this.#loop.wake();
   }
@@ -150,7 +150,7 @@ export class LeaderEdge implements ChallengeBoard, TrafficSource, EdgeObservatio
   #follow(changes: readonly Change[]): void {
     const changesState = changes.some(isAboutState);
     if (changesState) this.#serving = undefined;
-    if (changesState || (this.#hasRoutes && changes.some(({ table }) => table === 'node'))) {
+    if (changesState || (this.#isNeeded && changes.some(({ table }) => table === 'node'))) {
       this.#loop.wake();
     }
   }
@@ -159,20 +159,21 @@ export class LeaderEdge implements ChallengeBoard, TrafficSource, EdgeObservatio
     const { store, clock } = this.#deps;
     const { view } = store;
     const nowMs = clock.monotonic();
-    this.#hasRoutes = view.service.all().some(isRoutedService);
-    const nodes = this.#hasRoutes ? view.node.all().filter(takesCall) : [];
+    if (this.#serving === undefined) this.#updates.clear();
+    const serving = this.#serving ?? servingStateOf(view);
+    this.#serving = serving;
+    // The dashboard's host may have a challenge in a swarm without routes.
+    this.#isNeeded = serving.challenges.size > 0 || view.service.all().some(isRoutedService);
+    const nodes = this.#isNeeded ? view.node.all().filter(takesCall) : [];
     const ids = new Set(nodes.map(({ id }) => id));
     // A node deletes its keys when it has neither a call nor a route.
     for (const [id, link] of this.#links) if (!ids.has(id)) link.close();
     for (const [id, atMs] of this.#retries) if (atMs <= nowMs) this.#retries.delete(id);
-    if (this.#serving === undefined) this.#updates.clear();
-    const serving = this.#serving ?? servingStateOf(view);
-    this.#serving = serving;
     const [cluster] = view.cluster.all();
     for (const node of nodes) this.#serve(node, stateFor(node, cluster, serving));
     this.#tellWaiters();
     if (nowMs - this.#sweptAtMs >= sweepPeriodMs) this.#sweep(nowMs);
-    const periodMs = this.#hasRoutes || !this.#traffic.isEmpty ? sweepPeriodMs : idlePeriodMs;
+    const periodMs = this.#isNeeded || !this.#traffic.isEmpty ? sweepPeriodMs : idlePeriodMs;
     return clock.now() + (this.#retries.size > 0 ? retryMs : periodMs);
   }
 

@@ -3,6 +3,7 @@
 import type { ReadTx } from '#manager/store/types';
 import { type EdgeCertificate, EdgeSettings, EdgeUpdate } from '#proto/gen/shoal';
 import type { Cluster, Node } from '#proto/gen/swarm';
+import { certifiedHosts } from '#proto/model/dashboard/site';
 import { certificateOf } from '#proto/model/edge/certificates';
 import { edgeSettingsOf, isLeavingEdge, servesRoutes } from '#proto/model/edge/edge-settings';
 import { routedHosts } from '#proto/model/edge/routes';
@@ -30,9 +31,11 @@ export const notServing: EdgeState = {
 export function servingStateOf(view: ReadTx): EdgeState {
   const certificates = new Map<string, EdgeCertificate>();
   const challenges = new Map<string, string>();
-  for (const host of routedHosts(view).keys()) {
+  const routed = routedHosts(view);
+  for (const host of certifiedHosts(view)) {
     const { chain = '', key = '', challenge } = certificateOf(view, host) ?? {};
-    const isSent = chain !== '' && key !== '' && !isHostWaiting(view, host);
+    // The key of the dashboard stays on the managers.
+    const isSent = routed.has(host) && chain !== '' && key !== '' && !isHostWaiting(view, host);
     if (isSent) certificates.set(host, { host, chain, key });
     if (challenge !== undefined) challenges.set(challenge.token, challenge.answer);
   }

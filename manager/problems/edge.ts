@@ -1,11 +1,12 @@
 /** Judges what routes need besides their tasks: certificates, and the proxies of nodes. Pure. */
+
 import {
   certificateProblemId,
   type EdgeObservations,
   edgeNodesOf,
   unservedText,
 } from '#manager/edge/route-status';
-import { hint } from '#manager/explain/finding';
+import { type Hint, hint } from '#manager/explain/finding';
 import type { ReadTx } from '#manager/store/types';
 import {
   type EdgeNodeStatus,
@@ -14,6 +15,7 @@ import {
   ProblemSeverity,
   type Service,
 } from '#proto/gen/swarm';
+import { dashboardIn } from '#proto/model/dashboard/site';
 import { certificateOf, certificateProblemOf } from '#proto/model/edge/certificates';
 import { msOfTimestamp, rfc3339 } from '#proto/model/time';
 import {
@@ -54,9 +56,10 @@ export function ofRoute(service: Service, objectName: string): ProblemObject {
 }
 
 export function judgeCertificate(
-  { view, nowMs }: RouteFacts,
+  { view, nowMs }: Pick<RouteFacts, 'view' | 'nowMs'>,
   host: string,
-  owner: Service,
+  object: ProblemObject,
+  advice: Hint = seeRoutes,
 ): Symptom[] {
   const certificate = certificateOf(view, host);
   if (certificate === undefined) return [];
@@ -71,16 +74,31 @@ export function judgeCertificate(
   const causes = [expiry, certificateProblemOf(view, host, nowMs)];
   const isUnderWay = !endsSoon && acme?.unreachableAt !== undefined && acme.failures === 0;
   const renew = hint('Store a new certificate', 'secret', 'update', source, 'FILE');
-  const object = ofRoute(owner, host);
   return [
     symptom(certificateProblemId(object.stack ?? '', host), object, {
       kind: 'certificate',
       severity: leftMs < 0 ? CRITICAL : WARNING,
       cause: causes.filter((cause) => cause !== '').join(': '),
-      hints: [isSecret ? renew : seeRoutes],
+      hints: [isSecret ? renew : advice],
       patienceMs: isUnderWay ? unreachablePatienceMs : undefined,
     }),
   ];
+}
+
+export function judgeDashboard(facts: Pick<RouteFacts, 'view' | 'nowMs'>): Symptom[] {
+  const site = dashboardIn(facts.view);
+  if (site === undefined) return [];
+  const own = hint(
+    'To use a certificate of your own',
+    'swarm',
+    'update',
+    '--dashboard-certificate',
+    'SECRET',
+  );
+  return judgeCertificate(facts, site.host, theSwarm, own).map(({ problem, ...rest }) => ({
+    ...rest,
+    problem: problem && { ...problem, cause: `the dashboard's certificate: ${problem.cause}` },
+  }));
 }
 
 function judgeProxy({ view, edge }: RouteFacts, { nodeId, problem }: EdgeNodeStatus): Symptom[] {

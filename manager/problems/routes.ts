@@ -39,6 +39,7 @@ import { isScaledToZero } from '#proto/model/scaling/replicas';
 import { msOfTimestamp } from '#proto/model/time';
 import {
   judgeCertificate,
+  judgeDashboard,
   judgeLags,
   judgeProxies,
   ofRoute,
@@ -316,7 +317,7 @@ function judgeRoute(round: Round, service: Service, route: ServiceRoute): Sympto
 export function judgeRoutes(facts: RouteFacts, failing: ReadonlySet<string>): Symptom[] {
   const { view, edge } = facts;
   const { hosts, fallback, rivals } = routingOf(view);
-  if (hosts.size === 0 && fallback === undefined) return [];
+  if (hosts.size === 0 && fallback === undefined) return judgeDashboard(facts);
   const faults = faultsOf(view, edge);
   const stateOf = stackStates(view, facts.nowMs);
   const round = { ...facts, failing, faults, rivals, stateOf };
@@ -335,7 +336,10 @@ export function judgeRoutes(facts: RouteFacts, failing: ReadonlySet<string>): Sy
     ...services.flatMap((one) =>
       routesOf(one.spec).flatMap((route) => judgeRoute(round, one, route)),
     ),
-    ...[...hosts].flatMap(([host, [owner]]) => (owner ? judgeCertificate(facts, host, owner) : [])),
+    ...[...hosts].flatMap(([host, [owner]]) =>
+      owner ? judgeCertificate(facts, host, ofRoute(owner, host)) : [],
+    ),
+    ...judgeDashboard(facts),
     ...judgeProxies(facts),
     ...judgeLags(facts),
   ];

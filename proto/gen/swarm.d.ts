@@ -5544,7 +5544,7 @@ export declare function createPrincipal(init?: Partial<Principal>): Principal;
 export declare function readPrincipal(reader: Reader, end: number): Principal;
 export declare function writePrincipal(message: Principal, writer: Writer): Writer;
 
-/** A token that must not be accepted again. Its key is a hash. */
+/** A token that must not be accepted again. Its key is a hash, or the id of a session. */
 export interface SpentToken {
   readonly userId: string;
   readonly keptUntilMs: number;
@@ -5737,6 +5737,32 @@ export declare const FinishLoginResponse: MessageType<FinishLoginResponse>;
 export declare function createFinishLoginResponse(init?: Partial<FinishLoginResponse>): FinishLoginResponse;
 export declare function readFinishLoginResponse(reader: Reader, end: number): FinishLoginResponse;
 export declare function writeFinishLoginResponse(message: FinishLoginResponse, writer: Writer): Writer;
+
+/** What the token of a browser says. Managers sign it, and do not store it. */
+export interface DashboardSession {
+  readonly id: string;
+  readonly principal: Principal | undefined;
+  readonly expiresAtMs: number;
+}
+export declare const DashboardSession: MessageType<DashboardSession>;
+export declare function createDashboardSession(init?: Partial<DashboardSession>): DashboardSession;
+export declare function readDashboardSession(reader: Reader, end: number): DashboardSession;
+export declare function writeDashboardSession(message: DashboardSession, writer: Writer): Writer;
+
+export interface EndSessionRequest {
+  readonly session: DashboardSession | undefined;
+}
+export declare const EndSessionRequest: MessageType<EndSessionRequest>;
+export declare function createEndSessionRequest(init?: Partial<EndSessionRequest>): EndSessionRequest;
+export declare function readEndSessionRequest(reader: Reader, end: number): EndSessionRequest;
+export declare function writeEndSessionRequest(message: EndSessionRequest, writer: Writer): Writer;
+
+export interface EndSessionResponse {
+}
+export declare const EndSessionResponse: MessageType<EndSessionResponse>;
+export declare function createEndSessionResponse(init?: Partial<EndSessionResponse>): EndSessionResponse;
+export declare function readEndSessionResponse(reader: Reader, end: number): EndSessionResponse;
+export declare function writeEndSessionResponse(message: EndSessionResponse, writer: Writer): Writer;
 
 /** One entry of the managers' log. It contains the results of a leader's transactions, so that followers only need to copy them into their tables. */
 export interface InternalRaftRequest {
@@ -6456,6 +6482,7 @@ export declare const ControlService: {
     readonly createRule: Method<CreateRuleRequest, CreateRuleResponse, false, false>;
     readonly getLoginPage: Method<GetLoginPageRequest, GetLoginPageResponse, false, false>;
     readonly finishLogin: Method<FinishLoginRequest, FinishLoginResponse, false, false>;
+    readonly endSession: Method<EndSessionRequest, EndSessionResponse, false, false>;
     readonly rotateUserAuthority: Method<RotateUserAuthorityRequest, RotateUserAuthorityResponse, false, false>;
     readonly getTask: Method<GetTaskRequest, GetTaskResponse, false, false>;
     readonly listTasks: Method<ListTasksRequest, ListTasksResponse, false, false>;

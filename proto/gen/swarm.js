@@ -16123,6 +16123,83 @@ export function readFinishLoginResponse(r, end) {
 }
 export const FinishLoginResponse = messageType('docker.swarmkit.v1.FinishLoginResponse', createFinishLoginResponse, writeFinishLoginResponse, readFinishLoginResponse);
 
+export function createDashboardSession(init) {
+  return { id: '', principal: undefined, expiresAtMs: 0, ...init };
+}
+export function writeDashboardSession(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  if (m.principal !== undefined) writePrincipal(m.principal, w.uint32(18).fork()).ldelim();
+  if (m.expiresAtMs !== 0) writeUint64(w.uint32(24), m.expiresAtMs);
+  return w;
+}
+export function readDashboardSession(r, end) {
+  const m = createDashboardSession();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      case 2: {
+        m.principal = readPrincipal(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.expiresAtMs = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const DashboardSession = messageType('docker.swarmkit.v1.DashboardSession', createDashboardSession, writeDashboardSession, readDashboardSession);
+
+export function createEndSessionRequest(init) {
+  return { session: undefined, ...init };
+}
+export function writeEndSessionRequest(m, w) {
+  if (m.session !== undefined) writeDashboardSession(m.session, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readEndSessionRequest(r, end) {
+  const m = createEndSessionRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.session = readDashboardSession(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EndSessionRequest = messageType('docker.swarmkit.v1.EndSessionRequest', createEndSessionRequest, writeEndSessionRequest, readEndSessionRequest);
+
+export function createEndSessionResponse(init) {
+  return { ...init };
+}
+export function writeEndSessionResponse(m, w) {
+  return w;
+}
+export function readEndSessionResponse(r, end) {
+  const m = createEndSessionResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EndSessionResponse = messageType('docker.swarmkit.v1.EndSessionResponse', createEndSessionResponse, writeEndSessionResponse, readEndSessionResponse);
+
 export function createInternalRaftRequest(init) {
   return { id: 0, action: emptyList, baseVersion: 0, transactions: emptyList, ...init };
 }
@@ -18362,6 +18439,14 @@ export const ControlService = {
       path: '/docker.swarmkit.v1.Control/FinishLogin',
       request: FinishLoginRequest,
       response: FinishLoginResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    endSession: {
+      path: '/docker.swarmkit.v1.Control/EndSession',
+      request: EndSessionRequest,
+      response: EndSessionResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

@@ -10,6 +10,7 @@ import { rulesOf } from './access/trust.ts';
 import { type ClusterView, hasAlerts, swarmLabels } from './alerts/records.ts';
 import { mountsWithBackups } from './backups/labels.ts';
 import { backupTargets } from './backups/targets.ts';
+import { dashboardIn } from './dashboard/site.ts';
 import { usesCloudflare } from './edge/acme-settings.ts';
 import { floatingPolicyOf } from './edge/floating.ts';
 import { hasFallback } from './edge/named-routes.ts';
@@ -151,6 +152,8 @@ const abilities: { readonly [Name in Ability]: Row<Name> } = {
         rulesOf(view).length > 0 && ignored('the swarm has rules of "shoal user trust"'),
       'shoal.followed-stack': (view) =>
         followedStacks.resources(view).length > 0 && ignored('a stack follows a repository'),
+      dashboard: (view) =>
+        dashboardIn(view) !== undefined && ignored('the swarm has a host for its dashboard'),
       range: (view) =>
         gatewayRangeOf(view) !== defaultGatewayRange &&
         ignored(`the swarm has the gateway range ${gatewayRangeOf(view)}`),

@@ -60,8 +60,8 @@ export const problemKinds = {
   'protection-lags':
     'for 10 s, a node has not confirmed a [new or narrower protection](route-options.md#nodes-that-lag)',
   certificate:
-    "a route's certificate cannot be ordered or read, or a tenth of its life is left; for one " +
-    'from a secret, 14 days',
+    'the certificate of a route or of the dashboard cannot be ordered or read, or a tenth of its ' +
+    'life is left; for one from a secret, 14 days',
   backup: '`shoal backup status` warns: for example, a backup has failed or is 10 minutes late',
   'backup-damaged': 'a backup target is damaged',
   'writes-lost':

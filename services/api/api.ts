@@ -10,6 +10,7 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { Caller } from '#proto/model/access/callers';
 import { nodePortsOf } from './access/node-ports.ts';
+import { SignInKeeper } from './access/sign-in/keeper.ts';
 import type { NetworkApi, NetworkApiDeps } from './access/tls/network-api.ts';
 import type { NetworkOptions } from './access/tls/options.ts';
 import type { Backend } from './backend.ts';
@@ -36,6 +37,8 @@ export interface ApiServerOptions {
   readonly inherited?: readonly number[];
   /** Where to listen with TLS, for users with certificates. */
   readonly network?: NetworkOptions | undefined;
+  /** Lets a manager serve the dashboard with "Sign in": on `host`, or else on all addresses. */
+  readonly signIn?: { readonly host?: string } | undefined;
   /** Version of the daemon, for the Server header. */
   readonly version: string;
   /** Group that may use the sockets besides root. */
@@ -65,6 +68,7 @@ export class ApiServer {
   readonly #events: EventHub;
   readonly #http: HttpServer<RouteDeps>;
   readonly #networkDeps: NetworkApiDeps;
+  readonly #signIn: SignInKeeper;
   readonly #stopping = new AbortController();
   #network: NetworkApi | undefined;
 
@@ -92,6 +96,10 @@ export class ApiServer {
     const router = new Router(withFullDisk(deps.backend.disk, routeTable));
     this.#http = new HttpServer({ ...deps, headers, router, routeDeps });
     this.#networkDeps = { ...deps, headers, router, routeDeps };
+    this.#signIn = new SignInKeeper(options.signIn?.host, {
+      ...this.#networkDeps,
+      nodePorts: () => nodePortsOf(deps.backend.swarm, options.network?.addresses ?? []),
+    });
   }
 
   /** The events of this node. */
@@ -113,6 +121,7 @@ export class ApiServer {
       for (const path of paths) await this.#http.listen(path, socketGroupId);
       await this.#listenOnOptionalHosts();
       await this.#listenOnNetwork();
+      if (this.#options.signIn !== undefined) this.#signIn.start();
     } catch (error) {
       await this.stop();
       throw error;
@@ -165,7 +174,7 @@ export class ApiServer {
   async stop(): Promise<void> {
     this.#stopping.abort(new ShoalError('unavailable', 'the daemon is stopping'));
     this.#events.stop();
-    await Promise.all([this.#http.stop(), this.#network?.stop()]);
+    await Promise.all([this.#http.stop(), this.#network?.stop(), this.#signIn.stop()]);
     this.#networkDeps.routeDeps.dryRuns.stop();
   }
 }

@@ -270,7 +270,7 @@ export interface Backend {
   readonly archive?: Archive | undefined;
   machine(): EngineInfo;
   readonly adoptSettings?: (request: DockerSettings) => Promise<AdoptedSettings>;
-  readonly conditions?: Pick<NodeConditions, 'all' | 'watch'>;
+  readonly conditions?: Pick<NodeConditions, 'all' | 'watch' | 'set'>;
   readonly disk?: NodeDisk;
   volumes(): Promise<readonly VolumeInfo[]>;
   readonly localVolumes: Pick<LocalVolumes, 'create' | 'inspect' | 'remove' | 'bytes' | 'watch'>;

@@ -206,6 +206,7 @@ export class Daemon {
       {
         ...sockets,
         network: this.#flags.network,
+        signIn: {},
         version,
         ...(groupId === undefined ? {} : { socketGroupId: groupId }),
       },

@@ -85,6 +85,8 @@ export const exemptions: Readonly<Record<string, readonly (keyof typeof settings
     'acmeProfile',
     'acmeDns',
     'acmeDnsSecret',
+    'dashboardHost',
+    'dashboardCertificate',
     'alertSecret',
     'alertFormat',
     'alertHeartbeatSecret',

@@ -45,6 +45,7 @@ const longFiles = [
   'cluster/git',
   'cluster/primary',
   'combinations/suite',
+  'edge/dashboard',
   'membership/disk',
   'network/overlay',
   'network/resolver',

@@ -5,8 +5,11 @@ import { type Browser, chromium } from 'playwright-core';
 
 const names = ['chromium', 'chromium-browser', 'google-chrome'];
 
-/** With `httpsPort`, the names below example.com lead to that port of loopback. */
-export function launchBrowser(httpsPort?: number, address = '127.0.0.1'): Promise<Browser> {
+/** `ports` leads hosts, such as `*.example.com`, to ports of loopback. */
+export function launchBrowser(
+  ports: Readonly<Record<string, number>> = {},
+  address = '127.0.0.1',
+): Promise<Browser> {
   const { CHROMIUM, PATH = '' } = process.env;
   const candidates = PATH.split(delimiter).flatMap((folder) =>
     names.map((name) => join(folder, name)),
@@ -14,7 +17,9 @@ export function launchBrowser(httpsPort?: number, address = '127.0.0.1'): Promis
   const executablePath = CHROMIUM ?? candidates.find((path) => existsSync(path));
   if (executablePath === undefined)
     throw new Error('install chromium, or set CHROMIUM to its path');
-  const mapped = httpsPort === undefined ? '' : `MAP *.example.com 127.0.0.1:${httpsPort}, `;
+  const mapped = Object.entries(ports)
+    .map(([host, port]) => `MAP ${host} 127.0.0.1:${port}, `)
+    .join('');
   return chromium.launch({
     executablePath,
     args: [

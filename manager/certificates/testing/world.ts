@@ -48,12 +48,20 @@ export function edgeAnswer({ view }: Store, token: string): string | undefined {
   return challenges.find((challenge) => challenge?.token === token)?.answer;
 }
 
-/** Changes the `shoal.acme.*` settings; the keys lack that prefix. */
-export async function setAcme(store: Store, values: Record<string, string>): Promise<void> {
+export function setAcme(store: Store, values: Record<string, string>): Promise<void> {
+  return setTopic(store, 'acme', values);
+}
+
+/** Changes the `shoal.TOPIC.*` settings; the keys lack that prefix. */
+export async function setTopic(
+  store: Store,
+  topic: string,
+  values: Record<string, string>,
+): Promise<void> {
   await store.update((tx) => {
     const stored = tx.cluster.get('c') ?? tx.create('cluster', Cluster.create({ id: 'c' }));
     const labels = { ...stored.spec?.annotations?.labels };
-    for (const [name, value] of Object.entries(values)) labels[`shoal.acme.${name}`] = value;
+    for (const [name, value] of Object.entries(values)) labels[`shoal.${topic}.${name}`] = value;
     const spec = ClusterSpec.create({ annotations: Annotations.create({ labels }) });
     tx.update('cluster', { ...stored, spec });
   });

@@ -6,6 +6,7 @@ import { type Bundle, readCertificates } from '#lib/tls/bundle';
 import type { ReadTx } from '#manager/store/types';
 import type { ClusterSpec, Secret, Service, ServiceSpec } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
+import { dashboardIn } from '#proto/model/dashboard/site';
 import { readAcmeSettings } from '#proto/model/edge/acme-settings';
 import { namedRoutesOf } from '#proto/model/edge/named-routes';
 import { certificateSecretOf, routedHosts, routesOf } from '#proto/model/edge/routes';
@@ -20,7 +21,7 @@ const skewMsMax = 300_000;
 /** The system's roots are trusted anyway, so the setting needs only a few. */
 const rootsMax = 20;
 
-function validityProblem(name: string, bundle: Bundle, nowMs: number): string | undefined {
+export function validityProblem(name: string, bundle: Bundle, nowMs: number): string | undefined {
   const time = (ms: number): string => rfc3339(timestampOfMs(ms));
   const subject = `the certificate in secret ${name}`;
   const ending = bundle.endsWithIssuer ? `the intermediate of ${subject}` : subject;
@@ -118,6 +119,7 @@ export function refuseUsedForCertificates(view: ReadTx, secret: Secret): void {
   };
   if (users.length > 0) refuse(`as the certificate of the routes of: ${users.sort().join(', ')}`);
   if (labels?.[settings.acmeDnsSecret.name] === name) refuse("as the swarm's --acme-dns-secret");
+  if (dashboardIn(view)?.secret === name) refuse("as the swarm's --dashboard-certificate");
 }
 
 /**
@@ -126,13 +128,16 @@ export function refuseUsedForCertificates(view: ReadTx, secret: Secret): void {
  */
 export function refuseBadReplacement(view: ReadTx, next: Secret, nowMs: number): void {
   const [user] = servicesNaming(view, next);
-  if (user === undefined) return;
   const name = next.spec?.annotations?.name ?? '';
+  if (user === undefined && dashboardIn(view)?.secret !== name) return;
   const stored = secretNamed(view, name)?.spec?.data;
   if (stored && next.spec && Buffer.compare(stored, next.spec.data) === 0) return;
   const bundle = bundleIn(next);
   const problem = typeof bundle === 'string' ? bundle : validityProblem(name, bundle, nowMs);
   if (problem === undefined) return;
-  const message = `the routes of service ${user.spec?.annotations?.name} use this secret, and with the new data ${problem}`;
+  const who = user
+    ? `the routes of service ${user.spec?.annotations?.name} use`
+    : 'the dashboard uses';
+  const message = `${who} this secret, and with the new data ${problem}`;
   throw new ShoalError('invalid_argument', message);
 }

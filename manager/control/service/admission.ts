@@ -13,6 +13,7 @@ import { openRelease } from '#proto/model/release/release';
 import { checkSecretEnv } from '#proto/model/secrets/check';
 import { settings } from '#proto/model/settings/table';
 import { withField } from '#proto/model/validate/common';
+import { refuseDashboardAddress } from '../dashboard.ts';
 import { refuseBadRouteCertificate } from '../data/certificate-checks.ts';
 import { refuseBadUsers } from '../data/users-checks.ts';
 import { refuseAgainstPolicy } from '../policy.ts';
@@ -163,6 +164,11 @@ const rules = {
     field: route,
     check: (change) => refuseBadRoutes(change.view, change),
     on: { create, update, restore, rollback: unlessAbort, importing: alone, sync: true },
+  },
+  dashboard: {
+    field: 'Spec',
+    check: ({ view, spec }) => refuseDashboardAddress(view, spec),
+    on: { create, update, restore, rollback: unlessAbort, importing: true, sync: true },
   },
   proxy: {
     field: route,

@@ -110,7 +110,7 @@ function formMistake(text: string): string | undefined {
 }
 
 /** Converts a name as browsers do. An invalid one is left for `hostProblem`. */
-function asciiHost(name: string): string {
+export function asciiHost(name: string): string {
   const prefix = isWildcard(name) ? '*.' : '';
   const rest = name.slice(prefix.length);
   // In a URL, other ASCII characters would end the host, or escape a character of it.
@@ -120,7 +120,7 @@ function asciiHost(name: string): string {
   return prefix + ascii.replace(/[A-Z]/g, (letter) => letter.toLowerCase()).replace(/\.$/, '');
 }
 
-function hostProblem(host: string): string | undefined {
+export function hostProblem(host: string): string | undefined {
   if (host === '') return `it has no host: write ${routeSyntax}`;
   if (host.length > hostLengthMax) {
     return `the host has ${host.length} characters, ${hostLengthMax} are allowed`;

@@ -21,6 +21,7 @@ export type ConditionType =
   | 'clone'
   | 'containerd-downgraded'
   | 'damaged-file'
+  | 'dashboard'
   | 'disk-failing'
   | 'disk-filling'
   | 'disk-full'

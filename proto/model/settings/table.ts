@@ -6,6 +6,7 @@
 
 import { plainCronForm } from '#lib/cron/plain-form';
 import { defaultVolumeRetention, retention } from '../backups/retention.ts';
+import { dashboardAddress, defaultDashboardPort } from '../dashboard/address.ts';
 import { acmeDirectory, acmeDns, acmeEmail, acmeProfile } from '../edge/acme-values.ts';
 import {
   addressBlock,
@@ -52,6 +53,7 @@ const signatures = rowsOf('signatures', 'admin', 'cluster');
 const prometheus = rowsOf('prometheus', 'admin', 'cluster');
 const edge = rowsOf('edge', 'admin', 'cluster');
 const acme = rowsOf('acme', 'admin', 'cluster');
+const dashboard = rowsOf('dashboard', 'admin', 'cluster');
 const alerts = rowsOf('alerts', 'admin', 'cluster');
 const images = rowsOf('images', 'admin', 'node');
 const reboots = rowsOf('reboots', 'admin', 'node');
@@ -380,6 +382,16 @@ export const settings = {
     initial: '',
     flag: '--acme-dns-secret <name>',
     help: "Secret with Cloudflare's API token, the TSIG key, or the credentials of the hook",
+  }),
+  dashboardHost: dashboard('shoal.dashboard.host', values.orEmpty(dashboardAddress), {
+    initial: '',
+    flag: '--dashboard-host <host>',
+    help: `Name under which the managers serve the dashboard with "Sign in" (default port: ${defaultDashboardPort})`,
+  }),
+  dashboardCertificate: dashboard('shoal.dashboard.certificate', secretName, {
+    initial: '',
+    flag: '--dashboard-certificate <name>',
+    help: 'Secret with the certificate and key for that name (default: as for routes)',
   }),
   alertSecret: alerts('shoal.alert.secret', secretName, {
     initial: '',

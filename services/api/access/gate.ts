@@ -30,7 +30,7 @@ import { refusal } from './refusal.ts';
 export interface GateDeps {
   readonly router: Router<RouteDeps>;
   readonly clock: Clock;
-  readonly identityOf: (socket: Socket) => Identity;
+  readonly identityOf: (socket: Socket, headers: IncomingMessage['headers']) => Identity;
   /** Ports of the nodes that operators must not publish. */
   readonly nodePorts: () => readonly number[];
   /** Who makes the changes, if that is not the user in person. */
@@ -52,7 +52,7 @@ export class Gate {
   find(method: string, path: string, message: Caller): Match<RouteDeps> {
     const { identityOf, router } = this.#deps;
     const { socket, headers } = message;
-    const user = identityOf(socket);
+    const user = identityOf(socket, headers);
     if (typeof user === 'string') throw new HttpError(401, user, { connection: 'close' });
     const { route, params: named } = router.find(method, path);
     const params = { ...named };
@@ -63,7 +63,7 @@ export class Gate {
       const deps = { ...whole, findRoute };
       request.actor = this.#deps.actor ?? userActor(user.name);
       const isUnderWay = (): boolean => route.changesAccess === true && message.complete;
-      this.#open.add(request, () => isUnderWay() || deepEqual(identityOf(socket), user));
+      this.#open.add(request, () => isUnderWay() || deepEqual(identityOf(socket, headers), user));
       try {
         if (isCrossSite(headers, route.isPage === true)) {
           throw refusal(user, action, 'the request comes from another web site');

@@ -12,7 +12,7 @@ import type { ApiRequest } from '../http/request.ts';
 import { overviewFeed } from '../overview/feed.ts';
 import { type RouteDeps, type Routes, route } from './deps.ts';
 
-async function file(_deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+export async function dashboardFile(_deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const name = request.param('file') || pageName;
   const { contentType, cacheControl, gzipped } = await readAsset(assetsDirectory, name);
   const takesGzip = /\bgzip\b/.test(request.header('accept-encoding'));
@@ -29,7 +29,7 @@ async function file(_deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   return fileStream(body(), contentType);
 }
 
-function redirect(_deps: RouteDeps, request: ApiRequest): Answer {
+export function redirectToPage(_deps: RouteDeps, request: ApiRequest): Answer {
   request.answerHeaders.set('location', pagePath);
   return empty(302);
 }
@@ -50,7 +50,7 @@ export const dashboardRoutes: Routes = [
     role: 'viewer',
     description: "Streams the cluster's state and its changes, as the dashboard shows them.",
   }),
-  route('GET', '/dashboard', redirect, { role: 'viewer', isPage: true }),
-  route('GET', pagePath, file, { role: 'viewer', isPage: true }),
-  route('GET', `${pagePath}{file}`, file, { role: 'viewer', isPage: true }),
+  route('GET', '/dashboard', redirectToPage, { role: 'viewer', isPage: true }),
+  route('GET', pagePath, dashboardFile, { role: 'viewer', isPage: true }),
+  route('GET', `${pagePath}{file}`, dashboardFile, { role: 'viewer', isPage: true }),
 ];

@@ -66,7 +66,12 @@ export class Harness {
     this.clock = clock;
     this.backend = new FakeBackend(clock, standalone);
     this.server = new ApiServer(
-      { hosts: [`unix://${join(directory, 'docker.sock')}`], version: '0.1.0', network },
+      {
+        hosts: [`unix://${join(directory, 'docker.sock')}`],
+        version: '0.1.0',
+        network,
+        signIn: network && { host: '127.0.0.1' },
+      },
       { backend: this.backend, clock, random: seededRandom(1), log },
     );
   }

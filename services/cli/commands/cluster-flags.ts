@@ -14,6 +14,7 @@ export interface ClusterFlags {
   readonly allow?: readonly string[];
   /** A path, until `withAuthorityRoots` has put the file's certificates in its place. */
   readonly acmeCa?: string;
+  readonly dashboardHost?: string;
   readonly autolock?: boolean;
   readonly taskHistoryLimit?: string;
   readonly dispatcherHeartbeat?: string;

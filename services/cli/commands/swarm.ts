@@ -2,6 +2,7 @@
 
 import { type Command, Option } from 'commander';
 import { parseInteger } from '#lib/text/units';
+import { dashboardAddress, originOf } from '#proto/model/dashboard/address';
 import { allowedBy } from '#proto/model/host-access/policy';
 import { readRules } from '#proto/model/images/signature-label';
 import { defaultGatewayRange } from '#proto/model/mesh/gateway-range';
@@ -11,6 +12,7 @@ import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
 import type { InfoJson } from '#services/api-types/node';
 import type { StatusJson } from '#services/api-types/status';
 import { path } from '#services/client/api';
+import { pagePath } from '#services/dashboard/protocol';
 import { noteWithdrawn, requirePolicy } from '#services/deploy/service/policy';
 import { collect } from '../collect.ts';
 import { ShoalCommand } from '../command.ts';
@@ -162,6 +164,14 @@ async function joinToken(
   await printJoinCommand(context, role);
 }
 
+function printDashboardLink(context: Context, address: string): void {
+  const link = originOf(dashboardAddress.parse(address)) + pagePath;
+  context.print(
+    `The dashboard is at ${link}\n` +
+      'Point that name to the managers, and register the link as a redirect URI at your provider.\n',
+  );
+}
+
 async function update(context: Context, flags: ClusterFlags & SignatureFlags): Promise<void> {
   const client = context.client();
   const { Version, Spec } = await client.get<SwarmJson>('/swarm');
@@ -176,6 +186,7 @@ async function update(context: Context, flags: ClusterFlags & SignatureFlags): P
   const labels = rules === undefined ? {} : { Labels: { ...body.Labels, [label]: rules } };
   await client.post('/swarm/update', { query, body: { ...body, ...labels } });
   context.print('Swarm updated.\n');
+  if (flags.dashboardHost) printDashboardLink(context, flags.dashboardHost);
   const wasLocked = Spec.EncryptionConfig?.AutoLockManagers === true;
   if (flags.autolock === true && !wasLocked) await printUnlockHelp(context);
   const withdrawn = before.filter((permission) => !after.includes(permission));

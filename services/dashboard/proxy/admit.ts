@@ -3,7 +3,7 @@
  * browser can reach a loopback port. Sessions are not cookies, because a browser would send a
  * cookie to all other ports of the machine as well.
  */
-import type { IncomingMessage } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { sessionPath } from '../protocol.ts';
 import type { Sessions } from './sessions.ts';
 
@@ -17,11 +17,17 @@ export type Verdict =
 const loopbackHost = /^(127\.0\.0\.\d{1,3}|localhost|\[::1\])(:\d{1,5})?$/;
 const assetPath = /^\/dashboard\/([\w-]+\.\w+)?$/;
 
+/** The session or token that the page has sent; empty if there is none. */
+export function secretOf(headers: IncomingHttpHeaders): string {
+  if (headers.upgrade === undefined) return headers.authorization?.replace(/^Bearer /, '') ?? '';
+  return headers['sec-websocket-protocol']?.split(',')[1]?.trim() ?? '';
+}
+
 export function admit(
   { method, url = '', headers }: Pick<IncomingMessage, 'method' | 'url' | 'headers'>,
   sessions: Pick<Sessions, 'has'>,
 ): Verdict {
-  const { host = '', origin, upgrade, authorization } = headers;
+  const { host = '', origin, upgrade } = headers;
   const refuse = (status: number, message: string): Verdict => ({
     kind: 'refuse',
     status,
@@ -30,16 +36,13 @@ export function admit(
   if (!loopbackHost.test(host)) return refuse(403, 'open the dashboard at 127.0.0.1 or localhost');
   if (origin !== undefined && origin !== `http://${host}`)
     return refuse(403, 'other sites may not use the dashboard');
-  const secret =
-    upgrade === undefined
-      ? authorization?.replace(/^Bearer /, '')
-      : headers['sec-websocket-protocol']?.split(',')[1]?.trim();
+  const secret = secretOf(headers);
   if (upgrade === undefined) {
     if (method === 'GET' && (url === '/' || url === '/dashboard')) return { kind: 'redirect' };
     if (method === 'GET' && assetPath.test(url)) return { kind: 'forward' };
-    if (method === 'POST' && url === sessionPath) return { kind: 'sign-in', token: secret ?? '' };
+    if (method === 'POST' && url === sessionPath) return { kind: 'sign-in', token: secret };
   }
-  if (sessions.has(secret ?? '')) return { kind: 'forward' };
+  if (sessions.has(secret)) return { kind: 'forward' };
   return refuse(
     401,
     'This browser is not signed in. Each link works once: open the last one that "shoal dashboard" printed.',

@@ -1,7 +1,9 @@
 /** The entry point of the page. */
+
 import { render } from 'preact';
 import { tokenFragment } from '../protocol.ts';
 import { signIn } from './data/api.ts';
+import { finishLogin } from './data/login.ts';
 import { App } from './shell/app.tsx';
 import { applyTheme } from './shell/theme.ts';
 
@@ -11,4 +13,4 @@ addEventListener('hashchange', () => {
 });
 applyTheme();
 await signIn();
-render(<App />, document.body);
+render(<App loginError={await finishLogin()} />, document.body);

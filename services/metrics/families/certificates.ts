@@ -1,8 +1,8 @@
 /** Metrics of the certificates of routes. Only the leader serves them. */
 import type { ReadTx } from '#manager/store/types';
 import { type HostCertificate, HostCertificateIssuer } from '#proto/gen/swarm';
+import { certifiedHosts } from '#proto/model/dashboard/site';
 import { certificateOf } from '#proto/model/edge/certificates';
-import { routedHosts } from '#proto/model/edge/routes';
 import { msOfTimestamp } from '#proto/model/time';
 import { enumLabel, type Family, family, msPerSecond, type Value } from '../family.ts';
 
@@ -10,7 +10,7 @@ type Certificates = readonly HostCertificate[];
 
 /** Leaves out the certificates that are kept after their route was removed. */
 export function readCertificates(view: ReadTx): Certificates {
-  return [...routedHosts(view).keys()].flatMap((host) => certificateOf(view, host) ?? []);
+  return certifiedHosts(view).flatMap((host) => certificateOf(view, host) ?? []);
 }
 
 function perHost(

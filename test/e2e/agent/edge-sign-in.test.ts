@@ -90,7 +90,7 @@ test('auth: a browser signs in → it returns to its page, and its session is re
     async () => (await edge.who('login.example.com/ping')) === 200,
   );
 
-  const browser = await launchBrowser(edge.ports.https);
+  const browser = await launchBrowser({ '*.example.com': edge.ports.https });
   t.after(() => browser.close());
   const page = await browser.newPage({ ignoreHTTPSErrors: true });
   page.setDefaultTimeout(deadlineMs);

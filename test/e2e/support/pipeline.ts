@@ -25,24 +25,35 @@ export async function trust(lab: Lab, line: string): Promise<string> {
   return `${shoal} ${/user login .*/.exec(stderr)?.[0] ?? assert.fail(stderr)}`;
 }
 
-/** Starts an issuer and adds the rule `ci`. Returns two commands that log in, each with its token. */
-export async function trustPipeline(lab: Lab, stack: string): Promise<readonly [string, string]> {
+/** Returns its ADDRESS:PORT, and the flags that name it in a rule. */
+export async function startIssuer(
+  lab: Lab,
+  ...redirectUris: readonly string[]
+): Promise<Readonly<Record<'address' | 'flags', string>>> {
   const { directory } = lab;
   await lab.spawn(
     'switch',
     'issuer',
     ...programLine('support/pipeline-issuer.ts').split(' '),
     directory,
+    ...redirectUris,
   );
   const url = await waitFor(
     'the issuer',
     60_000,
     async () => (await readFile(join(directory, 'issuer.url'), 'utf8')) || undefined,
   );
-  const provider = `--issuer ${url} --issuer-ca ${directory}/issuer.pem --client-id shoal`;
+  const flags = `--issuer ${url} --issuer-ca ${directory}/issuer.pem --client-id shoal`;
+  return { address: new URL(url).host, flags };
+}
+
+/** Starts an issuer and adds the rule `ci`. Returns two commands that log in, each with its token. */
+export async function trustPipeline(lab: Lab, stack: string): Promise<readonly [string, string]> {
+  const { directory } = lab;
+  const { flags } = await startIssuer(lab);
   const login = await trust(
     lab,
-    `ci ${provider} --pipeline --claim ref=main --role operator --stack ${stack}`,
+    `ci ${flags} --pipeline --claim ref=main --role operator --stack ${stack}`,
   );
   return [`${login} <${directory}/first.jwt`, `${login} <${directory}/second.jwt`];
 }

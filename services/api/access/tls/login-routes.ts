@@ -23,9 +23,9 @@ import type { Strangers } from './strangers.ts';
 
 const loginPath = '/shoal/v1/login';
 /** A token and a certificate request. */
-const bodyBytesMax = 2 * tokenBytesMax;
+export const bodyBytesMax = 2 * tokenBytesMax;
 /** Ends before the connection of a stranger does, so that the client reads the reason. */
-const deadlineMs = 15_000;
+export const deadlineMs = 15_000;
 
 export function isLoginPath(path: string): boolean {
   return path === loginPath || path.startsWith(`${loginPath}/`);

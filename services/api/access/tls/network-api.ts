@@ -35,9 +35,9 @@ export type NetworkApiDeps = HttpServerDeps<RouteDeps> &
   Pick<RouteDeps, 'backend'>;
 
 /** Leaves file descriptors for the nodes and containers. */
-const connectionsMax = 4_096;
+export const connectionsMax = 4_096;
 /** Finds clients that vanished in the middle of a quiet stream. */
-const probeAfterMs = 60_000;
+export const probeAfterMs = 60_000;
 /** Any client can connect, and must not be able to fill the log. */
 const warningPauseMs = 10_000;
 const anyAddress = ['0.0.0.0', '::'];

@@ -1,13 +1,13 @@
 /**
- * Calls the API at the page's origin. Behind `shoal dashboard` a session identifies the browser; on
- * the daemon's own port its client certificate does.
+ * Calls the API at the page's origin. A session identifies the browser, except on the port of the
+ * daemon's API, where its client certificate does.
  */
 
 import { refusedHeader } from '#proto/model/reasons/refusals';
 import { sessionPath, socketProtocol, tokenFragment } from '../../protocol.ts';
 
 /** Local storage belongs to one port, unlike cookies, and serves all tabs. */
-const sessionKey = 'shoal.session';
+export const sessionKey = 'shoal.session';
 
 class RequestError extends Error {
   /** Zero without an answer. */
@@ -33,7 +33,7 @@ export async function open(path: string, init: RequestInit): Promise<Response> {
     ...init.headers,
   };
   const response = await fetch(path, { ...init, headers, cache: 'no-store' }).catch(() => {
-    const hint = session === null ? '' : ' Is "shoal dashboard" still running?';
+    const hint = location.protocol === 'https:' ? '' : ' Is "shoal dashboard" still running?';
     throw new RequestError(0, `${location.host} does not answer.${hint}`);
   });
   if (response.ok) return response;

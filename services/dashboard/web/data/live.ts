@@ -9,7 +9,7 @@ import type { UserSpecJson } from '#services/api-types/users';
 import { Cluster } from '../../model/cluster.ts';
 import { ProblemList } from '../../model/problems.ts';
 import type { OverviewMessage } from '../../overview.ts';
-import { get, open, readJsonLines } from './api.ts';
+import { get, hasStatus, open, readJsonLines } from './api.ts';
 import { useLoad, useRedraw, useStream } from './hooks.ts';
 
 /** A manager sends a message at least every six seconds. */
@@ -80,6 +80,8 @@ export function useOverview(): { readonly live: Live | undefined; readonly error
       }),
     [],
   );
+  // A later outage must not bring back the picture of a session that has ended.
+  if (hasStatus(error, 401)) latest.current = undefined;
   const live = latest.current;
   // The overview renews `managers` every two seconds, so a hidden or disconnected page asks nothing.
   const status = useLoad(get<StatusJson>, '/shoal/v1/status?only=problems', [

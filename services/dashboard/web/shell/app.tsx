@@ -1,4 +1,5 @@
 /** Chooses the page for the address, and marks the picture while it may be outdated. */
+
 import type { VNode } from 'preact';
 import { useErrorBoundary, useLayoutEffect, useRef } from 'preact/hooks';
 import { messageOf } from '#lib/errors';
@@ -22,6 +23,7 @@ import { ServicePage } from '../service/service.tsx';
 import { StackPage } from '../stack/stack.tsx';
 import { useShortcuts } from './keys.tsx';
 import { Brand, Sidebar } from './sidebar.tsx';
+import { SignIn } from './sign-in.tsx';
 
 /** For the addresses that have no entry of their own. */
 const menuEntries = new Map([
@@ -81,7 +83,7 @@ function connectionOf(error: unknown, problem: string): Health {
   return problem === '' ? { label: 'Live', tone: 'good' } : { label: 'No leader', tone: 'bad' };
 }
 
-export function App(): VNode {
+export function App({ loginError }: { readonly loginError: string | undefined }): VNode {
   const { live, error } = useOverview();
   const route = useRoute();
   useShortcuts();
@@ -90,7 +92,11 @@ export function App(): VNode {
     return (
       <main class="gate column">
         <Brand />
-        <Pending error={failure} />
+        {hasStatus(error, 401) ? (
+          <SignIn refusal={failure} loginError={loginError} />
+        ) : (
+          <Pending error={failure} />
+        )}
       </main>
     );
   }

@@ -1,4 +1,5 @@
 /** The menu, the user and the state of the connection. */
+
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { countHealth } from '../../model/problems.ts';
@@ -10,6 +11,7 @@ import { Badge } from '../parts/status.tsx';
 import { GoTo } from './go-to.tsx';
 import { KeysDialog } from './keys.tsx';
 import { sections } from './sections.ts';
+import { AccountButton } from './sign-in.tsx';
 import { toggleTheme } from './theme.ts';
 
 export function Brand(): VNode {
@@ -23,6 +25,24 @@ export function Brand(): VNode {
   );
 }
 
+function User(): VNode {
+  const { user } = useLive();
+  // After a login, the name is RULE/PERSON.
+  const person = user.Name.slice(user.Name.indexOf('/') + 1);
+  return (
+    <div class="user">
+      <div class="wide">
+        <b title={user.Name}>{person}</b>
+        <p class="detail">
+          {user.Role}
+          {user.Stacks.length > 0 && ` of ${user.Stacks.join(', ')}`}
+        </p>
+      </div>
+      <AccountButton />
+    </div>
+  );
+}
+
 export function Sidebar({
   current,
   connection,
@@ -30,9 +50,10 @@ export function Sidebar({
   readonly current: string;
   readonly connection: Health;
 }): VNode {
-  const { user, cluster } = useLive();
+  const { cluster } = useLive();
   const listed = countHealth(cluster.problems.all);
   const [dialog, setDialog] = useState<'go-to' | 'keys' | undefined>(undefined);
+
   const close = (): void => setDialog(undefined);
   return (
     <aside class="sidebar">
@@ -66,13 +87,7 @@ export function Sidebar({
           </a>
         ))}
       </nav>
-      <div class="user wide">
-        <b>{user.Name}</b>
-        <p class="detail">
-          {user.Role}
-          {user.Stacks.length > 0 && ` of ${user.Stacks.join(', ')}`}
-        </p>
-      </div>
+      <User />
       <footer>
         <Badge {...connection} />
         <button
