@@ -54,7 +54,8 @@ export class AppsLab extends EdgeLab {
   /** The arguments of `node` that run `shoal` on the manager. */
   cliArguments(words: readonly string[]): string[] {
     const main = join(root, 'dist', 'services', 'cli', 'main.js');
-    return [main, '-H', `unix://${this.socket('m1')}`, ...words];
+    // Without the dashes, Node.js itself would read the file of `--env-file`.
+    return ['--', main, '-H', `unix://${this.socket('m1')}`, ...words];
   }
 
   /** Runs `shoal` on the manager, with the variables of the examples. Throws if it fails. */
