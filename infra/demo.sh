@@ -234,7 +234,7 @@ explain() {
 The service answers at https://$NAME on every host:
   sudo $LAB exec w1 -- curl --cacert $ROOT_CERTIFICATE https://$NAME
 Play with it, also with the docker client in place of shoal:
-  alias shoal='sudo $(command -v node) $ROOT/dist/services/cli/main.js'
+  alias shoal='sudo $(command -v node) -- $ROOT/dist/services/cli/main.js'
   shoal -H unix://$LAB_STATE/m1/docker.sock service scale web=20
   shoal -H unix://$LAB_STATE/m2/docker.sock service ps web
   sudo $LAB exec w1 -- sh                     a shell on a host

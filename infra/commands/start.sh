@@ -22,14 +22,15 @@ fi
 
 export UV_THREADPOOL_SIZE="${UV_THREADPOOL_SIZE:-$NODE_THREADS}"
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-$MALLOC_ARENAS}"
+set -- "$program" "$@"
+# Without the dashes, Node.js takes a command's --env-file for its own, and fails if it is missing.
+case $program in */cli/main.js) set -- -- "$@" ;; esac
 # Trust the certificates of this machine, because the list built into node lacks those added by
 # update-ca-certificates.
 : "${SSL_CERT_FILE:=/etc/ssl/certs/ca-certificates.crt}"
 if [ -r "$SSL_CERT_FILE" ]; then
   export SSL_CERT_FILE
-  set -- --use-openssl-ca "$program" "$@"
-else
-  set -- "$program" "$@"
+  set -- --use-openssl-ca "$@"
 fi
 # Only the daemon gets a flag for V8: with one, Node.js rejects the compiled code of its own modules.
 case $program in */daemon/main.js) set -- "$NODE_MEMORY_FLAG" "$@" ;; esac

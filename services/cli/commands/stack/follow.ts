@@ -140,7 +140,7 @@ export function addFollowCommands(stack: ShoalCommand, context: Context): void {
     .requiredOption('--git <url>', 'The repository, over HTTPS or ssh')
     .option('--ref <name>', 'The branch or tag (default: the default branch)')
     .listOption('-c, --compose-file <path>', 'Compose file in the repository (default compose.yml)')
-    .listOption('--env-file <path>', 'Read variables from a file in the repository')
+    .listOption('-e, --env-file <path>', 'Read variables from a file in the repository')
     .listOption('--profile <name>', 'Include the services of a profile, or "*" for all')
     .option('--build', 'Build the images of services with "build" first')
     .option('--prune', 'Remove services and other objects that the files no longer contain')
