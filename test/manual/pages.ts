@@ -17,7 +17,7 @@ const generators = {
   'shoald.md': (): string[] => [codeBlock([usage.trimEnd()])],
   'labels.md': labelBlocks,
   'problems.md': problemBlocks,
-  'routes.md': routeBlocks,
+  'api.md': routeBlocks,
 };
 
 export interface Page {
