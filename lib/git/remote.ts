@@ -71,7 +71,8 @@ function sshLogin(blocks: readonly string[], lines: readonly string[]): Partial<
 
 /** `secret` is empty for a public repository. Throws `invalid_argument`. */
 export function remoteOf(url: string, secret: string): Remote {
-  const text = contentLines(secret)
+  // A file that is appended to one without a last line end begins in the middle of a line.
+  const text = contentLines(secret.replace(/(?<=[\w=-])-----BEGIN /g, '\n$&'))
     .map((line) => unwrapped(line.text))
     .join('\n');
   const blocks = text.match(pemBlock) ?? [];

@@ -1,5 +1,6 @@
 /** Judges the stacks that follow a repository. Pure. */
 import { hint } from '#manager/explain/finding';
+import { ownerOf } from '#manager/git/access';
 import { isOpen } from '#manager/git/decide';
 import type { ReadTx } from '#manager/store/types';
 import {
@@ -42,12 +43,18 @@ function judgeCommit({ stack, status = GitStatus.create() }: FollowedStack): Sym
   });
 }
 
-function judgeRepository({ stack, status, obstacle }: FollowedStack): Symptom | undefined {
+function judgeRepository(view: ReadTx, followed: FollowedStack): Symptom | undefined {
+  const { stack, status, obstacle } = followed;
   const isPaused = status?.state === State.PAUSED;
   if (!isPaused && obstacle === '') return undefined;
+  const isLasting = isPaused || typeof ownerOf(view, followed) === 'string';
   const remedy = isPaused ? 'Unfollow it, or deploy its branch again' : 'Mend it, and try again';
   return symptom(`repository/${stack}`, ofStack(stack), {
-    ...{ kind: 'repository-not-followed', severity, patienceMs: isPaused ? 0 : obstaclePatienceMs },
+    ...{
+      kind: 'repository-not-followed',
+      severity,
+      patienceMs: isLasting ? 0 : obstaclePatienceMs,
+    },
     cause: `does not follow its repository: ${isPaused ? status.error : obstacle}`,
     hints: [hint(remedy, 'stack', 'sync', stack)],
   });
@@ -56,6 +63,6 @@ function judgeRepository({ stack, status, obstacle }: FollowedStack): Symptom | 
 export function judgeFollowedStacks(view: ReadTx): Symptom[] {
   return followedStacks
     .all(view)
-    .flatMap((one) => [judgeCommit(one), judgeRepository(one)])
+    .flatMap((one) => [judgeCommit(one), judgeRepository(view, one)])
     .filter((found) => found !== undefined);
 }

@@ -36,7 +36,7 @@ export const problemKinds = {
   'commit-refused': 'the plan of a [commit](git.md#results) has warnings, so nothing was changed',
   'commit-failed': 'a commit could not be deployed. It is listed until one is',
   'repository-not-followed':
-    'a followed stack is [paused, or has been blocked](git.md#results) for 5 minutes',
+    'a followed stack is [paused, has lost its user, or has been blocked](git.md#results) for 5 minutes',
   'route-down':
     'no task of the route is ready, or another service has its host. With 0 replicas, it is a ' +
     'warning while requests keep coming',

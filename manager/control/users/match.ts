@@ -55,6 +55,7 @@ function strongestFirst({ spec: a }: Rule, { spec: b }: Rule): number {
 function arrived(claims: Claims, rules: readonly Rule[]): string {
   const compared = claimNamesOf(rules).map((name) => {
     const values = printable(valuesOf(claims, name).join(), 200);
+    if (values === '' && name !== 'email' && name in claims) return `nothing in ${name}`;
     return values ? `${name}=${values}` : `no ${name === 'email' ? 'verified email' : name}`;
   });
   const names = Object.keys(claims).filter((name) => claims[name] !== undefined);

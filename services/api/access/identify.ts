@@ -51,7 +51,8 @@ function loggedIn(
 ): Identity {
   const caller = hasExpired ? 'the login has expired' : callerOf(view, principal);
   if (typeof caller !== 'string') return caller;
-  return `${caller}: run "shoal user login ${contextName}${isPipeline ? ' --token-stdin' : ''}"`;
+  const command = `shoal user login ${contextName}${isPipeline ? ' --token-stdin' : ''}`;
+  return `${caller}: run "${command}"${hasExpired ? '' : ', and ask an admin if that fails'}`;
 }
 
 /** `view` is undefined unless this node is a running manager. */

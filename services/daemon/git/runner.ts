@@ -86,8 +86,10 @@ export class SystemGit implements GitRunner {
       { ...this.#options, files: this.#filesFor(remote), deadlineMs: gitLimits.lookMs, signal },
     );
     if (isLate) throw unavailable(`no answer within ${gitLimits.lookMs / 1000} s`);
-    const hasLogin = remote.token !== '' || remote.privateKey !== '';
-    const advice = hasLogin ? '' : '. A private repository needs a token in --git-secret';
+    const needs = remote.privateKey
+      ? "a deploy key and the server's key"
+      : 'a valid token for a private repository, and the PEM file of a private authority';
+    const advice = ` (--git-secret needs ${needs})`;
     if (code !== 0) throw unavailable(masked(complaintOf(stderr), remote) + advice);
     const rows = [...stdout.matchAll(/^([\da-f]{40,64})\t(.+)$/gm)];
     const [commit] = names.flatMap((name) => rows.find((row) => row[2] === name)?.[1] ?? []);

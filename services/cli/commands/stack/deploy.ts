@@ -11,6 +11,7 @@ import { sendBuild } from '../build/send.ts';
 import { buildSource } from '../build/sources.ts';
 import { type ComposeFlags, readStack } from './compose-files.ts';
 import { confineBuild, refuseMounts } from './files/confine.ts';
+import { readFollowed } from './followed.ts';
 import { commitOf } from './git-commit.ts';
 import { deployContext } from './progress.ts';
 
@@ -50,7 +51,15 @@ export async function deploy(
   if (!['always', 'changed', 'never'].includes(flags.resolveImage)) {
     throw new Error(`Invalid option ${flags.resolveImage} for flag --resolve-image`);
   }
-  const source = await sourceOf(context, stack, flags);
+  const [followed] = context.checkout ? [] : await readFollowed(context, stack);
+  if (followed !== undefined) {
+    context.note(
+      `Stack ${stack} follows a repository, whose next commit replaces what you deploy.\n`,
+    );
+  }
+  // Otherwise the services of such a stack would get their passwords in encrypted form.
+  const decrypt = flags.decrypt === true || Boolean(followed?.DecryptSecret);
+  const source = await sourceOf(context, stack, { ...flags, decrypt });
   const commit =
     flags.commit ?? (await commitOf(context, source.loaded.document.source.resolvePath('.')));
   await deployStack(deployContext(context, flags), stack, source, { ...flags, commit });

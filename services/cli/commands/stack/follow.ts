@@ -2,11 +2,12 @@
 import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
 import type { FollowedStackJson, FollowedStacksJson } from '#services/api-types/git';
-import { hasStatus, path, unlessUnsupported } from '#services/client/api';
+import { hasStatus, path } from '#services/client/api';
 import { checkGit } from '#services/doctor/checks/git';
 import { shortCommit } from '#services/service-spec/version-text';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { followCommand, listPath, readFollowed } from './followed.ts';
 
 interface SyncFlags {
   readonly accept?: string;
@@ -26,19 +27,9 @@ interface FollowFlags {
   readonly detach?: boolean;
 }
 
-const listPath = '/shoal/v1/followed-stacks';
 const pollMs = 500;
 /** A wait outlasts the election of a leader. */
 const leaderlessMsMax = 60_000;
-
-/** Empty if the daemon or the leader is too old, or a proxy does not pass the call. */
-export async function readFollowed(
-  context: Context,
-  stack?: string,
-): Promise<readonly FollowedStackJson[]> {
-  const call = context.client().get<FollowedStacksJson>(listPath, { stack });
-  return (await unlessUnsupported(call))?.Stacks ?? [];
-}
 
 async function awaitResult(
   context: Context,
@@ -73,7 +64,10 @@ async function report(context: Context, stack: string, before?: FollowedStackJso
   const followed = await withInterrupt(context, (signal) => awaitResult(context, stack, signal));
   const { State, Obstacle, Output, Warnings, UpdatedAt } = followed;
   const commit = shortCommit(followed.Commit);
-  if (Obstacle !== '') throw new Error(`${visible(Obstacle)}\nThe leader tries again each minute.`);
+  if (Obstacle !== '') {
+    const next = `The leader tries again each minute, with these settings:\n  ${followCommand(followed)}`;
+    throw new Error(`${visible(Obstacle)}\n${next}`);
+  }
   if (UpdatedAt !== before?.UpdatedAt) context.note(Output.split('\n').map(visible).join('\n'));
   if (State === 'refused') {
     const losses = Warnings.map((text) => `  ${visible(text)}\n`).join('');
@@ -104,7 +98,9 @@ async function follow(context: Context, stack: string, flags: FollowFlags): Prom
     GitSecret: flags.gitSecret,
     DecryptSecret: flags.decryptSecret,
   };
+  const [before] = await readFollowed(context, stack);
   await context.client().post(path`/shoal/v1/stacks/${stack}/follow`, { body });
+  if (before !== undefined) context.note(`This replaces: ${followCommand(before)}\n`);
   context.print(`Stack ${stack} follows ${flags.ref || 'the default branch'} of ${flags.git}\n`);
   const followed = await context
     .client()

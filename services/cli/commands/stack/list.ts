@@ -7,7 +7,7 @@ import type { FollowedStackJson } from '#services/api-types/git';
 import { shortCommit } from '#services/service-spec/version-text';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
-import { readFollowed } from './follow.ts';
+import { readFollowed } from './followed.ts';
 
 interface Row {
   readonly name: string;

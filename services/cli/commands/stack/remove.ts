@@ -10,7 +10,8 @@ import {
   stackFilter,
 } from '#services/deploy/stack/objects';
 import type { Context } from '../../context.ts';
-import { readFollowed, unfollow } from './follow.ts';
+import { unfollow } from './follow.ts';
+import { readFollowed } from './followed.ts';
 
 const pollMs = 200;
 const endedStates = new Set(['complete', 'shutdown', 'failed', 'rejected', 'remove', 'orphaned']);

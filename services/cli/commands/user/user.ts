@@ -10,6 +10,7 @@ import { printObject } from '../../output/inspect.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { changeEach } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
+import { warningOfStacks } from '../stack/followed.ts';
 import type { IssueFlags, issue as issueNow } from './issue.ts';
 import type { LoginFlags } from './login.ts';
 import {
@@ -250,7 +251,9 @@ export function userCommand(context: Context): Command {
       'shoal user update ci --stack-add blog',
       'shoal user update ops --exclude-add bo@example.com',
     )
-    .action((name: string, flags: UpdateFlags) => update(context, name, flags));
+    .action((name: string, flags: UpdateFlags) =>
+      warningOfStacks(context, name, () => update(context, name, flags)),
+    );
   user
     .command('rm')
     .alias('remove')
@@ -258,7 +261,9 @@ export function userCommand(context: Context): Command {
     .argument('<name...>')
     .examples('shoal user rm ci')
     .action((names: List) =>
-      changeEach(context, names, (name) => context.client().delete(userPath(name))),
+      changeEach(context, names, (name) =>
+        warningOfStacks(context, name, () => context.client().delete(userPath(name))),
+      ),
     );
   user
     .command('whoami')

@@ -32,9 +32,12 @@ function ageKeysOf(source: KeySource): string {
   return `${source.variable('SOPS_AGE_KEY') ?? ''}\n${stored}`.trim();
 }
 
+function keyPlaceOf(source: KeySource): string {
+  return source.checkout ? '--decrypt-secret' : `SOPS_AGE_KEY or ${keyFileOf(source)}`;
+}
+
 function noKeyFits(source: KeySource): Error {
-  const place = source.checkout ? '--decrypt-secret' : `SOPS_AGE_KEY or ${keyFileOf(source)}`;
-  return new Error(`no key in ${place} fits: encrypt the file for that key, too`);
+  return new Error(`no key in ${keyPlaceOf(source)} fits: encrypt the file for that key, too`);
 }
 
 function run(
@@ -57,9 +60,11 @@ function run(
   };
   // sops goes on with a checksum of the plain text, from which a password could be guessed.
   const [said = ''] = String(stderr).split(/\n|\. /);
+  // age has one exit code for a wrong key and a damaged file.
+  const forKey = program === 'age' ? `, for a key in ${keyPlaceOf(source)}` : '';
   throw new Error(
     (error && causes[codeOf(error) ?? '']) ||
-      `${program} refuses it (${said.slice(0, 120)}): encrypt it again`,
+      `${program} refuses it (${said.slice(0, 120)}): encrypt it again${forKey}`,
   );
 }
 

@@ -22,7 +22,9 @@ export function fileReader(
     if (sops === undefined && !path.endsWith('.age')) return bytes;
     const name = checkout ? relative(checkout.directory, path) : path;
     if (!decrypts && checkout === undefined) {
-      context.note(`${name} is encrypted, and is used as it is: add --decrypt to decrypt it\n`);
+      context.note(
+        `warning: ${name} is encrypted, and is used as it is: add --decrypt to decrypt it\n`,
+      );
       return bytes;
     }
     try {

@@ -1,0 +1,52 @@
+/** Reads the stacks that follow a repository, for the commands that affect them. */
+import type { FollowedStackJson, FollowedStacksJson } from '#services/api-types/git';
+import { unlessUnsupported } from '#services/client/api';
+import { shellText } from '#services/dashboard/model/text';
+import type { Context } from '../../context.ts';
+
+export const listPath = '/shoal/v1/followed-stacks';
+
+/** Empty if the daemon or the leader is too old, or a proxy does not pass the call. */
+export async function readFollowed(
+  context: Context,
+  stack?: string,
+): Promise<readonly FollowedStackJson[]> {
+  const call = context.client().get<FollowedStacksJson>(listPath, { stack });
+  return (await unlessUnsupported(call))?.Stacks ?? [];
+}
+
+/** The command that gives a stack these settings. */
+export function followCommand(followed: FollowedStackJson): string {
+  const values = {
+    '--git': [followed.URL],
+    '--ref': [followed.Ref],
+    '-c': followed.ComposeFiles,
+    '-e': followed.EnvFiles,
+    '--profile': followed.Profiles,
+    '--git-secret': [followed.GitSecret],
+    '--decrypt-secret': [followed.DecryptSecret],
+  };
+  const words = Object.entries(values).flatMap(([flag, list]) =>
+    list.flatMap((value) => (value ? [flag, value] : [])),
+  );
+  if (followed.Build) words.push('--build');
+  if (followed.Prune) words.push('--prune');
+  return `shoal stack follow ${shellText([...words, followed.Stack])}`;
+}
+
+/** Changes a user or rule, and names the stacks that depend on its rights. */
+export async function warningOfStacks(
+  context: Context,
+  name: string,
+  change: () => Promise<unknown>,
+): Promise<void> {
+  // Read first, because users can take away their own access.
+  const all = await readFollowed(context);
+  await change();
+  for (const one of all.filter(({ Owner }) => `${Owner}/`.startsWith(`user:${name}/`))) {
+    context.note(
+      `warning: stack ${one.Stack} gets new commits only while ${one.Owner} may deploy it. ` +
+        `To take it over, run:\n  ${followCommand(one)}\n`,
+    );
+  }
+}
