@@ -122,6 +122,7 @@ export class Agent {
       listener: this.#listener(),
       runningTasks: () => runningTasks(deps),
       startingTasks: () => this.#parts?.worker.startingTasks() ?? [],
+      startedTasks: () => this.#parts?.worker.startedTasks() ?? [],
     });
     this.#relay = this.#makeRelay();
     this.#orphans = new ReconcileLoop({ ...deps, round: () => this.#orphanRound() });

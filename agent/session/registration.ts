@@ -30,6 +30,8 @@ export interface RegistrationDeps {
   readonly runningTasks?: (() => Promise<readonly string[] | undefined>) | undefined;
   /** The tasks whose containers may start at any moment. */
   readonly startingTasks?: (() => readonly string[]) | undefined;
+  /** The tasks whose containers ran when they were last seen. */
+  readonly startedTasks?: (() => readonly string[]) | undefined;
   onSessionMessage(message: SessionMessage): void;
 }
 
@@ -98,8 +100,11 @@ export class Registration {
     if (stop.aborted) onStop();
     try {
       // In this order, a container that starts between the two calls is in both lists.
-      const startingIds = this.#deps.startingTasks?.();
-      const opened = await this.#openSession(await this.#deps.runningTasks?.(), startingIds);
+      const startingIds = this.#deps.startingTasks?.() ?? [];
+      const runningIds = await this.#deps.runningTasks?.();
+      // Without that list, the leader goes by the reports that it has, and may have missed a start.
+      const startedIds = runningIds === undefined ? (this.#deps.startedTasks?.() ?? []) : [];
+      const opened = await this.#openSession(runningIds, [...startingIds, ...startedIds]);
       onRegistered();
       this.#deps.onSessionMessage(opened.first);
       await Promise.all([

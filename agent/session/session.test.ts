@@ -38,8 +38,17 @@ test('session: registered → a heartbeat at once, then with the manager’s per
   }));
 
 test('session: a task is starting → the registration names it', () =>
+  withSession(
+    ['m1'],
+    async ({ last }) => {
+      assert.deepEqual(last().startingTaskIds, ['t1']);
+    },
+    [],
+  ));
+
+test('session: the runtime does not list its containers → the registration also names started tasks', () =>
   withSession(['m1'], async ({ last }) => {
-    assert.deepEqual(last().startingTaskIds, ['t1']);
+    assert.deepEqual(last().startingTaskIds, ['t1', 't2']);
   }));
 
 test('session: assignments take long → heartbeats do not wait for them', () =>

@@ -46,7 +46,8 @@ export interface SessionOptions {
   readonly managers: readonly ManagerAddress[];
 }
 
-export interface SessionDeps extends Pick<RegistrationDeps, 'runningTasks' | 'startingTasks'> {
+export interface SessionDeps
+  extends Pick<RegistrationDeps, 'runningTasks' | 'startingTasks' | 'startedTasks'> {
   readonly connect: Connect;
   readonly clone?: CloneState;
   readonly listener: SessionListener;
@@ -262,6 +263,7 @@ export class Session {
       queueMs,
       runningTasks: this.#deps.runningTasks,
       startingTasks: this.#deps.startingTasks,
+      startedTasks: this.#deps.startedTasks,
       onSessionMessage: (message) => this.#handleMessage(message),
     });
     this.#registration = registration;

@@ -54,6 +54,18 @@ test('worker: tasks that are held, on their way or running → only those on the
     assert.deepEqual(node.worker.startingTasks(), ['released']);
   }));
 
+test('worker: the runtime is away → a task counts as started after a crash, not after a reboot', () =>
+  onNode(async (node) => {
+    await node.complete([taskOf('runs'), taskOf('held', TaskState.READY)]);
+    await node.until('running', isRunning(node, 'runs'));
+    await node.worker.stop();
+    node.runtime.isAway = true;
+    await node.crash();
+    assert.deepEqual(node.worker.startedTasks(), ['runs']);
+    await node.reboot();
+    assert.deepEqual(node.worker.startedTasks(), []);
+  }));
+
 test('worker: the container ends → COMPLETE or FAILED with its exit code, and the address is released', () =>
   onNode(async (node) => {
     await node.complete([taskOf('a'), taskOf('b')]);

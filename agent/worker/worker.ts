@@ -10,6 +10,7 @@ import {
   AssignmentChangeAssignmentAction,
   AssignmentsMessageType,
   createTaskStatus,
+  TaskState,
 } from '#proto/gen/swarm';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import type { ContainerTaskExecutor, TaskExecutor } from '../task/types.ts';
@@ -148,6 +149,15 @@ export class Worker {
   /** The ids of the tasks whose containers may start without another assignment. */
   startingTasks(): string[] {
     return [...this.#runners].filter(([, runner]) => runner.isStarting).map(([taskId]) => taskId);
+  }
+
+  /** The ids of the tasks that ran when they were last seen; none if that may predate the boot. */
+  startedTasks(): string[] {
+    if (!this.#isComplete && !this.#deps.marker.wasSet) return [];
+    return [...this.#runners.values()]
+      .filter(({ task, isRemoved }) => !isRemoved && isActive(task.desiredState))
+      .filter(({ status }) => status.state === TaskState.RUNNING)
+      .map(({ task }) => task.id);
   }
 
   /** Call when something has arrived or ended that tasks may wait for. */

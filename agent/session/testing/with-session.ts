@@ -28,6 +28,7 @@ export const describe = (hostname: string) => createNodeDescription({ hostname }
 export async function withSession(
   addresses: readonly string[],
   story: (bench: Bench) => Promise<void>,
+  runningIds?: readonly string[],
 ): Promise<void> {
   const clock = new FakeClock();
   const connections: FakeManager[] = [];
@@ -48,6 +49,8 @@ export async function withSession(
       log: nullLogger,
       connect: (address) => add(connections, new FakeManager(address)).client(),
       startingTasks: () => ['t1'],
+      startedTasks: () => ['t2'],
+      runningTasks: async () => runningIds,
       listener: {
         onConnected: () => heard.push('connected'),
         onDismissed: () => heard.push('dismissed'),
