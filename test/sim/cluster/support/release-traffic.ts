@@ -3,6 +3,7 @@
 import type { EdgeBackend } from '#machine/edge/types';
 import type { Service } from '#proto/gen/swarm';
 import type { TrafficCounts } from '#proto/model/edge/traffic-counts';
+import { problemRecords } from '#proto/model/problems';
 import type { SimCluster } from '../cluster.ts';
 import type { SimHost } from '../host.ts';
 import { backendsOn, frontsOf, guestsOf } from './networks.ts';
@@ -58,12 +59,28 @@ export class ReleaseTraffic {
 
   /** Judges the nodes' balancers and proxies, and sends requests while a release holds. */
   check(service: Service): void {
+    if (this.#cluster.isCalm && !this.#log.isHolding) this.#showRecovery(service);
     if (this.#log.trial === undefined) return;
     this.#judgeBalancers(service);
     for (const host of this.#cluster.hosts) {
       const backends = host.edgeProxy.backendsFor(routeHost);
       this.#judgeProxy(host, backends);
       if (this.#log.isHolding) this.#send(host, backends);
+    }
+  }
+
+  /** Without good requests, a problem of the route stays for ten minutes, longer than a run waits. */
+  #showRecovery({ id }: Service): void {
+    const cluster = this.#cluster;
+    const isListed = problemRecords
+      .all(cluster.view)
+      .some(({ objectType, serviceId }) => objectType === 'route' && serviceId === id);
+    if (!isListed) return;
+    const isSound = ({ taskId }: EdgeBackend): boolean =>
+      failures[imageOf(taskLog(cluster).get(taskId)?.task.spec)] === undefined;
+    for (const host of cluster.hosts) {
+      const backends = host.edgeProxy.backendsFor(routeHost);
+      if (backends.every(isSound)) this.#send(host, backends);
     }
   }
 
