@@ -1,6 +1,7 @@
 /** How the status of a followed stack changes. Pure. */
 import { ShoalError } from '#lib/errors';
 import { printable, shortened } from '#lib/text/printable';
+import type { ReleaseAbort } from '#manager/history/deployments';
 import {
   type Deployment,
   DeploymentState,
@@ -10,6 +11,7 @@ import {
 import { isGitActor } from '#proto/model/events/actor';
 import { gitLimits } from '#proto/model/git/limits';
 import type { GitOutcome } from '#proto/model/git/order';
+import { msOfTimestamp } from '#proto/model/time';
 
 /** As many digits as git shows. */
 const commitDigitsMin = 7;
@@ -77,8 +79,16 @@ export function synced(status: GitStatus, accept: string): GitStatus {
   return { ...again, accepted: [...status.accepted, ...warnings].slice(-gitLimits.accepted) };
 }
 
-/** As users see it, given the stack's `last` deployment. */
-export function shown(status: GitStatus, last: Deployment | undefined): GitStatus {
-  const isOverridden = status.state === State.DEPLOYED && (last?.number ?? 0) > status.deployment;
+/** As users see it, given the stack's `last` deployment. A release can outlast the commit that began it. */
+export function shown(
+  status: GitStatus,
+  last: Deployment | undefined,
+  aborts: readonly ReleaseAbort[],
+): GitStatus {
+  if (status.state !== State.DEPLOYED) return status;
+  const isAborted = aborts.some(
+    ({ commit, atMs }) => commit === status.commit || atMs > msOfTimestamp(status.updatedAt),
+  );
+  const isOverridden = isAborted || (last?.number ?? 0) > status.deployment;
   return isOverridden ? { ...status, state: State.OVERRIDDEN } : status;
 }

@@ -8,6 +8,7 @@ import {
   type BeginDeploymentRequest,
   Deployment,
   type DeploymentMark,
+  ReleaseStatusState,
   type ReportDeploymentRequest,
   type Service,
   type ServiceRevision,
@@ -110,8 +111,11 @@ export function recordRemoval(tx: WriteTx, service: Service, mark?: DeploymentMa
   const stack = stackOf(spec?.annotations);
   const record = mark && storedDeployment(tx, stack, mark.number);
   if (record !== undefined) {
-    // Only the last two can be missing from the store.
-    for (const revision of listRevisions(tx, service).slice(-2)) putRevision(tx, id, revision);
+    // Only the last two, and the state of the last release, can be missing from the store.
+    const unsaved = listRevisions(tx, service).filter(
+      ({ number }, at, all) => at >= all.length - 2 || number === service.release?.revision,
+    );
+    for (const revision of unsaved) putRevision(tx, id, revision);
     const removed = { ...record.removed, [id]: spec?.annotations?.name ?? '' };
     deployments.put(tx, keyOf(record), { ...record, removed });
     return;
@@ -129,6 +133,26 @@ export function recordRemoval(tx: WriteTx, service: Service, mark?: DeploymentMa
 export function isOfLastDeployment(view: ReadTx, service: Service): boolean {
   const last = storedDeployments(view, stackOf(service.spec?.annotations)).at(-1);
   return last?.restored === 0 && listRevisions(view, service).at(-1)?.mark?.number === last.number;
+}
+
+export interface ReleaseAbort {
+  /** Of the deployment that began the release. */
+  readonly commit: string | undefined;
+  readonly atMs: number;
+}
+
+/** For each service, the last release that a deployment began, if it was aborted outside a deployment. */
+export function releaseAborts(view: ReadTx, stack: string): ReleaseAbort[] {
+  return servicesOf(view, stack).flatMap((service) => {
+    if (service.release === undefined) return [];
+    const revisions = listRevisions(view, service);
+    const { mark, release } = revisions.findLast((one) => one.mark && one.release) ?? {};
+    if (mark === undefined || release?.state !== ReleaseStatusState.ABORTED) return [];
+    const end = revisions.find((one) => one.specVersion >= (release.abortSpecVersion?.index ?? 0));
+    if (end === undefined || end.mark !== undefined) return [];
+    const commit = storedDeployment(view, stack, mark.number)?.commit;
+    return { commit, atMs: msOfTimestamp(end.createdAt) };
+  });
 }
 
 function servicesOf(view: ReadTx, stack: string): Service[] {

@@ -5,7 +5,7 @@ import { printable } from '#lib/text/printable';
 import { accessOf } from '#manager/git/access';
 import { shown, synced } from '#manager/git/decide';
 import { stamped } from '#manager/git/follower';
-import { storedDeployments } from '#manager/history/deployments';
+import { releaseAborts, storedDeployments } from '#manager/history/deployments';
 import type { ReadTx, WriteTx } from '#manager/store/types';
 import {
   FollowedStack,
@@ -120,7 +120,13 @@ export function gitHandlers(deps: ControlDeps): Pick<ControlHandlers, Methods> {
         .filter((one) => stack === '' || one.stack === stack)
         .map((one) => ({
           ...one,
-          status: one.status && shown(one.status, storedDeployments(view, one.stack).at(-1)),
+          status:
+            one.status &&
+            shown(
+              one.status,
+              storedDeployments(view, one.stack).at(-1),
+              releaseAborts(view, one.stack),
+            ),
         }));
       return { stacks, lacks: checkManagers ? await lacksOf(deps, stacks) : [] };
     },

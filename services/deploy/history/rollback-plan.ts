@@ -11,8 +11,16 @@ import { type Api, path } from '#services/client/api';
 import { isSameService } from '#services/service-spec/compare';
 import { routesOf } from '#services/service-spec/route-labels';
 import { isJob } from '../wait/convergence.ts';
-import { type PastDeployment, removedBy, returnOf, usualTarget } from './deployments.ts';
+import {
+  type PastDeployment,
+  type Return,
+  removedBy,
+  returnOf,
+  type ServiceHistory,
+  usualTarget,
+} from './deployments.ts';
 import type { Past } from './past.ts';
+import { releaseStart, stableRevision } from './stable.ts';
 
 export interface PlanFlags {
   readonly to?: string;
@@ -136,11 +144,30 @@ function runsOnceAmong(all: readonly PlannedService[]): (planned: PlannedService
   };
 }
 
+function stableNote(name: string, stable: number, canary: number): string {
+  return (
+    `service ${name} keeps the stable version, revision ${stable}: the release of revision ` +
+    `${canary} never completed. Deploy its files to start it again`
+  );
+}
+
+/** Adds to `notes` if it chooses another revision. A release that still holds just goes on. */
+function withoutCanary({ name, revisions }: ServiceHistory, to: Return, notes: string[]): Return {
+  if (to.kind !== 'changed') return to;
+  const wanted = revisions.find(({ Revision }) => Revision === to.revision);
+  if (!wanted || releaseStart(revisions, wanted)?.Release?.State !== 'aborted') return to;
+  const stable = stableRevision(revisions, wanted);
+  if (stable === undefined) return { kind: 'dropped' };
+  notes.push(stableNote(name, stable.Revision, to.revision));
+  return { ...to, revision: stable.Revision };
+}
+
 /** Those that existed at the target. The value is undefined if its spec of that time is not kept. */
 function removedSince(
   past: Past,
   earlier: readonly PastDeployment[],
   later: readonly PastDeployment[],
+  notes: string[],
 ): Map<string, KeptRevisionJson | undefined> {
   const found = new Map<string, KeptRevisionJson | undefined>();
   for (const deployment of later) {
@@ -152,7 +179,12 @@ function removedSince(
       if (to?.kind === 'added') continue;
       const isWanted = ({ Revision }: KeptRevisionJson): boolean =>
         to?.kind === 'changed' ? Revision === to.revision : to?.kind === 'unchanged';
-      found.set(name, history?.revisions.findLast(isWanted));
+      const { revisions = [] } = history ?? {};
+      const wanted = revisions.findLast(isWanted);
+      const stable = wanted && stableRevision(revisions, wanted);
+      if (stable && stable !== wanted)
+        notes.push(stableNote(name, stable.Revision, wanted.Revision));
+      found.set(name, stable);
     }
   }
   return found;
@@ -164,9 +196,14 @@ function planReturns(
   earlier: readonly PastDeployment[],
   later: readonly PastDeployment[],
   flags: PlanFlags,
-): { readonly returning: ReturningService[]; readonly lost: string[] } {
+): {
+  readonly returning: ReturningService[];
+  readonly lost: string[];
+  readonly stableNotes: string[];
+} {
+  const stableNotes: string[] = [];
   const [returning, lost]: [ReturningService[], string[]] = [[], []];
-  for (const [name, revision] of removedSince(past, earlier, later)) {
+  for (const [name, revision] of removedSince(past, earlier, later, stableNotes)) {
     const { service } = past.services.find((one) => one.name === name) ?? {};
     if (revision?.Spec !== undefined && flags.skipRemoved !== true) {
       returning.push({
@@ -179,7 +216,7 @@ function planReturns(
       lost.push(`service ${name} cannot return: deployment ${number} removed it`);
     }
   }
-  return { returning, lost };
+  return { returning, lost, stableNotes };
 }
 
 export async function planRollback(
@@ -190,8 +227,8 @@ export async function planRollback(
 ): Promise<RollbackPlan> {
   const end = past.deployments.indexOf(target) + 1;
   const [earlier, later] = [past.deployments.slice(0, end), past.deployments.slice(end)];
-  const { returning, lost } = planReturns(past, earlier, later, flags);
-  const notes = flags.skipRemoved === true ? [...lost] : [];
+  const { returning, lost, stableNotes } = planReturns(past, earlier, later, flags);
+  const notes = flags.skipRemoved === true ? [...lost] : stableNotes;
   const advice = 'Deploy the earlier files, or go on without it by adding --skip-removed';
   const refusals = flags.skipRemoved === true ? [] : lost.map((text) => `${text}. ${advice}`);
   const all: PlannedService[] = [];
@@ -201,7 +238,7 @@ export async function planRollback(
   for (const history of past.services) {
     const { name, service } = history;
     if (returning.some((one) => one.service === service)) continue;
-    const found = returnOf(history, earlier, later);
+    const found = withoutCanary(history, returnOf(history, earlier, later), notes);
     if (found.kind === 'changed') all.push(await planChange(client, service, found, flags));
     else if (found.kind === 'unchanged') all.push({ service, spec: service.Spec });
     else if (found.kind === 'added' && prunes) removals.push(service);

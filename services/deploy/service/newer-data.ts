@@ -4,7 +4,7 @@ import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, ApiError, path } from '#services/client/api';
 import { stackLabel } from '#services/service-spec/stack-labels';
 import type { DeployContext } from '../context.ts';
-import { type DataReference, dataReferences } from './references.ts';
+import { type DataReference, dataReferences, routeSecretNames } from './references.ts';
 
 /** Undefined unless the reference is to a replaced version, and newer data has its name. */
 async function warningOf(
@@ -41,6 +41,26 @@ export async function warnOfNewerData(
       } catch (error) {
         if (!(error instanceof ApiError)) throw error;
       }
+    }
+  }
+}
+
+/** `sinceMs` is the start of the first deployment that the rollback undoes. */
+export async function warnOfRouteSecrets(
+  context: DeployContext,
+  specs: readonly ServiceSpecJson[],
+  sinceMs: number,
+): Promise<void> {
+  for (const name of new Set(specs.flatMap(routeSecretNames))) {
+    try {
+      const { CreatedAt } = await context.client().get<DataJson>(path`/secrets/${name}`);
+      if (Date.parse(CreatedAt) < sinceMs) continue;
+      context.note(
+        `warning: secret ${name} is not rolled back, and routes keep using its newer data. To discard it, ` +
+          `deploy the earlier files, or run "shoal secret update ${name} FILE" with the earlier data.\n`,
+      );
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error;
     }
   }
 }

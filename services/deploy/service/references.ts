@@ -1,4 +1,5 @@
 /** Reads and changes the references of a service to secrets and configs, which differ only in names. */
+import { settings } from '#proto/model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { ReferenceKind } from '#services/parse/reference';
 
@@ -34,4 +35,11 @@ export function dataReferences(spec: ServiceSpecJson): readonly DataReference[] 
     return reference.id;
   });
   return references;
+}
+
+/** Labels refer to secrets by name, so a route always has their newest data. */
+export function routeSecretNames({ Labels }: ServiceSpecJson): string[] {
+  return [settings.routeUsers, settings.routeCertificate].flatMap(
+    ({ name }) => Labels?.[name]?.trim() || [],
+  );
 }

@@ -7,7 +7,7 @@ import type { ServiceSpecJson } from '#services/api-types/specs';
 import { path } from '#services/client/api';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import type { DeployContext } from '../context.ts';
-import { dataReferences } from '../service/references.ts';
+import { dataReferences, routeSecretNames } from '../service/references.ts';
 import { announce } from './announce.ts';
 import { attempt } from './attempt.ts';
 import { inRemovalOrder, type StackObject, type StackObjects } from './objects.ts';
@@ -43,11 +43,9 @@ export function objectsUsedBy(spec: ServiceSpecJson): string[] {
   ];
 }
 
-/** Labels refer to secrets by name. Each as `secret NAME`. */
-function secretsOfRoutes({ Labels }: ServiceSpecJson): string[] {
-  return [settings.routeUsers, settings.routeCertificate].flatMap(({ name }) =>
-    Labels?.[name] ? `secret ${Labels[name].trim()}` : [],
-  );
+/** Each as `secret NAME`. */
+function secretsOfRoutes(spec: ServiceSpecJson): string[] {
+  return routeSecretNames(spec).map((name) => `secret ${name}`);
 }
 
 export async function pruneServices(

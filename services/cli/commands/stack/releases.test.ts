@@ -1,0 +1,140 @@
+/** Rollbacks and followed stacks, with releases and routes. */
+import assert from 'node:assert/strict';
+import { afterEach, beforeEach, describe, test } from 'node:test';
+import { must } from '#lib/assert';
+import { FakeClock } from '#lib/testing/fake-clock';
+import { stamped } from '#manager/git/follower';
+import {
+  FollowedStack,
+  GitStatus,
+  GitStatusState,
+  Task,
+  TaskState,
+  TaskStatus,
+} from '#proto/gen/swarm';
+import { followedStacks } from '#proto/model/git/followed';
+import { Harness } from '#services/api/testing/harness';
+import { shoal } from '../../testing/shoal.ts';
+
+let harness: Harness;
+let clock: FakeClock;
+
+async function run(words: string, input = '', expected = 0): Promise<string> {
+  clock.advance(1_000);
+  const { code, out, err } = await shoal(words.split(' '), { socket: harness.socketPath, input });
+  assert.equal(code, expected, err);
+  return out + err;
+}
+
+const command = 'stack deploy --resolve-image=never --prune -c - s';
+const file = (tag: number, labels = ''): string =>
+  `services: {a: {image: "a:${tag}", deploy: {replicas: 2, labels: {shoal.release: "10%:manual", ${labels}}}}}`;
+const deploy = (tag: number, labels = ''): Promise<string> =>
+  run(`${command} -d`, file(tag, labels));
+const image = async (): Promise<string> =>
+  (await harness.get('/services/s_a')).Spec.TaskTemplate.ContainerSpec.Image;
+
+/** Version 7 is stable, and the release of 8 holds. */
+function withCanary(): void {
+  beforeEach(async () => {
+    clock = new FakeClock();
+    harness = await Harness.start(clock);
+    await harness.backend.store.update((tx) => {
+      // The harness reports a version without releases.
+      for (const node of tx.node.all()) tx.update('node', { ...node, description: undefined });
+    });
+    await deploy(7);
+    await harness.backend.store.update((tx) => {
+      const { id: serviceId, spec } = must(tx.service.all()[0], 'it is deployed');
+      const status = TaskStatus.create({ state: TaskState.RUNNING });
+      tx.create(
+        'task',
+        Task.create({
+          id: 't',
+          serviceId,
+          slot: 1,
+          spec: spec?.task,
+          status,
+          desiredState: status.state,
+        }),
+      );
+    });
+    await deploy(8);
+  });
+  afterEach(() => harness.stop());
+}
+
+describe('stack rollback to a canary', () => {
+  withCanary();
+
+  const endings: Record<string, () => Promise<string>> = {
+    replaced: () => deploy(9),
+    aborted: () => run('service abort -d s_a'),
+    pruned: () => run(`${command} -d`, 'services: {b: {image: b}}'),
+  };
+  for (const [name, end] of Object.entries(endings)) {
+    test(`it was scaled and ${name} → the stable version`, async () => {
+      for (const count of [3, 4]) await run(`service scale -d s_a=${count}`);
+      await end();
+      assert.match(await run('stack rollback -d --to 2 s'), /keeps the stable version, revision 1/);
+      assert.equal(await image(), 'a:7');
+    });
+  }
+
+  test('two canaries, then a failure → the stable version', async () => {
+    await deploy(9);
+    await run(`${command} --rollback-on-failure --wait-timeout=1s`, file(10), 1);
+    assert.equal(await image(), 'a:7');
+  });
+
+  test('it still holds → goes on, and still counts as a canary', async () => {
+    await deploy(8, 'x: y');
+    await run('stack rollback -d s');
+    assert.equal((await harness.get('/services/s_a')).ReleaseStatus.State, 'holding');
+    await deploy(9);
+    await run('stack rollback -d s');
+    assert.equal(await image(), 'a:7');
+  });
+});
+
+describe('what differs from the files', () => {
+  withCanary();
+
+  async function follow(commit: string): Promise<void> {
+    await harness.backend.store.update((tx) => {
+      const status = stamped(
+        tx,
+        's',
+        GitStatus.create({ state: GitStatusState.DEPLOYED, commit }),
+        clock.now(),
+      );
+      followedStacks.put(tx, 's', FollowedStack.create({ stack: 's', status }));
+    });
+  }
+
+  test('an abort → overridden until the next commit', async () => {
+    await follow('a');
+    assert.match(await run('stack ls'), /deployed/);
+    await run('service abort -d s_a');
+    assert.match(await run('stack ls'), /overridden/);
+    await deploy(7);
+    await follow('b');
+    assert.match(await run('stack ls'), /deployed/);
+  });
+
+  test('scaling by hand → a strict deployment undoes it', async () => {
+    await run('service scale -d s_a=5');
+    await run(`${command} -d --strict`, file(8));
+    assert.equal((await harness.get('/services/s_a')).Spec.Mode.Replicated.Replicas, 2);
+  });
+
+  test("new data in a route's secret → the rollback warns", async () => {
+    const route = 'shoal.route: "a.test:80", shoal.route.users: users';
+    await run('secret create users -', 'ann:the-first-password');
+    await deploy(7, route);
+    await deploy(9, route);
+    assert.doesNotMatch(await run('stack rollback --dry-run s'), /newer data/);
+    await run('secret update users -', 'ann:the-second-password');
+    assert.match(await run('stack rollback -d s'), /secret users is not rolled back/);
+  });
+});
