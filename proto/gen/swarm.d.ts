@@ -6073,7 +6073,7 @@ export interface SessionRequest {
   readonly sessionId: string;
   /** Shoal only. Lets the leader resume tasks that it retired while the node was down. Absent if the node does not know; the leader then assumes that they still run. */
   readonly running: RunningTasks | undefined;
-  /** Shoal only. The tasks whose containers may start before the node gets its assignments. */
+  /** Shoal only. The tasks whose containers may start before the node gets its assignments. Without `running`, also those that ran when they were last seen. */
   readonly startingTaskIds: readonly string[];
 }
 export declare const SessionRequest: MessageType<SessionRequest>;
