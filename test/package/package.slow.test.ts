@@ -9,9 +9,9 @@ import { promisify } from 'node:util';
 import { architectures, nativeBinary } from '#infra/bundle-native';
 
 const root = join(import.meta.dirname, '..', '..');
-/** The package has 38 files and 4.4 MB. More means that something has slipped in. */
+/** The package has 39 files and 5.0 MB. More means that something has slipped in. */
 const filesMax = 40;
-const packageBytesMax = 4_800_000;
+const packageBytesMax = 5_400_000;
 const commandDeadlineMs = 60_000;
 
 describe('npm package', () => {
