@@ -37,6 +37,8 @@ export interface DeployContext {
   readonly onFinding?: ((finding: Finding) => void) | undefined;
   /** Receives the daemon's warnings about services in place of `note`. */
   readonly onWarning?: ((text: string) => void) | undefined;
+  /** Receives the name of each secret of a route that a rollback leaves with newer data. */
+  readonly onKeptSecret?: ((name: string) => void) | undefined;
   /** Asks whether to go on despite the findings. Absent if nobody can answer. */
   readonly confirm?: (() => Promise<boolean>) | undefined;
   /** Receives the number of a deployment before its first change. */

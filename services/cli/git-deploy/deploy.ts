@@ -49,7 +49,19 @@ export async function deployCommit(
     output = (output + relative(text)).slice(-gitLimits.outputChars);
   };
   const checkout = { directory, ...(ageKey && { ageKey }) };
-  const context: Context = { ...plain, print, note: print, checkout, variable: () => undefined };
+  // Nobody reads the output of a push, so the alert must say this.
+  let kept = '';
+  const onKeptSecret = (name: string): void => {
+    kept += `routes keep using the new data of secret ${name}; `;
+  };
+  const context = {
+    ...plain,
+    onKeptSecret,
+    print,
+    note: print,
+    checkout,
+    variable: () => undefined,
+  };
   try {
     await deploy(context, stack, flagsOf(order, subject));
     return { result: 'deployed', subject, output };
@@ -63,6 +75,6 @@ export async function deployCommit(
       };
     }
     const result = isConnectionLoss(cause) || isUnavailable(cause) ? 'postponed' : 'failed';
-    return { result, subject, output, error: shortened(relative(errorText(cause))) };
+    return { result, subject, output, error: shortened(kept + relative(errorText(cause))) };
   }
 }

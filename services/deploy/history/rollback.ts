@@ -182,7 +182,12 @@ export async function returnStack(
   context.note(`Returning stack ${stack} to deployment ${restored}${origin}\n`);
   const planned = await planRollback(context.client(), past, target, flags);
   for (const note of planned.notes) context.note(`${note}\n`);
-  const undone = past.deployments[past.deployments.indexOf(target) + 1];
+  // If the target is a rollback, that has not restored the secrets of routes either.
+  const first = past.deployments.reduceRight(
+    (found, one) => (one.number === found.mark?.Restored ? one : found),
+    target,
+  );
+  const undone = past.deployments[past.deployments.indexOf(first) + 1];
   const since = undone && originOf(undone).CreatedAt;
   const specs = [...planned.returning, ...planned.services].map(({ spec }) => spec);
   if (since !== undefined) await warnOfRouteSecrets(context, specs, Date.parse(since));

@@ -55,6 +55,7 @@ export async function warnOfRouteSecrets(
     try {
       const { CreatedAt } = await context.client().get<DataJson>(path`/secrets/${name}`);
       if (Date.parse(CreatedAt) < sinceMs) continue;
+      context.onKeptSecret?.(name);
       context.note(
         `warning: secret ${name} is not rolled back, and routes keep using its newer data. To discard it, ` +
           `deploy the earlier files, or run "shoal secret update ${name} FILE" with the earlier data.\n`,

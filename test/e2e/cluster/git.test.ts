@@ -233,6 +233,27 @@ test('a commit renames the only service → the stack still follows', async () =
   assert.equal(await shoal('service ls --format {{.Name}}'), 'shop_idle\n');
 });
 
+test("a failed commit has changed a route's password → its result says that this stays", async () => {
+  const files = (password: string, replicas: number): Record<string, string> => ({
+    staff: `ann:${password}`,
+    'compose.yml': `
+services:
+  idle:
+    image: busybox
+    command: [sh, -c, exit ${replicas}]
+    deploy:
+      replicas: ${replicas}
+      placement: { constraints: [node.role == worker] }
+      restart_policy: { delay: 0s }
+      labels: { shoal.route: 'a.test:80', shoal.route.users: shop_staff }
+secrets: { staff: { file: staff } }`,
+  });
+  await server.commit('Protect', files('the-first-password', 0));
+  await shoal('stack sync shop');
+  await server.commit('Crash', files('the-second-password', 1));
+  assert.match(await refusal('stack sync shop'), /failed: routes keep using .* secret shop_staff/);
+});
+
 test('stack rm → nothing follows, and no log or event has the token', async () => {
   await shoal('stack rm shop');
   assert.equal(await shoal('stack ls --format {{.Name}}'), '');

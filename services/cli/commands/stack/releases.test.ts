@@ -136,5 +136,7 @@ describe('what differs from the files', () => {
     assert.doesNotMatch(await run('stack rollback --dry-run s'), /newer data/);
     await run('secret update users -', 'ann:the-second-password');
     assert.match(await run('stack rollback -d s'), /secret users is not rolled back/);
+    await deploy(9, route);
+    assert.match(await run('stack rollback -d s'), /secret users is not rolled back/);
   });
 });

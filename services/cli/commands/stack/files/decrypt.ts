@@ -37,7 +37,7 @@ function keyPlaceOf(source: KeySource): string {
 }
 
 function noKeyFits(source: KeySource): Error {
-  return new Error(`no key in ${keyPlaceOf(source)} fits: encrypt the file for that key, too`);
+  return new Error(`no key in ${keyPlaceOf(source)} fits: add the file's key there`);
 }
 
 function run(
