@@ -43,6 +43,7 @@ const longFiles = [
   'cluster/chaos',
   'cluster/docker-client',
   'cluster/git',
+  'cluster/login',
   'cluster/primary',
   'combinations/suite',
   'edge/dashboard',
