@@ -35,7 +35,7 @@ export function transportOf(url: string): 'https' | 'ssh' {
   if (sshUrl.test(url)) return 'ssh';
   throw invalid(
     'invalid URL of a repository: want https://HOST/PATH, ssh://USER@HOST/PATH or USER@HOST:PATH. ' +
-      'A token belongs into --git-secret',
+      'Pass a token with --git-secret',
   );
 }
 

@@ -12,7 +12,7 @@ export interface Audience {
   readonly clientId: string;
 }
 
-/** None is symmetric: whoever has the client secret could sign with those. */
+/** None is symmetric: anyone who has the client secret could sign with those. */
 const algorithms = 'RS256 RS384 RS512 PS256 PS384 PS512 ES256 ES384 ES512 EdDSA Ed25519'.split(' ');
 const clockToleranceSeconds = 60;
 /** Some pipelines get their token when a long job starts. */

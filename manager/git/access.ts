@@ -83,7 +83,7 @@ export function accessOf(view: ReadTx, followed: FollowedStack): Access {
   if (!hasRole(user, 'operator') || !coversStack(user, stack)) {
     throw denied(`may not deploy stack ${stack}`);
   }
-  if (spec.build && !hasRole(user, 'admin')) throw denied('is no admin, which --build needs');
+  if (spec.build && !hasRole(user, 'admin')) throw denied('needs the role admin for --build');
   const read = (name: string): string => textOf(usableSecret(view, user, name));
   return {
     user,

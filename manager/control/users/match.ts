@@ -19,7 +19,7 @@ function fieldOf(object: unknown, name: string): unknown {
     : undefined;
 }
 
-/** The value, or the items of a list. A name that is no claim is a path with dots. */
+/** The value, or the items of a list. If no claim has the name, it is read as a dotted path. */
 export function valuesOf(claims: Claims, name: string): string[] {
   // At many issuers, people can type in any address.
   if (name === 'email' && !valuesOf(claims, 'email_verified').includes('true')) return [];

@@ -20,7 +20,7 @@ function checkPaths(field: string, paths: readonly string[]): void {
   checkTexts(field, paths);
   const outside = paths.find((path) => /^(\/|-?$)/.test(path) || path.split('/').includes('..'));
   if (outside === undefined) return;
-  throw invalid(field, `"${outside}" is no path from the top of the repository`);
+  throw invalid(field, `"${outside}" is not a path from the top of the repository`);
 }
 
 /** Throws `invalid_argument`. */

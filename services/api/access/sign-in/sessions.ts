@@ -1,6 +1,6 @@
 /**
  * The sessions of browsers. A session is a signed token, so each manager can check it without the
- * leader. It is no cookie: browsers send those to all ports of a host, and let sibling hosts set them.
+ * leader. It is not a cookie: browsers send those to all ports of a host, and let sibling hosts set them.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
@@ -15,7 +15,7 @@ import type { Identity } from '../identify.ts';
 
 export interface SessionFacts {
   readonly view: ReadTx;
-  /** Of the dashboard. Whoever gets a former address must not gain sessions with it. */
+  /** The dashboard's origin. It is signed, so tokens from a former address are not valid. */
   readonly origin: string;
 }
 
