@@ -1,6 +1,6 @@
 /**
- * Who may import whom. A room is a top-level folder; in most of them each sub-folder is one,
- * too. Parts of the manager meet in the store and do not import one another.
+ * Checks which areas may import which. An area is a top-level folder or, in most of those, a
+ * sub-folder. Parts of the manager share data through the store, and do not import one another.
  */
 import { posix } from 'node:path';
 import { type Finding, isTestSupport, type Source } from './source.ts';
