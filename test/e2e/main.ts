@@ -47,6 +47,7 @@ const longFiles = [
   'cluster/primary',
   'combinations/suite',
   'edge/dashboard',
+  'manual/site',
   'membership/disk',
   'network/overlay',
   'network/resolver',

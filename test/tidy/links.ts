@@ -23,6 +23,7 @@ export interface Manual {
 const directories = [
   'agent',
   'docs',
+  'examples',
   'infra',
   'lib',
   'machine',
@@ -97,7 +98,7 @@ function brokenLink(page: Page, target: string, manual: Manual): string[] {
 }
 
 /** As GitHub makes it from a heading. */
-function anchorOf(heading: string): string {
+export function anchorOf(heading: string): string {
   const text = heading.replace(/^#+ /, '').toLowerCase();
   return text.replace(/[^\p{Letter}\p{Number}\s_-]/gu, '').replace(/\s/g, '-');
 }
