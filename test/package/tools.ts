@@ -26,6 +26,8 @@ export async function makeKey(folder: string, isLocked: boolean): Promise<string
   writeFileSync(join(home, 'gpg-agent.conf'), 's2k-count 65536\n');
   const gpg = ['gpg', '--homedir', home, '--batch', '--pinentry-mode', 'loopback', '--passphrase'];
   gpg.push(isLocked ? passphrase : '');
+  // An old key is also valid for a machine whose clock is behind.
+  gpg.push('--faked-system-time', '20200101T000000');
   const file = join(home, 'secret.asc');
   try {
     await run([...gpg, '--quick-generate-key', 'test@example.com', 'ed25519', 'sign', 'never']);

@@ -50,7 +50,6 @@ async function bootWithLock(lab: VmLab): Promise<void> {
   await serveRepository(lab);
   await lab.lab('install', 'm1', await currentPackage());
   await lab.sh('m1', 'shoal swarm init');
-  await lab.lengthenHeartbeat();
   await lab.sh(
     'w1',
     `mkdir -p ${seed}; rm -rf /etc/cloud/cloud-init.disabled /var/lib/apt/lists/*`,

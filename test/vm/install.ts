@@ -26,7 +26,6 @@ async function followReadme(lab: VmLab): Promise<void> {
       .replace(/shoal swarm join .*/, printed)
       .replace(/nginx$/, '--no-resolve-image whoami:1');
     output = await lab.sh(host, adapted);
-    if (command.includes('swarm init')) await lab.lengthenHeartbeat();
   }
   assert.match(output, /^hostname: \w+\nversion: 1$/m);
   await lab.awaitReady();

@@ -24,6 +24,11 @@ const commandMs = 60 * 60_000;
 const pollMs = 2_000;
 
 export class VmLab extends Lab {
+  /** Slows the clocks of emulated guests, which would otherwise miss heartbeats and timeouts. */
+  override up(...args: readonly string[]): Promise<void> {
+    return super.up('--slow-clocks', '6', ...args);
+  }
+
   override lab(...args: readonly string[]): Promise<string> {
     return mustRun(script, args, { env: this.environment, timeoutMs: buildMs });
   }
@@ -113,11 +118,6 @@ export class VmLab extends Lab {
     const ids = (await this.mustDocker(host, 'ps', '--quiet')).split('\n');
     const format = '{{.Name}} {{.Id}} {{.State.Pid}} {{.State.StartedAt}}';
     return (await this.mustDocker(host, 'inspect', '--format', format, ...ids)).split('\n').sort();
-  }
-
-  /** An emulated guest that starts a container can miss the default heartbeats. */
-  async lengthenHeartbeat(): Promise<void> {
-    await this.mustDocker('m1', 'swarm', 'update', '--dispatcher-heartbeat', '30s');
   }
 
   async awaitReady(): Promise<void> {

@@ -44,8 +44,7 @@ const suites: Readonly<Record<string, (lab: VmLab) => void>> = {
   availability(lab: VmLab): void {
     before(async () => {
       await lab.buildCheckout();
-      const guests = ['--managers', '3', '--workers', '0', '--slow-clocks', '6'];
-      await lab.up(...guests, '--package', await currentPackage());
+      await lab.up('--managers', '3', '--workers', '0', '--package', await currentPackage());
     });
     availability(lab);
   },

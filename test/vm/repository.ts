@@ -11,6 +11,7 @@ export async function serveRepository(lab: VmLab): Promise<void> {
   const script = join(root, 'infra', 'release', 'apt-repository.sh');
   const folder = join(lab.directory, 'apt');
   const flags = ['--key', await makeKey(lab.directory, false), '--url', repositoryUrl];
-  await mustRun(script, [...flags, folder, await currentPackage()]);
+  // The guests' clocks fall behind, and apt refuses a signature from the future.
+  await mustRun('faketime', ['yesterday', script, ...flags, folder, await currentPackage()]);
   await lab.sh('switch', `busybox httpd -h ${folder}`);
 }

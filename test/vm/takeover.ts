@@ -34,7 +34,7 @@ async function formDockerSwarm(lab: VmLab): Promise<void> {
   });
   const token = await lab.sh(
     'm1',
-    `docker swarm init --advertise-addr ${addresses.m1} --dispatcher-heartbeat 30s >&2
+    `docker swarm init --advertise-addr ${addresses.m1} >&2
     docker swarm join-token --quiet worker`,
   );
   // On a slow guest the command fails after 20 s, and the Engine joins in the background.

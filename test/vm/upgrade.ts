@@ -46,7 +46,6 @@ async function awaitVersions(lab: VmLab, ...expected: readonly string[]): Promis
 async function deploy(story: Story): Promise<void> {
   const { lab } = story;
   await awaitVersions(lab, release.version, release.version);
-  await lab.lengthenHeartbeat();
   await lab.loadImages(hosts);
   const ways = ['--publish', '8080:80', '--label', `shoal.route=${domain}:80`];
   await lab.createService('web', '--replicas', '3', ...ways, 'whoami:1');
