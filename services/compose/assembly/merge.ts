@@ -3,6 +3,7 @@
  * joined, other values replaced by the later one. Both forms of a key can be mixed.
  */
 
+import { groupBy } from '#lib/collections';
 import { own } from '#lib/objects';
 import { warnAt } from '../document/findings.ts';
 import { entryOf, errorAt, isList, isMap, type Node, type Value } from '../document/node.ts';
@@ -113,16 +114,12 @@ const labels: Merge = (before, after) =>
 
 function hostsByName(node: Node): Node {
   if (!isList(node.value)) return node;
-  const byName = new Map<string, Node[]>();
-  for (const [name, addresses] of node.value.map(hostEntry).filter((one) => one !== undefined)) {
-    const all = byName.get(name) ?? [];
-    all.push(addresses);
-    byName.set(name, all);
-  }
-  return {
-    ...node,
-    value: new Map([...byName].map(([name, value]) => [name, { ...node, value }])),
-  };
+  const entries = node.value.map(hostEntry).filter((one) => one !== undefined);
+  const byName = [...groupBy(entries, ([name]) => name)].map(([name, all]): [string, Node] => [
+    name,
+    { ...node, value: all.map(([, item]) => item) },
+  ]);
+  return { ...node, value: new Map(byName) };
 }
 
 /** A name keeps the addresses of both files. Two lists keep their order. */
