@@ -31,14 +31,23 @@ export function hasStatus(error: unknown, ...statuses: readonly number[]): error
   return error instanceof ApiError && statuses.includes(error.status);
 }
 
-/** Undefined if the daemon or its leader lacks the route, or a proxy does not pass it. */
-export async function unlessUnsupported<T>(call: Promise<T>): Promise<T | undefined> {
+/** Undefined if the daemon answers with an error: with one of `statuses`, if any are given. */
+export async function unlessRefused<T>(
+  call: Promise<T>,
+  ...statuses: readonly number[]
+): Promise<T | undefined> {
   try {
     return await call;
   } catch (error) {
-    if (hasStatus(error, 403, 404, 501)) return undefined;
+    if (error instanceof ApiError && (statuses.length === 0 || statuses.includes(error.status)))
+      return undefined;
     throw error;
   }
+}
+
+/** Undefined if the daemon or its leader lacks the route, or a proxy does not pass it. */
+export function unlessUnsupported<T>(call: Promise<T>): Promise<T | undefined> {
+  return unlessRefused(call, 403, 404, 501);
 }
 
 export function isUnknownPath(error: unknown): boolean {
@@ -151,12 +160,7 @@ export abstract class Api {
 
   /** Like `get`, but returns undefined if the object does not exist. */
   async find<T>(path: string, query?: CallOptions['query']): Promise<T | undefined> {
-    try {
-      return await this.get<T>(path, query);
-    } catch (error) {
-      if (hasStatus(error, 404)) return undefined;
-      throw error;
-    }
+    return unlessRefused(this.get<T>(path, query), 404);
   }
 
   /** Returns the objects that match `name=value` filters. */

@@ -1,7 +1,6 @@
 /** Decides what `stack rollback` does with each service. It only reads. */
 
 import { visible } from '#lib/text/visible';
-import { dependenciesIn } from '#proto/model/depends-on';
 import { keptProtections } from '#proto/model/edge/lost-protections';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
@@ -10,6 +9,7 @@ import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, path } from '#services/client/api';
 import { isSameService } from '#services/service-spec/compare';
 import { routesOf } from '#services/service-spec/route-labels';
+import { awaitedBy } from '../stack/wait.ts';
 import { isJob } from '../wait/convergence.ts';
 import {
   type PastDeployment,
@@ -115,13 +115,6 @@ async function planChange(
 
 function keptNotes({ spec, kept = [] }: PlannedService): string[] {
   return kept.map((label) => `service ${spec.Name} keeps the protection ${visible(label)}`);
-}
-
-/** The names of the jobs and services that must complete before this one starts. */
-function awaitedBy({ Labels }: ServiceSpecJson): string[] {
-  return dependenciesIn(Labels)
-    .filter(({ condition }) => condition === 'completed')
-    .map(({ service }) => service.toLowerCase());
 }
 
 /** Such a rollback would wait for the migration again or, under a leader of 0.3.0, run without it. */

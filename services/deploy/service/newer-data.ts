@@ -1,7 +1,7 @@
 /** Warns that a rollback returns services to earlier data, but not the name of a secret or config. */
 import type { DataJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import { type Api, hasStatus, path } from '#services/client/api';
+import { type Api, path, unlessRefused } from '#services/client/api';
 import { stackLabel } from '#services/service-spec/stack-labels';
 import type { DeployContext } from '../context.ts';
 import { type DataReference, dataReferences, routeSecretNames } from './references.ts';
@@ -35,12 +35,9 @@ export async function warnOfNewerData(
       const key = `${reference.id}/${reference.name}`;
       if (seen.has(key)) continue;
       seen.add(key);
-      try {
-        const warning = await warningOf(context.client(), reference, spec.Labels?.[stackLabel]);
-        if (warning !== undefined) context.note(`warning: ${warning}.\n`);
-      } catch (error) {
-        if (!hasStatus(error, 403, 404)) throw error;
-      }
+      const check = warningOf(context.client(), reference, spec.Labels?.[stackLabel]);
+      const warning = await unlessRefused(check, 403, 404);
+      if (warning !== undefined) context.note(`warning: ${warning}.\n`);
     }
   }
 }
@@ -55,16 +52,13 @@ export async function warnOfRouteSecrets(
   sinceMs: number,
 ): Promise<void> {
   for (const name of new Set(specs.flatMap(routeSecretNames))) {
-    try {
-      const { CreatedAt } = await context.client().get<DataJson>(path`/secrets/${name}`);
-      if (Date.parse(CreatedAt) < sinceMs) continue;
-      context.onKeptSecret?.(name);
-      context.note(
-        `warning: secret ${name} is not rolled back, and routes keep using its newer data. To discard it, ` +
-          `deploy the earlier files, or run "shoal secret update ${name} FILE" with the earlier data.\n`,
-      );
-    } catch (error) {
-      if (!hasStatus(error, 403, 404)) throw error;
-    }
+    const read = context.client().get<DataJson>(path`/secrets/${name}`);
+    const secret = await unlessRefused(read, 403, 404);
+    if (secret === undefined || Date.parse(secret.CreatedAt) < sinceMs) continue;
+    context.onKeptSecret?.(name);
+    context.note(
+      `warning: secret ${name} is not rolled back, and routes keep using its newer data. To discard it, ` +
+        `deploy the earlier files, or run "shoal secret update ${name} FILE" with the earlier data.\n`,
+    );
   }
 }

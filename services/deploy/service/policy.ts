@@ -3,17 +3,13 @@
 import { neededBy } from '#proto/model/host-access/policy';
 import type { Permission } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
-import { type Api, hasStatus } from '#services/client/api';
+import { type Api, unlessRefused } from '#services/client/api';
 import type { DeployContext } from '../context.ts';
 
 /** Undefined if the daemon or its leader is a Docker Engine or an older Shoal. */
 export async function readPolicy(client: Api): Promise<readonly Permission[] | undefined> {
-  try {
-    return (await client.get<{ Allowed: Permission[] }>('/shoal/v1/policy')).Allowed;
-  } catch (error) {
-    if (hasStatus(error, 404, 501)) return undefined;
-    throw error;
-  }
+  const policy = client.get<{ Allowed: Permission[] }>('/shoal/v1/policy');
+  return (await unlessRefused(policy, 404, 501))?.Allowed;
 }
 
 /** Managers without a policy would accept the labels for `needed`, and ignore them. */

@@ -4,8 +4,7 @@
  */
 
 import type { NodeVolumeJson } from '#services/api-types/node';
-import type { Answer } from '#services/client/api';
-import { Api, type CallOptions, hasStatus, path } from '#services/client/api';
+import { type Answer, Api, type CallOptions, path, unlessRefused } from '#services/client/api';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import type { DeployContext } from '../context.ts';
 import { copiesOf, dataMounts } from '../plan/mounts.ts';
@@ -29,13 +28,8 @@ export class DryRunClient extends Api {
    * or if a proxy passes only the routes of Docker.
    */
   static async start(real: Api): Promise<DryRunClient | undefined> {
-    try {
-      const { ID } = await real.post<{ ID: string }>('/shoal/v1/dry-runs');
-      return new DryRunClient(real, ID);
-    } catch (error) {
-      if (hasStatus(error, 403, 404)) return undefined;
-      throw error;
-    }
+    const made = await unlessRefused(real.post<{ ID: string }>('/shoal/v1/dry-runs'), 403, 404);
+    return made && new DryRunClient(real, made.ID);
   }
 
   override open(method: string, target: string, options?: CallOptions): Promise<Answer> {

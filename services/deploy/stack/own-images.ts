@@ -5,7 +5,7 @@
 
 import { normalImageName } from '#proto/model/revision/lists';
 import type { DistributionJson } from '#services/api-types/node';
-import { ApiError, hasStatus } from '#services/client/api';
+import { ApiError, hasStatus, unlessRefused } from '#services/client/api';
 import {
   hasOnlyBuild,
   type PlannedBuild,
@@ -100,12 +100,8 @@ async function buildAll(
 
 /** A viewer gets the plan without any checks. So does the user of a daemon that has no roles. */
 async function refuseOperator(context: DeployContext): Promise<void> {
-  try {
-    const { Role } = await context.client().get<{ Role: string }>('/shoal/v1/whoami');
-    if (Role === 'operator') throw new Error(`--build needs the role admin: ${askAdmin}`);
-  } catch (error) {
-    if (!(error instanceof ApiError)) throw error;
-  }
+  const user = await unlessRefused(context.client().get<{ Role: string }>('/shoal/v1/whoami'));
+  if (user?.Role === 'operator') throw new Error(`--build needs the role admin: ${askAdmin}`);
 }
 
 /** Checks that the user may build, and that each context and its Dockerfile can be read. */
@@ -121,27 +117,6 @@ async function showBuilds(
     announce(context, { Action: 'build', Kind: 'image', Name }, `Building ${titleOf(build)}`);
   }
   context.note('A dry run builds nothing. Services whose image changes are updated, too.\n');
-}
-
-function building(
-  context: DeployContext,
-  stack: string,
-  source: StackSource,
-  flags: BuildFlags,
-): ImageWork {
-  const { builds, warnings } = planBuilds(stack, source.loaded);
-  for (const warning of warnings) context.note(`${warning}\n`);
-  if (builds.length === 0) context.note('--build has no effect: no service has a build\n');
-  const names = builds.flatMap(({ tags }) => tags.map(normalImageName));
-  const pending = new Map(names.map((name) => [name, undefined]));
-  return {
-    pending,
-    finish: async () => {
-      if (flags.dryRun !== true) return buildAll(context, source, builds);
-      if (builds.length > 0) await showBuilds(context, source, builds);
-      return pending;
-    },
-  };
 }
 
 /** Services that name an `image` besides their `build` take it as any other service does. */
@@ -189,7 +164,18 @@ export function planImages(
   source: StackSource,
   flags: BuildFlags,
 ): ImageWork {
-  return flags.build === true
-    ? building(context, stack, source, flags)
-    : finding(context, stack, source.loaded);
+  if (flags.build !== true) return finding(context, stack, source.loaded);
+  const { builds, warnings } = planBuilds(stack, source.loaded);
+  for (const warning of warnings) context.note(`${warning}\n`);
+  if (builds.length === 0) context.note('--build has no effect: no service has a build\n');
+  const names = builds.flatMap(({ tags }) => tags.map(normalImageName));
+  const pending = new Map(names.map((name) => [name, undefined]));
+  return {
+    pending,
+    finish: async () => {
+      if (flags.dryRun !== true) return buildAll(context, source, builds);
+      if (builds.length > 0) await showBuilds(context, source, builds);
+      return pending;
+    },
+  };
 }

@@ -72,7 +72,7 @@ function withoutJobNames(spec: ServiceSpecJson): ServiceSpecJson {
   return isJob && Labels[settings.schedule.name] === undefined ? { ...spec, Labels } : spec;
 }
 
-interface DeployerOptions {
+export interface DeployerOptions {
   readonly stack: string;
   readonly past: Past;
   readonly source: StackSource;

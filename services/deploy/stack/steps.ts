@@ -3,32 +3,21 @@
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import type { DeployContext } from '../context.ts';
-import type { Past } from '../history/past.ts';
 import type { Finding } from '../plan/types.ts';
 import { routesText } from '../routes/addresses.ts';
 import type { Handover } from '../routes/handover.ts';
-import type { KnownImages } from '../service/pin-image.ts';
 import { deployData } from './data.ts';
 import { planVolumes } from './dry-run.ts';
 import { requireExternals } from './externals.ts';
 import { deployNetwork, type KnownNetworks, knownNetworks } from './networks.ts';
 import { findStack } from './objects.ts';
-import type { OwnImages } from './own-images.ts';
 import { leftoversOf, objectsUsedBy, type Pruning, pruneServices } from './prune.ts';
 import { attemptOn, type Refuse } from './refusals.ts';
-import type { DeployFlags } from './service-deployer.ts';
-import { type Deployed, deployService } from './service-deployer.ts';
-import type { StackSource } from './source.ts';
+import { type Deployed, type DeployerOptions, deployService } from './service-deployer.ts';
 
-export interface Deployment {
-  readonly stack: string;
-  readonly source: StackSource;
+export interface Deployment extends DeployerOptions {
   readonly specs: StackSpecs;
   readonly refuse: Refuse;
-  readonly flags: DeployFlags;
-  readonly images: KnownImages;
-  readonly ownImages: OwnImages;
-  readonly past: Past;
   readonly handover: Handover;
   /** Whether a dry run has accepted all steps in this order. A failure then ends the deployment. */
   readonly isChecked: boolean;

@@ -2,6 +2,7 @@
 
 import { dependenciesIn } from '#proto/model/depends-on';
 import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceSpecJson } from '#services/api-types/specs';
 import { path } from '#services/client/api';
 import type { DeployContext } from '../context.ts';
 import { continuesRollback, sendService } from '../service/send.ts';
@@ -43,15 +44,19 @@ function targetOf(context: DeployContext, deployed: Deployed & Pick<Target, 'isR
   };
 }
 
+/** The names of the jobs and services that must complete before this one starts. */
+export function awaitedBy({ Labels }: ServiceSpecJson): string[] {
+  return dependenciesIn(Labels)
+    .filter(({ condition }) => condition === 'completed')
+    .map(({ service }) => service.toLowerCase());
+}
+
 export async function waitForStack(
   context: DeployContext,
   services: readonly Deployed[],
   flags: WaitFlags,
 ): Promise<void> {
-  const awaited = services
-    .flatMap(({ spec }) => dependenciesIn(spec.Labels))
-    .filter(({ condition }) => condition === 'completed')
-    .map(({ service }) => service.toLowerCase());
+  const awaited = services.flatMap(({ spec }) => awaitedBy(spec));
   const targets = services.map((deployed) => ({
     ...targetOf(context, deployed),
     mustComplete: awaited.includes(deployed.spec.Name.toLowerCase()),

@@ -3,7 +3,7 @@
 import { dependenciesIn } from '#proto/model/depends-on';
 import type { Dependency } from '#proto/model/settings/dependencies';
 import type { ServiceJson } from '#services/api-types/cluster';
-import { hasStatus } from '#services/client/api';
+import { unlessRefused } from '#services/client/api';
 import { awaitsPrimary } from './convergence.ts';
 import type { Observation, Observer } from './observe.ts';
 import type { Verdict } from './verdict.ts';
@@ -60,15 +60,11 @@ async function observeUnmet(
   observer: Observer,
   { service: name, condition }: Dependency,
 ): Promise<Observation | undefined> {
-  try {
-    const seen = await observer.observe(name, condition !== 'completed');
-    // The daemon also takes a name for the beginning of an id.
-    if (seen.service.Spec.Name.toLowerCase() !== name.toLowerCase()) return undefined;
-    if (condition === 'healthy' && awaitsPrimary(seen.service, seen.tasks)) return seen;
-    const runs = seen.tasks.some(({ Status }) => ['running', 'complete'].includes(Status.State));
-    return runs && condition !== 'completed' ? undefined : seen;
-  } catch (error) {
-    if (hasStatus(error, 404)) return undefined;
-    throw error;
-  }
+  const seen = await unlessRefused(observer.observe(name, condition !== 'completed'), 404);
+  if (seen === undefined) return undefined;
+  // The daemon also takes a name for the beginning of an id.
+  if (seen.service.Spec.Name.toLowerCase() !== name.toLowerCase()) return undefined;
+  if (condition === 'healthy' && awaitsPrimary(seen.service, seen.tasks)) return seen;
+  const runs = seen.tasks.some(({ Status }) => ['running', 'complete'].includes(Status.State));
+  return runs && condition !== 'completed' ? undefined : seen;
 }

@@ -1,6 +1,6 @@
 /** Reads what a waiting command needs to know about services. */
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { type Api, filtersParameter, path } from '#services/client/api';
+import { type Api, path } from '#services/client/api';
 import { endedSlots, isJob } from './convergence.ts';
 import { updateReasonOf } from './reasons.ts';
 
@@ -44,6 +44,6 @@ export class Observer {
 
   #tasks(id: string, isUpToDate: boolean): Promise<TaskJson[]> {
     const filters = [`service=${id}`, ...(isUpToDate ? ['_up-to-date=true'] : [])];
-    return this.#client.get<TaskJson[]>('/tasks', { filters: filtersParameter(filters) });
+    return this.#client.list<TaskJson>('/tasks', filters);
   }
 }
