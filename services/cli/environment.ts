@@ -17,3 +17,12 @@ export async function readEnvironment(
   }
   return [...env, ...entries.map((text) => envEntry(text, context.variable))];
 }
+
+/** The flags of all commands that start a process in a container. */
+export interface ProcessFlags {
+  readonly env: readonly string[];
+  readonly envFile: readonly string[];
+  readonly tty?: boolean;
+  readonly user?: string;
+  readonly workdir?: string;
+}

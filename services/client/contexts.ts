@@ -68,7 +68,7 @@ export function readPem(file: string): string {
   throw new Error(`${file} holds no certificate or key in PEM form`);
 }
 
-function readJson<T>(file: string): T | undefined {
+export function readJson<T>(file: string): T | undefined {
   if (!existsSync(file)) return undefined;
   try {
     return JSON.parse(decodeText(readFileSync(file), file)) ?? undefined;
@@ -77,12 +77,8 @@ function readJson<T>(file: string): T | undefined {
   }
 }
 
-export function readMetaFile(file: string): ContextMeta | undefined {
-  return readJson(file);
-}
-
 export function readContextMeta(folder: string, name: string): ContextMeta | undefined {
-  return readMetaFile(contextPaths(folder, name).metaFile);
+  return readJson(contextPaths(folder, name).metaFile);
 }
 
 export function missingContext(folder: string, name: string): Error {

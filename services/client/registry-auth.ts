@@ -1,6 +1,6 @@
 /** The headers that send the user's registry logins to the daemon. */
 import { dockerHub } from '#lib/credential-helper';
-import { messageOf } from '#lib/errors';
+import { explain, messageOf } from '#lib/errors';
 import { Logins, type LoginsContext, serverOf } from './logins.ts';
 
 /** A command reads the logins once, however many images it has. */
@@ -41,4 +41,17 @@ export async function allRegistryHeaders(context: LoginsContext): Promise<Record
   const all = Object.fromEntries(await Promise.all(found));
   for (const problem of problems) context.note(`Continuing without a login: ${problem}\n`);
   return { 'X-Registry-Config': encode(all) };
+}
+
+/** A login that cannot be read is only a warning, because many registries need none. */
+export async function optionalLogin(
+  context: LoginsContext,
+  name: string,
+): Promise<Record<string, string>> {
+  try {
+    return await registryHeaders(context, name);
+  } catch (error) {
+    context.note(`Continuing without a login: ${explain(error)}\n`);
+    return {};
+  }
 }

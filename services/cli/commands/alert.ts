@@ -49,10 +49,10 @@ async function list(context: Context, { format }: FormatFlags): Promise<void> {
   context.print(`${summary(found, nowMs).map(visible).join('\n')}\n\n`);
   if (found.Alerts.length === 0) return context.print('No problems.\n');
   const columns: readonly Column<AlertJson>[] = [
-    { head: 'STATE', name: 'State', cell: ({ State }) => State },
-    { head: 'SEVERITY', name: 'Severity', cell: ({ Severity }) => Severity },
-    { head: 'FOR', name: 'For', cell: ({ Since = '' }) => span(nowMs - Date.parse(Since)) },
-    { head: 'PROBLEM', name: 'Problem', cell: problemText },
+    { name: 'State', cell: ({ State }) => State },
+    { name: 'Severity', cell: ({ Severity }) => Severity },
+    { name: 'For', cell: ({ Since = '' }) => span(nowMs - Date.parse(Since)) },
+    { name: 'Problem', cell: problemText },
   ];
   printList(context, found.Alerts, columns, ({ ID }) => ID, {});
 }

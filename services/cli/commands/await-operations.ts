@@ -111,15 +111,26 @@ export class Follower {
       ({ Kind, Phase, Quiesce }) =>
         Phase === 'succeeded' && (Kind !== 'backup' || Quiesce === 'stop'),
     );
-    const watch = new ReplicaWatch();
-    for (;;) {
+    const subject = (name: string): string => `the data is in place, but task ${name}`;
+    return this.awaitReplicas(subject, async () => {
       const replicas: ReplicaJson[] = [];
       for (const { ID } of stopping) {
         replicas.push(...(await this.read<ReplicaJson[]>(`${operationPath(ID)}/replicas`)));
       }
       for (const { Name, StopError } of replicas) if (StopError) this.warnOfKill(Name, StopError);
-      const { awaited, hopeless } = watch.judge(replicas, this.#context.nowMs());
-      if (awaited.length === 0) return hopeless.map(notRunning);
+      return replicas;
+    });
+  }
+
+  /** Waits until the replicas run. Returns an error about `subject` for each that will not. */
+  async awaitReplicas(
+    subject: (name: string) => string,
+    read: () => Promise<readonly ReplicaJson[]>,
+  ): Promise<readonly Error[]> {
+    const watch = new ReplicaWatch();
+    for (;;) {
+      const { awaited, hopeless } = watch.judge(await read(), this.#context.nowMs());
+      if (awaited.length === 0) return hopeless.map((one) => notRunning(subject(one.Name), one));
       this.display.show(awaited.map(replicaStep));
       await this.pause();
     }
@@ -130,17 +141,17 @@ export function operationPath(id: string): string {
   return `${operationsPath}${path`/${id}`}`;
 }
 
-export function replicaStep({ Name, State, Problem }: ReplicaJson): Step {
+function replicaStep({ Name, State, Problem }: ReplicaJson): Step {
   return { key: Name, text: `task ${Name}: ${State}${Problem ? ` (${Problem})` : ''}` };
 }
 
-function notRunning({ Name, State, Problem = State }: ReplicaJson): Error {
+function notRunning(subject: string, { Name, State, Problem = State }: ReplicaJson): Error {
   const advice = `"shoal service explain ${Name.replace(/\.[^.]*$/, '')}" says more`;
-  return new Error(`the data is in place, but task ${Name} does not run: ${Problem}; ${advice}`);
+  return new Error(`${subject} does not run: ${Problem}; ${advice}`);
 }
 
 /** A task that pulls its image or waits for its health check has no problem, and no time limit. */
-export class ReplicaWatch {
+class ReplicaWatch {
   /** By task id. */
   readonly #runningSinceMs = new Map<string, number>();
   /** By replica, because a task that fails is replaced. */

@@ -7,7 +7,7 @@ import type { RoutesJson } from '#services/api-types/edge';
 import type { NetworkJson, NodeVolumeJson } from '#services/api-types/node';
 import type { StatusJson } from '#services/api-types/status';
 import type { BackupStatusJson } from '#services/api-types/storage';
-import { ApiError } from '#services/client/api';
+import { ApiError, unlessRefused } from '#services/client/api';
 import type { Client } from '#services/client/client';
 import { reachPeers, reachRegistries } from '#services/doctor/read/reach';
 import { findingsAtEntrance, findingsOf, renderReport } from '#services/doctor/report';
@@ -38,28 +38,27 @@ async function readSettings(
   info: DaemonInfo | undefined,
 ): Promise<SwarmSettings | undefined> {
   if (info?.Swarm.ControlAvailable !== true) return undefined;
-  try {
-    const [{ Spec }, networks, nodes] = await Promise.all([
+  const answers = await unlessRefused(
+    Promise.all([
       client.get<SwarmJson>('/swarm'),
       client.get<readonly NetworkJson[]>('/networks'),
       client.get<readonly NodeJson[]>('/nodes'),
-    ]);
-    const own = nodes.find(({ ID }) => ID === info.Swarm.NodeID);
-    return {
-      isLocked: Spec.EncryptionConfig?.AutoLockManagers === true,
-      certificateDays: (Spec.CAConfig?.NodeCertExpiry ?? 0) / nsPerDay,
-      dataPathAddress: own?.Description.DataPathAddr ?? '',
-      plainOverlays: networks
-        .filter(({ Driver, Ingress }) => Driver === 'overlay' && Ingress !== true)
-        .filter(({ Options }) => Options?.encrypted === undefined)
-        .map(({ Name }) => Name),
-      nodes: nodes.length,
-      managers: nodes.filter(({ ManagerStatus }) => ManagerStatus !== undefined).length,
-    };
-  } catch (error) {
-    if (error instanceof ApiError) return undefined;
-    throw error;
-  }
+    ]),
+  );
+  if (answers === undefined) return undefined;
+  const [{ Spec }, networks, nodes] = answers;
+  const own = nodes.find(({ ID }) => ID === info.Swarm.NodeID);
+  return {
+    isLocked: Spec.EncryptionConfig?.AutoLockManagers === true,
+    certificateDays: (Spec.CAConfig?.NodeCertExpiry ?? 0) / nsPerDay,
+    dataPathAddress: own?.Description.DataPathAddr ?? '',
+    plainOverlays: networks
+      .filter(({ Driver, Ingress }) => Driver === 'overlay' && Ingress !== true)
+      .filter(({ Options }) => Options?.encrypted === undefined)
+      .map(({ Name }) => Name),
+    nodes: nodes.length,
+    managers: nodes.filter(({ ManagerStatus }) => ManagerStatus !== undefined).length,
+  };
 }
 
 /** Undefined without a daemon, and on a manager without a leader. */
@@ -68,17 +67,12 @@ async function readOverlays(
   info: DaemonInfo | undefined,
 ): Promise<Facts['overlays']> {
   if (info === undefined) return undefined;
-  try {
-    return (await client.get<readonly NetworkJson[]>('/networks'))
-      .filter(({ Driver, Ingress }) => Driver === 'overlay' && Ingress !== true)
-      .map(({ Name, IPAM }) => ({
-        name: Name,
-        subnets: (IPAM.Config ?? []).map((one) => one.Subnet ?? ''),
-      }));
-  } catch (error) {
-    if (error instanceof ApiError) return undefined;
-    throw error;
-  }
+  return (await unlessRefused(client.get<readonly NetworkJson[]>('/networks')))
+    ?.filter(({ Driver, Ingress }) => Driver === 'overlay' && Ingress !== true)
+    .map(({ Name, IPAM }) => ({
+      name: Name,
+      subnets: (IPAM.Config ?? []).map((one) => one.Subnet ?? ''),
+    }));
 }
 
 /** Undefined on workers. */
@@ -100,12 +94,7 @@ async function askLeader<T>(
   path: string,
 ): Promise<T | undefined> {
   if (info?.Swarm.ControlAvailable !== true) return undefined;
-  try {
-    return await client.get<T>(path);
-  } catch (error) {
-    if (error instanceof ApiError) return undefined;
-    throw error;
-  }
+  return unlessRefused(client.get<T>(path));
 }
 
 /** Undefined on workers, without a leader, and with an older one. */
@@ -114,15 +103,10 @@ async function readStorage(
   client: Reader,
   info: DaemonInfo | undefined,
 ): Promise<Facts['storage']> {
-  if (info?.Swarm.ControlAvailable !== true) return undefined;
-  try {
-    const status = await client.get<BackupStatusJson>('/shoal/v1/backups/status');
-    const { Volumes } = await client.get<{ Volumes: NodeVolumeJson[] }>('/shoal/v1/volumes');
-    return { ...status, copies: Volumes, nowMs: context.nowMs() };
-  } catch (error) {
-    if (error instanceof ApiError) return undefined;
-    throw error;
-  }
+  const status = await askLeader<BackupStatusJson>(client, info, '/shoal/v1/backups/status');
+  if (status === undefined) return undefined;
+  const found = await askLeader<{ Volumes: NodeVolumeJson[] }>(client, info, '/shoal/v1/volumes');
+  return found && { ...status, copies: found.Volumes, nowMs: context.nowMs() };
 }
 
 /** Undefined on workers, and while the swarm has no leader. */
@@ -130,16 +114,10 @@ async function readEnvironments(
   client: Reader,
   info: DaemonInfo | undefined,
 ): Promise<Facts['environments']> {
-  if (info?.Swarm.ControlAvailable !== true) return undefined;
-  try {
-    return (await client.get<readonly ServiceJson[]>('/services')).map(({ Spec }) => ({
-      service: Spec.Name,
-      env: Spec.TaskTemplate.ContainerSpec?.Env ?? [],
-    }));
-  } catch (error) {
-    if (error instanceof ApiError) return undefined;
-    throw error;
-  }
+  return (await askLeader<readonly ServiceJson[]>(client, info, '/services'))?.map(({ Spec }) => ({
+    service: Spec.Name,
+    env: Spec.TaskTemplate.ContainerSpec?.Env ?? [],
+  }));
 }
 
 interface DoctorFlags extends FormatFlags {

@@ -42,9 +42,7 @@ export function availabilityOption(): Option {
   return new Option(
     '--availability <string>',
     'Whether the node takes new tasks, only keeps its tasks, or gives them up',
-  )
-    .choices(['active', 'pause', 'drain'])
-    .default('active');
+  ).choices(['active', 'pause', 'drain']);
 }
 
 /** Prints the command with which another machine joins. Scripts find it by the first words. */
@@ -58,13 +56,18 @@ async function printJoinCommand(context: Context, role: 'worker' | 'manager'): P
   context.print(`    shoal swarm join --token ${token} ${node.ManagerStatus?.Addr ?? ''}\n\n`);
 }
 
-interface InitFlags extends ClusterFlags {
-  readonly forceNewCluster?: boolean;
-  readonly dataPathPort: string;
+interface NodeFlags {
   readonly advertiseAddr?: string;
   readonly listenAddr: string;
   readonly dataPathAddr?: string;
   readonly availability: string;
+}
+
+type JoinFlags = NodeFlags & { readonly token?: string };
+
+interface InitFlags extends NodeFlags, ClusterFlags {
+  readonly forceNewCluster?: boolean;
+  readonly dataPathPort: string;
   readonly defaultAddrPool: readonly string[];
   readonly defaultAddrPoolMaskLength: string;
   readonly gatewayRange?: string;
@@ -108,14 +111,6 @@ async function init(context: Context, flags: InitFlags): Promise<void> {
   if (flags.autolock === true) await printUnlockHelp(context);
   const namesAddresses = flags.gatewayRange !== undefined || flags.defaultAddrPool.length > 0;
   if (namesAddresses) await noteAddresses(context, flags);
-}
-
-interface JoinFlags {
-  readonly token?: string;
-  readonly advertiseAddr?: string;
-  readonly listenAddr: string;
-  readonly dataPathAddr?: string;
-  readonly availability: string;
 }
 
 async function join(context: Context, addresses: readonly string[], flags: JoinFlags) {
@@ -223,7 +218,7 @@ function updateCommand(context: Context): Command {
 export function initCommand(context: Context): Command {
   const command = new ShoalCommand('init')
     .description('Initialize a swarm with this node as its first manager')
-    .addOption(availabilityOption())
+    .addOption(availabilityOption().default('active'))
     .option(
       '--force-new-cluster',
       "Make this manager the only one and keep the swarm's state, as after a lost quorum",
@@ -262,7 +257,7 @@ export function joinCommandOf(context: Context): Command {
       '--token <string>',
       'Secret that admits this node; "swarm join-token" prints it',
     )
-    .addOption(availabilityOption())
+    .addOption(availabilityOption().default('active'))
     .option('--advertise-addr <string>', advertiseText)
     .option('--listen-addr <node-addr>', listenText, listenDefault)
     .option('--data-path-addr <string>', dataPathText)

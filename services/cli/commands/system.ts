@@ -5,7 +5,7 @@ import { humanMemory } from '#lib/text/memory';
 import { allowedBy } from '#proto/model/host-access/policy';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { InfoJson, VersionJson } from '#services/api-types/node';
-import { ApiError } from '#services/client/api';
+import { unlessRefused } from '#services/client/api';
 import { type Client, staleHeader } from '#services/client/client';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
@@ -51,15 +51,10 @@ export function renderInfo(info: InfoJson): string {
 
 /** Undefined if this node is not a manager, or if the managers do not answer. */
 async function readNodes(client: Client): Promise<readonly NodeJson[] | undefined> {
-  try {
-    const { Swarm } = await client.get<InfoJson>('/info');
-    if (!Swarm.ControlAvailable) return undefined;
-    // Without a leader, this manager's own copy is good enough.
-    return await client.get<readonly NodeJson[]>('/nodes', {}, { [staleHeader]: 'true' });
-  } catch (error) {
-    if (error instanceof ApiError) return undefined;
-    throw error;
-  }
+  const info = await unlessRefused(client.get<InfoJson>('/info'));
+  if (!info?.Swarm.ControlAvailable) return undefined;
+  // Without a leader, this manager's own copy is good enough.
+  return unlessRefused(client.get<readonly NodeJson[]>('/nodes', {}, { [staleHeader]: 'true' }));
 }
 
 async function version(context: Context, own: string, format: string | undefined): Promise<void> {

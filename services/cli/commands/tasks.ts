@@ -5,15 +5,13 @@ import { ago, capitalize, ellipsis, shortId } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { hasEnded } from '#services/deploy/wait/convergence';
+import type { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
-import { type Column, isTable, printList } from '../output/list.ts';
+import { type Column, isTable, type ListOptions, printList } from '../output/list.ts';
 import { forEachName } from './each.ts';
 
-export interface TaskFlags {
-  readonly trunc?: boolean;
+export interface TaskFlags extends ListOptions {
   readonly resolve?: boolean;
-  readonly quiet?: boolean;
-  readonly format?: string;
   readonly filter?: readonly string[];
 }
 
@@ -63,35 +61,31 @@ function columns(tasks: readonly TaskJson[], nowMs: number, full: boolean): Colu
   const image = (task: TaskJson): string => (full ? referenceOf(task) : imageOf(referenceOf(task)));
   const distinct = distinctImages(tasks);
   return [
-    { head: 'ID', name: 'ID', cell: ({ task }) => shortId(task.ID, full) },
-    { head: 'NAME', name: 'Name', cell: ({ name }) => name },
+    { name: 'ID', cell: ({ task }) => shortId(task.ID, full) },
+    { name: 'Name', cell: ({ name }) => name },
     {
-      head: 'IMAGE',
       name: 'Image',
       cell: ({ task }) => image(task),
       fitted: ({ task }) => distinct(task),
       brief: { head: 'IMAGE', cell: ({ task }) => distinct(task).replace(':latest@', '@') },
     },
-    { head: 'NODE', name: 'Node', cell: ({ node }) => node },
+    { name: 'Node', cell: ({ node }) => node },
     {
-      head: 'DESIRED STATE',
       name: 'DesiredState',
       cell: ({ task }) => capitalize(task.DesiredState),
       brief: false,
     },
     {
-      head: 'CURRENT STATE',
       name: 'CurrentState',
       cell: ({ task }) => stateText(task, nowMs),
       brief: { head: 'STATE', cell: ({ task }) => briefStateText(task, nowMs) },
     },
     {
-      head: 'ERROR',
       name: 'Error',
       cell: ({ task }) => cut(task.Status.Err ?? ''),
       fitted: ({ task }) => task.Status.Err ?? '',
     },
-    { head: 'PORTS', name: 'Ports', cell: ({ task }) => portsOf(task) },
+    { name: 'Ports', cell: ({ task }) => portsOf(task) },
   ];
 }
 
@@ -163,7 +157,7 @@ export async function printTasks(
     // Scripts may count the columns of the table.
     const hidden = context.printFitted === undefined || versions.size === 0;
     const cell = ({ task }: Row): string => versions.get(task.ID) ?? '';
-    listed.splice(2, 0, { head: 'VERSION', name: 'Version', cell, hidden });
+    listed.splice(2, 0, { name: 'Version', cell, hidden });
   }
   printList(context, shown, listed, ({ task }) => task.ID, flags);
 }
@@ -183,4 +177,15 @@ export async function printTasksOf(
     throw error;
   }
   await printTasks(context, tasks, flags);
+}
+
+/** Adds the `ps` of a group, with the options of `TaskFlags`. */
+export function addPs(group: ShoalCommand, filters: string): ShoalCommand {
+  return group
+    .command('ps')
+    .option('--no-trunc', 'Show long values in full')
+    .option('--no-resolve', 'Show IDs in place of names')
+    .option('-q, --quiet', 'Print only IDs')
+    .listOption('-f, --filter <filter>', `Show only matches (${filters})`)
+    .option('--format <string>', 'Print as "table", as "json" or through a template');
 }

@@ -12,7 +12,8 @@ import { renderTable } from '#services/terminal/table';
 
 /** One column: its head, its name in templates, and the value for an item. */
 export interface Column<T> {
-  readonly head: string;
+  /** By default the name in capitals: `LAST BACKUP` for `LastBackup`. */
+  readonly head?: string;
   readonly name: string;
   readonly cell: (item: T) => string | boolean;
   /** The text in tables, if it differs from the value. */
@@ -29,6 +30,14 @@ export interface ListOptions {
   readonly quiet?: boolean | undefined;
   readonly format?: string | undefined;
   readonly trunc?: boolean | undefined;
+}
+
+export interface FilterFlags extends ListOptions {
+  readonly filter: readonly string[];
+}
+
+export function headOf<T>({ head, name }: Column<T>): string {
+  return head ?? name.replace(/(?<=[a-z])(?=[A-Z])/g, ' ').toUpperCase();
 }
 
 function fieldsOf<T>(columns: readonly Column<T>[], item: T): Record<string, string | boolean> {
@@ -54,10 +63,7 @@ export function renderList<T>(
   if (format === 'table') {
     const seen = columns.filter(({ hidden }) => hidden !== true);
     const rows = items.map((item) => seen.map(({ cell, shown }) => String((shown ?? cell)(item))));
-    return renderTable(
-      seen.map(({ head }) => head),
-      rows,
-    );
+    return renderTable(seen.map(headOf), rows);
   }
   return renderRows(items, columns, format.replaceAll('\\t', '\t').replaceAll('\\n', '\n'));
 }
@@ -66,11 +72,11 @@ function fittedTable<T>(items: readonly T[], columns: readonly Column<T>[]): Tab
   const seen = columns
     .filter(({ hidden }) => hidden !== true)
     .map((column) => ({ ...column, cell: column.fitted ?? column.shown ?? column.cell }));
-  const tableOf = (chosen: readonly Pick<Column<T>, 'head' | 'cell'>[]): Table => ({
-    heads: chosen.map(({ head }) => head),
+  const tableOf = (chosen: readonly Column<T>[]): Table => ({
+    heads: chosen.map(headOf),
     rows: items.map((item) => chosen.map(({ cell }) => String(cell(item)))),
   });
-  const brief = seen.flatMap((column) => (column.brief === false ? [] : (column.brief ?? column)));
+  const brief = seen.flatMap((one) => (one.brief === false ? [] : { ...one, ...one.brief }));
   return { ...tableOf(seen), brief: tableOf(brief) };
 }
 
@@ -104,7 +110,7 @@ function renderRows<T>(items: readonly T[], columns: readonly Column<T>[], forma
     renderTemplate(template, fieldsOf(columns, item), { missingField }),
   );
   if (tabular === null) return lines.map((line) => `${line}\n`).join('');
-  const heads = Object.fromEntries(columns.map(({ name, head }) => [name, head]));
+  const heads = Object.fromEntries(columns.map((column) => [column.name, headOf(column)]));
   const head = renderTemplate(template, heads, { missingField, functions: headFunctions });
   const split = (line: string): string[] => line.split('\t');
   return renderTable(split(head), lines.map(split));

@@ -4,6 +4,7 @@ import { humanSize } from '#lib/text/human';
 import type { BackupJson, OperationJson } from '#services/api-types/storage';
 import { Display, pipePeriodMs } from '#services/deploy/wait/display';
 import type { Context } from '../context.ts';
+import type { Column } from './list.ts';
 
 export function isEnded({ Phase }: OperationJson): boolean {
   return Phase === 'succeeded' || Phase === 'failed';
@@ -62,6 +63,13 @@ export function bytesText({ DoneBytes = 0, TotalBytes = 0 }: OperationJson): str
   const done = humanSize(DoneBytes);
   return TotalBytes < DoneBytes ? done : `${done} of ${humanSize(TotalBytes)}`;
 }
+
+export const nodeColumn: Column<Record<'Hostname' | 'NodeState', string>> = {
+  name: 'Node',
+  cell: ({ Hostname }) => Hostname,
+  shown: ({ Hostname, NodeState }) =>
+    NodeState === 'ready' ? Hostname : `${Hostname} (${NodeState})`,
+};
 
 export interface Step {
   readonly key: string;

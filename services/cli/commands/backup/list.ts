@@ -12,7 +12,7 @@ import type {
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
-import { backupId, backupTime } from '../../output/operations.ts';
+import { backupId, backupTime, nodeColumn } from '../../output/operations.ts';
 import { notEmpty } from '../not-empty.ts';
 
 interface ListFlags extends ListOptions {
@@ -27,30 +27,27 @@ function backupColumns(
   all: readonly BackupJson[],
 ): readonly Column<BackupJson>[] {
   return [
-    { head: 'ID', name: 'ID', cell: (backup) => (trunc ? backupId(backup) : backup.ID) },
+    { name: 'ID', cell: (backup) => (trunc ? backupId(backup) : backup.ID) },
     {
-      head: 'VOLUME',
       name: 'Volume',
       cell: ({ VolumeName = '' }) => VolumeName,
       shown: ({ VolumeName = '(cluster state)' }) => VolumeName,
     },
     {
-      head: 'NODE',
       name: 'Node',
       cell: ({ Hostname = '' }) => Hostname,
       shown: ({ Hostname = '', Unused }) => (Unused ? `${Hostname} (unused copy)` : Hostname),
     },
-    { head: 'TARGET', name: 'Target', cell: ({ Target }) => Target },
-    { head: 'TIME', name: 'Time', cell: backupTime },
-    { head: 'AGE', name: 'Age', cell: ({ Time }) => ago(nowMs, Time) },
-    { head: 'SIZE', name: 'Size', cell: ({ Size }) => (Size === undefined ? '' : humanSize(Size)) },
+    { name: 'Target', cell: ({ Target }) => Target },
+    { name: 'Time', cell: backupTime },
+    { name: 'Age', cell: ({ Time }) => ago(nowMs, Time) },
+    { name: 'Size', cell: ({ Size }) => (Size === undefined ? '' : humanSize(Size)) },
     {
-      head: 'WARNING',
       name: 'Warning',
       cell: ({ Flaw = '' }) => Flaw,
       hidden: all.every(({ Flaw }) => Flaw === undefined),
     },
-    { head: 'VOLUME ID', name: 'VolumeID', cell: ({ VolumeID = '' }) => VolumeID, hidden: true },
+    { name: 'VolumeID', cell: ({ VolumeID = '' }) => VolumeID, hidden: true },
   ];
 }
 
@@ -73,28 +70,20 @@ function statusColumns(nowMs: number): readonly Column<VolumeBackupJson>[] {
       cell: ({ Name }) => Name,
       shown: ({ Name, Retired }) => (Retired ? `${Name} (removed)` : Name),
     },
+    nodeColumn,
+    { name: 'Service', cell: ({ ServiceName = '' }) => ServiceName },
     {
-      head: 'NODE',
-      name: 'Node',
-      cell: ({ Hostname }) => Hostname,
-      shown: ({ Hostname, NodeState }) =>
-        NodeState === 'ready' ? Hostname : `${Hostname} (${NodeState})`,
-    },
-    { head: 'SERVICE', name: 'Service', cell: ({ ServiceName = '' }) => ServiceName },
-    {
-      head: 'TARGET',
       name: 'Target',
       cell: ({ Target, LastBackup }) => Target ?? LastBackup?.Target ?? '',
     },
-    { head: 'SCHEDULE', name: 'Schedule', cell: ({ Schedule = '' }) => Schedule },
+    { name: 'Schedule', cell: ({ Schedule = '' }) => Schedule },
     {
-      head: 'LAST BACKUP',
       name: 'LastBackup',
       cell: ({ LastBackup }) => LastBackup?.Time ?? '',
       shown: ({ LastBackup }) => ago(nowMs, LastBackup?.Time) || 'never',
     },
     { head: 'NEXT', name: 'NextAt', cell: ({ NextAt = '' }) => NextAt },
-    { head: 'WARNING', name: 'Warning', cell: ({ Warning = '' }) => Warning },
+    { name: 'Warning', cell: ({ Warning = '' }) => Warning },
   ];
 }
 

@@ -8,7 +8,7 @@ import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { changeEach } from '../each.ts';
-import { type InspectFlags, inspectNames } from '../inspect.ts';
+import { addInspect } from '../inspect.ts';
 
 export const targetsPath = '/shoal/v1/backup-targets';
 
@@ -56,10 +56,9 @@ async function update(context: Context, name: string, flags: SpecFlags): Promise
 
 function columns(nowMs: number, all: readonly BackupTargetJson[]): Column<BackupTargetJson>[] {
   return [
-    { head: 'NAME', name: 'Name', cell: ({ Name }) => Name },
-    { head: 'URL', name: 'URL', cell: ({ URL }) => URL },
+    { name: 'Name', cell: ({ Name }) => Name },
+    { name: 'URL', cell: ({ URL }) => URL },
     {
-      head: 'LAST STATE BACKUP',
       name: 'LastStateBackup',
       cell: ({ LastStateBackup }) => LastStateBackup?.Time ?? '',
       shown: ({ LastStateBackup }) => ago(nowMs, LastStateBackup?.Time) || 'never',
@@ -71,13 +70,12 @@ function columns(nowMs: number, all: readonly BackupTargetJson[]): Column<Backup
       shown: ({ CheckedAt }) => ago(nowMs, CheckedAt) || 'never',
     },
     {
-      head: 'WARNING',
       name: 'Warning',
       cell: ({ Warning = '' }) => Warning,
       hidden: all.every(({ Warning }) => Warning === undefined),
     },
-    { head: 'SCHEDULE', name: 'Schedule', cell: ({ Schedule }) => Schedule, hidden: true },
-    { head: 'KEEP', name: 'Keep', cell: ({ Keep }) => Keep, hidden: true },
+    { name: 'Schedule', cell: ({ Schedule }) => Schedule, hidden: true },
+    { name: 'Keep', cell: ({ Keep }) => Keep, hidden: true },
   ];
 }
 
@@ -123,15 +121,10 @@ export function targetCommand(context: Context): Command {
     .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal backup target ls')
     .action((flags: ListOptions) => list(context, flags));
-  target
-    .command('inspect')
+  addInspect(target, context, (name) => context.client().get(routeOf(name)))
     .description('Show the details of backup targets')
     .argument('<target...>')
-    .option('-f, --format <string>', 'Print as "json" or through a template')
-    .examples("shoal backup target inspect --format '{{.URL}}' offsite")
-    .action((names: string[], flags: InspectFlags) =>
-      inspectNames(context, names, flags, (name) => context.client().get(routeOf(name))),
-    );
+    .examples("shoal backup target inspect --format '{{.URL}}' offsite");
   addSpecOptions(target.command('update'), false)
     .summary('Update a backup target')
     .description(

@@ -6,7 +6,7 @@ import type { Console, TerminalSize } from '#services/terminal/console';
 import { printTable } from '#services/terminal/table';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { readEnvironment } from '../../environment.ts';
+import { type ProcessFlags, readEnvironment } from '../../environment.ts';
 import {
   connectUser,
   followSize,
@@ -15,16 +15,11 @@ import {
   sizeQuery,
 } from './session.ts';
 
-export interface ExecFlags {
+export interface ExecFlags extends ProcessFlags {
   readonly detach?: boolean;
   readonly detachKeys?: string;
-  readonly env: readonly string[];
-  readonly envFile: readonly string[];
   readonly interactive?: boolean;
   readonly privileged?: boolean;
-  readonly tty?: boolean;
-  readonly user?: string;
-  readonly workdir?: string;
 }
 
 /** What the daemon tells of a new exec. */

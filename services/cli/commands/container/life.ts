@@ -37,30 +37,23 @@ async function start(
   );
 }
 
-function stopCommand(context: Context, verb: 'stop' | 'restart', description: string): Command {
+/** A command that posts its name to each container, with the query that its flags make. */
+function verbCommand(context: Context, verb: string, description: string): ShoalCommand {
   return new ShoalCommand(verb)
     .description(description)
     .argument('<container...>')
-    .option('-t, --time <int>', 'How many seconds a container may take to stop')
-    .examples(`shoal ${verb} --time 30 web`)
-    .action((names: string[], { time }: { time?: string }) =>
+    .examples(`shoal ${verb} web`)
+    .action((names: string[], { time, signal }: { time?: string; signal?: string }) =>
       changeEach(context, names, (name) =>
-        context.client().post(path`/containers/${name}/${verb}`, { query: { t: time } }),
+        context.client().post(path`/containers/${name}/${verb}`, { query: { t: time, signal } }),
       ),
     );
 }
 
-function killCommand(context: Context): Command {
-  return new ShoalCommand('kill')
-    .description('Send a signal to containers')
-    .argument('<container...>')
-    .option('-s, --signal <string>', 'The signal, in place of KILL')
-    .examples('shoal kill --signal HUP web')
-    .action((names: string[], { signal }: { signal?: string }) =>
-      changeEach(context, names, (name) =>
-        context.client().post(path`/containers/${name}/kill`, { query: { signal } }),
-      ),
-    );
+function stopCommand(context: Context, verb: 'stop' | 'restart', description: string): Command {
+  return verbCommand(context, verb, description)
+    .option('-t, --time <int>', 'How many seconds a container may take to stop')
+    .examples(`shoal ${verb} --time 30 web`);
 }
 
 function waitCommand(context: Context): Command {
@@ -79,29 +72,6 @@ function waitCommand(context: Context): Command {
 interface RemoveFlags {
   readonly force?: boolean;
   readonly volumes?: boolean;
-}
-
-async function remove(
-  context: Context,
-  names: readonly string[],
-  { force, volumes }: RemoveFlags,
-): Promise<void> {
-  await changeEach(context, names, (name) =>
-    context.client().delete(path`/containers/${name}`, { force, v: volumes }),
-  );
-}
-
-/** A command that does one thing to each container. */
-function simpleCommand(context: Context, name: string, description: string): Command {
-  return new ShoalCommand(name)
-    .description(description)
-    .argument('<container...>')
-    .examples(`shoal ${name} web`)
-    .action((names: string[]) =>
-      changeEach(context, names, (container) =>
-        context.client().post(`${path`/containers/${container}`}/${name}`),
-      ),
-    );
 }
 
 function renameCommand(context: Context): Command {
@@ -130,16 +100,22 @@ export function lifeCommands(context: Context): Command[] {
     .option('-f, --force', 'Kill a container first if it runs')
     .option('-v, --volumes', 'Also remove its anonymous volumes')
     .examples('shoal rm --force web')
-    .action((names: string[], flags: RemoveFlags) => remove(context, names, flags));
+    .action((names: string[], { force, volumes }: RemoveFlags) =>
+      changeEach(context, names, (name) =>
+        context.client().delete(path`/containers/${name}`, { force, v: volumes }),
+      ),
+    );
   return [
     starting,
     stopCommand(context, 'stop', 'Ask containers to stop, and kill those that take too long'),
     stopCommand(context, 'restart', 'Stop containers and start them again'),
-    killCommand(context),
+    verbCommand(context, 'kill', 'Send a signal to containers')
+      .option('-s, --signal <string>', 'The signal, in place of KILL')
+      .examples('shoal kill --signal HUP web'),
     waitCommand(context),
     removing,
-    simpleCommand(context, 'pause', 'Freeze the processes of containers'),
-    simpleCommand(context, 'unpause', 'Let paused containers continue'),
+    verbCommand(context, 'pause', 'Freeze the processes of containers'),
+    verbCommand(context, 'unpause', 'Let paused containers continue'),
     renameCommand(context),
   ];
 }

@@ -2,11 +2,11 @@
 
 import type { Command } from 'commander';
 import { ellipsis, labelsText, secondsAgo, shortId } from '#lib/text/human';
-import type { ContainerSummaryJson } from '#services/api-types/node';
+import type { ContainerJson, ContainerSummaryJson } from '#services/api-types/node';
 import { filtersParameter, path } from '#services/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { type Column, type ListOptions, printList } from '../../output/list.ts';
+import { type Column, type FilterFlags, printList } from '../../output/list.ts';
 import { addLogFlags, type LogFlags, logQuery, printLogs } from '../logs.ts';
 import { imageOf } from '../tasks.ts';
 
@@ -26,28 +26,26 @@ function containerColumns(nowMs: number, full: boolean): Column<ContainerSummary
   const cut = (text: string): string => (full ? text : ellipsis(text, commandCharsMax));
   return [
     { head: 'CONTAINER ID', name: 'ID', cell: ({ Id }) => shortId(Id, full) },
-    { head: 'IMAGE', name: 'Image', cell: ({ Image }) => (full ? Image : imageOf(Image)) },
-    { head: 'COMMAND', name: 'Command', cell: ({ Command }) => `"${cut(Command)}"`, brief: false },
+    { name: 'Image', cell: ({ Image }) => (full ? Image : imageOf(Image)) },
+    { name: 'Command', cell: ({ Command }) => `"${cut(Command)}"`, brief: false },
     {
       head: 'CREATED',
       name: 'RunningFor',
       cell: ({ Created }) => secondsAgo(nowMs, Created),
       brief: false,
     },
-    { head: 'STATUS', name: 'Status', cell: ({ Status }) => Status },
-    { head: 'PORTS', name: 'Ports', cell: ({ Ports }) => (Ports ?? []).map(portText).join(', ') },
-    { head: 'NAMES', name: 'Names', cell: (c) => c.Names.map((n) => n.slice(1)).join(',') },
-    { head: 'STATE', name: 'State', cell: ({ State }) => State, hidden: true },
-    { head: 'LABELS', name: 'Labels', cell: ({ Labels }) => labelsText(Labels), hidden: true },
+    { name: 'Status', cell: ({ Status }) => Status },
+    { name: 'Ports', cell: ({ Ports }) => (Ports ?? []).map(portText).join(', ') },
+    { name: 'Names', cell: (c) => c.Names.map((n) => n.slice(1)).join(',') },
+    { name: 'State', cell: ({ State }) => State, hidden: true },
+    { name: 'Labels', cell: ({ Labels }) => labelsText(Labels), hidden: true },
   ];
 }
 
-interface PsFlags extends ListOptions {
+interface PsFlags extends FilterFlags {
   readonly all?: boolean;
-  readonly filter: readonly string[];
   readonly last?: string;
   readonly latest?: boolean;
-  readonly trunc?: boolean;
 }
 
 async function ps(context: Context, flags: PsFlags): Promise<void> {
@@ -67,16 +65,10 @@ async function logs(context: Context, name: string, flags: LogFlags): Promise<vo
   await printLogs(context, path`/containers/${name}/logs`, query);
 }
 
-interface PortsJson {
-  readonly NetworkSettings: {
-    readonly Ports: Readonly<
-      Record<string, readonly { HostIp: string; HostPort: string }[] | null>
-    > | null;
-  };
-}
-
 async function port(context: Context, name: string, wanted: string | undefined): Promise<void> {
-  const { NetworkSettings } = await context.client().get<PortsJson>(path`/containers/${name}/json`);
+  const { NetworkSettings } = await context
+    .client()
+    .get<ContainerJson>(path`/containers/${name}/json`);
   const lines = Object.entries(NetworkSettings.Ports ?? {})
     .filter(([key]) => wanted === undefined || key === wanted || key === `${wanted}/tcp`)
     .flatMap(([key, bindings]) =>

@@ -4,16 +4,15 @@ import type { MountJson } from '#services/api-types/specs';
 import type { TerminalSize } from '#services/terminal/console';
 import { parseMount } from '../../../parse/mount.ts';
 import { parsePublish } from '../../../parse/port.ts';
+import type { ProcessFlags } from '../../environment.ts';
 import { hostFieldsOf } from './host-flags.ts';
 
-export interface ContainerFlags {
+export interface ContainerFlags extends ProcessFlags {
   readonly addHost: readonly string[];
   readonly dns: readonly string[];
   readonly dnsOption: readonly string[];
   readonly dnsSearch: readonly string[];
   readonly entrypoint?: string;
-  readonly env: readonly string[];
-  readonly envFile: readonly string[];
   readonly hostname?: string;
   readonly init?: boolean;
   readonly interactive?: boolean;
@@ -33,10 +32,7 @@ export interface ContainerFlags {
   readonly rm?: boolean;
   readonly securityOpt?: readonly string[];
   readonly tmpfs: readonly string[];
-  readonly tty?: boolean;
-  readonly user?: string;
   readonly volume: readonly string[];
-  readonly workdir?: string;
 }
 
 export interface CreateBody {

@@ -10,7 +10,7 @@ import {
   contextPaths,
   missingContext,
   readContextMeta,
-  readMetaFile,
+  readJson,
 } from '#services/client/contexts';
 import { dialerOf } from '#services/client/dial';
 import { changeDockerConfig, readDockerConfig } from '#services/client/docker-config';
@@ -102,7 +102,7 @@ async function list(context: Context, flags: ListOptions, current: string): Prom
   const folder = join(configFolder(context.variable), 'contexts', 'meta');
   const stored = ((await unlessMissing(readdir(folder))) ?? []).flatMap((id) => {
     try {
-      return readMetaFile(join(folder, id, 'meta.json')) ?? [];
+      return readJson<ContextMeta>(join(folder, id, 'meta.json')) ?? [];
     } catch (error) {
       context.note(`WARNING: ${messageOf(error)}\n`);
       return [];
@@ -111,10 +111,10 @@ async function list(context: Context, flags: ListOptions, current: string): Prom
   const nameOf = ({ Name }: ContextMeta): string => String(Name);
   const shown = (meta: ContextMeta): string => `${meta.Name}${meta.Name === current ? ' *' : ''}`;
   const columns: Column<ContextMeta>[] = [
-    { head: 'NAME', name: 'Name', cell: nameOf, shown },
-    { head: 'DESCRIPTION', name: 'Description', cell: (m) => m.Metadata?.Description ?? '' },
+    { name: 'Name', cell: nameOf, shown },
+    { name: 'Description', cell: (m) => m.Metadata?.Description ?? '' },
     { head: 'ENDPOINT', name: 'DockerEndpoint', cell: (m) => m.Endpoints?.docker?.Host ?? '' },
-    { head: 'CURRENT', name: 'Current', cell: ({ Name }) => Name === current, hidden: true },
+    { name: 'Current', cell: ({ Name }) => Name === current, hidden: true },
   ];
   stored.sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1));
   printList(context, [metaOf(context, 'default'), ...stored], columns, nameOf, flags);

@@ -65,19 +65,19 @@ function reclaimableBytes(group: Group): number {
 }
 
 const groupColumns: readonly Column<Group>[] = [
-  { head: 'TYPE', name: 'Type', cell: ({ type }) => type },
+  { name: 'Type', cell: ({ type }) => type },
   { head: 'TOTAL', name: 'TotalCount', cell: ({ items }) => String(items.length) },
-  { head: 'ACTIVE', name: 'Active', cell: (group) => String(activeOf(group).length) },
-  { head: 'SIZE', name: 'Size', cell: ({ bytes }) => humanSize(bytes) },
-  { head: 'RECLAIMABLE', name: 'Reclaimable', cell: (group) => humanSize(reclaimableBytes(group)) },
+  { name: 'Active', cell: (group) => String(activeOf(group).length) },
+  { name: 'Size', cell: ({ bytes }) => humanSize(bytes) },
+  { name: 'Reclaimable', cell: (group) => humanSize(reclaimableBytes(group)) },
 ];
 
 const itemColumns: readonly Column<Item & Pick<Group, 'type'>>[] = [
-  { head: 'TYPE', name: 'Type', cell: ({ type }) => type },
-  { head: 'NAME', name: 'Name', cell: ({ name }) => name },
-  { head: 'ACTIVE', name: 'Active', cell: ({ isActive }) => isActive },
-  { head: 'SIZE', name: 'Size', cell: ({ bytes }) => humanSize(bytes) },
-  { head: 'SHARED SIZE', name: 'SharedSize', cell: (item) => humanSize(item.sharedBytes ?? 0) },
+  { name: 'Type', cell: ({ type }) => type },
+  { name: 'Name', cell: ({ name }) => name },
+  { name: 'Active', cell: ({ isActive }) => isActive },
+  { name: 'Size', cell: ({ bytes }) => humanSize(bytes) },
+  { name: 'SharedSize', cell: (item) => humanSize(item.sharedBytes ?? 0) },
 ];
 
 async function showUsage(

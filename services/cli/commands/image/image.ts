@@ -6,9 +6,9 @@ import type { ImageJson, ImageStepJson, RemovedJson } from '#services/api-types/
 import { filtersParameter } from '#services/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { type Column, type ListOptions, printList } from '../../output/list.ts';
+import { type Column, type FilterFlags, type ListOptions, printList } from '../../output/list.ts';
 import { forEachName } from '../each.ts';
-import { type InspectFlags, inspectNames } from '../inspect.ts';
+import { addInspect } from '../inspect.ts';
 import { addArchiveCommands } from './archives.ts';
 import { imagePath } from './names.ts';
 import { type PruneFlags, pruneImages, removedLine } from './prune.ts';
@@ -31,18 +31,16 @@ function rowsOf(image: ImageJson): Row[] {
 function columns(nowMs: number, full: boolean): Column<Row>[] {
   const created = ({ image }: Row): string => secondsAgo(nowMs, image.Created);
   return [
-    { head: 'REPOSITORY', name: 'Repository', cell: ({ repository }) => repository },
-    { head: 'TAG', name: 'Tag', cell: ({ tag }) => tag },
+    { name: 'Repository', cell: ({ repository }) => repository },
+    { name: 'Tag', cell: ({ tag }) => tag },
     { head: 'IMAGE ID', name: 'ID', cell: ({ image }) => shortId(image.Id, full) },
     { head: 'CREATED', name: 'CreatedSince', cell: created },
-    { head: 'SIZE', name: 'Size', cell: ({ image }) => humanSize(image.Size) },
+    { name: 'Size', cell: ({ image }) => humanSize(image.Size) },
   ];
 }
 
-interface ListFlags extends ListOptions {
+interface ListFlags extends FilterFlags {
   readonly all?: boolean;
-  readonly filter: readonly string[];
-  readonly trunc?: boolean;
 }
 
 async function list(context: Context, name: string | undefined, flags: ListFlags): Promise<void> {
@@ -58,11 +56,7 @@ async function list(context: Context, name: string | undefined, flags: ListFlags
 /** As in Docker. */
 const commandCharsMax = 45;
 
-async function history(
-  context: Context,
-  name: string,
-  flags: ListOptions & { readonly trunc: boolean },
-): Promise<void> {
+async function history(context: Context, name: string, flags: ListOptions): Promise<void> {
   const steps = await context.client().get<ImageStepJson[]>(`${imagePath(name)}/history`);
   const idOf = ({ Id }: ImageStepJson): string => shortId(Id, !flags.trunc);
   const commandOf = ({ CreatedBy }: ImageStepJson): string => {
@@ -73,9 +67,9 @@ async function history(
   const stepColumns: Column<ImageStepJson>[] = [
     { head: 'IMAGE', name: 'ID', cell: idOf },
     { head: 'CREATED', name: 'CreatedSince', cell: ({ Created }) => secondsAgo(nowMs, Created) },
-    { head: 'CREATED BY', name: 'CreatedBy', cell: commandOf },
-    { head: 'SIZE', name: 'Size', cell: ({ Size }) => humanSize(Size) },
-    { head: 'COMMENT', name: 'Comment', cell: ({ Comment }) => Comment },
+    { name: 'CreatedBy', cell: commandOf },
+    { name: 'Size', cell: ({ Size }) => humanSize(Size) },
+    { name: 'Comment', cell: ({ Comment }) => Comment },
   ];
   printList(context, steps, stepColumns, idOf, flags);
 }
@@ -103,17 +97,10 @@ function addListing(image: ShoalCommand, context: Context): void {
     .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal image ls --filter dangling=true')
     .action((name: string | undefined, flags: ListFlags) => list(context, name, flags));
-  image
-    .command('inspect')
+  addInspect(image, context, (name) => context.client().get(`${imagePath(name)}/json`))
     .description('Show the settings and layers of images')
     .argument('<image...>')
-    .option('-f, --format <string>', 'Print as "json" or through a template')
-    .examples("shoal image inspect --format '{{.Id}}' nginx")
-    .action((names: string[], flags: InspectFlags) =>
-      inspectNames(context, names, flags, (name) =>
-        context.client().get(`${imagePath(name)}/json`),
-      ),
-    );
+    .examples("shoal image inspect --format '{{.Id}}' nginx");
   image
     .command('history')
     .description('Show the steps that built an image')

@@ -1,13 +1,12 @@
 /** `shoal image pull`, `push` and `search`. They use the user's registry logins. */
 
-import { explain } from '#lib/errors';
 import { ellipsis } from '#lib/text/human';
 import type { FoundImageJson } from '#services/api-types/node';
 import { filtersParameter } from '#services/client/api';
-import { registryHeaders } from '#services/client/registry-auth';
+import { optionalLogin } from '#services/client/registry-auth';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { type Column, type ListOptions, printList } from '../../output/list.ts';
+import { type Column, type FilterFlags, printList } from '../../output/list.ts';
 import { showMessages } from './messages.ts';
 import { imagePath, tagParameter } from './names.ts';
 
@@ -17,38 +16,26 @@ interface TransferFlags {
   readonly platform?: string;
 }
 
-/** A login that cannot be read is only a warning, because many registries need none. */
-async function loginHeaders(context: Context, name: string): Promise<Record<string, string>> {
-  try {
-    return await registryHeaders(context, name);
-  } catch (error) {
-    context.note(`Continuing without a login: ${explain(error)}\n`);
-    return {};
-  }
-}
-
 export async function pull(context: Context, name: string, flags: TransferFlags): Promise<void> {
   const query = {
     fromImage: name,
     tag: tagParameter(name, flags.allTags),
     platform: flags.platform,
   };
-  const headers = await loginHeaders(context, name);
+  const headers = await optionalLogin(context, name);
   const answer = await context.client().open('POST', '/images/create', { query, headers });
   await showMessages(context, answer, flags.quiet === true);
 }
 
 async function push(context: Context, name: string, flags: TransferFlags): Promise<void> {
   const query = { tag: tagParameter(name, flags.allTags) };
-  const headers = await loginHeaders(context, name);
+  const headers = await optionalLogin(context, name);
   const answer = await context.client().open('POST', `${imagePath(name)}/push`, { query, headers });
   await showMessages(context, answer, flags.quiet === true);
 }
 
-interface SearchFlags extends ListOptions {
-  readonly filter: readonly string[];
+interface SearchFlags extends FilterFlags {
   readonly limit?: string;
-  readonly trunc: boolean;
 }
 
 /** As in Docker. */
@@ -56,15 +43,15 @@ const descriptionCharsMax = 45;
 
 async function search(context: Context, term: string, flags: SearchFlags): Promise<void> {
   const query = { term, limit: flags.limit, filters: filtersParameter(flags.filter) };
-  const headers = await loginHeaders(context, term);
+  const headers = await optionalLogin(context, term);
   const found = await context.client().get<FoundImageJson[]>('/images/search', query, headers);
   const describe = ({ description }: FoundImageJson): string => {
     const line = description.replaceAll(/\s+/g, ' ');
     return flags.trunc ? ellipsis(line, descriptionCharsMax) : line;
   };
   const columns: Column<FoundImageJson>[] = [
-    { head: 'NAME', name: 'Name', cell: ({ name }) => name },
-    { head: 'DESCRIPTION', name: 'Description', cell: describe },
+    { name: 'Name', cell: ({ name }) => name },
+    { name: 'Description', cell: describe },
     { head: 'STARS', name: 'StarCount', cell: (row) => String(row.star_count) },
     { head: 'OFFICIAL', name: 'IsOfficial', cell: (row) => (row.is_official ? '[OK]' : '') },
   ];

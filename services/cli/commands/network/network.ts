@@ -9,7 +9,7 @@ import { filtersParameter, hasStatus, path } from '#services/client/api';
 import { confirms } from '#services/terminal/ask';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { type Column, type ListOptions, printList } from '../../output/list.ts';
+import { type Column, type FilterFlags, printList } from '../../output/list.ts';
 import { forEachName } from '../each.ts';
 import type { PruneFlags } from '../image/prune.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
@@ -17,25 +17,20 @@ import { addConnectCommands } from './connect.ts';
 import { type CreateFlags, networkBody } from './create.ts';
 import { complaintOf, printVerification } from './verify.ts';
 
-interface ListFlags extends ListOptions {
-  readonly filter: readonly string[];
-  readonly trunc: boolean;
-}
-
 function columns(full: boolean): Column<NetworkJson>[] {
   return [
     { head: 'NETWORK ID', name: 'ID', cell: ({ Id }) => shortId(Id, full) },
-    { head: 'NAME', name: 'Name', cell: ({ Name }) => Name },
-    { head: 'DRIVER', name: 'Driver', cell: ({ Driver }) => Driver },
-    { head: 'SCOPE', name: 'Scope', cell: ({ Scope }) => Scope },
-    { head: 'IPV6', name: 'IPv6', cell: ({ EnableIPv6 }) => String(EnableIPv6), hidden: true },
-    { head: 'INTERNAL', name: 'Internal', cell: ({ Internal }) => String(Internal), hidden: true },
-    { head: 'LABELS', name: 'Labels', cell: ({ Labels }) => labelsText(Labels), hidden: true },
-    { head: 'CREATED AT', name: 'CreatedAt', cell: ({ Created }) => Created, hidden: true },
+    { name: 'Name', cell: ({ Name }) => Name },
+    { name: 'Driver', cell: ({ Driver }) => Driver },
+    { name: 'Scope', cell: ({ Scope }) => Scope },
+    { name: 'IPv6', cell: ({ EnableIPv6 }) => String(EnableIPv6), hidden: true },
+    { name: 'Internal', cell: ({ Internal }) => String(Internal), hidden: true },
+    { name: 'Labels', cell: ({ Labels }) => labelsText(Labels), hidden: true },
+    { name: 'CreatedAt', cell: ({ Created }) => Created, hidden: true },
   ];
 }
 
-async function list(context: Context, flags: ListFlags): Promise<void> {
+async function list(context: Context, flags: FilterFlags): Promise<void> {
   const networks = await context.client().list<NetworkJson>('/networks', flags.filter);
   const sorted = networks.sort((a, b) => compareNatural(a.Name, b.Name));
   const full = !flags.trunc;
@@ -135,7 +130,7 @@ export function networkCommand(context: Context): Command {
     .listOption('-f, --filter <filter>', 'Show only matches (driver, id, label, name, scope, type)')
     .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal network ls --filter driver=overlay')
-    .action((flags: ListFlags) => list(context, flags));
+    .action((flags: FilterFlags) => list(context, flags));
   network
     .command('inspect')
     .description('Show the settings and state of networks')

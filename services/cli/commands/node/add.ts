@@ -41,7 +41,7 @@ export function addCommand(context: Context): Command {
     .description('Join another machine through ssh, and install Shoal there first if asked')
     .argument('<user@host>', 'Where to log in: root, or a user with sudo and no password for it')
     .option('--manager', 'Join it as a manager')
-    .addOption(availabilityOption());
+    .addOption(availabilityOption().default('active'));
   return withSshOptions(command)
     .examples(
       'shoal node add root@192.168.1.12',

@@ -19,6 +19,7 @@ import {
   throwAll,
 } from '../await-operations.ts';
 import { beginMove } from '../volume/move.ts';
+import { resolveNode } from './find.ts';
 import { LeavingTasks } from './leaving-tasks.ts';
 import { saveSpec } from './save-spec.ts';
 
@@ -252,11 +253,7 @@ export async function drainNode(context: Context, name: string, flags: DrainFlag
   });
 }
 
-export function addDrain(
-  node: ShoalCommand,
-  context: Context,
-  resolve: (name: string) => Promise<string>,
-): void {
+export function addDrain(node: ShoalCommand, context: Context): void {
   node
     .command('drain')
     .summary('Move the tasks and volumes off a node')
@@ -273,6 +270,6 @@ export function addDrain(
     .option('-y, --yes', 'Do not ask at a terminal if tasks leave files behind')
     .examples('shoal node drain worker1')
     .action(async (name: string, flags: DrainFlags) =>
-      drainNode(context, await resolve(name), flags),
+      drainNode(context, await resolveNode(context.client(), name), flags),
     );
 }

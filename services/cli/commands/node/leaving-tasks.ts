@@ -2,11 +2,12 @@
 import { groupBy } from '#lib/collections';
 import type { TaskJson } from '#services/api-types/cluster';
 import type { DrainJson, LeavingTaskJson, ReplicaJson } from '#services/api-types/storage';
-import { filtersParameter, hasStatus } from '#services/client/api';
+import { filtersParameter, unlessRefused } from '#services/client/api';
+import { hasFailed } from '#services/deploy/wait/convergence';
 import { stalledMsMax } from '#services/deploy/wait/wait';
 import type { Context } from '../../context.ts';
 import type { Step } from '../../output/operations.ts';
-import { type Follower, ReplicaWatch, replicaStep } from '../await-operations.ts';
+import type { Follower } from '../await-operations.ts';
 
 /** Room that stopping tasks give back may still end a lack of it. */
 const stuckMsMin = 2_000;
@@ -74,8 +75,8 @@ export class LeavingTasks {
   async awaitReplacements(follower: Follower, nodeId: string): Promise<readonly Error[]> {
     const left = [...this.#seen.values()].filter(({ Name }) => !this.#stays(Name));
     const byService = groupBy(left, ({ ServiceID }) => ServiceID);
-    const watch = new ReplicaWatch();
-    for (;;) {
+    const subject = (name: string): string => `task ${name} has left, but its replacement`;
+    return follower.awaitReplicas(subject, async () => {
       const replicas: ReplicaJson[] = [];
       for (const [serviceId, own] of byService) {
         const tasks = (await tasksOf(follower, serviceId)).filter(
@@ -83,11 +84,8 @@ export class LeavingTasks {
         );
         replicas.push(...own.flatMap((task) => replacementsOf(task, tasks)));
       }
-      const { awaited, hopeless } = watch.judge(replicas, this.#context.nowMs());
-      if (awaited.length === 0) return hopeless.map(notRunning);
-      follower.display.show(awaited.map(replicaStep));
-      await follower.pause();
-    }
+      return replicas;
+    });
   }
 
   #stays(name: string): boolean {
@@ -97,17 +95,8 @@ export class LeavingTasks {
 
 /** None if the service has been removed. */
 async function tasksOf(follower: Follower, serviceId: string): Promise<TaskJson[]> {
-  try {
-    const filters = filtersParameter([`service=${serviceId}`]);
-    return await follower.read<TaskJson[]>('/tasks', { filters });
-  } catch (error) {
-    if (hasStatus(error, 404)) return [];
-    throw error;
-  }
-}
-
-function hasFailed({ Status }: TaskJson): boolean {
-  return Status.State === 'failed' || Status.State === 'rejected';
+  const filters = filtersParameter([`service=${serviceId}`]);
+  return (await unlessRefused(follower.read<TaskJson[]>('/tasks', { filters }), 404)) ?? [];
 }
 
 /** None if the replica was scaled away. During a release it has a task on each side. */
@@ -124,11 +113,4 @@ function replacementsOf(
     const Problem = Status.State === 'running' ? '' : Status.Err || failed?.Status.Err;
     return { Name, TaskID: ID, State: Status.State, ...(Problem ? { Problem } : {}) };
   });
-}
-
-function notRunning({ Name, State, Problem = State }: ReplicaJson): Error {
-  const advice = `"shoal service explain ${Name.replace(/\.[^.]*$/, '')}" says more`;
-  return new Error(
-    `task ${Name} has left, but its replacement does not run: ${Problem}; ${advice}`,
-  );
 }

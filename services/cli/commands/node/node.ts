@@ -7,31 +7,23 @@ import { parsePairs } from '#lib/text/units';
 import type { NodeJson, TaskJson } from '#services/api-types/cluster';
 import type { InfoJson } from '#services/api-types/node';
 import { path } from '#services/client/api';
-import type { Client } from '#services/client/client';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { markedVersion, newestVersion, versionOf } from '../../output/engine-version.ts';
-import { type Column, type ListOptions, printList } from '../../output/list.ts';
+import { type Column, type FilterFlags, printList } from '../../output/list.ts';
 import { renderNode } from '../../output/pretty-node.ts';
 import { changeEach, forEachName } from '../each.ts';
-import { type InspectFlags, inspectNames } from '../inspect.ts';
-import { printTasksOf, type TaskFlags } from '../tasks.ts';
+import { addInspect } from '../inspect.ts';
+import { availabilityOption } from '../swarm.ts';
+import { addPs, printTasksOf, type TaskFlags } from '../tasks.ts';
 import { addCommand } from './add.ts';
 import { addDrain } from './drain.ts';
+import { findNode } from './find.ts';
 import { warnOfWaits } from './plain-drain.ts';
 import { announceRole } from './role-change.ts';
 import { saveSpec } from './save-spec.ts';
-import { addUpkeep } from './upkeep/commands.ts';
+import { addReboot, addUpgrade } from './upkeep/commands.ts';
 import { healthLabelWarning } from './upkeep/plan.ts';
-
-/** Replaces `self` by the id of this node, because the API does not know the name. */
-async function resolveNode(client: Client, name: string): Promise<string> {
-  if (name !== 'self') return name;
-  const { NodeID } = (await client.get<InfoJson>('/info')).Swarm;
-  if (NodeID === '')
-    throw new Error('this node is not part of a swarm: "self" has no meaning here');
-  return NodeID;
-}
 
 function managerStatus({ ManagerStatus, Spec, Status }: NodeJson): string {
   // A manager that has left keeps its role, but is down.
@@ -48,39 +40,35 @@ function columns(self: string, nodes: readonly NodeJson[]): Column<NodeJson>[] {
   const newest = newestVersion(nodes);
   return [
     {
-      head: 'ID',
       name: 'ID',
       cell: ({ ID }) => ID,
       shown: ({ ID }) => (ID === self ? `${ID} *` : ID),
     },
-    { head: 'HOSTNAME', name: 'Hostname', cell: (node) => node.Description.Hostname ?? '' },
-    { head: 'STATUS', name: 'Status', cell: (node) => capitalize(node.Status.State) },
-    { head: 'AVAILABILITY', name: 'Availability', cell: (n) => capitalize(n.Spec.Availability) },
-    { head: 'MANAGER STATUS', name: 'ManagerStatus', cell: managerStatus },
+    { name: 'Hostname', cell: (node) => node.Description.Hostname ?? '' },
+    { name: 'Status', cell: (node) => capitalize(node.Status.State) },
+    { name: 'Availability', cell: (n) => capitalize(n.Spec.Availability) },
+    { name: 'ManagerStatus', cell: managerStatus },
     {
-      head: 'ENGINE VERSION',
       name: 'EngineVersion',
       cell: versionOf,
       shown: (node) => markedVersion(versionOf(node), newest),
       brief: { head: 'VERSION', cell: (node) => markedVersion(versionOf(node), newest) },
     },
     {
-      head: 'CONDITIONS',
       name: 'Conditions',
       cell: conditions,
       hidden: nodes.every((node) => conditions(node) === ''),
     },
     {
-      head: 'LACKS',
       name: 'Lacks',
       cell: ({ Description }) => (Description.Lacks ?? []).join('; '),
       hidden: true,
     },
-    { head: 'SELF', name: 'Self', cell: ({ ID }) => ID === self, hidden: true },
+    { name: 'Self', cell: ({ ID }) => ID === self, hidden: true },
   ];
 }
 
-async function list(context: Context, flags: ListOptions & { filter: string[] }): Promise<void> {
+async function list(context: Context, flags: FilterFlags): Promise<void> {
   const client = context.client();
   const nodes = await client.list<NodeJson>('/nodes', flags.filter);
   const self = flags.quiet === true ? '' : (await client.get<InfoJson>('/info')).Swarm.NodeID;
@@ -95,11 +83,6 @@ interface UpdateFlags {
   readonly availability?: string;
   readonly labelAdd: readonly string[];
   readonly labelRm: readonly string[];
-}
-
-async function findNode(context: Context, name: string): Promise<NodeJson> {
-  const client = context.client();
-  return client.get<NodeJson>(path`/nodes/${await resolveNode(client, name)}`);
 }
 
 async function send(context: Context, node: NodeJson, spec: NodeJson['Spec']): Promise<void> {
@@ -162,9 +145,10 @@ export function nodeCommand(context: Context): Command {
   const node = new ShoalCommand('node').description('Manage the nodes of the swarm');
   addLooking(node, context);
   addChanging(node, context);
-  addDrain(node, context, (name) => resolveNode(context.client(), name));
+  addDrain(node, context);
   node.addCommand(addCommand(context));
-  addUpkeep(node, context, (name) => resolveNode(context.client(), name));
+  addUpgrade(node, context);
+  addReboot(node, context);
   return node;
 }
 
@@ -180,27 +164,15 @@ function addLooking(node: ShoalCommand, context: Context): void {
     .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal node ls --filter role=manager')
     .action((flags) => list(context, flags));
-  node
-    .command('ps')
+  addPs(node, 'desired-state, id, name')
     .description('Show which tasks are on the given nodes, or on this one')
     .argument('[node...]')
-    .option('--no-trunc', 'Show long values in full')
-    .option('--no-resolve', 'Show IDs in place of names')
-    .option('-q, --quiet', 'Print only IDs')
-    .listOption('-f, --filter <filter>', 'Show only matches (desired-state, id, name)')
-    .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal node ps', 'shoal node ps --filter desired-state=running worker1')
     .action((names: string[], flags: TaskFlags) => ps(context, names, flags));
-  node
-    .command('inspect')
+  addInspect(node, context, (name) => findNode(context, name), renderNode)
     .description('Show the settings and state of nodes')
     .argument('<node...>', 'ID or hostname, or "self" for this node')
-    .option('-f, --format <string>', 'Print as "json" or through a template')
-    .option('--pretty', 'Print a summary as text instead of JSON')
-    .examples('shoal node inspect --pretty self')
-    .action((names: string[], flags: InspectFlags) =>
-      inspectNames(context, names, flags, (name) => findNode(context, name), renderNode),
-    );
+    .examples('shoal node inspect --pretty self');
 }
 
 function addChanging(node: ShoalCommand, context: Context): void {
@@ -209,12 +181,7 @@ function addChanging(node: ShoalCommand, context: Context): void {
     .description('Change the availability, role or labels of a node')
     .argument('<node>')
     .addOption(new Option('--role <string>', 'New role').choices(['worker', 'manager']))
-    .addOption(
-      new Option(
-        '--availability <string>',
-        'Whether the node takes new tasks, only keeps its tasks, or gives them up',
-      ).choices(['active', 'pause', 'drain']),
-    )
+    .addOption(availabilityOption())
     .listOption('--label-add <list>', 'Set a label on the node (KEY=VALUE)')
     .listOption('--label-rm <list>', 'Remove the label with this key')
     .examples(

@@ -1,10 +1,10 @@
 /** `shoal plugin install`, `upgrade`, `create` and `push`: the commands that move files. */
 import { open } from 'node:fs/promises';
-import { explain, unlessMissing } from '#lib/errors';
+import { unlessMissing } from '#lib/errors';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import type { PluginJson, PrivilegeJson } from '#services/api-types/plugins';
 import { path } from '#services/client/api';
-import { registryHeaders } from '#services/client/registry-auth';
+import { optionalLogin } from '#services/client/registry-auth';
 import { confirms } from '#services/terminal/ask';
 import type { Context } from '../../context.ts';
 import { packLocal } from '../container/copy-local.ts';
@@ -20,16 +20,6 @@ export interface InstallFlags extends Pick<UpgradeFlags, 'grantAllPermissions'> 
   readonly disable?: boolean;
 }
 
-/** A login that cannot be read is only a warning, because many registries need none. */
-async function loginHeaders(context: Context, name: string): Promise<Record<string, string>> {
-  try {
-    return await registryHeaders(context, name);
-  } catch (error) {
-    context.note(`Continuing without a login: ${explain(error)}\n`);
-    return {};
-  }
-}
-
 /** Asks for the privileges, and pulls with exactly those. Returns the name of the plugin. */
 async function pullGranted(
   context: Context,
@@ -37,7 +27,7 @@ async function pullGranted(
   flags: UpgradeFlags,
 ): Promise<string> {
   const client = context.client();
-  const headers = await loginHeaders(context, remote);
+  const headers = await optionalLogin(context, remote);
   const body = await client.get<PrivilegeJson[] | null>('/plugins/privileges', { remote }, headers);
   const lines = (body ?? []).map(({ Name, Value }) => `\n - ${Name}: [${Value.join(' ')}]`);
   const question = `Plugin ${remote} asks for these privileges on this node:${lines.join('')}`;
@@ -113,7 +103,7 @@ export async function create(context: Context, name: string, folder: string): Pr
 export async function push(context: Context, name: string): Promise<void> {
   const client = context.client();
   const { Name } = await client.get<PluginJson>(path`/plugins/${name}/json`);
-  const headers = await loginHeaders(context, Name);
+  const headers = await optionalLogin(context, Name);
   const answer = await client.open('POST', path`/plugins/${Name}/push`, { headers });
   await showMessages(context, answer, false);
 }

@@ -5,21 +5,17 @@ import type { PluginJson } from '#services/api-types/plugins';
 import { linesOf, path } from '#services/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { type Column, type ListOptions, printList } from '../../output/list.ts';
+import { type Column, type FilterFlags, printList } from '../../output/list.ts';
 import { changeEach } from '../each.ts';
-import { type InspectFlags, inspectNames } from '../inspect.ts';
+import { addInspect } from '../inspect.ts';
+import type { LogFlags } from '../logs.ts';
 import { create, type InstallFlags, install, push, type UpgradeFlags, upgrade } from './install.ts';
 
 /** As in Docker. */
 const descriptionCharsMax = 45;
 const grantHelp = 'Grant the privileges that the plugin asks for';
 
-interface ListFlags extends ListOptions {
-  readonly filter: readonly string[];
-  readonly trunc: boolean;
-}
-
-async function list(context: Context, flags: ListFlags): Promise<void> {
+async function list(context: Context, flags: FilterFlags): Promise<void> {
   const plugins = await context.client().list<PluginJson>('/plugins', flags.filter);
   const idOf = ({ Id }: PluginJson): string => (flags.trunc ? Id.slice(0, 12) : Id);
   const describe = ({ Config }: PluginJson): string => {
@@ -27,22 +23,16 @@ async function list(context: Context, flags: ListFlags): Promise<void> {
     return flags.trunc ? ellipsis(line, descriptionCharsMax) : line;
   };
   const columns: Column<PluginJson>[] = [
-    { head: 'ID', name: 'ID', cell: idOf },
-    { head: 'NAME', name: 'Name', cell: ({ Name }) => Name },
-    { head: 'DESCRIPTION', name: 'Description', cell: describe },
-    { head: 'ENABLED', name: 'Enabled', cell: ({ Enabled }) => Enabled },
+    { name: 'ID', cell: idOf },
+    { name: 'Name', cell: ({ Name }) => Name },
+    { name: 'Description', cell: describe },
+    { name: 'Enabled', cell: ({ Enabled }) => Enabled },
     { head: 'IMAGE', name: 'PluginReference', cell: (row) => row.PluginReference, hidden: true },
   ];
   printList(context, plugins, columns, idOf, flags);
   for (const { Name, Problem } of plugins) {
     if (Problem !== undefined) context.note(`WARNING: plugin ${Name} is down: ${Problem}\n`);
   }
-}
-
-interface LogFlags {
-  readonly follow?: boolean;
-  readonly tail: string;
-  readonly timestamps?: boolean;
 }
 
 async function logs(context: Context, name: string, flags: LogFlags): Promise<void> {
@@ -149,18 +139,11 @@ export function pluginCommand(context: Context): Command {
     .option('--no-trunc', 'Show long values in full')
     .option('-q, --quiet', 'Print only IDs')
     .examples('shoal plugin ls --filter enabled=true')
-    .action((flags: ListFlags) => list(context, flags));
-  plugin
-    .command('inspect')
+    .action((flags: FilterFlags) => list(context, flags));
+  addInspect(plugin, context, (name) => context.client().get(path`/plugins/${name}/json`))
     .description('Show the settings and state of plugins')
     .argument('<plugin...>')
-    .option('-f, --format <string>', 'Print as "json" or through a template')
-    .examples("shoal plugin inspect --format '{{.Settings.Env}}' rclone")
-    .action((names: string[], flags: InspectFlags) =>
-      inspectNames(context, names, flags, (name) =>
-        context.client().get(path`/plugins/${name}/json`),
-      ),
-    );
+    .examples("shoal plugin inspect --format '{{.Settings.Env}}' rclone");
   plugin
     .command('logs')
     .description('Show the output of a plugin')

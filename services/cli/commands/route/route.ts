@@ -1,6 +1,7 @@
 /** `shoal route`: shows the routes of the services, and the swarm's authority for them. */
 
 import type { Command } from 'commander';
+import { groupBy } from '#lib/collections';
 import { ellipsis } from '#lib/text/human';
 import { humanDuration } from '#lib/text/human-duration';
 import { visible } from '#lib/text/visible';
@@ -17,16 +18,11 @@ import {
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { formatOption } from '../../output/format-option.ts';
-import { type Column, type ListOptions, printList } from '../../output/list.ts';
+import { type Column, type FilterFlags, printList } from '../../output/list.ts';
 import { addFallbackCommand } from './fallback/fallback.ts';
 import { addRouteLogsCommand } from './logs.ts';
 import { addMoveCommand } from './move.ts';
 import type { SuggestFlags } from './suggest/command.ts';
-
-interface ListFlags extends ListOptions {
-  readonly filter: readonly string[];
-  readonly trunc: boolean;
-}
 
 /** Keeps a row on one line of a wide terminal. */
 const errorCharsMax = 50;
@@ -45,32 +41,29 @@ function columnsAt(
 ): readonly Column<RouteJson>[] {
   const hidden = true;
   return [
-    { head: 'ROUTE', name: 'Route', cell: routeName },
-    { head: 'SERVICE', name: 'Service', cell: ({ ServiceName }) => ServiceName },
-    { head: 'PORT', name: 'Port', cell: ({ Port }) => String(Port) },
+    { name: 'Route', cell: routeName },
+    { name: 'Service', cell: ({ ServiceName }) => ServiceName },
+    { name: 'Port', cell: ({ Port }) => String(Port) },
     {
-      head: 'BACKENDS',
       name: 'Backends',
       cell: ({ ReadyBackends, DesiredBackends }) => `${ReadyBackends}/${DesiredBackends}`,
     },
-    { head: 'CERTIFICATE', name: 'Certificate', cell: issuerText },
+    { name: 'Certificate', cell: issuerText },
     {
-      head: 'EXPIRES',
       name: 'Expires',
       cell: ({ Certificate }) => Certificate?.NotAfter ?? '',
       shown: (route) => (trunc ? expiryText(route, nowMs) : (route.Certificate?.NotAfter ?? '')),
     },
-    { head: 'OPTIONS', name: 'Options', cell: optionsText, hidden: !hasOptions },
+    { name: 'Options', cell: optionsText, hidden: !hasOptions },
     {
-      head: 'ERROR',
       name: 'Error',
       cell: (route) => route.Error ?? '',
       shown: (route) => (trunc ? ellipsis(route.Error ?? '', errorCharsMax) : (route.Error ?? '')),
       fitted: (route) => route.Error ?? '',
     },
-    { head: 'HOST', name: 'Host', cell: ({ Host }) => Host, hidden },
-    { head: 'PATH', name: 'Path', cell: ({ Path }) => Path, hidden },
-    { head: 'STACK', name: 'Stack', cell: ({ Stack }) => Stack, hidden },
+    { name: 'Host', cell: ({ Host }) => Host, hidden },
+    { name: 'Path', cell: ({ Path }) => Path, hidden },
+    { name: 'Stack', cell: ({ Stack }) => Stack, hidden },
     {
       head: 'REQUESTS/S',
       name: 'Requests',
@@ -88,15 +81,9 @@ function columnsAt(
 
 /** The errors that the table has cut off, each once. The cause is often at the end of one. */
 function cutErrors(routes: readonly RouteJson[]): string[] {
-  const names = new Map<string, string[]>();
-  for (const route of routes) {
-    const { Error: error = '' } = route;
-    if (error.length <= errorCharsMax) continue;
-    const known = names.get(error) ?? [];
-    names.set(error, known);
-    known.push(routeName(route));
-  }
-  return [...names].map(([error, [first, ...others]]) => {
+  const cut = routes.filter(({ Error: error = '' }) => error.length > errorCharsMax);
+  return [...groupBy(cut, (route) => route.Error)].map(([error, own]) => {
+    const [first, ...others] = own.map(routeName);
     return `${first}${others.length === 0 ? '' : ` and ${others.length} more`}: ${error}`;
   });
 }
@@ -107,13 +94,13 @@ function explainUnknownPath(error: unknown): never {
   throw new Error('this daemon has no routes: they need Shoal 0.3.0 or newer', { cause: error });
 }
 
-async function list(context: Context, flags: ListFlags): Promise<void> {
+async function list(context: Context, flags: FilterFlags): Promise<void> {
   const { Routes, Nodes } = await context
     .client()
     .get<RoutesJson>('/shoal/v1/routes', { filters: filtersParameter(flags.filter) })
     .catch(explainUnknownPath);
   const hasOptions = Routes.some((route) => optionsText(route) !== '');
-  const columns = columnsAt(context.nowMs(), flags.trunc, hasOptions);
+  const columns = columnsAt(context.nowMs(), flags.trunc === true, hasOptions);
   printList(context, Routes, columns, ({ Host, Path }) => Host + Path, flags);
   if (flags.quiet === true) return;
   const isCut = flags.trunc && (flags.format ?? 'table') === 'table';
@@ -141,7 +128,7 @@ export function routeCommand(context: Context): Command {
     .option('--format <string>', 'Print as "table", as "json" or through a template')
     .option('--no-trunc', 'Show long values in full')
     .examples('shoal route ls', 'shoal route ls --filter error=true --no-trunc')
-    .action((flags: ListFlags) => list(context, flags));
+    .action((flags: FilterFlags) => list(context, flags));
   route
     .command('ca')
     .summary("Print the root certificate of the swarm's authority for routes")

@@ -11,10 +11,10 @@ import type { WaitFlags } from '#services/deploy/wait/wait';
 import type { ReferenceKind } from '../../../parse/reference.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { type Column, type ListOptions, printList } from '../../output/list.ts';
+import { type Column, type FilterFlags, printList } from '../../output/list.ts';
 import { labelLines, lines, section } from '../../output/pretty.ts';
 import { changeEach } from '../each.ts';
-import { type InspectFlags, inspectNames } from '../inspect.ts';
+import { addInspect } from '../inspect.ts';
 import { waitTimeoutOption } from '../wait-option.ts';
 import { readData } from './read-data.ts';
 import { update } from './update.ts';
@@ -50,25 +50,20 @@ async function create(
 
 function columns(kind: ReferenceKind, nowMs: number): Column<DataJson>[] {
   const driver: Column<DataJson> = {
-    head: 'DRIVER',
     name: 'Driver',
     cell: ({ Spec }) => Spec.Driver?.Name ?? '',
   };
   return [
-    { head: 'ID', name: 'ID', cell: ({ ID }) => ID },
-    { head: 'NAME', name: 'Name', cell: ({ Spec }) => Spec.Name },
+    { name: 'ID', cell: ({ ID }) => ID },
+    { name: 'Name', cell: ({ Spec }) => Spec.Name },
     ...(kind === 'secret' ? [driver] : []),
     { head: 'CREATED', name: 'CreatedAt', cell: ({ CreatedAt }) => ago(nowMs, CreatedAt) },
     { head: 'UPDATED', name: 'UpdatedAt', cell: ({ UpdatedAt }) => ago(nowMs, UpdatedAt) },
-    { head: 'LABELS', name: 'Labels', cell: ({ Spec }) => labelsText(Spec.Labels), hidden: true },
+    { name: 'Labels', cell: ({ Spec }) => labelsText(Spec.Labels), hidden: true },
   ];
 }
 
-async function list(
-  context: Context,
-  kind: ReferenceKind,
-  flags: ListOptions & { readonly filter: readonly string[] },
-): Promise<void> {
+async function list(context: Context, kind: ReferenceKind, flags: FilterFlags): Promise<void> {
   const found = await context.client().list<DataJson>(`/${kind}s`, flags.filter);
   const sorted = found.sort((a, b) => compareNatural(a.Spec.Name, b.Spec.Name));
   printList(context, sorted, columns(kind, context.nowMs()), ({ ID }) => ID, flags);
@@ -127,17 +122,11 @@ export function dataCommand(context: Context, kind: ReferenceKind): Command {
     .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples(`shoal ${kind} ls --filter label=tier=back`)
     .action((flags) => list(context, kind, flags));
-  group
-    .command('inspect')
+  const find = (name: string) => context.client().get<DataJson>(path`/${`${kind}s`}/${name}`);
+  addInspect(group, context, find, renderObject)
     .description(`Show the details of ${kind}s`)
     .argument(`<${kind}...>`)
-    .option('-f, --format <string>', 'Print as "json" or through a template')
-    .option('--pretty', 'Print a summary as text instead of JSON')
-    .examples(`shoal ${kind} inspect --pretty ${kind}1`)
-    .action((names: string[], flags: InspectFlags) => {
-      const find = (name: string) => context.client().get<DataJson>(path`/${`${kind}s`}/${name}`);
-      return inspectNames(context, names, flags, find, renderObject);
-    });
+    .examples(`shoal ${kind} inspect --pretty ${kind}1`);
   group
     .command('update')
     .summary(`Replace the data of a ${kind}`)

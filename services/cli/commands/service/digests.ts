@@ -21,9 +21,9 @@ interface WithImages {
 }
 
 const columns: readonly Column<Row>[] = [
-  { head: 'IMAGE', name: 'Image', cell: ({ image }) => image },
-  { head: 'TASKS', name: 'Tasks', cell: ({ tasks }) => String(tasks) },
-  { head: 'SERVICES', name: 'Services', cell: ({ services }) => services.join(',') },
+  { name: 'Image', cell: ({ image }) => image },
+  { name: 'Tasks', cell: ({ tasks }) => String(tasks) },
+  { name: 'Services', cell: ({ services }) => services.join(',') },
 ];
 
 function pinnedName(name: string, reported?: string): string {

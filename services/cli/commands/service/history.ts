@@ -9,7 +9,7 @@ import { printTable } from '#services/terminal/table';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { printInspected } from '../../output/inspect.ts';
-import { type Column, type ListOptions, printList } from '../../output/list.ts';
+import { type Column, headOf, type ListOptions, printList } from '../../output/list.ts';
 
 interface HistoryFlags extends ListOptions {
   readonly trunc: boolean;
@@ -56,7 +56,6 @@ export function detailLines(revision: RevisionJson, trunc: boolean): string[] {
 function columnsAt(nowMs: number, trunc: boolean): readonly Column<RevisionJson>[] {
   return [
     {
-      head: 'REVISION',
       name: 'Revision',
       cell: ({ Revision }) => String(Revision),
       shown: ({ Revision, Current }) => `${Revision}${Current ? ' *' : ''}`,
@@ -68,11 +67,11 @@ function columnsAt(nowMs: number, trunc: boolean): readonly Column<RevisionJson>
       shown: ({ CreatedAt = '' }) => (trunc && CreatedAt ? ago(nowMs, CreatedAt) : CreatedAt),
     },
     { head: 'BY', name: 'Actor', cell: ({ Actor = '' }) => Actor },
-    { head: 'CAUSE', name: 'Cause', cell: ({ Cause }) => Cause, shown: causeText },
+    { name: 'Cause', cell: ({ Cause }) => Cause, shown: causeText },
     { head: 'ROLLOUT', name: 'State', cell: ({ State = '' }) => State },
-    { head: 'CHANGES', name: 'Changes', cell: (one) => changeLines(one).join('; '), hidden: true },
-    { head: 'CURRENT', name: 'Current', cell: ({ Current }) => Current, hidden: true },
-    { head: 'IMAGE', name: 'Image', cell: ({ Image }) => Image, hidden: true },
+    { name: 'Changes', cell: (one) => changeLines(one).join('; '), hidden: true },
+    { name: 'Current', cell: ({ Current }) => Current, hidden: true },
+    { name: 'Image', cell: ({ Image }) => Image, hidden: true },
   ];
 }
 
@@ -95,7 +94,7 @@ function print(context: Context, revisions: readonly RevisionJson[], flags: Hist
       line,
     ]),
   );
-  printTable(context, [...columns.map(({ head }) => head), 'CHANGES'], rows, flags);
+  printTable(context, [...columns.map(headOf), 'CHANGES'], rows, flags);
 }
 
 async function history(context: Context, name: string, flags: HistoryFlags): Promise<void> {

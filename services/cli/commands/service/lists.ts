@@ -32,8 +32,10 @@ function merged<T>(
   before: readonly T[] | undefined | null,
   added: readonly T[],
   keyOf: (item: T) => string,
-  isRemoved: (item: T) => boolean,
+  removed: readonly string[] | ((item: T) => boolean),
 ): T[] {
+  const isRemoved =
+    typeof removed === 'function' ? removed : (item: T) => removed.includes(keyOf(item));
   // Among added entries with the same key the last one wins.
   const news = new Map(added.map((item) => [keyOf(item), item]));
   const kept = (before ?? []).filter((item) => !isRemoved(item) && !news.has(keyOf(item)));
@@ -114,15 +116,14 @@ const targetOfReference = ({ File }: { File?: ReferenceFileJson | null }): strin
 function dns(key: 'Nameservers' | 'Search' | 'Options'): Apply {
   return (spec, added, removed) => {
     const before = container(spec).DNSConfig;
-    const list = merged(before?.[key], added, same, (item) => removed.includes(item));
+    const list = merged(before?.[key], added, same, removed);
     container(spec).DNSConfig = { ...before, [key]: list };
   };
 }
 
 const appliers: Readonly<Record<ListName, Apply>> = {
   env: (spec, added, removed) => {
-    const gone = (item: string): boolean => removed.includes(keyOfPair(item));
-    container(spec).Env = merged(container(spec).Env, added, keyOfPair, gone);
+    container(spec).Env = merged(container(spec).Env, added, keyOfPair, removed);
   },
   label: (spec, added, removed) => {
     spec.Labels = mergedLabels(spec.Labels, added, removed);
@@ -141,17 +142,15 @@ const appliers: Readonly<Record<ListName, Apply>> = {
     const news = added.flatMap((text) => entriesOf(plainList(text)));
     if (news.length < added.length) throw new Error(`a route is empty: write ${routeSyntax}`);
     const keys = removed.flatMap((text) => entriesOf(text)).map(keyOfRoute);
-    const gone = (item: string): boolean => keys.includes(keyOfRoute(item));
     const before = entriesOf(spec.Labels?.[name]);
-    const routes = merged(before, news, keyOfRoute, gone);
+    const routes = merged(before, news, keyOfRoute, keys);
     if (before.length + routes.length === 0) return;
     spec.Labels = changedLabels(spec.Labels, { [name]: routes.join(',') });
   },
   mount: (spec, added, removed) => {
     const before = container(spec).Mounts;
     const targetOf = (mount: MountJson): string => mount.Target;
-    const gone = (mount: MountJson): boolean => removed.includes(mount.Target);
-    container(spec).Mounts = merged(before, added.map(parseMount), targetOf, gone);
+    container(spec).Mounts = merged(before, added.map(parseMount), targetOf, removed);
   },
   // The references get their ids afterwards: see reference-ids.ts.
   secret: (spec, added, removed) => {
@@ -199,9 +198,7 @@ const appliers: Readonly<Record<ListName, Apply>> = {
     const before = spec.TaskTemplate.Placement;
     const textOf = (p: { Spread: { SpreadDescriptor: string } }): string =>
       `spread=${p.Spread.SpreadDescriptor}`;
-    const gone = (p: { Spread: { SpreadDescriptor: string } }): boolean =>
-      removed.includes(textOf(p));
-    const Preferences = merged(before?.Preferences, added.map(parsePreference), textOf, gone);
+    const Preferences = merged(before?.Preferences, added.map(parsePreference), textOf, removed);
     spec.TaskTemplate.Placement = { ...before, Preferences };
   },
   host: (spec, added, removed) => {
@@ -212,22 +209,19 @@ const appliers: Readonly<Record<ListName, Apply>> = {
   'dns-search': dns('Search'),
   'dns-option': dns('Options'),
   group: (spec, added, removed) => {
-    const gone = (item: string): boolean => removed.includes(item);
-    container(spec).Groups = merged(container(spec).Groups, added, same, gone);
+    container(spec).Groups = merged(container(spec).Groups, added, same, removed);
   },
   sysctl: (spec, added, removed) => {
     container(spec).Sysctls = mergedLabels(container(spec).Sysctls, added, removed);
   },
   ulimit: (spec, added, removed) => {
-    const gone = (item: { Name: string }): boolean => removed.includes(item.Name);
     const before = container(spec).Ulimits;
-    container(spec).Ulimits = merged(before, added.map(parseUlimit), ({ Name }) => Name, gone);
+    container(spec).Ulimits = merged(before, added.map(parseUlimit), ({ Name }) => Name, removed);
   },
   network: (spec, added, removed) => {
     const targetOf = (network: NetworkAttachmentJson): string => network.Target;
-    const gone = (network: NetworkAttachmentJson): boolean => removed.includes(network.Target);
     const before = spec.TaskTemplate.Networks;
-    spec.TaskTemplate.Networks = merged(before, added.map(parseNetwork), targetOf, gone);
+    spec.TaskTemplate.Networks = merged(before, added.map(parseNetwork), targetOf, removed);
   },
   'generic-resource': (spec, added, removed) => {
     const resources = spec.TaskTemplate.Resources;
@@ -239,7 +233,7 @@ const appliers: Readonly<Record<ListName, Apply>> = {
       resources?.Reservations?.GenericResources,
       added.map(parse),
       ({ DiscreteResourceSpec }) => DiscreteResourceSpec?.Kind ?? '',
-      ({ DiscreteResourceSpec }) => removed.includes(DiscreteResourceSpec?.Kind ?? ''),
+      removed,
     );
     const Reservations = { ...resources?.Reservations, GenericResources };
     spec.TaskTemplate.Resources = { ...resources, Reservations };

@@ -9,18 +9,13 @@ import { registryHeaders } from '#services/client/registry-auth';
 import { withTag } from '#services/service-spec/pinned-image';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { readEnvironment } from '../../environment.ts';
+import { type ProcessFlags, readEnvironment } from '../../environment.ts';
 import { attachExec, consoleSizeOf } from '../container/exec.ts';
 import { requireKeyboard } from '../container/session.ts';
 import { readCommand, taskHelp } from './inside.ts';
 
-interface Flags {
+interface Flags extends ProcessFlags {
   readonly entrypoint?: string;
-  readonly env: readonly string[];
-  readonly envFile: readonly string[];
-  readonly tty?: boolean;
-  readonly user?: string;
-  readonly workdir?: string;
 }
 
 interface RunFlags extends Flags {

@@ -37,7 +37,8 @@ interface ListOption {
   /** Docker's word for the value; `list` if absent. */
   readonly value?: string;
   readonly create: string;
-  readonly add: string;
+  /** The same as `create` if absent. */
+  readonly add?: string;
   readonly remove: string;
 }
 
@@ -100,7 +101,6 @@ const general: Group = {
       name: 'label',
       short: '-l',
       create: 'Set a label on the service (KEY=VALUE)',
-      add: 'Set a label on the service (KEY=VALUE)',
       remove: "Remove the service's label with this key",
     },
     { flags: '--force', text: 'Replace all tasks even if nothing changed', only: 'update' },
@@ -120,7 +120,6 @@ const container: Group = {
       name: 'env',
       short: '-e',
       create: 'Set a variable in the environment (NAME=VALUE)',
-      add: 'Set a variable in the environment (NAME=VALUE)',
       remove: 'Remove the variable with this name',
     },
     {
@@ -133,7 +132,6 @@ const container: Group = {
     {
       name: 'group',
       create: 'Make the user a member of this group too',
-      add: 'Make the user a member of this group too',
       remove: 'Take the user out of this added group',
     },
     { flags: '-w, --workdir <string>', text: 'Directory in which the command starts' },
@@ -141,7 +139,6 @@ const container: Group = {
     {
       name: 'container-label',
       create: 'Set a label on each container (KEY=VALUE)',
-      add: 'Set a label on each container (KEY=VALUE)',
       remove: "Remove the containers' label with this key",
     },
     {
@@ -187,14 +184,12 @@ const container: Group = {
     {
       name: 'sysctl',
       create: 'Set a kernel parameter (NAME=VALUE)',
-      add: 'Set a kernel parameter (NAME=VALUE)',
       remove: 'Stop setting this kernel parameter',
     },
     {
       name: 'ulimit',
       value: 'ulimit',
       create: 'Set a ulimit (nofile=1024:2048)',
-      add: 'Set a ulimit (nofile=1024:2048)',
       remove: 'Stop setting the ulimit with this name',
     },
     ...optionsOf(settings.runtime),
@@ -223,14 +218,12 @@ const networking: Group = {
       short: '-p',
       value: 'port',
       create: 'Publish a port on every node (8080:80)',
-      add: 'Publish a port on every node (8080:80)',
       remove: 'Stop publishing a port of the container (80, or 8080:80)',
     },
     {
       name: 'network',
       value: 'network',
       create: 'Connect the tasks to this network',
-      add: 'Connect the tasks to this network',
       remove: 'Disconnect the tasks from this network',
     },
     {
@@ -243,25 +236,21 @@ const networking: Group = {
     {
       name: 'host',
       create: 'Add a line to /etc/hosts (NAME:IP)',
-      add: 'Add a line to /etc/hosts (NAME:IP)',
       remove: 'Remove added lines from /etc/hosts (NAME[:IP])',
     },
     {
       name: 'dns',
       create: 'Ask this DNS server for outside names',
-      add: 'Ask this DNS server for outside names',
       remove: 'Stop asking this DNS server',
     },
     {
       name: 'dns-search',
       create: 'Look up short names in this domain',
-      add: 'Look up short names in this domain',
       remove: 'Stop looking up short names in this domain',
     },
     {
       name: 'dns-option',
       create: 'Add an option to resolv.conf (ndots:2)',
-      add: 'Add an option to resolv.conf (ndots:2)',
       remove: 'Remove this option from resolv.conf',
     },
   ],
@@ -278,14 +267,12 @@ const placement: Group = {
     {
       name: 'constraint',
       create: 'Use only nodes that meet this constraint (node.role==worker)',
-      add: 'Use only nodes that meet this constraint (node.role==worker)',
       remove: 'Lift this constraint',
     },
     {
       name: 'placement-pref',
       value: 'pref',
       create: 'Spread tasks over the values of a label (spread=node.labels.zone)',
-      add: 'Spread tasks over the values of a label (spread=node.labels.zone)',
       remove: 'Stop spreading by this label (spread=node.labels.zone)',
     },
     {
@@ -308,7 +295,6 @@ const placement: Group = {
     {
       name: 'generic-resource',
       create: 'Generic resources to set aside for each task (KIND=COUNT)',
-      add: 'Generic resources to set aside for each task (KIND=COUNT)',
       remove: 'Stop setting aside resources of this kind',
     },
     {
@@ -452,7 +438,7 @@ export function listFlagName(name: ListName, isUpdate: boolean): string {
 }
 
 function listOptions(option: ListOption, isUpdate: boolean): Option[] {
-  const { name, short, value = 'list', create, add, remove } = option;
+  const { name, short, value = 'list', create, add = create, remove } = option;
   const flags = `--${listFlagName(name, isUpdate)} <${value}>`;
   if (isUpdate) return [new Option(flags, add), new Option(`--${name}-rm <list>`, remove)];
   return [new Option(short === undefined ? flags : `${short}, ${flags}`, create)];

@@ -12,10 +12,10 @@ import { nextRunText } from '#services/deploy/wait/display';
 import { isBlueGreen } from '#services/service-spec/release-text';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { type Column, type ListOptions, printList } from '../../output/list.ts';
+import { type Column, type FilterFlags, type ListOptions, printList } from '../../output/list.ts';
 import { meshPorts } from '../../output/ports.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
-import { imageOf, printTasksOf, type TaskFlags } from '../tasks.ts';
+import { addPs, imageOf, printTasksOf, type TaskFlags } from '../tasks.ts';
 
 function modeOf({ Spec }: ServiceJson): string {
   if (Spec.Mode?.Global !== undefined) return 'global';
@@ -47,36 +47,31 @@ function releaseNote({ ReleaseStatus: release }: ServiceJson): string {
 }
 
 const columns: readonly Column<ServiceJson>[] = [
-  { head: 'ID', name: 'ID', cell: ({ ID }) => shortId(ID), brief: false },
-  { head: 'NAME', name: 'Name', cell: ({ Spec }) => Spec.Name },
-  { head: 'MODE', name: 'Mode', cell: modeOf },
-  { head: 'REPLICAS', name: 'Replicas', cell: replicasOf },
+  { name: 'ID', cell: ({ ID }) => shortId(ID), brief: false },
+  { name: 'Name', cell: ({ Spec }) => Spec.Name },
+  { name: 'Mode', cell: modeOf },
+  { name: 'Replicas', cell: replicasOf },
   {
-    head: 'IMAGE',
     name: 'Image',
     cell: ({ Spec }) => imageOf(Spec.TaskTemplate.ContainerSpec.Image),
   },
-  { head: 'PORTS', name: 'Ports', cell: ({ Endpoint }) => meshPorts(Endpoint?.Ports ?? []) },
+  { name: 'Ports', cell: ({ Endpoint }) => meshPorts(Endpoint?.Ports ?? []) },
 ];
 
 /** Shown only if a service has routes, so that other lists look like Docker's. */
 const routesColumn: Column<ServiceJson> = {
-  head: 'ROUTES',
   name: 'Routes',
   cell: ({ Spec }) => entriesOf(routesText(Spec)).join(', '),
 };
 
 /** Only on a terminal, because scripts read the columns of other lists. */
 const warningColumn: Column<ServiceJson> = {
-  head: 'WARNING',
   name: 'Warning',
   cell: ({ Problem }) => Problem?.Cause ?? '',
 };
 
-export type ListFlags = ListOptions & { readonly filter: readonly string[] };
-
 /** Returns the services that match the filters, with their numbers of tasks unless `quiet`. */
-export async function findServices(client: Client, flags: ListFlags): Promise<ServiceJson[]> {
+export async function findServices(client: Client, flags: FilterFlags): Promise<ServiceJson[]> {
   const filters = filtersParameter(flags.filter);
   const status = flags.quiet === true ? undefined : 'true';
   return client.get<ServiceJson[]>('/services', { filters, status });
@@ -102,7 +97,7 @@ export function printServices(
   );
 }
 
-async function list(context: Context, flags: ListFlags): Promise<void> {
+async function list(context: Context, flags: FilterFlags): Promise<void> {
   printServices(context, await findServices(context.client(), flags), flags);
 }
 
@@ -112,21 +107,21 @@ async function ps(context: Context, names: readonly string[], flags: TaskFlags):
     const service = await client.get<ServiceJson>(path`/services/${name}`);
     const filters = [`service=${service.ID}`, ...(flags.filter ?? [])];
     const found = await client.list<TaskJson>('/tasks', filters);
+    if (flags.quiet === true) return found;
     if (service.RunsInDocker) {
-      if (flags.quiet !== true)
-        context.note(`${name}: still runs in Docker, which lists its tasks\n`);
+      context.note(`${name}: still runs in Docker, which lists its tasks\n`);
       return found;
     }
     const problem = service.AutoscaleStatus?.Problem;
-    if (problem && flags.quiet !== true) context.note(`${name}: autoscaling: ${problem}\n`);
+    if (problem) context.note(`${name}: autoscaling: ${problem}\n`);
     const unfollowed = service.FollowStatus?.Problem;
-    if (unfollowed && flags.quiet !== true) context.note(`${name}: following: ${unfollowed}\n`);
+    if (unfollowed) context.note(`${name}: following: ${unfollowed}\n`);
     const update = service.UpdateStatus?.Message ?? '';
-    if (update.includes('; waiting for service ') && flags.quiet !== true) {
+    if (update.includes('; waiting for service ')) {
       context.note(`${name}: ${update}\n`);
     }
     const schedule = service.JobStatus?.Schedule;
-    if (schedule !== undefined && found.length === 0 && flags.quiet !== true) {
+    if (schedule !== undefined && found.length === 0) {
       context.note(`${name}: no tasks; the job ${nextRunText(schedule)}\n`);
     }
     return found;
@@ -142,15 +137,9 @@ export function addShowCommands(service: ShoalCommand, context: Context): void {
     .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal service ls --filter mode=global')
     .action((flags) => list(context, flags));
-  service
-    .command('ps')
+  addPs(service, 'desired-state, id, name, node')
     .description('Show where the tasks of services run, and their state')
     .argument('<service...>')
-    .option('--no-trunc', 'Show long values in full')
-    .option('--no-resolve', 'Show IDs in place of names')
-    .option('-q, --quiet', 'Print only IDs')
-    .listOption('-f, --filter <filter>', 'Show only matches (desired-state, id, name, node)')
-    .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal service ps --no-trunc --filter desired-state=running web')
     .action((names: string[], flags: TaskFlags) => ps(context, names, flags));
   service

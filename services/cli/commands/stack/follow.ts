@@ -7,6 +7,7 @@ import { checkGit } from '#services/doctor/checks/git';
 import { shortCommit } from '#services/service-spec/version-text';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import type { ComposeFlags } from './compose-files.ts';
 import { followCommand, listPath, readFollowed } from './followed.ts';
 
 interface SyncFlags {
@@ -14,12 +15,9 @@ interface SyncFlags {
   readonly detach?: boolean;
 }
 
-interface FollowFlags {
+interface FollowFlags extends Omit<ComposeFlags, 'decrypt'> {
   readonly git: string;
   readonly ref?: string;
-  readonly composeFile: readonly string[];
-  readonly envFile: readonly string[];
-  readonly profile: readonly string[];
   readonly build?: boolean;
   readonly prune?: boolean;
   readonly gitSecret?: string;

@@ -16,19 +16,17 @@ interface Row {
 }
 
 const columns: readonly Column<Row>[] = [
-  { head: 'NAME', name: 'Name', cell: ({ name }) => name },
-  { head: 'SERVICES', name: 'Services', cell: ({ services }) => String(services) },
+  { name: 'Name', cell: ({ name }) => name },
+  { name: 'Services', cell: ({ services }) => String(services) },
 ];
 
 const gitColumns: readonly Column<Row>[] = [
-  { head: 'COMMIT', name: 'Commit', cell: ({ git }) => shortCommit(git?.Commit ?? '') },
+  { name: 'Commit', cell: ({ git }) => shortCommit(git?.Commit ?? '') },
   {
-    head: 'RESULT',
     name: 'Result',
     cell: ({ git }) => (git?.Obstacle ? 'blocked' : (git?.State ?? '')),
   },
   {
-    head: 'FOLLOWS',
     name: 'Follows',
     cell: ({ git }) => [git?.URL, git?.Ref].filter(Boolean).join('#'),
   },

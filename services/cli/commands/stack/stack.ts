@@ -9,10 +9,10 @@ import { checkStackName, stackFilter } from '#services/deploy/stack/objects';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { formatOption } from '../../output/format-option.ts';
-import type { ListOptions } from '../../output/list.ts';
+import type { FilterFlags, ListOptions } from '../../output/list.ts';
 import { addTaskLogFlags, printTaskLogs, type ServiceLogFlags } from '../service/logs.ts';
-import { findServices, type ListFlags, printServices } from '../service/show.ts';
-import { printTasks, type TaskFlags } from '../tasks.ts';
+import { findServices, printServices } from '../service/show.ts';
+import { addPs, printTasks, type TaskFlags } from '../tasks.ts';
 import { waitTimeoutOption } from '../wait-option.ts';
 import { type ComposeFlags, readStack } from './compose-files.ts';
 import { type DeployCommandFlags, deploy } from './deploy.ts';
@@ -31,7 +31,7 @@ async function ps(context: Context, stack: string, flags: TaskFlags): Promise<vo
   await printTasks(context, tasks, flags, await readVersions(context.client(), stack));
 }
 
-async function services(context: Context, stack: string, flags: ListFlags): Promise<void> {
+async function services(context: Context, stack: string, flags: FilterFlags): Promise<void> {
   checkStackName(stack);
   const filter = [stackFilter(stack), ...flags.filter];
   const found = await findServices(context.client(), { ...flags, filter });
@@ -48,15 +48,9 @@ function addListCommands(stack: ShoalCommand, context: Context): void {
     .option('--format <string>', format)
     .examples('shoal stack ls')
     .action((flags: ListOptions) => listStacks(context, flags));
-  stack
-    .command('ps')
+  addPs(stack, 'desired-state, id, name, node')
     .description('Show where the tasks of a stack run, and their state')
     .argument('<stack>')
-    .option('--no-trunc', 'Show long values in full')
-    .option('--no-resolve', 'Show IDs in place of names')
-    .option('-q, --quiet', 'Print only IDs')
-    .listOption('-f, --filter <filter>', 'Show only matches (desired-state, id, name, node)')
-    .option('--format <string>', format)
     .examples('shoal stack ps --filter desired-state=running shop')
     .action((name: string, flags: TaskFlags) => ps(context, name, flags));
   stack
@@ -67,7 +61,7 @@ function addListCommands(stack: ShoalCommand, context: Context): void {
     .listOption('-f, --filter <filter>', 'Show only matches (id, label, mode, name)')
     .option('--format <string>', format)
     .examples('shoal stack services shop')
-    .action((name: string, flags: ListFlags) => services(context, name, flags));
+    .action((name: string, flags: FilterFlags) => services(context, name, flags));
 }
 
 function addLogsCommand(stack: ShoalCommand, context: Context): void {

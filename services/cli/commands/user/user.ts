@@ -9,7 +9,7 @@ import type { Context } from '../../context.ts';
 import { printObject } from '../../output/inspect.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { changeEach } from '../each.ts';
-import { type InspectFlags, inspectNames } from '../inspect.ts';
+import { addInspect } from '../inspect.ts';
 import { warningOfStacks } from '../stack/followed.ts';
 import type { IssueFlags, issue as issueNow } from './issue.ts';
 import type { LoginFlags } from './login.ts';
@@ -67,15 +67,15 @@ function trustText({ Trust }: UserJson): string {
 
 async function list(context: Context, flags: ListOptions): Promise<void> {
   const columns: Column<UserJson>[] = [
-    { head: 'NAME', name: 'Name', cell: ({ Name }) => Name },
-    { head: 'ROLE', name: 'Role', cell: ({ Role }) => Role },
-    { head: 'STACKS', name: 'Stacks', cell: ({ Stacks }) => Stacks.join(', ') || '*' },
-    { head: 'SHARED', name: 'Shared', cell: ({ Shared }) => Shared.join(', ') },
-    { head: 'EXPIRES', name: 'Expires', cell: (user) => expiryText(user, context.nowMs()) },
+    { name: 'Name', cell: ({ Name }) => Name },
+    { name: 'Role', cell: ({ Role }) => Role },
+    { name: 'Stacks', cell: ({ Stacks }) => Stacks.join(', ') || '*' },
+    { name: 'Shared', cell: ({ Shared }) => Shared.join(', ') },
+    { name: 'Expires', cell: (user) => expiryText(user, context.nowMs()) },
   ];
   const users = await context.client().get<UserJson[]>('/shoal/v1/users');
   if (flags.format?.includes('.Trusts') || users.some(({ Trust }) => Trust)) {
-    columns.push({ head: 'TRUSTS', name: 'Trusts', cell: trustText });
+    columns.push({ name: 'Trusts', cell: trustText });
   }
   printList(context, users, columns, ({ Name }) => Name, flags);
 }
@@ -223,15 +223,10 @@ export function userCommand(context: Context): Command {
     .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal user ls')
     .action((flags: ListOptions) => list(context, flags));
-  user
-    .command('inspect')
+  addInspect(user, context, (name) => context.client().get(userPath(name)))
     .description('Show the details of users and rules')
     .argument('<name...>')
-    .option('-f, --format <string>', formatHelp)
-    .examples('shoal user inspect ci')
-    .action((names: List, flags: InspectFlags) =>
-      inspectNames(context, names, flags, (name) => context.client().get(userPath(name))),
-    );
+    .examples('shoal user inspect ci');
   const change = user
     .command('update')
     .description('Change the rights of a user or rule')

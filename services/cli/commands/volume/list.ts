@@ -5,7 +5,8 @@ import { compareNatural } from '#lib/text/natural';
 import type { InfoJson, NodeVolumeJson, VolumeJson } from '#services/api-types/node';
 import { filtersParameter } from '#services/client/api';
 import type { Context } from '../../context.ts';
-import { type Column, isTable, type ListOptions, printList } from '../../output/list.ts';
+import { type Column, type FilterFlags, isTable, printList } from '../../output/list.ts';
+import { nodeColumn } from '../../output/operations.ts';
 
 interface VolumesJson<T> {
   readonly Volumes?: T[] | null;
@@ -17,16 +18,16 @@ function nameShown(name: string, isDamaged: boolean): string {
 }
 
 const localColumns: readonly Column<VolumeJson>[] = [
-  { head: 'DRIVER', name: 'Driver', cell: ({ Driver }) => Driver },
+  { name: 'Driver', cell: ({ Driver }) => Driver },
   {
     head: 'VOLUME NAME',
     name: 'Name',
     cell: ({ Name }) => Name,
     shown: ({ Name, Status }) => nameShown(Name, Status?.Damaged !== undefined),
   },
-  { head: 'SCOPE', name: 'Scope', cell: ({ Scope }) => Scope, hidden: true },
-  { head: 'MOUNTPOINT', name: 'Mountpoint', cell: ({ Mountpoint }) => Mountpoint, hidden: true },
-  { head: 'LABELS', name: 'Labels', cell: ({ Labels }) => labelsText(Labels), hidden: true },
+  { name: 'Scope', cell: ({ Scope }) => Scope, hidden: true },
+  { name: 'Mountpoint', cell: ({ Mountpoint }) => Mountpoint, hidden: true },
+  { name: 'Labels', cell: ({ Labels }) => labelsText(Labels), hidden: true },
 ];
 
 const doing = {
@@ -54,40 +55,31 @@ function lastBackupText(nowMs: number, { Backups }: NodeVolumeJson): string {
 /** A swarm without backups and moves has no columns for them. */
 function clusterColumns(nowMs: number, all: readonly NodeVolumeJson[]): Column<NodeVolumeJson>[] {
   return [
-    { head: 'DRIVER', name: 'Driver', cell: ({ Driver }) => Driver },
+    { name: 'Driver', cell: ({ Driver }) => Driver },
     {
       head: 'VOLUME NAME',
       name: 'Name',
       cell: ({ Name }) => Name,
       shown: ({ Name, Damaged }) => nameShown(Name, Damaged === true),
     },
+    nodeColumn,
     {
-      head: 'NODE',
-      name: 'Node',
-      cell: ({ Hostname }) => Hostname,
-      shown: ({ Hostname, NodeState }) =>
-        NodeState === 'ready' ? Hostname : `${Hostname} (${NodeState})`,
-    },
-    {
-      head: 'LAST BACKUP',
       name: 'LastBackup',
       cell: ({ Backups }) => Backups?.LastAt ?? '',
       shown: (volume) => lastBackupText(nowMs, volume),
       hidden: all.every(({ Backups }) => Backups === undefined),
     },
     {
-      head: 'STATUS',
       name: 'Status',
       cell: statusText,
       hidden: all.every((volume) => statusText(volume) === ''),
     },
     {
-      head: 'BACKUP WARNING',
       name: 'BackupWarning',
       cell: ({ Backups }) => Backups?.Warning ?? '',
       hidden: true,
     },
-    { head: 'NODE ID', name: 'NodeID', cell: ({ NodeID }) => NodeID, hidden: true },
+    { name: 'NodeID', cell: ({ NodeID }) => NodeID, hidden: true },
     { head: 'CREATED', name: 'CreatedAt', cell: ({ CreatedAt }) => CreatedAt, hidden: true },
   ];
 }
@@ -95,8 +87,7 @@ function clusterColumns(nowMs: number, all: readonly NodeVolumeJson[]): Column<N
 /** Filters by what only the node itself knows. */
 const localFilters = ['dangling', 'label'];
 
-export interface ListFlags extends ListOptions {
-  readonly filter: readonly string[];
+export interface ListFlags extends FilterFlags {
   readonly local?: boolean;
 }
 

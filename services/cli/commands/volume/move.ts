@@ -42,21 +42,21 @@ function nodesText({ From, To }: OperationJson): string {
 
 function columns(nowMs: number): readonly Column<OperationJson>[] {
   return [
-    { head: 'ID', name: 'ID', cell: ({ ID }) => ID, shown: ({ ID }) => shortId(ID) },
-    { head: 'KIND', name: 'Kind', cell: ({ Kind }) => Kind },
-    { head: 'VOLUMES', name: 'Volumes', cell: namesText },
-    { head: 'NODE', name: 'Node', cell: nodesText },
-    { head: 'PHASE', name: 'Phase', cell: ({ Phase }) => Phase },
-    { head: 'PROGRESS', name: 'Progress', cell: bytesText },
+    { name: 'ID', cell: ({ ID }) => ID, shown: ({ ID }) => shortId(ID) },
+    { name: 'Kind', cell: ({ Kind }) => Kind },
+    { name: 'Volumes', cell: namesText },
+    { name: 'Node', cell: nodesText },
+    { name: 'Phase', cell: ({ Phase }) => Phase },
+    { name: 'Progress', cell: bytesText },
     {
       head: 'STARTED',
       name: 'CreatedAt',
       cell: ({ CreatedAt }) => CreatedAt,
       shown: ({ CreatedAt }) => ago(nowMs, CreatedAt),
     },
-    { head: 'MESSAGE', name: 'Message', cell: (each) => each.Error ?? each.Message ?? '' },
+    { name: 'Message', cell: (each) => each.Error ?? each.Message ?? '' },
     { head: 'ENDED', name: 'EndedAt', cell: ({ EndedAt = '' }) => EndedAt, hidden: true },
-    { head: 'TARGET', name: 'Target', cell: ({ Target = '' }) => Target, hidden: true },
+    { name: 'Target', cell: ({ Target = '' }) => Target, hidden: true },
   ];
 }
 

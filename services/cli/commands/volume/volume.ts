@@ -8,7 +8,7 @@ import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { changeEach } from '../each.ts';
 import { type PruneFlags, pruneVolumes } from '../image/prune.ts';
-import { type InspectFlags, inspectNames } from '../inspect.ts';
+import { addInspect } from '../inspect.ts';
 import { addArchives } from './archive.ts';
 import { type ListFlags, listVolumes } from './list.ts';
 import { addMoves } from './move.ts';
@@ -78,15 +78,10 @@ export function volumeCommand(context: Context): Command {
     .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal volume ls --filter node=w1', 'shoal volume ls --local --filter dangling=true')
     .action((flags: ListFlags) => listVolumes(context, flags));
-  volume
-    .command('inspect')
+  addInspect(volume, context, (name) => context.client().get(path`/volumes/${name}`))
     .description('Show the settings and state of volumes')
     .argument('<volume...>')
-    .option('-f, --format <string>', 'Print as "json" or through a template')
-    .examples("shoal volume inspect --format '{{.Mountpoint}}' data")
-    .action((names: string[], flags: InspectFlags) =>
-      inspectNames(context, names, flags, (name) => context.client().get(path`/volumes/${name}`)),
-    );
+    .examples("shoal volume inspect --format '{{.Mountpoint}}' data");
   volume
     .command('rm')
     .alias('remove')

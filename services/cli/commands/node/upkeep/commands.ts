@@ -6,7 +6,6 @@ import { readTextFile } from '#lib/files/read-text';
 import { parseDurationMs } from '#lib/text/duration';
 import { unlockKeyIn } from '#proto/model/unlock-key';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
-import { path } from '#services/client/api';
 import { Display } from '#services/deploy/wait/display';
 import { confirms, readSecret } from '#services/terminal/ask';
 import { printTable } from '#services/terminal/table';
@@ -14,6 +13,7 @@ import { packageKind } from '#services/terminal/through-ssh';
 import type { ShoalCommand } from '../../../command.ts';
 import type { Context } from '../../../context.ts';
 import { unlockKeyOption } from '../../takeover/flags.ts';
+import { findNode } from '../find.ts';
 import { bootIdFile, type LoginFlags, machinesThroughSsh } from './machines.ts';
 import { isManager, nameOf, runsShoal } from './plan.ts';
 import { rebootNodes } from './reboot.ts';
@@ -38,19 +38,15 @@ interface RebootFlags extends Flags {
   readonly balancerDelay: number;
 }
 
-type Resolve = (name: string) => Promise<string>;
-
 async function select(
   context: Context,
   names: readonly string[],
   { all = false }: Flags,
-  resolve: Resolve,
 ): Promise<[NodeJson, ...NodeJson[]]> {
   if (all === names.length > 0) throw new Error('give either the names of nodes or --all');
-  const client = context.client();
-  const nodes = all ? await client.get<NodeJson[]>('/nodes') : [];
+  const nodes = all ? await context.client().get<NodeJson[]>('/nodes') : [];
   for (const name of names) {
-    const node = await client.get<NodeJson>(path`/nodes/${await resolve(name)}`);
+    const node = await findNode(context, name);
     if (!runsShoal(node)) throw new Error(`node ${name} does not run Shoal`);
     if (!nodes.some(({ ID }) => ID === node.ID)) nodes.push(node);
   }
@@ -139,7 +135,7 @@ function withSharedOptions(command: ShoalCommand, timeout: string): ShoalCommand
     .addOption(durationOption('--wait-timeout <duration>', timeoutHelp, timeout));
 }
 
-function addUpgrade(node: ShoalCommand, context: Context, resolve: Resolve): void {
+export function addUpgrade(node: ShoalCommand, context: Context): void {
   const command = node
     .command('upgrade')
     .summary('Install a new version of Shoal on nodes, one at a time')
@@ -155,12 +151,12 @@ function addUpgrade(node: ShoalCommand, context: Context, resolve: Resolve): voi
     )
     .action(async (names: string[], flags: Flags) => {
       await packageKind(flags.package);
-      const selected = await select(context, names, flags, resolve);
+      const selected = await select(context, names, flags);
       await upgradeNodes(upkeepOf(context, flags), selected);
     });
 }
 
-function addReboot(node: ShoalCommand, context: Context, resolve: Resolve): void {
+export function addReboot(node: ShoalCommand, context: Context): void {
   const delayHelp = 'How long a balancer takes to see that /.shoal/health fails or passes again';
   const command = node
     .command('reboot')
@@ -176,7 +172,7 @@ function addReboot(node: ShoalCommand, context: Context, resolve: Resolve): void
   withSharedOptions(command, '15m')
     .examples('shoal node reboot --all --if-required', 'shoal node reboot --move-volumes worker1')
     .action(async (names: string[], flags: RebootFlags) => {
-      const selected = await select(context, names, flags, resolve);
+      const selected = await select(context, names, flags);
       await rebootNodes(upkeepOf(context, flags), selected, {
         ifRequired: flags.ifRequired === true,
         movesVolumes: flags.moveVolumes === true,
@@ -186,9 +182,4 @@ function addReboot(node: ShoalCommand, context: Context, resolve: Resolve): void
         localBootId: (await readFile(bootIdFile, 'utf8').catch(() => 'none')).trim(),
       });
     });
-}
-
-export function addUpkeep(node: ShoalCommand, context: Context, resolve: Resolve): void {
-  addUpgrade(node, context, resolve);
-  addReboot(node, context, resolve);
 }

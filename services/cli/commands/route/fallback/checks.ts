@@ -5,7 +5,7 @@ import { legacyEdgeNodeIsDown } from '#proto/model/reasons/legacy';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { RoutesJson } from '#services/api-types/edge';
 import type { ContainerSpecJson } from '#services/api-types/specs';
-import { filtersParameter, hasStatus, path } from '#services/client/api';
+import { filtersParameter, path, unlessRefused } from '#services/client/api';
 import type { Client } from '#services/client/client';
 import { settingsFilesOf } from '#services/deploy/routes/traefik';
 import { nodeProblems } from '#services/service-spec/route-text';
@@ -42,14 +42,8 @@ export async function settingsFileOf(
 ): Promise<{ readonly name: string; readonly archive: string } | undefined> {
   const url = path`/shoal/v1/services/${task.ID}/archive`;
   for (const name of settingsFilesOf(container)) {
-    try {
-      return {
-        name,
-        archive: await text(await client.open('GET', url, { query: { path: name } })),
-      };
-    } catch (error) {
-      if (!hasStatus(error, 404)) throw error;
-    }
+    const answer = await unlessRefused(client.open('GET', url, { query: { path: name } }), 404);
+    if (answer !== undefined) return { name, archive: await text(answer) };
   }
   return undefined;
 }

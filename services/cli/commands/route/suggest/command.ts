@@ -5,7 +5,7 @@ import { visible } from '#lib/text/visible';
 import { settingsOn } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { UserSpecJson } from '#services/api-types/users';
-import { hasStatus } from '#services/client/api';
+import { unlessRefused } from '#services/client/api';
 import { stackLabel } from '#services/service-spec/stack-labels';
 import type { Context } from '../../../context.ts';
 import type { FormatFlags } from '../../../output/format-option.ts';
@@ -48,13 +48,9 @@ function linesOf(suggestion: Suggestion): string[] {
 }
 
 async function isConfined(context: Context): Promise<boolean> {
-  try {
-    return (await context.client().get<UserSpecJson>('/shoal/v1/whoami')).Stacks.length > 0;
-  } catch (error) {
-    // A Docker Engine has no users.
-    if (hasStatus(error, 404)) return false;
-    throw error;
-  }
+  // A Docker Engine has no users.
+  const user = await unlessRefused(context.client().get<UserSpecJson>('/shoal/v1/whoami'), 404);
+  return user !== undefined && user.Stacks.length > 0;
 }
 
 export async function suggest(
