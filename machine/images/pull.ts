@@ -5,13 +5,13 @@
 
 import { must } from '#lib/assert';
 import { backoffMs } from '#lib/backoff';
-import { sleep } from '#lib/clock';
+import { type Clock, sleep } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import { abortable, ignoreRejection } from '#lib/signal';
 import { isWasm } from '#proto/model/platform';
-import { ContentStore } from './content-store.ts';
+import { type BlobWrite, ContentStore } from './content-store.ts';
 import { type Unpack, unpackEarly } from './early-unpack.ts';
 import type { ImageOrigin } from './image-store.ts';
 import { targetOf } from './image-store.ts';
@@ -73,7 +73,7 @@ interface Resolved {
 }
 
 const refOf = (digest: string): string => `shoal-${digest}`;
-const shortId = (digest: string): string => digest.slice(7, 19);
+export const shortDigest = (digest: string): string => digest.slice(7, 19);
 
 export async function pullImage(deps: PullDeps, input: PullInput): Promise<void> {
   const { reference } = input;
@@ -177,7 +177,7 @@ class Pull {
       stored.set(layer.digest, done);
     });
     const onLayer = (layer: BlobDescriptor): void =>
-      this.#input.onProgress({ id: shortId(layer.digest), status: 'Pull complete' });
+      this.#input.onProgress({ id: shortDigest(layer.digest), status: 'Pull complete' });
     const whenReadable = <T>(layer: BlobDescriptor, unpack: Unpack<T>): Promise<T> =>
       this.#unpack(layer, must(stored.get(layer.digest), 'each layer is downloaded'), unpack);
     const input = {
@@ -210,24 +210,12 @@ class Pull {
     await this.#content.addLabels(digest, labels);
   }
 
-  async #download(blob: BlobDescriptor, onProgress = this.#input.onProgress): Promise<void> {
-    const { clock } = this.#deps;
-    const { signal } = this.#input;
-    const id = shortId(blob.digest);
-    for (let attempt = 1; ; attempt++) {
-      try {
-        const existed = await this.#withLock(blob.digest, () =>
-          this.#transfer(blob, id, onProgress),
-        );
-        onProgress({ id, status: existed ? 'Already exists' : 'Download complete' });
-        return;
-      } catch (error) {
-        signal.throwIfAborted();
-        if (!isShoalError(error, 'unavailable') || attempt === attemptsMax) throw error;
-        onProgress({ id, status: `Retrying after: ${error.message}` });
-        await sleep(clock, backoffMs({ firstMs: retryFirstMs }, attempt - 1), signal);
-      }
-    }
+  #download({ digest, size }: BlobDescriptor, onProgress = this.#input.onProgress): Promise<void> {
+    const trustsSize = !this.#checksFiles;
+    const blob = { ref: refOf(digest), size, digest, labels: {}, trustsSize, isDirect: true };
+    const write: ContentStore['write'] = (...args) =>
+      this.#withLock(digest, () => this.#content.write(...args));
+    return downloadBlob(blob, { ...this.#input, onProgress }, { write }, this.#deps.clock);
   }
 
   /**
@@ -241,20 +229,29 @@ class Pull {
     });
     return abortable(ignoreRejection(done), signal);
   }
+}
 
-  #transfer(
-    blob: BlobDescriptor,
-    id: string,
-    onProgress: PullInput['onProgress'],
-  ): Promise<boolean> {
-    const { repository, signal } = this.#input;
-    const { digest, size } = blob;
-    const trustsSize = !this.#checksFiles;
-    return this.#content.write(
-      { ref: refOf(digest), size, digest, labels: {}, trustsSize, isDirect: true },
-      (offset) => repository.blob(digest, offset, signal),
-      signal,
-      (current) => onProgress({ id, status: 'Downloading', current, total: size }),
-    );
+export async function downloadBlob(
+  blob: BlobWrite,
+  { repository, signal, onProgress }: Pick<PullInput, 'repository' | 'signal' | 'onProgress'>,
+  content: Pick<ContentStore, 'write'>,
+  clock: Clock,
+): Promise<void> {
+  const id = shortDigest(blob.digest);
+  for (let attempt = 1; ; attempt++) {
+    try {
+      const existed = await content.write(
+        blob,
+        (offset) => repository.blob(blob.digest, offset, signal),
+        signal,
+        (current) => onProgress({ id, status: 'Downloading', current, total: blob.size }),
+      );
+      return onProgress({ id, status: existed ? 'Already exists' : 'Download complete' });
+    } catch (error) {
+      signal.throwIfAborted();
+      if (!isShoalError(error, 'unavailable') || attempt === attemptsMax) throw error;
+      onProgress({ id, status: `Retrying after: ${error.message}` });
+      await sleep(clock, backoffMs({ firstMs: retryFirstMs }, attempt - 1), signal);
+    }
   }
 }

@@ -1,20 +1,14 @@
 /** The blobs of one version of a plugin. They are in containerd's store for as long as its lease. */
 import { createHash } from 'node:crypto';
-import { backoffMs } from '#lib/backoff';
-import { type Clock, sleep } from '#lib/clock';
+import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { createDescriptor, createMount } from '#proto/gen/containerd/types';
 import { type Clients, callOptions } from '../../containerd-client/connection.ts';
 import { ContentStore } from '../../images/content-store.ts';
+import { downloadBlob } from '../../images/pull.ts';
 import { type BlobDescriptor, describeBlob } from '../../images/registry-client/manifest.ts';
 import { type ImageSource, sha256Digest } from '../../images/registry-client/registry.ts';
 import type { Transfer } from '../types.ts';
-
-/** A broken download is resumed after a delay that doubles with each attempt, as for images. */
-const attemptsMax = 5;
-const retryFirstMs = 500;
-
-export const shortDigest = (digest: string): string => digest.slice(7, 19);
 
 export class LeasedBlobs {
   readonly #clients: Clients;
@@ -71,29 +65,13 @@ export class LeasedBlobs {
   }
 
   /** containerd verifies the size and the digest. */
-  async download(
+  download(
     { digest, size }: BlobDescriptor,
     source: ImageSource,
-    { signal, onProgress }: Transfer,
+    transfer: Transfer,
   ): Promise<void> {
-    const id = shortDigest(digest);
     const write = { ref: this.#newRef(), size, digest, labels: {} };
-    for (let attempt = 1; ; attempt++) {
-      try {
-        const existed = await this.#content.write(
-          write,
-          (offset) => source.blob(digest, offset, signal),
-          signal,
-          (current) => onProgress({ id, status: 'Downloading', current, total: size }),
-        );
-        return onProgress({ id, status: existed ? 'Already exists' : 'Download complete' });
-      } catch (error) {
-        signal.throwIfAborted();
-        if (!isShoalError(error, 'unavailable') || attempt === attemptsMax) throw error;
-        onProgress({ id, status: `Retrying after: ${error.message}` });
-        await sleep(this.#clock, backoffMs({ firstMs: retryFirstMs }, attempt - 1), signal);
-      }
-    }
+    return downloadBlob(write, { ...transfer, repository: source }, this.#content, this.#clock);
   }
 
   /** containerd unpacks it like the layer of an image, and keeps every path inside `directory`. */

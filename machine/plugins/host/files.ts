@@ -9,6 +9,7 @@ import { explain, ShoalError, unlessMissing } from '#lib/errors';
 import { mustRun } from '#lib/process/run';
 import { smallJob } from '#lib/process/start';
 import { type Connection, callOptions } from '../../containerd-client/connection.ts';
+import { shortDigest } from '../../images/pull.ts';
 import type {
   DockerPlugin,
   PluginFiles,
@@ -18,7 +19,7 @@ import type {
   Tree,
   TreeContent,
 } from '../types.ts';
-import { LeasedBlobs, shortDigest } from './blobs.ts';
+import { LeasedBlobs } from './blobs.ts';
 import { unpackContext } from './context.ts';
 import { parseDockerRecord } from './docker-record.ts';
 import type { PluginMounts } from './mounts.ts';

@@ -9,6 +9,7 @@ import type { Clients } from '../../containerd-client/connection.ts';
 import { verified } from '../../images/blob-files.ts';
 import { BlobReader } from '../../images/content/blobs.ts';
 import { ContentStore } from '../../images/content-store.ts';
+import { shortDigest } from '../../images/pull.ts';
 import { resolveEndpoint } from '../../images/registry-client/endpoint.ts';
 import {
   type BlobDescriptor,
@@ -30,7 +31,6 @@ import { uploadBlob, uploadManifest } from '../../images/registry-client/upload.
 import { retryUpload } from '../../images/registry-client/upload-retry.ts';
 import { type PluginConfig, parseConfig } from '../config.ts';
 import type { PluginRecord, Transfer } from '../types.ts';
-import { shortDigest } from './blobs.ts';
 
 export const configMediaType = 'application/vnd.docker.plugin.v1+json';
 /** Docker Hub gives access to a plugin only for a scope with this class. */
