@@ -5,17 +5,14 @@ import { builtInDefaults, type NodeDefaults, ulimitsWithDefaults } from '../cont
 import type { Standalone } from '../containers/standalone/standalone.ts';
 import type { Platform } from '../images/registry-client/platform.ts';
 import type { Images } from '../images/types.ts';
-import type { Buildah, Endpoint } from './buildah/buildah.ts';
-import type { Generations } from './buildah/generations.ts';
-import type { Results } from './buildah/results.ts';
+import type { Endpoint } from './buildah/buildah.ts';
 import { readOwnLimits, stepUlimits } from './buildah/ulimits.ts';
 import type { DirectoryCopies } from './context/copies.ts';
 import type { RemoteDeps } from './context/remote.ts';
 import { Sources } from './context/sources.ts';
 import { runDockerfile } from './dockerfile/run.ts';
-import { NodeHost } from './node-host.ts';
-import type { BuildRequest, BuiltImage, Report } from './types.ts';
-import type { Workspace } from './workspace.ts';
+import { type BuildParts, NodeHost } from './node-host.ts';
+import type { BuildRequest, BuiltImage } from './types.ts';
 
 export interface BuildOptions {
   readonly platform: Platform;
@@ -29,15 +26,8 @@ export interface BuildDeps extends RemoteDeps {
   readonly localRegistry: Pick<LocalRegistry, 'open'>;
 }
 
-interface Build extends BuildOptions, BuildDeps {
-  readonly request: BuildRequest;
-  readonly buildah: Buildah;
-  readonly results: Results;
-  readonly generations: Generations;
+interface Build extends BuildOptions, BuildDeps, BuildParts {
   readonly copies: DirectoryCopies;
-  readonly workspace: Workspace;
-  readonly report: Report;
-  readonly signal: AbortSignal;
 }
 
 async function openEndpoint({ localRegistry, workspace }: Build): Promise<Endpoint> {

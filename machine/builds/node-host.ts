@@ -21,19 +21,22 @@ import type { ImageDocument } from './dockerfile/image-document.ts';
 import type { BuildRequest, Report } from './types.ts';
 import type { Workspace } from './workspace.ts';
 
-export interface NodeHostDeps extends RemoteDeps {
-  readonly images: Pick<Images, 'find' | 'pull'>;
-  readonly standalone: Pick<Standalone, 'withNetwork'>;
+export interface BuildParts {
   readonly request: BuildRequest;
   readonly buildah: Buildah;
   readonly workspace: Workspace;
-  readonly sources: Pick<Sources, 'files' | 'stampOf'>;
   readonly results: Results;
   readonly generations: Generations;
-  readonly endpoint: () => Promise<Endpoint>;
-  readonly cgroup: string;
   readonly report: Report;
   readonly signal: AbortSignal;
+}
+
+export interface NodeHostDeps extends RemoteDeps, BuildParts {
+  readonly images: Pick<Images, 'find' | 'pull'>;
+  readonly standalone: Pick<Standalone, 'withNetwork'>;
+  readonly sources: Pick<Sources, 'files' | 'stampOf'>;
+  readonly endpoint: () => Promise<Endpoint>;
+  readonly cgroup: string;
 }
 
 type NetworkName = NonNullable<BuildahCall['network']>;

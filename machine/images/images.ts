@@ -7,7 +7,7 @@ import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import { abortable, ignoreRejection } from '#lib/signal';
 import { copyOut } from './copy-out.ts';
-import { ImageStore } from './image-store.ts';
+import { ImageStore, type ImageStoreOptions } from './image-store.ts';
 import { importArchive } from './import.ts';
 import { LayerChecks } from './layer-checks.ts';
 import type { LayerFiles } from './layer-files.ts';
@@ -16,14 +16,11 @@ import type { LeaseDeps } from './lease.ts';
 import { pullImage } from './pull.ts';
 import type { RegistryAuth } from './registry-client/credentials.ts';
 import { openRepository } from './registry-client/mirrors.ts';
-import type { NodeLogins } from './registry-client/node-logins.ts';
-import { type Platform, parsePlatform } from './registry-client/platform.ts';
-import type { RateLimits } from './registry-client/rate-limits.ts';
+import { parsePlatform } from './registry-client/platform.ts';
+import type { RegistryQueriesDeps } from './registry-client/queries.ts';
 import { type ImageReference, parseReference, referenceName } from './registry-client/reference.ts';
 import type { ImageSource } from './registry-client/registry.ts';
 import type { RegistrySettings } from './registry-client/settings.ts';
-import type { RegistryCircuitBreaker } from './registry-client/transport/circuit-breaker.ts';
-import type { Fetch } from './registry-client/transport/http.ts';
 import { withRetries } from './registry-client/transport/retry.ts';
 import type {
   DamagedImage,
@@ -35,18 +32,12 @@ import type {
 } from './types.ts';
 import type { ImageViews } from './view.ts';
 
-export interface ContainerdImagesOptions {
-  readonly platform: Platform;
-  readonly snapshotter: string;
+export interface ContainerdImagesOptions extends ImageStoreOptions {
   readonly registries: Pick<RegistrySettings, 'insecure' | 'mirrors'>;
 }
 
-export interface ContainerdImagesDeps extends LeaseDeps {
+export interface ContainerdImagesDeps extends LeaseDeps, RegistryQueriesDeps {
   readonly logger: Logger;
-  readonly fetch: Fetch;
-  readonly breaker: RegistryCircuitBreaker;
-  readonly limits: RateLimits;
-  readonly logins: Pick<NodeLogins, 'attempt'>;
   readonly views: ImageViews;
   readonly layerFiles: LayerFiles;
   readonly layerSyncs: LayerSyncs;

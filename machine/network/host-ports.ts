@@ -13,15 +13,11 @@ import type { PublishedPort, TransportProtocol } from './types.ts';
 const dynamicPortMin = 32768;
 const dynamicPortMax = 60999;
 
-export interface PortRequest {
-  readonly protocol: TransportProtocol;
-  readonly targetPort: number;
+export interface PortRequest extends PublishedPort {
   /** Zero asks for any free port. */
   readonly publishedPort: number;
   /** Asks for any free port from `publishedPort` to this one. */
   readonly publishedPortMax?: number;
-  /** The node's address on which the port answers; absent for all. */
-  readonly hostIp?: string;
 }
 
 interface Owner {

@@ -2,11 +2,8 @@
 
 import type { Logger } from '#lib/log';
 import type { LogOrigin } from '#proto/model/logging/log-origin';
-import type { ImageStore } from '../../images/image-store.ts';
+import type { LoadDeps } from '../../images/import.ts';
 import type { LayerChecks } from '../../images/layer-checks.ts';
-import type { LayerFiles } from '../../images/layer-files.ts';
-import type { LayerSyncs } from '../../images/layer-syncs.ts';
-import type { LeaseDeps } from '../../images/lease.ts';
 import type { ImageViews } from '../../images/view.ts';
 import type { LogForwarders } from '../../logs/drivers/forwarders.ts';
 import type { LogCollector } from '../../logs/log-collector.ts';
@@ -27,15 +24,12 @@ export interface ContainersOptions {
   readonly execRoot: string;
 }
 
-export interface ContainersDeps extends LeaseDeps {
+export interface ContainersDeps extends Omit<LoadDeps, 'snapshotter'> {
   readonly logger: Logger;
-  readonly store: ImageStore;
   readonly users: ImageUsers;
   readonly runtimes: Pick<NodeRuntimes, 'choose'>;
   readonly imageMounts: ImageMounts;
   readonly views: ImageViews;
-  readonly layerFiles: LayerFiles;
-  readonly layerSyncs: LayerSyncs;
   readonly layerChecks: LayerChecks;
   readonly logs: LogCollector;
   readonly removedLogs: RemovedLogs;

@@ -10,20 +10,17 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Backoff } from '#lib/backoff';
-import { type Clock, pause, within } from '#lib/clock';
+import { pause, within } from '#lib/clock';
 import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { createFifos, resizeFifo } from '#lib/linux/files';
-import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
 import { type Process, Status } from '#proto/gen/containerd/task-types';
 import { sighup } from '#proto/model/kernel/signals';
-import { type Connection, callOptions } from '../../containerd-client/connection.ts';
+import { callOptions } from '../../containerd-client/connection.ts';
 import { ignoreFailure, runcRefusal } from '../../containerd-client/errors.ts';
 import { jsonAny, typeUrls } from '../../containerd-client/values.ts';
 import { allCapabilities } from '../../oci/capabilities.ts';
 import { renderExecProcess } from '../../oci/exec-process.ts';
-import type { HostCapabilities } from '../../oci/host-capabilities.ts';
 import { emptyUserDatabase } from '../../oci/user.ts';
 import { BulkPipes } from '../../pipes/bulk-pipes.ts';
 import { isFifo, PipeEnds } from '../../pipes/fifo.ts';
@@ -37,6 +34,7 @@ import type {
   ProcessRequest,
   TerminalSize,
 } from '../../runtime/process.ts';
+import type { ContainersDeps } from '../containers/deps.ts';
 import type { RecordStore } from '../containers/record-store.ts';
 import { readDatabase } from '../containers/users.ts';
 
@@ -52,13 +50,9 @@ const drainMsMax = 5_000;
 
 const nullDevice = '/dev/null';
 
-export interface ExecProcessesDeps {
-  readonly info: HostCapabilities;
-  readonly connection: Connection;
+export interface ExecProcessesDeps
+  extends Pick<ContainersDeps, 'info' | 'connection' | 'clock' | 'random' | 'logger'> {
   readonly records: RecordStore;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
 }
 
 interface Ids {

@@ -1,11 +1,6 @@
 /** What the networks of a machine need. */
 
-import type { Clock } from '#lib/clock';
-import type { Disk } from '#lib/disk/disk';
-import type { Logger } from '#lib/log';
 import type { RunCommand } from '#lib/process/command';
-import type { StartDetached } from '#lib/process/detached';
-import type { Random } from '#lib/random';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import type { Runtime } from '../../runtime/types.ts';
 import type { NetworkDefaultsDeps } from '../defaults.ts';
@@ -17,6 +12,7 @@ import type { OpenProbe } from '../mesh/prober.ts';
 import type { RepairSchedule } from '../repair-schedule.ts';
 import type { PlaceResolver } from '../resolver/process/placement.ts';
 import type { SwarmSource, TableSource } from '../table-source.ts';
+import type { WireguardProgramDeps } from '../wireguard/program.ts';
 import type { WireguardOptions } from '../wireguard/wireguard.ts';
 
 /** What the networks ask about standalone containers. `Presence` answers it. */
@@ -34,15 +30,9 @@ export interface ContainerNetworksOptions extends NodeNetworkOptions {
   readonly encryption: WireguardOptions;
 }
 
-export interface ContainerNetworksDeps extends NetworkDefaultsDeps {
-  readonly disk: Disk;
+export interface ContainerNetworksDeps extends NetworkDefaultsDeps, WireguardProgramDeps {
   readonly kernel: Kernel;
-  readonly run: RunCommand;
-  readonly startDetached: StartDetached;
   readonly readProcNet: ReadProcNet;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
   readonly tables: TableSource;
   readonly openProbe: OpenProbe;
   /** The machine's schedule; without it, these networks have one of their own. */

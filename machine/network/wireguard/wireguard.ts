@@ -3,13 +3,7 @@
  * It exists while a table names an encrypted network for this node or its edge, and is repaired
  * when it breaks.
  */
-import type { Clock } from '#lib/clock';
-import type { Disk } from '#lib/disk/disk';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
-import type { Logger } from '#lib/log';
-import type { RunCommand } from '#lib/process/command';
-import type { StartDetached } from '#lib/process/detached';
-import type { Random } from '#lib/random';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { encryptedHostOf } from '../edge/peers.ts';
 import type { NetworkExecutor } from '../executor.ts';
@@ -36,7 +30,7 @@ import {
 import type { WireguardKey } from './key.ts';
 import { edgeRouteTable, wireguardNumberMax, wireguardTable } from './numbers.ts';
 import type { WireguardMode } from './probe.ts';
-import { WireguardProgram } from './program.ts';
+import { WireguardProgram, type WireguardProgramDeps } from './program.ts';
 import { describeDevice, meshAddressIn, newPeers, observeDevice } from './state.ts';
 
 /** How often to check `wireguard-go`: without it, all encrypted networks of the node are down. */
@@ -63,18 +57,12 @@ export interface WireguardOptions {
   readonly pidFile: string;
 }
 
-export interface NodeWireguardDeps {
-  readonly disk: Disk;
+export interface NodeWireguardDeps extends WireguardProgramDeps {
   readonly repairs: RepairSchedule;
-  readonly run: RunCommand;
-  readonly startDetached: StartDetached;
   readonly kernel: Kernel;
   readonly executor: NetworkExecutor;
   readonly tables: NetworkTablesView;
   readonly openProbe: OpenProbe;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
 }
 
 export class NodeWireguard {

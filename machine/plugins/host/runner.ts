@@ -16,16 +16,16 @@ import { CreateTaskRequest } from '#proto/gen/containerd/tasks';
 import { createMount } from '#proto/gen/containerd/types';
 import { createAny } from '#proto/gen/google';
 import { sigkill, signalNumber } from '#proto/model/kernel/signals';
-import { type CgroupMounts, killCgroup } from '../../containerd/containers/cgroup.ts';
+import type { PluginHost } from '../../containerd/containerd.ts';
+import { killCgroup } from '../../containerd/containers/cgroup.ts';
 import { runtimeName } from '../../containerd/containers/deps.ts';
 import { isDeadShimError } from '../../containerd/containers/record-store.ts';
 import { type OutputFiles, StalledOutput } from '../../containerd/shims/stalled-output.ts';
-import { type Clients, type Connection, callOptions } from '../../containerd-client/connection.ts';
+import { type Clients, callOptions } from '../../containerd-client/connection.ts';
 import { jsonAny, typeUrls } from '../../containerd-client/values.ts';
 import { rawPaths } from '../../logs/container-log.ts';
 import { type LogLimits, logLimits } from '../../logs/limits.ts';
 import { LogCollector, watchFolder } from '../../logs/log-collector.ts';
-import type { HostCapabilities } from '../../oci/host-capabilities.ts';
 import { specJson } from '../../oci/spec.ts';
 import type { LogLine, LogQuery } from '../../runtime/types.ts';
 import type { PluginRecord, PluginRunner } from '../types.ts';
@@ -53,17 +53,12 @@ export interface RunnerOptions extends SourcePaths {
   readonly cgroupParent: string;
 }
 
-export interface RunnerDeps {
-  readonly connection: () => Connection;
+export interface RunnerDeps extends Pick<PluginHost, 'connection' | 'info' | 'cgroups' | 'signal'> {
   readonly paths: PluginPaths;
   readonly mounts: PluginMounts;
-  readonly info: HostCapabilities;
-  readonly cgroups: CgroupMounts;
   readonly disk: Disk;
   readonly clock: Clock;
   readonly log: Logger;
-  /** Aborts when the runtime is closed. */
-  readonly signal: AbortSignal;
 }
 
 export class ContainerdRunner implements PluginRunner {
