@@ -22,6 +22,7 @@ import { isPluginMount } from '../volumes/plugins/container-mounts.ts';
 import type { PluginVolumes } from '../volumes/plugins/plugin-volumes.ts';
 import { isPluginDriver } from '../volumes/plugins/requests.ts';
 import { requireUnmoved, subpathOf } from '../volumes/subpaths.ts';
+import { containersWith } from '../volumes/volume-users.ts';
 import type { LocalVolumes, Volume, VolumeDemands } from '../volumes/volumes.ts';
 import { bindOptions, neededPropagation, tmpfsOptions } from './mount-options.ts';
 
@@ -73,13 +74,8 @@ export function mountDepsOf(
   findImage: MountDeps['findImage'],
 ): MountDeps {
   /** Whether a container has mounted the volume, or will mount it at its start. */
-  const isMounted = async (volume: string): Promise<boolean> => {
-    const all = await runtime.containers.list();
-    return all.some(
-      ({ state, request }) =>
-        state !== 'exited' && request.mounts.some((mount) => mount.volume === volume),
-    );
-  };
+  const isMounted = async (volume: string): Promise<boolean> =>
+    containersWith(await runtime.containers.list(), volume).some(({ state }) => state !== 'exited');
   return {
     disk,
     volumes,
@@ -318,10 +314,8 @@ export async function removeAnonymousVolumes(
   ownerId: string,
   { runtime, volumes, pluginVolumes }: Omit<MountParts, 'disk'>,
 ): Promise<void> {
-  const isUsed = async (name: string): Promise<boolean> => {
-    const all = await runtime.containers.list();
-    return all.some(({ request }) => request.mounts.some(({ volume }) => volume === name));
-  };
+  const isUsed = async (name: string): Promise<boolean> =>
+    containersWith(await runtime.containers.list(), name).length > 0;
   await volumes.removeOwnedBy(ownerId, isUsed);
   await pluginVolumes?.removeOwnedBy(ownerId, isUsed);
 }

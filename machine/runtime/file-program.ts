@@ -14,15 +14,15 @@ export interface ChildError {
 
 /** The child does the one job that it is sent. */
 export function startFileProgram(root: FileHandle): ChildProcess {
-  return spawn(process.execPath, programArguments(), {
+  return spawn(process.execPath, helperArguments('files'), {
     stdio: ['pipe', 'pipe', 'ignore', root.fd, 'ipc'],
   });
 }
 
 /** The program is beside the daemon's bundle. The sources need the daemon's loader. */
-function programArguments(): string[] {
+export function helperArguments(name: 'files' | 'output'): string[] {
   const { url } = import.meta;
-  if (!url.endsWith('.ts')) return [fileURLToPath(new URL('../files/main.js', url))];
-  const main = fileURLToPath(new URL('../../services/helpers/files.ts', url));
+  if (!url.endsWith('.ts')) return [fileURLToPath(new URL(`../${name}/main.js`, url))];
+  const main = fileURLToPath(new URL(`../../services/helpers/${name}.ts`, url));
   return ['--conditions=source', '--import', import.meta.resolve('tsx'), main];
 }

@@ -89,7 +89,7 @@ export function mountContaining(mountinfo: string, path: string): ContainingMoun
   return found;
 }
 
-function unescapeField(text: string): string {
+export function unescapeField(text: string): string {
   return text.replaceAll(/\\([0-7]{3})/g, (_, digits) =>
     String.fromCharCode(Number.parseInt(digits, 8)),
   );

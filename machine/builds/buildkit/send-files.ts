@@ -1,6 +1,5 @@
 /** Sends the files of a result to the client: `--output type=local` and `--output type=tar`. */
-import type { BigIntStats } from 'node:fs';
-import { constants, createReadStream } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { lstat, open, readdir, readlink } from 'node:fs/promises';
 import { ShoalError } from '#lib/errors';
 import { pack } from '#lib/files/pack';
@@ -8,6 +7,7 @@ import { toBytes } from '#lib/files/walk';
 import type { Client } from '#lib/rpc/types';
 import { ignoreRejection, Wakeup, withEither } from '#lib/signal';
 import { FileSendService, FileSyncService } from '#proto/gen/buildkit/filesync';
+import { goMode } from '../../containers/archive/path-stat.ts';
 import type { FilePacket, FileStat } from '../types.ts';
 import { fromWire, toWire } from './packets.ts';
 import type { Session } from './session.ts';
@@ -35,32 +35,8 @@ export const DirectorySendService = {
   },
 };
 
-/** Go's `fs.FileMode` has its own bits for the types, and for setuid, setgid and sticky. */
-const goTypes: ReadonlyMap<number, number> = new Map([
-  [constants.S_IFREG, 0],
-  [constants.S_IFDIR, 2 ** 31],
-  [constants.S_IFLNK, 2 ** 27],
-  [constants.S_IFBLK, 2 ** 26],
-  [constants.S_IFCHR, 2 ** 26 + 2 ** 21],
-  [constants.S_IFIFO, 2 ** 25],
-]);
-const goSpecialBits = [
-  [0o4000, 2 ** 23],
-  [0o2000, 2 ** 22],
-  [0o1000, 2 ** 20],
-] as const;
-
 function headersOf({ index }: Delivery): Record<string, string> {
   return { 'buildkit-attachable-exporter-id': String(index) };
-}
-
-/** Undefined for a socket, which cannot be copied. */
-function goModeOf(stats: BigIntStats): number | undefined {
-  const mode = Number(stats.mode);
-  const type = goTypes.get(mode & constants.S_IFMT);
-  if (type === undefined) return undefined;
-  const special = goSpecialBits.reduce((sum, [bit, go]) => sum + (mode & bit ? go : 0), 0);
-  return type + special + (mode & 0o777);
 }
 
 interface Entry {
@@ -81,14 +57,14 @@ async function* entriesOf(
   for (const path of names.sort().map((name) => below + name)) {
     const source = `${root}/${path}`;
     const stats = await lstat(bytesOf(source), { bigint: true });
-    const mode = goModeOf(stats);
-    if (mode === undefined) continue;
+    // A socket cannot be copied.
+    if (stats.isSocket()) continue;
     const first = stats.isFile() ? firstPaths.get(stats.ino) : undefined;
     if (stats.isFile() && stats.nlink > 1n && first === undefined) firstPaths.set(stats.ino, path);
     const hasContent = stats.isFile() && first === undefined;
     const stat = {
       path: bytesOf(path),
-      mode,
+      mode: goMode(Number(stats.mode)),
       size: hasContent ? Number(stats.size) : 0,
       modifiedNs: stats.mtimeNs,
       linkName: stats.isSymbolicLink()

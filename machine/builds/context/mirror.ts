@@ -10,7 +10,6 @@ import {
   link,
   lutimes,
   mkdir,
-  open,
   readFile,
   rename,
   rmdir,
@@ -193,8 +192,7 @@ export class Mirror {
     } else if (type === 'directory') {
       await chmod(this.pathOf(path), mode);
     } else {
-      const root = await open(this.context.path);
-      await makeNode(root, path, type, device, mode & 0o777).finally(() => root.close());
+      await this.context.withRoot((root) => makeNode(root, path, type, device, mode & 0o777));
     }
     await lutimes(this.pathOf(path), modifiedOf(entry), modifiedOf(entry));
   }

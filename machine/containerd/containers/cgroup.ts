@@ -6,7 +6,8 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Clock, sleep } from '#lib/clock';
-import { hasCode, ShoalError, unlessMissing } from '#lib/errors';
+import { ShoalError, unlessMissing } from '#lib/errors';
+import { signalProcess } from '#lib/process/start';
 
 /** Mount points of the hierarchies, from /proc/self/mountinfo. */
 export interface CgroupMounts {
@@ -102,14 +103,6 @@ async function processesIn(mounts: CgroupMounts, cgroup: string): Promise<readon
   return [...new Set(pids)].filter((pid) => pid > 0);
 }
 
-function killProcess(pid: number): void {
-  try {
-    process.kill(pid, 'SIGKILL');
-  } catch (error) {
-    if (!hasCode(error, 'ESRCH')) throw error;
-  }
-}
-
 /**
  * Signals the process if it is in the cgroup or below it, which rules out a reused process id and
  * one of another pid namespace. Returns whether the signal was sent.
@@ -165,7 +158,7 @@ export async function killCgroup(
       );
     }
     await thaw(mounts, cgroup);
-    for (const pid of pids) killProcess(pid);
+    for (const pid of pids) signalProcess(pid, 'SIGKILL');
     hasKilled = true;
     await sleep(clock, emptyLookMs);
   }

@@ -3,7 +3,7 @@
  * its request is restartable or its exit is unknown. The start is recorded while the task is being
  * created, so that after a power failure the container counts as one that ran.
  */
-import { isShoalError, ShoalError } from '#lib/errors';
+import { hasCode, isShoalError, ShoalError } from '#lib/errors';
 import { createFifos } from '#lib/linux/files';
 import { Status } from '#proto/gen/containerd/task-types';
 import type { Mount } from '#proto/gen/containerd/types';
@@ -24,12 +24,7 @@ const startDeadlineMs = 120_000;
 
 /** Returns whether the call may have succeeded despite the error: then nothing must be undone. */
 function isUncertain(error: unknown): boolean {
-  return (
-    !isShoalError(error) ||
-    error.code === 'unavailable' ||
-    error.code === 'deadline_exceeded' ||
-    error.code === 'cancelled'
-  );
+  return !isShoalError(error) || hasCode(error, 'unavailable', 'deadline_exceeded', 'cancelled');
 }
 
 /** The kernel says only "invalid argument" about a value for one of these cgroup files. */

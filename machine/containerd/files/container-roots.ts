@@ -16,6 +16,7 @@ import { textOf } from '../../containerd-client/values.ts';
 import { type ImageViews, shortenLowerdirs } from '../../images/view.ts';
 import type { OciSpec } from '../../oci/oci.ts';
 import type { ContainerRoot, FileChange } from '../../runtime/types.ts';
+import { unescapeField } from '../../volumes/file-system.ts';
 import type { ImageMounts } from '../containers/image-mounts.ts';
 import { initPaths } from '../containers/init-layer.ts';
 import { parseStored } from '../containers/record.ts';
@@ -179,15 +180,8 @@ export function firstMount(mount: Mount, mountinfo: string): FirstMount {
 function mountPointOf(option: string, mountinfo: string): string | undefined {
   for (const line of mountinfo.split('\n')) {
     const [place = '', system = ''] = line.split(' - ');
-    const options = unescapeField(system.split(' ')[2] ?? '').split(',');
-    if (options.includes(option)) return unescapeField(place.split(' ')[4] ?? '');
+    const options = fromBytes(unescapeField(system.split(' ')[2] ?? '')).split(',');
+    if (options.includes(option)) return fromBytes(unescapeField(place.split(' ')[4] ?? ''));
   }
   return undefined;
-}
-
-function unescapeField(text: string): string {
-  const bytes = text.replaceAll(/\\([0-7]{3})/g, (_, octal: string) =>
-    String.fromCharCode(Number.parseInt(octal, 8)),
-  );
-  return fromBytes(bytes);
 }

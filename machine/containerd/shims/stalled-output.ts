@@ -6,7 +6,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { basename, dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
 import { isErrno } from '#lib/linux/native';
@@ -15,6 +14,7 @@ import { programAt } from '#lib/process/programs';
 import { type Child, startProgram } from '#lib/process/start';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { type StalledStream, sourceOf, terminalSource } from '../../logs/copy-output.ts';
+import { helperArguments } from '../../runtime/file-program.ts';
 
 /** A look costs one system call for each stream. A pipe holds 64 KiB meanwhile. */
 const lookPeriodMs = 5_000;
@@ -119,7 +119,8 @@ export class StalledOutput {
 
   /** One process copies all streams, because each process takes about 10 MB. */
   #startCopier(): Child {
-    const child = startProgram([programAt('node', process.execPath), ...copierArguments()], {
+    const args = helperArguments('output');
+    const child = startProgram([programAt('node', process.execPath), ...args], {
       ...{ lifetime: 'own session', memory: 'protected' },
       stdio: ['pipe', 'pipe', 'ignore'],
       cwd: '/',
@@ -148,14 +149,6 @@ export class StalledOutput {
     this.#copier?.stdin.end();
     this.#copier = undefined;
   }
-}
-
-/** The program is beside the daemon's bundle. The sources need the daemon's loader. */
-function copierArguments(): string[] {
-  const { url } = import.meta;
-  if (!url.endsWith('.ts')) return [fileURLToPath(new URL('../output/main.js', url))];
-  const main = fileURLToPath(new URL('../../../services/helpers/output.ts', url));
-  return ['--conditions=source', '--import', import.meta.resolve('tsx'), main];
 }
 
 function hasEnded(error: unknown): boolean {

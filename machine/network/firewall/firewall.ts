@@ -3,7 +3,6 @@
  * legacy ip_tables, which nftables does not show.
  */
 import type { RunCommand } from '#lib/process/command';
-import type { ProgramName } from '#lib/process/programs';
 import {
   firewallDrops,
   type Lack,
@@ -16,27 +15,6 @@ import { parseIptables } from './parse-iptables.ts';
 import { parseNftRuleset } from './parse-nft.ts';
 import type { Direction, DroppingChain, FirewallTable } from './verdict.ts';
 import { droppingChains } from './verdict.ts';
-
-interface LegacyTables {
-  /** A file in /proc/net with the names of the tables that exist in the reader's namespace. */
-  readonly names: string;
-  readonly program: ProgramName;
-  /** The legacy program under its usual name, or a version for nftables. */
-  readonly plainProgram: ProgramName;
-}
-
-const legacyTables: readonly LegacyTables[] = [
-  {
-    names: 'ip_tables_names',
-    program: 'iptables-legacy',
-    plainProgram: 'iptables',
-  },
-  {
-    names: 'ip6_tables_names',
-    program: 'ip6tables-legacy',
-    plainProgram: 'ip6tables',
-  },
-];
 
 /** Another program may hold the lock of the legacy tables for a moment. */
 const lockWaitSeconds = 5;
@@ -51,7 +29,8 @@ export interface Firewalls {
 export async function readFirewalls(run: RunCommand, read: ReadProcNet): Promise<Firewalls> {
   const found = await Promise.all([
     readNft(run),
-    ...legacyTables.map((each) => readLegacy(each, run, read)),
+    readLegacy('ip', run, read),
+    readLegacy('ip6', run, read),
   ]);
   return {
     tables: found.flatMap((each) => ('code' in each ? [] : each)),
@@ -75,10 +54,15 @@ async function readNft(run: RunCommand): Promise<readonly FirewallTable[] | Lack
 }
 
 async function readLegacy(
-  { names, program, plainProgram }: LegacyTables,
+  family: 'ip' | 'ip6',
   run: RunCommand,
   read: ReadProcNet,
 ): Promise<readonly FirewallTable[] | Lack> {
+  // A file in /proc/net with the names of the tables that exist in the reader's namespace.
+  const names = `${family}_tables_names`;
+  const program = `${family}tables-legacy` as const;
+  // The legacy program under its usual name, or a version for nftables.
+  const plainProgram = `${family}tables` as const;
   // The file does not exist where the kernel has no legacy tables. Do not run the legacy program to
   // find out: it would create them.
   if (!(await read(names))?.split('\n').includes('filter')) return [];

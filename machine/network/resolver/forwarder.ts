@@ -3,7 +3,7 @@
  * one after the other until one answers. Silent servers are asked last for a while.
  */
 import type { Clock } from '#lib/clock';
-import { addCount } from '#lib/collections';
+import { addCount, RecentMap } from '#lib/collections';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
@@ -36,7 +36,7 @@ export class Forwarder {
   readonly #running = new Map<string, number>();
   #total = 0;
   /** By server address: until when it counts as silent, in monotonic ms. */
-  readonly #silent = new Map<string, number>();
+  readonly #silent = new RecentMap<string, number>(silentUpstreamsMax);
 
   constructor(port: number, deps: ForwarderDeps) {
     this.#port = port;
@@ -97,7 +97,7 @@ export class Forwarder {
       return answer;
     } catch (error) {
       signal.throwIfAborted();
-      this.#rememberSilent(address);
+      this.#silent.set(address, this.#deps.clock.monotonic() + silentUpstreamMs);
       this.#deps.log.debug('DNS server failed', { server: address, err: explain(error) });
       return undefined;
     }
@@ -111,12 +111,5 @@ export class Forwarder {
       ...servers.filter((address) => !isSilent(address)),
       ...servers.filter((address) => isSilent(address)),
     ];
-  }
-
-  #rememberSilent(address: string): void {
-    this.#silent.delete(address);
-    this.#silent.set(address, this.#deps.clock.monotonic() + silentUpstreamMs);
-    const [oldest] = this.#silent.keys();
-    if (this.#silent.size > silentUpstreamsMax && oldest !== undefined) this.#silent.delete(oldest);
   }
 }

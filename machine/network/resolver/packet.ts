@@ -69,10 +69,7 @@ export function readQuery(bytes: Buffer, transport: Transport): Incoming {
   if ((flags & opcodeMask) !== 0) {
     return { kind: 'refused', answer: bareAnswer(bytes, responseCodes.notImplemented) };
   }
-  if (bytes.length > queryBytesMax) {
-    return { kind: 'refused', answer: bareAnswer(bytes, responseCodes.malformed) };
-  }
-  if (bytes.readUInt16BE(questionCountAt) !== 1) {
+  if (bytes.length > queryBytesMax || bytes.readUInt16BE(questionCountAt) !== 1) {
     return { kind: 'refused', answer: bareAnswer(bytes, responseCodes.malformed) };
   }
   const questionEnd = endOfName(bytes, headerBytes) + questionTailBytes;

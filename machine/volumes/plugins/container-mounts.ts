@@ -8,6 +8,7 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import type { KeyedMutex } from '#lib/keyed-mutex';
 import { abortable, ignoreRejection, settleAll } from '#lib/signal';
 import type { ContainerInfo, MountRequest, Runtime } from '../../runtime/types.ts';
+import { isAlive } from '../work/users.ts';
 import type { Catalog } from './catalog.ts';
 import type { PluginPaths } from './host.ts';
 import type { Mounter } from './mounter.ts';
@@ -155,8 +156,4 @@ export class ContainerMounts {
       await disk.removeUntrusted([staging]);
     }
   }
-}
-
-function isAlive({ state }: ContainerInfo): boolean {
-  return state === 'running' || state === 'paused';
 }

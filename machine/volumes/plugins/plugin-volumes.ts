@@ -5,6 +5,7 @@
 import { join } from 'node:path';
 import { type Clock, within } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
+import { RecordFiles } from '#lib/disk/record-files';
 import { ShoalError, unlessMissing } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
@@ -20,9 +21,9 @@ import { Drivers, driverKey } from './drivers.ts';
 import type { PluginHost } from './host.ts';
 import { Mounter } from './mounter.ts';
 import {
-  openRecords,
   type PluginVolumeRecord,
   type PluginVolumeRecords,
+  recordFormat,
   recordIdOf,
 } from './records.ts';
 import {
@@ -117,7 +118,7 @@ export class PluginVolumes implements PluginUsage {
     options: PluginVolumesOptions,
     deps: PluginVolumesDeps,
   ): Promise<PluginVolumes> {
-    const records = await openRecords(join(options.dataRoot, folderName), deps);
+    const records = await RecordFiles.open(join(options.dataRoot, folderName), recordFormat, deps);
     const execRoot = await unlessMissing(deps.disk.realPath(options.execRoot));
     const places = { ...options, execRoot: execRoot ?? options.execRoot };
     const volumes = new PluginVolumes(places, deps, records);

@@ -1,7 +1,5 @@
 /** What the node remembers about each volume of a plugin: a JSON file, readable only by root. */
-import type { Disk } from '#lib/disk/disk';
-import { RecordFiles, type RecordFormat } from '#lib/disk/record-files';
-import type { Logger } from '#lib/log';
+import type { RecordFiles, RecordFormat } from '#lib/disk/record-files';
 import { isObject } from '#lib/objects';
 import { sha256Hex } from '#lib/sha256';
 import type { VolumeRecord } from '../records.ts';
@@ -36,7 +34,7 @@ export function recordIdOf(name: string): string {
   return sha256Hex(name).slice(0, idLength);
 }
 
-const format: RecordFormat<PluginVolumeRecord> = {
+export const recordFormat: RecordFormat<PluginVolumeRecord> = {
   kind: "plugin's volume",
   version: 1,
   isComplete: (record) =>
@@ -48,10 +46,3 @@ const format: RecordFormat<PluginVolumeRecord> = {
   // A full disk must not keep a volume mounted, or hide that its mount has died.
   isUrgent: (before, after) => after.mountId === '' || after.mountId === before.mountId,
 };
-
-export function openRecords(
-  directory: string,
-  deps: { readonly disk: Disk; readonly log: Logger },
-): Promise<PluginVolumeRecords> {
-  return RecordFiles.open(directory, format, deps);
-}

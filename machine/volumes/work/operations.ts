@@ -2,6 +2,8 @@
  * Orders the calls of operations. It refuses those of an older term or a released operation, and
  * ends copies that a newer call makes obsolete, so that nothing writes behind a later step.
  */
+
+import { RecentMap } from '#lib/collections';
 import { ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import { deferred, withEither } from '#lib/signal';
@@ -22,7 +24,7 @@ export class Operations {
   readonly #fences: Pick<Fences, 'find'>;
   readonly #mutex = new KeyedMutex();
   /** The newest term of each operation, oldest entry first. Infinity once it is released. */
-  readonly #terms = new Map<string, number>();
+  readonly #terms = new RecentMap<string, number>(rememberedMax);
   readonly #activities = new Set<Activity>();
 
   constructor(fences: Pick<Fences, 'find'>) {
@@ -43,7 +45,7 @@ export class Operations {
         const why = `the leader of term ${known} has taken it over from that of term ${term}`;
         throw new ShoalError('failed_precondition', `operation ${operationId}: ${why}`);
       }
-      this.#remember(operationId, term);
+      this.#terms.set(operationId, term);
       if (term > known) await this.interrupt(operationId, 'another leader has taken over');
       return step();
     });
@@ -94,15 +96,8 @@ export class Operations {
 
   /** Ends the activities, and refuses all further calls of the operation. Call this in its turn. */
   async close(operationId: string): Promise<void> {
-    this.#remember(operationId, Number.POSITIVE_INFINITY);
+    this.#terms.set(operationId, Number.POSITIVE_INFINITY);
     await this.interrupt(operationId, 'it has ended');
-  }
-
-  #remember(operationId: string, term: number): void {
-    this.#terms.delete(operationId);
-    this.#terms.set(operationId, term);
-    const [oldest = ''] = this.#terms.keys();
-    if (this.#terms.size > rememberedMax) this.#terms.delete(oldest);
   }
 }
 

@@ -2,7 +2,7 @@
 import { ShoalError, unlessMissing } from '#lib/errors';
 import type { Volume } from '../records.ts';
 import type { NamedVolume } from './fences.ts';
-import { requireOwned } from './rules.ts';
+import { namesOf, requireOwned } from './rules.ts';
 import type { WorkDeps } from './types.ts';
 
 type Deps = Pick<WorkDeps, 'disk' | 'volumes'>;
@@ -23,10 +23,7 @@ export async function withSources<T>(
     requireOwned(one, await volumes.find(one.name));
   // The hold would mount another volume of that name, and only the hold keeps this one in place.
   for (const one of wanted) await find(one);
-  const release = await volumes.hold(
-    wanted.map(({ name }) => name),
-    'read',
-  );
+  const release = await volumes.hold(namesOf({ volumes: wanted }), 'read');
   try {
     const sources: Source[] = [];
     for (const one of wanted) {

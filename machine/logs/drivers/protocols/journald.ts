@@ -1,4 +1,6 @@
 /** Entries for systemd's journal, in its native protocol: one datagram of fields for each line. */
+
+import { renderFrameTime } from '../../frame.ts';
 import type { PartialLine, SentLine } from '../types.ts';
 
 export type JournalFields = Readonly<Record<string, string>>;
@@ -34,10 +36,6 @@ function partialFields(partial: PartialLine | undefined): JournalFields {
   };
 }
 
-function timeOf({ timeMs, timeNs }: SentLine): string {
-  return `${new Date(timeMs).toISOString().slice(0, -1)}${String(timeNs).padStart(6, '0')}Z`;
-}
-
 /** Renders the fields that all entries of a container have. */
 export function journalFields(fields: JournalFields): Buffer {
   return Buffer.concat(
@@ -48,7 +46,7 @@ export function journalFields(fields: JournalFields): Buffer {
 export function journalEntry(line: SentLine, ofContainer: Buffer): Buffer {
   const texts = {
     PRIORITY: priorities[line.stream],
-    SYSLOG_TIMESTAMP: timeOf(line),
+    SYSLOG_TIMESTAMP: renderFrameTime(line),
     ...partialFields(line.partial),
   };
   const ofLine = Object.entries(texts).map(([name, value]) => `${name}=${value}\n`);
