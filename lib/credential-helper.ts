@@ -3,7 +3,7 @@
  * may contain a password, so no error repeats it.
  */
 import { ShoalError } from './errors.ts';
-import { isObject } from './objects.ts';
+import { isObject, tryParseJson } from './objects.ts';
 
 /** Runs a program with `input`. It limits the time and the output, and rejects if it cannot run. */
 export type RunHelper = (
@@ -55,15 +55,6 @@ async function call(
   );
 }
 
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    // The parser's message quotes the text.
-    return undefined;
-  }
-}
-
 /** Returns undefined if the helper has no login for the server. Errors: unavailable. */
 export async function askCredentialHelper(
   run: RunHelper,
@@ -72,7 +63,7 @@ export async function askCredentialHelper(
 ): Promise<HelperLogin | undefined> {
   const output = await call(run, name, 'get', server, server);
   if (output === undefined) return undefined;
-  const answer = parseJson(output);
+  const answer = tryParseJson(output);
   const { Username: username, Secret: secret } = isObject(answer) ? answer : {};
   if (typeof username === 'string' && typeof secret === 'string') {
     // Some helpers answer with empty fields instead of failing.

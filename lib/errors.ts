@@ -75,14 +75,22 @@ export function hasCode(error: unknown, ...wanted: readonly AnyCode[]): boolean 
  * Returns the result of `action`, or undefined if its object or file does not exist: if it fails
  * with `not_found`, `ENOENT` or one of `others`.
  */
-export async function unlessMissing<T>(
+export function unlessMissing<T>(
   action: Promise<T>,
   ...others: readonly AnyCode[]
+): Promise<T | undefined> {
+  return unlessCode(action, 'not_found', 'ENOENT', ...others);
+}
+
+/** Returns the result of `action`, or undefined if it fails with one of these codes. */
+export async function unlessCode<T>(
+  action: Promise<T>,
+  ...expected: readonly AnyCode[]
 ): Promise<T | undefined> {
   try {
     return await action;
   } catch (error) {
-    if (hasCode(error, 'not_found', 'ENOENT', ...others)) return undefined;
+    if (hasCode(error, ...expected)) return undefined;
     throw error;
   }
 }

@@ -9,6 +9,7 @@ import { writeDurable } from './disk/durable.ts';
 import { systemDisk } from './disk/system-disk.ts';
 import { hasCode } from './errors.ts';
 import { readKernelFile } from './linux/kernel-files.ts';
+import { tryParseJson } from './objects.ts';
 
 export interface ProcessIdentity {
   readonly pid: number;
@@ -105,13 +106,9 @@ export async function readIdentity(
   disk: Disk = systemDisk,
 ): Promise<ProcessIdentity | undefined> {
   const text = (await disk.read(path))?.toString('utf8');
-  if (text === undefined) return undefined;
-  try {
-    const { pid, startTicks, bootId } = JSON.parse(text) as Partial<ProcessIdentity>;
-    if (typeof pid !== 'number' || typeof startTicks !== 'number') return undefined;
-    return { pid, startTicks, bootId: String(bootId) };
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
+  const json = tryParseJson(text ?? '');
+  if (json === undefined) return undefined;
+  const { pid, startTicks, bootId } = json as Partial<ProcessIdentity>;
+  if (typeof pid !== 'number' || typeof startTicks !== 'number') return undefined;
+  return { pid, startTicks, bootId: String(bootId) };
 }

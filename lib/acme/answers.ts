@@ -1,5 +1,6 @@
 /** Reads the answers of an ACME authority (RFC 8555), which may have any shape. */
 import { ShoalError } from '#lib/errors';
+import { tryParseJson } from '#lib/objects';
 import { printable } from '#lib/text/printable';
 import { unavailable, type WebResponse } from './network.ts';
 
@@ -57,11 +58,7 @@ export function textOf(value: unknown): string {
 
 /** Text that is not a JSON object counts as an empty one. */
 export function parseJson(text: string): Json {
-  try {
-    return objectOf(JSON.parse(text));
-  } catch {
-    return {};
-  }
+  return objectOf(tryParseJson(text));
 }
 
 /** `what` names the field for the error. */

@@ -6,7 +6,7 @@ import { type AcmeNetwork, unavailable, type WebRequest, withDeadline } from '#l
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { memoize } from '#lib/memoize';
-import { type Fields, isObject } from '#lib/objects';
+import { type Fields, isObject, tryParseJson } from '#lib/objects';
 import { printable } from '#lib/text/printable';
 import { isHttpsUrl, oauthReason, withQuery } from './code-flow.ts';
 import { type Audience, type Claims, invalidToken, verifiedClaims } from './tokens.ts';
@@ -60,15 +60,6 @@ function endpoint({ issuer }: Provider, configuration: Fields, name: string): st
 
 function lists(list: unknown, value: string): boolean {
   return Array.isArray(list) && list.includes(value);
-}
-
-function objectOf(text: string): Fields | undefined {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isObject(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
 }
 
 function tokenRequest(
@@ -207,7 +198,8 @@ export class Issuers {
       new AbortController().signal,
       (signal) => web.fetch(request, signal),
     ).finally(() => state.requests--);
-    const fields = objectOf(body);
+    const value = tryParseJson(body);
+    const fields = isObject(value) ? value : undefined;
     if (status === 200 && fields !== undefined) return fields;
     if (request.method === 'GET' || fields?.error === undefined) {
       throw unavailable(

@@ -1,5 +1,7 @@
 /** Turns the messages of a failed restic, from 0.12 on, into an error in plain words. */
+
 import type { ErrorCode, ShoalError } from '../errors.ts';
+import { isObject, tryParseJson } from '../objects.ts';
 import { installCommand } from '../process/programs.ts';
 import { printable } from '../text/printable.ts';
 import type { Exit } from './child.ts';
@@ -61,11 +63,8 @@ const retryPrefix = /^.+? returned error, retrying after [^:]+: /;
 
 /** Returns a line of `restic --json` as an object, which is empty for other lines. */
 export function messageIn(line: string): Readonly<Record<string, unknown>> {
-  try {
-    return line.startsWith('{') ? JSON.parse(line) : {};
-  } catch {
-    return {};
-  }
+  const message = line.startsWith('{') && tryParseJson(line);
+  return isObject(message) ? message : {};
 }
 
 export interface UnreadFile {

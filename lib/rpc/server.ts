@@ -24,8 +24,6 @@ export interface RpcServerOptions {
   readonly rules: Rules;
   /** The largest request accepted; larger ones fail with `resource_exhausted`. */
   readonly messageBytesMax?: number;
-  /** Limit of open calls per connection. Further calls wait at the client. */
-  readonly streamsMax?: number;
 }
 
 export interface RpcServerDeps {
@@ -35,7 +33,8 @@ export interface RpcServerDeps {
 
 /** The default of gRPC servers. */
 const messageBytesMaxDefault = 4 * 1024 * 1024;
-const streamsMaxDefault = 1_000;
+/** Limit of open calls per connection. Further calls wait at the client. */
+const streamsMax = 1_000;
 /**
  * A client that vanished is detected after the sum of these two. The timeout is gRPC's default. With
  * a shorter one, an overloaded node loses its connection, and the new one adds to its load.
@@ -59,7 +58,7 @@ export class RpcServer {
     this.#messageBytesMax = options.messageBytesMax ?? messageBytesMaxDefault;
     this.#server = new grpc.Server({
       'grpc.max_receive_message_length': this.#messageBytesMax,
-      'grpc.max_concurrent_streams': options.streamsMax ?? streamsMaxDefault,
+      'grpc.max_concurrent_streams': streamsMax,
       'grpc.keepalive_time_ms': serverKeepalive.periodMs,
       'grpc.keepalive_timeout_ms': serverKeepalive.timeoutMs,
       'grpc.enable_channelz': 0,

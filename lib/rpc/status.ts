@@ -4,6 +4,7 @@
  */
 import { Metadata, type StatusObject } from '@grpc/grpc-js';
 import { codeOfGrpcStatus, type ErrorDetails, grpcStatusOf, ShoalError } from '#lib/errors';
+import { tryParseJson } from '#lib/objects';
 import { shortened } from '#lib/text/printable';
 
 /** Every error status from an `RpcServer` has this trailer, even without details. */
@@ -38,13 +39,7 @@ export function errorOf(status: Status): ShoalError {
 function parseDetails(metadata: Metadata): ErrorDetails {
   const raw = metadata.get(detailsTrailer)[0];
   if (raw === undefined) return {};
-  let value: unknown;
-  try {
-    value = JSON.parse(raw.toString());
-  } catch (error) {
-    if (error instanceof SyntaxError) return {};
-    throw error;
-  }
+  const value = tryParseJson(raw.toString());
   if (typeof value !== 'object' || value === null) return {};
   return Object.fromEntries(
     Object.entries(value).filter(

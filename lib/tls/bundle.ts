@@ -86,7 +86,7 @@ function isUsable({ asymmetricKeyType: type, asymmetricKeyDetails: details }: Ke
   return type === 'ec' && curves.includes(details?.namedCurve ?? '');
 }
 
-function hasIssued(issuer: X509Certificate, certificate: X509Certificate): boolean {
+export function hasIssued(issuer: X509Certificate, certificate: X509Certificate): boolean {
   return certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
 }
 

@@ -2,6 +2,7 @@
  * Verifies certificates outside a TLS handshake: those on disk and those that a signer returned.
  */
 import { createHash, X509Certificate } from 'node:crypto';
+import { hasIssued } from './bundle.ts';
 import { parseCertificate } from './certificate.ts';
 import { privateKeyOf } from './keys.ts';
 import { dersOf } from './pem.ts';
@@ -20,8 +21,8 @@ export function chainProblem(chainPem: string, rootsPem: string): string | undef
   if (roots.length === 0) return 'there is no root certificate';
   let at = leaf;
   for (let length = 0; length < chainLengthMax; length++) {
-    if (roots.some((root) => isSignedBy(at, root))) return undefined;
-    const next = intermediates.find((candidate) => candidate.ca && isSignedBy(at, candidate));
+    if (roots.some((root) => hasIssued(root, at))) return undefined;
+    const next = intermediates.find((candidate) => candidate.ca && hasIssued(candidate, at));
     if (next === undefined) break;
     at = next;
   }
@@ -34,11 +35,7 @@ export function chainProblem(chainPem: string, rootsPem: string): string | undef
  */
 export function issuerOf(chainPem: string, rootsPem: string): string | undefined {
   const [leaf, ...others] = [...certificatesOf(chainPem), ...certificatesOf(rootsPem)];
-  return leaf && others.find((other) => isSignedBy(leaf, other))?.toString();
-}
-
-function isSignedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {
-  return certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
+  return leaf && others.find((other) => hasIssued(other, leaf))?.toString();
 }
 
 function certificatesOf(pem: string): X509Certificate[] {
