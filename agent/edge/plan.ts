@@ -1,5 +1,6 @@
 /** Derives the routes and backends of the proxy from the table of the gateway network. Pure. */
 
+import { groupBy } from '#lib/collections';
 import { backendWeightMax, type EdgeBackend, type EdgeRoute } from '#machine/edge/types';
 import type { EdgeNetworks } from '#machine/network/edge/paths';
 import {
@@ -60,13 +61,8 @@ export function planEdge(
   faults: readonly BackendFault[] = [],
 ): EdgePlan {
   const faulty = new Set(faults.map(({ taskId, port }) => `${taskId} ${port}`));
-  const byService = new Map<string, TableEndpoint[]>();
   const routed = table.endpoints.filter(isRouted);
-  for (const endpoint of routed) {
-    const known = byService.get(endpoint.serviceId) ?? [];
-    known.push(endpoint);
-    byService.set(endpoint.serviceId, known);
-  }
+  const byService = groupBy(routed, ({ serviceId }) => serviceId);
   const routes = new Map<string, EdgeRoute>();
   const problems = new Map<string, string>();
   for (const service of table.services) {

@@ -3,8 +3,7 @@
  * leader, and after a failure starts again, in a small cluster almost at once.
  */
 import { Backoff } from '#lib/backoff';
-import type { Clock } from '#lib/clock';
-import { sleep } from '#lib/clock';
+import { type Clock, pause } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
@@ -392,11 +391,7 @@ export class Session {
     const backoffMs = this.#backoff.nextMs();
     const spentMs = this.#queueMs > 0 ? 0 : clock.monotonic() - startMs;
     const restMs = Math.max(Math.min(backoffMs, retryFirstMs), backoffMs - spentMs);
-    try {
-      await sleep(clock, restMs + Math.max(0, dueMs - clock.monotonic()), signal);
-    } catch (error) {
-      if (!signal.aborted) throw error;
-    }
+    await pause(clock, restMs + Math.max(0, dueMs - clock.monotonic()), signal);
   }
 
   #handleMessage(message: SessionMessage): void {

@@ -4,8 +4,7 @@
  * Undelivered statuses wait for the next session, which begins with those of all tasks.
  */
 import { Backoff } from '#lib/backoff';
-import type { Clock } from '#lib/clock';
-import { sleep } from '#lib/clock';
+import { type Clock, pause } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { Pacer } from '#lib/pacer';
@@ -133,12 +132,8 @@ export class Reporter {
 
   async #pause(signal: AbortSignal): Promise<void> {
     this.#retry = new AbortController();
-    await withEither([signal, this.#retry.signal], async (ended) => {
-      try {
-        await sleep(this.#deps.clock, this.#backoff.nextMs(), ended);
-      } catch (error) {
-        if (!ended.aborted) throw error;
-      }
-    });
+    await withEither([signal, this.#retry.signal], (ended) =>
+      pause(this.#deps.clock, this.#backoff.nextMs(), ended),
+    );
   }
 }

@@ -5,6 +5,7 @@
 import type { Timer } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import type { NodeTask } from '#machine/network/table-source';
 import type { AssignmentsMessage, Config, Secret, Task, TaskStatus } from '#proto/gen/swarm';
 import {
   AssignmentChangeAssignmentAction,
@@ -69,11 +70,7 @@ export interface WorkerDeps extends Omit<RunnerDeps, OwnRunnerDeps> {
   readonly onBroken: (error: unknown) => void;
 }
 
-export interface AssignedTask {
-  readonly task: Task;
-  readonly status: TaskStatus;
-  readonly containerId: string;
-}
+export type AssignedTask = NodeTask;
 
 export class Worker {
   readonly #deps: WorkerDeps;

@@ -40,6 +40,7 @@ import type { VolumeGate } from '#machine/volumes/gate';
 import type { ContainerSpec, NodeDescription, PortConfig, Task } from '#proto/gen/swarm';
 import { MountType, TaskState } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
+import { isRouted } from '#proto/model/edge/routes';
 import { removedLogMs } from '#proto/model/logging/removed-log';
 import { hasPrimaryCheck, primaryCheckOf } from '#proto/model/primary';
 import type { Reason } from '#proto/model/reasons/sentences';
@@ -234,7 +235,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   }
 
   hasStartCheck(task: Task): boolean {
-    return this.#healthCheck(task) !== undefined || hasRoutes(task);
+    return this.#healthCheck(task) !== undefined || isRouted(task);
   }
 
   /** The results of a container's health checks; undefined if it has none. */
@@ -292,7 +293,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const outcome: WatchOutcome = check
       ? await probeUntilChange(check, isStarting, this.#proberDeps(id, starting), signal)
       : { kind: 'healthy' };
-    if (outcome.kind !== 'healthy' || !isStarting || !hasRoutes(starting.task())) return outcome;
+    if (outcome.kind !== 'healthy' || !isStarting || !isRouted(starting.task())) return outcome;
     const view = viewOf(await this.#deps.runtime.containers.inspect(id));
     if (view.kind !== 'running') return { kind: 'ended' };
     await untilListening(view.pid, starting, this.#deps, signal);
@@ -474,10 +475,6 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const secrets = dependencies.filesOf(spec, task.id, context);
     return [...(await taskFiles.writeSecrets(containerId, secrets)), ...etc];
   }
-}
-
-function hasRoutes({ routePorts }: Task): boolean {
-  return Object.keys(routePorts).length > 0;
 }
 
 function specOf(task: Task): ContainerSpec {
