@@ -36,6 +36,14 @@ export class Filters {
     return this.#values.get(key) ?? [];
   }
 
+  /** Throws `invalid_argument` if the key has a value that is not one of `words`. */
+  requireOneOf(key: string, words: readonly string[]): void {
+    const wrong = this.get(key).find((value) => !words.includes(value));
+    if (wrong === undefined) return;
+    const message = `invalid ${key} filter: '${wrong}': want one of ${words.join(', ')}`;
+    throw new ShoalError('invalid_argument', message);
+  }
+
   /** True if the key was not given or one of its values matches. */
   allows(key: string, matches: (value: string) => boolean): boolean {
     const values = this.get(key);

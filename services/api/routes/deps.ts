@@ -12,6 +12,8 @@ import type { Caller } from '#proto/model/access/callers';
 import type { Reachability } from '../access/tls/options.ts';
 import type { Backend } from '../backend.ts';
 import type { EventHub } from '../events/hub.ts';
+import { json } from '../http/answer.ts';
+import type { ApiRequest } from '../http/request.ts';
 import type { BoundMatch, Handler, Route, RouteTraits, Verb } from '../http/router.ts';
 import type { OpenDryRuns } from './dry-run/open-runs.ts';
 import type { PinWarnings } from './node/pin-warnings.ts';
@@ -64,4 +66,11 @@ export function route(
   traits: RouteTraits,
 ): Route<RouteDeps> {
   return { verb, pattern, handle, ...traits };
+}
+
+/** A handler that answers with the result of `read`. */
+export function asJson(
+  read: (deps: RouteDeps, request: ApiRequest) => Promise<object>,
+): Handler<RouteDeps> {
+  return async (deps, request) => json(await read(deps, request));
 }

@@ -4,7 +4,7 @@
  */
 import { posix } from 'node:path';
 import { messageOf, ShoalError } from '#lib/errors';
-import { own } from '#lib/objects';
+import { own, tryParseJson } from '#lib/objects';
 import { parseDuration } from '#lib/text/duration';
 import { splitCommand } from '#services/parse/command-line';
 
@@ -24,14 +24,9 @@ function keysOf(value: unknown): Readonly<Record<string, object>> {
 /** The JSON form of arguments; undefined if it is not one, so that a shell reads the text. */
 function jsonWords(text: string): readonly string[] | undefined {
   if (!text.startsWith('[')) return undefined;
-  try {
-    const value: unknown = JSON.parse(text);
-    const isList = Array.isArray(value) && value.every((word) => typeof word === 'string');
-    return isList ? value : undefined;
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
+  const value = tryParseJson(text);
+  const isList = Array.isArray(value) && value.every((word) => typeof word === 'string');
+  return isList ? value : undefined;
 }
 
 function commandOf({ Shell }: ConfigJson, text: string): readonly string[] {

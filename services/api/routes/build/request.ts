@@ -2,7 +2,7 @@
 
 import { ShoalError } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/collector';
-import { isObject } from '#lib/objects';
+import { isObject, tryParseJson } from '#lib/objects';
 import { fixedClient } from '#machine/builds/fixed-client';
 import type { BuildRequest, StepLimits } from '#machine/builds/types';
 import type { NetworkSettings } from '#machine/containers/standalone/types';
@@ -26,11 +26,9 @@ function invalid(message: string): ShoalError {
 
 /** The error does not quote the text, which may be secret. */
 function parseJson(json: string, what: string): unknown {
-  try {
-    return JSON.parse(json || 'null');
-  } catch {
-    throw invalid(`invalid ${what}: want JSON`);
-  }
+  const value = tryParseJson(json || 'null');
+  if (value !== undefined) return value;
+  throw invalid(`invalid ${what}: want JSON`);
 }
 
 /** Leaves out keys whose value is null: `--build-arg NAME` without such a variable. */

@@ -10,9 +10,9 @@ import { rfc3339 } from '#proto/model/time';
 import { invalid } from '#proto/model/validate/common';
 import { revisionJson, specJson } from '../../convert/history.ts';
 import { ifSet } from '../../convert/meta.ts';
-import { type Answer, empty, json } from '../../http/answer.ts';
+import { type Answer, empty } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type RouteDeps, type Routes, route } from '../deps.ts';
+import { asJson, type RouteDeps, type Routes, route } from '../deps.ts';
 import { readFields } from '../storage/calls.ts';
 import { callOptions, olderLeader } from './control.ts';
 
@@ -102,16 +102,10 @@ async function report({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
 const stackPath = '/shoal/v1/stacks/{name}';
 
 export const deploymentRoutes: Routes = [
-  route(
-    'GET',
-    `${stackPath}/deployments`,
-    async (deps, request) => json(await list(deps, request)),
-    {
-      role: 'viewer',
-      description:
-        'Lists the deployments of a stack; with `tasks=1`, also which one each task runs.',
-    },
-  ),
+  route('GET', `${stackPath}/deployments`, asJson(list), {
+    role: 'viewer',
+    description: 'Lists the deployments of a stack; with `tasks=1`, also which one each task runs.',
+  }),
   route('POST', `${stackPath}/deployments`, begin, {
     role: 'operator',
     description: 'Records that deployment `Number` begins, unless another one runs.',
@@ -120,14 +114,9 @@ export const deploymentRoutes: Routes = [
     role: 'operator',
     description: 'Sets the `State` and `Error` of a deployment. `running` renews its lease.',
   }),
-  route(
-    'GET',
-    `${stackPath}/removed/{id}`,
-    async (deps, request) => json(await removed(deps, request)),
-    {
-      role: 'viewer',
-      description:
-        'Lists the revisions of a service that a deployment has removed, with their specs.',
-    },
-  ),
+  route('GET', `${stackPath}/removed/{id}`, asJson(removed), {
+    role: 'viewer',
+    description:
+      'Lists the revisions of a service that a deployment has removed, with their specs.',
+  }),
 ];

@@ -1,6 +1,5 @@
 /** `/shoal/v1/routes`: the routes of all services, and the swarm's authority for them. */
 
-import { ShoalError } from '#lib/errors';
 import { ListServicesRequest, type RouteStatus, type ServiceSpec } from '#proto/gen/swarm';
 import { loginRouteOf } from '#proto/model/edge/login-route';
 import { optionsOf, protectionSettings } from '#proto/model/edge/options';
@@ -27,11 +26,7 @@ const issuers: readonly string[] = Object.values(issuerTexts);
 const explainOlderLeader = olderLeader('without routes');
 
 function matcherOf(filters: Filters): (route: RouteStatus) => boolean {
-  const wrong = filters.get('issuer').find((issuer) => !issuers.includes(issuer));
-  if (wrong !== undefined) {
-    const message = `invalid issuer filter: '${wrong}': want one of ${issuers.join(', ')}`;
-    throw new ShoalError('invalid_argument', message);
-  }
+  filters.requireOneOf('issuer', issuers);
   const hasError = filters.flag('error');
   return ({ host, serviceId, serviceName, stack, certificate, error }) =>
     (hasError === undefined || hasError === (error !== '')) &&

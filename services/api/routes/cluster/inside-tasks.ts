@@ -149,7 +149,7 @@ async function stats(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 }
 
 /** The running task that `exec` chooses, for clients that need several requests. */
-async function chosen(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+export async function chosen(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const [first, ...others] = await runningTasks(deps, request);
   return json(chosenJson(first, others));
 }

@@ -17,7 +17,7 @@ import {
   type TaskBytes,
 } from '#proto/gen/shoal';
 import { portMax } from '#proto/model/limits';
-import { type Answer, json } from '../../http/answer.ts';
+import type { Answer } from '../../http/answer.ts';
 import { probesByItself } from '../../http/client-watch.ts';
 import { frame, frameHead, multiplexedType } from '../../http/frames.ts';
 import type { RawConnection } from '../../http/raw-connection.ts';
@@ -25,7 +25,7 @@ import type { ApiRequest } from '../../http/request.ts';
 import { clientProbeMs } from '../../limits.ts';
 import { connectionAnswer } from '../container/streams.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
-import { chosenJson, runningTasks } from './inside-tasks.ts';
+import { chosen, runningTasks } from './inside-tasks.ts';
 
 type Send = (request: ConnectToTaskRequest) => Promise<void>;
 
@@ -99,15 +99,10 @@ async function connect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   });
 }
 
-async function check(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const [first, ...others] = await runningTasks(deps, request);
-  return json(chosenJson(first, others));
-}
-
 const pattern = '/shoal/v1/services/{id}/connect';
 
 export const portForwardRoutes: Routes = [
-  route('GET', pattern, check, {
+  route('GET', pattern, chosen, {
     role: 'operator',
     enters: 'service',
     description: 'Names the task that a connection would reach now, if the user may enter it.',

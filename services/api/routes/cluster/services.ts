@@ -60,13 +60,7 @@ const modes = ['replicated', 'global', 'replicated-job', 'global-job'];
 const runtimeDefault = 'container';
 
 function listFilters(filters: Filters): ListServicesRequestFilters {
-  const wrong = filters.get('mode').find((mode) => !modes.includes(mode));
-  if (wrong !== undefined) {
-    throw new ShoalError(
-      'invalid_argument',
-      `invalid mode filter: '${wrong}': want one of ${modes.join(', ')}`,
-    );
-  }
+  filters.requireOneOf('mode', modes);
   const runtimes = filters.get('runtime');
   return ListServicesRequestFilters.create({
     namePrefixes: filters.get('name'),

@@ -1,5 +1,6 @@
 /** The routes by which a node of a Docker Swarm enters Shoal, and later takes Docker's port. */
 import { ShoalError } from '#lib/errors';
+import { tryParseJson } from '#lib/objects';
 import { readAtMost } from '#lib/read-at-most';
 import { portMax } from '#proto/model/limits';
 import type { TakeoverRequest } from '../../backend.ts';
@@ -41,14 +42,11 @@ function requestOf(body: Reader): TakeoverRequest {
 }
 
 function headerOf(request: ApiRequest): Reader {
-  try {
-    return readerOf(JSON.parse(Buffer.from(request.header(memberHeader), 'base64').toString()), '');
-  } catch (error) {
-    if (!(error instanceof SyntaxError)) throw error;
-    // The parser's message would quote a private key.
-    const message = 'send the node as JSON, base64, in the Shoal-Member header';
-    throw new ShoalError('invalid_argument', message);
-  }
+  const sent = tryParseJson(Buffer.from(request.header(memberHeader), 'base64').toString());
+  if (sent !== undefined) return readerOf(sent, '');
+  // The parser's message would quote a private key.
+  const message = 'send the node as JSON, base64, in the Shoal-Member header';
+  throw new ShoalError('invalid_argument', message);
 }
 
 async function start({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {

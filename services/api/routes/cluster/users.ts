@@ -15,8 +15,8 @@ import { ruleFields, ruleJson } from '../../convert/trust.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
 import { readBody } from '../body.ts';
-import { type RouteDeps, type Routes, route } from '../deps.ts';
-import { callOptions, olderLeader } from './control.ts';
+import { asJson, type RouteDeps, type Routes, route } from '../deps.ts';
+import { callOptions, needingNewLeader, olderLeader } from './control.ts';
 
 /** `Stacks` is empty for the whole swarm. An item of `Shared` is like `network:proxy`. */
 export function specJson({ name, role, stacks, shared }: UserSpec) {
@@ -126,10 +126,6 @@ async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
   return empty(204);
 }
 
-async function list(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
-  return json(await allUsers(deps, request));
-}
-
 async function rotate({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   await backend.swarm.control().rotateUserAuthority({}, callOptions(request));
   return empty();
@@ -140,14 +136,12 @@ async function whoami({ backend, user }: RouteDeps): Promise<Answer> {
   return json(specJson(user ?? UserSpec.create({ name, role: 'admin' })));
 }
 
-const explainOlderLeader = olderLeader('without users');
-
 const routes = [
   route('GET', '/shoal/v1/whoami', whoami, {
     role: 'viewer',
     description: "Returns the caller's name, role and stacks.",
   }),
-  route('GET', '/shoal/v1/users', list, {
+  route('GET', '/shoal/v1/users', asJson(allUsers), {
     role: 'admin',
     description: 'Lists the users and rules.',
   }),
@@ -185,7 +179,4 @@ const routes = [
   }),
 ];
 
-export const userRoutes: Routes = routes.map((each) => ({
-  ...each,
-  handle: (deps, request) => Promise.resolve(each.handle(deps, request)).catch(explainOlderLeader),
-}));
+export const userRoutes: Routes = needingNewLeader('without users', routes);

@@ -1,6 +1,6 @@
 /** Removes images: `docker rmi` and `docker image prune`. */
 
-import { isShoalError } from '#lib/errors';
+import { unlessCode } from '#lib/errors';
 import type { ImageInfo } from '#machine/images/types';
 import { groupImages, shortImageName } from '../../convert/image.ts';
 import { emitPrune } from '../../events/prune-event.ts';
@@ -26,19 +26,15 @@ async function removeImage(
   { configDigest: id, labels, name }: Pick<ImageInfo, 'configDigest' | 'labels' | 'name'>,
   keepsImage = false,
 ): Promise<readonly Change[]> {
-  try {
-    const { untagged, deleted } = await deps.backend.runtime.images.remove(reference, keepsImage);
-    for (const tag of untagged) emitImageEvent(deps, 'untag', id, tag, labels);
-    if (deleted.length > 0) emitImageEvent(deps, 'delete', id, name, labels);
-    return [
-      ...untagged.map((tag) => ({ Untagged: shortImageName(tag) })),
-      ...deleted.map((digest) => ({ Deleted: digest })),
-    ];
-  } catch (error) {
-    // Another request has removed it in the meantime.
-    if (isShoalError(error, 'not_found')) return [];
-    throw error;
-  }
+  const removal = deps.backend.runtime.images.remove(reference, keepsImage);
+  // Another request may have removed it in the meantime.
+  const { untagged = [], deleted = [] } = (await unlessCode(removal, 'not_found')) ?? {};
+  for (const tag of untagged) emitImageEvent(deps, 'untag', id, tag, labels);
+  if (deleted.length > 0) emitImageEvent(deps, 'delete', id, name, labels);
+  return [
+    ...untagged.map((tag) => ({ Untagged: shortImageName(tag) })),
+    ...deleted.map((digest) => ({ Deleted: digest })),
+  ];
 }
 
 export async function remove(deps: RouteDeps, request: ApiRequest): Promise<Answer> {

@@ -146,12 +146,11 @@ export async function disconnectNetwork(deps: RouteDeps, request: ApiRequest): P
   const before = networksOfContainer(backend, container.id);
   if (backend.containers.isStandalone(container.id)) {
     await backend.containers.standalone.disconnect(container.id, wanted);
-    emit(deps, 'disconnect', before, wanted, container);
-    return empty(200);
+  } else {
+    const attachments = requireAttachments(backend, wanted);
+    const attachment = findAttachment(backend.tasks(), container, wanted);
+    await attachments.detach(attachment.id);
   }
-  const attachments = requireAttachments(backend, wanted);
-  const attachment = findAttachment(backend.tasks(), container, wanted);
-  await attachments.detach(attachment.id);
   emit(deps, 'disconnect', before, wanted, container);
   return empty(200);
 }

@@ -1,7 +1,7 @@
 /** Finds networks: those of this node and, on managers, those of the swarm. */
 
 import { within } from '#lib/clock';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError, unlessCode } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
 import type { BridgeNetwork } from '#machine/network/bridge/types';
 import {
@@ -95,13 +95,8 @@ export async function reachableSwarmNetworks(
   deps: RouteDeps,
   request: ApiRequest,
 ): Promise<readonly Network[]> {
-  try {
-    const listed = ignoreRejection(swarmNetworks(deps, request));
-    return (await within(deps.clock, leaderWaitMs, listed)) ?? [];
-  } catch (error) {
-    if (isShoalError(error, 'unavailable')) return [];
-    throw error;
-  }
+  const listed = ignoreRejection(swarmNetworks(deps, request));
+  return (await unlessCode(within(deps.clock, leaderWaitMs, listed), 'unavailable')) ?? [];
 }
 
 /** The predefined networks and the bridge networks. */
@@ -151,12 +146,8 @@ async function findInSwarm(
   isElsewhere: boolean,
 ): Promise<Network | undefined> {
   if (!backend.swarm.membership().controlAvailable) return findTaskNetwork(backend, wanted);
-  try {
-    return await resolveNetwork(backend.swarm.control(), request, wanted);
-  } catch (error) {
-    if (isElsewhere && isShoalError(error, 'not_found')) return undefined;
-    throw error;
-  }
+  const found = resolveNetwork(backend.swarm.control(), request, wanted);
+  return isElsewhere ? unlessCode(found, 'not_found') : found;
 }
 
 /** On a worker, the message says that it sees only some of the swarm's networks. */

@@ -2,10 +2,10 @@
 import { ShoalError } from '#lib/errors';
 import { type FollowedStack, GitSpec, GitStatus } from '#proto/gen/swarm';
 import { rfc3339 } from '#proto/model/time';
-import { type Answer, empty, json } from '../../http/answer.ts';
+import { type Answer, empty } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { callOptions, olderLeader } from '../cluster/control.ts';
-import { type RouteDeps, type Routes, route } from '../deps.ts';
+import { asJson, type RouteDeps, type Routes, route } from '../deps.ts';
 import { readFields } from '../storage/calls.ts';
 
 const explainOlderLeader = olderLeader('that cannot follow repositories');
@@ -111,16 +111,11 @@ async function unfollow({ backend, confinement }: RouteDeps, request: ApiRequest
 }
 
 export const gitRoutes: Routes = [
-  route(
-    'GET',
-    '/shoal/v1/followed-stacks',
-    async (deps, request) => json(await list(deps, request)),
-    {
-      role: 'viewer',
-      description:
-        'Lists the stacks that follow a repository, or only `stack`; with `managers=1`, also the programs that managers lack.',
-    },
-  ),
+  route('GET', '/shoal/v1/followed-stacks', asJson(list), {
+    role: 'viewer',
+    description:
+      'Lists the stacks that follow a repository, or only `stack`; with `managers=1`, also the programs that managers lack.',
+  }),
   route('POST', '/shoal/v1/stacks/{name}/follow', follow, {
     role: 'operator',
     description: 'Makes a stack follow the repository at `URL`, with the rights of the caller.',

@@ -4,8 +4,7 @@ import type { ClusterCallOptions } from '../../backend.ts';
 import { invalidJson } from '../../convert/codec.ts';
 import { Reader } from '../../convert/reader.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { callOptions, olderLeader } from '../cluster/control.ts';
-import type { Routes } from '../deps.ts';
+import { callOptions } from '../cluster/control.ts';
 
 /** The leader may have to wait for a prune, and then list thousands of snapshots far away. */
 const repositoryDeadlineMs = 10 * 60_000;
@@ -25,14 +24,4 @@ export async function readFields(request: ApiRequest, fields: readonly string[])
   const unknown = body.names.find((name) => !known.has(name.toLowerCase()));
   if (unknown === undefined) return body;
   throw invalidJson(shortened(unknown, 64), `unknown field: want ${fields.join(', ')}`);
-}
-
-const explainOlderLeader = olderLeader('that cannot back up or move volumes');
-
-export function needingNewLeader(routes: Routes): Routes {
-  return routes.map((each) => ({
-    ...each,
-    handle: (deps, request) =>
-      Promise.resolve(each.handle(deps, request)).catch(explainOlderLeader),
-  }));
 }

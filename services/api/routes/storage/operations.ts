@@ -13,7 +13,7 @@ import { settings } from '#proto/model/settings/table';
 import { drainJson, operationJson } from '../../convert/storage.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Control, callOptions } from '../cluster/control.ts';
+import { type Control, callOptions, olderLeaderError } from '../cluster/control.ts';
 import { resolveNode } from '../cluster/resolve.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { readFields } from './calls.ts';
@@ -118,11 +118,7 @@ async function startDrain(
       if (isShoalError(error, 'aborted') && attempt < drainAttemptsMax) continue;
       // Version 0.3.0 does not know this value of the label.
       if (volumes === 'keep' && isShoalError(error, 'invalid_argument')) {
-        const message = 'the leader runs a version whose drains cannot keep volumes';
-        throw new ShoalError('unimplemented', `${message}: upgrade all managers`, {
-          cause: error,
-          details: refusedAs('older-leader'),
-        });
+        throw olderLeaderError('whose drains cannot keep volumes', error);
       }
       throw error;
     }

@@ -1,11 +1,12 @@
 /** The routes for backups, moves and drains. */
+
+import { needingNewLeader } from '../cluster/control.ts';
 import type { Routes } from '../deps.ts';
 import { volumeBackupRoutes } from './backups.ts';
-import { needingNewLeader } from './calls.ts';
 import { operationRoutes } from './operations.ts';
 import { targetRoutes } from './targets.ts';
 
-export const storageRoutes: Routes = needingNewLeader([
+export const storageRoutes: Routes = needingNewLeader('that cannot back up or move volumes', [
   ...targetRoutes,
   ...volumeBackupRoutes,
   ...operationRoutes,

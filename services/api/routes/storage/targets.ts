@@ -9,7 +9,7 @@ import { targetJson } from '../../convert/storage.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { callOptions, olderLeader } from '../cluster/control.ts';
-import { type RouteDeps, type Routes, route } from '../deps.ts';
+import { asJson, type RouteDeps, type Routes, route } from '../deps.ts';
 import { readFields, repositoryCallOptions } from './calls.ts';
 
 const pattern = '/shoal/v1/backup-targets';
@@ -90,7 +90,7 @@ async function check(
 }
 
 export const targetRoutes: Routes = [
-  route('GET', pattern, async (deps, request) => json(await all(deps, request)), {
+  route('GET', pattern, asJson(all), {
     role: 'admin',
     description: 'Lists the backup targets.',
   }),
@@ -98,7 +98,7 @@ export const targetRoutes: Routes = [
     role: 'admin',
     description: 'Creates a backup target, and its repository if there is none.',
   }),
-  route('GET', `${pattern}/{name}`, async (deps, request) => json(await named(deps, request)), {
+  route('GET', `${pattern}/{name}`, asJson(named), {
     role: 'admin',
     description: 'Returns a backup target.',
   }),

@@ -20,7 +20,7 @@ import { type Answer, empty, json } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
 import { requiredJson } from '../body.ts';
-import { callOptions, olderLeader } from '../cluster/control.ts';
+import { callOptions, needingNewLeader } from '../cluster/control.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { decodeState, firstPart, partsOf } from './parts.ts';
 
@@ -182,9 +182,4 @@ const routes = [
   }),
 ];
 
-const explainOlderLeader = olderLeader('without the takeover');
-
-export const takeoverRecordRoutes: Routes = routes.map((each) => ({
-  ...each,
-  handle: (deps, request) => Promise.resolve(each.handle(deps, request)).catch(explainOlderLeader),
-}));
+export const takeoverRecordRoutes: Routes = needingNewLeader('without the takeover', routes);
