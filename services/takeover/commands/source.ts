@@ -1,6 +1,6 @@
 /** Finds Docker's Engine, folder and unlock key, and reads a state that the Engine's API confirms. */
 import { join, resolve } from 'node:path';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError, unlessCode } from '#lib/errors';
 import { parseUnlockKey } from '#proto/model/unlock-key';
 import type { Client } from '#services/client/client';
 import type { TerminalContext } from '#services/terminal/context';
@@ -200,10 +200,8 @@ export async function readSource(
     const why = await strangerAt(dockerHost, resolve(flags.dockerRoot));
     if (why !== undefined) return readWithoutEngine(context, flags, dockerHost, why);
   }
-  const engine = await connectEngine(dockerHost).catch((error: unknown) => {
-    if (isStarted || !isShoalError(error, 'unavailable')) throw error;
-    return undefined;
-  });
+  const connecting = connectEngine(dockerHost);
+  const engine = await (isStarted ? connecting : unlessCode(connecting, 'unavailable'));
   if (engine === undefined) {
     return readWithoutEngine(context, flags, dockerHost, `No Docker Engine runs at ${dockerHost}`);
   }

@@ -2,9 +2,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { groupBy } from '#lib/collections';
 import { messageOf } from '#lib/errors';
-import { hasStatus } from '#services/client/api';
 import type { Comparison, OwnVolume, ShoalTask } from '../node/steps.ts';
 import type { GroupRecord, PlacedReplica } from '../record.ts';
+import { unlessStatus } from '../unless-status.ts';
 import type { Claim } from './claim.ts';
 import { boundSources, homesOf, savedSpec } from './homes.ts';
 import {
@@ -26,10 +26,7 @@ import type { Views } from './way-back.ts';
 
 /** Nodes before 0.4.0 lack these steps. `imageObstacles` and their findings cover what they run. */
 function unlessOlder<T>(call: Promise<T>): Promise<T | undefined> {
-  return call.catch((error: unknown) => {
-    if (hasStatus(error, 501)) return undefined;
-    throw error;
-  });
+  return unlessStatus(call, 501);
 }
 
 /** The nodes that are up and have tasks of the group that count. */

@@ -10,8 +10,9 @@ import type { AdoptImage } from '#machine/images/adopt';
 import type { ImageStore, LocalImage } from '#machine/images/image-store';
 import { fullName } from '#machine/images/match';
 import { shortImageName } from '#services/api/convert/image';
-import { chunksOf, hasStatus, path } from '#services/client/api';
+import { chunksOf, path } from '#services/client/api';
 import type { Client } from '#services/client/client';
+import { unlessStatus } from '../unless-status.ts';
 import type { Progress } from './steps.ts';
 
 export const progressPeriodMs = 2_000;
@@ -52,13 +53,8 @@ export function referencesOf({ RepoTags, RepoDigests }: ImageJson): readonly str
   return [...new Set(all)].filter((reference) => !reference.startsWith('<none>'));
 }
 
-async function inspect(engine: Engine, reference: string): Promise<InspectedImage | undefined> {
-  try {
-    return await engine.find<InspectedImage>(path`/images/${reference}/json`);
-  } catch (error) {
-    if (hasStatus(error, 400)) return undefined;
-    throw error;
-  }
+function inspect(engine: Engine, reference: string): Promise<InspectedImage | undefined> {
+  return unlessStatus(engine.find<InspectedImage>(path`/images/${reference}/json`), 400);
 }
 
 /** Whether the record is that of the image which has this id in the Engine. */

@@ -4,6 +4,7 @@ import { volumeOptionsProblem } from '#proto/model/validate/volume-options';
 import { isNodeLocal } from '#proto/model/volumes/data-mounts';
 import type { Client } from '#services/client/client';
 import type { Finding } from '../finding.ts';
+import { blocks, differs } from '../import/findings.ts';
 import { listStandalone } from './containers/list.ts';
 import { listContainers } from './containers/source.ts';
 import { settingsFindings } from './daemon-json/engine-settings.ts';
@@ -86,21 +87,15 @@ function nodeFindings(
       if (isVolumePlugin(plugin)) {
         const problem = `Shoal runs its own copy of the plugin ${Name}, with the settings and files that it has at the start`;
         const remedy = 'Make later changes of the plugin in both systems';
-        return { severity: 'differs', kind: 'node', name, problem, remedy };
+        return differs({ kind: 'node', name }, problem, remedy);
       }
       const problem = `Shoal does not run the plugin ${Name}`;
       const remedy = `Replace what it does, then run "docker plugin disable ${Name}"`;
-      return { severity: 'differs', kind: 'node', name, problem, remedy };
+      return differs({ kind: 'node', name }, problem, remedy);
     });
   const ofWarnings = warnings.map((warning): Finding => {
     const problem = `Docker cannot list all its volumes: ${warning}`;
-    return {
-      severity: 'blocks',
-      kind: 'node',
-      name,
-      problem,
-      remedy: 'Repair or remove the plugin',
-    };
+    return blocks({ kind: 'node', name }, problem, 'Repair or remove the plugin');
   });
   return [...ofPlugins, ...ofWarnings];
 }

@@ -1,6 +1,6 @@
 /** Checks the request of a step. Its values end up in paths of files and of Docker's API. Pure. */
 import { ShoalError } from '#lib/errors';
-import { own } from '#lib/objects';
+import { own, tryParseJson } from '#lib/objects';
 import { printable } from '#lib/text/printable';
 import { namePattern } from '#machine/volumes/records';
 import { portMax } from '#proto/model/limits';
@@ -160,10 +160,7 @@ export function stepNameOf(text: string): StepName {
 
 /** Throws `invalid_argument` with the path of the field. */
 export function requestOf<Step extends StepName>(step: Step, json: Uint8Array): RequestOf<Step> {
-  try {
-    return readers[step](readerOf(JSON.parse(Buffer.from(json).toString()), ''));
-  } catch (cause) {
-    if (!(cause instanceof SyntaxError)) throw cause;
-    throw new ShoalError('invalid_argument', `the request of the step ${step} is not JSON`);
-  }
+  const sent = tryParseJson(Buffer.from(json).toString());
+  if (sent !== undefined) return readers[step](readerOf(sent, ''));
+  throw new ShoalError('invalid_argument', `the request of the step ${step} is not JSON`);
 }

@@ -3,7 +3,8 @@ import { type Clock, within } from '#lib/clock';
 import { messageOf, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { poll } from '#lib/poll';
-import { hasStatus, path } from '#services/client/api';
+import { path } from '#services/client/api';
+import { unlessStatus } from '../../unless-status.ts';
 import { type Container, nameOf, stopTimeoutMsOf } from './docker-json.ts';
 import { dependenciesOf, inOrder, startOrder, stopOrder } from './order.ts';
 import { type Api, requestsAtOnce } from './source.ts';
@@ -38,7 +39,7 @@ export class Daemon {
     request: (api: Api) => Promise<unknown>,
     ...done: readonly number[]
   ): Promise<void> {
-    await this.call(purpose, (api) => unlessStatus(request(api), done));
+    await this.call(purpose, (api) => unlessStatus(request(api), ...done));
   }
 
   async #bounded<T>(purpose: string, request: Promise<T>, limitMs: number): Promise<T> {
@@ -59,7 +60,7 @@ export class Daemon {
     return inOrder(stopOrder(source), async (id) => {
       const container = source.containers.find(({ Id }) => Id === id);
       if (container === undefined) return;
-      const request = unlessStatus(this.#api.post(path`/containers/${id}/stop`), [304, 404]);
+      const request = unlessStatus(this.#api.post(path`/containers/${id}/stop`), 304, 404);
       const limitMs = stopTimeoutMsOf(container) + answerMs;
       await this.#bounded(`stop container ${nameOf(container)}`, request, limitMs);
     });
@@ -92,13 +93,5 @@ export class Daemon {
       );
       return !found?.State.Running || found.State.Health?.Status !== 'starting';
     });
-  }
-}
-
-async function unlessStatus(request: Promise<unknown>, statuses: readonly number[]): Promise<void> {
-  try {
-    await request;
-  } catch (error) {
-    if (!hasStatus(error, ...statuses)) throw error;
   }
 }

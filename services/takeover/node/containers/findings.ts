@@ -1,5 +1,4 @@
 /** Says what keeps a stand-alone container from moving, and what is different after its move. Pure. */
-import { isShoalError } from '#lib/errors';
 import { checkName } from '#machine/containers/standalone/names';
 import { refuseBridgeSettings } from '#machine/containers/standalone/on-bridges';
 import { newNetwork } from '#machine/network/bridge/new-network';
@@ -12,6 +11,7 @@ import {
   isVolumesPath,
 } from '#machine/volumes/node-paths';
 import { defaultGatewayRange } from '#proto/model/mesh/gateway-range';
+import { refusalOf } from '#proto/model/validate/common';
 import { Reader } from '#services/api/convert/reader';
 import { createRequestOf } from '#services/api/convert/run/create';
 import { type Peer, peerNamesOf } from '#services/api/convert/run/peers';
@@ -39,17 +39,6 @@ export const differs = (problem: string, remedy: string): Note => ({
 });
 
 const recreate = 'Create it again in Docker without that, or remove it.';
-
-/** Returns the message with which Shoal refuses; undefined if it does not. */
-function refusalOf(validate: () => void): string | undefined {
-  try {
-    validate();
-    return undefined;
-  } catch (error) {
-    if (isShoalError(error)) return error.message;
-    throw error;
-  }
-}
 
 function validateContainer(container: Container, source: Source): void {
   const body = creationOf(container, source);
@@ -87,7 +76,7 @@ function networkNotes(network: Network): Note[] {
   const refusal =
     network.EnableIPv4 === false
       ? 'networks always have IPv4'
-      : refusalOf(() => validateNetwork(network));
+      : [...refusalOf(() => validateNetwork(network))][0]?.message;
   if (refusal !== undefined) {
     return [blocks(`Shoal refuses its network ${name}: ${refusal}`, 'Put it on another network.')];
   }
@@ -170,7 +159,7 @@ function settingNotes({ State, HostConfig: host }: Container): Note[] {
 
 /** `dockerRoot` is the Engine's data directory; empty if it is not known. */
 export function containerNotes(container: Container, source: Source, dockerRoot = ''): Note[] {
-  const refusal = refusalOf(() => validateContainer(container, source));
+  const refusals = [...refusalOf(() => validateContainer(container, source))];
   const attachments = attachmentsOf(container, source.networks);
   const networks = attachments.map(({ network }) => network);
   const hasImage = source.images.has(container.Image);
@@ -184,7 +173,7 @@ export function containerNotes(container: Container, source: Source, dockerRoot 
     ...(hasImage
       ? []
       : [blocks('Docker no longer has its image', 'Create it again, or remove it.')]),
-    ...(refusal === undefined ? [] : [blocks(`Shoal refuses it: ${refusal}`, recreate)]),
+    ...refusals.map(({ message }) => blocks(`Shoal refuses it: ${message}`, recreate)),
     ...ownerNotes(container, source),
     ...networks.filter(isLocal).flatMap(networkNotes),
     ...attachments.flatMap(fixedSubnetNotes),

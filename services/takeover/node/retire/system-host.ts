@@ -4,7 +4,7 @@ import { readdir, readlink, realpath, rename, rm, stat, symlink } from 'node:fs/
 import { get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import type { Clock } from '#lib/clock';
-import { hasCode, unlessMissing } from '#lib/errors';
+import { hasCode, unlessCode, unlessMissing } from '#lib/errors';
 import { readKernelFile, readProcNet } from '#lib/linux/kernel-files';
 import { deleteNamespace } from '#lib/linux/namespaces';
 import { commandOptions, commandRunner } from '#lib/process/command';
@@ -39,11 +39,8 @@ export function systemHost(clock: Clock, keepAddresses: Host['keepAddresses']): 
 }
 
 /** Resolves to undefined if the process or its file has gone meanwhile. */
-async function unlessGone<T>(reading: Promise<T>): Promise<T | undefined> {
-  return reading.catch((error: unknown) => {
-    if (hasCode(error, 'ENOENT', 'ESRCH')) return undefined;
-    throw error;
-  });
+function unlessGone<T>(reading: Promise<T>): Promise<T | undefined> {
+  return unlessCode(reading, 'ENOENT', 'ESRCH');
 }
 
 async function engines(): Promise<EngineProcess[]> {
