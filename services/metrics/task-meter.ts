@@ -1,7 +1,7 @@
 /** Reads the usage of the tasks of this node. It asks containerd only about new containers. */
 
 import type { AssignedTask } from '#agent/worker/worker';
-import { isShoalError } from '#lib/errors';
+import { unlessCode } from '#lib/errors';
 import { slices } from '#lib/slices';
 import type { UsageSource } from '#machine/containers/stats/read-usage';
 import { findSource, type UsageDeps } from '#machine/containers/stats/watch-usage';
@@ -54,15 +54,9 @@ export class TaskMeter<T> {
 
   async #readNew(id: string): Promise<T | undefined> {
     this.#sources.delete(id);
-    try {
-      const source = await findSource(this.#deps, id);
-      if (typeof source === 'object') this.#sources.set(id, source);
-    } catch (error) {
-      // The container may end between two calls to the runtime.
-      const hasEnded =
-        isShoalError(error, 'not_found') || isShoalError(error, 'failed_precondition');
-      if (!hasEnded) throw error;
-    }
+    // The container may end between two calls to the runtime.
+    const source = await unlessCode(findSource(this.#deps, id), 'not_found', 'failed_precondition');
+    if (typeof source === 'object') this.#sources.set(id, source);
     return this.#readKnown(id);
   }
 }

@@ -1,5 +1,5 @@
 /** What the messages of all streams have in common: subjects, tasks, times and careful parsing. */
-import { type Fields, isObject } from '#lib/objects';
+import { type Fields, isObject, tryParseJson } from '#lib/objects';
 import type { Task } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { rfc3339 } from '#proto/model/time';
@@ -42,12 +42,8 @@ export function isRecordOf(type: 'string' | 'number', value: unknown): boolean {
 
 /** Empty unless the body is a JSON object: other programs can publish to the streams, too. */
 export function fieldsOf({ body }: Message): Fields {
-  try {
-    const value: unknown = JSON.parse(body);
-    return isObject(value) ? value : {};
-  } catch {
-    return {};
-  }
+  const value = tryParseJson(body);
+  return isObject(value) ? value : {};
 }
 
 /** Whether the value describes the task of the subject, which is what NATS authorizes. */

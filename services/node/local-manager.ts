@@ -5,27 +5,21 @@
 
 import { bootIdOf } from '#agent/description/boot-id';
 import type { ImageCalls } from '#agent/images/image-calls';
-import type { AcmeNetwork } from '#lib/acme/network';
-import type { AlertNetwork } from '#lib/alerts/network';
 import type { Clock } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { keepHeapTight } from '#lib/memory/collector';
 import type { Random } from '#lib/random';
-import type { Repositories } from '#lib/restic/types';
 import { askManagers } from '#lib/rpc/leader-client';
 import type { Server, Transport } from '#lib/rpc/transport';
 import type { Client, Peer } from '#lib/rpc/types';
-import type { TagDigests } from '#machine/images/types';
 import type { ReadProcNet } from '#machine/network/listeners';
-import type { GitRunner } from '#manager/git/follower';
 import { Manager, type ManagerDeps } from '#manager/manager';
 import type { Member, RaftOptions, StartMode } from '#manager/raft/types';
 import { CorruptionError, WalFailure } from '#manager/raft/wal/failure';
 import { type CallNotice, RaftPeerService, RelayService } from '#proto/gen/shoal';
 import { CAService, ControlService, RaftMember, RaftMembershipService } from '#proto/gen/swarm';
-import type { Verifier } from '#proto/model/images/signatures';
 import { ownAbilities } from '#proto/model/manager-abilities';
 import { parseHostPort } from './address.ts';
 import type { Connections } from './connections.ts';
@@ -57,7 +51,13 @@ export interface LocalManagerOptions {
   readonly formerPort?: number | undefined;
 }
 
-export interface LocalManagerDeps {
+/** What a manager uses to reach systems outside the swarm. */
+export type OutsideDeps = Pick<
+  ManagerDeps,
+  'tagDigests' | 'verifier' | 'acmeNetwork' | 'alertNetwork' | 'gitRunner' | 'repositories'
+>;
+
+export interface LocalManagerDeps extends OutsideDeps {
   /** Replace Raft's defaults, so that the short logs of a simulation have snapshots. */
   readonly raftLimits?: Pick<RaftOptions, 'snapshotEntries' | 'keepEntries'>;
   readonly disk: Disk;
@@ -78,12 +78,6 @@ export interface LocalManagerDeps {
   readonly notifyOwnAgent: (notice: CallNotice) => void;
   readonly ownImages: ImageCalls;
   readonly ownGatewayTable: ManagerDeps['ownGatewayTable'];
-  readonly tagDigests?: TagDigests;
-  readonly verifier?: Verifier<string>;
-  readonly acmeNetwork?: AcmeNetwork;
-  readonly alertNetwork?: AlertNetwork;
-  readonly gitRunner?: GitRunner;
-  readonly repositories?: Repositories;
   /** The manager has stopped by itself, usually because of its disk. */
   readonly onFailed: (error: Error) => void;
   /** The cluster removed this manager from the Raft group. */

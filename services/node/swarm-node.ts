@@ -4,28 +4,23 @@
  */
 
 import { Agent } from '#agent/agent';
-import type { MachineResources } from '#agent/description/node-description';
 import { imageCalls } from '#agent/images/image-calls';
 import { ImageCopier } from '#agent/images/image-copier';
-import type { AgentMachine } from '#agent/types';
+import type { AgentDeps, AgentMachine } from '#agent/types';
 import { must } from '#lib/assert';
 import type { Clock } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
 import type { Disks } from '#lib/disk/space';
 import { explain, isShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import type { RunCommand } from '#lib/process/command';
 import type { Random } from '#lib/random';
 import type { Transport } from '#lib/rpc/transport';
-import type { Handlers } from '#lib/rpc/types';
-import type { NodeDisk } from '#machine/conditions/disk-watch';
-import type { NodeConditions } from '#machine/conditions/node-conditions';
 import type { DefaultsDeps } from '#machine/containers/defaults';
 import { nodePlatform, platformText } from '#machine/images/registry-client/platform';
 import type { Machine } from '#machine/machine';
 import type { ReadProcNet } from '#machine/network/listeners';
 import type { NetworkAttachments } from '#machine/network/table-source';
-import { type AgentService, RelayService } from '#proto/gen/shoal';
+import { RelayService } from '#proto/gen/shoal';
 import type { Node } from '#proto/gen/swarm';
 import { IssuanceStatusState, NodeRole, ResourceAllocatorService } from '#proto/gen/swarm';
 import { localAddressOf } from './address.ts';
@@ -38,12 +33,17 @@ import { nodeSealing } from './identity/node-sealing.ts';
 import { ownAuthority } from './identity/own-authority.ts';
 import { CertificateRenewer } from './identity/renewer.ts';
 import { LeaderQueries } from './leader-queries.ts';
-import { announceLeave, type LocalManager, type LocalManagerDeps } from './local-manager.ts';
+import {
+  announceLeave,
+  type LocalManager,
+  type LocalManagerDeps,
+  type OutsideDeps,
+} from './local-manager.ts';
 import type { NodeLock } from './lock/node-lock.ts';
 import { ManagerImages } from './manager-images.ts';
 import { ManagerRole } from './manager-role.ts';
 import { RoleFollower } from './membership/role-follower.ts';
-import { type KnownManager, type NodeState, NodeStateFile, tunnelAddressOf } from './node-state.ts';
+import { type NodeState, NodeStateFile, tunnelAddressOf } from './node-state.ts';
 import type { Paths } from './paths.ts';
 import { sessionClients } from './session-clients.ts';
 import { PortChange } from './takeover/port-change.ts';
@@ -59,16 +59,9 @@ export interface SwarmNodeOptions {
 
 export interface SwarmNodeDeps
   extends DefaultsDeps,
-    Pick<
-      LocalManagerDeps,
-      | 'raftLimits'
-      | 'tagDigests'
-      | 'verifier'
-      | 'acmeNetwork'
-      | 'alertNetwork'
-      | 'gitRunner'
-      | 'repositories'
-    > {
+    OutsideDeps,
+    Pick<LocalManagerDeps, 'raftLimits'>,
+    Pick<AgentDeps, 'runCommand' | 'readMachine' | 'conditions' | 'diskWatch' | 'daemonCalls'> {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -77,13 +70,7 @@ export interface SwarmNodeDeps
   readonly disks: Disks;
   readonly readProcNet: ReadProcNet;
   readonly machine: AgentMachine & Pick<Machine, 'standalone'>;
-  readonly runCommand: RunCommand;
-  readMachine(): MachineResources;
   readKernelFile(path: string): string;
-  readonly conditions?: NodeConditions;
-  readonly diskWatch?: NodeDisk;
-  /** Calls of managers that other parts of the daemon than the agent answer. */
-  readonly daemonCalls?: Handlers<typeof AgentService>;
   readonly files: IdentityFiles;
   readonly lock: NodeLock;
   /** Called for an unexpected error: the process must exit. */
@@ -365,9 +352,9 @@ export class SwarmNode {
       tlsInfo: () => tlsInfoOf(this.material),
       tunnelAddress: () => tunnelAddressOf(this.state),
       saveManagers: (managers) =>
-        this.#saveManagers(
-          managers.map(({ nodeId: id, address }) => ({ nodeId: id, addr: address })),
-        ),
+        this.#file.save({
+          managers: managers.map(({ nodeId: id, address }) => ({ nodeId: id, addr: address })),
+        }),
       onNode: (node) => this.#onNode(node),
       onRootCa: (certificate) => this.#onRootCa(certificate),
     });
@@ -380,10 +367,6 @@ export class SwarmNode {
   #shareMembers(): void {
     const members = this.#manager.local?.manager.raft.status().members ?? [];
     this.#agent.addManagers(members.map(({ nodeId, address }) => ({ nodeId, address })));
-  }
-
-  #saveManagers(managers: readonly KnownManager[]): Promise<void> {
-    return this.#file.save({ managers });
   }
 
   #onNode(node: Node): void {

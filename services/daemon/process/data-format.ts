@@ -7,6 +7,7 @@ import { writeDurable } from '#lib/disk/durable';
 import { systemDisk } from '#lib/disk/system-disk';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import { tryParseJson } from '#lib/objects';
 
 /** Version 0.1.0 wrote format 1 without this file. */
 const dataFormat = 1;
@@ -18,13 +19,9 @@ interface FormatFile {
 }
 
 function parseFormat(text: string, path: string): FormatFile {
-  try {
-    const { format, writtenBy } = JSON.parse(text) as Partial<FormatFile>;
-    if (Number.isSafeInteger(format) && typeof writtenBy === 'string') {
-      return { format: format as number, writtenBy };
-    }
-  } catch {
-    // Reported below.
+  const { format, writtenBy } = (tryParseJson(text) ?? {}) as Partial<FormatFile>;
+  if (Number.isSafeInteger(format) && typeof writtenBy === 'string') {
+    return { format: format as number, writtenBy };
   }
   throw new ShoalError(
     'data_loss',

@@ -8,6 +8,7 @@ import type { Disk } from '#lib/disk/disk';
 import { removeDurable, writeDurable } from '#lib/disk/durable';
 import { isSystemError } from '#lib/disk/problem';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { Limiter } from '#lib/limiter';
 import { isKeyOf } from '#lib/tls/verify';
 import { inClear, isSealed, type Secrets } from '../lock/sealing.ts';
 import { type Material, type MaterialPem, materialOf } from './material.ts';
@@ -27,7 +28,7 @@ export class IdentityFiles {
   readonly #nextKeyPath: string;
   readonly #secrets: Secrets;
   /** Serializes writes: a renewal may overlap with sealing the key. */
-  #writing: Promise<unknown> = Promise.resolve();
+  readonly #writes = new Limiter(1);
 
   /** `dataRoot` is the daemon's data directory. */
   constructor(disk: Disk, dataRoot: string, secrets: Secrets = inClear) {
@@ -110,7 +111,7 @@ export class IdentityFiles {
 
   /** Serializes writes. Rejects with `unavailable` if a file cannot be written. */
   #write(body: () => Promise<void>): Promise<void> {
-    const written = this.#writing.then(async () => {
+    return this.#writes.run(async () => {
       try {
         await body();
       } catch (cause) {
@@ -119,10 +120,6 @@ export class IdentityFiles {
         throw new ShoalError('unavailable', `cannot write ${this.directory}: ${why}`, { cause });
       }
     });
-    this.#writing = written.catch(() => {
-      // The caller of this write gets the error; the next write does not depend on it.
-    });
-    return written;
   }
 
   /**

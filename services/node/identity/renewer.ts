@@ -6,6 +6,7 @@
 import { Backoff } from '#lib/backoff';
 import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { askManagers } from '#lib/rpc/leader-client';
@@ -78,7 +79,7 @@ export class CertificateRenewer {
   /** A root certificate that did not fit the current certificate; tried again with the next one. */
   #missedRootPem: string | undefined;
   #running: Promise<void> = Promise.resolve();
-  #replacing: Promise<void> = Promise.resolve();
+  readonly #changes = new Limiter(1);
 
   constructor(material: Material, deps: CertificateRenewerDeps) {
     this.#deps = deps;
@@ -272,17 +273,13 @@ export class CertificateRenewer {
 
   /** Serializes changes, so that a new root and a new certificate do not overwrite each other. */
   #replace(change: (current: Material) => Material): Promise<void> {
-    const replaced = this.#replacing.then(async () => {
+    return this.#changes.run(async () => {
       const material = change(this.#material);
       if (isSame(material, this.#material)) return;
       await this.#deps.files.save(material);
       this.#material = material;
       for (const listener of this.#listeners) listener(material);
     });
-    this.#replacing = replaced.catch(() => {
-      // The caller of this change gets the error; the next change does not depend on it.
-    });
-    return replaced;
   }
 
   #nextRenewalMs(): number {

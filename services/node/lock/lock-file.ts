@@ -4,6 +4,7 @@
  * this file. Pure.
  */
 import { ShoalError } from '#lib/errors';
+import { type Fields, tryParseJson } from '#lib/objects';
 import type { Random } from '#lib/random';
 import { isSealed, openText, sealText } from './sealing.ts';
 
@@ -37,12 +38,8 @@ export function parseLock(text: string, path: string): LockRecord {
       'data_loss',
       `${path} is damaged (${why}): restore it, or leave the swarm with --force and join again`,
     );
-  let json: Record<string, unknown>;
-  try {
-    json = JSON.parse(text);
-  } catch {
-    throw damaged('not JSON');
-  }
+  const json = tryParseJson(text) as Fields | undefined;
+  if (json === undefined) throw damaged('not JSON');
   const { format, version, sealedKey, exposed } = json;
   if (format !== formatVersion) throw damaged(`format ${String(format)}`);
   if (!Number.isSafeInteger(version)) throw damaged('version is missing');

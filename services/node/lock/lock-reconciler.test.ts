@@ -7,6 +7,7 @@ import { systemDisk } from '#lib/disk/system-disk';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
+import { sha256Hex } from '#lib/sha256';
 import { type Deferred, deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { MemoryStore } from '#manager/store/store';
@@ -14,7 +15,7 @@ import { createTestStore } from '#manager/store/testing/test-store';
 import { Cluster, EncryptionKey } from '#proto/gen/swarm';
 import { managerSubsystem } from '#proto/model/unlock-key';
 import { LockReconciler } from './lock-reconciler.ts';
-import { digestOf, NodeLock } from './node-lock.ts';
+import { NodeLock } from './node-lock.ts';
 import { RaftKeys } from './raft-keys.ts';
 import { isSealed } from './sealing.ts';
 
@@ -121,7 +122,7 @@ describe('lock reconciler', () => {
     await until('the log is being rewritten', () => fixture.rewrites.length === 1);
     assert.equal(await fixture.isKeySealed(), true);
     assert.deepEqual([raftKeys.cipher.keyId, raftKeys.hasOlder, fixture.renewals], [2, true, 1]);
-    assert.equal(fixture.lock.exposed, digestOf('certificate 1'));
+    assert.equal(fixture.lock.exposed, sha256Hex('certificate 1'));
     await fixture.requested(2);
     await until('the next key is in force meanwhile', async () => {
       const second = new NodeLock(systemDisk, join(folder, 'lock.json'), random);

@@ -8,9 +8,10 @@ import { explain, isShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { sha256Hex } from '#lib/sha256';
 import type { Store } from '#manager/store/types';
 import { unlockKeyOf } from '#proto/model/unlock-key';
-import { digestOf, type NodeLock } from './node-lock.ts';
+import type { NodeLock } from './node-lock.ts';
 import type { RaftKeys } from './raft-keys.ts';
 
 /** Changes wake the loop; this period repeats steps that failed. */
@@ -118,7 +119,7 @@ export class LockReconciler {
     const { lock, certPem, renewIdentity } = this.#deps;
     const { exposed } = lock;
     if (exposed === '') return;
-    if (exposed !== digestOf(certPem())) await lock.identityReplaced();
+    if (exposed !== sha256Hex(certPem())) await lock.identityReplaced();
     else if (this.#renewalFor !== exposed) {
       this.#renewalFor = exposed;
       renewIdentity();

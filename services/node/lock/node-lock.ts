@@ -3,12 +3,12 @@
  * the cluster's unlock key. After a restart the node stays locked until the operator enters the
  * unlock key. While it is unlocked, it follows the lock settings of the cluster.
  */
-import { createHash } from 'node:crypto';
 import { assert, must } from '#lib/assert';
 import type { Disk } from '#lib/disk/disk';
 import { removeDurable } from '#lib/disk/durable';
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
+import { sha256Hex } from '#lib/sha256';
 import {
   type LockRecord,
   nodeKeyBytes,
@@ -28,10 +28,6 @@ export interface LockSettings {
   /** Undefined if managers are not locked. */
   readonly unlockKey: Uint8Array | undefined;
   readonly version: number;
-}
-
-export function digestOf(certPem: string): string {
-  return createHash('sha256').update(certPem).digest('hex');
 }
 
 export class NodeLock implements Secrets {
@@ -126,7 +122,7 @@ export class NodeLock implements Secrets {
     const wasSealed = this.areSealed;
     // If unsealing was interrupted, some secrets are still sealed with the present node key.
     const nodeKey = this.#nodeKey ?? this.#random.bytes(nodeKeyBytes);
-    const newlyExposed = certPem === undefined ? '' : digestOf(certPem);
+    const newlyExposed = certPem === undefined ? '' : sha256Hex(certPem);
     await this.#write({
       version,
       sealedKey: sealNodeKey(nodeKey, unlockKey, version, this.#random),

@@ -4,7 +4,7 @@
  * configuration. Pure.
  */
 import { isIP } from 'node:net';
-import { isShoalError } from '#lib/errors';
+import { unlessInvalid } from '#lib/errors';
 import { advertiseAddress, formatHostPort, type Interfaces, parseHostPort } from '../address.ts';
 import type { AdvertiseOrigin, NodeState } from '../node-state.ts';
 
@@ -38,12 +38,7 @@ function hostOfDefault(
 
 /** Returns undefined if there is no address, or more than one. */
 function resolved(fallback: string, interfaces: Interfaces): string | undefined {
-  try {
-    return advertiseAddress('', fallback, interfaces).host;
-  } catch (error) {
-    if (isShoalError(error, 'invalid_argument')) return undefined;
-    throw error;
-  }
+  return unlessInvalid(() => advertiseAddress('', fallback, interfaces).host);
 }
 
 /** The interfaces with their addresses of one family, 4 or 6. */

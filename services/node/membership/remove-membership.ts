@@ -20,6 +20,10 @@ export const leaveUnfinished =
   'this node has not finished leaving its swarm: run "docker swarm leave" again; with --force it ' +
   'then leaves even if containers or networks of the swarm cannot be removed';
 
+function unfinishedLeave(what: string, error: unknown): ShoalError {
+  return new ShoalError('unavailable', `${what} (${explain(error)}), so ${leaveUnfinished}`);
+}
+
 /**
  * Removes the containers of the swarm's tasks and their files in /etc, which a task may also have
  * without a container. After a failure it tries the others, and then rejects with `unavailable`.
@@ -36,8 +40,7 @@ async function removeTaskContainers(machine: RemoveSwarmDeps['machine']): Promis
   for (const { id } of ours) await runtime.containers.remove(id).catch(failed);
   await taskFiles.removeStrays((id) => standalone.has(id)).catch(failed);
   if (failures.length === 0) return;
-  const why = `containers of the swarm may still run (${explain(failures[0])})`;
-  throw new ShoalError('unavailable', `${why}, so ${leaveUnfinished}`);
+  throw unfinishedLeave('containers of the swarm may still run', failures[0]);
 }
 
 interface RemoveMembershipDeps {
@@ -102,30 +105,26 @@ export async function removeSwarm(
     if (!mayKeepRemnants) throw error;
     log.error('this node leaves by force', { reason: explain(error) });
   };
-  await machine.floating.apply(noAddresses).catch((error: unknown) => {
-    const why = `this node may still hold the floating addresses (${explain(error)})`;
-    failed(new ShoalError('unavailable', `${why}, so ${leaveUnfinished}`));
-  });
-  await machine.edgeProxy.apply(nothingToServe).catch((error: unknown) => {
-    const why = `the proxy may still serve the routes of the swarm (${explain(error)})`;
-    failed(new ShoalError('unavailable', `${why}, so ${leaveUnfinished}`));
-  });
+  const unfinished = (what: string) => (error: unknown) => failed(unfinishedLeave(what, error));
+  await machine.floating
+    .apply(noAddresses)
+    .catch(unfinished('this node may still hold the floating addresses'));
+  await machine.edgeProxy
+    .apply(nothingToServe)
+    .catch(unfinished('the proxy may still serve the routes of the swarm'));
   await removeTaskContainers(machine).catch(failed);
-  await machine.volumeWork.releaseAll().catch((error: unknown) => {
-    const why = `volumes may still be locked for a move or a restore (${explain(error)})`;
-    failed(new ShoalError('unavailable', `${why}, so ${leaveUnfinished}`));
-  });
+  await machine.volumeWork
+    .releaseAll()
+    .catch(unfinished('volumes may still be locked for a move or a restore'));
   if ((await deps.disk.stat(paths.cloneMark)) !== undefined) {
-    await setClonedVolumesAside(deps).catch((error: unknown) => {
-      const why = `the volumes of this clone were not set aside (${explain(error)})`;
-      failed(new ShoalError('unavailable', `${why}, so ${leaveUnfinished}`));
-    });
+    await setClonedVolumesAside(deps).catch(
+      unfinished('the volumes of this clone were not set aside'),
+    );
   }
   await machine.networks.leave();
-  await machine.networks.removeTunnels().catch((error: unknown) => {
-    const why = `networks of the swarm may still be open (${explain(error)})`;
-    failed(new ShoalError('unavailable', `${why}, so ${leaveUnfinished}`));
-  });
+  await machine.networks
+    .removeTunnels()
+    .catch(unfinished('networks of the swarm may still be open'));
   await machine.imageGate.leave();
   await removeMembership(paths, deps);
   log.info('this node has left the swarm');

@@ -19,7 +19,7 @@ export interface TargetStateDeps {
   readonly clock: Clock;
   readonly random: Random;
   /** Without them, the node acts as if restic were not installed. */
-  readonly repositories?: Repositories;
+  readonly repositories?: Repositories | undefined;
 }
 
 interface Author {

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
-import { isObject } from '#lib/objects';
+import { isObject, tryParseJson } from '#lib/objects';
 import { writeStateFile } from '../lock/write.ts';
 
 export interface TakeoverFile {
@@ -15,16 +15,11 @@ export function takeoverFilePath(dataRoot: string): string {
 }
 
 function parse(text: string): TakeoverFile | undefined {
-  try {
-    const json: unknown = JSON.parse(text);
-    if (!isObject(json)) return undefined;
-    const { dockerHost, dockerRoot } = json;
-    const isWhole = typeof dockerHost === 'string' && typeof dockerRoot === 'string';
-    return isWhole ? { dockerHost, dockerRoot } : undefined;
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
+  const json = tryParseJson(text);
+  if (!isObject(json)) return undefined;
+  const { dockerHost, dockerRoot } = json;
+  const isWhole = typeof dockerHost === 'string' && typeof dockerRoot === 'string';
+  return isWhole ? { dockerHost, dockerRoot } : undefined;
 }
 
 /** Returns undefined if the node takes part in no takeover. Throws `data_loss` for a damaged file. */
