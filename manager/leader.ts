@@ -5,9 +5,6 @@
 
 import type { AcmeNetwork } from '#lib/acme/network';
 import type { AlertNetwork } from '#lib/alerts/network';
-import type { Clock } from '#lib/clock';
-import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
 import { missingRestic } from '#lib/restic/problems';
 import type { BackUpState, Repositories } from '#lib/restic/types';
 import { createClient } from '#lib/rpc/client';
@@ -39,7 +36,7 @@ import { createHistorySweeper } from './history/sweeper.ts';
 import type { SpareGrant } from './images/access.ts';
 import { SpareKeeper } from './images/spare-keeper.ts';
 import { confirmLeadership } from './linearizable.ts';
-import { LeaderLoop } from './loop/leader-loop.ts';
+import { LeaderLoop, type RandomLoopDeps } from './loop/leader-loop.ts';
 import { RoleManager } from './membership/role-manager.ts';
 import { NetworkTables, type NetworkTablesDeps } from './network-tables/network-tables.ts';
 import { revisionOfTask } from './network-tables/task-revision.ts';
@@ -66,16 +63,13 @@ import type { OperationDeps } from './volumes/types.ts';
 const managerWeight = 10;
 
 export interface LeaderDeps
-  extends Pick<DispatcherDeps, 'readTcpTable' | 'isMachineUp'>,
+  extends RandomLoopDeps,
+    Pick<DispatcherDeps, 'readTcpTable' | 'isMachineUp'>,
     Pick<NetworkTablesDeps, 'ownGatewayTable'> {
   /** `HOST:PORT` of this manager. */
   readonly advertiseAddr?: string;
   readonly bootId?: string | undefined;
-  readonly store: Store;
   readonly raft: Raft;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
   /** Recently freed addresses and numbers, which are not reused yet. They outlive the term. */
   readonly releases: Releases;
   readonly nodeCalls: NodeCalls;

@@ -362,27 +362,15 @@ export class Manager {
 
   #makeLeader(): Leader {
     this.#deps.log.info('this manager leads the swarm', { term: this.raft.status().term });
-    const { clock, random, log, readTcpTable, isMachineUp } = this.#deps;
     const deps = {
-      readTcpTable,
-      isMachineUp,
+      ...this.#deps,
       store: this.store,
       raft: this.raft,
-      clock,
-      random,
-      log,
       releases: this.#releases,
       spareGrant: this.#spareGrant,
       nodeCalls: this.#nodeCalls,
       advertiseAddr: this.#options.address,
       bootId: this.#options.bootId,
-      acmeNetwork: this.#deps.acmeNetwork,
-      alertNetwork: this.#deps.alertNetwork,
-      gitRunner: this.#deps.gitRunner,
-      tagDigests: this.#deps.tagDigests,
-      repositories: this.#deps.repositories,
-      backUpState: this.#deps.backUpState,
-      ownGatewayTable: this.#deps.ownGatewayTable,
       updateServiceIn: this.#updateServiceIn,
     };
     return new Leader(this.#options.nodeId, deps);

@@ -6,6 +6,7 @@ import { backoffMs } from '#lib/backoff';
 import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { wakeOn } from '#manager/loop/leader-loop';
 import type { Change } from '#manager/store/types';
 import { AlertLedger, AlertMessage } from '#proto/gen/swarm';
 import {
@@ -69,7 +70,7 @@ export class Alerter {
           const dueMs = await round(signal);
           return clock.now() + Math.min(dueMs - clock.monotonic(), restMsMax);
         },
-        subscribe: (wake) => store.watch(({ changes }) => void (changes.some(matters) && wake())),
+        subscribe: wakeOn(store, matters),
       });
     this.#loops = {
       receiver: loop(

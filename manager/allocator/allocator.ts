@@ -5,11 +5,8 @@
  * when they are proposed, but a resource is free only when its release is committed.
  */
 
-import type { Clock } from '#lib/clock';
-import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
-import { LeaderLoop, type Planner } from '#manager/loop/leader-loop';
-import type { Commit, Store, WriteTx } from '#manager/store/types';
+import { LeaderLoop, type Planner, type RandomLoopDeps } from '#manager/loop/leader-loop';
+import type { Commit, WriteTx } from '#manager/store/types';
 import { TaskState } from '#proto/gen/swarm';
 import { floatingPolicyOf } from '#proto/model/edge/floating';
 import { gatewayRangeOf } from '#proto/model/mesh/gateway-range';
@@ -26,11 +23,7 @@ import type { Releases } from './releases.ts';
 import { allocatedTask } from './task.ts';
 import { Worklist } from './worklist.ts';
 
-export interface AllocatorDeps {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
+export interface AllocatorDeps extends RandomLoopDeps {
   /** Resources in quarantine. Follows the store since the manager started, leading or not. */
   readonly releases: Releases;
 }

@@ -1,11 +1,9 @@
 /** The leader's checks of one target. They take no lock, so only the target's cleaning waits. */
-import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
-import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { Part, Repositories } from '#lib/restic/types';
 import { aheadMsMax, lookMs } from '#manager/cron/decide';
-import type { Store } from '#manager/store/types';
+import type { LeaderLoopDeps } from '#manager/loop/leader-loop';
 import { type BackupTarget, TargetDamage, TargetDamageKind } from '#proto/gen/swarm';
 import { damageKinds } from '#proto/model/backups/damage';
 import { statePolicyOf } from '#proto/model/backups/target-spec';
@@ -23,10 +21,7 @@ export const partsCount = 32;
 /** The target is one stored object. The check after their removal names the rest. */
 const damagedBackupsMax = 1_000;
 
-export interface ChecksDeps {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly log: Logger;
+export interface ChecksDeps extends LeaderLoopDeps {
   readonly repositories: Repositories;
   /** Whether old backups are being removed, which a check would take for damage. */
   readonly isCleaning: () => boolean;

@@ -12,9 +12,9 @@ import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { Recoverer, type RecovererDeps } from './recovery/recoverer.ts';
 import { type Digests, digestsOf } from './state.ts';
 import { TargetUpkeep } from './upkeep.ts';
-import { VolumeSchedules, type VolumeSchedulesDeps } from './volume-schedules.ts';
+import { VolumeSchedules } from './volume-schedules.ts';
 
-export interface BackupKeeperDeps extends VolumeSchedulesDeps, RecovererDeps {
+export interface BackupKeeperDeps extends RecovererDeps {
   readonly backUpState: BackUpState;
 }
 

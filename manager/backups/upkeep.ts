@@ -3,15 +3,13 @@
  * retention does not keep, prunes and repairs. Each target has its own loop, so a dead one delays no
  * other.
  */
-import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
-import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { shortId } from '#lib/restic/problems';
 import type { BackUpState, Repositories, Snapshot } from '#lib/restic/types';
 import { withEither } from '#lib/signal';
 import { lookMs } from '#manager/cron/decide';
-import type { Store } from '#manager/store/types';
+import type { LeaderLoopDeps } from '#manager/loop/leader-loop';
 import { type Backup, type BackupTarget, VolumeOperationKind } from '#proto/gen/swarm';
 import {
   accessTo,
@@ -33,10 +31,7 @@ import { never } from './schedule.ts';
 import { backupOf, clusterIdOf } from './snapshots.ts';
 import { type Digests, dayMs, stateDueMs } from './state.ts';
 
-export interface UpkeepDeps {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly log: Logger;
+export interface UpkeepDeps extends LeaderLoopDeps {
   readonly repositories: Repositories;
   readonly backUpState: BackUpState;
   /** Of the committed state. */

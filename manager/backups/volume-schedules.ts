@@ -1,12 +1,10 @@
 /** The leader's loop that begins the scheduled backups of volumes. `manager/volumes` runs them. */
-import type { Clock } from '#lib/clock';
 import { explain, isShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
-import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { lookMs } from '#manager/cron/decide';
-import type { Change, ReadTx, Store, WriteTx } from '#manager/store/types';
+import { type RandomLoopDeps, wakeOn } from '#manager/loop/leader-loop';
+import type { Change, ReadTx, WriteTx } from '#manager/store/types';
 import { beginBackup, type Moment } from '#manager/volumes/begin';
 import { endOperation } from '#manager/volumes/end';
 import { track } from '#manager/volumes/identity';
@@ -38,31 +36,21 @@ const scheduledOperationsMax = openOperationsMax / 2;
 /** Keeps a transaction small, and the event loop responsive. */
 const volumesPerTransactionMax = 25;
 
-export interface VolumeSchedulesDeps {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-}
-
 const watchedKinds = [replicaVolumes.kind, trackedVolumes.kind, volumeOperations.kind];
 
 export class VolumeSchedules extends ReconcileLoop {
-  readonly #deps: VolumeSchedulesDeps;
+  readonly #deps: RandomLoopDeps;
   readonly #mustWait: (target: string) => boolean;
   #attempts: Attempts = new Map();
   /** Whether a service has backup settings. If none has, only a service can wake the loop. */
   #isNeeded = false;
 
   /** Wake the loop when `mustWait` no longer holds for a target. */
-  constructor(deps: VolumeSchedulesDeps, mustWait: (target: string) => boolean) {
+  constructor(deps: RandomLoopDeps, mustWait: (target: string) => boolean) {
     super({
       ...deps,
       round: () => this.#round(),
-      subscribe: (wake) =>
-        deps.store.watch(({ changes }) => {
-          if (changes.some((change) => this.#matters(change))) wake();
-        }),
+      subscribe: wakeOn(deps.store, (change) => this.#matters(change)),
     });
     this.#deps = deps;
     this.#mustWait = mustWait;

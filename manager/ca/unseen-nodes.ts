@@ -3,13 +3,10 @@
  * their number is limited and the leader removes them after a while.
  */
 
-import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
-import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import type { RandomLoopDeps } from '#manager/loop/leader-loop';
 import type { Raft } from '#manager/raft/types';
-import type { Store } from '#manager/store/types';
 import type { Node } from '#proto/gen/swarm';
 import { Timeline } from '#proto/model/clocks/timeline';
 
@@ -57,12 +54,8 @@ export function overdue(
   return nodes.filter((node) => isUnseen(node) && isOver(node) && !members.has(node.id));
 }
 
-export interface UnseenNodesDeps {
-  readonly store: Store;
+export interface UnseenNodesDeps extends RandomLoopDeps {
   readonly raft: Pick<Raft, 'status'>;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
 }
 
 /** The leader's reconcile loop that removes these nodes. */

@@ -7,6 +7,7 @@ import { backoffMs } from '#lib/backoff';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { wakeOn } from '#manager/loop/leader-loop';
 import type { Change } from '#manager/store/types';
 import type { HostCertificate } from '#proto/gen/swarm';
 import { certificateOf, hostCertificates } from '#proto/model/edge/certificates';
@@ -55,31 +56,23 @@ function jobKey(host: string): string {
   return host.replace(/^\*\./, '');
 }
 
-export class Orders {
+export class Orders extends ReconcileLoop {
   readonly #deps: OrdersDeps;
-  readonly #loop: ReconcileLoop;
   readonly #jobs = new Map<string, Job & { readonly host: string }>();
   #session: Session | undefined;
 
   constructor(deps: OrdersDeps) {
-    this.#deps = deps;
-    this.#loop = new ReconcileLoop({
+    super({
       ...deps,
       round: async () => this.#round(),
-      subscribe: (wake) =>
-        deps.store.watch(({ changes }) => {
-          if (changes.some((change) => this.#matters(change))) wake();
-        }),
+      subscribe: wakeOn(deps.store, (change) => this.#matters(change)),
     });
-  }
-
-  start(): void {
-    this.#loop.start();
+    this.#deps = deps;
   }
 
   /** Leaves open orders and their challenges to the next leader. */
-  async stop(): Promise<void> {
-    await this.#loop.stop();
+  override async stop(): Promise<void> {
+    await super.stop();
     const jobs = [...this.#jobs.values()];
     for (const { abort } of jobs) abort.abort(new ShoalError('cancelled', 'the leader stops'));
     await Promise.all(jobs.map(({ done }) => done));
@@ -154,7 +147,7 @@ export class Orders {
       if (isScheduled) pauses.delete(host);
       else pauses.set(host, { count: count + 1, untilMs: clock.monotonic() + delayMs });
       this.#jobs.delete(jobKey(host));
-      this.#loop.wake();
+      this.wake();
     };
     const digest = certificateOf(store.view, host)?.acme?.settingsDigest;
     this.#jobs.set(jobKey(host), { host, digest, abort, done: run() });

@@ -2,38 +2,27 @@
  * The leader's reconcile loop that starts the runs of scheduled jobs. Each job has a transaction of
  * its own, so that one which cannot be written holds up no other.
  */
-import type { Clock } from '#lib/clock';
 import { isShoalError, type ShoalError } from '#lib/errors';
-import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import type { Store } from '#manager/store/types';
+import { type RandomLoopDeps, wakeOn } from '#manager/loop/leader-loop';
 import type { Service } from '#proto/gen/swarm';
 import { hasSchedule } from '#proto/model/schedule/schedule';
 import { withRewoundSchedule, withRun, withSkippedRun } from '#proto/model/schedule/status';
 import { type Decision, decide, lookMs } from './decide.ts';
 
-export interface JobSchedulesDeps {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-}
-
 export class JobSchedules extends ReconcileLoop {
-  readonly #deps: JobSchedulesDeps;
+  readonly #deps: RandomLoopDeps;
   /** On the monotonic clock. */
   #leadsSinceMs = 0;
 
-  constructor(deps: JobSchedulesDeps) {
+  constructor(deps: RandomLoopDeps) {
     super({
       ...deps,
       round: (signal) => this.#round(signal),
-      subscribe: (wake) =>
-        deps.store.watch(({ changes }) => {
-          if (changes.some(({ table, object }) => table === 'service' && hasSchedule(object.spec)))
-            wake();
-        }),
+      subscribe: wakeOn(
+        deps.store,
+        ({ table, object }) => table === 'service' && hasSchedule(object.spec),
+      ),
     });
     this.#deps = deps;
   }

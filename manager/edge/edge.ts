@@ -2,12 +2,11 @@
  * The leader's side of the edge. While the swarm has routes, it keeps one call open to each node,
  * which carries keys and challenges there and brings problems and traffic back.
  */
-import type { Clock } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
-import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { abortable, deferred } from '#lib/signal';
-import type { Change, ReadTx, Store } from '#manager/store/types';
+import type { LeaderLoopDeps } from '#manager/loop/leader-loop';
+import type { Change, ReadTx } from '#manager/store/types';
 import type { EdgeUpdate } from '#proto/gen/shoal';
 import { type Node, NodeStatusState, type Service, type Task } from '#proto/gen/swarm';
 import { hostCertificates, routeAuthorities } from '#proto/model/edge/certificates';
@@ -26,10 +25,7 @@ import type { EdgeObservations } from './route-status.ts';
 import { TrafficTotals } from './traffic.ts';
 import { type EdgeState, servingStateOf, stateFor, updatesBetween } from './updates.ts';
 
-export interface LeaderEdgeDeps extends Pick<EdgeObservations, 'lags'> {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly log: Logger;
+export interface LeaderEdgeDeps extends LeaderLoopDeps, Pick<EdgeObservations, 'lags'> {
   /** Undefined while the node takes no calls. Call `nodeListens` when it begins to. */
   agentOf(nodeId: string): EdgeAgent | undefined;
   /** The number that the task has in the gateway table. */
@@ -38,9 +34,11 @@ export interface LeaderEdgeDeps extends Pick<EdgeObservations, 'lags'> {
 
 const sweepPeriodMs = recentMs / 4;
 
-export class LeaderEdge implements ChallengeBoard, TrafficSource, EdgeObservations {
+export class LeaderEdge
+  extends ReconcileLoop
+  implements ChallengeBoard, TrafficSource, EdgeObservations
+{
   readonly #deps: LeaderEdgeDeps;
-  readonly #loop: ReconcileLoop;
   readonly #traffic: TrafficTotals;
   readonly #links = new Map<string, NodeLink>();
   /** By node id: when to call a node again whose call has broken, on the monotonic clock. */
@@ -57,25 +55,21 @@ export class LeaderEdge implements ChallengeBoard, TrafficSource, EdgeObservatio
   #sweptAtMs: number;
 
   constructor(deps: LeaderEdgeDeps) {
-    this.#deps = deps;
-    this.#traffic = new TrafficTotals(deps);
-    this.#startedAtMs = deps.clock.monotonic();
-    this.#sweptAtMs = this.#startedAtMs;
-    this.#loop = new ReconcileLoop({
+    super({
       clock: deps.clock,
       log: deps.log,
       round: async () => this.#round(),
       subscribe: () => deps.store.watch(({ changes }) => this.#follow(changes)),
     });
+    this.#deps = deps;
+    this.#traffic = new TrafficTotals(deps);
+    this.#startedAtMs = deps.clock.monotonic();
+    this.#sweptAtMs = this.#startedAtMs;
   }
 
-  start(): void {
-    this.#loop.start();
-  }
-
-  async stop(): Promise<void> {
+  override async stop(): Promise<void> {
     this.#stopped.abort(new ShoalError('unavailable', 'this manager no longer leads'));
-    await this.#loop.stop();
+    await super.stop();
     const links = [...this.#links.values()];
     for (const link of links) link.close();
     await Promise.all(links.map(({ ended }) => ended));
@@ -85,7 +79,7 @@ export class LeaderEdge implements ChallengeBoard, TrafficSource, EdgeObservatio
   nodeListens(nodeId: string): void {
     if (!this.#isNeeded) return;
     this.#retries.delete(nodeId);
-    this.#loop.wake();
+    this.wake();
   }
 
   async whenPublished(token: string, signal: AbortSignal): Promise<void> {
@@ -151,7 +145,7 @@ export class LeaderEdge implements ChallengeBoard, TrafficSource, EdgeObservatio
     const changesState = changes.some(isAboutState);
     if (changesState) this.#serving = undefined;
     if (changesState || (this.#isNeeded && changes.some(({ table }) => table === 'node'))) {
-      this.#loop.wake();
+      this.wake();
     }
   }
 
@@ -201,7 +195,7 @@ export class LeaderEdge implements ChallengeBoard, TrafficSource, EdgeObservatio
       log.debug('the call to the edge of a node has ended', { node: id, reason: explain(reason) });
       this.#links.delete(id);
       this.#retries.set(id, retryAtMs);
-      this.#loop.wake();
+      this.wake();
     });
   }
 

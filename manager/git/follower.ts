@@ -2,16 +2,14 @@
  * The leader's loop for stacks that follow a repository. Each stack has at most one check under way,
  * which asks for the branch's commit and deploys it if it is new. No check waits for another's server.
  */
-import type { Clock } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import type { Remote } from '#lib/git/remote';
 import { Limiter } from '#lib/limiter';
-import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { printable } from '#lib/text/printable';
 import { storedDeployments } from '#manager/history/deployments';
-import type { ReadTx, Store } from '#manager/store/types';
+import { type RandomLoopDeps, wakeOn } from '#manager/loop/leader-loop';
+import type { ReadTx } from '#manager/store/types';
 import { type FollowedStack, GitSpec, GitStatus, GitStatusState } from '#proto/gen/swarm';
 import type { Caller } from '#proto/model/access/callers';
 import { deepEqual } from '#proto/model/equal';
@@ -37,11 +35,7 @@ export interface GitRunner {
   deploy(run: GitRun, signal: AbortSignal): Promise<GitOutcome>;
 }
 
-export interface GitFollowerDeps {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
+export interface GitFollowerDeps extends RandomLoopDeps {
   readonly gitRunner: GitRunner;
 }
 
@@ -90,10 +84,7 @@ export class GitFollower extends ReconcileLoop {
     super({
       ...deps,
       round: async () => this.#round(),
-      subscribe: (wake) =>
-        deps.store.watch(({ changes }) => {
-          if (changes.some(({ table }) => table === 'resource')) wake();
-        }),
+      subscribe: wakeOn(deps.store, ({ table }) => table === 'resource'),
     });
     this.#deps = deps;
   }

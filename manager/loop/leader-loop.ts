@@ -10,11 +10,12 @@
 import type { Clock } from '#lib/clock';
 import { isShoalError, type ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { ignoreRejection } from '#lib/signal';
 import { nextTurn } from '#lib/slices';
 import { WallClock } from '#lib/wall-clock';
-import type { Commit, Store, WriteTx } from '#manager/store/types';
+import type { Change, Commit, Store, WriteTx } from '#manager/store/types';
 
 /** A task takes about 2 KiB, a log entry at most 1.5 MiB. Small entries also keep commits fast. */
 export const changesPerTransactionMax = 200;
@@ -29,6 +30,11 @@ export interface LeaderLoopDeps {
   readonly store: Store;
   readonly clock: Clock;
   readonly log: Logger;
+}
+
+/** For a loop that makes ids or keys, or spreads its retries. */
+export interface RandomLoopDeps extends LeaderLoopDeps {
+  readonly random: Random;
 }
 
 /** Decides what a loop writes. Changes of services go to `manager/orchestrator/service-loop.ts`. */
@@ -201,7 +207,18 @@ export class LeaderLoop extends ReconcileLoop {
   }
 }
 
-function expectShoalError(error: unknown): ShoalError {
+export function expectShoalError(error: unknown): ShoalError {
   if (isShoalError(error)) return error;
   throw error;
+}
+
+/** A `subscribe` for a `ReconcileLoop`: wakes it after each commit with a change that matters. */
+export function wakeOn(
+  store: Store,
+  matters: (change: Change) => boolean,
+): (wake: () => void) => () => void {
+  return (wake) =>
+    store.watch(({ changes }) => {
+      if (changes.some(matters)) wake();
+    });
 }

@@ -3,12 +3,10 @@
  * renews its certificate and joins the Raft group. A demoted node is first removed from the Raft
  * group, so that no voting member ever has a worker certificate.
  */
-import type { Clock } from '#lib/clock';
 import { explain, isShoalError } from '#lib/errors';
-import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { type LeaderLoopDeps, wakeOn } from '#manager/loop/leader-loop';
 import type { MemberStatus, Raft } from '#manager/raft/types';
-import type { Store } from '#manager/store/types';
 import { type Node, NodeRole } from '#proto/gen/swarm';
 
 /** Delay before a failed step is retried, for example when too few members are reachable. */
@@ -47,11 +45,8 @@ export function planRoles(nodes: readonly Node[], members: readonly MemberStatus
   return steps;
 }
 
-export interface RoleManagerDeps {
-  readonly store: Store;
+export interface RoleManagerDeps extends LeaderLoopDeps {
   readonly raft: Raft;
-  readonly clock: Clock;
-  readonly log: Logger;
 }
 
 export class RoleManager extends ReconcileLoop {
@@ -61,10 +56,7 @@ export class RoleManager extends ReconcileLoop {
     super({
       ...deps,
       round: () => this.#round(),
-      subscribe: (wake) =>
-        deps.store.watch(({ changes }) => {
-          if (changes.some(({ table }) => table === 'node')) wake();
-        }),
+      subscribe: wakeOn(deps.store, ({ table }) => table === 'node'),
     });
     this.#deps = deps;
   }

@@ -4,15 +4,14 @@
  * for the new leader.
  */
 
-import { type Clock, sleep } from '#lib/clock';
+import { sleep } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
-import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { answerEach } from '#lib/rpc/repeated-call';
 import { StreamWaiter } from '#lib/rpc/stream-waiter';
 import type { CallContext, Handlers } from '#lib/rpc/types';
-import { LeaderLoop } from '#manager/loop/leader-loop';
-import type { Commit, Store } from '#manager/store/types';
+import { LeaderLoop, type LeaderLoopDeps } from '#manager/loop/leader-loop';
+import type { Commit } from '#manager/store/types';
 import {
   type NetworkTable,
   type NetworkTablesService,
@@ -52,10 +51,7 @@ const idleMs = 60_000;
 
 const reportResponse = ReportTablesResponse.create({ acceptsVersionsOnly: true });
 
-export interface NetworkTablesDeps {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly log: Logger;
+export interface NetworkTablesDeps extends LeaderLoopDeps {
   /** The Raft term. Increases with every new leader. */
   readonly epoch: number;
   readonly agentOf: AgentOf;

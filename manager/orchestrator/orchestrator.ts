@@ -1,13 +1,11 @@
 /** Runs all orchestrators on the leader. They communicate only through the store. */
-import { LeaderLoop } from '#manager/loop/leader-loop';
+import { LeaderLoop, type RandomLoopDeps } from '#manager/loop/leader-loop';
 import { ConstraintEnforcer } from './constraint-enforcer/constraint-enforcer.ts';
 import { TaskReaper } from './reaper/reaper.ts';
 import { VersionReaper } from './reaper/version-reaper.ts';
-import { type OrchestratorDeps, ServiceLoop } from './service-loop.ts';
+import { ServiceLoop } from './service-loop.ts';
 import { StoredTimes } from './stored-times.ts';
 import { VolumeStops } from './volume-stops.ts';
-
-export type { OrchestratorDeps } from './service-loop.ts';
 
 interface Part {
   start(): void;
@@ -15,7 +13,7 @@ interface Part {
 }
 
 /** Lets `times` see every stored time. It must start before the loops that read them. */
-function timeKeeper(times: StoredTimes, { store }: OrchestratorDeps): Part {
+function timeKeeper(times: StoredTimes, { store }: RandomLoopDeps): Part {
   let unwatch = (): void => {};
   return {
     start: () => {
@@ -35,7 +33,7 @@ function timeKeeper(times: StoredTimes, { store }: OrchestratorDeps): Part {
 export class Orchestrator {
   readonly #parts: readonly Part[];
 
-  constructor(deps: OrchestratorDeps) {
+  constructor(deps: RandomLoopDeps) {
     const times = new StoredTimes(deps.clock);
     this.#parts = [
       timeKeeper(times, deps),

@@ -3,11 +3,8 @@
  * the same transaction. Steps that do not fit are checked again and written in the next ones.
  */
 
-import type { Clock } from '#lib/clock';
-import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
-import { LeaderLoop, type Planner } from '#manager/loop/leader-loop';
-import type { Change, Commit, Store, WriteTx } from '#manager/store/types';
+import { LeaderLoop, type Planner, type RandomLoopDeps } from '#manager/loop/leader-loop';
+import type { Change, Commit, WriteTx } from '#manager/store/types';
 import type { Service } from '#proto/gen/swarm';
 import { waitsForNode } from '#proto/model/reasons/task';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
@@ -23,13 +20,6 @@ import { ServicePlanner } from './service-planner.ts';
 import { ServiceQueue } from './service-queue.ts';
 import { StoredTimes } from './stored-times.ts';
 import { specVersionOf } from './task.ts';
-
-export interface OrchestratorDeps {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-}
 
 /** A plan whose remaining steps did not fit into the last transaction. */
 interface PendingPlan {
@@ -54,7 +44,7 @@ function isCurrent(pending: PendingPlan, service: Service): boolean {
 
 export class ServiceLoop implements Planner {
   readonly #mode: ServiceMode;
-  readonly #deps: OrchestratorDeps;
+  readonly #deps: RandomLoopDeps;
   readonly #loop: LeaderLoop;
   readonly #queue = new ServiceQueue();
   readonly #dependents = new Dependents();
@@ -69,7 +59,7 @@ export class ServiceLoop implements Planner {
   #tasksLeft = tasksPerRoundMax;
 
   /** The loops of one leader share `times`, so that each stored time is noted once. */
-  constructor(mode: ServiceMode, deps: OrchestratorDeps, times = new StoredTimes(deps.clock)) {
+  constructor(mode: ServiceMode, deps: RandomLoopDeps, times = new StoredTimes(deps.clock)) {
     this.#times = times;
     this.#planner = new ServicePlanner(mode, deps.random, times);
     this.#mode = mode;

@@ -2,10 +2,9 @@
  * Holds and releases services as the records of their groups say. A record is written first and its
  * services follow in several transactions, so a new leader completes what the old one began.
  */
-import type { Clock } from '#lib/clock';
-import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import type { ReadTx, Store } from '#manager/store/types';
+import { type LeaderLoopDeps, wakeOn } from '#manager/loop/leader-loop';
+import type { ReadTx } from '#manager/store/types';
 import type { Service } from '#proto/gen/swarm';
 import { hasSchedule } from '#proto/model/schedule/schedule';
 import { withRewoundSchedule } from '#proto/model/schedule/status';
@@ -32,13 +31,8 @@ function laggingServices(view: ReadTx): Service[] {
   });
 }
 
-export interface HoldDeps {
-  readonly store: Store;
-  readonly clock: Clock;
-}
-
 /** Each transaction reads the records again, so a slow caller cannot undo a newer record. */
-export async function applyHolds({ store, clock }: HoldDeps): Promise<void> {
+export async function applyHolds({ store, clock }: Omit<LeaderLoopDeps, 'log'>): Promise<void> {
   const ids = laggingServices(store.view).map(({ id }) => id);
   await writeInBatches(store, ids, (tx, batch) => {
     for (const service of laggingServices(tx).filter(({ id }) => batch.includes(id))) {
@@ -48,19 +42,16 @@ export async function applyHolds({ store, clock }: HoldDeps): Promise<void> {
 }
 
 /** The leader's loop. It runs once at the start, and then only when a record changes. */
-export function createHoldKeeper(deps: HoldDeps & { readonly log: Logger }): ReconcileLoop {
+export function createHoldKeeper(deps: LeaderLoopDeps): ReconcileLoop {
   return new ReconcileLoop({
     ...deps,
     round: async () => {
       await applyHolds(deps);
       return Number.POSITIVE_INFINITY;
     },
-    subscribe: (wake) =>
-      deps.store.watch(({ changes }) => {
-        if (
-          changes.some((one) => one.table === 'resource' && one.object.kind === takeoverGroups.kind)
-        )
-          wake();
-      }),
+    subscribe: wakeOn(
+      deps.store,
+      (one) => one.table === 'resource' && one.object.kind === takeoverGroups.kind,
+    ),
   });
 }

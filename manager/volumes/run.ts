@@ -1,9 +1,10 @@
 /** Carries out one operation: asks `nextStep`, does that, and remembers the result. */
 import { pause, type Timer } from '#lib/clock';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError } from '#lib/errors';
 import { abortable, Wakeup, withEither } from '#lib/signal';
 import { shortened } from '#lib/text/printable';
 import { visibleLines } from '#lib/text/visible';
+import { expectShoalError } from '#manager/loop/leader-loop';
 import { type VolumeOperation, VolumeOperationPhase } from '#proto/gen/swarm';
 import { timestampOfMs } from '#proto/model/time';
 import { isOpen, putOperation, verbOf, volumeOperations } from '#proto/model/volumes/operations';
@@ -53,11 +54,6 @@ const stallLimitsMs: Partial<Record<Call['name'], number>> = {
   download: limits.captureStallMsMax,
   upload: limits.captureStallMsMax,
 };
-
-function expected(error: unknown): ShoalError {
-  if (isShoalError(error)) return error;
-  throw error;
-}
 
 export class OperationRun {
   progress: Progress = { ...noProgress, message: 'starting' };
@@ -119,7 +115,7 @@ export class OperationRun {
         if (operation === undefined || !isOpen(operation)) return;
         putOperation(tx, { ...operation, attempts: operation.attempts + 1 });
       })
-      .catch(expected);
+      .catch(expectShoalError);
   }
 
   #memory({ phase }: VolumeOperation): Memory {
@@ -185,7 +181,7 @@ export class OperationRun {
       .update((tx) =>
         applyTransition(tx, { ...reread(tx, seen), ...learned }, transition, clock.now()),
       )
-      .then(() => undefined, expected);
+      .then(() => undefined, expectShoalError);
     if (error === undefined) return;
     const mayFail = !isSettled(seen) && this.#failure === undefined;
     if (error.code === 'failed_precondition' && mayFail) this.#failure = error.message;
@@ -197,7 +193,10 @@ export class OperationRun {
     const activity = activityText(call, operation, this.#passesMs.length);
     const startMs = clock.monotonic();
     this.#hasBegun = true;
-    const error = await this.#watched(operation, call, activity).then(() => undefined, expected);
+    const error = await this.#watched(operation, call, activity).then(
+      () => undefined,
+      expectShoalError,
+    );
     const tookMs = clock.monotonic() - startMs;
     const fields = { operation: this.#id, step: keyOf(call), tookMs: Math.round(tookMs) };
     log.debug('volume operation step', { ...fields, reason: error?.message ?? '' });
@@ -284,7 +283,7 @@ export class OperationRun {
       .filter(isReady)
       .filter((node) => mayRelease(store.view, node, this.#id));
     await Promise.all(
-      nodes.map(({ id }) => this.#calls.release(operation, id, signal).catch(expected)),
+      nodes.map(({ id }) => this.#calls.release(operation, id, signal).catch(expectShoalError)),
     );
   }
 }

@@ -1,9 +1,7 @@
 /** What the leader's work on volumes depends on. */
-import type { Clock } from '#lib/clock';
-import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { Client } from '#lib/rpc/types';
-import type { Store } from '#manager/store/types';
+import type { LeaderLoopDeps } from '#manager/loop/leader-loop';
 import type { AgentService, RepositoryAccess } from '#proto/gen/shoal';
 import type { PassOutcome, PassProgress, PassRequest } from './transfer.ts';
 
@@ -23,10 +21,7 @@ export type VolumeAgent = Pick<
   | 'downloadVolume'
 >;
 
-export interface VolumeDeps {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly log: Logger;
+export interface VolumeDeps extends LeaderLoopDeps {
   /** Of this leader. */
   readonly term: number;
   agentOf(nodeId: string): VolumeAgent;

@@ -10,6 +10,7 @@ import { ReconcileLoop } from '#lib/reconcile-loop';
 import { withoutStorageDetail } from '#lib/restic/problems';
 import type { Repositories } from '#lib/restic/types';
 import { shortened } from '#lib/text/printable';
+import type { RandomLoopDeps } from '#manager/loop/leader-loop';
 import { serviceVolumes } from '#manager/scheduler/volumes/inventory';
 import type { Change } from '#manager/store/types';
 import { isReady } from '#manager/volumes/nodes';
@@ -25,7 +26,6 @@ import { operationOn, volumeOperations } from '#proto/model/volumes/operations';
 import { nodeOutages, trackedOn } from '#proto/model/volumes/tracked';
 import type { Found } from '../restore/doubts.ts';
 import { never } from '../schedule.ts';
-import type { VolumeSchedulesDeps } from '../volume-schedules.ts';
 import {
   beginRecovery,
   checkRecovery,
@@ -43,7 +43,7 @@ const retry = { firstMs: 60_000, capMs: 30 * 60_000 };
 const probedPort = 2377;
 const noteCharsMax = 500;
 
-export interface RecovererDeps extends VolumeSchedulesDeps {
+export interface RecovererDeps extends RandomLoopDeps {
   readonly repositories: Repositories;
   /** Whether a kernel answers at `HOST:PORT`. */
   readonly isMachineUp?: ((address: string) => Promise<boolean>) | undefined;

@@ -3,11 +3,9 @@
  * objects, so a new leader continues where the previous one stopped.
  */
 
-import type { Clock } from '#lib/clock';
-import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import type { Store, WriteTx } from '#manager/store/types';
+import { type RandomLoopDeps, wakeOn } from '#manager/loop/leader-loop';
+import type { WriteTx } from '#manager/store/types';
 import { IssuanceStatus, IssuanceStatusState, type Node } from '#proto/gen/swarm';
 import { Timeline } from '#proto/model/clocks/timeline';
 import { finishRotation } from './next-root.ts';
@@ -18,26 +16,16 @@ const roundMs = 1_000;
 /** Without a rotation, the loop only waits for a change of the cluster object. */
 const idleMs = 60 * 60_000;
 
-export interface RootRotationDeps {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-}
-
 export class RootRotation extends ReconcileLoop {
-  readonly #deps: RootRotationDeps;
+  readonly #deps: RandomLoopDeps;
   readonly #timeline: Timeline;
   readonly #check = new IssuerCheck();
 
-  constructor(deps: RootRotationDeps) {
+  constructor(deps: RandomLoopDeps) {
     super({
       ...deps,
       round: () => this.#round(),
-      subscribe: (wake) =>
-        deps.store.watch(({ changes }) => {
-          if (changes.some(({ table }) => table === 'cluster')) wake();
-        }),
+      subscribe: wakeOn(deps.store, ({ table }) => table === 'cluster'),
     });
     this.#deps = deps;
     this.#timeline = new Timeline(deps.clock);

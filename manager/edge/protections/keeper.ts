@@ -2,11 +2,10 @@
  * Follows the gateway table and the nodes' confirmations of it. It stores the ledger, because a node
  * that is away cannot tell a new leader what its proxy enforces.
  */
-import type { Clock } from '#lib/clock';
-import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { slices } from '#lib/slices';
-import type { ReadTx, Store } from '#manager/store/types';
+import type { LeaderLoopDeps } from '#manager/loop/leader-loop';
+import type { ReadTx } from '#manager/store/types';
 import { ConfirmedProtections, ProtectedService } from '#proto/gen/shoal';
 import { deepEqual } from '#proto/model/equal';
 import { StoredKind } from '#proto/model/stored/stored-kind';
@@ -33,10 +32,7 @@ export interface GatewayTable extends GatewayRows {
   readonly version: number;
 }
 
-export interface ProtectionKeeperDeps {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly log: Logger;
+export interface ProtectionKeeperDeps extends LeaderLoopDeps {
   /** The version of the gateway table that the node has reported to this leader; else 0. */
   appliedBy(nodeId: string): number;
 }

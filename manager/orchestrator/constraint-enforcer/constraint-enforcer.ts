@@ -3,21 +3,19 @@
  * replace them as on a drained node, and the scheduler places the new ones elsewhere.
  */
 
-import type { Planner } from '#manager/loop/leader-loop';
-import { checkCost } from '#manager/loop/leader-loop';
+import { checkCost, type Planner, type RandomLoopDeps } from '#manager/loop/leader-loop';
 import type { Commit, WriteTx } from '#manager/store/types';
 import { NodeSpecAvailability, type Placement, type Service, type Task } from '#proto/gen/swarm';
 import { changedNodes } from '../relevance.ts';
-import type { OrchestratorDeps } from '../service-loop.ts';
 import { isLost, specVersionOf } from '../task.ts';
 import { isPaused, isUnderWay } from '../update/status.ts';
 import { planEviction, type Violation } from './plan.ts';
 
 export class ConstraintEnforcer implements Planner {
-  readonly #deps: OrchestratorDeps;
+  readonly #deps: RandomLoopDeps;
   readonly #nodes = new Set<string>();
 
-  constructor(deps: OrchestratorDeps) {
+  constructor(deps: RandomLoopDeps) {
     this.#deps = deps;
   }
 

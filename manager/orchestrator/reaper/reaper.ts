@@ -2,7 +2,7 @@
  * The task reaper deletes old tasks, so that the state does not grow with every restart, and
  * completes the removal of services. It checks what a commit changed, and periodically everything.
  */
-import type { Planner } from '#manager/loop/leader-loop';
+import type { Planner, RandomLoopDeps } from '#manager/loop/leader-loop';
 import {
   type Change,
   type Commit,
@@ -16,7 +16,6 @@ import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
-import type { OrchestratorDeps } from '../service-loop.ts';
 import {
   firstAttempt,
   historyLimit,
@@ -43,14 +42,14 @@ function hasFoundVolumes(task: Task, previous: Task | undefined): boolean {
 }
 
 export class TaskReaper implements Planner {
-  readonly #deps: OrchestratorDeps;
+  readonly #deps: RandomLoopDeps;
   /** By key, so that each is checked only once. */
   readonly #slots = new Map<string, SlotRef>();
   readonly #services = new Set<string>();
   /** Tasks without a service, for example containers that are attached to a network. */
   readonly #withoutService = new Set<string>();
 
-  constructor(deps: OrchestratorDeps) {
+  constructor(deps: RandomLoopDeps) {
     this.#deps = deps;
   }
 

@@ -3,11 +3,11 @@
  * become unused is kept for a while, because a client that removes a stack deletes it itself.
  */
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import type { RandomLoopDeps } from '#manager/loop/leader-loop';
 import type { ReadTx } from '#manager/store/types';
 import type { TaskSpec } from '#proto/gen/swarm';
 import { replacedName } from '#proto/model/revision/data-version';
 import { unusedVersionPeriodMs } from '../limits.ts';
-import type { OrchestratorDeps } from '../service-loop.ts';
 import { hasEnded } from '../task.ts';
 
 const tables = ['secret', 'config'] as const;
@@ -44,11 +44,11 @@ export function unusedVersions(view: ReadTx): readonly string[] {
 }
 
 export class VersionReaper extends ReconcileLoop {
-  readonly #deps: OrchestratorDeps;
+  readonly #deps: RandomLoopDeps;
   /** The versions that were unused at the last check. */
   #unused: ReadonlySet<string> = new Set();
 
-  constructor(deps: OrchestratorDeps) {
+  constructor(deps: RandomLoopDeps) {
     super({ ...deps, round: (signal) => this.#round(signal) });
     this.#deps = deps;
   }

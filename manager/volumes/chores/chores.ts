@@ -6,7 +6,7 @@ import { backoffMs } from '#lib/backoff';
 import { isShoalError } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { printable } from '#lib/text/printable';
-import { changesPerTransactionMax } from '#manager/loop/leader-loop';
+import { changesPerTransactionMax, wakeOn } from '#manager/loop/leader-loop';
 import type { Change, ReadTx } from '#manager/store/types';
 import type { Node } from '#proto/gen/swarm';
 import { volumeOperations } from '#proto/model/volumes/operations';
@@ -49,9 +49,8 @@ function matters(change: Change, view: ReadTx): boolean {
   );
 }
 
-export class VolumeChores {
+export class VolumeChores extends ReconcileLoop {
   readonly #deps: VolumeDeps;
-  readonly #loop: ReconcileLoop;
   /** By node id: each node does one chore at a time, and a slow one holds up no other. */
   readonly #busy = new Map<string, Promise<void>>();
   #attempts = new Map<string, Attempts>();
@@ -61,24 +60,16 @@ export class VolumeChores {
   #doubts = new Map<string, number>();
 
   constructor(deps: VolumeDeps) {
-    this.#deps = deps;
-    const { store } = deps;
-    this.#loop = new ReconcileLoop({
+    super({
       ...deps,
       round: (signal) => this.#round(signal),
-      subscribe: (wake) =>
-        store.watch(({ changes }) => {
-          if (changes.some((change) => matters(change, store.view))) wake();
-        }),
+      subscribe: wakeOn(deps.store, (change) => matters(change, deps.store.view)),
     });
+    this.#deps = deps;
   }
 
-  start(): void {
-    this.#loop.start();
-  }
-
-  async stop(): Promise<void> {
-    await this.#loop.stop();
+  override async stop(): Promise<void> {
+    await super.stop();
     await Promise.all(this.#busy.values());
   }
 
@@ -128,7 +119,7 @@ export class VolumeChores {
       log[level]('a node has not finished with a volume', { chore: key, reason: error.message });
     }
     this.#busy.delete(chore.nodeId);
-    this.#loop.wake();
+    this.wake();
   }
 
   async #do(chore: Chore, signal: AbortSignal): Promise<void> {

@@ -1,44 +1,31 @@
 /** Begins the moves of the volumes of drained nodes. Runs on the leader. */
-import type { Clock } from '#lib/clock';
 import { explain, isShoalError } from '#lib/errors';
-import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import { fullReconcilePeriodMs } from '#manager/loop/leader-loop';
-import type { Commit, Store, WriteTx } from '#manager/store/types';
+import { fullReconcilePeriodMs, type RandomLoopDeps, wakeOn } from '#manager/loop/leader-loop';
+import type { Change, WriteTx } from '#manager/store/types';
 import { isDrained } from '#proto/model/volumes/drain';
 import { beginMove } from '../begin.ts';
 import { isReady } from '../nodes.ts';
 import { leavingVolumes } from './plan.ts';
 
-export interface DrainerDeps {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-}
-
 export class Drainer extends ReconcileLoop {
-  readonly #deps: DrainerDeps;
+  readonly #deps: RandomLoopDeps;
   #drained: readonly string[] = [];
 
-  constructor(deps: DrainerDeps) {
+  constructor(deps: RandomLoopDeps) {
     super({
       clock: deps.clock,
       log: deps.log,
       round: (signal) => this.#round(signal),
-      subscribe: (wake) =>
-        deps.store.watch((commit) => {
-          if (this.#matters(commit)) wake();
-        }),
+      subscribe: wakeOn(deps.store, (change) => this.#matters(change)),
     });
     this.#deps = deps;
   }
 
   /** Room that ended tasks have freed is found by the next periodic round. */
-  #matters({ changes }: Commit): boolean {
-    if (this.#drained.length > 0) return changes.some(({ table }) => table !== 'task');
-    return changes.some((change) => change.table === 'node' && isDrained(change.object));
+  #matters(change: Change): boolean {
+    if (this.#drained.length > 0) return change.table !== 'task';
+    return change.table === 'node' && isDrained(change.object);
   }
 
   async #round(signal: AbortSignal): Promise<number> {
