@@ -185,10 +185,6 @@ export class RaftNode implements Raft {
     await this.#mustLead().changes.remove(raftId);
   }
 
-  async updateMember(raftId: number, address: string): Promise<void> {
-    await this.#mustLead().changes.update(raftId, address);
-  }
-
   async transferLeadership(to?: number): Promise<void> {
     await this.#transfer(this.#mustLead().driver, to);
   }

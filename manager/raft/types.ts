@@ -80,8 +80,6 @@ export interface RaftStatus {
   readonly commit: number;
   readonly applied: number;
   readonly lastIndex: number;
-  /** Monotonic time at which the current leader became known, in milliseconds. */
-  readonly leaderSinceMs?: number | undefined;
   /** Monotonic time since which no leader has been known, in milliseconds. */
   readonly noLeaderSinceMs?: number | undefined;
   readonly members: readonly MemberStatus[];
@@ -159,8 +157,6 @@ export interface Raft {
    * - `unknown` if the leadership ended after the demotion. The next leader completes the removal.
    */
   removeMember(raftId: number): Promise<void>;
-  /** Leader only. Replicates a member's new address to all members. */
-  updateMember(raftId: number, address: string): Promise<void>;
   /**
    * Transfers the leadership to voter `to`, by default to the one with the longest log. Resolves
    * once this node no longer leads. Rejects with `deadline_exceeded` if the other member did not

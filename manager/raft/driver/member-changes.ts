@@ -67,16 +67,6 @@ export class MemberChanges {
     return this.#enqueue(() => this.#remove(raftId));
   }
 
-  update(raftId: number, address: string): Promise<void> {
-    return this.#enqueue(async () => {
-      const member = memberOf(this.#deps.membership(), raftId);
-      if (member === undefined) {
-        throw new ShoalError('not_found', `there is no raft member ${raftId}`);
-      }
-      await this.#updateAddress(member, address);
-    });
-  }
-
   /**
    * Starts the next pending change, if none is in progress: completes the removals that an earlier
    * leader began, promotes learners that have caught up, and records new addresses.

@@ -69,7 +69,6 @@ export function statusOf(driver: Driver, info: StatusInput): RaftStatus {
     applied: core.log.applied,
     lastIndex: core.log.lastIndex,
     noLeaderSinceMs: hasLeader ? undefined : leaderChangedMs,
-    leaderSinceMs: hasLeader ? leaderChangedMs : undefined,
     members: memberStatuses(driver),
     removed: driver.membership.removed,
   };

@@ -17,7 +17,7 @@ import {
   trailerBytes,
 } from './frame.ts';
 
-export interface SnapshotReaderDeps {
+export interface SnapshotDeps {
   readonly disk: Disk;
   readonly cipher: Cipher | undefined;
 }
@@ -54,7 +54,7 @@ export class SnapshotReader {
    * `data_loss` from the cipher.
    */
   static async open(
-    deps: SnapshotReaderDeps,
+    deps: SnapshotDeps,
     path: string,
     position: SnapshotPosition,
   ): Promise<SnapshotReader> {

@@ -3,12 +3,10 @@
  * read at recovery and for peers. The newest two are kept, in case the newest is damaged.
  */
 import { must } from '#lib/assert';
-import type { Disk } from '#lib/disk/disk';
 import type { SnapshotMeta } from '#proto/gen/shoal';
-import type { Cipher } from '../types.ts';
 import { chunkBytes, type SnapshotPosition } from './frame.ts';
 import { type Pacing, rechunk } from './rechunk.ts';
-import { SnapshotReader } from './snapshot-reader.ts';
+import { type SnapshotDeps, SnapshotReader } from './snapshot-reader.ts';
 import { SnapshotWriter } from './snapshot-writer.ts';
 
 /** The newest snapshot and one to fall back to. */
@@ -18,10 +16,7 @@ const temporarySuffix = '.tmp';
 /** Indexes and terms are at most 2^53, which has 16 digits. */
 const digits = 16;
 
-export interface SnapshotStoreDeps extends Pacing {
-  readonly disk: Disk;
-  readonly cipher: Cipher | undefined;
-}
+export type SnapshotStoreDeps = SnapshotDeps & Pacing;
 
 function pad(value: number): string {
   return String(value).padStart(digits, '0');

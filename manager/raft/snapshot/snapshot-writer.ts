@@ -4,18 +4,13 @@
  */
 import { createHash } from 'node:crypto';
 import { assert } from '#lib/assert';
-import type { Disk, DiskFile } from '#lib/disk/disk';
+import type { DiskFile } from '#lib/disk/disk';
 import { createSnapshotFooter, SnapshotFooter, SnapshotMeta } from '#proto/gen/shoal';
-import type { Cipher } from '../types.ts';
 import { encodeBlock, encodeTrailer, type SnapshotPosition } from './frame.ts';
-
-export interface SnapshotWriterDeps {
-  readonly disk: Disk;
-  readonly cipher: Cipher | undefined;
-}
+import type { SnapshotDeps } from './snapshot-reader.ts';
 
 export class SnapshotWriter {
-  readonly #deps: SnapshotWriterDeps;
+  readonly #deps: SnapshotDeps;
   readonly #directory: string;
   readonly #name: string;
   readonly #temporary: string;
@@ -31,7 +26,7 @@ export class SnapshotWriter {
   #isOver = false;
 
   private constructor(
-    deps: SnapshotWriterDeps,
+    deps: SnapshotDeps,
     path: { readonly directory: string; readonly name: string; readonly temporary: string },
     position: SnapshotPosition,
     file: DiskFile,
@@ -46,7 +41,7 @@ export class SnapshotWriter {
 
   /** Creates the file `path.temporary`, which `finish` renames to `path.name`. */
   static async create(
-    deps: SnapshotWriterDeps,
+    deps: SnapshotDeps,
     path: { readonly directory: string; readonly name: string; readonly temporary: string },
     meta: SnapshotMeta,
   ): Promise<SnapshotWriter> {
