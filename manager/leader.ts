@@ -36,7 +36,7 @@ import { createHistorySweeper } from './history/sweeper.ts';
 import type { SpareGrant } from './images/access.ts';
 import { SpareKeeper } from './images/spare-keeper.ts';
 import { confirmLeadership } from './linearizable.ts';
-import { LeaderLoop, type RandomLoopDeps } from './loop/leader-loop.ts';
+import { LeaderLoop, type Loop, type RandomLoopDeps } from './loop/leader-loop.ts';
 import { RoleManager } from './membership/role-manager.ts';
 import { NetworkTables, type NetworkTablesDeps } from './network-tables/network-tables.ts';
 import { revisionOfTask } from './network-tables/task-revision.ts';
@@ -87,11 +87,6 @@ export interface LeaderDeps
   readonly backUpState?: BackUpState | undefined;
   /** `UpdateService` of the control API, in the name of the store's actor. */
   updateServiceIn(store: Store, request: UpdateServiceRequest): Promise<unknown>;
-}
-
-interface Loop {
-  start(): void;
-  stop(): void | Promise<void>;
 }
 
 function followerOf({ tagDigests, ...deps }: LeaderDeps): Loop[] {

@@ -2,8 +2,8 @@
 import { type Task, TaskState } from '#proto/gen/swarm';
 import { Timeline } from '#proto/model/clocks/timeline';
 import type { TrafficSource } from '#proto/model/edge/traffic';
+import { isServing } from '#proto/model/release/transitions';
 import type { CpuTarget, QueryTarget, ScalePolicy } from '#proto/model/scaling/scale-policy';
-import { observedState } from '#proto/model/task-state';
 import { type CpuMeterDeps, nanoCpusOf, readUsages, type Usages } from './cpu-meter.ts';
 import {
   combined,
@@ -71,10 +71,7 @@ export class Meter {
   #census({ serviceId, policy }: Subject): Census {
     const { store } = this.#deps;
     const tasks = policy.cpu === undefined ? [] : store.view.task.where('service', serviceId);
-    const running = tasks.filter(
-      (task) =>
-        task.desiredState === TaskState.RUNNING && observedState(task) === TaskState.RUNNING,
-    );
+    const running = tasks.filter(isServing);
     const warmMs = this.#timeline.now() - policy.warmupMs;
     const warm = running.filter(({ status }) => this.#timeline.msOf(status?.appliedAt) <= warmMs);
     // Tasks are ordered by their random ids, so the first ones are a fair and stable sample.

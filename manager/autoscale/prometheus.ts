@@ -1,6 +1,7 @@
 /** Evaluates a query on the cluster's Prometheus server. */
 
 import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { readAtMost } from '#lib/read-at-most';
 import type { ReadTx } from '#manager/store/types';
 import { loginHeaders } from '#proto/model/secrets/prometheus-login';
 import { read } from '#proto/model/settings/read';
@@ -59,15 +60,11 @@ function authorization(view: ReadTx, name: string): Readonly<Record<string, stri
 }
 
 async function readAnswer({ body }: Response): Promise<AnswerJson> {
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of body ?? []) {
-    bytes += chunk.length;
-    if (bytes > answerBytesMax) throw failure(`the query returns over 64 KiB: ${aggregate}`);
-    chunks.push(chunk);
-  }
+  if (body === null) return {};
+  const bytes = await readAtMost(body, answerBytesMax);
+  if (bytes === undefined) throw failure(`the query returns over 64 KiB: ${aggregate}`);
   try {
-    return JSON.parse(Buffer.concat(chunks).toString()) ?? {};
+    return JSON.parse(bytes.toString()) ?? {};
   } catch {
     // A proxy answers with a page of its own, and its status says enough.
     return {};

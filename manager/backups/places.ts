@@ -2,9 +2,8 @@
 import { ShoalError } from '#lib/errors';
 import type { ServiceVolume } from '#manager/scheduler/volumes/inventory';
 import type { ReadTx } from '#manager/store/types';
-import { isLost } from '#manager/volumes/nodes';
 import type { Node } from '#proto/gen/swarm';
-import { hostnameOf } from '#proto/model/node/basics';
+import { hostnameOf, isLost } from '#proto/model/node/basics';
 import { VolumeHolds } from '#proto/model/volumes/holds';
 import { reportedRemoval, reportedVolume } from '#proto/model/volumes/report';
 import { trackedVolumes } from '#proto/model/volumes/tracked';

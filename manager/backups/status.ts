@@ -5,7 +5,7 @@ import { recoveryCommand, recoveryOf } from '#manager/scheduler/volumes/recovery
 import type { ReadTx } from '#manager/store/types';
 import { coveredWarning } from '#manager/volumes/guard';
 import { identify } from '#manager/volumes/identity';
-import { isLost, isReady } from '#manager/volumes/nodes';
+import { isReady } from '#manager/volumes/nodes';
 import {
   BackupStatus,
   type BackupTarget,
@@ -18,6 +18,7 @@ import { warningPrefix } from '#proto/model/backups/command';
 import { damageWarning, endangersBackups, isDamagedBackup } from '#proto/model/backups/damage';
 import { parseBackupPolicy } from '#proto/model/backups/policy';
 import { backupTargets, targetName } from '#proto/model/backups/targets';
+import { isLost } from '#proto/model/node/basics';
 import { timestampOfMs } from '#proto/model/time';
 import { refusalOf } from '#proto/model/validate/common';
 import { verbOf } from '#proto/model/volumes/operations';

@@ -4,6 +4,7 @@
  * limit of their own, so that they cannot keep out nodes with a valid token.
  */
 import type { Clock } from '#lib/clock';
+import { RecentMap } from '#lib/collections';
 import { ShoalError } from '#lib/errors';
 
 interface Rate {
@@ -49,7 +50,7 @@ class Bucket {
 class Attempts {
   readonly #all: Bucket;
   readonly #ofAddress: Rate;
-  readonly #byAddress = new Map<string, Bucket>();
+  readonly #byAddress = new RecentMap<string, Bucket>(addressesMax);
 
   constructor(all: Rate, ofAddress: Rate, nowMs: number) {
     this.#all = new Bucket(all, nowMs);
@@ -60,10 +61,7 @@ class Attempts {
   admits(address: string, nowMs: number): boolean {
     const own = this.#byAddress.get(address) ?? new Bucket(this.#ofAddress, nowMs);
     // Move the address to the end of the map, so that the least recently used one comes first.
-    this.#byAddress.delete(address);
     this.#byAddress.set(address, own);
-    const [oldest] = this.#byAddress.keys();
-    if (this.#byAddress.size > addressesMax && oldest !== undefined) this.#byAddress.delete(oldest);
     if (!own.canTake(nowMs) || !this.#all.canTake(nowMs)) return false;
     own.take();
     this.#all.take();

@@ -15,7 +15,7 @@ import { generateKey } from '#lib/tls/keys';
 import type { Store } from '#manager/store/types';
 import type { AcmeOrder, HostCertificate, HttpChallenge } from '#proto/gen/swarm';
 import { isPublicAuthority } from '#proto/model/edge/acme-settings';
-import { certificateOf } from '#proto/model/edge/certificates';
+import { certificateOf, hostCertificates } from '#proto/model/edge/certificates';
 import type { ChallengeBoard } from '#proto/model/edge/challenges';
 import { isWildcard } from '#proto/model/edge/route';
 import { msOfTimestamp, rfc3339, timestampOfMs } from '#proto/model/time';
@@ -23,7 +23,6 @@ import type { Authority } from './accounts.ts';
 import { type DnsDeps, publisherOf, recordNamesOf, waitForRecord } from './dns-challenges.ts';
 import { checkName } from './name-check.ts';
 import type { NameProblem } from './name-problems.ts';
-import { putCertificate } from './records.ts';
 import { afterFailure, afterIssue, isFrom, withProgress } from './schedule.ts';
 
 /** Tells the leader's own tokens from the authority's. */
@@ -92,7 +91,7 @@ export class Attempt {
       if (record?.acme?.settingsDigest !== digest) {
         throw new ShoalError('cancelled', `the route or the settings of ${host} have changed`);
       }
-      putCertificate(tx, host, change(record));
+      hostCertificates.put(tx, host, change(record));
     });
   }
 

@@ -8,8 +8,7 @@ import { chainProblem, isKeyOf } from '#lib/tls/verify';
 import { servingStateOf } from '#manager/edge/updates';
 import { judgeDashboard } from '#manager/problems/edge';
 import { HostCertificateIssuer } from '#proto/gen/swarm';
-import { routeAuthorityOf } from '#proto/model/edge/certificates';
-import { storedCertificates } from './records.ts';
+import { hostCertificates, routeAuthorityOf } from '#proto/model/edge/certificates';
 import { setAcme, setRoutes, setSecret, setTopic, World } from './testing/world.ts';
 
 const dayMs = 86_400_000;
@@ -44,7 +43,7 @@ test('certificates: routes without an email address → signed by the swarm, off
   );
   await setRoutes(world.store, '');
   await world.run();
-  assert.deepEqual(storedCertificates(world.store.view), []);
+  assert.deepEqual(hostCertificates.all(world.store.view), []);
 });
 
 test("certificates: two thirds of the swarm's have passed, or it begins later → a new one", async () => {
@@ -128,5 +127,5 @@ test("certificates: the dashboard's host → each issuer in turn, and no key for
   assert.match(found?.problem?.cause ?? '', /dashboard's certificate: .*expires/);
   await setTopic(store, 'dashboard', { host: '' });
   await world.run();
-  assert.deepEqual(storedCertificates(store.view), []);
+  assert.deepEqual(hostCertificates.all(store.view), []);
 });

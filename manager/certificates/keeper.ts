@@ -12,7 +12,7 @@ import type { Planner } from '#manager/loop/leader-loop';
 import type { Change, Commit, ReadTx, Store, WriteTx } from '#manager/store/types';
 import { type HostCertificate, HostCertificateIssuer } from '#proto/gen/swarm';
 import { certifiedHosts, dashboardIn } from '#proto/model/dashboard/site';
-import { certificateOf, routeAuthorityOf } from '#proto/model/edge/certificates';
+import { certificateOf, hostCertificates, routeAuthorityOf } from '#proto/model/edge/certificates';
 import { optionsOf } from '#proto/model/edge/options';
 import { ensureRouteAuthority } from '#proto/model/edge/route-authority';
 import { certificateSecretOf, hasRoutes, routedHosts } from '#proto/model/edge/routes';
@@ -21,7 +21,7 @@ import { servicesThatWait } from '#proto/model/edge/waits';
 import { deepEqual } from '#proto/model/equal';
 import { mayEndWait, planMove } from './moves.ts';
 import { type HostPlan, planRouted, planUnrouted, withBundle } from './plan.ts';
-import { acmeIn, putCertificate, storedCertificates } from './records.ts';
+import { acmeIn } from './records.ts';
 
 const validMs = 90 * 86_400_000;
 /** Certificates are valid from a little earlier, for clients whose clocks are behind. */
@@ -96,7 +96,7 @@ export class CertificateKeeper implements Planner {
     const { view } = this.#deps.store;
     const routed = certifiedHosts(view);
     const lacking = routed.filter((host) => certificateOf(view, host) === undefined);
-    const stored = storedCertificates(view);
+    const stored = hostCertificates.all(view);
     this.#hasHosts = routed.length + stored.length > 0;
     this.#hasWaitingRoutes = servicesThatWait(view).length > 0;
     const plan = plannerOf(view, nowMs);
@@ -117,7 +117,7 @@ export class CertificateKeeper implements Planner {
       if (hasUsers(tx, host)) ensureRouteAuthority(tx, nowMs, this.#deps.random);
       const next = plan(host);
       const record = next?.needsSigning ? this.#signed(tx, next.record, nowMs) : next?.record;
-      putCertificate(tx, host, record);
+      hostCertificates.put(tx, host, record);
       cost += next?.needsSigning ? signingCost : writeCost;
     }
   }

@@ -9,10 +9,9 @@ import { renewalIdOf } from '#lib/tls/certificate';
 import { chainProblem, isKeyOf } from '#lib/tls/verify';
 import { HostCertificateIssuer } from '#proto/gen/swarm';
 import { certificateEvent } from '#proto/model/edge/certificate-events';
-import { certificateOf } from '#proto/model/edge/certificates';
+import { certificateOf, hostCertificates } from '#proto/model/edge/certificates';
 import { unreachableMsMax } from './attempt.ts';
 import { jobsMax } from './orders.ts';
-import { storedCertificates } from './records.ts';
 import * as model from './testing/world.ts';
 import { setAcme, setRoutes, setSecret, World } from './testing/world.ts';
 
@@ -145,7 +144,9 @@ test('order: nodes do not confirm the token → no order, few hosts at a time', 
   assert.equal(waiting.length, jobsMax);
   for (const reject of waiting) reject(unavailable('node w1 does not answer challenges'));
   await world.run();
-  const failed = storedCertificates(world.store.view).filter(({ error }) => /node w1/.test(error));
+  const failed = hostCertificates
+    .all(world.store.view)
+    .filter(({ error }) => /node w1/.test(error));
   assert.deepEqual([failed.length, waiting.length], [jobsMax, 9]);
   assert.deepEqual(world.authority.requests, []);
 });

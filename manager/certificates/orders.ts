@@ -14,7 +14,7 @@ import { certificateOf, hostCertificates } from '#proto/model/edge/certificates'
 import { Authority } from './accounts.ts';
 import { Attempt, type AttemptDeps } from './attempt.ts';
 import { publisherOf } from './dns-challenges.ts';
-import { acmeIn, putCertificate, storedCertificates } from './records.ts';
+import { acmeIn } from './records.ts';
 import { afterAdvice, type Work, withProgress, workFor } from './schedule.ts';
 
 /** Let's Encrypt allows about 20 requests a second from one address. */
@@ -113,7 +113,7 @@ export class Orders extends ReconcileLoop {
       this.#launch(session, accountJob, async (signal) => Boolean(await authority.account(signal)));
     }
     const settings = { directory: authority.settings.directory, digest };
-    const due = storedCertificates(store.view).flatMap((record) => {
+    const due = hostCertificates.all(store.view).flatMap((record) => {
       const work = workFor(record, settings, nowMs);
       if (work === undefined) return [];
       return [{ record, kind: work.kind, atMs: Math.max(work.dueAtMs, pausedUntil(record.host)) }];
@@ -190,7 +190,7 @@ export class Orders extends ReconcileLoop {
     await store.update((tx) => {
       const record = certificateOf(tx, host);
       if (record?.chain !== chain) return;
-      putCertificate(tx, host, afterAdvice(record, advice, random.fraction(), clock.now()));
+      hostCertificates.put(tx, host, afterAdvice(record, advice, random.fraction(), clock.now()));
     });
   }
 
@@ -210,7 +210,7 @@ export class Orders extends ReconcileLoop {
     }
     await store.update((tx) => {
       const record = certificateOf(tx, host);
-      if (record) putCertificate(tx, host, withProgress(record, { record: undefined }));
+      if (record) hostCertificates.put(tx, host, withProgress(record, { record: undefined }));
     });
   }
 }

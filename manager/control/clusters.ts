@@ -5,11 +5,8 @@ import {
   CAConfig,
   type Cluster,
   type ClusterSpec,
-  GetClusterResponse,
   type KeyRotation,
-  ListClustersResponse,
   type UpdateClusterRequest,
-  UpdateClusterResponse,
 } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
 import {
@@ -25,11 +22,11 @@ import { refuseBadDashboardSettings } from './dashboard.ts';
 import { refuseBadAcmeSettings } from './data/certificate-checks.ts';
 import { refuseBadDnsSettings } from './data/dns-secret-checks.ts';
 import { refuseBadPrometheusSettings } from './data/prometheus-checks.ts';
-import { matchesFilters } from './filters.ts';
+import { matchesAnnotations } from './filters.ts';
 import { refuseBadFloatingSettings } from './floating.ts';
 import { refuseUnenforceablePolicy, withStoredPolicy } from './policy.ts';
 import { redactCluster } from './redact.ts';
-import { requireId, requireObject, requireVersion } from './request.ts';
+import { requireId, requireStored, requireVersion } from './request.ts';
 import { refuseEdgeOnTakenPorts } from './service/edge-ports.ts';
 import { refuseUnenforceableRules } from './service/signatures.ts';
 import { refuseRootRotation } from './takeover/refusals.ts';
@@ -41,20 +38,18 @@ export function clusterHandlers(deps: ControlDeps): Pick<ControlHandlers, Cluste
   const { store } = deps;
   return {
     getCluster: async ({ clusterId }) => {
-      const id = requireId('cluster', clusterId);
-      const cluster = requireObject('cluster', id, store.view.cluster.get(id));
-      return GetClusterResponse.create({ cluster: shown(cluster) });
+      const cluster = requireStored(store.view, 'cluster', clusterId);
+      return { cluster: shown(cluster) };
     },
     listClusters: async ({ filters }) => {
-      const clusters = store.view.cluster.all().filter(({ id, spec }) => {
-        const { name = '', labels = {} } = spec?.annotations ?? {};
-        return matchesFilters(filters, { id, name, labels });
-      });
-      return ListClustersResponse.create({ clusters: clusters.map(shown) });
+      const clusters = store.view.cluster
+        .all()
+        .filter(({ id, spec }) => matchesAnnotations(filters, id, spec?.annotations));
+      return { clusters: clusters.map(shown) };
     },
     updateCluster: async (request) => {
       const cluster = await updateCluster(deps, request);
-      return UpdateClusterResponse.create({ cluster: shown(cluster) });
+      return { cluster: shown(cluster) };
     },
   };
 }
@@ -72,7 +67,7 @@ function updateCluster(deps: ControlDeps, request: UpdateClusterRequest): Promis
   const meta = requireVersion('cluster', request.clusterVersion);
   validateClusterSpec(spec, deps.store.view.cluster.get(id)?.spec);
   return deps.store.update((tx) => {
-    const cluster = requireObject('cluster', id, tx.cluster.get(id));
+    const cluster = requireStored(tx, 'cluster', id);
     refuseRename(cluster, spec);
     refuseUnenforceablePolicy(tx, spec);
     refuseUnenforceableRules(tx, spec);

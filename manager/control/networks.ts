@@ -10,7 +10,7 @@ import type { ReadTx, WriteTx } from '#manager/store/types';
 import { Network, type NetworkSpec, type Task } from '#proto/gen/swarm';
 import { isPredefined, networkName, normalizeOptions } from '#proto/model/network';
 import { taskName } from '#proto/model/task-name';
-import { isActive, isTerminal, observedState } from '#proto/model/task-state';
+import { isWanted } from '#proto/model/task-state';
 import { aboutField } from '#proto/model/validate/common';
 import { validateNetworkSpec } from '#proto/model/validate/network';
 import { matchesAnnotations } from './filters.ts';
@@ -122,12 +122,7 @@ function refuseUsedByServices(view: ReadTx, network: Network): void {
 
 /** Refuses if users attached containers by hand, because only users can detach those. */
 function refuseUsedByContainers(view: ReadTx, network: Network, tasks: readonly Task[]): void {
-  const attached = tasks.find(
-    (task) =>
-      task.spec?.attachment !== undefined &&
-      isActive(task.desiredState) &&
-      !isTerminal(observedState(task)),
-  );
+  const attached = tasks.find((task) => task.spec?.attachment !== undefined && isWanted(task));
   if (attached === undefined) return;
   const host = view.node.get(attached.nodeId)?.description?.hostname ?? attached.nodeId;
   const [name, container] = [networkName(network), taskName(attached)];

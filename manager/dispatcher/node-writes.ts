@@ -10,17 +10,16 @@ import {
   NodeStatus,
   NodeStatusState,
   type SessionRequest,
-  TaskState,
-  TaskStatus,
 } from '#proto/gen/swarm';
 import { isDockerVersion } from '#proto/model/engine-version';
 import { deepEqual } from '#proto/model/equal';
 import { restartMsMax } from '#proto/model/limits';
 import { withUnconfirmed } from '#proto/model/node/unconfirmed';
 import { problemRecords } from '#proto/model/problems';
-import { tasksThatFit } from '#proto/model/task-batch';
+import { orphan } from '#proto/model/task-batch';
 import { durationOfMs, msOfDuration, rfc3339, timestampOfMs } from '#proto/model/time';
 import { validateNodeDescription } from '#proto/model/validate/node-description';
+import { isOnNode } from '#proto/model/volumes/drain';
 import { engineReturnMs, upgradeMs, workerReturnMs } from './limits.ts';
 
 export function mustGetNode(tx: { node: { get(id: string): Node | undefined } }, id: string): Node {
@@ -201,19 +200,6 @@ export function restartMsOf({ status }: Node): number | undefined {
  * start. Handles as many as fit into one transaction and returns whether more are left.
  */
 export function orphanTasks(tx: WriteTx, nodeId: string, nowMs: number): boolean {
-  const tasks = tx.task.where('node', nodeId).filter((task) => {
-    const state = task.status?.state ?? TaskState.NEW;
-    return state >= TaskState.ASSIGNED && state <= TaskState.RUNNING;
-  });
-  const fitting = tasksThatFit(tasks);
-  for (const task of fitting) {
-    const status = {
-      ...(task.status ?? TaskStatus.create()),
-      state: TaskState.ORPHANED,
-      timestamp: timestampOfMs(nowMs),
-      message: 'node was down for too long',
-    };
-    tx.update('task', { ...task, status });
-  }
-  return tasks.length > fitting.length;
+  const tasks = tx.task.where('node', nodeId).filter(isOnNode);
+  return orphan(tx, tasks, 'node was down for too long', nowMs);
 }

@@ -1,7 +1,7 @@
 /** Finds why a route answers 503 whatever its own tasks do. Pure. */
 import type { ReadTx } from '#manager/store/types';
 import type { Service } from '#proto/gen/swarm';
-import { hasProxy, servesRoutes } from '#proto/model/edge/edge-settings';
+import { hasProxy } from '#proto/model/edge/edge-settings';
 import { isFallback } from '#proto/model/edge/fallback';
 import { loginRouteOf } from '#proto/model/edge/login-route';
 import { isGuarded, optionsOf } from '#proto/model/edge/options';
@@ -11,7 +11,7 @@ import { usersIn } from '#proto/model/edge/users';
 import { lacks } from '#proto/model/manager-abilities';
 import { hostnameOf } from '#proto/model/node/basics';
 import { listed } from './publication.ts';
-import { isReady } from './readiness.ts';
+import { isReady, servingNodes } from './readiness.ts';
 
 export interface Closure {
   readonly cause: string;
@@ -23,11 +23,8 @@ export interface Closure {
 
 /** The names of the nodes whose proxy knows neither options nor the fallback. */
 export function olderEdgeNodes(view: ReadTx): string[] {
-  const [cluster] = view.cluster.all();
-  return view.node
-    .all()
+  return servingNodes(view)
     .filter((node) => lacks(node, 'knowsSecretEnv') && hasProxy(node))
-    .filter((node) => servesRoutes(node, cluster))
     .map(hostnameOf)
     .sort();
 }

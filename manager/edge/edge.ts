@@ -20,6 +20,7 @@ import { idlePeriodMs, publishDeadlineMs, recentMs, reconnectMs, retryMs } from 
 import { type EdgeAgent, type NodeEdgeStatus, NodeLink } from './node-link.ts';
 import type { Lag } from './protections/keeper.ts';
 import { type Answer, type Publication, publicationOf } from './publication.ts';
+import { servingNodes } from './readiness.ts';
 import type { Period } from './route-history.ts';
 import type { EdgeObservations } from './route-status.ts';
 import { TrafficTotals } from './traffic.ts';
@@ -223,9 +224,7 @@ export class LeaderEdge
   }
 
   #servingNodes(): Node[] {
-    const { view } = this.#deps.store;
-    const [cluster] = view.cluster.all();
-    return view.node.all().filter((node) => takesCall(node) && servesRoutes(node, cluster));
+    return servingNodes(this.#deps.store.view).filter(takesCall);
   }
 
   #tellWaiters(): void {

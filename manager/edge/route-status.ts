@@ -15,7 +15,6 @@ import {
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { certificateProblemOf, certificateStatusOf } from '#proto/model/edge/certificates';
-import { servesRoutes } from '#proto/model/edge/edge-settings';
 import { isFallback } from '#proto/model/edge/fallback';
 import { lagText } from '#proto/model/edge/lag-text';
 import { optionNamesIn } from '#proto/model/edge/option-labels';
@@ -31,7 +30,7 @@ import { closureOf } from './closed-routes.ts';
 import type { NodeEdgeStatus } from './node-link.ts';
 import type { Lag } from './protections/keeper.ts';
 import { listed } from './publication.ts';
-import { isReady } from './readiness.ts';
+import { isReady, servingNodes } from './readiness.ts';
 import type { Period } from './route-history.ts';
 
 /** What only the leader knows. */
@@ -63,11 +62,6 @@ export function routeProblemId(serviceId: string, key: string): string {
 
 export function certificateProblemId(stack: string, host: string): string {
   return `certificate/${stack}/${host}`;
-}
-
-function servingNodes(view: ReadTx): Node[] {
-  const [cluster] = view.cluster.all();
-  return view.node.all().filter((node) => servesRoutes(node, cluster));
 }
 
 /** The nodes that should serve routes. */
@@ -279,15 +273,10 @@ function byRoute(
 
 /** Names each problem once, with the nodes that have it. */
 function grouped(problems: readonly (readonly [Node, string])[]): string {
-  const hostnames = new Map<string, string[]>();
-  for (const [node, problem] of problems) {
-    if (problem === '') continue;
-    const known = hostnames.get(problem) ?? [];
-    known.push(hostnameOf(node));
-    hostnames.set(problem, known);
-  }
-  const texts = [...hostnames].map(
-    ([problem, names]) => `${names.length > 1 ? 'nodes' : 'node'} ${listed(names)}: ${problem}`,
-  );
+  const failing = problems.filter(([, problem]) => problem !== '');
+  const texts = [...groupBy(failing, ([, problem]) => problem)].map(([problem, group]) => {
+    const names = group.map(([node]) => hostnameOf(node));
+    return `${names.length > 1 ? 'nodes' : 'node'} ${listed(names)}: ${problem}`;
+  });
   return listed(texts, '; ');
 }

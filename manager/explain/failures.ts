@@ -1,8 +1,9 @@
 /** Explains tasks that ended by themselves: what went wrong, and whether another one follows. */
 
+import { capitalize } from '#lib/text/human';
 import { humanMemory } from '#lib/text/memory';
 import type { Slot } from '#manager/orchestrator/slot';
-import { createdAtMs, reportedAtMs } from '#manager/orchestrator/task';
+import { createdAtMs, endedByItself, reportedAtMs } from '#manager/orchestrator/task';
 import { RestartPolicyRestartCondition, type Task, TaskState } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
 import { adviceFor, cleanExitAdvice, realRunMsMin } from '#proto/model/reasons/advice';
@@ -13,7 +14,6 @@ import { observedState } from '#proto/model/task-state';
 import { msOfDuration } from '#proto/model/time';
 import { type Finding, type Hint, hint, type Scope, serviceName, updateHint } from './finding.ts';
 
-const ownEnds: readonly TaskState[] = [TaskState.COMPLETE, TaskState.FAILED, TaskState.REJECTED];
 /** These say nothing about the program. Leaders up to version 0.2.0 reject a task to evict it. */
 const outsideCauses: readonly ReasonCode[] = ['machine-stopped', 'evicted'];
 /** 128 + SIGKILL. */
@@ -33,7 +33,7 @@ export function isFinishedRun(task: Task): boolean {
 }
 
 function isFailure(task: Task): boolean {
-  if (!ownEnds.includes(observedState(task)) || isFinishedRun(task)) return false;
+  if (!endedByItself(task) || isFinishedRun(task)) return false;
   return !outsideCauses.includes(reasonOf(task)?.code ?? 'other');
 }
 
@@ -42,7 +42,7 @@ export function failedAttempts(task: Task, slot: Slot): readonly Task[] {
   const attempts: Task[] = [];
   for (const other of slot.tasks.slice(0, slot.tasks.indexOf(task) + 1).reverse()) {
     if (isFailure(other) && deepEqual(other.spec, task.spec)) attempts.push(other);
-    else if (other !== task || ownEnds.includes(observedState(task))) break;
+    else if (other !== task || endedByItself(task)) break;
   }
   return attempts;
 }
@@ -51,7 +51,7 @@ export function explainFailure(scope: Scope, task: Task): Finding {
   const err = task.status?.err || task.status?.message || 'no reason was reported';
   const state = observedState(task);
   if (state === TaskState.COMPLETE) {
-    const text = capitalized(cleanExitAdvice);
+    const text = capitalize(cleanExitAdvice);
     const hints = [logsHint(scope), updateHint(scope, text, '--restart-condition', 'on-failure')];
     const reason = 'the command exits with code 0';
     return { kind: 'failing', needsAction: true, reason, hints, isCleanExit: true };
@@ -81,11 +81,7 @@ function adviceHint(scope: Scope, { spec, status }: Task, code: ReasonCode): Hin
     return updateHint(scope, text, '--limit-memory', `${Math.ceil((2 * limit) / 2 ** 20)}M`);
   }
   const advice = adviceFor(code);
-  return advice === undefined ? undefined : hint(capitalized(advice));
-}
-
-function capitalized(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
+  return advice === undefined ? undefined : hint(capitalize(advice));
 }
 
 /** For the last task of a slot that the restart policy has given up. */
@@ -101,7 +97,7 @@ export function explainEnd(scope: Scope, task: Task): Finding {
     condition === RestartPolicyRestartCondition.NONE
       ? 'the restart condition is none'
       : `all restart attempts (${maxAttempts}) are used up`;
-  const failure = ownEnds.includes(state) ? explainFailure(scope, task) : undefined;
+  const failure = endedByItself(task) ? explainFailure(scope, task) : undefined;
   return {
     kind: 'ended',
     needsAction: true,

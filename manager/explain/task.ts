@@ -2,9 +2,10 @@
 
 import { shouldRestart } from '#manager/orchestrator/restart/policy';
 import type { Slot } from '#manager/orchestrator/slot';
-import { createdAtMs, hasEnded, isActive, isLost, reportedAtMs } from '#manager/orchestrator/task';
+import { createdAtMs, hasEnded, isActive, reportedAtMs } from '#manager/orchestrator/task';
 import type { ReadTx } from '#manager/store/types';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
+import { isLost } from '#proto/model/node/basics';
 import { isDependency, reasonOf } from '#proto/model/reasons/task';
 import { isJob } from '#proto/model/revision/iteration';
 import { observedState } from '#proto/model/task-state';

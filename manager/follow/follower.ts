@@ -14,7 +14,7 @@ import { deepEqual } from '#proto/model/equal';
 import { type FollowPolicy, followPolicyOf, followStatusOf } from '#proto/model/images/follow';
 import { loginOf } from '#proto/model/images/login';
 import { isJob } from '#proto/model/revision/iteration';
-import { isActive, isTerminal, observedState } from '#proto/model/task-state';
+import { isWanted } from '#proto/model/task-state';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { isBusy, type News, type Subject, specToFollow, statusOf } from './decide.ts';
 import {
@@ -66,9 +66,7 @@ function subjectOf(view: ReadTx, service: Service): Subject | undefined {
 
 /** An update would end the run. */
 function isRunningJob(view: ReadTx, { id, spec }: Service): boolean {
-  if (!isJob(spec)) return false;
-  const tasks = view.task.where('service', id);
-  return tasks.some((task) => isActive(task.desiredState) && !isTerminal(observedState(task)));
+  return isJob(spec) && view.task.where('service', id).some(isWanted);
 }
 
 export class Follower extends ReconcileLoop {

@@ -2,8 +2,9 @@
 
 import { isShoalError } from '#lib/errors';
 import { listed } from '#manager/edge/publication';
+import { servingNodes } from '#manager/edge/readiness';
 import { LossEffect, LossEffectOutcome } from '#proto/gen/swarm';
-import { hasProxy, servesRoutes } from '#proto/model/edge/edge-settings';
+import { hasProxy } from '#proto/model/edge/edge-settings';
 import { type Floating, floatingOf } from '#proto/model/edge/floating';
 import { isRoutedService } from '#proto/model/edge/routes';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
@@ -14,10 +15,7 @@ import { Rehearsal } from './rehearsal.ts';
 const { CONTINUES, PAUSES, STOPS } = LossEffectOutcome;
 
 function routeEffects({ view, node }: Loss): LossEffect[] {
-  const [cluster] = view.cluster.all();
-  const edge = view.node
-    .all()
-    .filter((one) => hasProxy(one) && servesRoutes(one, cluster) && !isDown(one));
+  const edge = servingNodes(view).filter((one) => hasProxy(one) && !isDown(one));
   const others = edge.filter(({ id }) => id !== node.id).map(hostnameOf);
   if (others.length === edge.length || !view.service.all().some(isRoutedService)) return [];
   const verdict =

@@ -7,10 +7,11 @@ import { loginRouteOf } from '#proto/model/edge/login-route';
 import { isRoutedService } from '#proto/model/edge/routes';
 import { hostnameOf } from '#proto/model/node/basics';
 import { isScheduled } from '#proto/model/schedule/status';
+import { isWanted } from '#proto/model/task-state';
 import { edgeEffects } from './edge.ts';
 import { keepsQuorum, type Loss, votersLeft } from './loss.ts';
 import { Rehearsal } from './rehearsal.ts';
-import { isWanted, judgeNextRun, judgeReplicas, type ServiceVerdict } from './services.ts';
+import { judgeNextRun, judgeReplicas, type ServiceVerdict } from './services.ts';
 
 const { CONTINUES, PAUSES, STOPS } = LossEffectOutcome;
 

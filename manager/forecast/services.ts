@@ -1,15 +1,14 @@
 /** Judges a service by the tasks that it has after a rehearsal. Pure. */
 import { humanDuration } from '#lib/text/human-duration';
 import { listed } from '#manager/edge/publication';
-import { hasEnded, isActive } from '#manager/orchestrator/task';
 import { awaitedVolume, isFolder } from '#manager/scheduler/volumes/volume-plan';
 import { limitText } from '#manager/volumes/wording';
-import { LossEffectOutcome, type Service, type Task, TaskState } from '#proto/gen/swarm';
+import { LossEffectOutcome, type Service, type Task } from '#proto/gen/swarm';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
 import { hasPrimaryCheck, primaryIdOf } from '#proto/model/primary';
 import { isStandby } from '#proto/model/release/release';
 import { serviceModeOf } from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
+import { isRunning, isWanted } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
 import { isOnNode } from '#proto/model/volumes/drain';
 import { trackedOn } from '#proto/model/volumes/tracked';
@@ -30,17 +29,9 @@ export interface ServiceVerdict extends Verdict {
   readonly replicas: number;
 }
 
-export function isWanted(task: Task): boolean {
-  return isActive(task) && !hasEnded(task);
-}
-
 /** A replica has two tasks during an update or a move. */
 function countReplicas(tasks: readonly Task[]): number {
   return new Set(tasks.map(({ slot, nodeId }) => slot || nodeId)).size;
-}
-
-function isRunning(task: Task): boolean {
-  return observedState(task) === TaskState.RUNNING;
 }
 
 /** The tasks that run on another node, or can start there. */

@@ -5,8 +5,9 @@
 import { ShoalError } from '#lib/errors';
 import { imageTasks } from '#manager/scheduler/volumes/destination';
 import type { ReadTx } from '#manager/store/types';
-import { MountType, type Task } from '#proto/gen/swarm';
+import type { Task } from '#proto/gen/swarm';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
+import { imagesOf } from '#proto/model/images/signatures';
 import { isActive } from '#proto/model/task-state';
 import { openOperations, volumeNamesOf } from '#proto/model/volumes/operations';
 
@@ -20,11 +21,7 @@ export function isSpareCopy({ current }: SpareGrant, nodeId: string, reference: 
 }
 
 function names({ spec }: Task, reference: string): boolean {
-  const { image, mounts = [] } = spec?.container ?? {};
-  const isMounted = mounts.some(
-    ({ type, source }) => type === MountType.IMAGE && source === reference,
-  );
-  return image === reference || isMounted;
+  return imagesOf(spec).includes(reference);
 }
 
 /** The tasks that are about to follow their volumes to the node. */

@@ -2,7 +2,6 @@
 import { unlessInvalid } from '#lib/errors';
 import type { NodeImage } from '#proto/gen/shoal';
 import {
-  MountType,
   type Node,
   NodeRole,
   NodeSpecAvailability,
@@ -11,6 +10,7 @@ import {
 } from '#proto/gen/swarm';
 import { nodeMatches, parseConstraints } from '#proto/model/constraint';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
+import { imagesOf } from '#proto/model/images/signatures';
 import { refusalOf } from '#proto/model/node/conditions';
 import { isWasm, platformMatches } from '#proto/model/platform';
 import { stableSpecOf } from '#proto/model/release/release';
@@ -33,9 +33,7 @@ export function imageUsesOf(stored: Service): readonly ImageUse[] {
 
 /** Returns full names. A copy has no tag, so it would be of no use to a service without a digest. */
 function pinnedImagesOf({ spec, isHeld }: Service): readonly string[] {
-  const { image = '', mounts = [] } = spec?.task?.container ?? {};
-  const mounted = mounts.filter(({ type }) => type === MountType.IMAGE).map(({ source }) => source);
-  return (isHeld ? [] : [image, ...mounted])
+  return (isHeld ? [] : imagesOf(spec?.task))
     .filter((text) => text.includes('@'))
     .flatMap((text) => unlessInvalid(() => imageReferenceText(parseImageReference(text))) ?? []);
 }

@@ -1,8 +1,9 @@
 /** Decides which images of a node no service names. When in doubt, an image counts as named. Pure. */
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { ImageNames } from '#proto/gen/shoal';
-import { MountType, type Service, type ServiceSpec } from '#proto/gen/swarm';
+import type { Service } from '#proto/gen/swarm';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
+import { imagesOf } from '#proto/model/images/signatures';
 import { nameCountOf, unusedQueryNamesMax } from '#proto/model/images/unused-query';
 
 /** All that the services name, in the forms that `ImageNames` has. */
@@ -15,12 +16,6 @@ interface Named {
 
 const idPrefixPattern = /^(?:sha256:)?([0-9a-f]{4,64})$/;
 const digestLength = 'sha256:'.length + 64;
-
-function referencesOf(spec: ServiceSpec | undefined): readonly string[] {
-  const { image = '', mounts = [] } = spec?.task?.container ?? {};
-  const mounted = mounts.filter(({ type }) => type === MountType.IMAGE);
-  return [image, ...mounted.map(({ source }) => source)];
-}
 
 function addReference({ keys, fragments }: Named, text: string): void {
   const [literal = '', template] = text.split('{{');
@@ -69,6 +64,7 @@ export function unusedImages(
   }
   const specs = services.flatMap((one) => [one.spec, one.previousSpec, one.earlierRevision?.spec]);
   const named: Named = { keys: new Set(), fragments: new Set() };
-  for (const text of new Set(specs.flatMap(referencesOf))) addReference(named, text);
+  const references = specs.flatMap((spec) => imagesOf(spec?.task));
+  for (const text of new Set(references)) addReference(named, text);
   return images.filter((image) => !isNamed(image, named)).map(({ id }) => id);
 }

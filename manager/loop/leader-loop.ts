@@ -37,6 +37,11 @@ export interface RandomLoopDeps extends LeaderLoopDeps {
   readonly random: Random;
 }
 
+export interface Loop {
+  start(): void;
+  stop(): void | Promise<void>;
+}
+
 /** Decides what a loop writes. Changes of services go to `manager/orchestrator/service-loop.ts`. */
 export interface Planner {
   /** Notes what a commit may have changed. Returns whether there is work. */

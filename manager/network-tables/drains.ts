@@ -3,6 +3,8 @@
  * have ended. The backend's node waits for that before it sends the stop signal, so that no request
  * is lost.
  */
+
+import { SetMap } from '#lib/collections';
 import type { DrainChange } from './tables.ts';
 
 interface Drain {
@@ -28,7 +30,7 @@ export class Drains {
   readonly #drains = new Map<string, Drain>();
   readonly #waiting = new Map<string, Drain>();
   /** The tasks whose drains are complete, by node id. */
-  readonly #done = new Map<string, Set<string>>();
+  readonly #done = new SetMap<string, string>();
 
   constructor(deadlineMs: number) {
     this.#deadlineMs = deadlineMs;
@@ -60,9 +62,7 @@ export class Drains {
   #remove(taskId: string, { nodeId }: Drain): void {
     this.#drains.delete(taskId);
     this.#waiting.delete(taskId);
-    const done = this.#done.get(nodeId);
-    done?.delete(taskId);
-    if (done?.size === 0) this.#done.delete(nodeId);
+    this.#done.delete(nodeId, taskId);
   }
 
   /** Finds the drains that have completed since the last call, and returns their backends' nodes. */
@@ -85,7 +85,7 @@ export class Drains {
       if (drain.dueAtMs > nowMs && ![...drain.requiredVersions].every(isApplied)) continue;
       if (drain.requestsDueAtMs > nowMs && isBusy(taskId)) continue;
       this.#waiting.delete(taskId);
-      this.#done.set(drain.nodeId, (this.#done.get(drain.nodeId) ?? new Set<string>()).add(taskId));
+      this.#done.add(drain.nodeId, taskId);
       nodes.add(drain.nodeId);
     }
     return nodes;
@@ -93,7 +93,7 @@ export class Drains {
 
   /** The drained tasks of a node that have not stopped yet. */
   doneOf(nodeId: string): string[] {
-    return [...(this.#done.get(nodeId) ?? [])];
+    return [...this.#done.get(nodeId)];
   }
 
   get isWaiting(): boolean {

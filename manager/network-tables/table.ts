@@ -47,14 +47,7 @@ export function possibleRows(view: ReadTx, network: Network): StaleRows {
   return stale;
 }
 
-interface RowChanges {
-  readonly setNodes: TableNode[];
-  readonly removedNodes: string[];
-  readonly setEndpoints: TableEndpoint[];
-  readonly removedEndpoints: string[];
-  readonly setServices: TableService[];
-  readonly removedServices: string[];
-}
+type RowChanges = Omit<TableChange, 'networkId' | 'fromVersion' | 'toVersion'>;
 
 export class Table {
   readonly nodes = new Map<string, TableNode>();

@@ -3,6 +3,7 @@
  * the tables once for all of them.
  */
 
+import { SetMap } from '#lib/collections';
 import type { Change, Commit, ReadTx, Store } from '#manager/store/types';
 import type { Cluster, Network, Node, Service } from '#proto/gen/swarm';
 import { hostCertificates, routeAuthorities } from '#proto/model/edge/certificates';
@@ -46,7 +47,7 @@ export class Tables {
   readonly #reports: NodeReports;
   readonly #tables = new Map<string, Table>();
   /** The ids of the tables in which a node has a row, by node id. */
-  readonly #networksByNode = new Map<string, Set<string>>();
+  readonly #networksByNode = new SetMap<string, string>();
   readonly #gatewayTables = new Set<string>();
   #stale = new Map<string, StaleRows>();
   /** Each commit and each report asks for it. */
@@ -89,7 +90,7 @@ export class Tables {
 
   /** The networks whose tables a node needs: those with endpoints on it, and the gateway's. */
   ofNode(nodeId: string): string[] {
-    const hosted = this.#networksByNode.get(nodeId) ?? [];
+    const hosted = this.#networksByNode.get(nodeId);
     return [...new Set([...this.#gatewayTables, ...hosted])];
   }
 
@@ -187,12 +188,8 @@ export class Tables {
   }
 
   #indexNodes(networkId: string, set: Iterable<string>, removed: Iterable<string>): void {
-    const index = this.#networksByNode;
-    for (const id of set) index.set(id, (index.get(id) ?? new Set<string>()).add(networkId));
-    for (const id of removed) {
-      index.get(id)?.delete(networkId);
-      if (index.get(id)?.size === 0) index.delete(id);
-    }
+    for (const id of set) this.#networksByNode.add(id, networkId);
+    for (const id of removed) this.#networksByNode.delete(id, networkId);
   }
 
   #markChange(change: Change, gatewayId: string | undefined): void {
@@ -286,7 +283,7 @@ export class Tables {
   }
 
   #markNodeChange(node: Node, previous: Node | undefined, gatewayId: string | undefined): void {
-    for (const networkId of this.ofNode(node.id)) this.#staleOf(networkId).nodes.add(node.id);
+    this.markNode(node.id);
     if (gatewayId !== undefined) this.#staleOf(gatewayId).nodes.add(node.id);
     const isSame =
       previous !== undefined &&

@@ -16,7 +16,7 @@ import {
   type TableNode,
   type VerifyNetworksResponse,
 } from '#proto/gen/shoal';
-import { isDown } from '#proto/model/node/basics';
+import { isLost } from '#proto/model/node/basics';
 import { verificationsMax, verifyCallsMax, verifyDeadlineMs } from './limits.ts';
 import { type NodeReports, truncated } from './node-reports.ts';
 import type { Table } from './table.ts';
@@ -163,7 +163,6 @@ export class Verifications {
   }
 
   #isUp(nodeId: string): boolean {
-    const node = this.#deps.store.view.node.get(nodeId);
-    return node !== undefined && !isDown(node);
+    return !isLost(this.#deps.store.view.node.get(nodeId));
   }
 }

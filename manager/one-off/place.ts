@@ -12,21 +12,16 @@ import {
   NodeStatusState,
   type Service,
   type Task,
-  TaskState,
   TaskVolumes,
 } from '#proto/gen/swarm';
 import { compareCreation } from '#proto/model/clocks/creation-order';
 import { isGlobal, serviceModeOf } from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
+import { isRunning } from '#proto/model/task-state';
 import { sourceKey } from '#proto/model/volumes/mounts';
 import { lastingSources } from '#proto/model/volumes/names';
 
 /** An empty `nodeId` leaves the choice to the scheduler. */
 export type Place = Pick<Task, 'slot' | 'nodeId' | 'localVolumes'>;
-
-function isRunning(task: Task): boolean {
-  return observedState(task) === TaskState.RUNNING;
-}
 
 /**
  * `replica` is a slot or, for a global service, the id or name of a node. Empty means the first

@@ -117,6 +117,12 @@ export class Draft {
     if (tasks.length > 0) this.#steps.push(this.#desireAll(tasks, desired));
   }
 
+  /** Retires the tasks for good. The reaper deletes them once they have stopped. */
+  remove(tasks: readonly Task[]): void {
+    const present = tasks.filter(({ desiredState }) => desiredState < TaskState.REMOVE);
+    this.setDesired(present, TaskState.REMOVE);
+  }
+
   /**
    * Adds a step: sets `retired` to the desired state `to` and adds a new task. That one is held while
    * `old` is active.

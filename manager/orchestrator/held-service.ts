@@ -4,7 +4,7 @@
  */
 import { TaskState } from '#proto/gen/swarm';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
-import { serviceModeOf } from '#proto/model/spec-defaults';
+import { isGlobal } from '#proto/model/spec-defaults';
 import { Draft } from './draft.ts';
 import { isCompleted } from './jobs/iteration.ts';
 import type { Plan, PlanInput } from './plan.ts';
@@ -12,8 +12,7 @@ import { hasEnded, isActive } from './task.ts';
 
 export function planHeldService(info: PlanInput): Plan {
   const { service } = info;
-  const isGlobal = serviceModeOf(service.spec).startsWith('global');
-  const draft = new Draft(info, isGlobal ? 'by-node' : 'by-number');
+  const draft = new Draft(info, isGlobal(service) ? 'by-node' : 'by-number');
   if (service.earlierRevision !== undefined) draft.patchService({ earlierRevision: undefined });
   const endedInDocker = new Set(service.dockerTaskIds);
   for (const { tasks } of draft.slots()) {
@@ -22,10 +21,7 @@ export function planHeldService(info: PlanInput): Plan {
     // A job's slot keeps its result. An interrupted one loses all attempts, and begins again.
     const isOver = run.some(isCompleted) || run.every((task) => hasEnded(task) || !isActive(task));
     const results = new Set(isOver ? run.filter(hasEnded) : []);
-    draft.setDesired(
-      present.filter((task) => !results.has(task) && !endedInDocker.has(task.id)),
-      TaskState.REMOVE,
-    );
+    draft.remove(present.filter((task) => !results.has(task) && !endedInDocker.has(task.id)));
   }
   return draft.finish();
 }

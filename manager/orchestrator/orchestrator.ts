@@ -1,5 +1,5 @@
 /** Runs all orchestrators on the leader. They communicate only through the store. */
-import { LeaderLoop, type RandomLoopDeps } from '#manager/loop/leader-loop';
+import { LeaderLoop, type Loop, type RandomLoopDeps } from '#manager/loop/leader-loop';
 import { ConstraintEnforcer } from './constraint-enforcer/constraint-enforcer.ts';
 import { TaskReaper } from './reaper/reaper.ts';
 import { VersionReaper } from './reaper/version-reaper.ts';
@@ -7,13 +7,8 @@ import { ServiceLoop } from './service-loop.ts';
 import { StoredTimes } from './stored-times.ts';
 import { VolumeStops } from './volume-stops.ts';
 
-interface Part {
-  start(): void;
-  stop(): Promise<void>;
-}
-
 /** Lets `times` see every stored time. It must start before the loops that read them. */
-function timeKeeper(times: StoredTimes, { store }: RandomLoopDeps): Part {
+function timeKeeper(times: StoredTimes, { store }: RandomLoopDeps): Loop {
   let unwatch = (): void => {};
   return {
     start: () => {
@@ -31,7 +26,7 @@ function timeKeeper(times: StoredTimes, { store }: RandomLoopDeps): Part {
 
 /** Cannot be restarted after `stop`: each term creates a new one. */
 export class Orchestrator {
-  readonly #parts: readonly Part[];
+  readonly #parts: readonly Loop[];
 
   constructor(deps: RandomLoopDeps) {
     const times = new StoredTimes(deps.clock);

@@ -7,11 +7,11 @@
 import {
   type Node,
   NodeSpecAvailability,
-  NodeStatusState,
   type Service,
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
+import { isDown, isLost } from '#proto/model/node/basics';
 import { isJob } from '#proto/model/revision/iteration';
 import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
@@ -48,18 +48,13 @@ export function endedByItself(task: Task): boolean {
   return endStates.has(observedState(task));
 }
 
-/** Whether the node is down or removed, so that nothing reports the end of its tasks. */
-export function isLost(node: Node | undefined): boolean {
-  return node === undefined || node.status?.state === NodeStatusState.DOWN;
-}
-
 /**
  * Whether the task's container may run unobserved on a node that is down. That includes a machine
  * that shuts down: if it loses power before the container has stopped, it may start it again.
  */
 export function isOutOfReach(task: Task, nodeOf: NodeLookup): boolean {
   if (observedState(task) < TaskState.ASSIGNED || hasEnded(task)) return false;
-  return nodeOf(task.nodeId)?.status?.state === NodeStatusState.DOWN;
+  return isDown(nodeOf(task.nodeId));
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Remembers when nodes were lost without notice, and tells which ones are unsteady. */
 import type { Change } from '#manager/store/types';
 import { type Node, NodeStatusState } from '#proto/gen/swarm';
-import { rebootMarkOf } from '#proto/model/node/reboot';
+import { isRebooting } from '#proto/model/node/reboot';
 import { calmMsAfter, returnsMin, returnsWithinMs } from './symptom.ts';
 
 /** Times are on the monotonic clock. */
@@ -15,10 +15,6 @@ export interface Unsteadiness {
   /** The losses within `returnsWithinMs` before the last one. A new leader knows of fewer. */
   readonly count: number;
   readonly calmMs: number;
-}
-
-export function isRebooting({ spec }: Node): boolean {
-  return rebootMarkOf(spec?.annotations?.labels)?.kind === 'open';
 }
 
 function isLost(node: Node | undefined): boolean {

@@ -17,10 +17,11 @@ import { lacks, obstacleFor } from '#proto/model/manager-abilities';
 import { isDown } from '#proto/model/node/basics';
 import { gatewayClaims, nodeClashes } from '#proto/model/node/claims';
 import { clashKind } from '#proto/model/node/clashes';
+import { isRebooting } from '#proto/model/node/reboot';
 import { problemRecords } from '#proto/model/problems';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
 import { judgeConditions } from './conditions.ts';
-import { isRebooting, type Unsteadiness } from './losses.ts';
+import type { Unsteadiness } from './losses.ts';
 import {
   ids,
   minuteMs,

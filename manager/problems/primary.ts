@@ -1,10 +1,10 @@
 /** Finds a service whose tasks run, but of which none or several pass the primary check. Pure. */
 import { listed } from '#manager/edge/publication';
 import { hint, type Scope, serviceName } from '#manager/explain/finding';
-import { ProblemSeverity, type Task, TaskState } from '#proto/gen/swarm';
+import { ProblemSeverity, type Task } from '#proto/gen/swarm';
 import { isDown } from '#proto/model/node/basics';
 import { hasPrimaryCheck, primaryIdOf } from '#proto/model/primary';
-import { observedState } from '#proto/model/task-state';
+import { isServing } from '#proto/model/release/transitions';
 import {
   ids,
   minuteMs,
@@ -51,10 +51,9 @@ function verdictOn(scope: Scope, running: readonly Task[]): Verdict | undefined 
 export function judgePrimary(scope: Scope): Symptom[] {
   const { view, service } = scope;
   if (service.primary === undefined && !hasPrimaryCheck(service.spec?.task)) return [];
-  const { RUNNING } = TaskState;
   const running = view.task
     .where('service', service.id)
-    .filter((task) => observedState(task) === RUNNING && task.desiredState === RUNNING)
+    .filter(isServing)
     .filter(({ nodeId }) => !isDown(view.node.get(nodeId)))
     .sort((a, b) => a.slot - b.slot);
   const verdict = verdictOn(scope, running);

@@ -11,7 +11,7 @@ import {
 import type { Explained } from '#manager/explain/placement';
 import { awaitedService } from '#manager/explain/task';
 import { compareAge } from '#manager/orchestrator/slot';
-import { hasEnded, isActive } from '#manager/orchestrator/task';
+import { isActive } from '#manager/orchestrator/task';
 import { isRollback } from '#manager/orchestrator/update/config';
 import { isPaused, isUnderWay } from '#manager/orchestrator/update/status';
 import { readHomes } from '#manager/scheduler/volumes/homes';
@@ -32,7 +32,7 @@ import { openRelease } from '#proto/model/release/release';
 import { isJob } from '#proto/model/revision/iteration';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
 import { restartPolicyOf, stopGraceMs } from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
+import { isWanted, observedState } from '#proto/model/task-state';
 import { msOfDuration, msOfTimestamp } from '#proto/model/time';
 import { fullDisksOf } from './conditions.ts';
 import { isAway } from './nodes.ts';
@@ -120,10 +120,6 @@ function isIntervalJob({ service }: Scope, { isCleanExit }: Finding): boolean {
   return isCleanExit === true && restartPolicyOf(service.spec?.task).delayMs >= intervalMsMin;
 }
 
-function isOpen(task: Task): boolean {
-  return isActive(task) && !hasEnded(task);
-}
-
 /** When a task that has made no progress since its last report is late. */
 function lateAtMs({ timeline }: ServiceFacts, service: Service, task: Task): number {
   const { spec, status } = task;
@@ -194,7 +190,7 @@ function dataHint(scope: Scope, { hints = [] }: Finding): Hint {
 function mayGoOn(facts: ServiceFacts, listed: Problem): boolean {
   const { view, service } = facts;
   if (!isOfKind(listed, 'job-failed', 'out-of-memory', 'crash-loop')) return false;
-  const open = view.task.where('service', service.id).filter(isOpen);
+  const open = view.task.where('service', service.id).filter(isWanted);
   // The run of a job that follows a failed one may fail, too. Runs can follow each other at once.
   const succeededMs = msOfTimestamp(service.jobStatus?.schedule?.succeededAt);
   if (isJob(service.spec)) return open.length > 0 && succeededMs < msOfTimestamp(listed.since);

@@ -13,7 +13,8 @@ import {
   NotifyResponse,
   type RelayService,
 } from '#proto/gen/shoal';
-import { NodeStatusState } from '#proto/gen/swarm';
+import type { Node } from '#proto/gen/swarm';
+import { isDown } from '#proto/model/node/basics';
 import { noticesPerNodeMax } from './limits.ts';
 import { nameOfNode } from './node-name.ts';
 
@@ -101,10 +102,7 @@ export class Listeners {
     const node = this.#store.view.node.get(nodeId);
     if (node === undefined) throw notPartOf(nodeId);
     const name = nameOfNode(node);
-    if (node.status?.state === NodeStatusState.DOWN) {
-      const message = `${name} is down: start it, or check its connection to the managers`;
-      throw new ShoalError('unavailable', message, { details: nodeIsDown });
-    }
+    if (isDown(node)) throw downError(node);
     const listener = this.#listeners.get(nodeId);
     if (listener === undefined) {
       throw new ShoalError(
@@ -122,6 +120,11 @@ export class Listeners {
   }
 }
 
-function notPartOf(nodeId: string): ShoalError {
+export function notPartOf(nodeId: string): ShoalError {
   return new ShoalError('not_found', `node ${nodeId} is not part of this swarm`);
+}
+
+export function downError(node: Node): ShoalError {
+  const message = `${nameOfNode(node)} is down: start it, or check its connection to the managers`;
+  return new ShoalError('unavailable', message, { details: nodeIsDown });
 }

@@ -20,7 +20,7 @@ import {
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { requireOfManagers } from '#proto/model/manager-abilities';
-import { hostnameOf } from '#proto/model/node/basics';
+import { hostnameOf, isLost } from '#proto/model/node/basics';
 import { removalCommand } from '#proto/model/node/rejoin';
 import { timestampOfMs } from '#proto/model/time';
 import {
@@ -43,7 +43,7 @@ import {
   type Moment,
 } from './identity.ts';
 import { openOperationsMax, volumesPerOperationMax } from './limits.ts';
-import { isLost, isReady, type Program, requireAble, volumesText } from './nodes.ts';
+import { isReady, type Program, refusal, requireAble, volumesText } from './nodes.ts';
 
 export type { Moment } from './identity.ts';
 
@@ -272,10 +272,6 @@ function between(from: Node, to: Node): Partial<VolumeOperation> {
     toNodeId: to.id,
     toHostname: hostnameOf(to),
   };
-}
-
-function refusal(what: string, why: string): ShoalError {
-  return new ShoalError('failed_precondition', `${what}: ${why}`);
 }
 
 function busy(what: string, other: VolumeOperation): ShoalError {

@@ -18,7 +18,7 @@ import { isSlot } from '#manager/scheduler/volumes/records';
 import { recoveryOf, recoveryText } from '#manager/scheduler/volumes/recovery';
 import type { ReadTx } from '#manager/store/types';
 import type { Node, Task, TrackedVolume, VolumePlace } from '#proto/gen/swarm';
-import { hostnameOf } from '#proto/model/node/basics';
+import { hostnameOf, isLost } from '#proto/model/node/basics';
 import { isOneOff } from '#proto/model/one-off';
 import { settings } from '#proto/model/settings/table';
 import { taskName } from '#proto/model/task-name';
@@ -33,7 +33,7 @@ import { reportedVolume } from '#proto/model/volumes/report';
 import { trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
 import { mountedNames, volumeUsers } from '#proto/model/volumes/users';
 import { isReportedGone } from './identity.ts';
-import { isLost, isReady } from './nodes.ts';
+import { isReady } from './nodes.ts';
 
 /** A longer list would scroll the first lines away. */
 const warningsMax = 50;

@@ -9,14 +9,14 @@ import { recoveryOf, recoveryText } from '#manager/scheduler/volumes/recovery';
 import type { ReadTx } from '#manager/store/types';
 import type { MoveVolumeRequest, Node } from '#proto/gen/swarm';
 import { requireOfManagers } from '#proto/model/manager-abilities';
-import { hostnameOf } from '#proto/model/node/basics';
+import { hostnameOf, isLost } from '#proto/model/node/basics';
 import { VolumeHolds } from '#proto/model/volumes/holds';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { trackedOn } from '#proto/model/volumes/tracked';
 import { type MoveRequest, refuseBusy } from './begin.ts';
 import { hasVolume } from './identity.ts';
 import { volumeNameCharsMax } from './limits.ts';
-import { findNode, isLost, lackOf, requireAble } from './nodes.ts';
+import { findNode, lackOf, refusal, requireAble } from './nodes.ts';
 
 export function resolveMove(view: ReadTx, request: MoveVolumeRequest): MoveRequest {
   const { name, fromNode, toNode } = request;
@@ -28,8 +28,6 @@ export function resolveMove(view: ReadTx, request: MoveVolumeRequest): MoveReque
     );
   }
   const what = `cannot move volume ${name}`;
-  const refuse = (why: string): ShoalError =>
-    new ShoalError('failed_precondition', `${what}: ${why}`);
   const to = toNode === '' ? undefined : findNode(view, toNode);
   const from = fromNode === '' ? onlyOwner(view, name) : namedOwner(view, name, fromNode);
   requireOfManagers(view, 'knowsHolds', what);
@@ -37,14 +35,14 @@ export function resolveMove(view: ReadTx, request: MoveVolumeRequest): MoveReque
     const advice = trackedOn(view, from.id, name)?.lastBackup
       ? `if it is lost, ${recoveryText(recoveryOf(view, from.id, [name]))}`
       : 'no backup of the volume is known, so start that node';
-    throw refuse(`node ${hostnameOf(from)} is down; ${advice}`);
+    throw refusal(what, `node ${hostnameOf(from)} is down; ${advice}`);
   }
   requireAble(view, from.id, ['rsync'], what);
   const names = volumeGroup(view, from.id, name);
   refuseBusy(view, names, [from.id], what);
-  if (from === to) throw refuse(`it is on node ${hostnameOf(to)} already`);
+  if (from === to) throw refusal(what, `it is on node ${hostnameOf(to)} already`);
   if (reportedVolume(from, name)?.nodeBound === false) {
-    throw refuse('its data is not on the node, so its tasks can run on any node');
+    throw refusal(what, 'its data is not on the node, so its tasks can run on any node');
   }
   const objection = (node: Node): string | undefined => {
     const lack = lackOf(node, ['rsync']);

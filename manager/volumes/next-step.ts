@@ -10,10 +10,11 @@ import {
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
 import { taskForCommand } from '#proto/model/backups/command';
+import { isLost } from '#proto/model/node/basics';
 import { holderOf } from '#proto/model/volumes/operations';
 import { lateNames } from './late-volumes.ts';
 import * as limits from './limits.ts';
-import { isLost, isReady } from './nodes.ts';
+import { isReady } from './nodes.ts';
 import {
   interruptionOf,
   nameOfTask,

@@ -4,17 +4,12 @@ import { installCommand } from '#lib/process/programs';
 import { printable } from '#lib/text/printable';
 import type { ReadTx } from '#manager/store/types';
 import { type Node, NodeStatusState } from '#proto/gen/swarm';
-import { hostnameOf } from '#proto/model/node/basics';
+import { hostnameOf, isLost } from '#proto/model/node/basics';
 
 export type Program = 'rsync' | 'restic';
 
 export function isReady(node: Node | undefined): node is Node {
   return node?.status?.state === NodeStatusState.READY;
-}
-
-/** A node that only looks for a new leader is neither ready nor lost. */
-export function isLost(node: Node | undefined): boolean {
-  return node === undefined || node.status?.state === NodeStatusState.DOWN;
 }
 
 /** `volume db` or `volumes db, wal`. */
@@ -29,14 +24,12 @@ export function requireAble(
   programs: readonly Program[],
   what: string,
 ): Node {
-  const refuse = (why: string): ShoalError =>
-    new ShoalError('failed_precondition', `${what}: ${why}`);
   const node = view.node.get(nodeId);
-  if (node === undefined) throw refuse(`node ${nodeId} is not in the swarm`);
+  if (node === undefined) throw refusal(what, `node ${nodeId} is not in the swarm`);
   const name = `node ${hostnameOf(node)}`;
-  if (isLost(node)) throw refuse(`${name} is down`);
+  if (isLost(node)) throw refusal(what, `${name} is down`);
   const lack = lackOf(node, programs);
-  if (lack !== undefined) throw refuse(`${name} ${lack}`);
+  if (lack !== undefined) throw refusal(what, `${name} ${lack}`);
   return node;
 }
 
@@ -66,4 +59,8 @@ export function findNode(view: ReadTx, wanted: string): Node {
     'invalid_argument',
     `${subject} is ambiguous (${others.length + 1} matches found): use its id`,
   );
+}
+
+export function refusal(what: string, why: string): ShoalError {
+  return new ShoalError('failed_precondition', `${what}: ${why}`);
 }

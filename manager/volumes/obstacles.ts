@@ -2,17 +2,12 @@
 
 import { ShoalError } from '#lib/errors';
 import { drainMsOf } from '#manager/orchestrator/task';
+import { isPaused } from '#manager/orchestrator/update/status';
 import { chooseDestination } from '#manager/scheduler/volumes/destination';
 import { volumeGroup } from '#manager/scheduler/volumes/inventory';
 import type { ReadTx } from '#manager/store/types';
-import {
-  type Task,
-  TaskState,
-  UpdateStatusUpdateState,
-  type VolumeOperation,
-  VolumeOperationKind,
-} from '#proto/gen/swarm';
-import { hostnameOf } from '#proto/model/node/basics';
+import { type Task, TaskState, type VolumeOperation, VolumeOperationKind } from '#proto/gen/swarm';
+import { hostnameOf, isLost } from '#proto/model/node/basics';
 import { oneOffOf, runsToItsEnd } from '#proto/model/one-off';
 import { openRelease } from '#proto/model/release/release';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
@@ -22,10 +17,9 @@ import { holderOf, volumeNamesOf } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { volumeUsers } from '#proto/model/volumes/users';
 import { heirOf } from './identity.ts';
-import { isLost, isReady } from './nodes.ts';
+import { isReady } from './nodes.ts';
 
 const { MOVE, RESTORE, BACKUP } = VolumeOperationKind;
-const { PAUSED, ROLLBACK_PAUSED } = UpdateStatusUpdateState;
 
 /** The nodes that the operation calls before its commit, with their hostnames. */
 export function participantsOf(operation: VolumeOperation): ReadonlyMap<string, string> {
@@ -105,8 +99,7 @@ function updateObstacle(view: ReadTx, task: Task, { kind }: VolumeOperation): Ob
     return { awaited: `the release of ${name} to be promoted or aborted` };
   if (!isUpdateOpen(service)) return undefined;
   const awaited = `the update of ${name} to end`;
-  const state = service.updateStatus?.state;
-  if (state !== PAUSED && state !== ROLLBACK_PAUSED) return { awaited };
+  if (!isPaused(service)) return { awaited };
   if (task.specVersion?.index === service.specVersion?.index) return undefined;
   const refusal =
     `the update of ${name} is paused, and task ${nameOfTask(task)} would start again with the ` +

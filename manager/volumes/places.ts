@@ -1,6 +1,5 @@
 /** Changes which data replicas use, without copying or deleting any. */
 
-import { ShoalError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
 import { isPending } from '#manager/scheduler/mirror';
 import { isActive } from '#manager/scheduler/node-info';
@@ -21,29 +20,22 @@ import {
   type UseVolumeRequest,
   type VolumePlace,
 } from '#proto/gen/swarm';
-import { hostnameOf } from '#proto/model/node/basics';
+import { hostnameOf, isLost } from '#proto/model/node/basics';
 import { runsToItsEnd } from '#proto/model/one-off';
+import { asSet } from '#proto/model/revision/lists';
 import { VolumeHolds } from '#proto/model/volumes/holds';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
 import { mountedNames, volumeUsers } from '#proto/model/volumes/users';
 import { refuseBusy } from './begin.ts';
 import { neededOn, removalWarnings } from './guard.ts';
-import { isLost, volumesText } from './nodes.ts';
+import { refusal, volumesText } from './nodes.ts';
 import { nameOfTask, nameOfWork } from './obstacles.ts';
 
 /** A replica, as its next task, and where it has its data. */
 interface Home {
   readonly task: Task;
   readonly place: VolumePlace;
-}
-
-function refusal(what: string, why: string): ShoalError {
-  return new ShoalError('failed_precondition', `${what}: ${why}`);
-}
-
-function distinct(texts: readonly string[]): string[] {
-  return [...new Set(texts)].sort();
 }
 
 function homesOf(view: ReadTx, name: string): Home[] {
@@ -71,7 +63,7 @@ function chooseLeft(view: ReadTx, homes: readonly Home[], from: string, what: st
     const where = from === '' ? 'another node' : `node ${printable(from, 80)}`;
     throw refusal(what, `no replica of a service has its data in such a volume on ${where}`);
   }
-  const nodes = distinct(places.map(({ hostname, nodeId }) => `${hostname} (${nodeId})`));
+  const nodes = asSet(places.map(({ hostname, nodeId }) => `${hostname} (${nodeId})`));
   if (nodes.length > 1) {
     throw refusal(what, `replicas have their data on ${nodes.join(', ')}: choose one with --from`);
   }
@@ -118,7 +110,7 @@ export function useVolume(
   handOver(tx, { names, fromNodeId: nodeId, toNodeId: to.id });
   acceptTwin(tx, to.id, nodeId, names);
   for (const task of running) tx.update('task', { ...task, stoppedFor: `use/${name}` });
-  return { replicas: distinct(leaving.map(nameOfTask)), names, hostname };
+  return { replicas: asSet(leaving.map(nameOfTask)), names, hostname };
 }
 
 /** The user has chosen the older copy, so its node may own it once the present owner is removed. */
@@ -151,7 +143,7 @@ export function abandonVolume(tx: WriteTx, { name, fromNode }: AbandonVolumeRequ
       if (awaited?.name !== name || awaited.isBrief) return [];
       return fromNode === '' || fromNode === awaited.hostname ? [{ task, ...awaited }] : [];
     });
-  const hostnames = distinct(waiting.map(({ hostname }) => hostname));
+  const hostnames = asSet(waiting.map(({ hostname }) => hostname));
   const [hostname] = hostnames;
   if (hostname === undefined) {
     const where = fromNode === '' ? '' : ` on a node named ${printable(fromNode, 80)}`;
@@ -169,8 +161,8 @@ export function abandonVolume(tx: WriteTx, { name, fromNode }: AbandonVolumeRequ
     .filter((place) => place.hostname === hostname)
     .map((place) => place.name);
   return {
-    replicas: distinct(tasks.map(nameOfTask)),
-    names: distinct([name, ...others]),
+    replicas: asSet(tasks.map(nameOfTask)),
+    names: asSet([name, ...others]),
     hostname,
   };
 }

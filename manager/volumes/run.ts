@@ -22,6 +22,7 @@ import {
 } from './next-step.ts';
 import { isReady } from './nodes.ts';
 import { interruptionOf, participantsOf } from './obstacles.ts';
+import type { PassProgress } from './transfer.ts';
 import { applyTransition, reread } from './transitions.ts';
 import type { Turns } from './turns.ts';
 import type { OperationDeps } from './types.ts';
@@ -35,10 +36,8 @@ export interface RunDeps extends OperationDeps {
   readonly signal: AbortSignal;
 }
 
-export interface Progress {
+export interface Progress extends PassProgress {
   readonly message: string;
-  readonly doneBytes: number;
-  readonly totalBytes: number;
 }
 
 export const noProgress: Progress = { message: '', doneBytes: 0, totalBytes: 0 };

@@ -3,6 +3,7 @@ import { ShoalError } from '#lib/errors';
 import { shortened } from '#lib/text/printable';
 import type { ReadTx, WriteTx } from '#manager/store/types';
 import { type VolumeOperation, VolumeOperationKind, VolumeOperationPhase } from '#proto/gen/swarm';
+import { isLost } from '#proto/model/node/basics';
 import {
   isOpen,
   putOperation,
@@ -14,7 +15,7 @@ import { changeOwner, giveBack } from './commit.ts';
 import { endOperation } from './end.ts';
 import { errorCharsMax } from './limits.ts';
 import type { Transition } from './next-step.ts';
-import { isLost, isReady, volumesText } from './nodes.ts';
+import { isReady, volumesText } from './nodes.ts';
 import { interruptionOf, obstacleOf, requireDestination, usersOf } from './obstacles.ts';
 
 const { MOVE, BACKUP } = VolumeOperationKind;

@@ -15,7 +15,7 @@ import {
 } from '#proto/gen/swarm';
 import { attachmentsOf } from './network.ts';
 import { isJob } from './revision/iteration.ts';
-import { StoredKind } from './stored/stored-kind.ts';
+import { type ResourceLookup, StoredKind } from './stored/stored-kind.ts';
 import { invalid, validateCount, validateLine } from './validate/common.ts';
 
 /** There is one, and its key is the kind. */
@@ -80,22 +80,18 @@ export function validateGroup(group: TakeoverGroup): void {
   );
 }
 
-interface View {
-  readonly resource: { get(id: string): Resource | undefined };
-}
-
 /** A record of the takeover has the version of its resource. */
 export function versioned<T>(kind: StoredKind<T>, resource: Resource): T {
   return { ...kind.of(resource), version: resource.meta?.version?.index ?? 0 };
 }
 
-export function takeoverOf(view: View): Takeover | undefined {
+export function takeoverOf(view: ResourceLookup): Takeover | undefined {
   const resource = view.resource.get(takeovers.kind);
   return resource && versioned(takeovers, resource);
 }
 
 /** Whether Docker may still run beside Shoal. */
-export function isTakingOver(view: View): boolean {
+export function isTakingOver(view: ResourceLookup): boolean {
   const takeover = takeoverOf(view);
   return takeover !== undefined && takeover.phase !== 'finished';
 }

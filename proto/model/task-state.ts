@@ -19,6 +19,15 @@ export function observedState(task: Task): TaskState {
   return task.status?.state ?? TaskState.NEW;
 }
 
+/** The task should run, and has not ended. */
+export function isWanted(task: Task): boolean {
+  return isActive(task.desiredState) && !isTerminal(observedState(task));
+}
+
+export function isRunning(task: Task): boolean {
+  return observedState(task) === TaskState.RUNNING;
+}
+
 export function hasFailed(task: Task): boolean {
   const state = observedState(task);
   return state === TaskState.FAILED || state === TaskState.REJECTED;

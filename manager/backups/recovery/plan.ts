@@ -14,7 +14,7 @@ import {
 } from '#proto/gen/swarm';
 import { requireTarget } from '#proto/model/backups/targets';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { rebootMarkOf } from '#proto/model/node/reboot';
+import { isRebooting } from '#proto/model/node/reboot';
 import { settings } from '#proto/model/settings/table';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { type RecoveryPolicy, recoveryPolicyOf } from '#proto/model/volumes/away';
@@ -64,9 +64,7 @@ export function swarmObstacle(view: ReadTx): string | undefined {
   const nodes = view.node.all();
   const down = nodes.filter(isDown).length;
   if (down > 1) return `${down} nodes are down`;
-  const rebooting = nodes.find(
-    ({ spec }) => rebootMarkOf(spec?.annotations?.labels)?.kind === 'open',
-  );
+  const rebooting = nodes.find(isRebooting);
   return rebooting && `the reboot of node ${hostnameOf(rebooting)} has not ended`;
 }
 

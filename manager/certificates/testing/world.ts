@@ -22,11 +22,14 @@ import {
   ServiceSpec,
 } from '#proto/gen/swarm';
 import { defaultDirectory } from '#proto/model/edge/acme-settings';
-import { certificateOf, certificateProblemOf } from '#proto/model/edge/certificates';
+import {
+  certificateOf,
+  certificateProblemOf,
+  hostCertificates,
+} from '#proto/model/edge/certificates';
 import type { ChallengeBoard } from '#proto/model/edge/challenges';
 import { CertificateKeeper } from '../keeper.ts';
 import { Orders, type OrdersDeps } from '../orders.ts';
-import { storedCertificates } from '../records.ts';
 
 export const edgeAddress = '203.0.113.1';
 export const otherServer = '203.0.113.2';
@@ -44,7 +47,7 @@ export function startLeader(deps: OrdersDeps): () => Promise<void> {
 
 /** The body that an edge node sends for the token. */
 export function edgeAnswer({ view }: Store, token: string): string | undefined {
-  const challenges = storedCertificates(view).map(({ challenge }) => challenge);
+  const challenges = hostCertificates.all(view).map(({ challenge }) => challenge);
   return challenges.find((challenge) => challenge?.token === token)?.answer;
 }
 

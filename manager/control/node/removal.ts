@@ -14,12 +14,10 @@ import {
   NodeStatusState,
   type RemoveNodeRequest,
   type RemoveNodeResponse,
-  type Task,
   TaskState,
-  TaskStatus,
 } from '#proto/gen/swarm';
 import { clusterName, defaultCertificateExpirySeconds } from '#proto/model/cluster-defaults';
-import { tasksThatFit } from '#proto/model/task-batch';
+import { orphan } from '#proto/model/task-batch';
 import { observedState } from '#proto/model/task-state';
 import { msOfDuration, msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { requireId, requireStored } from '../request.ts';
@@ -40,7 +38,10 @@ export async function removeNode(
       if (!request.force) refuseUnrecovered(tx, node);
       // The node goes with its last tasks. Otherwise a global service would replace its task there
       // between two transactions, again and again.
-      if (orphanTasks(tx, id, deps.clock.now())) return undefined;
+      const left = tx.task
+        .where('node', id)
+        .filter((task) => observedState(task) < TaskState.COMPLETE);
+      if (orphan(tx, left, 'node was removed from the swarm', deps.clock.now())) return undefined;
       const texts = leaveNode(tx, node);
       blacklist(tx, node, deps.clock.now());
       tx.remove('node', id);
@@ -75,26 +76,6 @@ function refuseUnrecovered(tx: WriteTx, node: Node): void {
     `node ${node.description?.hostname || node.id} has volumes of services that have backups: ` +
       `${advice}, or remove it with force to let the services wait for their data`,
   );
-}
-
-/** Orphans as many tasks as fit into the transaction. Returns true if others are left. */
-function orphanTasks(tx: WriteTx, nodeId: string, nowMs: number): boolean {
-  const left = tx.task.where('node', nodeId).filter((task) => isUnfinished(task));
-  const batch = tasksThatFit(left);
-  for (const task of batch) {
-    const status: TaskStatus = {
-      ...(task.status ?? TaskStatus.create()),
-      state: TaskState.ORPHANED,
-      timestamp: timestampOfMs(nowMs),
-      message: 'node was removed from the swarm',
-    };
-    tx.update('task', { ...task, status });
-  }
-  return left.length > batch.length;
-}
-
-function isUnfinished(task: Task): boolean {
-  return observedState(task) < TaskState.COMPLETE;
 }
 
 /** Blocks the node's certificate. Also drops expired entries, so that the list stays short. */

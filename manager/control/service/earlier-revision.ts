@@ -2,13 +2,13 @@
  * Keeps the revision that ran before, if a new spec may have to wait for a job such as a migration.
  * `manager/orchestrator/depends-on/earlier.ts` runs it, and drops it when the jobs have completed.
  */
-import { isShoalError } from '#lib/errors';
 import { listRevisions } from '#manager/history/revisions';
 import type { ReadTx } from '#manager/store/types';
 import type { EarlierRevision, Service, ServiceSpec } from '#proto/gen/swarm';
 import { dependenciesOf } from '#proto/model/depends-on';
 import { attachmentsOf } from '#proto/model/network';
 import { isJob } from '#proto/model/revision/iteration';
+import { refusalOf } from '#proto/model/validate/common';
 import { refusePortConflicts } from './ports.ts';
 import { refuseMissingData } from './references.ts';
 import { hasSameContainer, type ReleaseScope, stableOf } from './release.ts';
@@ -62,13 +62,11 @@ function lastRun(view: ReadTx, service: Service): Omit<EarlierRevision, 'number'
 
 /** Nothing has protected the networks, ports, secrets and configs of a previous spec. */
 function isComplete(view: ReadTx, serviceId: string, spec: ServiceSpec): boolean {
-  try {
+  const [refusal] = refusalOf(() => {
     refuseMissingData(view, spec);
     refusePortConflicts(view, serviceId, spec);
-  } catch (error) {
-    if (isShoalError(error)) return false;
-    throw error;
-  }
+  });
+  if (refusal !== undefined) return false;
   const networks = attachmentsOf(spec.task, spec).map(({ target }) => view.network.get(target));
   return networks.every((network) => network?.pendingDelete === false);
 }

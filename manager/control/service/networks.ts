@@ -15,11 +15,9 @@ export function withNetworkIds(view: ReadTx, spec: ServiceSpec): ServiceSpec {
     config,
     network: findAttachable(view, config.target),
   }));
-  refuseDuplicates(found.map(({ network }) => network));
-  refuseExclusiveNetwork(
-    spec,
-    found.map(({ network }) => network),
-  );
+  const attached = found.map(({ network }) => network);
+  refuseDuplicates(attached);
+  refuseExclusiveNetwork(spec, attached);
   const networks: NetworkAttachmentConfig[] = found.map(({ config, network }) => ({
     ...config,
     target: network.id,

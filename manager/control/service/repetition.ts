@@ -5,7 +5,7 @@ import { type Service, type ServiceSpec, TaskState } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { withAutoscaling } from '#proto/model/scaling/replicas';
-import { observedState } from '#proto/model/task-state';
+import { hasFailed } from '#proto/model/task-state';
 
 /**
  * Whether the service belongs to a stack and has this spec already. A job whose run has failed is
@@ -25,10 +25,9 @@ function hasFailedRun(view: ReadTx, service: Service): boolean {
   for (const task of view.task.where('service', service.id)) {
     if (!isOfIteration(service, task)) continue;
     const slot = isGlobal ? task.nodeId : task.slot;
-    const state = observedState(task);
     // A completed task stays active.
     if (task.desiredState <= TaskState.COMPLETE) active.add(slot);
-    else if (state === TaskState.FAILED || state === TaskState.REJECTED) failed.add(slot);
+    else if (hasFailed(task)) failed.add(slot);
   }
   return [...failed].some((slot) => !active.has(slot));
 }

@@ -8,9 +8,9 @@ import { NodeStatusState, type Service, type ServiceSpec, type Task } from '#pro
 import { routeTitle } from '#proto/model/edge/route-titles';
 import { routesOf } from '#proto/model/edge/routes';
 import { isServing } from '#proto/model/release/transitions';
-import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { taskName } from '#proto/model/task-name';
 import type { ControlDeps } from '../types.ts';
+import { hasSameContainer } from './release.ts';
 
 /** All tasks run the same program, so a few can answer for a large service. */
 const askedTasksMax = 5;
@@ -35,12 +35,11 @@ export async function refuseClosedPorts(
     const served = new Set(Object.values(routePorts));
     return ports.filter((port) => !served.has(port));
   };
-  const defaultLog = view.cluster.all()[0]?.spec?.taskDefaults?.logDriver;
   const asked = view.task
     .where('service', stored.id)
     .filter((task) => isServing(task) && newPortsOf(task).length > 0)
     .filter(({ nodeId }) => view.node.get(nodeId)?.status?.state !== NodeStatusState.DOWN)
-    .filter((task) => task.spec !== undefined && makesSameContainer(task.spec, next, defaultLog))
+    .filter((task) => task.spec !== undefined && hasSameContainer(view, task.spec, next))
     .slice(0, askedTasksMax);
   const ask = async (task: Task): Promise<void> => {
     const answer = await agentOf(task.nodeId)

@@ -7,13 +7,13 @@ import {
   type ListServiceStatusesRequest,
   type ListServiceStatusesResponse,
   ListServiceStatusesResponseServiceStatus,
-  NodeStatusState,
   type Service,
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
 import { compareCreation } from '#proto/model/clocks/creation-order';
 import { hasFinishedWork } from '#proto/model/finished-work';
+import { isDown } from '#proto/model/node/basics';
 import { openRelease } from '#proto/model/release/release';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
@@ -67,7 +67,7 @@ function runningCount(view: ReadTx, service: Service, tasks: readonly Task[]): n
 /** Ignores a task whose node is down, although its last reported state is RUNNING. */
 function isRunning(view: ReadTx, task: Task): boolean {
   if (observedState(task) !== TaskState.RUNNING) return false;
-  return view.node.get(task.nodeId)?.status?.state !== NodeStatusState.DOWN;
+  return !isDown(view.node.get(task.nodeId));
 }
 
 /** A slot can complete twice if its first task completed on a node that was lost at that time. */

@@ -3,7 +3,7 @@
  * are ignored. Each error names an alternative.
  */
 
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError } from '#lib/errors';
 import {
   type ContainerSpec,
   type Mount,
@@ -16,7 +16,7 @@ import { obstacleOf } from '#proto/model/release/obstacles';
 import { releasePolicyOf } from '#proto/model/release/release';
 import { invalidLabel } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
-import { refuseNew, withField } from '#proto/model/validate/common';
+import { refusalOf, refuseNew, withField } from '#proto/model/validate/common';
 import { volumeOptionsProblem } from '#proto/model/validate/volume-options';
 
 /** Throws for the first unsupported option, unless the service had it `before`. */
@@ -51,10 +51,7 @@ function* taskRefusals({ attachment, generic, logDriver }: TaskSpec): Generator<
     const kind = attachment === undefined ? `runtime ${generic?.kind}` : 'network attachments';
     yield unsupported(`tasks with ${kind}`, 'tasks run containers');
   }
-  try {
-    logSettingsOf(logDriver);
-  } catch (error) {
-    if (!isShoalError(error)) throw error;
+  for (const error of refusalOf(() => logSettingsOf(logDriver))) {
     yield withField('TaskTemplate.LogDriver', error);
   }
 }

@@ -3,22 +3,16 @@
  * node would reject the new tasks, but only after an update has stopped the old ones.
  */
 import { sleep } from '#lib/clock';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError, unlessInvalid } from '#lib/errors';
 import type { ReadTx } from '#manager/store/types';
-import {
-  type Mount,
-  type Node,
-  NodeSpecAvailability,
-  NodeStatusState,
-  type ServiceSpec,
-  Task,
-  TaskState,
-} from '#proto/gen/swarm';
+import { type Mount, type Node, type ServiceSpec, Task, TaskState } from '#proto/gen/swarm';
 import { nodeMatches, parseConstraint } from '#proto/model/constraint';
 import { deepEqual } from '#proto/model/equal';
+import { isDown } from '#proto/model/node/basics';
 import { observedState } from '#proto/model/task-state';
 import { expandNames, templateContextOf } from '#proto/model/template';
 import type { VolumeOptions } from '#proto/model/validate/volume-options';
+import { isDrained } from '#proto/model/volumes/drain';
 import { changedMounts, driverOptionsOf, namedVolumeMounts } from '#proto/model/volumes/mounts';
 import { optionsDigest, reportedVolume, volumeReportPeriodMs } from '#proto/model/volumes/report';
 import type { ControlDeps } from '../types.ts';
@@ -78,10 +72,7 @@ function findConflict(view: ReadTx, spec: ServiceSpec, before?: ServiceSpec): Co
   if (mounts.length === 0) return undefined;
   const constraints = (spec.task?.placement?.constraints ?? []).map(parseConstraint);
   for (const node of view.node.all()) {
-    const isAway =
-      node.status?.state === NodeStatusState.DOWN ||
-      node.spec?.availability === NodeSpecAvailability.DRAIN;
-    if (isAway || !nodeMatches(constraints, node)) continue;
+    if (isDown(node) || isDrained(node) || !nodeMatches(constraints, node)) continue;
     const conflict = conflictOn(view, node, spec, mounts);
     if (conflict !== undefined) return conflict;
   }
@@ -127,14 +118,11 @@ function conflictOn(
 function expand(mounts: readonly Mount[], task: Task, { description }: Node): Wanted[] {
   return mounts.flatMap((mount) => {
     const entries = Object.entries(driverOptionsOf(mount));
-    try {
-      const texts = [mount.source, ...entries.map(([, value]) => value)];
-      const [name = '', ...values] = expandNames(texts, templateContextOf(task, description));
-      const options = Object.fromEntries(entries.map(([key], index) => [key, values[index] ?? '']));
-      return { name, options };
-    } catch (error) {
-      if (isShoalError(error, 'invalid_argument')) return [];
-      throw error;
-    }
+    const texts = [mount.source, ...entries.map(([, value]) => value)];
+    const expanded = unlessInvalid(() => expandNames(texts, templateContextOf(task, description)));
+    if (expanded === undefined) return [];
+    const [name = '', ...values] = expanded;
+    const options = Object.fromEntries(entries.map(([key], index) => [key, values[index] ?? '']));
+    return { name, options };
   });
 }

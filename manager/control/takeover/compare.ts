@@ -1,6 +1,6 @@
 /** Compares Shoal's secrets, configs, networks and nodes with Docker's. No result shows a value. */
 
-import { createHash } from 'node:crypto';
+import { sha256Hex } from '#lib/sha256';
 import type { ReadTx } from '#manager/store/types';
 import { originOf } from '#manager/takeover/origins';
 import {
@@ -14,6 +14,7 @@ import {
 } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
 import { driverOf, isEncrypted, isPredefined } from '#proto/model/network';
+import { hostnameOf } from '#proto/model/node/basics';
 import { replacedName } from '#proto/model/revision/data-version';
 import { type Named, nameOf, requireSameSwarm, requireTakeover } from './refusals.ts';
 
@@ -46,11 +47,7 @@ export function compare(view: ReadTx, part: TakeoverPart): TakeoverResult[] {
         result(`network ${nameOf(one)}`, [one, view.network.get(one.id)], networkFacts),
       ),
     ...nodes.map((one) =>
-      result(
-        `node ${one.description?.hostname || one.id}`,
-        [one, view.node.get(one.id)],
-        nodeFacts,
-      ),
+      result(`node ${hostnameOf(one)}`, [one, view.node.get(one.id)], nodeFacts),
     ),
   ];
 }
@@ -70,9 +67,7 @@ function dataFacts(object: Secret | Config): Facts {
   const { spec } = object;
   return {
     name: replacedName(object) ?? spec?.annotations?.name,
-    data: createHash('sha256')
-      .update(spec?.data ?? '')
-      .digest('hex'),
+    data: sha256Hex(spec?.data ?? ''),
     templating: spec?.templating?.name ?? '',
   };
 }

@@ -19,7 +19,6 @@ import { applyHolds } from '#manager/takeover/holds';
 import { originOf, origins } from '#manager/takeover/origins';
 import {
   type GetTakeoverResponse,
-  NodeStatusState,
   type RemoveTakeoverGroupRequest,
   type Service,
   Takeover,
@@ -27,6 +26,7 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
+import { isLost } from '#proto/model/node/basics';
 import {
   isReleasedIn,
   isTakingOver,
@@ -193,8 +193,7 @@ function mayRun(view: ReadTx, task: Task): boolean {
   const state = observedState(task);
   if (isTerminal(state)) return false;
   if (state < TaskState.ASSIGNED) return task.desiredState <= TaskState.COMPLETE;
-  const node = view.node.get(task.nodeId);
-  return node !== undefined && node.status?.state !== NodeStatusState.DOWN;
+  return !isLost(view.node.get(task.nodeId));
 }
 
 function runningServices(view: ReadTx, ids: readonly string[]): Service[] {

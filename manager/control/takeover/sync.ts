@@ -4,12 +4,13 @@
  * reason is stored: it keeps the groups that need the object from moving, and no others.
  */
 
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError } from '#lib/errors';
 import type { ReadTx, WriteTx } from '#manager/store/types';
 import { writeInBatches } from '#manager/takeover/batches';
 import { groupsByService } from '#manager/takeover/groups';
 import { originOf, putOrigin } from '#manager/takeover/origins';
 import { StoreSnapshot, type TakeoverPart, type TakeoverResult } from '#proto/gen/swarm';
+import { refusalOf } from '#proto/model/validate/common';
 import { removeNode } from '../node/removal.ts';
 import type { ControlDeps } from '../types.ts';
 import { freeName, syncData } from './data.ts';
@@ -90,13 +91,8 @@ function attempt<T extends Named>(
   return (scope, object) => {
     const { tx } = scope;
     const subject = `${kind} ${nameOf(object)}`;
-    let problem = '';
-    try {
-      write(scope, object);
-    } catch (error) {
-      if (!isShoalError(error)) throw error;
-      problem = error.message;
-    }
+    const [refusal] = refusalOf(() => write(scope, object));
+    const problem = refusal?.message ?? '';
     const stored = problem && `Shoal cannot take ${subject} from Docker: ${problem}`;
     putOrigin(tx, object.id, { ...originOf(tx, object.id), problem: stored });
     return problem === '' ? undefined : { subject, problem };

@@ -5,9 +5,10 @@ import { type AddressMove, type Node, type Task, TaskState } from '#proto/gen/sw
 import { isLeavingEdge } from '#proto/model/edge/edge-settings';
 import { type Floating, floatingReportOf } from '#proto/model/edge/floating';
 import { deepEqual } from '#proto/model/equal';
-import { hostnameOf, isDown } from '#proto/model/node/basics';
+import { hostnameOf, isDown, isLost } from '#proto/model/node/basics';
 import { unattendedMsMax } from '#proto/model/one-off';
 import { isTerminal, observedState } from '#proto/model/task-state';
+import { isOnNode } from '#proto/model/volumes/drain';
 
 /** The scheduler places a task at once, if any node fits. */
 const unplacedMsMax = 15_000;
@@ -55,18 +56,9 @@ function targetOf(floating: Floating, { targetId, failures }: AddressMove): Node
   return best[(at + Number(isNextsTurn)) % best.length];
 }
 
-function mayRun(task: Task): boolean {
-  return observedState(task) >= TaskState.ASSIGNED && !isTerminal(observedState(task));
-}
-
-function isLost(view: ReadTx, { nodeId }: Task): boolean {
-  const node = view.node.get(nodeId);
-  return node === undefined || isDown(node);
-}
-
 function judgeRun(view: ReadTx, move: AddressMove, ageMs: number): Decision {
   const task = view.task.get(move.taskId);
-  if (task === undefined || (mayRun(task) && isLost(view, task))) {
+  if (task === undefined || (isOnNode(task) && isLost(view.node.get(task.nodeId)))) {
     return { kind: 'end', move: { ...failed(move, 'its task was lost'), isInDoubt: true } };
   }
   if (observedState(task) === TaskState.COMPLETE) {
@@ -75,10 +67,10 @@ function judgeRun(view: ReadTx, move: AddressMove, ageMs: number): Decision {
   }
   const { err = '', message = '' } = task.status ?? {};
   if (isTerminal(observedState(task))) return { kind: 'end', move: failed(move, err || message) };
-  const limitMs = mayRun(task) ? unattendedMsMax : unplacedMsMax;
+  const limitMs = isOnNode(task) ? unattendedMsMax : unplacedMsMax;
   if (ageMs < limitMs) return { kind: 'wait', forMs: limitMs - ageMs };
   const error = err || `it has not ended within ${limitMs / 1000} s`;
-  const isInDoubt = move.isInDoubt || mayRun(task);
+  const isInDoubt = move.isInDoubt || isOnNode(task);
   return { kind: 'end', move: { ...failed(move, error), isInDoubt } };
 }
 
@@ -94,7 +86,7 @@ export interface MoveFacts {
 
 export function decideMove({ view, floating, move, ageMs, tasks }: MoveFacts): Decision {
   if (move.taskId !== '') return judgeRun(view, move, ageMs);
-  if (tasks.some((task) => mayRun(task) && !isLost(view, task))) return rest;
+  if (tasks.some((task) => isOnNode(task) && !isLost(view.node.get(task.nodeId)))) return rest;
   const target = targetOf(floating, move);
   if (target === undefined || !floating.candidates.includes(target)) return rest;
   const variables = variablesFor(target, floating);

@@ -6,8 +6,9 @@
 import { checkCost, type Planner, type RandomLoopDeps } from '#manager/loop/leader-loop';
 import type { Commit, WriteTx } from '#manager/store/types';
 import { NodeSpecAvailability, type Placement, type Service, type Task } from '#proto/gen/swarm';
+import { isLost } from '#proto/model/node/basics';
 import { changedNodes } from '../relevance.ts';
-import { isLost, specVersionOf } from '../task.ts';
+import { specVersionOf } from '../task.ts';
 import { isPaused, isUnderWay } from '../update/status.ts';
 import { planEviction, type Violation } from './plan.ts';
 

@@ -4,16 +4,9 @@
  */
 
 import { addCount } from '#lib/collections';
-import {
-  type GenericResource,
-  type Node,
-  type Placement,
-  type Resources,
-  type Task,
-  TaskState,
-} from '#proto/gen/swarm';
+import type { GenericResource, Node, Placement, Resources, Task } from '#proto/gen/swarm';
 import { isOneOff } from '#proto/model/one-off';
-import { isTerminal, observedState } from '#proto/model/task-state';
+import { isOnNode } from '#proto/model/volumes/drain';
 import { placementCheck } from '../placement.ts';
 import { compareAge } from '../slot.ts';
 import { isActive } from '../task.ts';
@@ -48,10 +41,7 @@ export function planEviction(
 
 /** The scheduler decides whether a task that is not assigned yet can run here. */
 function isJudged(task: Task): boolean {
-  const state = observedState(task);
-  return (
-    task.eviction === '' && state >= TaskState.ASSIGNED && !isTerminal(state) && isActive(task)
-  );
+  return task.eviction === '' && isOnNode(task) && isActive(task);
 }
 
 function unmetConstraint(placement: Placement | undefined, node: Node): string | undefined {

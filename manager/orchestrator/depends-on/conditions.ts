@@ -6,15 +6,16 @@ import {
   TaskState,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
+import { isLost } from '#proto/model/node/basics';
 import { isPassedOver } from '#proto/model/primary';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
 import type { Dependency } from '#proto/model/settings/dependencies';
-import { replicasOf, serviceModeOf } from '#proto/model/spec-defaults';
+import { isGlobal, replicasOf, serviceModeOf } from '#proto/model/spec-defaults';
 import { hasFailed, observedState } from '#proto/model/task-state';
 import { groupSlots, representatives, type Slot } from '../slot.ts';
-import { isActive, isLost, type NodeLookup, specVersionOf } from '../task.ts';
+import { isActive, type NodeLookup, specVersionOf } from '../task.ts';
 
 const noSpec = TaskSpec.create();
 
@@ -76,8 +77,7 @@ function isScaledToZero({ spec }: Service): boolean {
 
 /** Of a job, only the tasks of the current run count. */
 function currentSlots({ service, tasks }: Target): Slot[] {
-  const mode = serviceModeOf(service.spec);
-  const grouping = mode === 'global' || mode === 'global-job' ? 'by-node' : 'by-number';
+  const grouping = isGlobal(service) ? 'by-node' : 'by-number';
   const current = tasks.filter(
     (task) => isOfIteration(service, task) && task.desiredState < TaskState.REMOVE,
   );

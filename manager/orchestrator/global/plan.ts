@@ -4,6 +4,7 @@
  */
 
 import { type Node, NodeSpecAvailability, type Task, TaskState } from '#proto/gen/swarm';
+import { isLost } from '#proto/model/node/basics';
 import { outlastsReplicas } from '#proto/model/volumes/drain';
 import { runEarlierRevision } from '../depends-on/earlier.ts';
 import { checkDependencies } from '../depends-on/hold.ts';
@@ -16,7 +17,7 @@ import { keepOne } from '../release/sides.ts';
 import { firstDesiredState } from '../restart/delay.ts';
 import { restartTasks, startHeldTasks } from '../restart/restart.ts';
 import type { SlotKey } from '../slot.ts';
-import { isLost, mustDrain } from '../task.ts';
+import { mustDrain } from '../task.ts';
 import { adoptSpec } from '../update/adopt.ts';
 import { useProbations } from '../update/probation.ts';
 import { rollOut } from '../update/roll-out.ts';

@@ -50,8 +50,7 @@ function leaveNodes(draft: Draft, fits: (node: Node) => boolean): void {
   for (const { key, tasks } of draft.slots()) {
     const node = draft.info.nodeOf(key.nodeId);
     if (node === undefined) {
-      const kept = tasks.filter((task) => task.desiredState < TaskState.REMOVE);
-      draft.setDesired(kept, TaskState.REMOVE);
+      draft.remove(tasks);
     } else if (node.spec?.availability === NodeSpecAvailability.DRAIN || !fits(node)) {
       const unfinished = tasks.filter((task) => isActive(task) && !isCompleted(task));
       draft.setDesired(unfinished, TaskState.SHUTDOWN);

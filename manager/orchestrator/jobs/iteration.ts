@@ -3,13 +3,14 @@
  * of its tasks completes or its restart policy gives up.
  */
 import { type Task, TaskState } from '#proto/gen/swarm';
+import { isLost } from '#proto/model/node/basics';
 import { isOfIteration } from '#proto/model/revision/iteration';
 import { finishedJobStatus, isScheduled } from '#proto/model/schedule/status';
 import { observedState } from '#proto/model/task-state';
 import type { Draft } from '../draft.ts';
 import { restartTasks } from '../restart/restart.ts';
 import type { Slot, SlotKey } from '../slot.ts';
-import { isActive, isLost } from '../task.ts';
+import { isActive } from '../task.ts';
 
 export function isCompleted(task: Task): boolean {
   return observedState(task) === TaskState.COMPLETE;

@@ -51,8 +51,7 @@ function removeSurplusSlots(draft: Draft, { totalCompletions }: ReplicatedJob): 
     isCompleted(task) && isOfIteration(service, task) && !isBetweenRuns(service);
   for (const { key, tasks } of draft.slots()) {
     if (key.slot < totalCompletions) continue;
-    const surplus = tasks.filter((task) => task.desiredState < TaskState.REMOVE && !mustStay(task));
-    draft.setDesired(surplus, TaskState.REMOVE);
+    draft.remove(tasks.filter((task) => !mustStay(task)));
   }
 }
 

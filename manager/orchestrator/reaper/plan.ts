@@ -4,14 +4,9 @@
  */
 
 import type { ReadTx } from '#manager/store/types';
-import {
-  type Cluster,
-  NodeStatusState,
-  type Service,
-  type Task,
-  TaskState,
-} from '#proto/gen/swarm';
+import { type Cluster, type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { specInForce } from '#proto/model/depends-on';
+import { isDown } from '#proto/model/node/basics';
 import { oneOffOf } from '#proto/model/one-off';
 import { isSideBySide } from '#proto/model/release/release';
 import {
@@ -71,7 +66,7 @@ export function isAbandoned(view: ReadTx, task: Task, nowMs: number): boolean {
   const oneOff = oneOffOf(task);
   if (oneOff === undefined) return false;
   if (view.service.get(oneOff.serviceId)?.pendingDelete !== false) return true;
-  if (view.node.get(task.nodeId)?.status?.state === NodeStatusState.DOWN) return true;
+  if (isDown(view.node.get(task.nodeId))) return true;
   if (observedState(task) >= TaskState.ASSIGNED) return false;
   const ageMs = Math.abs(nowMs - msOfTimestamp(task.meta?.createdAt));
   return task.desiredState === TaskState.REMOVE || ageMs > unplacedOneOffMsMax;

@@ -99,7 +99,7 @@ export function keepCanaries(
     .map(({ key }) => key);
   const numbers = new Set(chosen.map(({ slot }) => slot));
   for (const slot of canary.slots()) {
-    if (!numbers.has(slot.key.slot)) removeAll(canary, slot.tasks);
+    if (!numbers.has(slot.key.slot)) canary.remove(slot.tasks);
   }
   advanceDrains(canary);
   for (const key of chosen) {
@@ -120,11 +120,6 @@ export function removeLeftovers(draft: Draft, keys: readonly SlotKey[]): void {
   for (const { key, tasks } of draft.slots()) {
     if (numbers.has(key.slot)) continue;
     const discarded = tasks.filter((task) => isDiscarded(draft.service, task));
-    removeAll(draft, discarded);
+    draft.remove(discarded);
   }
-}
-
-function removeAll(draft: Draft, tasks: readonly Task[]): void {
-  const present = tasks.filter(({ desiredState }) => desiredState < TaskState.REMOVE);
-  draft.setDesired(present, TaskState.REMOVE);
 }

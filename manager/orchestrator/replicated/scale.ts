@@ -21,7 +21,7 @@ export function scale(
   const kept = filled.length > replicas ? pinnedFirst(filled, isPinned).slice(0, replicas) : filled;
   const keptSlots = new Set(kept);
   for (const slot of slots) {
-    if (!keptSlots.has(slot)) removeSlot(draft, slot);
+    if (!keptSlots.has(slot)) draft.remove(slot.tasks);
   }
   const numbers = new Set(kept.map(({ key }) => key.slot));
   const added = freeNumbers(
@@ -47,12 +47,6 @@ function pinnedFirst(slots: readonly Slot[], isPinned: (slot: Slot) => boolean):
 
 function isPresent(slot: Slot): boolean {
   return representatives(slot).length > 0;
-}
-
-/** Retires the tasks of the slot. The reaper deletes them once they have stopped. */
-function removeSlot(draft: Draft, slot: Slot): void {
-  const tasks = slot.tasks.filter((task) => task.desiredState < TaskState.REMOVE);
-  draft.setDesired(tasks, TaskState.REMOVE);
 }
 
 /**

@@ -8,17 +8,19 @@
 import type { ReadTx, WriteTx } from '#manager/store/types';
 import { slotKey } from '#manager/store/types';
 import { type Node, type Service, type Task, TaskSpec, TaskState } from '#proto/gen/swarm';
+import { isLost } from '#proto/model/node/basics';
 import { isCanary, isDiscarded, isSideBySide } from '#proto/model/release/release';
 import { isServing } from '#proto/model/release/transitions';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { tasksThatFit } from '#proto/model/task-batch';
 import { observedState } from '#proto/model/task-state';
+import { isOnNode } from '#proto/model/volumes/drain';
 import { VolumeHolds } from '#proto/model/volumes/holds';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import { mountedNames } from '#proto/model/volumes/users';
 import { compareAge } from '../slot.ts';
-import { hasEnded, isActive, isDrivenOut, isLost, runState } from '../task.ts';
+import { hasEnded, isActive, isDrivenOut, runState } from '../task.ts';
 import { isPaused, isUnderWay } from '../update/status.ts';
 
 /** The ids of the tasks whose containers run; undefined if the node does not say. */
@@ -107,8 +109,6 @@ function isOutlived(view: ReadTx, service: Service, task: Task): boolean {
  * container may run already. A job's task may not either: another slot may have taken its turn.
  */
 function mayStillStart(service: Service, later: readonly Task[]): boolean {
-  const isOnNode = (task: Task): boolean =>
-    observedState(task) >= TaskState.ASSIGNED && !hasEnded(task);
   return !isJob(service.spec) && !later.some(isOnNode);
 }
 

@@ -4,7 +4,7 @@
  */
 import { NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
 import { refusalOf } from '#proto/model/node/conditions';
-import { observedState } from '#proto/model/task-state';
+import { isRunning, observedState } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import type { Draft } from '../draft.ts';
@@ -15,10 +15,6 @@ import { hasEnded } from '../task.ts';
 import { stopsFirst } from './config.ts';
 import { isDirty } from './dirty.ts';
 import { isPaused } from './status.ts';
-
-function isRunning(task: Task): boolean {
-  return observedState(task) === TaskState.RUNNING;
-}
 
 /** The outdated task that runs on while the slot's next one is prepared, if the order is stop-first. */
 export function taskToReplace(

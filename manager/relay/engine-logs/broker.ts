@@ -15,12 +15,12 @@ import {
   LogSelector,
   type LogSubscriptionOptions,
   type Node,
-  NodeStatusState,
   type PublishLogsMessage,
   PublishLogsResponse,
   SubscriptionMessage,
 } from '#proto/gen/swarm';
-import { nodeIsDown } from '../listeners.ts';
+import { isDown } from '#proto/model/node/basics';
+import { downError, notPartOf } from '../listeners.ts';
 import { nameOfNode } from '../node-name.ts';
 import { noticesPerNodeMax, subscriptionsMax, subscriptionsPerNodeMax } from './limits.ts';
 import { Subscription } from './subscription.ts';
@@ -107,12 +107,12 @@ export class LogBroker {
     if (this.#stopped !== undefined) throw this.#stopped;
     const node = this.#deps.store.view.node.get(nodeId);
     if (node !== undefined) return node;
-    throw new ShoalError('not_found', `node ${nodeId} is not part of this swarm`);
+    throw notPartOf(nodeId);
   }
 
   #engineOf(nodeId: string): Engine {
     const node = this.#nodeOf(nodeId);
-    if (node.status?.state === NodeStatusState.DOWN) throw isDown(node);
+    if (isDown(node)) throw downError(node);
     const engine = this.#engines.get(nodeId);
     if (engine !== undefined) return engine;
     const message = `${nameOfNode(node)} sends no logs: check its connection to the managers`;
@@ -147,9 +147,10 @@ export class LogBroker {
           engine,
           new ShoalError('not_found', `${engine.name} was removed from the swarm`),
         );
-      } else if (object.status?.state === NodeStatusState.DOWN) {
+      } else if (isDown(object)) {
         // A machine that lost its power closes no connections.
-        for (const subscription of engine.subscriptions.values()) subscription.end(isDown(object));
+        for (const subscription of engine.subscriptions.values())
+          subscription.end(downError(object));
       }
     }
   }
@@ -245,11 +246,6 @@ function refuseForeign({ id, name, subscription }: Claim, message: PublishLogsMe
 
 function closing(id: string): SubscriptionMessage {
   return SubscriptionMessage.create({ id, close: true });
-}
-
-function isDown(node: Node): ShoalError {
-  const message = `${nameOfNode(node)} is down: start it, or check its connection to the managers`;
-  return new ShoalError('unavailable', message, { details: nodeIsDown });
 }
 
 function lost(name: string): ShoalError {

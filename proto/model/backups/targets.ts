@@ -1,22 +1,14 @@
 /** Reads and writes backup targets, and finds their credentials. */
 import { ShoalError } from '#lib/errors';
 import { RepositoryAccess } from '#proto/gen/shoal';
-import {
-  BackupTarget,
-  type BackupTargetSpec,
-  type Secret,
-  type VolumeOperation,
-} from '#proto/gen/swarm';
+import { BackupTarget, type BackupTargetSpec, type VolumeOperation } from '#proto/gen/swarm';
+import type { SecretsView } from '../edge/secret-certificate.ts';
 import { type ResourceView, type ResourceWriter, StoredKind } from '../stored/stored-kind.ts';
 import { msOfTimestamp } from '../time.ts';
 import { openOperations } from '../volumes/operations.ts';
 
 /** The key is the name. */
 export const backupTargets = new StoredKind('shoal.backup-target', BackupTarget);
-
-export interface SecretsView {
-  readonly secret: { where(index: 'name', name: string): readonly Secret[] };
-}
 
 export function targetName({ spec }: BackupTarget): string {
   return spec?.name ?? '';

@@ -5,10 +5,9 @@ import {
   CertificateStatus,
   HostCertificate,
   HostCertificateIssuer,
-  type Resource,
   RouteAuthority,
 } from '#proto/gen/swarm';
-import { StoredKind } from '../stored/stored-kind.ts';
+import { type ResourceLookup, StoredKind } from '../stored/stored-kind.ts';
 import { msOfTimestamp, rfc3339 } from '../time.ts';
 
 /** The key is the host. */
@@ -20,18 +19,14 @@ export const routeAuthorities = new StoredKind('shoal.route-authority', RouteAut
 /** The key is the SHA-256 of the directory's URL. */
 export const acmeAccounts = new StoredKind('shoal.acme-account', AcmeAccount);
 
-export interface CertificateView {
-  readonly resource: { get(id: string): Resource | undefined };
-}
-
 /** `host` is that of a route: a name below a wildcard route has no certificate of its own. */
-export function certificateOf(view: CertificateView, host: string): HostCertificate | undefined {
+export function certificateOf(view: ResourceLookup, host: string): HostCertificate | undefined {
   return hostCertificates.get(view, host);
 }
 
 /** What users may see of the host's certificate. */
 export function certificateStatusOf(
-  view: CertificateView,
+  view: ResourceLookup,
   host: string,
 ): CertificateStatus | undefined {
   const certificate = certificateOf(view, host);
@@ -46,7 +41,7 @@ export function certificateStatusOf(
 }
 
 /** Why the host lacks the valid certificate that it should have; empty if it has it. */
-export function certificateProblemOf(view: CertificateView, host: string, nowMs: number): string {
+export function certificateProblemOf(view: ResourceLookup, host: string, nowMs: number): string {
   const certificate = certificateOf(view, host);
   if (certificate === undefined) return '';
   const { error, issuer, notAfter, source } = certificate;
@@ -60,6 +55,6 @@ export function certificateProblemOf(view: CertificateView, host: string, nowMs:
 }
 
 /** Undefined until a route or `shoal route ca` has needed it: see `ensureRouteAuthority`. */
-export function routeAuthorityOf(view: CertificateView): RouteAuthority | undefined {
+export function routeAuthorityOf(view: ResourceLookup): RouteAuthority | undefined {
   return routeAuthorities.get(view, routeAuthorities.kind);
 }

@@ -3,7 +3,8 @@
  * its host until the leader has recorded that the route can take over. The fallback serves meanwhile.
  */
 import type { Service } from '#proto/gen/swarm';
-import { type CertificateView, certificateOf } from './certificates.ts';
+import type { ResourceLookup } from '../stored/stored-kind.ts';
+import { certificateOf } from './certificates.ts';
 import { isFallback } from './fallback.ts';
 import type { Route } from './route.ts';
 import {
@@ -14,7 +15,7 @@ import {
   servedRoutesOf,
 } from './routes.ts';
 
-export type WaitView = CertificateView & ServicesView;
+export type WaitView = ResourceLookup & ServicesView;
 
 export interface HostRoute extends ServiceRoute {
   readonly service: Service;

@@ -8,6 +8,7 @@ import { reasonOf, TemplateError } from '#lib/template/error';
 import { type Functions, formatFunctions } from '#lib/template/functions';
 import { parseTemplate } from '#lib/template/parse';
 import { renderTemplate } from '#lib/template/template';
+import { shortId } from '#lib/text/human';
 import { linearPattern, type Matches, patternLimits } from '#lib/text/linear-pattern';
 import { shortened } from '#lib/text/printable';
 import { tagTemplateLimits } from '../templates/budgets.ts';
@@ -47,10 +48,6 @@ const sample: LogOrigin = {
   labels: {},
   hostname: '',
 };
-
-function shortId(id: string): string {
-  return id.replace(/^sha256:/, '').slice(0, 12);
-}
 
 /** The fields of tag templates, with Docker's names. */
 function fieldsOf(origin: LogOrigin) {

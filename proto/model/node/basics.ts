@@ -10,3 +10,11 @@ export function hostnameOf({ id, description }: Pick<Node, 'id' | 'description'>
 export function isDown(node: Node | undefined): boolean {
   return node?.status?.state === NodeStatusState.DOWN;
 }
+
+/**
+ * Whether the node is down or removed, so that nothing reports the end of its tasks. A node that
+ * only looks for a new leader is neither ready nor lost.
+ */
+export function isLost(node: Node | undefined): boolean {
+  return node === undefined || isDown(node);
+}

@@ -33,7 +33,9 @@ export function withRebootMark(labels: Labels | undefined, mark: RebootMark | un
 
 /** A drain alone does not count, because drained managers often serve routes for good. */
 export function isDrainedForReboot(node: Node | undefined): boolean {
-  const spec = node?.spec;
-  const isOpen = rebootMarkOf(spec?.annotations?.labels)?.kind === 'open';
-  return isOpen && spec?.availability === NodeSpecAvailability.DRAIN;
+  return node?.spec?.availability === NodeSpecAvailability.DRAIN && isRebooting(node);
+}
+
+export function isRebooting({ spec }: Node): boolean {
+  return rebootMarkOf(spec?.annotations?.labels)?.kind === 'open';
 }

@@ -9,6 +9,10 @@ export interface ResourceView {
   };
 }
 
+export interface ResourceLookup {
+  readonly resource: Pick<ResourceView['resource'], 'get'>;
+}
+
 /** The part of a transaction that is needed here. */
 export interface ResourceWriter extends ResourceView {
   create(table: 'resource', object: Resource): Resource;
@@ -63,10 +67,7 @@ export class StoredKind<T> {
     return message;
   }
 
-  get(
-    view: { readonly resource: Pick<ResourceView['resource'], 'get'> },
-    key: string,
-  ): T | undefined {
+  get(view: ResourceLookup, key: string): T | undefined {
     const resource = view.resource.get(this.idOf(key));
     return resource && this.of(resource);
   }

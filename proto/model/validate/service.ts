@@ -9,7 +9,6 @@ import {
   EndpointSpecResolutionMode,
   type PortConfig,
   PortConfigProtocol,
-  PortConfigPublishMode,
   ServiceSpec,
   type UpdateConfig,
   UpdateConfigFailureAction,
@@ -18,7 +17,9 @@ import { validateDependsOn } from '../depends-on.ts';
 import { validateHttpCheck } from '../http-check.ts';
 import { parseFollowPolicy } from '../images/follow.ts';
 import { completionsMax, portMax, portsMax, replicasMax } from '../limits.ts';
+import { isMesh } from '../network.ts';
 import { validatePrimaryCheck } from '../primary.ts';
+import { isJob } from '../revision/iteration.ts';
 import { parseRebalancePolicy } from '../scaling/rebalance.ts';
 import { parseScalePolicy } from '../scaling/scale-policy.ts';
 import { parseSchedule } from '../schedule/schedule.ts';
@@ -120,8 +121,7 @@ function validateMode(spec: ServiceSpec): void {
     validateReplicas(`${path}.MaxConcurrent`, replicatedJob.maxConcurrent);
     validateReplicas(`${path}.TotalCompletions`, replicatedJob.totalCompletions, completionsMax);
   }
-  const isJob = replicatedJob !== undefined || globalJob !== undefined;
-  if (isJob && (spec.update !== undefined || spec.rollback !== undefined)) {
+  if (isJob(spec) && (spec.update !== undefined || spec.rollback !== undefined)) {
     throw invalid('UpdateConfig', 'Jobs may not have an update config');
   }
   const perNode = spec.task?.placement?.maxReplicas ?? 0;
@@ -162,9 +162,7 @@ function validateEndpoint({ endpoint }: ServiceSpec): void {
   endpoint.ports.forEach((port, index) => {
     validatePort(`${path}[${index}]`, port);
   });
-  const isIngress = (port: PortConfig): boolean =>
-    port.publishMode === PortConfigPublishMode.INGRESS;
-  if (endpoint.mode === EndpointSpecResolutionMode.DNSRR && endpoint.ports.some(isIngress)) {
+  if (endpoint.mode === EndpointSpecResolutionMode.DNSRR && endpoint.ports.some(isMesh)) {
     throw invalid(path, "port published with ingress mode can't be used with dnsrr mode");
   }
   const published = endpoint.ports.filter(({ publishedPort }) => publishedPort !== 0);

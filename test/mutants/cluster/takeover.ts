@@ -6,8 +6,9 @@ export const mutants: readonly Mutant[] = [
     name: 'a group returns to Docker while its containers are still stopping',
     needs: ['takeover'],
     path: 'manager/control/takeover/records.ts',
-    search: '  return node !== undefined && node.status?.state !== NodeStatusState.DOWN;',
-    replace: '  return node !== undefined && task.desiredState <= TaskState.COMPLETE;',
+    search: '  return !isLost(view.node.get(task.nodeId));',
+    replace:
+      '  return view.node.get(task.nodeId) !== undefined && task.desiredState <= TaskState.COMPLETE;',
     by: 'cluster',
   },
 ];
