@@ -105,6 +105,16 @@ export function unlessInvalid<T>(parse: () => T): T | undefined {
   }
 }
 
+/** Returns the result of `action`, or the `ShoalError` that it throws. Other errors are bugs. */
+export function orError<T>(action: () => T): T | ShoalError {
+  try {
+    return action();
+  } catch (error) {
+    if (isShoalError(error)) return error;
+    throw error;
+  }
+}
+
 export function grpcStatusOf(code: ErrorCode): number {
   return codes[code].grpc;
 }
