@@ -21,8 +21,10 @@ export interface CertifiedLogin {
 
 const uriPrefix = 'shoal:login?';
 
+/** An entry may also be the name of a login, as the audit log shows it. */
 export function isExcluded({ excluded }: Trust, { subject, email }: Person): boolean {
-  return excluded.some((one) => one === subject || one.toLowerCase() === email.toLowerCase());
+  const names = excluded.flatMap((one) => [one, one.replace(/^[\w.-]+\/(?=.)/, '')]);
+  return names.some((one) => one === subject || one.toLowerCase() === email.toLowerCase());
 }
 
 export function loginName(rule: UserSpec, { subject, email }: Person): string {

@@ -130,9 +130,11 @@ test('a rule: changed, narrowed, or removed and made again → applies to open l
   const first = await at.person('ana');
   await at.update('staff', { Role: 'viewer' });
   assert.equal((await first.ok(whoami)).Role, 'viewer');
-  await at.update('staff', { Trust: { Claims: ['sub=ana'], Excluded: ['Ana@example.com'] } });
-  await first.refused(401, /excludes ana@/, whoami);
-  await assert.rejects(at.person('ana'), /excluded/);
+  for (const name of ['Ana@example.com', 'staff/ana@example.com']) {
+    await at.update('staff', { Trust: { Claims: ['sub=ana'], Excluded: [name] } });
+    await first.refused(401, /excludes ana@/, whoami);
+    await assert.rejects(at.person('ana'), /excluded/);
+  }
   await at.update('staff', { Trust: { Claims: ['sub=ana'] } });
   await first.ok(whoami);
   await at.update('staff', { Trust: { Claims: ['sub=ana', 'groups=shop'] } });

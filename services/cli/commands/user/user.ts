@@ -110,6 +110,11 @@ async function update(context: Context, name: string, flags: UpdateFlags): Promi
     body: { Role: flags.role ?? user.Role, Stacks, Shared, Trust, Provider },
   });
   context.print(`${name}\n`);
+  for (const entry of flags.excludeAdd.filter((one) => !/[@/]/.test(one))) {
+    context.note(
+      `${entry} must be the exact subject, which is seldom the user name. "shoal events --audit" shows who has logged in.\n`,
+    );
+  }
   if (Claims.some((claim) => !user.Trust?.Claims.includes(claim))) {
     context.note('The new claim has ended all logins by this rule.\n');
   }
