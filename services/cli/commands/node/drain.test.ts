@@ -116,6 +116,13 @@ test('node drain: the replacement fails for good after the stop → exit code 1'
   assert.match(err, /web\.1 has left, but its replacement does not run: exit code 3/);
 });
 
+test('node drain: a task failed before the one that leaves → its error is not shown', async () => {
+  const left = { ...replacement('shutdown', 'shutdown')[0], NodeID: 'id-w1' };
+  const history = [...replacement('failed', 'shutdown', 'exit code 3'), left];
+  const tasks = [[], [], [...history, ...replacement('starting')], replacement('running')];
+  assert.match((await drain([leaving({}), state(0)], [[]], tasks)).err, /web\.1: starting\n/);
+});
+
 test('node drain: a task is stuck → waits for the others, then names it', async () => {
   const pinned = { Problem: 'no suitable node', Stuck: true };
   const both = Array.from({ length: 20 }, () => leaving(pinned, { Name: 'web.2', Slot: 2 }));

@@ -79,10 +79,8 @@ export class LeavingTasks {
     return follower.awaitReplicas(subject, async () => {
       const replicas: ReplicaJson[] = [];
       for (const [serviceId, own] of byService) {
-        const tasks = (await tasksOf(follower, serviceId)).filter(
-          ({ NodeID }) => NodeID !== nodeId,
-        );
-        replicas.push(...own.flatMap((task) => replacementsOf(task, tasks)));
+        const tasks = await tasksOf(follower, serviceId);
+        replicas.push(...own.flatMap((task) => replacementsOf(task, tasks, nodeId)));
       }
       return replicas;
     });
@@ -103,12 +101,14 @@ async function tasksOf(follower: Follower, serviceId: string): Promise<TaskJson[
 function replacementsOf(
   { Name, Slot }: LeavingTaskJson,
   tasks: readonly TaskJson[],
+  nodeId: string,
 ): ReplicaJson[] {
-  const own = tasks
+  const all = tasks
     .filter((task) => task.Slot === Slot && task.DesiredState !== 'remove')
     .sort((a, b) => Date.parse(a.CreatedAt) - Date.parse(b.CreatedAt));
+  const own = all.filter(({ NodeID }) => NodeID !== nodeId);
   const wanted = own.filter(({ DesiredState }) => DesiredState !== 'shutdown');
-  const failed = own.slice(-2).findLast(hasFailed);
+  const failed = all.slice(-2).findLast((task) => task.NodeID !== nodeId && hasFailed(task));
   return (wanted.length > 0 ? wanted : own.slice(-1).filter(hasFailed)).map(({ ID, Status }) => {
     const Problem = Status.State === 'running' ? '' : Status.Err || failed?.Status.Err;
     return { Name, TaskID: ID, State: Status.State, ...(Problem ? { Problem } : {}) };
