@@ -209,6 +209,9 @@ export async function returnStack(
   } else {
     context.note('No service needs a change. --to chooses another deployment.\n');
     await apply(context, past, prepared);
+    if (flags.to === undefined) {
+      return `Stack ${stack} was at deployment ${versionText(restored, commit)} already: go further back with --to`;
+    }
   }
   return `Stack ${stack} is back at deployment ${versionText(restored, commit)}`;
 }

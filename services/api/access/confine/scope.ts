@@ -117,7 +117,7 @@ export class Scope {
   /** Throws `permission_denied` unless these labels put the object into the user's stacks. */
   requireOwn(action: string, annotations: Annotations | undefined): void {
     if (coversStack(this.user, stackOf(annotations))) return;
-    const reason = `it needs the label ${stackLabel}=${this.user.stacks.join(' or ')}`;
+    const reason = `it is outside the user's stacks: it needs the label ${stackLabel}=${this.user.stacks.join(' or ')}`;
     throw refusal(this.user, `${action} ${annotations?.name}`, reason);
   }
 

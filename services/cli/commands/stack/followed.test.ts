@@ -33,6 +33,16 @@ test('stack deploy without a key, to a stack that the swarm decrypts → nothing
   assert.deepEqual([code, seen.length], [1, 1]);
 });
 
+test('stack ls: a commit was rolled back → also names the one that runs', async () => {
+  const Deployments = [{ State: 'succeeded', Commit: 'aaaaaaa' }];
+  const answers = {
+    [list]: { body: { Stacks: [{ ...shop, State: 'failed', Commit: 'bbbbbbb' }] } },
+    'GET /services': { body: [] },
+    'GET /shoal/v1/stacks/shop/deployments': { body: { Deployments } },
+  };
+  assert.match((await shoal(['stack', 'ls'], { answers })).out, /b{7} +failed \(runs a{7}\)/);
+});
+
 test('stack ls: a proxy refuses the list of followed stacks → the columns of Docker', async () => {
   const answers = { [list]: { status: 403 }, 'GET /services': { body: [] } };
   assert.equal((await shoal(['stack', 'ls'], { answers })).out, 'NAME      SERVICES\n');

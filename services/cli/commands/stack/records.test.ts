@@ -213,6 +213,12 @@ describe('deployments', () => {
     assert.doesNotMatch(err, /loses a protection/);
   });
 
+  test('a rollback is repeated → its last line says how to go further back', async () => {
+    for (const tag of [1, 2]) await deploy(idle('a', tag));
+    await run('stack rollback -d s');
+    assert.match((await run('stack rollback s')).err, /at deployment 1 already: .*--to.*\n$/);
+  });
+
   test('it fails → lists the versions; with the key in the file, all services return', async () => {
     await deploy(`${idle('a')}, ${idle('b')}`);
     const [bad, flags] = [`${idle('a')}, c: {image: "c:1"}`, '--prune --wait-timeout=8s'];
