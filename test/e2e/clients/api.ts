@@ -8,6 +8,7 @@ import { dirname, join } from 'node:path';
 import { it } from 'node:test';
 import { clientPath } from '../../support/current-clients.ts';
 import { mustRun } from '../support/command.ts';
+import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
 import { clientEnv, docker, mustDocker } from './docker.ts';
@@ -157,26 +158,30 @@ async function changeFiles(folder: string, output: () => string): Promise<void> 
 }
 
 function composeWatch(): void {
-  it('compose watch: sed -i, a rename and a removal → synced, and restarted each time', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'shoal-watch-'));
-    const file = join(folder, 'compose.yaml');
-    try {
-      await writeFile(file, watchedFile);
-      await writeFile(join(folder, 'Dockerfile'), 'FROM busybox\n');
-      await m1('tag busybox watched');
-      await m1('compose -f', file, 'up', '-d', '--no-build');
-      for (const name of ['static', 'src']) {
-        await mkdir(join(folder, name));
-        for (const each of ['a', 'b']) await writeFile(join(folder, name, each), '1\n');
-        await m1('cp', join(folder, name), 'watched-app-1:/');
+  it(
+    'compose watch: sed -i, a rename and a removal → synced, and restarted each time',
+    long,
+    async () => {
+      const folder = await mkdtemp(join(tmpdir(), 'shoal-watch-'));
+      const file = join(folder, 'compose.yaml');
+      try {
+        await writeFile(file, watchedFile);
+        await writeFile(join(folder, 'Dockerfile'), 'FROM busybox\n');
+        await m1('tag busybox watched');
+        await m1('compose -f', file, 'up', '-d', '--no-build');
+        for (const name of ['static', 'src']) {
+          await mkdir(join(folder, name));
+          for (const each of ['a', 'b']) await writeFile(join(folder, name, each), '1\n');
+          await m1('cp', join(folder, name), 'watched-app-1:/');
+        }
+        await whileWatching(file, (output) => changeFiles(folder, output));
+      } finally {
+        await docker('m1', ['rm', '-f', 'watched-app-1']);
+        await docker('m1', ['rmi', 'watched']);
+        await rm(folder, { recursive: true, force: true });
       }
-      await whileWatching(file, (output) => changeFiles(folder, output));
-    } finally {
-      await docker('m1', ['rm', '-f', 'watched-app-1']);
-      await docker('m1', ['rmi', 'watched']);
-      await rm(folder, { recursive: true, force: true });
-    }
-  });
+    },
+  );
 }
 
 export function currentApi(): void {

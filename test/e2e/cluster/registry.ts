@@ -4,6 +4,7 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
 import { type CommandResult, mustRun, run } from '../support/command.ts';
+import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
 
@@ -144,8 +145,11 @@ export function imagesFromRegistry(): void {
     assert.equal(code, 1);
   });
 
-  test('an update meets a rate limit → pinned, old tasks stay, and a login ends the wait', (t) =>
-    updateAtRateLimit(t));
+  test(
+    'an update meets a rate limit → pinned, old tasks stay, and a login ends the wait',
+    long,
+    (t) => updateAtRateLimit(t),
+  );
 
   test('service update: tag moved, manager has the old image → new image deployed', async () => {
     const image = `${open}/whoami:1`;

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { otherClient, readTranscript } from '../../conformance/commands/stored.ts';
 import { bareLab as lab, leaveAll } from '../support/bare-lab.ts';
-import { long } from '../support/long.ts';
 import { clientCommands, documentedCommands } from './manual.ts';
 import { readScript, runStep } from './script.ts';
 
@@ -17,7 +16,7 @@ export function dockerCommands(): void {
   });
 
   for (const name of ['book', 'subcommands']) {
-    describe(name, name === 'book' ? {} : long, () => {
+    describe(name, () => {
       for (const { title, steps } of readScript(name)) {
         test(title, async () => {
           for (const step of steps) await runStep(step);
@@ -26,7 +25,7 @@ export function dockerCommands(): void {
     });
   }
 
-  test('manual: every subcommand of the client → listed', long, async (t) => {
+  test('manual: every subcommand of the client → listed', async (t) => {
     const reason = await otherClient(readTranscript('services'));
     if (reason !== undefined) return t.skip(reason);
     // The help counts `inspect` as a short form, though it has no long one.

@@ -65,11 +65,15 @@ export function certificateTests(): void {
     assert.equal(pebble.count(order), orders);
   });
 
-  test('a worker boots while no manager runs → it serves with the same certificate', async () => {
-    const before = await serials('www.example.com');
-    await Promise.all(['m1', 'm2', 'm3'].map((node) => lab.lab('kill', node)));
-    await lab.lab('power-off', 'w1');
-    await lab.lab('power-on', 'w1');
-    assert.deepEqual(await serials('www.example.com'), before);
-  });
+  test(
+    'a worker boots while no manager runs → it serves with the same certificate',
+    long,
+    async () => {
+      const before = await serials('www.example.com');
+      await Promise.all(['m1', 'm2', 'm3'].map((node) => lab.lab('kill', node)));
+      await lab.lab('power-off', 'w1');
+      await lab.lab('power-on', 'w1');
+      assert.deepEqual(await serials('www.example.com'), before);
+    },
+  );
 }

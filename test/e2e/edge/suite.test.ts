@@ -2,6 +2,7 @@
 
 import { after, before, describe } from 'node:test';
 import { skipWithoutClients } from '../../support/current-clients.ts';
+import { long } from '../support/long.ts';
 import { accessLogTests } from './access-logs.ts';
 import { certificateTests } from './certificates.ts';
 import { floatingTests } from './floating.ts';
@@ -18,11 +19,11 @@ describe('three managers and a worker', () => {
 
   describe('routes', routeTests);
   describe('access logs', accessLogTests);
-  describe('problems', problemTests);
+  describe('problems', long, problemTests);
   describe('a floating address', floatingTests);
   describe('releases', releaseTests);
   describe('options', optionTests);
-  describe('from Traefik to routes', { skip: skipWithoutClients }, traefikTests);
+  describe('from Traefik to routes', { skip: skipWithoutClients, ...long }, traefikTests);
   // Last, because it kills the managers.
   describe('certificates', certificateTests);
 });

@@ -6,7 +6,6 @@ import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
 import { clientPath } from '../../support/current-clients.ts';
-import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import { type Ask, type Echo, echo, openWebSocket } from './client.ts';
 import { libraries, switchAddress } from './edge-lab.ts';
@@ -150,16 +149,12 @@ export function traefikTests(): void {
   });
   after(() => lab.shoal('m1', 'service', 'rm', 'proxy_traefik', ...sites.map((it) => `${it}_web`)));
 
-  test(
-    'Traefik with host ports and variables → goes behind the edge, and back',
-    long,
-    async (t) => {
-      const output = await putBehindEdge(t, 'host');
-      assert.match(output, /- TRAEFIK_ENTRYPOINTS_WEB_PROXYPROTOCOL_TRUSTEDIPS=169\.254/);
-      await lab.mustShoal('m1', /"shoal (service rollback .*)"/.exec(output)?.[1] ?? '');
-      await servedBy('traefik', 'shop');
-    },
-  );
+  test('Traefik with host ports and variables → goes behind the edge, and back', async (t) => {
+    const output = await putBehindEdge(t, 'host');
+    assert.match(output, /- TRAEFIK_ENTRYPOINTS_WEB_PROXYPROTOCOL_TRUSTEDIPS=169\.254/);
+    await lab.mustShoal('m1', /"shoal (service rollback .*)"/.exec(output)?.[1] ?? '');
+    await servedBy('traefik', 'shop');
+  });
 
   test('Traefik with ingress ports → goes behind the edge; its old stack file is refused', async (t) => {
     const output = await putBehindEdge(t, 'ingress');
@@ -170,27 +165,23 @@ export function traefikTests(): void {
     assert.deepEqual([code, /lacks the settings.*--entryPoints/s.test(stderr)], [1, true], stderr);
   });
 
-  test(
-    'three sites move, and one returns → no request fails; Traefik obtains certificates meanwhile',
-    long,
-    async (t) => {
-      const routers = ['http', 'tls'].map((kind) => routerFlags(`by${kind}`, kind, '--label-add'));
-      await lab.mustShoal('m1', `service update -d ${routers.join(' ')} wiki_web`);
-      const { requests, failures } = await underLoad(everySite(), async () => {
-        for (const site of sites) await move(site);
-      });
-      // These clients begin with connections that the edge has decrypted.
-      const back = await underLoad(everySite(), async () => {
-        await follow('Move a site back');
-        for (const node of lab.hosts) await servedBy('traefik', 'shop', node);
-      });
-      t.diagnostic(`${requests + back.requests} requests`);
-      assert.deepEqual([...failures, ...back.failures], []);
-      for (const name of ['byhttp', 'bytls']) await servedBy('traefik', name);
-    },
-  );
+  test('three sites move, and one returns → no request fails; Traefik obtains certificates meanwhile', async (t) => {
+    const routers = ['http', 'tls'].map((kind) => routerFlags(`by${kind}`, kind, '--label-add'));
+    await lab.mustShoal('m1', `service update -d ${routers.join(' ')} wiki_web`);
+    const { requests, failures } = await underLoad(everySite(), async () => {
+      for (const site of sites) await move(site);
+    });
+    // These clients begin with connections that the edge has decrypted.
+    const back = await underLoad(everySite(), async () => {
+      await follow('Move a site back');
+      for (const node of lab.hosts) await servedBy('traefik', 'shop', node);
+    });
+    t.diagnostic(`${requests + back.requests} requests`);
+    assert.deepEqual([...failures, ...back.failures], []);
+    for (const name of ['byhttp', 'bytls']) await servedBy('traefik', name);
+  });
 
-  test('the last site moves, and Traefik is removed → no request fails', long, async () => {
+  test('the last site moves, and Traefik is removed → no request fails', async () => {
     await move('shop');
     const { failures } = await underLoad(everySite(), async () => {
       await follow('Remove Traefik');

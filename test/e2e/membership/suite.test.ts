@@ -7,6 +7,7 @@ import { hostNetworks } from '../network/host-networks.ts';
 import { meshByIPv6 } from '../network/mesh6.ts';
 import { bareLab } from '../support/bare-lab.ts';
 import { registryFlags } from '../support/lab.ts';
+import { long } from '../support/long.ts';
 import { clones } from './clones.ts';
 import { joining } from './joining.ts';
 import { leaving } from './leaving.ts';
@@ -20,7 +21,7 @@ describe('three hosts without a swarm', () => {
   });
   after(() => bareLab.down());
 
-  describe('the docker command', dockerCommands);
+  describe('the docker command', long, dockerCommands);
   describe('tokens', joining);
   describe('the networks of the machines', hostNetworks);
   describe('data path address', dataPathAddress);

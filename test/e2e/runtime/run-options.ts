@@ -1,6 +1,7 @@
 /** Options of `docker run` that open the node or another container, as the kernel applies them. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 
 const docker = (line: string, ...more: readonly string[]): Promise<string> =>
@@ -27,24 +28,28 @@ export function runOptions(): void {
     assert.equal(await run('--gpus driver=example --device /dev/zero:/dev/a', script), 'yes 2 3');
   });
 
-  test('a sidecar → shares namespaces, memory and volumes, also after a restart', async () => {
-    await docker('run -d --name owner --ipc shareable -v /data busybox sleep 1000');
-    const script = `${namespaces}; cat /etc/hosts /dev/shm/a /data/a`;
-    const joins = '--pid container:owner --ipc container:owner --network container:owner';
-    const words = `create --name side ${joins} --uts container:owner --volumes-from owner busybox`;
-    assert.equal((await lab.shoal('m1', ...words.split(' '), 'sh', '-c', script)).stderr, '');
-    for (const step of ['restart', 'stop']) {
-      const write = `echo ${step} | tee /dev/shm/a > /data/a`;
-      const expected = await docker('exec owner sh -c', `${write}; ${script}`);
-      assert.equal(await docker('start -a side'), expected);
-      await docker(`${step} -t 0 owner`);
-    }
-    assert.match((await lab.docker('m1', 'start', 'side')).stderr, /owner: it is not running/);
-    await docker('rm -v owner');
-    assert.equal(await onNode('grep -c shared-memory /proc/mounts'), '0');
-    assert.equal(await run('--volumes-from side', 'cat /data/a'), 'stop');
-    const volume = await docker('inspect side -f', '{{range .Mounts}}{{.Name}}{{end}}');
-    await docker('rm side');
-    await docker('volume rm', volume.trim());
-  });
+  test(
+    'a sidecar → shares namespaces, memory and volumes, also after a restart',
+    long,
+    async () => {
+      await docker('run -d --name owner --ipc shareable -v /data busybox sleep 1000');
+      const script = `${namespaces}; cat /etc/hosts /dev/shm/a /data/a`;
+      const joins = '--pid container:owner --ipc container:owner --network container:owner';
+      const words = `create --name side ${joins} --uts container:owner --volumes-from owner busybox`;
+      assert.equal((await lab.shoal('m1', ...words.split(' '), 'sh', '-c', script)).stderr, '');
+      for (const step of ['restart', 'stop']) {
+        const write = `echo ${step} | tee /dev/shm/a > /data/a`;
+        const expected = await docker('exec owner sh -c', `${write}; ${script}`);
+        assert.equal(await docker('start -a side'), expected);
+        await docker(`${step} -t 0 owner`);
+      }
+      assert.match((await lab.docker('m1', 'start', 'side')).stderr, /owner: it is not running/);
+      await docker('rm -v owner');
+      assert.equal(await onNode('grep -c shared-memory /proc/mounts'), '0');
+      assert.equal(await run('--volumes-from side', 'cat /data/a'), 'stop');
+      const volume = await docker('inspect side -f', '{{range .Mounts}}{{.Name}}{{end}}');
+      await docker('rm side');
+      await docker('volume rm', volume.trim());
+    },
+  );
 }

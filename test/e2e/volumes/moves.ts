@@ -112,18 +112,22 @@ export function moveTests(): void {
     assert.doesNotMatch((await lab.http('m1', 'GET', '/nodes/w1')).body, /shoal\.volumes\.drain/);
   });
 
-  test('a target that fills up fails the move, and the task runs on where it was', async () => {
-    await removeCopies();
-    await stopping('w1');
-    const filler = lab.path('w1', 'data', 'filler');
-    const { bfree, bsize } = statfsSync(lab.path('w1', 'data'));
-    await run('fallocate', ['-l', `${bfree * bsize}`, filler]);
-    ledger.releaseStop();
-    const { Error: reason } = await lab.awaitPhase('orders', 'failed');
-    rmSync(filler);
-    assert.match(reason ?? '', /node w1 has no room|full/);
-    assert.equal(await assertOneOwner(), 'w2');
-  });
+  test(
+    'a target that fills up fails the move, and the task runs on where it was',
+    long,
+    async () => {
+      await removeCopies();
+      await stopping('w1');
+      const filler = lab.path('w1', 'data', 'filler');
+      const { bfree, bsize } = statfsSync(lab.path('w1', 'data'));
+      await run('fallocate', ['-l', `${bfree * bsize}`, filler]);
+      ledger.releaseStop();
+      const { Error: reason } = await lab.awaitPhase('orders', 'failed');
+      rmSync(filler);
+      assert.match(reason ?? '', /node w1 has no room|full/);
+      assert.equal(await assertOneOwner(), 'w2');
+    },
+  );
 
   for (const [phase, begin] of Object.entries(phases)) {
     for (const victim of ['source', 'target']) {
