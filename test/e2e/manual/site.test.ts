@@ -53,7 +53,7 @@ async function open(name: string, width = 1_400): Promise<void> {
 }
 
 function linksOf(selector: string): Promise<string[]> {
-  return page.locator(selector).evaluateAll((links) => links.map((link) => link.href));
+  return page.evaluate(`[...document.querySelectorAll('${selector}')].map(({ href }) => href)`);
 }
 
 before(async () => {
