@@ -32,9 +32,7 @@ interface QueuedChange extends Waiter {
 }
 
 /** A proposal in the log. A later leader may still replace the entry. */
-interface Appended {
-  readonly index: number;
-  readonly term: number;
+interface Appended extends Position {
   readonly waiter: Waiter;
 }
 

@@ -11,10 +11,9 @@ import {
   type WalIdentity,
 } from '#proto/gen/shoal';
 import { emptyConfiguration } from '../consensus/configuration.ts';
-import type { Entry, Snapshot, Stored } from '../consensus/types.ts';
+import type { Entry, Position, Snapshot, Stored } from '../consensus/types.ts';
 import { confStateOf, soleChangeAt } from '../consensus/wire.ts';
 import { changeOf, emptyMembership, Membership, membershipOf } from '../membership.ts';
-import type { SnapshotPosition } from '../snapshot/frame.ts';
 import { SnapshotStore } from '../snapshot/snapshot-store.ts';
 import type { RaftDeps, RaftOptions, StartMode } from '../types.ts';
 import { mayVoteAfterLoss } from '../wal/after-loss.ts';
@@ -103,7 +102,7 @@ async function ensureIdentity(
  * True if the log contains the snapshot's last entry or starts right after it. Then the snapshot
  * was made from this log.
  */
-function isMadeFromLog({ entries }: WalState, at: SnapshotPosition): boolean {
+function isMadeFromLog({ entries }: WalState, at: Position): boolean {
   const first = entries[0];
   const same = first === undefined ? undefined : entries[at.index - first.index];
   return at.index === 0 || same?.term === at.term || first?.index === at.index + 1;
@@ -112,7 +111,7 @@ function isMadeFromLog({ entries }: WalState, at: SnapshotPosition): boolean {
 /**
  * Returns the entries after the snapshot, or what is wrong if log and snapshot do not fit together.
  */
-function entriesAfter(state: WalState, at: SnapshotPosition): readonly Entry[] | string {
+function entriesAfter(state: WalState, at: Position): readonly Entry[] | string {
   const { entries, snapshot, hardState } = state;
   const commit = hardState?.commit ?? 0;
   if (snapshot !== undefined && snapshot.index > at.index) {
@@ -161,7 +160,7 @@ async function loadNewest(
 
 async function restore(
   snapshots: SnapshotStore,
-  position: SnapshotPosition,
+  position: Position,
   deps: RaftDeps,
 ): Promise<Snapshot> {
   const reader = await snapshots.read(position);

@@ -4,6 +4,7 @@
  * checksum and is encrypted separately. Numbers are little endian.
  */
 import { crc32 } from 'node:zlib';
+import type { Position } from '../consensus/types.ts';
 import type { Cipher } from '../types.ts';
 import { CorruptionError } from '../wal/failure.ts';
 
@@ -27,22 +28,16 @@ const checkedBytes = 28;
 /** The length of the foot block, followed by its bitwise complement. */
 export const trailerBytes = 8;
 
-/** The log position that a snapshot covers. It is also part of the file name. */
-export interface SnapshotPosition {
-  readonly index: number;
-  readonly term: number;
-}
-
 /**
  * Context for sealing a block. It names the snapshot and the block, so sealed bytes cannot be moved
  * elsewhere.
  */
-function contextOf(position: SnapshotPosition, kind: BlockKind, number: number): Uint8Array {
+function contextOf(position: Position, kind: BlockKind, number: number): Uint8Array {
   return Buffer.from(`snapshot ${position.index} ${position.term} ${kind} ${number}`, 'latin1');
 }
 
 export function encodeBlock(
-  position: SnapshotPosition,
+  position: Position,
   kind: BlockKind,
   number: number,
   plain: Uint8Array,
@@ -81,7 +76,7 @@ export function blockLength(path: string, head: Uint8Array): number {
  */
 export function decodeBlock(
   path: string,
-  position: SnapshotPosition,
+  position: Position,
   kind: BlockKind,
   number: number,
   bytes: Uint8Array,

@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import type { Disk, DiskFile } from '#lib/disk/disk';
 import { SnapshotFooter, SnapshotMeta } from '#proto/gen/shoal';
+import type { Position } from '../consensus/types.ts';
 import type { Cipher } from '../types.ts';
 import { CorruptionError } from '../wal/failure.ts';
 import {
@@ -13,7 +14,6 @@ import {
   blockLength,
   decodeBlock,
   decodeTrailer,
-  type SnapshotPosition,
   trailerBytes,
 } from './frame.ts';
 
@@ -53,11 +53,7 @@ export class SnapshotReader {
    * Opens the file and verifies its head and foot. Rejects with `CorruptionError`, or with
    * `data_loss` from the cipher.
    */
-  static async open(
-    deps: SnapshotDeps,
-    path: string,
-    position: SnapshotPosition,
-  ): Promise<SnapshotReader> {
+  static async open(deps: SnapshotDeps, path: string, position: Position): Promise<SnapshotReader> {
     const { cipher } = deps;
     const file = await deps.disk.open(path, 'read');
     try {

@@ -4,7 +4,8 @@
  */
 import { must } from '#lib/assert';
 import type { SnapshotMeta } from '#proto/gen/shoal';
-import { chunkBytes, type SnapshotPosition } from './frame.ts';
+import type { Position } from '../consensus/types.ts';
+import { chunkBytes } from './frame.ts';
 import { type Pacing, rechunk } from './rechunk.ts';
 import { type SnapshotDeps, SnapshotReader } from './snapshot-reader.ts';
 import { SnapshotWriter } from './snapshot-writer.ts';
@@ -22,17 +23,17 @@ function pad(value: number): string {
   return String(value).padStart(digits, '0');
 }
 
-function nameOf(position: SnapshotPosition): string {
+function nameOf(position: Position): string {
   return `${pad(position.index)}-${pad(position.term)}${suffix}`;
 }
 
-function positionOf(name: string): SnapshotPosition | undefined {
+function positionOf(name: string): Position | undefined {
   const match = /^(\d{16})-(\d{16})\.snap$/.exec(name);
   return match === null ? undefined : { index: Number(match[1]), term: Number(match[2]) };
 }
 
 /** A finished snapshot, with the generation in which it was begun. */
-interface Kept extends SnapshotPosition {
+interface Kept extends Position {
   readonly generation: number;
 }
 
@@ -76,7 +77,7 @@ export class SnapshotStore {
   }
 
   /** Positions of the finished snapshots, oldest first. */
-  get positions(): readonly SnapshotPosition[] {
+  get positions(): readonly Position[] {
     return this.#kept.map(({ index, term }) => ({ index, term }));
   }
 
@@ -135,7 +136,7 @@ export class SnapshotStore {
     }
   }
 
-  async commit(writer: SnapshotWriter, position: SnapshotPosition): Promise<void> {
+  async commit(writer: SnapshotWriter, position: Position): Promise<void> {
     const generation = this.#generationOf(writer);
     try {
       await writer.finish();
@@ -158,12 +159,12 @@ export class SnapshotStore {
   /**
    * Opens a snapshot; the caller closes it. Rejects with `not_found` if the file does not exist.
    */
-  read(position: SnapshotPosition): Promise<SnapshotReader> {
+  read(position: Position): Promise<SnapshotReader> {
     return SnapshotReader.open(this.#deps, `${this.#directory}/${nameOf(position)}`, position);
   }
 
   /** Deletes a snapshot that turned out to be damaged. */
-  async discard(position: SnapshotPosition): Promise<void> {
+  async discard(position: Position): Promise<void> {
     this.#kept = this.#kept.filter((each) => nameOf(each) !== nameOf(position));
     await this.#deps.disk.remove(`${this.#directory}/${nameOf(position)}`);
     await this.#deps.disk.syncDirectory(this.#directory);

@@ -6,7 +6,8 @@ import { createHash } from 'node:crypto';
 import { assert } from '#lib/assert';
 import type { DiskFile } from '#lib/disk/disk';
 import { createSnapshotFooter, SnapshotFooter, SnapshotMeta } from '#proto/gen/shoal';
-import { encodeBlock, encodeTrailer, type SnapshotPosition } from './frame.ts';
+import type { Position } from '../consensus/types.ts';
+import { encodeBlock, encodeTrailer } from './frame.ts';
 import type { SnapshotDeps } from './snapshot-reader.ts';
 
 export class SnapshotWriter {
@@ -14,7 +15,7 @@ export class SnapshotWriter {
   readonly #directory: string;
   readonly #name: string;
   readonly #temporary: string;
-  readonly #position: SnapshotPosition;
+  readonly #position: Position;
   readonly #file: DiskFile;
   readonly #hash = createHash('sha256');
   #offset = 0;
@@ -28,7 +29,7 @@ export class SnapshotWriter {
   private constructor(
     deps: SnapshotDeps,
     path: { readonly directory: string; readonly name: string; readonly temporary: string },
-    position: SnapshotPosition,
+    position: Position,
     file: DiskFile,
   ) {
     this.#deps = deps;

@@ -5,17 +5,15 @@
  */
 import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
-import type { Logger } from '#lib/log';
 import { type Deferred, deferred } from '#lib/signal';
 import { createSnapshotMeta } from '#proto/gen/shoal';
 import type { Consensus } from '../consensus/consensus.ts';
 import type { Configuration } from '../consensus/types.ts';
 import { confStateOf } from '../consensus/wire.ts';
 import { Membership } from '../membership.ts';
-import type { StateMachine } from '../types.ts';
 import { WalFailure } from '../wal/failure.ts';
 import type { SegmentStart, Wal } from '../wal/wal.ts';
-import type { SnapshotStore } from './snapshot-store.ts';
+import type { SnapshotInstallerDeps } from './snapshot-installer.ts';
 import { spareFrom } from './spare-log.ts';
 
 /** Log payload after which a snapshot is made, however few entries it consists of. */
@@ -38,13 +36,10 @@ export interface SnapshotterOptions {
   readonly keepEntries: number;
 }
 
-export interface SnapshotterDeps {
-  readonly snapshots: SnapshotStore;
+export interface SnapshotterDeps extends SnapshotInstallerDeps {
   readonly wal: Wal;
   readonly core: Pick<Consensus, 'log' | 'snapshotSaved' | 'compact'>;
-  readonly stateMachine: StateMachine;
   readonly clock: Clock;
-  readonly log: Logger;
   /** Schedules a turn of the driver. */
   readonly wake: () => void;
   readonly onFailure: (error: unknown) => void;

@@ -18,7 +18,7 @@ import {
 } from '#proto/gen/shoal';
 import type { Message } from '../consensus/types.ts';
 import { encodeMessage } from '../consensus/wire.ts';
-import { removedDetail } from './admission.ts';
+import { removedDetail, type Self } from './admission.ts';
 import { PeerQueue } from './peer-queue.ts';
 import { PeerStream } from './peer-stream.ts';
 import { streamedMessage } from './wire.ts';
@@ -34,9 +34,7 @@ const redial = { firstMs: 50, capMs: 1_000 } as const;
  */
 const commitDelayMs = 5;
 
-export interface LinkOptions {
-  readonly clusterId: string;
-  readonly raftId: number;
+export interface LinkOptions extends Self {
   readonly address: string;
   readonly bootId?: string;
 }

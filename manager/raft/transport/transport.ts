@@ -4,10 +4,7 @@
  * belongs to the member that it claims to be.
  */
 import { AssertionError } from '#lib/assert';
-import type { Clock } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
-import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
 import type { CallContext, Client, Handlers } from '#lib/rpc/types';
 import {
   createMemberRecord,
@@ -23,27 +20,18 @@ import { type Membership, memberByNode } from '../membership.ts';
 import type { SnapshotReader } from '../snapshot/snapshot-reader.ts';
 import type { SnapshotWriter } from '../snapshot/snapshot-writer.ts';
 import { type Claim, checkClaim } from './admission.ts';
-import { Link, type LinkOptions } from './link.ts';
+import { Link, type LinkDeps, type LinkOptions } from './link.ts';
 import { PeerVerifier } from './peer-verifier.ts';
 import { type ReceivedSnapshot, SnapshotReceiver } from './snapshot-receiver.ts';
 import { SnapshotSender } from './snapshot-sender.ts';
 
-export interface TransportDeps {
-  readonly connect: (address: string, nodeId: string) => Client<typeof RaftPeerService>;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-}
+export type TransportDeps = Pick<LinkDeps, 'connect' | 'clock' | 'random' | 'log'>;
 
 /** The handlers of all methods. */
 export type PeerHandlers = Required<Handlers<typeof RaftPeerService>>;
 
 /** Callbacks of the transport. All are synchronous and must not throw. */
-export interface TransportOwner {
-  readonly onMessages: (messages: readonly Message[]) => void;
-  readonly onUnreachable: (raftId: number) => void;
-  /** The connection to that member broke and could not be opened again at once. */
-  readonly onLost: (raftId: number) => void;
+export interface TransportOwner extends Pick<LinkDeps, 'onMessages' | 'onUnreachable' | 'onLost'> {
   readonly onSnapshot: (snapshot: ReceivedSnapshot) => void;
   readonly onSnapshotSent: (raftId: number, isDelivered: boolean) => void;
   /** The snapshot to send cannot be read from the local disk. */
