@@ -4,13 +4,11 @@
  * carried it out. The task is the only state, so attachments survive a change of leaders.
  */
 
-import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
-import type { Random } from '#lib/random';
 import type { CallContext, Handlers } from '#lib/rpc/types';
 import { abortable, deferred } from '#lib/signal';
-import type { Store } from '#manager/store/types';
+import type { RandomLoopDeps } from '#manager/loop/leader-loop';
 import {
   type AttachNetworkRequest,
   AttachNetworkResponse,
@@ -25,11 +23,7 @@ import { isTerminal, observedState } from '#proto/model/task-state';
 import { attachmentDeadlineMs } from './limits.ts';
 import { planAttachment } from './plan.ts';
 
-export interface AttachmentsDeps {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly random: Random;
-}
+export type AttachmentsDeps = Omit<RandomLoopDeps, 'log'>;
 
 /** The result of checking the task: undefined while in progress, `done`, or why it failed. */
 type Verdict = undefined | 'done' | ShoalError;

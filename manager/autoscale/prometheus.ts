@@ -1,6 +1,7 @@
 /** Evaluates a query on the cluster's Prometheus server. */
 
 import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { tryParseJson } from '#lib/objects';
 import { readAtMost } from '#lib/read-at-most';
 import type { ReadTx } from '#manager/store/types';
 import { loginHeaders } from '#proto/model/secrets/prometheus-login';
@@ -63,12 +64,8 @@ async function readAnswer({ body }: Response): Promise<AnswerJson> {
   if (body === null) return {};
   const bytes = await readAtMost(body, answerBytesMax);
   if (bytes === undefined) throw failure(`the query returns over 64 KiB: ${aggregate}`);
-  try {
-    return JSON.parse(bytes.toString()) ?? {};
-  } catch {
-    // A proxy answers with a page of its own, and its status says enough.
-    return {};
-  }
+  // A proxy answers with a page of its own, and its status says enough.
+  return tryParseJson(bytes.toString()) ?? {};
 }
 
 function numberIn(status: number, { error, data }: AnswerJson): number {

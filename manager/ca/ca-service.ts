@@ -4,13 +4,11 @@
  * new one for the role in its object. Only the leader can write; followers name the leader.
  */
 
-import type { Clock } from '#lib/clock';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { isShoalError, orError, ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
-import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
 import type { CallContext, Handlers, Peer } from '#lib/rpc/types';
-import type { Objects, Store, WriteTx } from '#manager/store/types';
+import type { RandomLoopDeps } from '#manager/loop/leader-loop';
+import type { Objects, WriteTx } from '#manager/store/types';
 import {
   type CAService as CaServiceDescription,
   Certificate,
@@ -39,11 +37,7 @@ import { issueNodeCertificate } from './node-certificate.ts';
 import { StatusWait } from './status-wait.ts';
 import { checkCapacity } from './unseen-nodes.ts';
 
-export interface CaServiceDeps {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
+export interface CaServiceDeps extends RandomLoopDeps {
   /** The RPC address of the leader, if this manager knows it. */
   leaderAddress(): string | undefined;
 }
@@ -118,12 +112,8 @@ export class CaService {
   /** Checks the token against this manager's copy. The transaction checks it again. */
   #isValid(token: string): boolean {
     const tokens = this.#deps.store.view.cluster.all()[0]?.rootCa?.joinTokens;
-    try {
-      return tokens !== undefined && roleOfToken(token, tokens) !== undefined;
-    } catch (error) {
-      if (!isShoalError(error)) throw error;
-      return false;
-    }
+    const role = tokens && orError(() => roleOfToken(token, tokens));
+    return role !== undefined && !isShoalError(role);
   }
 
   #join(

@@ -6,8 +6,7 @@
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { isEqualSecret } from '#lib/tls/keys';
-import type { JoinTokens } from '#proto/gen/swarm';
-import { NodeRole } from '#proto/gen/swarm';
+import { type JoinTokens, NodeRole } from '#proto/gen/swarm';
 
 export interface JoinToken {
   /** SHA-256 of the root certificate, in hexadecimal. */

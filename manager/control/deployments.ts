@@ -10,6 +10,7 @@ import { serviceRevisions, storedRevisions } from '#manager/history/storage';
 import type { BeginDeploymentRequest } from '#proto/gen/swarm';
 import { checkVersionName, deploymentLimits } from '#proto/model/revision/deployment';
 import { invalid } from '#proto/model/validate/common';
+import { write } from './request.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 
 type Methods = 'beginDeployment' | 'reportDeployment' | 'listDeployments';
@@ -33,13 +34,11 @@ export function deploymentHandlers({ store, clock }: ControlDeps): Pick<ControlH
     beginDeployment: async (request) => {
       validate(request);
       const changes = request.changes.map((text) => printable(text, changeCharsMax));
-      await store.update((tx) => beginDeployment(tx, { ...request, changes }, clock.now()));
-      return {};
+      return write(store, (tx) => beginDeployment(tx, { ...request, changes }, clock.now()));
     },
     reportDeployment: async (request) => {
       const report = { ...request, error: printable(request.error) };
-      await store.update((tx) => reportDeployment(tx, report, clock.now()));
-      return {};
+      return write(store, (tx) => reportDeployment(tx, report, clock.now()));
     },
     listDeployments: async ({ stack, withTasks, removedServiceId: id }) => {
       const { view } = store;

@@ -14,7 +14,7 @@ import { isWanted } from '#proto/model/task-state';
 import { aboutField } from '#proto/model/validate/common';
 import { validateNetworkSpec } from '#proto/model/validate/network';
 import { matchesAnnotations } from './filters.ts';
-import { requireObject } from './request.ts';
+import { requireObject, write } from './request.ts';
 import { refuseUsedByHeld } from './takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 
@@ -35,10 +35,8 @@ export function networkHandlers(deps: ControlDeps): Pick<ControlHandlers, Networ
       const network = await createNetwork(deps, normalizeOptions(spec));
       return { network };
     },
-    removeNetwork: async ({ networkId, name }) => {
-      await store.update((tx) => removeNetwork(tx, find(tx, networkId, name)));
-      return {};
-    },
+    removeNetwork: ({ networkId, name }) =>
+      write(store, (tx) => removeNetwork(tx, find(tx, networkId, name))),
   };
 }
 

@@ -3,7 +3,7 @@
  * version that the caller has read.
  */
 import { ShoalError } from '#lib/errors';
-import type { Objects, ReadTx, TableName } from '#manager/store/types';
+import type { Objects, ReadTx, Store, TableName, WriteTx } from '#manager/store/types';
 import { Meta, type Version } from '#proto/gen/swarm';
 
 /** Returns the id. Throws `invalid_argument` if it is empty. */
@@ -33,4 +33,13 @@ export function requireVersion(what: string, version: Version | undefined): Meta
 /** Whether the caller has read the newest version of the object. */
 export function isCurrent(stored: { readonly meta: Meta | undefined }, seen: Meta): boolean {
   return stored.meta?.version?.index === seen.version?.index;
+}
+
+/** Commits the transaction of a call whose response is empty. */
+export async function write(
+  store: Store,
+  body: (tx: WriteTx) => void,
+): Promise<Record<string, never>> {
+  await store.update(body);
+  return {};
 }

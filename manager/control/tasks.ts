@@ -9,7 +9,7 @@ import { taskName } from '#proto/model/task-name';
 import { emptyOrIncludes, emptyOrSome, matchesFilters } from './filters.ts';
 import { redactTask } from './redact.ts';
 import type { RemovedTasks } from './removed-tasks.ts';
-import { requireId, requireStored } from './request.ts';
+import { requireId, requireStored, write } from './request.ts';
 import { runtimeOf } from './service/services.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 
@@ -39,8 +39,7 @@ export function taskHandlers(
     },
     removeTask: async ({ taskId }) => {
       const id = requireId('task', taskId);
-      await store.update((tx) => tx.remove('task', id));
-      return {};
+      return write(store, (tx) => tx.remove('task', id));
     },
   };
 }

@@ -3,17 +3,15 @@
  * contains, which is nothing unless the state was imported.
  */
 
-import { ShoalError } from '#lib/errors';
 import type { Objects, TableName } from '#manager/store/types';
 import { emptyOrSome, matchesAnnotations } from './filters.ts';
 import { redactResource } from './redact.ts';
 import { requireObject } from './request.ts';
+import { unsupported } from './service/supported.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 
 function refuse(what: string, instead: string): () => Promise<never> {
-  return async () => {
-    throw new ShoalError('unimplemented', `${what}: not available yet; ${instead}`);
-  };
+  return () => Promise.reject(unsupported(what, instead));
 }
 
 const noVolumes = refuse('cluster volumes', 'use volumes of the nodes or bind mounts');

@@ -2,6 +2,8 @@
  * The leader's side of the edge. While the swarm has routes, it keeps one call open to each node,
  * which carries keys and challenges there and brings problems and traffic back.
  */
+
+import { getOrCreate } from '#lib/collections';
 import { explain, ShoalError } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { abortable, deferred } from '#lib/signal';
@@ -202,9 +204,7 @@ export class LeaderEdge
 
   #updatesBetween(sent: EdgeState | undefined, wanted: EdgeState): readonly EdgeUpdate[] {
     if (wanted !== this.#serving) return updatesBetween(sent, wanted);
-    const updates = this.#updates.get(sent) ?? updatesBetween(sent, wanted);
-    this.#updates.set(sent, updates);
-    return updates;
+    return getOrCreate(this.#updates, sent, () => updatesBetween(sent, wanted));
   }
 
   #sweep(nowMs: number): void {

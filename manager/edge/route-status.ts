@@ -1,6 +1,6 @@
 /** Lists the routes with their backends, certificates and traffic, and names their problems. Pure. */
 
-import { groupBy } from '#lib/collections';
+import { getOrCreate, groupBy } from '#lib/collections';
 import type { ReadTx } from '#manager/store/types';
 import type { BackendFault } from '#proto/gen/shoal';
 import {
@@ -263,9 +263,7 @@ function byRoute(
   const problems = new Map<string, [Node, string][]>();
   for (const node of serving) {
     for (const [key, problem] of observed?.statusOf(node.id)?.routeProblems ?? []) {
-      const known = problems.get(key) ?? [];
-      known.push([node, problem]);
-      problems.set(key, known);
+      getOrCreate(problems, key, () => []).push([node, problem]);
     }
   }
   return new Map([...problems].map(([key, entries]) => [key, grouped(entries)]));

@@ -4,6 +4,7 @@
  */
 import { Backoff, type BackoffOptions } from '#lib/backoff';
 import type { Clock } from '#lib/clock';
+import { getOrCreate } from '#lib/collections';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { abortable, withEither } from '#lib/signal';
@@ -105,11 +106,10 @@ export class Lookups {
 
   /** Sends the request if there is room for it. Calls `onEnd` when that request has ended. */
   ask(question: Question, stopped: AbortSignal, onEnd: () => void): void {
-    const account: Account = this.#accounts.get(accountKey(question)) ?? {
+    const account: Account = getOrCreate(this.#accounts, accountKey(question), () => ({
       backoff: new Backoff(limitBackoff, this.#deps.random),
       tags: new Map(),
-    };
-    this.#accounts.set(accountKey(question), account);
+    }));
     if (account.request !== undefined || this.#requests.size >= requestsMax) return;
     const request = this.#lookUp(account, question, stopped).then(() => {
       account.request = undefined;

@@ -1,19 +1,14 @@
 /** Decides which images need a spare copy, and which nodes may hold one. Pure. */
 import { unlessInvalid } from '#lib/errors';
 import type { NodeImage } from '#proto/gen/shoal';
-import {
-  type Node,
-  NodeRole,
-  NodeSpecAvailability,
-  NodeStatusState,
-  type Service,
-} from '#proto/gen/swarm';
+import { type Node, NodeRole, NodeStatusState, type Service } from '#proto/gen/swarm';
 import { nodeMatches, parseConstraints } from '#proto/model/constraint';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import { imagesOf } from '#proto/model/images/signatures';
 import { refusalOf } from '#proto/model/node/conditions';
 import { isWasm, platformMatches } from '#proto/model/platform';
 import { stableSpecOf } from '#proto/model/release/release';
+import { isDrained } from '#proto/model/volumes/drain';
 
 export const copiesMin = 2;
 
@@ -55,7 +50,7 @@ function mayRun(node: Node, services: readonly Service[]): boolean {
  */
 export function isSuitable(node: Node, services: readonly Service[]): boolean {
   if (!answersAboutImages(node)) return false;
-  if (node.spec?.availability === NodeSpecAvailability.DRAIN) return false;
+  if (isDrained(node)) return false;
   return node.role === NodeRole.MANAGER || mayRun(node, services);
 }
 

@@ -1,5 +1,5 @@
 /** Decides which images of a node no service names. When in doubt, an image counts as named. Pure. */
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError, unlessInvalid } from '#lib/errors';
 import type { ImageNames } from '#proto/gen/shoal';
 import type { Service } from '#proto/gen/swarm';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
@@ -25,15 +25,13 @@ function addReference({ keys, fragments }: Named, text: string): void {
   }
   const idPrefix = idPrefixPattern.exec(text)?.[1];
   if (idPrefix !== undefined) keys.add(`sha256:${idPrefix}`);
-  try {
-    const { digest, ...name } = parseImageReference(text);
-    if (digest !== undefined) keys.add(digest);
-    if (digest === undefined || name.tag !== undefined) {
-      keys.add(imageReferenceText({ ...name, digest: undefined }));
-    }
-  } catch (error) {
-    // An id is not a valid name.
-    if (!isShoalError(error, 'invalid_argument')) throw error;
+  const reference = unlessInvalid(() => parseImageReference(text));
+  // An id is not a valid name.
+  if (reference === undefined) return;
+  const { digest, ...name } = reference;
+  if (digest !== undefined) keys.add(digest);
+  if (digest === undefined || name.tag !== undefined) {
+    keys.add(imageReferenceText({ ...name, digest: undefined }));
   }
 }
 

@@ -3,7 +3,7 @@
  * the tables once for all of them.
  */
 
-import { SetMap } from '#lib/collections';
+import { getOrCreate, SetMap } from '#lib/collections';
 import type { Change, Commit, ReadTx, Store } from '#manager/store/types';
 import type { Cluster, Network, Node, Service } from '#proto/gen/swarm';
 import { hostCertificates, routeAuthorities } from '#proto/model/edge/certificates';
@@ -313,8 +313,6 @@ export class Tables {
   }
 
   #staleOf(networkId: string): StaleRows {
-    const stale = this.#stale.get(networkId) ?? new StaleRows();
-    this.#stale.set(networkId, stale);
-    return stale;
+    return getOrCreate(this.#stale, networkId, () => new StaleRows());
   }
 }

@@ -4,13 +4,7 @@
  * `clocks/stored-times.ts` has translated them for a plan.
  */
 
-import {
-  type Node,
-  NodeSpecAvailability,
-  type Service,
-  type Task,
-  TaskState,
-} from '#proto/gen/swarm';
+import { type Node, type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { isDown, isLost } from '#proto/model/node/basics';
 import { isJob } from '#proto/model/revision/iteration';
 import { readStored } from '#proto/model/settings/read';
@@ -18,7 +12,7 @@ import { settings } from '#proto/model/settings/table';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
-import { awaitsMove, awaitsSuccessor } from '#proto/model/volumes/drain';
+import { awaitsMove, awaitsSuccessor, isDrained, isOnNode } from '#proto/model/volumes/drain';
 import { machineStopMsMax, machineStopSlackMs } from './limits.ts';
 
 export type NodeLookup = (nodeId: string) => Node | undefined;
@@ -53,7 +47,7 @@ export function endedByItself(task: Task): boolean {
  * that shuts down: if it loses power before the container has stopped, it may start it again.
  */
 export function isOutOfReach(task: Task, nodeOf: NodeLookup): boolean {
-  if (observedState(task) < TaskState.ASSIGNED || hasEnded(task)) return false;
+  if (!isOnNode(task)) return false;
   return isDown(nodeOf(task.nodeId));
 }
 
@@ -62,7 +56,7 @@ export function isOutOfReach(task: Task, nodeOf: NodeLookup): boolean {
  * leader, keep their tasks.
  */
 export function mustDrain(node: Node | undefined): boolean {
-  return isLost(node) || node?.spec?.availability === NodeSpecAvailability.DRAIN;
+  return isLost(node) || isDrained(node);
 }
 
 /**
@@ -88,7 +82,7 @@ export function mustLeave(task: Task, service: Service, nodeOf: NodeLookup): boo
  * end, or its machine is shutting down and still waits for the container.
  */
 export function mayStillRun(task: Task, nodeOf: NodeLookup, nowMs: number): boolean {
-  if (observedState(task) < TaskState.ASSIGNED || hasEnded(task)) return false;
+  if (!isOnNode(task)) return false;
   return !isLost(nodeOf(task.nodeId)) || nowMs < (shutdownDeadlineMs(task, nodeOf) ?? 0);
 }
 

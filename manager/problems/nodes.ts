@@ -6,20 +6,15 @@ import { restartMsOf } from '#manager/dispatcher/node-writes';
 import { type Hint, hint } from '#manager/explain/finding';
 import type { ReadTx } from '#manager/store/types';
 import { originOf } from '#manager/takeover/origins';
-import {
-  type Node,
-  NodeRole,
-  NodeSpecAvailability,
-  NodeStatusState,
-  ProblemSeverity,
-} from '#proto/gen/swarm';
+import { type Node, NodeRole, NodeStatusState, ProblemSeverity } from '#proto/gen/swarm';
 import { lacks, obstacleFor } from '#proto/model/manager-abilities';
 import { isDown } from '#proto/model/node/basics';
 import { gatewayClaims, nodeClashes } from '#proto/model/node/claims';
 import { clashKind } from '#proto/model/node/clashes';
-import { isRebooting } from '#proto/model/node/reboot';
+import { isDrainedForReboot, isRebooting } from '#proto/model/node/reboot';
 import { problemRecords } from '#proto/model/problems';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
+import { isDrained } from '#proto/model/volumes/drain';
 import { judgeConditions } from './conditions.ts';
 import type { Unsteadiness } from './losses.ts';
 import {
@@ -63,8 +58,7 @@ const certificateLeftMin = 0.1;
 
 /** A user has emptied the worker and turned it off. Managers are often drained for good. */
 export function isRetired(node: Node): boolean {
-  const isDrained = node.spec?.availability === NodeSpecAvailability.DRAIN;
-  return isDrained && isDown(node) && node.role === NodeRole.WORKER && !isRebooting(node);
+  return isDrained(node) && isDown(node) && node.role === NodeRole.WORKER && !isRebooting(node);
 }
 
 /** Whether the node's own symptom may explain why tasks do not run. */
@@ -109,8 +103,7 @@ function lossOf(view: ReadTx, node: Node, isUnreachable: boolean): Verdict | und
     return { ...common, kind: 'manager-unreachable', cause };
   }
   // What waits for a node that is drained for its reboot then follows from this.
-  if (!isRebooting(node) || node.spec?.availability !== NodeSpecAvailability.DRAIN)
-    return undefined;
+  if (!isDrainedForReboot(node)) return undefined;
   const resume = hint('Complete the reboot', 'node', 'reboot', ofNode(node).objectName);
   const cause = 'is still drained for a reboot';
   return { ...common, kind: 'reboot-unfinished', cause, hints: [resume] };

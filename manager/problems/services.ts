@@ -24,7 +24,6 @@ import {
   ReleaseVerdictResult,
   type Service,
   type Task,
-  TaskState,
 } from '#proto/gen/swarm';
 import type { ProblemKind } from '#proto/model/problem-kinds';
 import { isOfKind, problemRecords } from '#proto/model/problems';
@@ -32,7 +31,7 @@ import { openRelease } from '#proto/model/release/release';
 import { isJob } from '#proto/model/revision/iteration';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
 import { restartPolicyOf, stopGraceMs } from '#proto/model/spec-defaults';
-import { isWanted, observedState } from '#proto/model/task-state';
+import { isRunning, isWanted } from '#proto/model/task-state';
 import { msOfDuration, msOfTimestamp } from '#proto/model/time';
 import { fullDisksOf } from './conditions.ts';
 import { isAway } from './nodes.ts';
@@ -124,7 +123,7 @@ function isIntervalJob({ service }: Scope, { isCleanExit }: Finding): boolean {
 function lateAtMs({ timeline }: ServiceFacts, service: Service, task: Task): number {
   const { spec, status } = task;
   const reportedMs = timeline.msOf(status?.appliedAt ?? status?.timestamp);
-  const isWorking = isJob(service.spec) && observedState(task) === TaskState.RUNNING;
+  const isWorking = isJob(service.spec) && isRunning(task);
   if (isWorking || awaitedVolume(task)?.isInOperation) return reportedMs + longWorkMs;
   const startPeriod = spec?.container?.healthcheck?.startPeriod;
   const startMs = startPeriod === undefined ? 0 : msOfDuration(startPeriod);
@@ -158,8 +157,7 @@ function severityOf({ view, service }: Scope, troubles: readonly Explained[]): P
   const unsound = new Set(
     troubles.flatMap(({ finding, tasks }) => (finding.needsAction ? tasks : [])),
   );
-  const serves = (task: Task): boolean =>
-    observedState(task) === TaskState.RUNNING && isActive(task) && !unsound.has(task);
+  const serves = (task: Task): boolean => isRunning(task) && isActive(task) && !unsound.has(task);
   return view.task.where('service', service.id).some(serves) ? WARNING : CRITICAL;
 }
 

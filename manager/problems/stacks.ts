@@ -1,5 +1,5 @@
 /** Finds what may explain an application's failing requests, such as its lost database. Pure. */
-import { groupBy } from '#lib/collections';
+import { getOrCreate, groupBy } from '#lib/collections';
 import { isReady } from '#manager/edge/readiness';
 import { hasEnded, reportedAtMs } from '#manager/orchestrator/task';
 import type { ReadTx } from '#manager/store/types';
@@ -43,8 +43,6 @@ export function stackStates(view: ReadTx, nowMs: number): (service: Service) => 
   return (service) => {
     stacks ??= groupBy(view.service.all(), keyOf);
     const key = keyOf(service);
-    const state = states.get(key) ?? stateOf(view, nowMs, stacks.get(key) ?? []);
-    states.set(key, state);
-    return state;
+    return getOrCreate(states, key, () => stateOf(view, nowMs, stacks?.get(key) ?? []));
   };
 }

@@ -45,8 +45,6 @@ import {
 import { openOperationsMax, volumesPerOperationMax } from './limits.ts';
 import { isReady, type Program, refusal, requireAble, volumesText } from './nodes.ts';
 
-export type { Moment } from './identity.ts';
-
 const { MOVE, RESTORE, BACKUP } = VolumeOperationKind;
 const { COMMITTED, ABORTING } = VolumeOperationPhase;
 

@@ -3,7 +3,8 @@ import { ShoalError } from '#lib/errors';
 import { chooseDestination, imageTasks } from '#manager/scheduler/volumes/destination';
 import { serviceVolumes, volumeGroup } from '#manager/scheduler/volumes/inventory';
 import type { ReadTx, WriteTx } from '#manager/store/types';
-import { beginRestore, type Moment, refuseHeir } from '#manager/volumes/begin';
+import { beginRestore, refuseHeir } from '#manager/volumes/begin';
+import type { Moment } from '#manager/volumes/identity';
 import { limitText } from '#manager/volumes/wording';
 import {
   type Backup,

@@ -5,6 +5,7 @@
  */
 
 import { backoffMs } from '#lib/backoff';
+import { getOrCreate } from '#lib/collections';
 import { explain, isShoalError } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { withoutStorageDetail } from '#lib/restic/problems';
@@ -127,12 +128,11 @@ export class Recoverer extends ReconcileLoop {
     const stored = nodeOutages.get(store.view, node.id);
     if (groups.length === 0 && stored === undefined) return;
     const atMs = clock.monotonic();
-    const watch: Watch = this.#watches.get(node.id) ?? {
+    const watch: Watch = getOrCreate(this.#watches, node.id, () => ({
       waitsSinceMs: atMs,
       agreedMs: atMs,
       attempts: new Map(),
-    };
-    this.#watches.set(node.id, watch);
+    }));
     const witness = witnessOfLife(store.view, node);
     if (witness === undefined) watch.agreedMs = atMs;
     const isWitnessed = witness !== undefined && atMs - watch.agreedMs >= reportMs;

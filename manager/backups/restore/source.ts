@@ -55,14 +55,11 @@ export function chooseSource(facts: RestoreFacts): Source {
     const where = request.target ? `backup target ${request.target} has no` : 'no target has a';
     throw new ShoalError('not_found', refusal(facts, `${where} backup of it`).message);
   }
-  if (named !== undefined && request.newName !== '') {
-    return {
-      place: placesOf(view, name, inventory).find((one) => one.volumeId === named.volumeId),
-      backup: named,
-      notes: [],
-    };
-  }
   const places = placesOf(view, name, inventory);
+  if (named !== undefined && request.newName !== '') {
+    const place = places.find((one) => one.volumeId === named.volumeId);
+    return { place, backup: named, notes: [] };
+  }
   const hasBackups = (place: Place): boolean =>
     named === undefined
       ? candidatesFor(view, all, place, places).length > 0

@@ -1,6 +1,6 @@
 /** Checks the secrets and settings that the certificates of routes come from. */
 
-import { explain, ShoalError } from '#lib/errors';
+import { ShoalError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
 import { type Bundle, readCertificates } from '#lib/tls/bundle';
 import type { ReadTx } from '#manager/store/types';
@@ -11,7 +11,7 @@ import { readAcmeSettings } from '#proto/model/edge/acme-settings';
 import { namedRoutesOf } from '#proto/model/edge/named-routes';
 import { certificateSecretOf, routedHosts, routesOf } from '#proto/model/edge/routes';
 import { bundleIn, secretCertificate, secretNamed } from '#proto/model/edge/secret-certificate';
-import { invalidLabel } from '#proto/model/settings/read';
+import { invalidLabel, parseLabel } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 import { hasSameTopic } from '#proto/model/settings/validate';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
@@ -80,12 +80,10 @@ export function refuseBadRouteCertificate(
 
 export function refuseBadAcmeRoots({ annotations }: ClusterSpec): void {
   const ca = annotations?.labels[settings.acmeCa.name] ?? '';
-  try {
+  parseLabel(settings.acmeCa.name, () => {
     if (ca.includes('PRIVATE KEY-----')) throw new Error('every user can read it: remove the key');
     if (ca !== '') readCertificates(ca, rootsMax);
-  } catch (error) {
-    throw invalidLabel(settings.acmeCa.name, explain(error));
-  }
+  });
 }
 
 export function refuseBadAcmeSettings(

@@ -22,6 +22,7 @@ import { followedStacks } from '#proto/model/git/followed';
 import { gitLimits } from '#proto/model/git/limits';
 import { programsFor, validateGitSpec } from '#proto/model/git/spec';
 import { requireOfManagers } from '#proto/model/manager-abilities';
+import { write } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 
 type Methods = `${'follow' | 'sync' | 'unfollow'}Stack` | 'listFollowedStacks';
@@ -106,14 +107,10 @@ async function lacksOf(
 
 export function gitHandlers(deps: ControlDeps): Pick<ControlHandlers, Methods> {
   const { store, clock, random } = deps;
-  const write = async (body: (tx: WriteTx) => void): Promise<Record<string, never>> => {
-    await store.update(body);
-    return {};
-  };
   return {
-    followStack: (request) => write((tx) => follow(tx, request, newId(random))),
-    syncStack: (request) => write((tx) => sync(tx, request, clock.now())),
-    unfollowStack: (request) => write((tx) => unfollow(tx, request)),
+    followStack: (request) => write(store, (tx) => follow(tx, request, newId(random))),
+    syncStack: (request) => write(store, (tx) => sync(tx, request, clock.now())),
+    unfollowStack: (request) => write(store, (tx) => unfollow(tx, request)),
     listFollowedStacks: async ({ stack, checkManagers }) => {
       const { view } = store;
       const stacks = followedStacks

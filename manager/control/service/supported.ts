@@ -42,7 +42,7 @@ function* releaseRefusals(spec: ServiceSpec): Generator<ShoalError> {
   yield invalidLabel(release.name, `${obstacle.reason}: ${advice}`);
 }
 
-function unsupported(what: string, instead: string): ShoalError {
+export function unsupported(what: string, instead: string): ShoalError {
   return new ShoalError('unimplemented', `${what}: not available yet; ${instead}`);
 }
 

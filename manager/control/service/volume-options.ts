@@ -5,11 +5,11 @@
 import { sleep } from '#lib/clock';
 import { ShoalError, unlessInvalid } from '#lib/errors';
 import type { ReadTx } from '#manager/store/types';
-import { type Mount, type Node, type ServiceSpec, Task, TaskState } from '#proto/gen/swarm';
+import { type Mount, type Node, type ServiceSpec, Task } from '#proto/gen/swarm';
 import { nodeMatches, parseConstraint } from '#proto/model/constraint';
 import { deepEqual } from '#proto/model/equal';
 import { isDown } from '#proto/model/node/basics';
-import { observedState } from '#proto/model/task-state';
+import { isRunning } from '#proto/model/task-state';
 import { expandNames, templateContextOf } from '#proto/model/template';
 import type { VolumeOptions } from '#proto/model/validate/volume-options';
 import { isDrained } from '#proto/model/volumes/drain';
@@ -86,9 +86,7 @@ function conflictOn(
   { annotations }: ServiceSpec,
   mounts: readonly Mount[],
 ): Conflict | undefined {
-  const running = view.task
-    .where('node', node.id)
-    .filter((task) => observedState(task) === TaskState.RUNNING);
+  const running = view.task.where('node', node.id).filter(isRunning);
   const used = running.flatMap((task) =>
     expand(namedVolumeMounts(task.spec).filter(hasOptions), task, node),
   );

@@ -1,5 +1,5 @@
 /** Takes Docker's networks, with their subnets and VNIs unless Shoal has given these to others. */
-import { isShoalError } from '#lib/errors';
+import { isShoalError, orError } from '#lib/errors';
 import { networkOrigin, originOf, putOrigin } from '#manager/takeover/origins';
 import { Driver, Network, type NetworkSpec } from '#proto/gen/swarm';
 import { isPredefined, networkName, vniOf, vniOption } from '#proto/model/network';
@@ -55,11 +55,8 @@ function allocated({ tx, deps }: Scope, docker: Network): Network {
   };
   const same = { ...spec, ipam: ipam ?? spec.ipam };
   for (const wish of [withVni(same, vniOf(docker)), withVni(same, undefined)]) {
-    try {
-      return allocate(wish);
-    } catch (error) {
-      if (!isShoalError(error)) throw error;
-    }
+    const allocated = orError(() => allocate(wish));
+    if (!isShoalError(allocated)) return allocated;
   }
   return allocate(withVni(spec, undefined));
 }

@@ -26,7 +26,7 @@ import {
 import { validateTrust } from '#proto/model/access/validate-trust';
 import { requireOfManagers } from '#proto/model/manager-abilities';
 import { refusedAs } from '#proto/model/reasons/refusals';
-import { requireObject } from '../request.ts';
+import { requireObject, write } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { createAuthority, issueCertificate } from './authority.ts';
 import { providerWith, pruneProviders, saveProvider, shownProviders } from './providers.ts';
@@ -190,10 +190,6 @@ export function userHandlers(
   issuers: Issuers,
 ): Pick<ControlHandlers, UserMethods> {
   const { store } = deps;
-  const write = async (body: (tx: WriteTx) => void): Promise<Record<string, never>> => {
-    await store.update(body);
-    return {};
-  };
   return {
     listUsers: async () => {
       const { view } = store;
@@ -206,10 +202,10 @@ export function userHandlers(
     createRule: (request) => createRule(deps, issuers, request).then(() => ({})),
     createUser: (request) => store.update((tx) => create(deps, tx, request)),
     renewUser: (request) => store.update((tx) => renew(deps, tx, request)),
-    updateUser: (request) => write((tx) => update(deps, tx, request)),
-    removeUser: ({ name }) => write((tx) => remove(tx, name)),
+    updateUser: (request) => write(store, (tx) => update(deps, tx, request)),
+    removeUser: ({ name }) => write(store, (tx) => remove(tx, name)),
     rotateUserAuthority: () =>
-      write((tx) => {
+      write(store, (tx) => {
         tx.record({ type: 'user', action: 'rotate-ca', id: createAuthority(deps, tx).id });
       }),
   };

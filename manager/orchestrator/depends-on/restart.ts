@@ -3,9 +3,9 @@
  * A task is restarted if it has run since before the end of that update, so nothing needs to be
  * stored.
  */
-import { type Task, TaskState, UpdateStatusUpdateState } from '#proto/gen/swarm';
+import { type Task, UpdateStatusUpdateState } from '#proto/gen/swarm';
 import { dependenciesOf } from '#proto/model/depends-on';
-import { observedState } from '#proto/model/task-state';
+import { isRunning } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
 import type { Draft } from '../draft.ts';
 import { replaceTasks } from '../restart/restart.ts';
@@ -32,9 +32,7 @@ export function restartAfterUpdates(draft: Draft, keys: readonly SlotKey[]): voi
   if (outdated.length === 0) return;
   draft.wakeAt(info.nowMs + lookAgainMs);
   const starting = active.filter(
-    ({ task }) =>
-      observedState(task) !== TaskState.RUNNING &&
-      ends.every((end) => wasCreatedAfter(draft, task, end)),
+    ({ task }) => !isRunning(task) && ends.every((end) => wasCreatedAfter(draft, task, end)),
   );
   const { parallelism } = updateConfig(service);
   const tasksMax = parallelism === 0 ? outdated.length : parallelism - starting.length;

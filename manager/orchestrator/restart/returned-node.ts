@@ -5,8 +5,7 @@
  * has been told to stop a task never resumes it.
  */
 
-import type { ReadTx, WriteTx } from '#manager/store/types';
-import { slotKey } from '#manager/store/types';
+import { type ReadTx, slotKey, type WriteTx } from '#manager/store/types';
 import { type Node, type Service, type Task, TaskSpec, TaskState } from '#proto/gen/swarm';
 import { isLost } from '#proto/model/node/basics';
 import { isCanary, isDiscarded, isSideBySide } from '#proto/model/release/release';

@@ -3,11 +3,11 @@
  * check, a task with routes is ready once it listens, and many servers listen before they load their
  * application. During the probation, the old tasks keep running and get all requests.
  */
-import { type Task, TaskState } from '#proto/gen/swarm';
+import type { Task } from '#proto/gen/swarm';
 import { hasRoutes } from '#proto/model/edge/routes';
 import { httpCheckOf } from '#proto/model/http-check';
 import { openRelease } from '#proto/model/release/release';
-import { observedState } from '#proto/model/task-state';
+import { isRunning } from '#proto/model/task-state';
 import type { Draft } from '../draft.ts';
 import { isActive } from '../task.ts';
 import { isRollback, updateConfig } from './config.ts';
@@ -27,9 +27,7 @@ export function tasksAtRisk(draft: Draft): readonly Task[] {
   const [check = 'NONE'] = container?.healthcheck?.test ?? [];
   if (check !== 'NONE' || httpCheckOf(container) !== undefined) return [];
   draft.spanSlots();
-  const running = info.tasks.filter(
-    (task) => isActive(task) && observedState(task) === TaskState.RUNNING,
-  );
+  const running = info.tasks.filter((task) => isActive(task) && isRunning(task));
   const isProven = running.some((task) => task.probation !== undefined && !isDirty(draft, task));
   return isProven ? [] : running.filter((task) => isDirty(draft, task));
 }

@@ -1,6 +1,6 @@
 /** The part of a plan that replaces tasks because of a change, of this service or of another one. */
 import { TaskState } from '#proto/gen/swarm';
-import { observedState } from '#proto/model/task-state';
+import { isRunning } from '#proto/model/task-state';
 import { replaceHeldTasks } from '../depends-on/hold.ts';
 import { restartAfterUpdates } from '../depends-on/restart.ts';
 import type { Draft } from '../draft.ts';
@@ -23,8 +23,6 @@ export function rollOut(draft: Draft, keys: readonly SlotKey[]): void {
 function retireSuperseded(draft: Draft, key: SlotKey): void {
   const active = activeTasks(draft.slotAt(key));
   if (active.length < 2) return;
-  const old = active.filter(
-    (task) => observedState(task) === TaskState.RUNNING && isDirty(draft, task),
-  );
+  const old = active.filter((task) => isRunning(task) && isDirty(draft, task));
   draft.setDesired(old.slice(1), TaskState.SHUTDOWN);
 }

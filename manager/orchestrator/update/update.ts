@@ -15,9 +15,9 @@ import { assessSlots, hasFailed } from './failure.ts';
 import { makeRoom } from './make-room.ts';
 import { monitoringOf } from './monitor.ts';
 import { type Progress, preferred, progressOf } from './progress.ts';
-import type { Failure } from './status.ts';
 import {
   completed,
+  type Failure,
   isPaused,
   isUnderWay,
   paused,

@@ -3,13 +3,13 @@
  * leader for subscriptions, and opens a stream for each to publish its lines.
  */
 import { BoundedQueue } from '#lib/bounded-queue';
-import type { Clock } from '#lib/clock';
+import { sum } from '#lib/collections';
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
-import type { Random } from '#lib/random';
 import type { CallContext, Handlers } from '#lib/rpc/types';
 import { Wakeup } from '#lib/signal';
-import type { Commit, Store } from '#manager/store/types';
+import type { RandomLoopDeps } from '#manager/loop/leader-loop';
+import type { Commit } from '#manager/store/types';
 import {
   type LogBrokerService,
   LogSelector,
@@ -25,11 +25,7 @@ import { nameOfNode } from '../node-name.ts';
 import { noticesPerNodeMax, subscriptionsMax, subscriptionsPerNodeMax } from './limits.ts';
 import { Subscription } from './subscription.ts';
 
-export interface LogBrokerDeps {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly random: Random;
-}
+export type LogBrokerDeps = Omit<RandomLoopDeps, 'log'>;
 
 /** A node that listens. */
 interface Engine {
@@ -66,9 +62,7 @@ export class LogBroker {
 
   /** The number of open subscriptions. */
   get size(): number {
-    let size = 0;
-    for (const { subscriptions } of this.#engines.values()) size += subscriptions.size;
-    return size;
+    return sum([...this.#engines.values()].map(({ subscriptions }) => subscriptions.size));
   }
 
   /** Call once, on the leader. */

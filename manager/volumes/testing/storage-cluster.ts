@@ -32,14 +32,9 @@ import { observedState } from '#proto/model/task-state';
 import { isOpen, volumeOperations } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { mountedNames, volumeUsers } from '#proto/model/volumes/users';
-import {
-  beginBackup,
-  beginMove,
-  beginRestore,
-  type Moment,
-  type RestoreRequest,
-} from '../begin.ts';
+import { beginBackup, beginMove, beginRestore, type RestoreRequest } from '../begin.ts';
 import { VolumeChores } from '../chores/chores.ts';
+import type { Moment } from '../identity.ts';
 import { resolveMove } from '../move-request.ts';
 import { VolumeOperations } from '../operations.ts';
 import { cancelOperation } from '../transitions.ts';

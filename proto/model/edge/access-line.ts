@@ -3,6 +3,8 @@
  * ASCII. Each character of its strings stands for one byte. Later versions may add elements at the
  * end. `machine/edge/access-log.ts` has the same order.
  */
+
+import { tryParseJson } from '#lib/objects';
 import { isWildcard, wildcardOver } from './route.ts';
 
 export interface AccessLine {
@@ -46,12 +48,7 @@ function countOf(value: unknown): number {
 
 /** Returns undefined for a damaged line. */
 export function parseAccessLine(line: string): AccessLine | undefined {
-  let values: unknown;
-  try {
-    values = JSON.parse(line);
-  } catch {
-    return undefined;
-  }
+  const values = tryParseJson(line);
   if (!Array.isArray(values) || values.length < 12) return undefined;
   const [time, host, method, path, client, user, major, version, status, bytes, duration, server] =
     values as readonly unknown[];

@@ -1,5 +1,5 @@
 /** Reads the certificate of a route from the secret that its service names. */
-import { isShoalError } from '#lib/errors';
+import { isShoalError, orError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
 import { type Bundle, coversHost, pemText, readBundle } from '#lib/tls/bundle';
 import type { Secret } from '#proto/gen/swarm';
@@ -20,12 +20,9 @@ export function secretNamed(view: SecretsView, name: string): Secret | undefined
 const bundles = new WeakMap<Secret, Bundle | string>();
 
 function read({ spec }: Secret): Bundle | string {
-  try {
-    return readBundle(pemText(spec?.data ?? new Uint8Array(0)));
-  } catch (error) {
-    if (!isShoalError(error)) throw error;
-    return `secret ${spec?.annotations?.name} cannot serve as a certificate: ${error.message}`;
-  }
+  const bundle = orError(() => readBundle(pemText(spec?.data ?? new Uint8Array(0))));
+  if (!isShoalError(bundle)) return bundle;
+  return `secret ${spec?.annotations?.name} cannot serve as a certificate: ${bundle.message}`;
 }
 
 /** Returns the content of the secret, or why it is unusable. Reads each secret once. */

@@ -1,6 +1,6 @@
 /** Reads the users of a route from the secret that its service names. */
 
-import { isShoalError, ShoalError, unlessInvalid } from '#lib/errors';
+import { isShoalError, orError, ShoalError, unlessInvalid } from '#lib/errors';
 import { sha256Hex } from '#lib/sha256';
 import { printable } from '#lib/text/printable';
 import {
@@ -106,12 +106,8 @@ export function usersIn(view: SecretsView, name: string): readonly RouteUser[] |
   if (secret.spec?.templating !== undefined) {
     return `secret ${name} is a template, which routes do not fill in: write the passwords into it`;
   }
-  try {
-    return parseUsers(secret.spec?.data ?? new Uint8Array(0), `secret ${name}`);
-  } catch (error) {
-    if (!isShoalError(error)) throw error;
-    return error.message;
-  }
+  const users = orError(() => parseUsers(secret.spec?.data ?? new Uint8Array(0), `secret ${name}`));
+  return isShoalError(users) ? users.message : users;
 }
 
 /**

@@ -2,7 +2,7 @@
  * Checks for all kinds of specs: names, labels, durations, counts. Errors name the reason and the
  * field, in the spelling of the HTTP API.
  */
-import { isShoalError, ShoalError } from '#lib/errors';
+import { isShoalError, orError, ShoalError } from '#lib/errors';
 import type { Duration } from '#proto/gen/google';
 import type { Annotations } from '#proto/gen/swarm';
 import { labelsBytesMax, labelsMax, nameLengthMax, specBytesMax } from '../limits.ts';
@@ -133,10 +133,6 @@ export function refuseNew(refusals: Iterable<ShoalError>, before: Iterable<Shoal
 
 /** Yields the error that `check` throws, if any. */
 export function* refusalOf(check: () => unknown): Generator<ShoalError> {
-  try {
-    check();
-  } catch (error) {
-    if (!isShoalError(error)) throw error;
-    yield error;
-  }
+  const error = orError(() => void check());
+  if (error !== undefined) yield error;
 }

@@ -1,5 +1,5 @@
 /** Validates the `shoal.*` labels of the volumes in a service's mounts. */
-import { isShoalError, type ShoalError } from '#lib/errors';
+import { isShoalError, orError, type ShoalError } from '#lib/errors';
 import type { Mount, ServiceSpec } from '#proto/gen/swarm';
 import { backupLabelsOf, hasBackupLabels, mountsWithBackups } from '../backups/labels.ts';
 import { backupPolicyOf, parseBackupPolicy } from '../backups/policy.ts';
@@ -27,11 +27,8 @@ export function validateMountSettings(
     if (!hasBackupLabels(mount) || stored.some((one) => deepEqual(one, mount))) continue;
     const reason = placeRefusal(mount) ?? conflictIn(spec, mount);
     if (reason !== undefined) throw invalid(labelsPath, `${subjectOf(mount)}: ${reason}`);
-    try {
-      parseBackupPolicy(mount);
-    } catch (error) {
-      throw isShoalError(error) ? inMount(error, mount, path) : error;
-    }
+    const policy = orError(() => parseBackupPolicy(mount));
+    if (isShoalError(policy)) throw inMount(policy, mount, path);
   }
 }
 
