@@ -2,8 +2,7 @@
 import type { DiskProblem } from '#lib/disk/problem';
 import type { DiskSpace } from '#lib/disk/space';
 import type { NodeCondition } from '#proto/gen/swarm';
-import type { ConditionType } from '#proto/model/node/conditions';
-import { nodeCondition } from '#proto/model/node/conditions';
+import { type ConditionType, nodeCondition } from '#proto/model/node/conditions';
 
 export type DiskState = DiskProblem | 'no-inodes' | Filling;
 /** In these states the disk still takes writes. */

@@ -9,7 +9,7 @@ import { mkdir } from 'node:fs/promises';
 import { arch, hostname } from 'node:os';
 import { join } from 'node:path';
 import type { Clock } from '#lib/clock';
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { explain, ShoalError, unlessCode } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { mustRun } from '#lib/process/run';
 import { type Environment, smallJob } from '#lib/process/start';
@@ -369,11 +369,7 @@ function createForwarders(
 
 async function ensureNamespace(connection: Connection): Promise<void> {
   const request = { namespace: createNamespace({ name: connection.namespace, labels: {} }) };
-  try {
-    await connection.clients.namespaces.create(request, callOptions);
-  } catch (error) {
-    if (!isShoalError(error, 'already_exists')) throw error;
-  }
+  await unlessCode(connection.clients.namespaces.create(request, callOptions), 'already_exists');
 }
 
 /** Overlayfs does not work on top of overlayfs; `native` copies files and works everywhere. */

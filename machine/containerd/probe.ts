@@ -2,7 +2,7 @@
 
 import { access, constants, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { hasCode } from '#lib/errors';
+import { unlessCode } from '#lib/errors';
 import { capabilityNames } from '#proto/model/kernel/names';
 import type { HostCapabilities } from '../oci/host-capabilities.ts';
 import { ensureAppArmor, type LoadProfile } from './apparmor.ts';
@@ -83,13 +83,8 @@ async function findThermalPaths(root: string): Promise<readonly string[]> {
 }
 
 async function exists(path: string, mode = constants.F_OK): Promise<boolean> {
-  try {
-    await access(path, mode);
-    return true;
-  } catch (error) {
-    if (hasCode(error, 'ENOENT', 'EACCES', 'ENOTDIR')) return false;
-    throw error;
-  }
+  const allowed = access(path, mode).then(() => true);
+  return (await unlessCode(allowed, 'ENOENT', 'EACCES', 'ENOTDIR')) ?? false;
 }
 
 async function findInit(root: string): Promise<string | undefined> {

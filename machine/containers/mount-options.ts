@@ -1,6 +1,5 @@
 /** Renders the options of a mount in the form of mount(8). Pure: the source was resolved before. */
-import type { Mount } from '#proto/gen/swarm';
-import { MountBindOptionsPropagation } from '#proto/gen/swarm';
+import { type Mount, MountBindOptionsPropagation } from '#proto/gen/swarm';
 
 /** Docker's options of a tmpfs. Options in the spec can revoke them (`exec`). */
 const tmpfsDefaults = ['noexec', 'nosuid', 'nodev'];

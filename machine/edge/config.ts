@@ -14,6 +14,7 @@ import {
   passingRules,
   poolName,
   questionRules,
+  type RuleSettings,
   requestRules,
   type Scheme,
 } from './rules.ts';
@@ -55,14 +56,11 @@ export interface Listen {
 }
 
 /** A change of any of these needs a reload. */
-export interface Settings extends Features, Listen {
-  readonly hasFilters: boolean;
-  readonly hasFallback: boolean;
+export interface Settings extends Features, Listen, RuleSettings {
   readonly uid: number;
   readonly gid: number;
   readonly threads: number;
   readonly connectionsMax: number;
-  readonly trustedProxies: readonly string[];
 }
 
 /** The contents of all files but the certificates, by name. */

@@ -5,7 +5,7 @@
  */
 
 import { rm } from 'node:fs/promises';
-import { type Clock, sleep, type Timer } from '#lib/clock';
+import { sleep, type Timer } from '#lib/clock';
 import { explain, messageOf, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
@@ -75,7 +75,6 @@ export interface HaproxyOptions {
 }
 
 export interface HaproxyDeps extends AccessReaderDeps {
-  readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
 }

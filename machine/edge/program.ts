@@ -7,6 +7,7 @@ import { type RunCommand, requireFinished } from '#lib/process/command';
 import { installCommand, programAt } from '#lib/process/programs';
 import { isAtLeast, ProgramFinder } from '#lib/program-finder';
 import type { Features, Listen, Settings } from './config.ts';
+import type { RuleSettings } from './rules.ts';
 
 /** The first version that adds servers while it runs. */
 const versionMin = '2.4';
@@ -96,10 +97,7 @@ export class Program {
   }
 }
 
-export type MachineSettings = Omit<
-  Settings,
-  keyof Features | 'hasFilters' | 'hasFallback' | 'trustedProxies'
->;
+export type MachineSettings = Omit<Settings, keyof Features | keyof RuleSettings>;
 
 export async function readMachineSettings(listen: Listen | undefined): Promise<MachineSettings> {
   const read = (path: string): Promise<string | undefined> => unlessMissing(readFile(path, 'utf8'));

@@ -1,4 +1,6 @@
 /** Reads the counters of the current worker and of the old ones that still have connections. */
+
+import { getOrCreate } from '#lib/collections';
 import { type Layout, parseServerName } from './layout.ts';
 import type { Master } from './master.ts';
 import { slotName } from './slots.ts';
@@ -37,9 +39,7 @@ export class Workers {
 
   /** Tells which routes the slots of a worker have. Other workers are not counted. */
   learn(worker: number, layout: Layout): void {
-    const meter = this.#meters.get(worker) ?? new Meter();
-    meter.learn(layout);
-    this.#meters.set(worker, meter);
+    getOrCreate(this.#meters, worker, () => new Meter()).learn(layout);
   }
 
   forgetServer(worker: number, slot: number, server: string): void {

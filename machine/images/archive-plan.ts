@@ -4,6 +4,7 @@
  */
 import { posix } from 'node:path';
 import { ShoalError, unlessInvalid } from '#lib/errors';
+import { tryParseJson } from '#lib/objects';
 import {
   type BlobDescriptor,
   describeBlob,
@@ -78,12 +79,8 @@ function documentOf({ bytes }: StoredFile, what: string): Buffer {
 
 function jsonAt(archive: ArchiveFiles, path: string): unknown {
   const bytes = documentOf(fileAt(archive, path), path);
-  try {
-    return JSON.parse(bytes.toString('utf8'));
-  } catch (error) {
-    if (error instanceof SyntaxError) return refuse(`${path} is not JSON`);
-    throw error;
-  }
+  const value = tryParseJson(bytes.toString('utf8'));
+  return value === undefined ? refuse(`${path} is not JSON`) : value;
 }
 
 function normalizeName(name: string): string {

@@ -5,6 +5,7 @@
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock, Timer } from '#lib/clock';
+import { getOrCreate } from '#lib/collections';
 import { explain, ShoalError, unlessMissing } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
@@ -91,9 +92,7 @@ export class AccessLogs {
       }
       this.#waitingBytes += frameBytes(text);
       const { timeMs, timeNs } = this.#times.next(Number(time));
-      const waiting = this.#waiting.get(id);
-      if (waiting === undefined) this.#waiting.set(id, [{ timeMs, timeNs, text }]);
-      else waiting.push({ timeMs, timeNs, text });
+      getOrCreate(this.#waiting, id, () => []).push({ timeMs, timeNs, text });
     }
     if (wasIdle && this.#waiting.size > 0) void this.#inTurn(() => this.#writeWaiting());
   }
@@ -111,8 +110,7 @@ export class AccessLogs {
     if (!idPattern.test(id)) {
       throw new ShoalError('invalid_argument', `${JSON.stringify(id)} is not the ID of a service`);
     }
-    const changes = this.#changes.get(id) ?? new LogChanges();
-    this.#changes.set(id, changes);
+    const changes = getOrCreate(this.#changes, id, () => new LogChanges());
     return readLog(join(this.#folder, id), query, changes, signal);
   }
 

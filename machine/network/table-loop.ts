@@ -3,6 +3,7 @@
  * It also reacts to nodes that stop answering through the tunnel.
  */
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { settleAll } from '#lib/signal';
 import type { ContainerNetworksDeps } from './attachment/networks-deps.ts';
 import { TablePace } from './attachment/table-pace.ts';
 import type { EdgePaths } from './edge/paths.ts';
@@ -82,12 +83,10 @@ export class TableLoop {
   async #writeChanges(): Promise<void> {
     const isMeshDue = (await this.#deps.mesh.hasOtherListeners()) || this.#deps.mesh.isOutdated;
     // Wait for both even if one fails.
-    const work = [
+    await settleAll([
       this.#reconcileOverlays(),
       ...(isMeshDue ? [this.#deps.mesh.reconciler.change()] : []),
-    ];
-    await Promise.allSettled(work);
-    await Promise.all(work);
+    ]);
   }
 
   /** Set up WireGuard before the encrypted tunnels that use it, and remove it after them. */

@@ -4,6 +4,7 @@
  * its edits would fail in obscure ways.
  */
 import { ShoalError } from '#lib/errors';
+import { isObject } from '#lib/objects';
 import { isCdiName } from '#proto/model/kernel/devices';
 import type { SpecEdits } from './edits.ts';
 import type { OciDevice, OciMount } from './oci.ts';
@@ -38,9 +39,7 @@ function fieldsOf<T extends object>(
   path: string,
   parsers: { readonly [Name in keyof T]: Parse<T[Name]> },
 ): Partial<T> {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw invalid(path, 'want an object');
-  }
+  if (!isObject(value)) throw invalid(path, 'want an object');
   const fields: Partial<T> = {};
   for (const [key, field] of Object.entries(value)) {
     if (field === null) continue;

@@ -4,6 +4,7 @@
  * obscure.
  */
 import { ShoalError } from '#lib/errors';
+import { definedFields } from '#lib/objects';
 import { sysctlOwner, ulimitNames } from '#proto/model/kernel/names';
 import type { ContainerRequest, ResourceRequest, Ulimit } from '../runtime/types.ts';
 import type { HostCapabilities } from './host-capabilities.ts';
@@ -142,8 +143,7 @@ export function renderResources(request: ResourceRequest, info: HostCapabilities
   const hasPids = request.pids > 0 && info.controllers.has('pids');
   return {
     devices,
-    ...(memory === undefined ? {} : { memory }),
-    ...(cpu === undefined ? {} : { cpu }),
+    ...definedFields({ memory, cpu }),
     ...(request.ioWeight && info.hasIoWeight ? { blockIO: { weight: request.ioWeight } } : {}),
     ...(hasPids ? { pids: { limit: request.pids } } : {}),
   };
@@ -162,14 +162,12 @@ export function renderResourceChange(
   const hadQuota = before.cpu?.quota !== undefined && cpu?.quota === undefined;
   const hadPids = before.pids !== undefined && pids === undefined;
   const unlimited = -1;
-  return {
-    ...(memory === undefined ? {} : { memory }),
-    ...(cpu === undefined && !hadQuota
-      ? {}
-      : { cpu: { ...cpu, ...(hadQuota ? { quota: unlimited, period: cpuPeriodUs } : {}) } }),
-    ...(blockIO === undefined ? {} : { blockIO }),
-    ...(pids === undefined && !hadPids ? {} : { pids: pids ?? { limit: unlimited } }),
-  };
+  return definedFields({
+    memory,
+    cpu: hadQuota ? { ...cpu, quota: unlimited, period: cpuPeriodUs } : cpu,
+    blockIO,
+    pids: hadPids ? { limit: unlimited } : pids,
+  });
 }
 
 /**

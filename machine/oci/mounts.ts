@@ -8,43 +8,24 @@ import type { NodeAccess } from '../runtime/access.ts';
 import type { MountRequest } from '../runtime/types.ts';
 import type { OciLinux, OciMount } from './oci.ts';
 
+function virtualMount(type: string, destination: string, options: readonly string[]): OciMount {
+  return { destination, type, source: type, options };
+}
+
 const defaults: readonly OciMount[] = [
-  {
-    destination: '/proc',
-    type: 'proc',
-    source: 'proc',
-    options: ['nosuid', 'noexec', 'nodev'],
-  },
-  {
-    destination: '/dev',
-    type: 'tmpfs',
-    source: 'tmpfs',
-    options: ['nosuid', 'strictatime', 'mode=755', 'size=65536k'],
-  },
-  {
-    destination: '/dev/pts',
-    type: 'devpts',
-    source: 'devpts',
-    options: ['nosuid', 'noexec', 'newinstance', 'ptmxmode=0666', 'mode=0620', 'gid=5'],
-  },
-  {
-    destination: '/sys',
-    type: 'sysfs',
-    source: 'sysfs',
-    options: ['nosuid', 'noexec', 'nodev', 'ro'],
-  },
-  {
-    destination: '/sys/fs/cgroup',
-    type: 'cgroup',
-    source: 'cgroup',
-    options: ['ro', 'nosuid', 'noexec', 'nodev'],
-  },
-  {
-    destination: '/dev/mqueue',
-    type: 'mqueue',
-    source: 'mqueue',
-    options: ['nosuid', 'noexec', 'nodev'],
-  },
+  virtualMount('proc', '/proc', ['nosuid', 'noexec', 'nodev']),
+  virtualMount('tmpfs', '/dev', ['nosuid', 'strictatime', 'mode=755', 'size=65536k']),
+  virtualMount('devpts', '/dev/pts', [
+    'nosuid',
+    'noexec',
+    'newinstance',
+    'ptmxmode=0666',
+    'mode=0620',
+    'gid=5',
+  ]),
+  virtualMount('sysfs', '/sys', ['nosuid', 'noexec', 'nodev', 'ro']),
+  virtualMount('cgroup', '/sys/fs/cgroup', ['ro', 'nosuid', 'noexec', 'nodev']),
+  virtualMount('mqueue', '/dev/mqueue', ['nosuid', 'noexec', 'nodev']),
 ];
 
 export function shmOptions(bytes: number | undefined): readonly string[] {
@@ -97,7 +78,7 @@ export function rootPropagationOf(
   return hasOption('slave', 'rslave') ? 'rslave' : undefined;
 }
 
-function renderBind(mount: MountRequest): OciMount {
+function renderBind(mount: Pick<MountRequest, 'source' | 'target' | 'options'>): OciMount {
   const options = [...mount.options];
   if (!options.some((option) => option === 'bind' || option === 'rbind')) options.unshift('rbind');
   // The default would be the propagation of the node's directory, which is often shared.
@@ -109,12 +90,7 @@ function renderTmpfs(mount: MountRequest): OciMount {
   const secure = ['nosuid', 'nodev', 'noexec'].filter(
     (option) => !mount.options.includes(option) && !mount.options.includes(option.slice(2)),
   );
-  return {
-    destination: mount.target,
-    type: 'tmpfs',
-    source: 'tmpfs',
-    options: [...secure, ...mount.options],
-  };
+  return virtualMount('tmpfs', mount.target, [...secure, ...mount.options]);
 }
 
 function renderMount(mount: MountRequest): OciMount {
@@ -138,12 +114,7 @@ export function renderMounts(
 ): readonly OciMount[] {
   const wanted = requests.map(renderMount);
   if (initPath !== undefined) {
-    wanted.push({
-      destination: initTarget,
-      type: 'bind',
-      source: initPath,
-      options: ['bind', 'ro', 'rprivate'],
-    });
+    wanted.push(renderBind({ target: initTarget, source: initPath, options: ['bind', 'ro'] }));
   }
   // A directory of the node comes with its own mounts: /dev with terminals, /sys with all cgroups.
   const bound = wanted

@@ -155,12 +155,11 @@ export function renderSeccomp(
   info: HostCapabilities,
 ): OciSeccomp | undefined {
   if (profile === 'unconfined') return undefined;
-  if (!info.hasSeccomp) {
-    if (profile === 'default' || profile === '') return undefined;
-    throw new ShoalError('failed_precondition', "this node's kernel has no seccomp filters");
-  }
   if (profile === 'default' || profile === '') {
-    return renderDefault(info.architecture, capabilities);
+    return info.hasSeccomp ? renderDefault(info.architecture, capabilities) : undefined;
+  }
+  if (!info.hasSeccomp) {
+    throw new ShoalError('failed_precondition', "this node's kernel has no seccomp filters");
   }
   try {
     return renderProfile(parseProfile(profile), info.architecture, capabilities);

@@ -7,6 +7,7 @@
 import { posix } from 'node:path';
 import { assert } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
+import { definedFields } from '#lib/objects';
 import { isWasm } from '#proto/model/platform';
 import type { ImageDefaults } from '../images/registry-client/image-config.ts';
 import type { ContainerRequest } from '../runtime/types.ts';
@@ -118,8 +119,7 @@ function renderLinux(input: SpecInput, capabilities: readonly string[]): OciLinu
     resources: renderResources(request.resources, info),
     sysctl: renderSysctls(request.sysctls, request),
     ...renderProtectedPaths(input),
-    ...(rootfsPropagation === undefined ? {} : { rootfsPropagation }),
-    ...(seccomp === undefined ? {} : { seccomp }),
+    ...definedFields({ rootfsPropagation, seccomp }),
   };
 }
 

@@ -101,8 +101,6 @@ export class OutputQueue implements ProcessOutput {
 
   #release(): void {
     if (!this.#hasSpace()) return;
-    const waiting = this.#waiting;
-    this.#waiting = [];
-    for (const resolve of waiting) resolve();
+    for (const resolve of this.#waiting.splice(0)) resolve();
   }
 }

@@ -4,7 +4,7 @@
  */
 import type { Disk } from '#lib/disk/disk';
 import { RecordFiles, type RecordFormat } from '#lib/disk/record-files';
-import { explain, isShoalError, messageOf, ShoalError } from '#lib/errors';
+import { explain, isShoalError, messageOf, ShoalError, unlessCode } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import { printable } from '#lib/text/printable';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
@@ -196,11 +196,8 @@ export class Plugins implements PluginSource {
     const { files } = this.#deps;
     const { copy, isEnabled, ...found } = await files.readDocker(dockerRoot, id, signal);
     const { name } = found;
-    try {
-      await this.#add(name, id, (tree) => copy(tree).then(() => found));
-    } catch (error) {
-      if (!isShoalError(error, 'already_exists')) throw error;
-    }
+    const adding = this.#add(name, id, (tree) => copy(tree).then(() => found));
+    await unlessCode(adding, 'already_exists');
     const record = await this.#inTurn(name, async (before) => {
       if (isEnabled && !before.isEnabled) await this.#enable(before, listenMsDefault);
       return this.get(before.id);

@@ -8,7 +8,7 @@ import type { Disk } from '#lib/disk/disk';
 import { damagedPath, writeDurable } from '#lib/disk/durable';
 import { explain, unlessMissing } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { isObject } from '#lib/objects';
+import { isObject, tryParseJson } from '#lib/objects';
 import { printable } from '#lib/text/printable';
 import type { NodeCondition } from '#proto/gen/swarm';
 import { nodeCondition } from '#proto/model/node/conditions';
@@ -222,13 +222,8 @@ export class VolumeRecords {
 /** Returns the record, or what is wrong with the text. Never quotes it: it may have a password. */
 export function parseRecord(text: string): VolumeRecord | string {
   if (text === '') return 'is empty';
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch (error) {
-    if (error instanceof SyntaxError) return 'is not valid JSON';
-    throw error;
-  }
+  const value = tryParseJson(text);
+  if (value === undefined) return 'is not valid JSON';
   if (!isObject(value)) return 'is not the record of a volume';
   const [labels, options] = [value.labels ?? {}, value.options ?? {}];
   const times = { createdAt: value.createdAt ?? '', ownerTaskId: value.ownerTaskId ?? '' };

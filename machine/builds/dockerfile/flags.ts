@@ -1,6 +1,7 @@
 /** Reads the flags and arguments of instructions. */
 import type { Budget } from '#lib/budget';
 import { explain, isShoalError } from '#lib/errors';
+import { tryParseJson } from '#lib/objects';
 import { refusal } from './errors.ts';
 import type { Instruction } from './split.ts';
 
@@ -67,13 +68,9 @@ export function flagSwitch(instruction: Instruction, name: string): boolean | un
 /** The arguments in the form `["a", "b"]`; undefined if the text is not a JSON array. */
 export function jsonList(text: string, budget: Budget): readonly string[] | undefined {
   if (!text.startsWith('[')) return undefined;
-  let list: readonly unknown[];
-  try {
-    list = JSON.parse(text);
-  } catch {
-    // `[ -f a ] && b` is a command.
-    return undefined;
-  }
+  const list = tryParseJson(text);
+  // `[ -f a ] && b` is a command.
+  if (!Array.isArray(list)) return undefined;
   budget.chargeSteps(list.length);
   if (list.every((each) => typeof each === 'string')) return list;
   throw refusal('a JSON array of arguments may have only strings');

@@ -3,7 +3,7 @@
  * what it copies or executes, with all variables expanded, and for each stage what it has set.
  */
 
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError, unlessInvalid } from '#lib/errors';
 import { nextTurn } from '#lib/slices';
 import {
   type Platform,
@@ -92,12 +92,7 @@ function automaticVariables({ wanted, node }: PlanInput, target: Stage): Variabl
 
 /** The name under which clients send a context that replaces this image. */
 function contextName(reference: string): string {
-  try {
-    return familiarName(reference).replace(/:latest$/, '');
-  } catch (error) {
-    if (isShoalError(error, 'invalid_argument')) return reference;
-    throw error;
-  }
+  return unlessInvalid(() => familiarName(reference).replace(/:latest$/, '')) ?? reference;
 }
 
 function platformOf(base: Source, fallback: Platform): Platform {

@@ -4,6 +4,7 @@
  */
 import { join, posix } from 'node:path';
 import { must } from '#lib/assert';
+import { getOrCreate } from '#lib/collections';
 import { explain, isShoalError } from '#lib/errors';
 import { codeOf } from '#lib/files/walk';
 import type { Platform } from '../../images/registry-client/platform.ts';
@@ -19,6 +20,7 @@ import { copyText } from './literal.ts';
 import { type Dockerfile, parseDockerfile } from './parse.ts';
 import {
   type BaseImage,
+  type PlanInput,
   type PlannedStage,
   type PlannedStep,
   planBuild,
@@ -57,9 +59,7 @@ function readsOf({ action }: PlannedStep): readonly (readonly [from: string, pat
 export function contextPaths(stages: readonly PlannedStage[]): Map<string | undefined, string[]> {
   const paths = new Map<string | undefined, string[]>();
   const add = (source: Source | undefined, path: string): void => {
-    if (source?.kind !== 'files') return;
-    if (!paths.has(source.name)) paths.set(source.name, []);
-    paths.get(source.name)?.push(path);
+    if (source?.kind === 'files') getOrCreate(paths, source.name, () => []).push(path);
   };
   for (const { base, steps } of stages) {
     add(base, '/');
@@ -206,10 +206,7 @@ export async function runDockerfile(
 ): Promise<string> {
   const file = await parseDockerfile(text);
   const fixedTime = fixedTimeOf(request.args.get('SOURCE_DATE_EPOCH'));
-  const loadImage = async (
-    reference: string,
-    platform: Platform | undefined,
-  ): Promise<BaseImage> => {
+  const loadImage: PlanInput['loadImage'] = async (reference, platform) => {
     const id = await host.image(reference, platform);
     return { id, document: await host.documentOf(id) };
   };

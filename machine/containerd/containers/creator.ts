@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError, unlessCode } from '#lib/errors';
 import { createContainer } from '#proto/gen/containerd/containers';
 import { Options } from '#proto/gen/containerd/runc';
 import type { Mount } from '#proto/gen/containerd/types';
@@ -175,11 +175,8 @@ export class Creator {
 
   /** Unpacks the image first if needed: another client may have pulled it without unpacking. */
   async #prepareUnpacked(id: string, image: ImageDetails): Promise<readonly Mount[]> {
-    try {
-      return await this.#prepare(id, image.chainId);
-    } catch (error) {
-      if (!isShoalError(error, 'not_found')) throw error;
-    }
+    const mounts = await unlessCode(this.#prepare(id, image.chainId), 'not_found');
+    if (mounts !== undefined) return mounts;
     const { snapshotter } = this.#options;
     const input = { ...image, diffIds: image.config.diffIds };
     await withLease(this.#deps, (clients) =>

@@ -5,7 +5,7 @@
  */
 
 import { join, relative } from 'node:path';
-import { isShoalError, ShoalError, unlessMissing } from '#lib/errors';
+import { ShoalError, unlessCode, unlessMissing } from '#lib/errors';
 import type { Mount } from '#proto/gen/containerd/types';
 import { type Connection, callOptions } from '../../containerd-client/connection.ts';
 import type { ImageStore } from '../../images/image-store.ts';
@@ -94,13 +94,9 @@ export class ImageMounts {
   async #view({ key, chainId }: ImageMount): Promise<readonly Mount[]> {
     const { snapshots } = this.#deps.connection.clients;
     const snapshotter = this.#snapshotter;
-    try {
-      const request = { snapshotter, key, parent: chainId, labels: {} };
-      return (await snapshots.view(request, callOptions)).mounts;
-    } catch (error) {
-      if (!isShoalError(error, 'already_exists')) throw error;
-      return (await snapshots.mounts({ snapshotter, key }, callOptions)).mounts;
-    }
+    const request = { snapshotter, key, parent: chainId, labels: {} };
+    const made = await unlessCode(snapshots.view(request, callOptions), 'already_exists');
+    return (made ?? (await snapshots.mounts({ snapshotter, key }, callOptions))).mounts;
   }
 
   /** Keeps the images mounted on the node during `work`. */

@@ -13,8 +13,7 @@ import type { ContainersDeps, ContainersOptions } from './deps.ts';
 import type { ExitWatcher } from './exit-watcher.ts';
 import { containerInfo } from './info.ts';
 import type { ContainerRecord } from './record.ts';
-import type { RecordStore } from './record-store.ts';
-import { isDeadShimError } from './record-store.ts';
+import { isDeadShimError, type RecordStore } from './record-store.ts';
 
 /** A process that survives SIGKILL for this long hangs in the kernel, e.g. on a dead NFS server. */
 const killWaitMsMax = 20_000;

@@ -11,7 +11,7 @@ import { writeDurable } from '#lib/disk/durable';
 import { diskProblemOf } from '#lib/disk/problem';
 import { systemDisks } from '#lib/disk/space';
 import { systemDisk } from '#lib/disk/system-disk';
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError, unlessCode } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { poll } from '#lib/poll';
 import { DetachedProgram, startDetached } from '#lib/process/detached';
@@ -150,13 +150,8 @@ export class PrivateContainerd {
 
   /** Returns false if containerd does not answer in time or has ended. */
   async #becomesReady(signal: AbortSignal): Promise<boolean> {
-    try {
-      await this.#awaitReady(signal);
-      return true;
-    } catch (error) {
-      if (!isShoalError(error, 'failed_precondition')) throw error;
-      return false;
-    }
+    const ready = this.#awaitReady(signal).then(() => true);
+    return (await unlessCode(ready, 'failed_precondition')) ?? false;
   }
 
   /** Keeps the installed containerd running, until the signal aborts. Never rejects. */

@@ -3,8 +3,7 @@
  * Every step can be repeated after a crash.
  */
 
-import type { Clock } from '#lib/clock';
-import { within } from '#lib/clock';
+import { type Clock, within } from '#lib/clock';
 import { explain, isShoalError, messageOf, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Bridges } from '../../network/bridge/bridges.ts';

@@ -6,7 +6,6 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { within } from '#lib/clock';
-import type { Disk } from '#lib/disk/disk';
 import { isSystemError } from '#lib/disk/problem';
 import { explain, ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
@@ -49,9 +48,7 @@ import {
 } from './types.ts';
 import type { WaitCondition } from './waits.ts';
 
-export interface StandaloneDeps extends ContainerReconcilerDeps {
-  readonly imageGate: CreationDeps['imageGate'];
-  readonly disk: Disk;
+export interface StandaloneDeps extends ContainerReconcilerDeps, CreationDeps {
   readonly conditions?: Pick<NodeConditions, 'set'>;
   readonly random: Random;
   readonly networks: Pick<Networks, 'watch'>;

@@ -7,6 +7,7 @@ import type { HealthConfig, Mount } from '#proto/gen/swarm';
 import type { InterfaceSettings } from '../../network/bridge/types.ts';
 import type { PortRequest } from '../../network/host-ports.ts';
 import type { ContainerDns } from '../../network/resolver/resolv-conf.ts';
+import type { NameLink } from '../../network/resolver/types.ts';
 import type { NodeAccess } from '../../runtime/access.ts';
 import type { ContainerSettings, MountRequest, ResourceRequest } from '../../runtime/types.ts';
 
@@ -20,10 +21,7 @@ export interface RestartPolicy {
 export const defaultBridgeName = 'bridge';
 
 /** Another name for a container, which only the linking container knows. */
-export interface Link {
-  readonly name: string;
-  readonly alias: string;
-}
+export type Link = NameLink;
 
 /** Optional settings of the container on one network. */
 export interface EndpointSettings extends InterfaceSettings {

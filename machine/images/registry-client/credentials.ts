@@ -1,6 +1,6 @@
 /** Parses registry credentials in the forms that clients send and that services store. */
 import { ShoalError } from '#lib/errors';
-import { type Fields, isObject } from '#lib/objects';
+import { type Fields, isObject, tryParseJson } from '#lib/objects';
 
 export interface RegistryAuth {
   readonly username: string;
@@ -45,12 +45,8 @@ export function credentialsOf(fields: Fields): RegistryAuth | undefined {
  */
 export function decodeCredentials(encoded: string, advice: string): RegistryAuth | undefined {
   if (encoded === '') return undefined;
-  try {
-    const value: unknown = JSON.parse(Buffer.from(encoded, 'base64url').toString());
-    if (isObject(value)) return credentialsOf(value);
-  } catch (error) {
-    if (!(error instanceof SyntaxError)) throw error;
-  }
+  const value = tryParseJson(Buffer.from(encoded, 'base64url').toString());
+  if (isObject(value)) return credentialsOf(value);
   throw new ShoalError('invalid_argument', advice);
 }
 

@@ -1,4 +1,6 @@
 /** Reads the reason that a registry, its token server or a proxy gives for a refusal. */
+
+import { tryParseJson } from '#lib/objects';
 import { printable } from '#lib/text/printable';
 import { HttpFailure } from './transport/failure.ts';
 import { type HttpResponse, readAll } from './transport/http.ts';
@@ -21,13 +23,8 @@ function textsOf({ errors, details, message }: ErrorDocument): readonly unknown[
 }
 
 function messageOf(text: string): string {
-  let parsed: ErrorDocument | null;
-  try {
-    parsed = JSON.parse(text);
-  } catch (error) {
-    if (!(error instanceof SyntaxError)) throw error;
-    return text.startsWith('<') ? '' : printable(text, 300);
-  }
+  const parsed = tryParseJson(text) as ErrorDocument | null | undefined;
+  if (parsed === undefined) return text.startsWith('<') ? '' : printable(text, 300);
   const messages = textsOf(parsed ?? {}).filter((each) => typeof each === 'string' && each !== '');
   return printable(messages.join('; '));
 }

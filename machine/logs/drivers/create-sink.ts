@@ -1,8 +1,6 @@
 /** Connects a container's log driver with its server: the right messages over the right link. */
 import { readFile } from 'node:fs/promises';
-import type { LookupFunction } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
-import type { Clock } from '#lib/clock';
 import type { Random } from '#lib/random';
 import { parseFluentdOptions } from '#proto/model/logging/fluentd-options';
 import { parseGelfOptions } from '#proto/model/logging/gelf-options';
@@ -11,7 +9,7 @@ import { type LogOrigin, logAttributes, logTag } from '#proto/model/logging/log-
 import type { LogOptions } from '#proto/model/logging/option-values';
 import { parseSyslogOptions, type SyslogSettings } from '#proto/model/logging/syslog-options';
 import { FluentdSink } from './fluentd-sink.ts';
-import { StreamLink } from './links/stream-link.ts';
+import { StreamLink, type StreamLinkDeps } from './links/stream-link.ts';
 import { UdpLink } from './links/udp-link.ts';
 import { UnixLink } from './links/unix-datagrams.ts';
 import { compressGelf, gelfDatagrams, gelfMessage } from './protocols/gelf.ts';
@@ -19,10 +17,8 @@ import { journalEntry, journalFieldName, journalFields } from './protocols/journ
 import { syslogFrame, syslogMessage } from './protocols/syslog.ts';
 import type { LogSink, RetryRules, SentLine } from './types.ts';
 
-export interface SinkDeps {
-  readonly clock: Clock;
+export interface SinkDeps extends StreamLinkDeps {
   readonly random: Random;
-  readonly lookup: LookupFunction;
   /** Where systemd's journal takes entries. */
   readonly journalSocket: string;
 }

@@ -5,7 +5,7 @@
 
 import type { Disk } from '#lib/disk/disk';
 import { writeDurable } from '#lib/disk/durable';
-import { explain, isShoalError } from '#lib/errors';
+import { explain, isShoalError, orError } from '#lib/errors';
 import { requireIpv4Block } from '#lib/ip/ip-block';
 import type { Logger } from '#lib/log';
 
@@ -34,12 +34,8 @@ export async function loadClusterBlock(
 ): Promise<string | undefined> {
   const saved = (await disk.read(path))?.toString().trim();
   if (saved === undefined) return undefined;
-  try {
-    requireIpv4Block(saved);
-    return saved;
-  } catch (error) {
-    if (!isShoalError(error)) throw error;
-    log.error('the saved address block is unusable', { path, err: explain(error) });
-    return undefined;
-  }
+  const block = orError(() => requireIpv4Block(saved));
+  if (!isShoalError(block)) return saved;
+  log.error('the saved address block is unusable', { path, err: explain(block) });
+  return undefined;
 }

@@ -1,8 +1,7 @@
 /** Waits until no node sends new connections to a container that is to stop. */
 
 import type { Clock } from '#lib/clock';
-import type { NetworkTable } from '#proto/gen/shoal';
-import { EndpointState } from '#proto/gen/shoal';
+import { EndpointState, type NetworkTable } from '#proto/gen/shoal';
 import { type Task, TaskState } from '#proto/gen/swarm';
 import { requestsDrainMs } from '#proto/model/edge/drain';
 import { isMesh } from '#proto/model/network';

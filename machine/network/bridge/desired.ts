@@ -8,7 +8,7 @@ import { localTable, type Snapshot } from '../kernel/objects.ts';
 import { loopbackUp, type Operation } from '../kernel/operations.ts';
 import * as names from '../names.ts';
 import type { Part } from '../sandbox/desired.ts';
-import { type NftMap, type NftTable, renderTable } from '../sandbox/nft-table.ts';
+import { type NftMap, type NftTable, nftTable, renderTable } from '../sandbox/nft-table.ts';
 import { setSysctls } from '../sandbox/plan.ts';
 import { canonicalIp, type LinkState } from '../sandbox/state.ts';
 import type { NetworkStep } from '../types.ts';
@@ -187,8 +187,7 @@ export function planPortTarget(
     'type nat hook prerouting priority dstnat; policy accept;',
     ...(address === undefined ? [] : [`${match} dnat to ${address}`]),
   ];
-  const hooks = new Map([['prerouting', rules]]);
-  const table = { family: 'ip', name: 'published', maps: new Map(), targets: new Map(), hooks };
+  const table = nftTable('ip', 'published', { prerouting: rules });
   return [{ namespace, operations: [{ kind: 'write-tables', text: renderTable(table) }] }];
 }
 
@@ -212,6 +211,5 @@ export function neighboursTable(networks: readonly BridgeNetwork[]): NftTable {
       rules.push(`${match} meta mark set ${names.neighbourMark}`);
     }
   }
-  const hooks = new Map([['forward', rules]]);
-  return { family: 'inet', name: 'neighbours', maps, targets: new Map(), hooks };
+  return { ...nftTable('inet', 'neighbours', { forward: rules }), maps };
 }

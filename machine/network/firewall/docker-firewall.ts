@@ -5,10 +5,8 @@
 import type { Clock, Timer } from '#lib/clock';
 import { explain, isShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
-import type { Logger } from '#lib/log';
-import type { Kernel } from '../kernel/kernel.ts';
 import type { KernelEvent } from '../kernel/watch.ts';
-import { UdpFlows } from '../udp-flows.ts';
+import { UdpFlows, type UdpFlowsDeps } from '../udp-flows.ts';
 import { dockerMesh, ingressChain, planPassage, userChain } from './docker-rules.ts';
 import {
   allIptables,
@@ -24,10 +22,8 @@ export const groupMs = 200;
 /** The legacy tables report no changes, so they are read this often while they have Docker's. */
 export const pollMs = 10_000;
 
-export interface DockerFirewallDeps extends IptablesDeps {
-  readonly kernel: Pick<Kernel, 'read' | 'apply'>;
+export interface DockerFirewallDeps extends IptablesDeps, UdpFlowsDeps {
   readonly clock: Clock;
-  readonly log: Logger;
 }
 
 export class DockerFirewall {

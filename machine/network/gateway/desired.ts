@@ -8,6 +8,7 @@ import type { Operation } from '../kernel/operations.ts';
 import * as names from '../names.ts';
 import type { Part, Removal } from '../sandbox/desired.ts';
 import type { Ownership } from '../sandbox/observe.ts';
+import { setSysctls } from '../sandbox/plan.ts';
 import { indexAddresses, indexRoutes, type LinkState } from '../sandbox/state.ts';
 import { routerSysctls } from '../sandbox/sysctls.ts';
 import type { DesiredGateway, NetworkSettings } from '../types.ts';
@@ -40,9 +41,7 @@ export function gatewayParts(
     {
       ...sandbox,
       creation: { release },
-      before: [
-        { namespace: sandbox.namespace, operations: [{ kind: 'set-sysctls', settings: sysctls }] },
-      ],
+      before: [{ namespace: sandbox.namespace, operations: setSysctls(sysctls) }],
       tables: sandboxTables(desired),
       isReformatted: true,
     },

@@ -9,7 +9,7 @@ import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Kernel } from '../kernel/kernel.ts';
 import { forwardingTable, hostLink } from '../names.ts';
-import type { NftTable } from '../sandbox/nft-table.ts';
+import { type Chains, type NftTable, nftTable } from '../sandbox/nft-table.ts';
 import type { IpFamily, OwnForwarding } from '../types.ts';
 
 const switches: readonly (readonly [IpFamily, string])[] = [
@@ -55,39 +55,27 @@ const foreignTag = '5348:5348';
  * Programs for VPNs and virtual machines may turn forwarding on after Shoal, which leaves no trace.
  * Their NAT rules show what the operator wants, so the decision waits until those have run.
  */
-const chains: NftTable['hooks'] = new Map([
-  [
-    'forward',
-    [
-      'type filter hook forward priority 10; policy accept;',
-      'ct state established,related accept',
-      `oifname "${hostLink}" accept`,
-      // Docker's networks can do without NAT.
-      ...[hostLink, 'docker0', 'docker_gwbridge', 'br-*'].map((name) => `iifname "${name}" accept`),
-      `meta priority set ${foreignTag}`,
-    ],
+const chains: Chains = {
+  forward: [
+    'type filter hook forward priority 10; policy accept;',
+    'ct state established,related accept',
+    `oifname "${hostLink}" accept`,
+    // Docker's networks can do without NAT.
+    ...[hostLink, 'docker0', 'docker_gwbridge', 'br-*'].map((name) => `iifname "${name}" accept`),
+    `meta priority set ${foreignTag}`,
   ],
-  [
-    'postrouting',
-    [
-      'type filter hook postrouting priority 110; policy accept;',
-      `meta priority != ${foreignTag} accept`,
-      'meta priority set none',
-      'ct status snat,dnat accept',
-      // With br_netfilter, frames that a bridge passes on come here, too, without this interface.
-      'meta iif != 0 drop',
-    ],
+  postrouting: [
+    'type filter hook postrouting priority 110; policy accept;',
+    `meta priority != ${foreignTag} accept`,
+    'meta priority set none',
+    'ct status snat,dnat accept',
+    // With br_netfilter, frames that a bridge passes on come here, too, without this interface.
+    'meta iif != 0 drop',
   ],
-]);
+};
 
 /** The tables outlive the gateway network, as forwarding does. Empty ones replace earlier ones. */
 export function forwardingTables(own: OwnForwarding | undefined, hasIpv6: boolean): NftTable[] {
   const families = own?.families.filter((family) => hasIpv6 || family === 'ip') ?? [];
-  return families.map((family) => ({
-    family,
-    name: forwardingTable,
-    maps: new Map(),
-    targets: new Map(),
-    hooks: own?.isOpen ? new Map() : chains,
-  }));
+  return families.map((family) => nftTable(family, forwardingTable, own?.isOpen ? {} : chains));
 }

@@ -21,7 +21,13 @@ import {
   uplinkAddress,
   uplinkAddress6,
 } from '../names.ts';
-import type { NftMap, NftTable } from '../sandbox/nft-table.ts';
+import {
+  type Chains,
+  type Maps,
+  type NftMap,
+  type NftTable,
+  nftTable,
+} from '../sandbox/nft-table.ts';
 import { sourceRules6, sourcesName } from '../sandbox/source-check.ts';
 import { canonicalIp } from '../sandbox/state.ts';
 import type {
@@ -86,20 +92,6 @@ function familiesOf({ hasIpv6 }: Pick<DesiredGateway, 'hasIpv6'>): readonly Fami
   return hasIpv6 ? [ipv4, ipv6] : [ipv4];
 }
 
-type Chains = Readonly<Record<string, readonly string[]>>;
-type Maps = Record<string, NftMap>;
-
-function tableOf(family: Family, name: string, maps: Maps, chains: Chains): NftTable {
-  const hooks = new Map(Object.entries(chains));
-  return {
-    family: family.name,
-    name,
-    maps: new Map(Object.entries(maps)),
-    targets: new Map(),
-    hooks,
-  };
-}
-
 function hostTableOf(desired: DesiredGateway, family: Family): NftTable {
   const { mesh } = desired;
   const { name } = family;
@@ -118,7 +110,7 @@ function hostTableOf(desired: DesiredGateway, family: Family): NftTable {
   // Containers see the node as the source, so answers return through it, from any node.
   const address = mesh === undefined ? undefined : family.nodeAddress(mesh);
   const sourceNat = address === undefined ? 'masquerade' : `snat to ${address}`;
-  return tableOf(family, hostTable, hostMaps(desired, family), {
+  const chains: Chains = {
     prerouting: ['type nat hook prerouting priority dstnat; policy accept;', ...jumps],
     output: [
       'type nat hook output priority -100; policy accept;',
@@ -146,7 +138,8 @@ function hostTableOf(desired: DesiredGateway, family: Family): NftTable {
     ...inputChain(mesh, family),
     ...bridgeSourceChain(family),
     ...(family === ipv4 && lostRequestChain(mesh?.silentBlocks ?? [])),
-  });
+  };
+  return nftTable(name, hostTable, chains, hostMaps(desired, family));
 }
 
 /** The node routes nothing from or to a bridge network, except to its own published ports. */
@@ -273,8 +266,8 @@ function setOf(type: string, keys: readonly string[]): NftMap {
  * tasks. Containers on internal networks reach only the resolver.
  */
 export function sandboxTables(desired: DesiredGateway): NftTable[] {
-  return familiesOf(desired).map((family) =>
-    tableOf(family, sandboxTable, memberSets(desired, family), {
+  return familiesOf(desired).map((family) => {
+    const chains: Chains = {
       ...(family === ipv6 ? { [sourcesName]: sourceRules6 } : resolverChains),
       forward: [
         'type filter hook forward priority 0; policy accept;',
@@ -287,8 +280,9 @@ export function sandboxTables(desired: DesiredGateway): NftTable[] {
         // A task on another node answers a client whose connection has ended here.
         `iifname "vx*" oifname "${uplink}" ct state new meta l4proto tcp reject with tcp reset`,
       ],
-    }),
-  );
+    };
+    return nftTable(family.name, sandboxTable, chains, memberSets(desired, family));
+  });
 }
 
 /** The refused port in an ICMP error, which follows the ICMP header and an IP header. */

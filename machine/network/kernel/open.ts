@@ -30,7 +30,7 @@ import {
   type TableName,
 } from './operations.ts';
 import { readNamespace } from './read.ts';
-import { deleteLinks, sendRouting } from './routing.ts';
+import { deleteLinks, type Refusal, sendRouting } from './routing.ts';
 import { encodeChainQuery, encodeTableQuery, encodeTransaction } from './table-messages.ts';
 import { createWatch, type Watch } from './watch.ts';
 
@@ -235,11 +235,6 @@ async function findsNothing(path: string | undefined, query: Buffer): Promise<bo
 }
 
 type Group = [Operation, ...Operation[]];
-
-interface Refusal {
-  readonly operation: Operation;
-  readonly error: unknown;
-}
 
 function indexedPeerOf(operation: Operation): NewLink | undefined {
   if (operation.kind !== 'add-link' || operation.type.kind !== 'veth') return undefined;

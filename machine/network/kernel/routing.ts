@@ -1,17 +1,18 @@
 /** Sends the operations of rtnetlink, and reports which of them the kernel has refused. */
 import { closeSync, openSync } from 'node:fs';
+import { getOrCreate } from '#lib/collections';
 import { isErrno, SystemError } from '#lib/linux/native';
 import { type NetlinkSocket, withNetlink } from '#lib/linux/netlink';
 import type { Thread } from '#lib/linux/threads';
 import { nextTurn } from '#lib/slices';
-import type { RoutingOperation } from './operations.ts';
+import type { Operation, RoutingOperation } from './operations.ts';
 import { encodeGroupDeletion, encodeRouting, type Names } from './routing-messages.ts';
 
 /** The kernel handles so many messages in about a millisecond. */
 const messagesPerSendMax = 128;
 
 export interface Refusal {
-  readonly operation: RoutingOperation;
+  readonly operation: Operation;
   readonly error: unknown;
 }
 
@@ -61,11 +62,7 @@ async function send(
   const descriptors: number[] = [];
   const indexes = new Map<string, number>();
   const names: Names = {
-    indexOf(device) {
-      const index = indexes.get(device) ?? socket.indexOf(device);
-      indexes.set(device, index);
-      return index;
-    },
+    indexOf: (device) => getOrCreate(indexes, device, () => socket.indexOf(device)),
     descriptorOf(namespace) {
       const descriptor = openSync(`${netnsDirectory}/${namespace}`, 'r');
       descriptors.push(descriptor);

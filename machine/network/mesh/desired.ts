@@ -20,7 +20,13 @@ import { peersOf, splitOf, tunnelLink, tunnelState } from '../overlay/desired.ts
 import { inKeyOrder, readyByService } from '../rows/backends.ts';
 import { balanceTarget, chainOf } from '../sandbox/balancer.ts';
 import type { DesiredSandbox } from '../sandbox/desired.ts';
-import type { NftTable, Target } from '../sandbox/nft-table.ts';
+import {
+  type Chains,
+  type Maps,
+  type NftTable,
+  nftTable,
+  type Target,
+} from '../sandbox/nft-table.ts';
 import {
   anyNodeMark,
   nodeMark,
@@ -176,54 +182,37 @@ function addressTable(
   // mode `host`, or for another node.
   const own = family === 'ip' ? uplinkAddress : uplinkAddress6;
   const toSandbox = `iifname "${uplink}" ${family} daddr ${own} meta l4proto`;
-  const hooks = new Map<string, readonly string[]>([
-    [
-      'prerouting',
-      [
-        'type nat hook prerouting priority dstnat; policy accept;',
-        `${toSandbox} . th dport vmap @published`,
-      ],
+  const hooks: Chains = {
+    prerouting: [
+      'type nat hook prerouting priority dstnat; policy accept;',
+      `${toSandbox} . th dport vmap @published`,
     ],
-    [
-      'refusing',
-      [
-        'type filter hook input priority filter; policy accept;',
-        // Reject before the kernel tracks the connection: a client that keeps sending would never
-        // reach a later backend.
-        `${toSandbox} { udp, sctp } reject`,
-      ],
+    refusing: [
+      'type filter hook input priority filter; policy accept;',
+      // Reject before the kernel tracks the connection: a client that keeps sending would never
+      // reach a later backend.
+      `${toSandbox} { udp, sctp } reject`,
     ],
-    [
-      'marking',
-      [
-        'type filter hook prerouting priority mangle; policy accept;',
-        ...resetRules,
-        `iifname "${device}" ct direction original ct state new ` +
-          'ct mark set ether saddr map @marks',
-        'iifname "v-*" ct direction reply ct mark != 0x00000000 meta mark set ct mark',
-      ],
+    marking: [
+      'type filter hook prerouting priority mangle; policy accept;',
+      ...resetRules,
+      `iifname "${device}" ct direction original ct state new ` +
+        'ct mark set ether saddr map @marks',
+      'iifname "v-*" ct direction reply ct mark != 0x00000000 meta mark set ct mark',
     ],
-  ]);
+  };
   if (family === 'ip' && probed !== undefined) {
-    hooks.set('postrouting', [
+    hooks.postrouting = [
       'type nat hook postrouting priority srcnat; policy accept;',
       // The node's own probes: its address on the link to the sandbox is the same on all nodes.
       `oifname "${device}" ip saddr ${hostAddress} snat to ${probed}`,
-    ]);
+    ];
   }
-  return {
-    family,
-    name: meshTable,
-    maps: new Map([
-      [
-        'published',
-        { kind: 'map', type: 'inet_proto . inet_service : verdict', elements: published },
-      ],
-      ['marks', { kind: 'map', type: 'ether_addr : mark', elements: marks }],
-    ]),
-    targets,
-    hooks,
+  const maps: Maps = {
+    published: { kind: 'map', type: 'inet_proto . inet_service : verdict', elements: published },
+    marks: { kind: 'map', type: 'ether_addr : mark', elements: marks },
   };
+  return { ...nftTable(family, meshTable, hooks, maps), targets };
 }
 
 function publishedPorts(table: NetworkTable, nodeId: string, ready: Ready, family: 'ip' | 'ip6') {
@@ -274,19 +263,10 @@ function backendsOf(
 
 function returnTableOf(peers: readonly TableNode[], device: string): NftTable {
   const nodes = new Map(peers.map(({ number }) => [nodeMark(number), tunnelHardware(number)]));
-  return {
-    family: 'netdev',
-    name: meshTable,
-    maps: new Map([['nodes', { kind: 'map', type: 'mark : ether_addr', elements: nodes }]]),
-    targets: new Map(),
-    hooks: new Map([
-      [
-        'returning',
-        [
-          `type filter hook egress device "${device}" priority filter; policy accept;`,
-          `ether daddr ${returnHardware} ether daddr set meta mark map @nodes`,
-        ],
-      ],
-    ]),
-  };
+  const returning = [
+    `type filter hook egress device "${device}" priority filter; policy accept;`,
+    `ether daddr ${returnHardware} ether daddr set meta mark map @nodes`,
+  ];
+  const maps: Maps = { nodes: { kind: 'map', type: 'mark : ether_addr', elements: nodes } };
+  return nftTable('netdev', meshTable, { returning }, maps);
 }

@@ -13,8 +13,7 @@ import { type Lack, otherFamily, portInUse } from '#proto/model/reasons/lacks';
 import { diffTables, findEndpoint } from '#proto/model/table-rows';
 import type { NodeNetwork } from '../gateway/node-network.ts';
 import { keyOf, listenersOn } from '../host-ports.ts';
-import type { HostListener, ReadProcNet } from '../listeners.ts';
-import { listListeners } from '../listeners.ts';
+import { type HostListener, listListeners, type ReadProcNet } from '../listeners.ts';
 import { sandboxName } from '../names.ts';
 import { ownNode } from '../overlay/desired.ts';
 import { backendsOf, replicasOf } from '../rows/backends.ts';
@@ -30,8 +29,7 @@ import {
 import type { NetworkTablesView } from '../table-source.ts';
 import type { MeshPort } from '../types.ts';
 import type { StampOf } from '../verify/kernel-watch.ts';
-import type { MeshOptions } from './desired.ts';
-import { desiredMesh, meshPorts, meshTable } from './desired.ts';
+import { desiredMesh, type MeshOptions, meshPorts, meshTable } from './desired.ts';
 import { joinedBlocks } from './node-blocks.ts';
 
 /** Listing the node's sockets costs more than a change of an endpoint, so not each change does it. */

@@ -11,8 +11,7 @@ import { type Lack, moreNodes } from '#proto/model/reasons/lacks';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import { ByNodes } from './by-nodes.ts';
 import { PathProber, type PathTarget, pathTargets } from './path-prober.ts';
-import type { OpenProbe } from './prober.ts';
-import { describeSilentNodes, ProbeTargets, TunnelProber } from './prober.ts';
+import { describeSilentNodes, type OpenProbe, ProbeTargets, TunnelProber } from './prober.ts';
 import { Silences, type SilencesDeps, type SilencesOptions } from './silences.ts';
 import { uncheckedPeers, type Verdicts } from './verdicts.ts';
 

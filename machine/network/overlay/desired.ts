@@ -4,7 +4,7 @@
  */
 
 import { isIPv6 } from 'node:net';
-import { formatIp, parseIpBlock, requireIpv4Block } from '#lib/ip/ip-block';
+import { parseIpBlock, requireIpv4Block } from '#lib/ip/ip-block';
 import type { NetworkTable, TableEndpoint, TableNode, TableService } from '#proto/gen/shoal';
 import { encryptedTunnelPort } from '#proto/model/mesh/tunnel-ports';
 import { endpointKey, findNode, serviceKey } from '#proto/model/table-rows';
@@ -20,7 +20,13 @@ import {
 import { inKeyOrder, readyByService, withoutGone } from '../rows/backends.ts';
 import { balanceTarget, chainOf, type Split } from '../sandbox/balancer.ts';
 import type { DesiredSandbox } from '../sandbox/desired.ts';
-import type { NftMap, NftTable, Target } from '../sandbox/nft-table.ts';
+import {
+  type Chains,
+  type Maps,
+  type NftTable,
+  nftTable,
+  type Target,
+} from '../sandbox/nft-table.ts';
 import {
   nodeNumberMax,
   tunnelAddress,
@@ -182,45 +188,32 @@ function addEndpoint(endpoint: OverlayEndpoint, mtu: number, state: Entries): vo
 function hairpinRules(subnets: readonly string[]): string[] {
   const v4 = subnets.find((subnet) => !subnet.includes(':'));
   const v6 = subnets.map(parseIpBlock).find((block) => block?.family === 6);
+  const rule = (family: string, set: string, source: string): string =>
+    `ct status dnat ${family} saddr . ${family} daddr @${set} snat ${family} to ${source}`;
   return [
-    ...(v4 === undefined
-      ? []
-      : [
-          `ct status dnat ip saddr . ip daddr @hairpin4 snat ip to ${ownAddress(requireIpv4Block(v4))}`,
-        ]),
-    ...(v6 === undefined
-      ? []
-      : [
-          'ct status dnat ip6 saddr . ip6 daddr @hairpin6 ' +
-            `snat ip6 to ${formatIp({ family: 6, value: v6.first + 1n })}`,
-        ]),
+    ...(v4 === undefined ? [] : [rule('ip', 'hairpin4', ownAddress(requireIpv4Block(v4)))]),
+    ...(v6 === undefined ? [] : [rule('ip6', 'hairpin6', ownAddress(v6))]),
   ];
 }
 
-const hookChains: ReadonlyMap<string, readonly string[]> = new Map([
-  [
-    'prerouting',
-    [
-      'type nat hook prerouting priority dstnat; policy accept;',
-      'ip daddr vmap @vips4',
-      'ip6 daddr vmap @vips6',
-    ],
+const hookChains: Chains = {
+  prerouting: [
+    'type nat hook prerouting priority dstnat; policy accept;',
+    'ip daddr vmap @vips4',
+    'ip6 daddr vmap @vips6',
   ],
-  [
-    'refusing',
-    [
-      'type filter hook prerouting priority dstnat - 1; policy accept;',
-      ...resetRules,
-      // A connection that has a backend keeps it. A reset for a stray packet would end it, too.
-      'ct status dnat accept',
-      'ct state invalid accept',
-      'ip daddr @empty4 meta l4proto tcp reject with tcp reset',
-      'ip daddr @empty4 reject with icmp port-unreachable',
-      'ip6 daddr @empty6 meta l4proto tcp reject with tcp reset',
-      'ip6 daddr @empty6 reject with icmpv6 port-unreachable',
-    ],
+  refusing: [
+    'type filter hook prerouting priority dstnat - 1; policy accept;',
+    ...resetRules,
+    // A connection that has a backend keeps it. A reset for a stray packet would end it, too.
+    'ct status dnat accept',
+    'ct state invalid accept',
+    'ip daddr @empty4 meta l4proto tcp reject with tcp reset',
+    'ip daddr @empty4 reject with icmp port-unreachable',
+    'ip6 daddr @empty6 meta l4proto tcp reject with tcp reset',
+    'ip6 daddr @empty6 reject with icmpv6 port-unreachable',
   ],
-]);
+};
 
 export const balancerName = 'balancer';
 
@@ -247,20 +240,19 @@ function balancerTable(
     new Map(
       local.filter((each) => familyOf(each) === family).map((each) => [`${each} . ${each}`, '']),
     );
-  const maps = new Map<string, NftMap>([
-    ['vips4', { kind: 'map', type: 'ipv4_addr : verdict', elements: vips[4] }],
-    ['vips6', { kind: 'map', type: 'ipv6_addr : verdict', elements: vips[6] }],
-    ['empty4', { kind: 'set', type: 'ipv4_addr', elements: empty[4] }],
-    ['empty6', { kind: 'set', type: 'ipv6_addr', elements: empty[6] }],
-    ['hairpin4', { kind: 'set', type: 'ipv4_addr . ipv4_addr', elements: pairs(4) }],
-    ['hairpin6', { kind: 'set', type: 'ipv6_addr . ipv6_addr', elements: pairs(6) }],
-  ]);
+  const maps: Maps = {
+    vips4: { kind: 'map', type: 'ipv4_addr : verdict', elements: vips[4] },
+    vips6: { kind: 'map', type: 'ipv6_addr : verdict', elements: vips[6] },
+    empty4: { kind: 'set', type: 'ipv4_addr', elements: empty[4] },
+    empty6: { kind: 'set', type: 'ipv6_addr', elements: empty[6] },
+    hairpin4: { kind: 'set', type: 'ipv4_addr . ipv4_addr', elements: pairs(4) },
+    hairpin6: { kind: 'set', type: 'ipv6_addr . ipv6_addr', elements: pairs(6) },
+  };
   const postrouting = [
     'type nat hook postrouting priority srcnat; policy accept;',
     ...hairpinRules(table.subnets),
   ];
-  const hooks = new Map([...hookChains, ['postrouting', postrouting] as const]);
-  return { family: 'inet', name: balancerName, maps, targets, hooks };
+  return { ...nftTable('inet', balancerName, { ...hookChains, postrouting }, maps), targets };
 }
 
 /** The chain of one virtual address. */

@@ -14,12 +14,12 @@ import { shortId, shortIdOfLink } from '../names.ts';
 import { type Desired, type Revision, wholeRemoval } from '../sandbox/desired.ts';
 import type { KeepLink } from '../sandbox/difference.ts';
 import type { Ownership } from '../sandbox/observe.ts';
+import { setSysctls } from '../sandbox/plan.ts';
 import { describeVerification, type KernelDeps, Reconciler } from '../sandbox/reconciler.ts';
 import { routerSysctls } from '../sandbox/sysctls.ts';
 import type { NetworkStep } from '../types.ts';
 import type { StampOf } from '../verify/kernel-watch.ts';
-import type { OverlayEndpoint, OverlayOptions } from './desired.ts';
-import { ownTunnelEnd } from './desired.ts';
+import { type OverlayEndpoint, type OverlayOptions, ownTunnelEnd } from './desired.ts';
 import { lossesInside, planContainerSide } from './inside.ts';
 import { OverlayRevisions } from './revisions.ts';
 
@@ -77,10 +77,7 @@ export class OverlayNetwork {
     this.#deps = deps;
     this.hasSandbox = hasSandbox;
     const steps: NetworkStep[] = [
-      {
-        namespace: options.sandbox,
-        operations: [{ kind: 'set-sysctls', settings: sandboxSysctls }, loopbackUp],
-      },
+      { namespace: options.sandbox, operations: [...setSysctls(sandboxSysctls), loopbackUp] },
     ];
     const { keepLink } = inputs;
     this.#revisions = new OverlayRevisions({ ...options, creation: { steps }, keepLink });

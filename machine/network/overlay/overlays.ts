@@ -2,6 +2,7 @@
 
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
+import { settleAll } from '#lib/signal';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { overlayNamespace, shortId, shortIdOfLink } from '../names.ts';
 import { wholeRemoval } from '../sandbox/desired.ts';
@@ -9,8 +10,7 @@ import { type KernelDeps, removeOnce } from '../sandbox/reconciler.ts';
 import { type ContainerLink, type NetworkTablesView, waitForTables } from '../table-source.ts';
 import type { StampOf } from '../verify/kernel-watch.ts';
 import type { NodeWireguard } from '../wireguard/wireguard.ts';
-import type { OverlayEndpoint, OverlayOptions } from './desired.ts';
-import { ownNode } from './desired.ts';
+import { type OverlayEndpoint, type OverlayOptions, ownNode } from './desired.ts';
 import { OverlayNetwork, ownership } from './overlay.ts';
 
 /** A table arrives with the task's assignment or just after it, unless the managers are down. */
@@ -104,9 +104,7 @@ export class Overlays {
     this.#foundNamespaces = new Set();
     this.#unclaimed.clear();
     const names = await this.#deps.kernel.listNamespaces(overlayNamespace(namespacePrefix, ''));
-    const removals = [...names].map((name) => this.#removeNamespace(name));
-    await Promise.allSettled(removals);
-    await Promise.all(removals);
+    await settleAll([...names].map((name) => this.#removeNamespace(name)));
   }
 
   /** Call when the container has all its networks. */

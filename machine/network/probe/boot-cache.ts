@@ -6,6 +6,7 @@
 import { join } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { writeDurable } from '#lib/disk/durable';
+import { isObject, tryParseJson } from '#lib/objects';
 
 export class BootCache {
   readonly #disk: Disk;
@@ -44,11 +45,7 @@ export class BootCache {
 
 /** An unreadable file only costs a few probes. */
 function parsePassed(text: string, stamp: string): readonly string[] {
-  try {
-    const content = JSON.parse(text) as { stamp?: unknown; passed?: unknown };
-    if (content.stamp !== stamp || !Array.isArray(content.passed)) return [];
-    return content.passed.filter((probe) => typeof probe === 'string');
-  } catch {
-    return [];
-  }
+  const content = tryParseJson(text);
+  if (!isObject(content) || content.stamp !== stamp || !Array.isArray(content.passed)) return [];
+  return content.passed.filter((probe) => typeof probe === 'string');
 }

@@ -35,6 +35,15 @@ export interface NftTable {
   readonly hooks: ReadonlyMap<string, readonly string[]>;
 }
 
+export type Chains = Record<string, readonly string[]>;
+export type Maps = Record<string, NftMap>;
+
+/** Returns a table without targets. */
+export function nftTable(family: string, name: string, chains: Chains, maps: Maps = {}): NftTable {
+  const hooks = new Map(Object.entries(chains));
+  return { family, name, maps: new Map(Object.entries(maps)), targets: new Map(), hooks };
+}
+
 /** Replaces the whole table in one transaction. */
 export function renderTable(table: NftTable): string {
   const tableId = `${table.family} ${table.name}`;

@@ -4,7 +4,7 @@
  * the packet came from. Packets from tunnels are not checked: the other nodes check their own
  * containers, and the route to a new container may arrive later than its first packet.
  */
-import type { NftTable } from './nft-table.ts';
+import { type NftTable, nftTable } from './nft-table.ts';
 
 /**
  * The rules run before all others. Link-local addresses are allowed: containers find their gateway
@@ -18,10 +18,4 @@ export const sourceRules6: readonly string[] = [
 export const sourcesName = 'sources';
 
 /** A table of its own for IPv6: if the kernel lacks a module for it, the IPv4 rules still load. */
-export const sourceTable6: NftTable = {
-  family: 'ip6',
-  name: sourcesName,
-  maps: new Map(),
-  targets: new Map(),
-  hooks: new Map([[sourcesName, sourceRules6]]),
-};
+export const sourceTable6: NftTable = nftTable('ip6', sourcesName, { [sourcesName]: sourceRules6 });

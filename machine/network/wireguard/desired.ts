@@ -17,7 +17,7 @@ import { edgePeers } from '../edge/peers.ts';
 import { hostLink } from '../names.ts';
 import { ownNode } from '../overlay/desired.ts';
 import type { Part } from '../sandbox/desired.ts';
-import type { NftTable } from '../sandbox/nft-table.ts';
+import { type NftTable, nftTable } from '../sandbox/nft-table.ts';
 import { indexAddresses, indexRoutes, indexRules } from '../sandbox/state.ts';
 import {
   edgeRouteTable,
@@ -177,37 +177,27 @@ export function wireguardRules(
     `iifname "${link}" oifname "${hostLink}" ip daddr ${block} accept`,
     `iifname "${hostLink}" oifname "${link}" ct direction reply accept`,
   ];
-  const hooks = new Map<string, readonly string[]>([
-    [
-      'input',
-      [
-        'type filter hook input priority filter; policy accept;',
-        `udp dport ${encryptedTunnelPort} iifname != "${link}" drop`,
-        ...(isClient ? [`iifname "${link}" ct direction reply accept`] : []),
-        `iifname "${link}" meta l4proto != udp drop`,
-        `iifname "${link}" udp dport != ${encryptedTunnelPort} drop`,
-      ],
+  return nftTable('inet', wireguardTable, {
+    input: [
+      'type filter hook input priority filter; policy accept;',
+      `udp dport ${encryptedTunnelPort} iifname != "${link}" drop`,
+      ...(isClient ? [`iifname "${link}" ct direction reply accept`] : []),
+      `iifname "${link}" meta l4proto != udp drop`,
+      `iifname "${link}" udp dport != ${encryptedTunnelPort} drop`,
     ],
-    [
-      'output',
-      [
-        'type filter hook output priority filter; policy accept;',
-        `udp dport ${encryptedTunnelPort} oifname != "${link}" drop`,
-        `ip saddr ${address} oifname != "${link}" oifname != "lo" drop`,
-      ],
+    output: [
+      'type filter hook output priority filter; policy accept;',
+      `udp dport ${encryptedTunnelPort} oifname != "${link}" drop`,
+      `ip saddr ${address} oifname != "${link}" oifname != "lo" drop`,
     ],
-    [
-      'forward',
-      [
-        'type filter hook forward priority filter; policy accept;',
-        ...(block === undefined ? [] : toTasks),
-        `iifname "${link}" drop`,
-        `oifname "${link}" drop`,
-        // Clients of published ports may have such an address, too.
-        'ct status dnat accept',
-        `iifname "${hostLink}" ip daddr ${wireguardRange} ct direction reply drop`,
-      ],
+    forward: [
+      'type filter hook forward priority filter; policy accept;',
+      ...(block === undefined ? [] : toTasks),
+      `iifname "${link}" drop`,
+      `oifname "${link}" drop`,
+      // Clients of published ports may have such an address, too.
+      'ct status dnat accept',
+      `iifname "${hostLink}" ip daddr ${wireguardRange} ct direction reply drop`,
     ],
-  ]);
-  return { family: 'inet', name: wireguardTable, maps: new Map(), targets: new Map(), hooks };
+  });
 }

@@ -6,8 +6,6 @@
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { encryptedHostOf } from '../edge/peers.ts';
-import type { NetworkExecutor } from '../executor.ts';
-import type { Kernel } from '../kernel/kernel.ts';
 import type { Operation } from '../kernel/operations.ts';
 import type { OpenProbe } from '../mesh/prober.ts';
 import { ownNode } from '../overlay/desired.ts';
@@ -16,7 +14,7 @@ import { EndpointGroups } from '../rows/groups.ts';
 import type { Desired, Device } from '../sandbox/desired.ts';
 import { isSameList } from '../sandbox/nft-table.ts';
 import { observeNodeLink } from '../sandbox/observe.ts';
-import { describeVerification, Reconciler } from '../sandbox/reconciler.ts';
+import { describeVerification, type KernelDeps, Reconciler } from '../sandbox/reconciler.ts';
 import type { NetworkTablesView } from '../table-source.ts';
 import { configureLink } from './configure.ts';
 import {
@@ -57,10 +55,8 @@ export interface WireguardOptions {
   readonly pidFile: string;
 }
 
-export interface NodeWireguardDeps extends WireguardProgramDeps {
+export interface NodeWireguardDeps extends WireguardProgramDeps, KernelDeps {
   readonly repairs: RepairSchedule;
-  readonly kernel: Kernel;
-  readonly executor: NetworkExecutor;
   readonly tables: NetworkTablesView;
   readonly openProbe: OpenProbe;
 }

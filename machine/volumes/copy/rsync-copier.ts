@@ -1,14 +1,11 @@
 /** `TreeCopier` on the distribution's rsync. It remembers the last good pass of each copy. */
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Clock } from '#lib/clock';
 import { ownerOnly } from '#lib/disk/disk';
 import { hasCode, isShoalError, messageOf, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
-import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
 import { settleMsDefault } from './changes.ts';
-import { TlsLinks } from './direct-links.ts';
+import { TlsLinks, type TlsLinksDeps } from './direct-links.ts';
 import { Jail } from './jail.ts';
 import { copyLocally, type RsyncContext, receive, send } from './passes.ts';
 import { noToken, tokenBytes } from './preamble.ts';
@@ -26,12 +23,6 @@ export interface RsyncCopierOptions {
   readonly settleMs?: number;
 }
 
-export interface RsyncCopierDeps {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-}
-
 /** One end of a copy. It lives in memory: after a power cut, files may lack their content. */
 interface Copy {
   readonly operationId: string;
@@ -47,13 +38,13 @@ interface Outcome<T> {
 
 export class RsyncCopier implements TreeCopier {
   readonly #options: RsyncCopierOptions;
-  readonly #deps: RsyncCopierDeps;
+  readonly #deps: TlsLinksDeps;
   readonly #finder: RsyncFinder;
   readonly #copies = new Map<string, Copy>();
   #jail: Promise<Jail> | undefined;
   readonly direct: DirectLinks;
 
-  constructor(options: RsyncCopierOptions, deps: RsyncCopierDeps) {
+  constructor(options: RsyncCopierOptions, deps: TlsLinksDeps) {
     this.#options = options;
     this.#deps = deps;
     this.#finder = new RsyncFinder(options.programPaths);

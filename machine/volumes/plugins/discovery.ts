@@ -1,8 +1,8 @@
 /** Finds the plugins that run beside the daemon, by their sockets and by files with their address. */
 import { join, parse } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
-import { hasCode, messageOf, ShoalError } from '#lib/errors';
-import { type Fields, isObject } from '#lib/objects';
+import { messageOf, ShoalError, unlessCode } from '#lib/errors';
+import { type Fields, isObject, tryParseJson } from '#lib/objects';
 import { printable } from '#lib/text/printable';
 import { decodeText } from '#lib/text/text-file';
 import type { PluginAddress, PluginHost, PluginTls } from './host.ts';
@@ -57,13 +57,8 @@ async function filesIn(disk: Disk, root: string): Promise<{ files: string[]; fol
   return { files, folders };
 }
 
-async function entriesOf(disk: Disk, directory: string): Promise<string[] | undefined> {
-  try {
-    return await disk.list(directory);
-  } catch (error) {
-    if (hasCode(error, 'ENOTDIR', 'EACCES', 'ELOOP')) return undefined;
-    throw error;
-  }
+function entriesOf(disk: Disk, directory: string): Promise<string[] | undefined> {
+  return unlessCode(disk.list(directory), 'ENOTDIR', 'EACCES', 'ELOOP');
 }
 
 async function pluginAt(disk: Disk, name: string, file: string): Promise<FoundPlugin> {
@@ -80,12 +75,8 @@ export function parseSpec(file: string, bytes: Uint8Array): PluginAddress {
   if (bytes.length > specBytesMax) throw invalid(file, `is larger than ${specBytesMax} bytes`);
   const text = decodeText(bytes, file).trim();
   if (file.endsWith('.spec')) return addressOf(file, text, undefined);
-  let document: unknown;
-  try {
-    document = JSON.parse(text);
-  } catch {
-    throw invalid(file, 'is not valid JSON');
-  }
+  const document = tryParseJson(text);
+  if (document === undefined) throw invalid(file, 'is not valid JSON');
   if (!isObject(document)) throw invalid(file, 'is not a JSON object');
   const config = fieldOf(document, 'TLSConfig') ?? undefined;
   if (config !== undefined && !isObject(config)) throw invalid(file, 'has no object in TLSConfig');

@@ -7,6 +7,7 @@ import { createInterface } from 'node:readline';
 import { type Clock, within } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { LogFields, LogLevel } from '#lib/log';
+import { tryParseJson } from '#lib/objects';
 import type { DirectoryUpdate } from '../directory/directory.ts';
 import type { LateAnswer } from '../resolver.ts';
 import type { ResolverCounters } from '../types.ts';
@@ -65,15 +66,10 @@ export function readMessages<T>(socket: Socket, receive: (message: T) => void): 
   socket.on('error', () => undefined);
   const lines = createInterface(socket).on('error', () => undefined);
   lines.on('line', (line) => {
-    let message: T;
-    try {
-      message = JSON.parse(line) as T;
-    } catch {
-      // The other end was killed while it wrote.
-      socket.destroy();
-      return;
-    }
-    receive(message);
+    const message = tryParseJson(line);
+    // The other end was killed while it wrote.
+    if (message === undefined) socket.destroy();
+    else receive(message as T);
   });
 }
 
