@@ -6,12 +6,12 @@ import { connectShoal } from '../connect-shoal.ts';
 import { type FinishNode, finishTakeover, requireNothing } from '../finish.ts';
 import type { DockerFlags } from '../flags.ts';
 import { keptAdvice } from '../move/replicas.ts';
+import { leftInDocker, readStatus } from '../move/status.ts';
 import { readGroups } from '../move/stored.ts';
 import type { Systems } from '../move/systems.ts';
 import { readMembers } from '../move/view.ts';
 import { remoteSteps } from '../node/remote.ts';
 import { ShoalTakeover } from '../shoal.ts';
-import { whatIsLeft } from './status.ts';
 import { withSystems } from './systems.ts';
 
 /** A worker of Docker would listen there after its promotion. */
@@ -28,7 +28,7 @@ export async function finish(
     records: new ShoalTakeover(client),
     nodes: () => withSystems(context, flags, nodesOf),
     stepsOf: (nodeId) => remoteSteps(client, nodeId),
-    whatIsLeft: () => whatIsLeft(context, flags),
+    whatIsLeft: () => withSystems(context, flags, readStatus).then(leftInDocker),
     sync: () => withSystems(context, flags, sync),
     confirm: async (warning) => {
       for (const text of await withSystems(context, flags, keptWarnings))

@@ -2,6 +2,7 @@
 import { join as joinPath, resolve } from 'node:path';
 import { taskIdLabel } from '#proto/model/task-name';
 import { parseUnlockKey } from '#proto/model/unlock-key';
+import type { ContainerSummaryJson, InfoJson } from '#services/api-types/node';
 import type { Client } from '#services/client/client';
 import { formatHostPort, parseHostPort } from '#services/node/address';
 import type { TerminalContext } from '#services/terminal/context';
@@ -22,26 +23,8 @@ import { askUnlockKey } from './unlock-key.ts';
 
 const remedy = 'use the address that "shoal takeover start" has printed';
 
-interface EngineInfo {
-  readonly Name: string;
-  readonly DockerRootDir?: string;
-  readonly Swarm: {
-    readonly NodeID: string;
-    readonly NodeAddr: string;
-    readonly LocalNodeState: string;
-    readonly RemoteManagers: readonly { readonly Addr: string }[] | null;
-  };
-}
-
-interface ListedContainer {
-  readonly Image: string;
-  readonly ImageID: string;
-  readonly State: string;
-  readonly Labels: Readonly<Record<string, string>> | null;
-}
-
 /** An ended task never runs again. A stand-alone container keeps its image when the tag moves. */
-function imagesOf(containers: readonly ListedContainer[]): string[] {
+function imagesOf(containers: readonly ContainerSummaryJson[]): string[] {
   const images = containers.flatMap(({ Image, ImageID, State, Labels }) => {
     if (Labels?.[taskIdLabel] === undefined) return [Image, ImageID];
     return State === 'running' ? [Image] : [];
@@ -49,7 +32,7 @@ function imagesOf(containers: readonly ListedContainer[]): string[] {
   return [...new Set(images)];
 }
 
-function requireMember({ Swarm: { LocalNodeState: state } }: EngineInfo, host: string): void {
+function requireMember({ Swarm: { LocalNodeState: state } }: InfoJson, host: string): void {
   const engine = `the Docker Engine at ${host}`;
   if (state === 'locked') throw new Error(`${engine} is locked: run "docker swarm unlock" first`);
   if (state !== 'inactive') return;
@@ -58,7 +41,7 @@ function requireMember({ Swarm: { LocalNodeState: state } }: EngineInfo, host: s
 
 async function readLocalEngine(
   context: TerminalContext,
-  { engine, info }: { readonly engine: Client; readonly info: EngineInfo },
+  { engine, info }: { readonly engine: Client; readonly info: InfoJson },
   flags: DockerFlags,
   deps: MemberDeps,
 ): Promise<LocalEngine> {
@@ -92,7 +75,7 @@ export async function join(
   if (host === '') throw new Error(`the address "${address}" has no host: ${remedy}`);
   const shoal = await connectShoal(context);
   const engine = await deps.connectEngine(flags.dockerHost ?? defaultDockerHost);
-  const info = await answerOf(engine, engine.get<EngineInfo>('/info'));
+  const info = await answerOf(engine, engine.get<InfoJson>('/info'));
   requireMember(info, engine.host);
   refuseDockerPort(port, info.Swarm.RemoteManagers?.map(({ Addr }) => Addr) ?? [], remedy);
   const local = await readLocalEngine(context, { engine, info }, flags, deps);
@@ -106,7 +89,7 @@ export async function join(
     progress(`joining ${manager}`);
   }
   await enter(shoal, local, { port, managers: [manager] });
-  const listed = engine.get<ListedContainer[]>('/containers/json', { all: true });
+  const listed = engine.get<ContainerSummaryJson[]>('/containers/json', { all: true });
   const images = imagesOf(await answerOf(engine, listed));
   warnOfUnshared(await deps.remoteSteps(shoal, '').prepare({ images }, progress), progress);
   const role = local.member.isManager ? 'manager' : 'worker';

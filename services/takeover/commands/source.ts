@@ -2,6 +2,7 @@
 import { join, resolve } from 'node:path';
 import { isShoalError, ShoalError, unlessCode } from '#lib/errors';
 import { parseUnlockKey } from '#proto/model/unlock-key';
+import type { InfoJson } from '#services/api-types/node';
 import type { Client } from '#services/client/client';
 import type { TerminalContext } from '#services/terminal/context';
 import { answerOf, connectEngine } from '../engine.ts';
@@ -42,16 +43,6 @@ export interface SourceOptions {
   readonly defaultHost?: string;
 }
 
-interface InfoJson {
-  readonly DockerRootDir?: string;
-  readonly Swarm?: {
-    readonly NodeID: string;
-    readonly LocalNodeState: string;
-    readonly ControlAvailable: boolean;
-    readonly Error?: string;
-  };
-}
-
 interface ObjectJson {
   readonly ID: string;
   readonly Version: { readonly Index: number };
@@ -72,7 +63,7 @@ function hostnameOf({ ID, Description }: NodeJson): string {
 }
 
 /** Returns the id of the Engine's node. Throws unless it is a running manager. */
-function managerIdOf({ Swarm }: InfoJson, host: string): string {
+function managerIdOf({ Swarm }: Partial<InfoJson>, host: string): string {
   const engine = `the Docker Engine at ${host}`;
   const state = Swarm?.LocalNodeState ?? 'inactive';
   if (Swarm === undefined || state === 'inactive') {
@@ -178,7 +169,7 @@ async function strangerAt(host: string, dockerRoot: string): Promise<string | un
     if (!isShoalError(error, 'failed_precondition')) throw error;
     return `The daemon at ${host} is not Docker Engine 20.10 or newer`;
   }
-  const info = answerOf(engine, engine.get<InfoJson>('/info'));
+  const info = answerOf(engine, engine.get<Partial<InfoJson>>('/info'));
   const { Swarm, DockerRootDir } = await info.finally(() => engine.close());
   const what = `The Docker Engine at ${host}`;
   if ((Swarm?.LocalNodeState ?? 'inactive') === 'inactive') return `${what} is not part of a swarm`;
@@ -205,7 +196,7 @@ export async function readSource(
   if (engine === undefined) {
     return readWithoutEngine(context, flags, dockerHost, `No Docker Engine runs at ${dockerHost}`);
   }
-  const info = await answerOf(engine, engine.get<InfoJson>('/info'));
+  const info = await answerOf(engine, engine.get<Partial<InfoJson>>('/info'));
   const nodeId = managerIdOf(info, dockerHost);
   if (!isStarted) await requireLeader(engine, nodeId);
   const dockerRoot = resolve(flags.dockerRoot ?? (info.DockerRootDir || defaultDockerRoot));

@@ -15,6 +15,7 @@ import { packageKind, runThroughSsh } from '#services/terminal/through-ssh';
 import { connectShoal } from '../connect-shoal.ts';
 import { answerOf } from '../engine.ts';
 import { defaultTakeoverPort, type StartFlags } from '../flags.ts';
+import { isBlocking } from '../import/convert.ts';
 import { inTime } from '../in-time.ts';
 import {
   type MemberDeps,
@@ -23,7 +24,7 @@ import {
   progressOf,
   warnOfUnshared,
 } from '../member/deps.ts';
-import { blocking, importChanges, importState, type Start } from '../member/import.ts';
+import { importChanges, importState, type Start } from '../member/import.ts';
 import { enter, refuseOtherSwarm, shoalNodeId } from '../member/local-node.ts';
 import { type DockerNode, dockerNodesOf, hasJoined, refuseDockerPort } from '../member/nodes.ts';
 import { type Inventory, inventoryMs } from '../node/steps.ts';
@@ -142,7 +143,7 @@ async function prepareNodes(start: Start, nodes: readonly DockerNode[]): Promise
   const limiter = new Limiter(nodesAtOnceMax);
   await Promise.all(nodes.map((node) => limiter.run(() => prepare(node))));
   // Only now do the other nodes tell what their Engines have.
-  const blockers = blocking(deps.convertState(state.store, inventories).findings);
+  const blockers = deps.convertState(state.store, inventories).findings.filter(isBlocking);
   noteFindings(context, 'Warning: these keep their groups from moving:', blockers);
   return errors;
 }

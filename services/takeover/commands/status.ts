@@ -88,11 +88,3 @@ export async function verify(
   }
   if (failed > 0) throw new Error(`${failed} of ${results.length} comparisons show a difference`);
 }
-
-/** One sentence for each thing that keeps Docker from being disabled. */
-export async function whatIsLeft(
-  context: TerminalContext,
-  flags: DockerFlags,
-): Promise<readonly string[]> {
-  return leftInDocker(await withSystems(context, flags, readStatus));
-}

@@ -6,6 +6,7 @@ import { visible } from '#lib/text/visible';
 import type { StoreSnapshot } from '#proto/gen/swarm';
 import { hostnameOf } from '#proto/model/node/basics';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
+import type { InfoJson } from '#services/api-types/node';
 import type { Client } from '#services/client/client';
 import type { TerminalContext } from '#services/terminal/context';
 import { connectShoal } from '../connect-shoal.ts';
@@ -58,10 +59,6 @@ interface Asked {
   readonly started?: Started;
   /** Why no manager of Shoal could be asked, as on a machine without Shoal. */
   readonly absence?: string;
-}
-
-interface InfoJson {
-  readonly Swarm: { readonly LocalNodeState: string; readonly ControlAvailable: boolean };
 }
 
 async function readTakeover(shoal: Client): Promise<Asked> {

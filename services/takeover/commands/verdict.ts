@@ -7,7 +7,7 @@ import { serviceJson } from '#services/api/convert/service';
 import { taskJson } from '#services/api/convert/task';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { Finding } from '../finding.ts';
-import { convertState } from '../import/convert.ts';
+import { convertState, distinct, isBlocking } from '../import/convert.ts';
 import { differs, nameOf } from '../import/findings.ts';
 import { downRemedy, type Evidence, isDown, obstacleFindings } from '../move/obstacles.ts';
 import { hostnameIn, type Member } from '../move/view.ts';
@@ -66,7 +66,7 @@ export function verdictOf(survey: Survey): Verdict {
     ...withConsent(convertState(docker, inventories).findings, discardsVolumes),
     ...(shoal?.clashes ?? []),
   ];
-  const blocking = ofImport.filter(({ severity }) => severity === 'blocks');
+  const blocking = ofImport.filter(isBlocking);
   const evidence: Evidence = {
     inventories: new Map(inventories.map((inventory) => [inventory.nodeId, inventory])),
     silent: shoal?.silent ?? new Map(),
@@ -86,7 +86,6 @@ export function verdictOf(survey: Survey): Verdict {
     return { ...group, phase: 'docker', blockers };
   });
   const blockers = groups.flatMap((group) => group.blockers);
-  const found = [...ofImport, ...blockers, ...idleDownNodes(nodes, blockers)];
-  const findings = [...new Map(found.map((one) => [JSON.stringify(one), one])).values()];
+  const findings = distinct([...ofImport, ...blockers, ...idleDownNodes(nodes, blockers)]);
   return { groups, findings, isBlocked: blocking.length + blockers.length > 0 };
 }

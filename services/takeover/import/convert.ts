@@ -6,9 +6,9 @@
 import { groupBy } from '#lib/collections';
 import type { NodeLookup } from '#manager/scheduler/volumes/places';
 import type { ReadTx } from '#manager/store/types';
-import { type Resource, type Service, StoreSnapshot, type Task, TaskState } from '#proto/gen/swarm';
+import { type Resource, type Service, StoreSnapshot, type Task } from '#proto/gen/swarm';
 import { isOwnKind } from '#proto/model/stored/kinds';
-import { observedState } from '#proto/model/task-state';
+import { isRunning } from '#proto/model/task-state';
 import type { Finding } from '../finding.ts';
 import type { Inventory } from '../node/steps.ts';
 import { convertCluster } from './cluster.ts';
@@ -47,7 +47,7 @@ interface ConvertedService extends Converted<Service> {
   readonly resources: readonly Resource[];
 }
 
-function isBlocking({ severity }: Finding): boolean {
+export function isBlocking({ severity }: Finding): boolean {
   return severity === 'blocks';
 }
 
@@ -82,8 +82,7 @@ function importService(
   const isCutOff = (object.spec?.task?.networks ?? []).some(({ target }) =>
     blocked.has(`network ${view.network.get(target)?.spec?.annotations?.name}`),
   );
-  const isExamined = (task: Task): boolean =>
-    observedState(task) === TaskState.RUNNING && around.examined.has(task.nodeId);
+  const isExamined = (task: Task): boolean => isRunning(task) && around.examined.has(task.nodeId);
   // The other findings would follow from these, or matter only once they are remedied.
   const findings = own.some(isBlocking)
     ? own.filter(isBlocking)
@@ -105,7 +104,7 @@ function objectsOf<T>(converted: readonly Converted<T>[]): T[] {
   return converted.map(({ object }) => object);
 }
 
-function distinct(findings: readonly Finding[]): Finding[] {
+export function distinct(findings: readonly Finding[]): Finding[] {
   return [...new Map(findings.map((finding) => [JSON.stringify(finding), finding])).values()];
 }
 

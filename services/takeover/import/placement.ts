@@ -13,7 +13,6 @@ import {
   NodeStatusState,
   type Service,
   Task,
-  TaskState,
 } from '#proto/gen/swarm';
 import { logDrivers } from '#proto/model/logging/log-driver';
 import { attachmentsOf } from '#proto/model/network';
@@ -21,7 +20,7 @@ import { hostnameOf, isDown } from '#proto/model/node/basics';
 import { sentenceOf } from '#proto/model/reasons/sentences';
 import { isJob } from '#proto/model/revision/iteration';
 import { isGlobal } from '#proto/model/spec-defaults';
-import { isActive, observedState } from '#proto/model/task-state';
+import { isActive, isRunning } from '#proto/model/task-state';
 import type { Finding } from '../finding.ts';
 import { blocks, differs, subjectOf } from './findings.ts';
 import { isLinux } from './nodes.ts';
@@ -73,9 +72,7 @@ export function pluginFindings(service: Service, view: ReadTx): Finding[] {
 }
 
 function runningTaskOf({ slot }: Replica): Task | undefined {
-  return slot.tasks.findLast(
-    (task) => isActive(task.desiredState) && observedState(task) === TaskState.RUNNING,
-  );
+  return slot.tasks.findLast((task) => isActive(task.desiredState) && isRunning(task));
 }
 
 interface Placing {

@@ -19,7 +19,7 @@ import {
 } from '#proto/gen/swarm';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { isGlobal, serviceModeOf } from '#proto/model/spec-defaults';
-import { isActive, isTerminal, observedState } from '#proto/model/task-state';
+import { isTerminal, isWanted, observedState } from '#proto/model/task-state';
 import { replicaVolumes, replicaVolumesKey } from '#proto/model/volumes/replica-volumes';
 import type { Inventory } from '../node/steps.ts';
 import { nameOf } from './findings.ts';
@@ -56,10 +56,8 @@ function endedTasksOf(service: Service, { key, tasks }: Slot): Task[] {
       .filter((task) => isOfIteration(service, task) && observedState(task) === TaskState.COMPLETE)
       .map((task) => asEnded(service, task));
   }
-  const isLive = (task: Task): boolean =>
-    isActive(task.desiredState) && !isTerminal(observedState(task));
   const last = tasks.at(-1);
-  if (last === undefined || tasks.some(isLive)) return [];
+  if (last === undefined || tasks.some(isWanted)) return [];
   // The restart policy counts the attempts of one revision.
   const attempts = tasks.filter((task) => task.specVersion?.index === last.specVersion?.index);
   const ended = attempts.map((task) => asEnded(service, task));

@@ -1,13 +1,13 @@
 /** Converts services, and runs the checks that Shoal's managers run for a new one. */
-import { isShoalError } from '#lib/errors';
+import { isShoalError, orError } from '#lib/errors';
 import { admit } from '#manager/control/service/admission';
 import { isPaused, isUnderWay } from '#manager/orchestrator/update/status';
 import type { ReadTx } from '#manager/store/types';
-import { type Service, ServiceSpec, type Task, TaskState } from '#proto/gen/swarm';
+import { type Service, ServiceSpec, type Task } from '#proto/gen/swarm';
 import { driverOf, overlayDriver } from '#proto/model/network';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { isJob } from '#proto/model/revision/iteration';
-import { isActive, isTerminal, observedState } from '#proto/model/task-state';
+import { isRunning, isWanted } from '#proto/model/task-state';
 import { refuseNew } from '#proto/model/validate/common';
 import { validateServiceSpec } from '#proto/model/validate/service';
 import { unsupportedSettings } from '#proto/model/validate/unsupported';
@@ -25,17 +25,13 @@ import { labelFindings } from './labels.ts';
 function asShoalStores(spec: ServiceSpec | undefined): ServiceSpec | undefined {
   const pullOptions = spec?.task?.container?.pullOptions;
   if (spec?.task?.container === undefined) return spec;
-  try {
-    const stored = serviceSpec.decode(serviceSpec.encode(spec), '');
-    const { task } = stored;
-    if (task?.container === undefined) return spec;
-    // The API's JSON has no registry login.
-    return { ...stored, task: { ...task, container: { ...task.container, pullOptions } } };
-  } catch (error) {
-    // The validation reports what is wrong.
-    if (isShoalError(error)) return spec;
-    throw error;
-  }
+  const stored = orError(() => serviceSpec.decode(serviceSpec.encode(spec), ''));
+  // The validation reports what is wrong.
+  if (isShoalError(stored)) return spec;
+  const { task } = stored;
+  if (task?.container === undefined) return spec;
+  // The API's JSON has no registry login.
+  return { ...stored, task: { ...task, container: { ...task.container, pullOptions } } };
 }
 
 /** `view` has the converted networks. */
@@ -98,9 +94,7 @@ export function pruneFindings(service: Service): Finding[] {
 /** `service` and `tasks` are Docker's. */
 export function progressFindings(service: Service, tasks: readonly Task[]): Finding[] {
   const subject = subjectOf('service', service);
-  const current = tasks.filter(
-    (task) => isActive(task.desiredState) && !isTerminal(observedState(task)),
-  );
+  const current = tasks.filter(isWanted);
   if (isJob(service.spec) && current.length > 0) {
     const problem = 'The job has not finished; a task that is interrupted runs again in Shoal';
     return [differs(subject, problem, 'Let it finish before its group moves')];
@@ -110,7 +104,7 @@ export function progressFindings(service: Service, tasks: readonly Task[]): Find
   }
   const wanted = service.spec?.task;
   const isOutdated = (task: Task): boolean =>
-    observedState(task) === TaskState.RUNNING &&
+    isRunning(task) &&
     task.spec !== undefined &&
     wanted !== undefined &&
     !makesSameContainer(task.spec, wanted);

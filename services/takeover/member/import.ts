@@ -4,6 +4,7 @@ import type { Client } from '#services/client/client';
 import { formatHostPort } from '#services/node/address';
 import type { TerminalContext } from '#services/terminal/context';
 import type { Finding } from '../finding.ts';
+import { isBlocking } from '../import/convert.ts';
 import type { Inventory, Progress } from '../node/steps.ts';
 import { ShoalTakeover } from '../shoal.ts';
 import type { DockerState } from '../state/types.ts';
@@ -23,10 +24,6 @@ export interface Start {
   readonly progress: Progress;
 }
 
-export function blocking(findings: readonly Finding[]): Finding[] {
-  return findings.filter(({ severity }) => severity === 'blocks');
-}
-
 function refuseBlocked(context: TerminalContext, blockers: readonly Finding[]): void {
   if (blockers.length === 0) return;
   noteFindings(context, 'These block the takeover:', blockers);
@@ -37,7 +34,7 @@ function refuseBlocked(context: TerminalContext, blockers: readonly Finding[]): 
 export async function importState(start: Start, port: number): Promise<void> {
   const { context, deps, shoal, engine, local, state, progress } = start;
   const { store, findings } = deps.convertState(state.store, [await deps.readInventory(engine)]);
-  refuseBlocked(context, blocking(findings));
+  refuseBlocked(context, findings.filter(isBlocking));
   const kept = await deps.adoptSettings({ engine, shoal }, deps.clock, progress);
   noteFindings(context, 'These settings differ:', kept);
   const { nodeId } = local.member;
@@ -60,7 +57,7 @@ export async function importChanges(
   const { store, findings } = deps.convertState(state.store, inventories);
   refuseBlocked(
     context,
-    blocking(findings).filter(({ kind }) => kind === 'swarm' || kind === 'node'),
+    findings.filter(isBlocking).filter(({ kind }) => kind === 'swarm' || kind === 'node'),
   );
   progress("the takeover has been started before: taking Docker's changes");
   for (const { subject, problem } of await new ShoalTakeover(shoal).sync(store)) {

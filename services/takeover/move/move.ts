@@ -17,7 +17,7 @@ import { confirmExtent } from './extent.ts';
 import { checkReturn, giveBack, runsInShoal } from './give-back.ts';
 import { leaveDocker, parkAgain, type Synced, stopLimitMs } from './leave-docker.ts';
 import { groupsNamed, unknownName } from './names.ts';
-import { type Prepared, prepareMove, surveyNow } from './prepare.ts';
+import { prepareMove, surveyNow } from './prepare.ts';
 import { intrudersOf } from './status.ts';
 import { readGroup, readGroups } from './stored.ts';
 import type { Survey, Systems } from './systems.ts';
@@ -125,14 +125,6 @@ async function resume(
   }
 }
 
-function begin(
-  systems: Systems,
-  { record, survey }: Prepared,
-  timeoutMs: number,
-): Promise<boolean> {
-  return cross(systems, { value: record, version: 0 }, { survey, homes: record.homes }, timeoutMs);
-}
-
 /** `fresh` is a survey that was read just now, if there is one. */
 async function moveGroup(
   systems: Systems,
@@ -146,8 +138,9 @@ async function moveGroup(
   for (let attempt = 1; attempt <= attemptsMax; attempt++) {
     systems.say(`${name}: preparing`);
     survey ??= await surveyNow(systems);
-    const prepared = await prepareMove(systems, name, survey, timeoutMs);
-    if (await begin(systems, prepared, timeoutMs)) return;
+    const { record, survey: latest } = await prepareMove(systems, name, survey, timeoutMs);
+    const synced = { survey: latest, homes: record.homes };
+    if (await cross(systems, { value: record, version: 0 }, synced, timeoutMs)) return;
     survey = undefined;
   }
   const what = `group ${name} changed in Docker during each of ${attemptsMax} moves`;

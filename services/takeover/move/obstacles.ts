@@ -128,10 +128,6 @@ export function obstacleText({ kind, name, node, problem, remedy }: Finding): st
   return `${subject}: ${problem}. ${remedy}`;
 }
 
-export function obstaclesOf(...facts: Parameters<typeof obstacleFindings>): string[] {
-  return obstacleFindings(...facts).map(obstacleText);
-}
-
 /** Names the first job or update that a move must not interrupt. */
 export function workInProgress(members: readonly Member[]): string | undefined {
   for (const member of members) {

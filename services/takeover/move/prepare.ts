@@ -6,7 +6,7 @@ import type { Group } from '../plan/types.ts';
 import type { GroupRecord } from '../record.ts';
 import { Calm } from './calm.ts';
 import { compareSpecs, ofGroup, problemsIn } from './compare.ts';
-import { nodesOf, obstaclesOf, workInProgress } from './obstacles.ts';
+import { nodesOf, obstacleFindings, obstacleText, workInProgress } from './obstacles.ts';
 import { brokenServices, recordOf } from './record-of.ts';
 import type { Survey, Systems } from './systems.ts';
 import { isCompleted, isFinished } from './tasks.ts';
@@ -109,7 +109,7 @@ export async function prepareMove(
       const [docker, shoalNodes] = await retried(systems, () =>
         Promise.all([readView(systems.docker, group), systems.shoal.nodes()]),
       );
-      const obstacles = obstaclesOf(group, survey, docker, shoalNodes);
+      const obstacles = obstacleFindings(group, survey, docker, shoalNodes).map(obstacleText);
       if (obstacles.length > 0) throw refusal(`group ${name} cannot move`, obstacles);
       return docker;
     };

@@ -1,15 +1,16 @@
 /** Reads the records of a takeover that a command may act on. */
-import type { GroupRecord, Versioned } from '../record.ts';
-import type { Stored, Systems } from './systems.ts';
+import type { GroupRecord, TakeoverRecord, Versioned } from '../record.ts';
+import type { TakeoverState } from '../shoal.ts';
+import type { Systems } from './systems.ts';
 import { retried } from './waiting.ts';
 
-export function requireStarted({ takeover }: Stored): NonNullable<Stored['takeover']> {
+export function requireStarted({ takeover }: TakeoverState): Versioned<TakeoverRecord> {
   if (takeover !== undefined) return takeover;
   throw new Error('no takeover has started on this swarm: run "shoal takeover start" first');
 }
 
 /** Throws once `finish` has begun, because Docker can then no longer run a group. */
-export function requireMoving(stored: Stored): void {
+export function requireMoving(stored: TakeoverState): void {
   const { phase } = requireStarted(stored).value;
   if (phase === 'finished') throw new Error('the takeover has finished: Shoal runs all services');
   if (phase === 'finishing') {

@@ -3,7 +3,8 @@ import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluste
 import type { Finding } from '../finding.ts';
 import type { Comparison, Inventory, NodeSteps } from '../node/steps.ts';
 import type { Group } from '../plan/types.ts';
-import type { GroupRecord, Homes, TakeoverRecord, Versioned } from '../record.ts';
+import type { GroupRecord, Homes, Versioned } from '../record.ts';
+import type { TakeoverState } from '../shoal.ts';
 
 export interface Service extends ServiceJson {
   /** The spec with all digits of its numbers, which `Spec` may have rounded. */
@@ -32,16 +33,9 @@ export interface DockerSwarm extends Swarm {
   setAvailability(node: NodeJson, availability: 'active' | 'pause'): Promise<void>;
 }
 
-export interface Stored {
-  readonly takeover: Versioned<TakeoverRecord> | undefined;
-  readonly groups: readonly Versioned<GroupRecord>[];
-  /** The ids of the services that Shoal does not run. */
-  readonly held: readonly string[];
-}
-
 /** Shoal's store. A group's services run in Shoal in the phases entering-shoal and shoal only. */
 export interface Records {
-  read(): Promise<Stored>;
+  read(): Promise<TakeoverState>;
   saveGroup(value: GroupRecord, version: number): Promise<Versioned<GroupRecord>>;
   removeGroup(name: string, version: number): Promise<unknown>;
 }

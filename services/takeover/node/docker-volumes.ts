@@ -1,14 +1,13 @@
 /** Volumes as a Docker Engine lists them, with the fields that the steps read. */
 import type { Client } from '#services/client/client';
-
-type Texts = Readonly<Record<string, string>>;
+import type { Labels } from './containers/docker-json.ts';
 
 export interface DockerVolume {
   readonly Name: string;
   readonly Driver: string;
   readonly Mountpoint: string;
-  readonly Labels?: Texts | null;
-  readonly Options?: Texts | null;
+  readonly Labels?: Labels | null;
+  readonly Options?: Labels | null;
   /** Only for a volume of the swarm. */
   readonly ClusterVolume?: unknown;
 }

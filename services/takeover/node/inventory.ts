@@ -2,9 +2,11 @@
 import { groupBy } from '#lib/collections';
 import { volumeOptionsProblem } from '#proto/model/validate/volume-options';
 import { isNodeLocal } from '#proto/model/volumes/data-mounts';
+import type { InfoJson } from '#services/api-types/node';
 import type { Client } from '#services/client/client';
 import type { Finding } from '../finding.ts';
 import { blocks, differs } from '../import/findings.ts';
+import type { Network } from './containers/docker-json.ts';
 import { listStandalone } from './containers/list.ts';
 import { listContainers } from './containers/source.ts';
 import { settingsFindings } from './daemon-json/engine-settings.ts';
@@ -14,23 +16,7 @@ import { type DockerPlugin, isVolumePlugin, listPlugins } from './plugins.ts';
 import { runningTasksOf } from './replicas.ts';
 import type { DockerImage, DockerTask, DockerTasks, Inventory, NetworkSettings } from './steps.ts';
 
-interface InfoJson {
-  readonly Name: string;
-  readonly ServerVersion: string;
-  readonly DockerRootDir: string;
-  readonly Swarm?: { readonly NodeID?: string };
-}
-
-interface NetworkJson {
-  readonly Name: string;
-  readonly ConfigOnly?: boolean;
-  readonly Options?: Readonly<Record<string, string>> | null;
-  readonly IPAM?: {
-    readonly Config?: readonly { Subnet?: string; IPRange?: string; Gateway?: string }[] | null;
-  };
-}
-
-function settingsOf({ Name, Options, IPAM }: NetworkJson): NetworkSettings {
+function settingsOf({ Name, Options, IPAM }: Network): NetworkSettings {
   const pools = (IPAM?.Config ?? []).map(({ Subnet = '', IPRange = '', Gateway = '' }) => ({
     subnet: Subnet,
     range: IPRange,
@@ -55,22 +41,18 @@ function volumeFindings({ Name: name, Driver, Options }: DockerVolume): Finding[
 /** An image may declare volumes, which the service's spec does not show. */
 function anonymousFindings(tasks: readonly DockerTask[]): Finding[] {
   return [...groupBy(tasks, ({ service }) => service)].flatMap(([name, own]) => {
-    const about = { severity: 'differs', kind: 'service', name } as const;
+    const about = { kind: 'service', name } as const;
     const volumes = own.flatMap((task) => task.volumes);
     return [...groupBy(volumes, ({ canKeep }) => canKeep)].map(([canKeep, some]): Finding => {
       const paths = [...new Set(some.map(({ target }) => target))].join(', ');
       if (canKeep) {
         const problem = `Its anonymous volume at ${paths} moves under a new name, but as in Docker, a later task may start with an empty one`;
-        return {
-          ...about,
-          problem,
-          remedy: 'If you need the data, run the command that `move` prints',
-        };
+        return differs(about, problem, 'If you need the data, run the command that `move` prints');
       }
       const problem = `Its anonymous volume at ${paths} has a driver, options or a second container, so it cannot move, and Docker may delete it`;
       const remedy =
         'Copy the data to a named volume and mount that, or move with --discard-anonymous-volumes';
-      return { ...about, deletesData: true, problem, remedy };
+      return { severity: 'differs', ...about, deletesData: true, problem, remedy };
     });
   });
 }
@@ -125,7 +107,7 @@ export async function readStorage(
     listVolumes(engine),
     listContainers(engine),
     listImages(engine),
-    engine.get<readonly NetworkJson[]>('/networks'),
+    engine.get<readonly Network[]>('/networks'),
     listPlugins(engine),
   ]);
   const tasks = runningTasksOf(containers, volumes);

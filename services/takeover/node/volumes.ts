@@ -1,7 +1,7 @@
 /** Gives Shoal the volumes of the Docker Engine beside it, without copying or reading their files. */
 import { dirname, join } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
-import { isShoalError, ShoalError, unlessMissing } from '#lib/errors';
+import { hasCode, messageOf, ShoalError, unlessMissing } from '#lib/errors';
 import { namePattern } from '#machine/volumes/records';
 import { otherDataError } from '#machine/volumes/requests';
 import type { LocalVolumes } from '#machine/volumes/volumes';
@@ -95,9 +95,8 @@ export async function shareVolumes(
     try {
       await shareVolume(volume, engine, deps);
     } catch (error) {
-      if (!isShoalError(error, 'already_exists') && !isShoalError(error, 'failed_precondition'))
-        throw error;
-      problems.push({ name: volume.Name, problem: error.message });
+      if (!hasCode(error, 'already_exists', 'failed_precondition')) throw error;
+      problems.push({ name: volume.Name, problem: messageOf(error) });
     }
   }
   await removeStaleLinks(deps);

@@ -7,7 +7,7 @@ import { stackOf } from '#proto/model/access/roles';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import { attachmentsOf, networkName } from '#proto/model/network';
 import { stopGraceMs } from '#proto/model/spec-defaults';
-import { isActive, isTerminal, observedState } from '#proto/model/task-state';
+import { isWanted } from '#proto/model/task-state';
 import type { DockerImage, Inventory, StandaloneContainer } from '../node/steps.ts';
 import type { Group } from './types.ts';
 
@@ -87,8 +87,7 @@ export class Estimator {
   constructor(docker: StoreSnapshot, inventories: readonly Inventory[]) {
     this.#services = new Map(docker.services.map((service) => [service.id, service]));
     this.#networkNames = new Map(docker.networks.map((one) => [one.id, networkName(one)]));
-    const isLive = (task: Task): boolean =>
-      task.nodeId !== '' && isActive(task.desiredState) && !isTerminal(observedState(task));
+    const isLive = (task: Task): boolean => task.nodeId !== '' && isWanted(task);
     this.#tasks = groupBy(docker.tasks.filter(isLive), ({ serviceId }) => serviceId);
     const containers = inventories.flatMap((inventory) => inventory.containers);
     this.#containers = new Map(containers.map((container) => [container.id, container]));

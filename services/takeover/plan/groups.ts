@@ -82,27 +82,16 @@ function distinct<T>(items: readonly T[], keyOf: (item: T) => string): T[] {
 }
 
 function joined(name: string, members: readonly Member[]): Group {
-  const all = <T>(partOf: (member: Member) => readonly T[]): T[] => members.flatMap(partOf);
+  const all = <Part extends Exclude<keyof Group, 'name'>>(part: Part): Group[Part][number][] =>
+    members.flatMap<Group[Part][number]>((member) => member[part]);
   return {
     name,
-    services: all(({ services }) => services),
-    containers: all(({ containers }) => containers),
-    networks: distinct(
-      all(({ networks }) => networks),
-      String,
-    ),
-    volumes: distinct(
-      all(({ volumes }) => volumes),
-      (volume) => `${volume.name} ${volume.nodeId}`,
-    ),
-    ports: distinct(
-      all(({ ports }) => ports),
-      ({ port, protocol, mode }) => `${port}/${protocol} ${mode}`,
-    ),
-    images: distinct(
-      all(({ images }) => images),
-      String,
-    ),
+    services: all('services'),
+    containers: all('containers'),
+    networks: distinct(all('networks'), String),
+    volumes: distinct(all('volumes'), (volume) => `${volume.name} ${volume.nodeId}`),
+    ports: distinct(all('ports'), ({ port, protocol, mode }) => `${port}/${protocol} ${mode}`),
+    images: distinct(all('images'), String),
   };
 }
 

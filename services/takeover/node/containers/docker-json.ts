@@ -102,8 +102,9 @@ export interface Network {
   readonly EnableIPv6?: boolean;
   readonly Internal?: boolean;
   readonly Attachable?: boolean;
+  readonly ConfigOnly?: boolean;
   readonly IPAM: {
-    readonly Config?: readonly { readonly Subnet?: string; readonly Gateway?: string }[] | null;
+    readonly Config?: readonly { Subnet?: string; IPRange?: string; Gateway?: string }[] | null;
   };
   readonly Options: Labels | null;
   readonly Labels: Labels | null;

@@ -1,4 +1,5 @@
 /** Decides which containers wait for which, and runs work in that order and otherwise in parallel. */
+import { getOrCreate } from '#lib/collections';
 import { type Container, composeLabels } from './docker-json.ts';
 import { attachmentsOf, isLocal } from './networks.ts';
 import { findPeer, needsOf, type Source } from './translate.ts';
@@ -100,15 +101,12 @@ export function stopOrder(source: Source): Order {
 export async function inOrder(order: Order, work: (id: string) => Promise<void>): Promise<void> {
   const runs = new Map<string, Promise<void>>();
   const failures: unknown[] = [];
-  const run = (id: string): Promise<void> => {
-    const known = runs.get(id);
-    if (known !== undefined) return known;
-    const result = Promise.all([...(order.get(id) ?? [])].map(run))
-      .then(() => work(id))
-      .catch((error: unknown) => void failures.push(error));
-    runs.set(id, result);
-    return result;
-  };
+  const run = (id: string): Promise<void> =>
+    getOrCreate(runs, id, () =>
+      Promise.all([...(order.get(id) ?? [])].map(run))
+        .then(() => work(id))
+        .catch((error: unknown) => void failures.push(error)),
+    );
   await Promise.all([...order.keys()].map(run));
   if (failures.length > 0) throw failures[0];
 }

@@ -4,7 +4,7 @@ import { readdir, readlink, realpath, rename, rm, stat, symlink } from 'node:fs/
 import { get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import type { Clock } from '#lib/clock';
-import { hasCode, unlessCode, unlessMissing } from '#lib/errors';
+import { hasCode, unlessMissing } from '#lib/errors';
 import { readKernelFile, readProcNet } from '#lib/linux/kernel-files';
 import { deleteNamespace } from '#lib/linux/namespaces';
 import { commandOptions, commandRunner } from '#lib/process/command';
@@ -38,11 +38,6 @@ export function systemHost(clock: Clock, keepAddresses: Host['keepAddresses']): 
   };
 }
 
-/** Resolves to undefined if the process or its file has gone meanwhile. */
-function unlessGone<T>(reading: Promise<T>): Promise<T | undefined> {
-  return unlessCode(reading, 'ENOENT', 'ESRCH');
-}
-
 async function engines(): Promise<EngineProcess[]> {
   const namespace = await readlink('/proc/thread-self/ns/net');
   const sockets = new Map(
@@ -52,10 +47,10 @@ async function engines(): Promise<EngineProcess[]> {
   for (const pid of (await readdir('/proc')).filter((name) => /^\d+$/.test(name))) {
     if (readKernelFile(`/proc/${pid}/comm`) !== 'dockerd\n') continue;
     // An Engine in a container has another namespace, and a process that has ended has none.
-    if ((await unlessGone(readlink(`/proc/${pid}/ns/net`))) !== namespace) continue;
+    if ((await unlessMissing(readlink(`/proc/${pid}/ns/net`), 'ESRCH')) !== namespace) continue;
     const paths: string[] = [];
-    for (const fd of (await unlessGone(readdir(`/proc/${pid}/fd`))) ?? []) {
-      const file = await unlessGone(readlink(`/proc/${pid}/fd/${fd}`));
+    for (const fd of (await unlessMissing(readdir(`/proc/${pid}/fd`), 'ESRCH')) ?? []) {
+      const file = await unlessMissing(readlink(`/proc/${pid}/fd/${fd}`), 'ESRCH');
       if (file !== undefined) paths.push(plainSocketPath(sockets.get(file) ?? file));
     }
     found.push({ pid: Number(pid), paths });
