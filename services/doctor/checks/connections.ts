@@ -1,4 +1,5 @@
 /** Checks names, registries, proxies, other nodes and the leftovers of a Docker Engine. Pure. */
+import { adviceOn, problemIn } from '../finding.ts';
 import { neededPorts } from '../ports.ts';
 import type { EntranceFacts, Facts, Finding } from '../types.ts';
 
@@ -8,22 +9,18 @@ export function checkNames({ machine, info, registries }: Facts): Finding[] {
   if (!/^\s*nameserver\s+\S/m.test(machine.resolvConf)) {
     const message =
       'no name server is in /etc/resolv.conf: containers and image pulls cannot resolve names';
-    findings.push({ topic, level: 'problem', message });
+    findings.push(problemIn(topic, message));
   }
   for (const { address, problem } of registries) {
     if (problem === undefined) continue;
     const message = `the registry ${address} does not answer: ${problem}`;
-    findings.push({ topic, level: 'problem', message });
+    findings.push(problemIn(topic, message));
   }
   if (machine.shellProxy !== '' && info !== undefined && info.HttpsProxy === '') {
-    findings.push({
-      topic,
-      level: 'advice',
-      message:
-        `this shell uses the proxy ${machine.shellProxy}, but shoald uses none to pull images: ` +
-        'pass it --https-proxy, or set HTTPS_PROXY in its unit',
-      fix: 'systemctl edit shoald && systemctl restart shoald',
-    });
+    const message =
+      `this shell uses the proxy ${machine.shellProxy}, but shoald uses none to pull images: ` +
+      'pass it --https-proxy, or set HTTPS_PROXY in its unit';
+    findings.push(adviceOn(topic, message, 'systemctl edit shoald && systemctl restart shoald'));
   }
   return findings;
 }
@@ -34,17 +31,11 @@ export function checkPeers({ peers, info }: EntranceFacts): Finding[] {
     address === own?.Addr
       ? 'it is this node, so check that the machine still has that address'
       : 'run "shoal doctor" there';
-  return peers.flatMap(({ address, problem }) =>
-    problem === undefined
-      ? []
-      : [
-          {
-            topic: 'Network',
-            level: 'problem',
-            message: `the manager ${address} cannot be reached: ${problem}; ${adviceFor(address)}`,
-          },
-        ],
-  );
+  return peers.flatMap(({ address, problem }) => {
+    if (problem === undefined) return [];
+    const message = `the manager ${address} cannot be reached: ${problem}; ${adviceFor(address)}`;
+    return problemIn('Network', message);
+  });
 }
 
 export function checkDocker({ machine, info }: EntranceFacts): Finding[] {
@@ -57,30 +48,25 @@ export function checkDocker({ machine, info }: EntranceFacts): Finding[] {
           arrival === undefined &&
           machine.listeners.some((each) => each.protocol === protocol && each.port === port),
       );
-  const findings: Finding[] = taken.map(({ protocol, port }) => ({
-    topic,
-    level: 'problem',
-    message:
+  const findings: Finding[] = taken.map(({ protocol, port }) => {
+    const message =
       `port ${port}/${protocol} is in use, probably by the swarm of a Docker Engine: this node ` +
       'cannot join another swarm. To keep that swarm, take it over from its leader; to give it ' +
-      'up, run `docker swarm leave`, which stops its tasks on this node',
-    fix: 'shoal takeover check',
-  }));
+      'up, run `docker swarm leave`, which stops its tasks on this node';
+    return problemIn(topic, message, 'shoal takeover check');
+  });
   if (machine.isDockerRunning && machine.isInTakeover === true) {
     const message =
       'Shoal is taking over the swarm of the Docker Engine, which still runs the services that ' +
       'have not moved: keep it running until "shoal takeover finish"';
-    findings.push({ topic, level: 'advice', message, fix: 'shoal takeover status' });
+    findings.push(adviceOn(topic, message, 'shoal takeover status'));
   } else if (machine.isDockerRunning) {
-    findings.push({
-      topic,
-      level: 'advice',
-      message:
-        'a Docker Engine runs and keeps /run/docker.sock: use shoal, or the docker client with ' +
-        'DOCKER_HOST=unix:///run/shoal/docker.sock. Both can run side by side. Stopping the ' +
-        'engine stops its containers, so keep it while you need them. Without it, shoald serves ' +
-        'both sockets after a restart. In a takeover, leave it to `shoal takeover finish`',
-    });
+    const message =
+      'a Docker Engine runs and keeps /run/docker.sock: use shoal, or the docker client with ' +
+      'DOCKER_HOST=unix:///run/shoal/docker.sock. Both can run side by side. Stopping the ' +
+      'engine stops its containers, so keep it while you need them. Without it, shoald serves ' +
+      'both sockets after a restart. In a takeover, leave it to `shoal takeover finish`';
+    findings.push(adviceOn(topic, message));
   }
   return findings;
 }

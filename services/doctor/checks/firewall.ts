@@ -9,6 +9,7 @@ import {
 } from '#machine/network/firewall/verdict';
 import { forwardingTable, hostLink } from '#machine/network/names';
 import type { IpFamily } from '#machine/network/types';
+import { adviceOn, problemIn } from '../finding.ts';
 import { type NeededPort, neededPorts, swarmLink } from '../ports.ts';
 import type { EntranceFacts, Facts, Finding } from '../types.ts';
 import { warningsOf } from '../warnings.ts';
@@ -81,15 +82,11 @@ function kept(manager: Manager): string {
 function forwarding(tables: readonly FirewallTable[]) {
   return ({ name, directions }: DroppingChain): Finding => {
     const manager = managerOf(name, tables);
-    return {
-      topic,
-      level: 'problem',
-      message:
-        `the chain ${name} drops packets ${directions.join(' and ')} containers (interface ` +
-        `${hostLink}): they do not reach the outside, or published ports do not answer` +
-        kept(manager),
-      fix: forwardPackets(manager, name, directions),
-    };
+    const message =
+      `the chain ${name} drops packets ${directions.join(' and ')} containers (interface ` +
+      `${hostLink}): they do not reach the outside, or published ports do not answer` +
+      kept(manager);
+    return problemIn(topic, message, forwardPackets(manager, name, directions));
   };
 }
 
@@ -143,7 +140,7 @@ export function checkVrrp({ machine }: Pick<Facts, 'machine'>): Finding[] {
         const message =
           `the chain ${chain} drops VRRP (IP protocol 112): this node takes the floating address ` +
           `while another one holds it${kept(manager)}`;
-        return { topic, level: 'problem', message, fix: openVrrp(manager, chain, family) };
+        return problemIn(topic, message, openVrrp(manager, chain, family));
       },
     ),
   );
@@ -165,7 +162,7 @@ function expectedTables({ machine, info }: EntranceFacts): readonly FirewallTabl
 export function checkFirewall(facts: EntranceFacts): Finding[] {
   const { firewallTables: tables, firewallProblems } = facts.machine;
   return [
-    ...firewallProblems.map((message): Finding => ({ topic, level: 'advice', message })),
+    ...firewallProblems.map((message): Finding => adviceOn(topic, message)),
     ...checkPorts(facts, neededPorts(facts.info)),
     ...droppingChains(expectedTables(facts), hostLink).map(forwarding(tables)),
   ];
@@ -193,6 +190,6 @@ export function checkRouting({ machine }: Pick<Facts, 'machine'>): Finding[] {
       `this machine routes ${family === 'ip' ? 'IPv4' : 'IPv6'} packets between ${links.join(', ')}, ` +
       'so a neighbour on one of these networks reaches the others. If it is no router, drop such ' +
       'packets in its firewall; or leave forwarding off at boot, remove ip-forward-no-drop, and reboot';
-    return [{ topic, level: 'advice', message }];
+    return [adviceOn(topic, message)];
   });
 }

@@ -1,14 +1,11 @@
 /** Checks that every manager has the programs for the stacks that follow a repository. Pure. */
 import { installCommand, isProgramName, programs } from '#lib/process/programs';
+import { adviceOn } from '../finding.ts';
 import type { Facts, Finding } from '../types.ts';
 
 function unchecked(hostname: string): Finding {
-  return {
-    topic: 'Swarm',
-    level: 'advice',
-    message: `manager ${hostname} does not answer, so its programs for Git were not checked`,
-    fix: 'run "shoal doctor" when it is back',
-  };
+  const message = `manager ${hostname} does not answer, so its programs for Git were not checked`;
+  return adviceOn('Swarm', message, 'run "shoal doctor" when it is back');
 }
 
 export function checkGit({ followed }: Pick<Facts, 'followed'>): Finding[] {

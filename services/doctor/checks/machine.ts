@@ -3,6 +3,7 @@ import { installCommand } from '#lib/process/programs';
 import { needsNetavark, versionProblem } from '#machine/builds/buildah/version';
 import { isKernelCode, kernelFeatures } from '#proto/model/reasons/kernel-features';
 import type { CodedWarning, LackCode } from '#proto/model/reasons/lacks';
+import { adviceOn, problemIn } from '../finding.ts';
 import { swarmLink } from '../ports.ts';
 import type { Facts, Finding } from '../types.ts';
 
@@ -33,34 +34,20 @@ export function describeLack({ code, message }: CodedWarning): Finding {
 export function checkKernel({ machine }: Facts): Finding[] {
   const topic = 'Kernel';
   const { missingPrograms: missing } = machine;
+  const lack = `programs are missing: ${missing.join(', ')}`;
   return [
-    ...(missing.length === 0
-      ? []
-      : [
-          {
-            topic,
-            level: 'problem',
-            message: `programs are missing: ${missing.join(', ')}`,
-            fix: installCommand(...missing),
-          } as const,
-        ]),
+    ...(missing.length === 0 ? [] : [problemIn(topic, lack, installCommand(...missing))]),
     ...machine.networkLacks.map(describeLack),
     ...controllers
       .filter(([name]) => !machine.controllers.has(name))
       .map(([name, consequence, advice]): Finding => {
         const message = `the cgroup controller ${name} is missing: ${consequence}`;
         const end = advice === undefined ? '' : `; ${advice}`;
-        return { topic, level: 'advice', message: `${message}${end}` };
+        return adviceOn(topic, `${message}${end}`);
       }),
     ...(machine.hasSeccomp
       ? []
-      : [
-          {
-            topic,
-            level: 'advice',
-            message: 'the kernel has no seccomp: containers may use all system calls',
-          } as const,
-        ]),
+      : [adviceOn(topic, 'the kernel has no seccomp: containers may use all system calls')]),
   ];
 }
 
@@ -82,22 +69,22 @@ export function checkDisk({ machine }: Facts): Finding[] {
   const findings: Finding[] = [];
   if (unfit !== undefined) {
     const message = `${path} is on ${unfit}, which cannot hold images: move it with --data-root`;
-    findings.push({ topic, level: 'problem', message });
+    findings.push(problemIn(topic, message));
   }
   // Beside a Docker Engine, the docker client would prune that engine.
   const fix = 'shoal image prune --all';
   if (freeBytes < freeBytesMin) {
     const free = Math.floor(freeBytes / mebibyte);
     const message = `only ${free} MiB are free at ${path}: images and the swarm's state need 1 GiB`;
-    findings.push({ topic, level: 'problem', message, fix });
+    findings.push(problemIn(topic, message, fix));
   } else if (freeBytes < totalBytes * freePartMin) {
     const part = Math.floor((freeBytes / totalBytes) * 100);
-    findings.push({ topic, level: 'advice', message: `only ${part}% are free at ${path}`, fix });
+    findings.push(adviceOn(topic, `only ${part}% are free at ${path}`, fix));
   }
   // Some file systems have no fixed number of files, and report 0.
   if (totalFiles > 0 && freeFiles < totalFiles * freePartMin) {
     const message = `only ${freeFiles} more files fit on the disk of ${path}`;
-    findings.push({ topic, level: 'advice', message, fix });
+    findings.push(adviceOn(topic, message, fix));
   }
   return findings;
 }
@@ -105,9 +92,7 @@ export function checkDisk({ machine }: Facts): Finding[] {
 /** Only advice, because most nodes never build. */
 export function checkBuilds({ machine }: Facts): Finding[] {
   const { version, hasNetavark } = machine.builder;
-  const advice = (message: string, fix?: string): Finding[] => [
-    { topic: 'Builds', level: 'advice', message, fix },
-  ];
+  const advice = (message: string, fix?: string): Finding[] => [adviceOn('Builds', message, fix)];
   if (version === undefined) {
     return advice('this node cannot build images without buildah', installCommand('buildah'));
   }
@@ -122,16 +107,11 @@ export function checkBuilds({ machine }: Facts): Finding[] {
 
 export function checkTime({ machine }: Facts): Finding[] {
   if (machine.isTimeSynchronized !== false) return [];
-  return [
-    {
-      topic: 'Time',
-      level: 'advice',
-      message:
-        'the clock is not synchronized: with a clock that is minutes off, this node cannot join, ' +
-        'because it rejects the certificates of the swarm',
-      fix: 'apt-get install systemd-timesyncd && timedatectl set-ntp true',
-    },
-  ];
+  const message =
+    'the clock is not synchronized: with a clock that is minutes off, this node cannot join, ' +
+    'because it rejects the certificates of the swarm';
+  const fix = 'apt-get install systemd-timesyncd && timedatectl set-ntp true';
+  return [adviceOn('Time', message, fix)];
 }
 
 /** IPv6 needs packets of 1,280 bytes inside the tunnel, whose headers take up to 150. */
@@ -142,14 +122,9 @@ export function checkLinks({ machine, info, overlays = [] }: Facts): Finding[] {
   const link = swarmLink(machine.links, info);
   const affected = overlays.filter(({ subnets }) => subnets.some((one) => one.includes(':')));
   if (link === undefined || link.mtuBytes >= mtuBytesMin || affected.length === 0) return [];
-  return [
-    {
-      topic: 'Network',
-      level: 'advice',
-      message:
-        `the MTU of ${link.name} is ${link.mtuBytes} bytes: below ${mtuBytesMin}, networks with ` +
-        `IPv6 do not work between nodes; create ${affected.map(({ name }) => name).join(', ')} ` +
-        'without IPv6, or use a link that carries larger packets',
-    },
-  ];
+  const message =
+    `the MTU of ${link.name} is ${link.mtuBytes} bytes: below ${mtuBytesMin}, networks with ` +
+    `IPv6 do not work between nodes; create ${affected.map(({ name }) => name).join(', ')} ` +
+    'without IPv6, or use a link that carries larger packets';
+  return [adviceOn('Network', message)];
 }

@@ -1,6 +1,7 @@
 /** Checks whether the node can serve routes. Pure. */
 import { installCommand } from '#lib/process/programs';
 import { noFilterWarning } from '#machine/edge/answer-filter';
+import { adviceOn, problemIn } from '../finding.ts';
 import { edgePorts } from '../ports.ts';
 import type { Facts, Finding } from '../types.ts';
 import { checkPorts } from './firewall.ts';
@@ -19,28 +20,21 @@ export function checkRoutes(facts: Facts): Finding[] {
   if (duty === 'unneeded') return [];
   const { hasHaproxy, lacksFilters, silentPids = [], takenPorts } = facts.machine.edge;
   const isRequired = duty === 'serving';
-  const level = isRequired ? 'problem' : 'advice';
+  const finding = isRequired ? problemIn : adviceOn;
   const use = isRequired ? 'this node does not serve routes' : 'this node could not serve routes';
   const unreached = `clients ${isRequired ? 'do' : 'would'} not reach routes at this node`;
-  const missing = { message: `HAProxy is not installed: ${use}`, fix: installCommand('haproxy') };
+  const missing = finding(topic, `HAProxy is not installed: ${use}`, installCommand('haproxy'));
   return [
-    ...(hasHaproxy ? [] : [{ topic, level, ...missing } as const]),
-    ...(lacksFilters ? [{ topic, level: 'advice', message: noFilterWarning } as const] : []),
-    ...silentPids.map(
-      (pid): Finding => ({
-        topic,
-        level,
-        message:
-          `HAProxy (process ${pid}) does not answer: a running shoald replaces it within a ` +
-          'minute, or after five if it is busy',
-      }),
-    ),
+    ...(hasHaproxy ? [] : [missing]),
+    ...(lacksFilters ? [adviceOn(topic, noFilterWarning)] : []),
+    ...silentPids.map((pid): Finding => {
+      const message =
+        `HAProxy (process ${pid}) does not answer: a running shoald replaces it within a ` +
+        'minute, or after five if it is busy';
+      return finding(topic, message);
+    }),
     ...takenPorts.map(
-      ({ port, owner }): Finding => ({
-        topic,
-        level,
-        message: `port ${port}/tcp is taken by ${owner}: ${use}`,
-      }),
+      ({ port, owner }): Finding => finding(topic, `port ${port}/tcp is taken by ${owner}: ${use}`),
     ),
     ...checkPorts(
       facts,
@@ -51,6 +45,6 @@ export function checkRoutes(facts: Facts): Finding[] {
         use: unreached,
         isRequired: isRequired && facts.machine.links.length === 1,
       })),
-    ).map((finding): Finding => ({ ...finding, topic })),
+    ).map((closed): Finding => ({ ...closed, topic })),
   ];
 }

@@ -3,6 +3,7 @@ import { installCommand, programs } from '#lib/process/programs';
 import { humanDuration } from '#lib/text/human-duration';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { VolumeBackupJson } from '#services/api-types/storage';
+import { adviceOn, problemIn } from '../finding.ts';
 import {
   type CopyProgram,
   copyPrograms,
@@ -49,26 +50,24 @@ function checkNode(storage: Storage, node: NodeSupport, isOwn: boolean): Finding
   const hasBackups = hasSchedules(storage, node);
   if (Programs === undefined && hasBackups) {
     const message = `node ${Hostname} cannot back up its volumes: it needs Shoal 0.3.0 or newer`;
-    return [{ topic, level: 'problem', message }];
+    return [problemIn(topic, message)];
   }
   const missing = lackOf(storage, node);
   if (missing.length === 0) return [];
   const reason = hasBackups ? 'its volumes have backup settings' : 'a leader needs it for backups';
   const message = `node ${Hostname} lacks ${missing.join(' and ')}: ${reason}`;
   const fix = `${installCommand(...missing)}${isOwn ? '' : `   # on ${Hostname}`}`;
-  return [{ topic, level: 'problem', message, fix }];
+  return [problemIn(topic, message, fix)];
 }
 
 /** Leaves out the programs whose lack is `reported` as a problem. */
 function checkMachine({ machine }: Facts, reported: readonly CopyProgram[]): Finding[] {
   return machine.missingCopyPrograms
     .filter((program) => !reported.includes(program))
-    .map((program) => ({
-      topic,
-      level: 'advice',
-      message: `${program} is not installed: this node could not ${programs[program].use}`,
-      fix: installCommand(program),
-    }));
+    .map((program) => {
+      const message = `${program} is not installed: this node could not ${programs[program].use}`;
+      return adviceOn(topic, message, installCommand(program));
+    });
 }
 
 /** The leader's list names the lost node, but leaves this command to `service explain`. */
@@ -80,17 +79,14 @@ function checkLost(volume: VolumeBackupJson, nowMs: number): Finding[] {
   // A leader of version 0.3.0 names no command.
   const command = volume.Recovery ?? `shoal volume recover ${Name} --from ${Hostname}`;
   const condition = volume.RecoveryCondition ? `, ${volume.RecoveryCondition}` : '';
-  return [
-    { topic, level: 'advice', message, fix: `${command}   # if the node is lost${condition}` },
-  ];
+  return [adviceOn(topic, message, `${command}   # if the node is lost${condition}`)];
 }
 
 function checkRecoveries({ Volumes, nowMs }: Storage): Finding[] {
   const all = Volumes.flatMap((volume) => checkLost(volume, nowMs));
   if (all.length <= volumeFindingsMax) return all;
   const message = `${all.length - volumeFindingsMax} more volumes are on lost nodes`;
-  const more: Finding = { topic, level: 'advice', message, fix: 'shoal backup status' };
-  return [...all.slice(0, volumeFindingsMax), more];
+  return [...all.slice(0, volumeFindingsMax), adviceOn(topic, message, 'shoal backup status')];
 }
 
 function checkCopies({ copies }: Storage): Finding[] {
@@ -100,7 +96,7 @@ function checkCopies({ copies }: Storage): Finding[] {
   if (former.length === 0) return [];
   const text =
     'these former copies may have data that exists nowhere else, and stay until you remove them';
-  return [{ topic, level: 'advice', message: `${text}: ${listText(former.map(placeText))}` }];
+  return [adviceOn(topic, `${text}: ${listText(former.map(placeText))}`)];
 }
 
 export function checkStorage(facts: Facts): Finding[] {

@@ -1,6 +1,7 @@
 /** Checks the node's membership, and section 7 of the CIS Docker Benchmark on managers. Pure. */
 
 import { type CodedWarning, messagesOf } from '#proto/model/reasons/lacks';
+import { adviceOn, problemIn } from '../finding.ts';
 import type { Facts, Finding, SwarmSettings } from '../types.ts';
 import { warningsOf } from '../warnings.ts';
 
@@ -8,7 +9,7 @@ export function checkSwarm({ machine, info, listed }: Facts): Finding[] {
   const topic = 'Swarm';
   if (info === undefined) {
     const message = 'shoald does not answer on its socket';
-    return [{ topic, level: 'advice', message, fix: 'systemctl enable --now shoald' }];
+    return [adviceOn(topic, message, 'systemctl enable --now shoald')];
   }
   const { Error: error } = info.Swarm;
   const isListed = (text: string): boolean =>
@@ -20,16 +21,14 @@ export function checkSwarm({ machine, info, listed }: Facts): Finding[] {
   const isKnown = ({ code, message }: CodedWarning): boolean =>
     code === 'firewall-drops' || messagesOf(machine.networkLacks).includes(message);
   return [
-    ...(error === '' || isListed(error)
-      ? []
-      : [{ topic, level: 'problem', message: error } as const]),
+    ...(error === '' || isListed(error) ? [] : [problemIn(topic, error)]),
     ...warningsOf(info)
       .filter((one) => !isKnown(one) && !isListed(one.message))
       .map(
         ({ code, message }): Finding =>
           code === 'small-mtu' || code === 'lost-packets'
-            ? { topic: 'Network', level: 'problem', message }
-            : { topic, level: 'advice', message },
+            ? problemIn('Network', message)
+            : adviceOn(topic, message),
       ),
   ];
 }
@@ -108,6 +107,6 @@ export function checkBenchmark(facts: Facts): Finding[] {
     const message = problem(settings, facts);
     if (message === undefined) return [];
     const topic = 'CIS Docker Benchmark, section 7';
-    return [{ topic, level: 'advice', message: `${number}: ${message}`, fix }];
+    return [adviceOn(topic, `${number}: ${message}`, fix)];
   });
 }
