@@ -10,6 +10,7 @@ import type { Logger } from '#lib/log';
 import { slices } from '#lib/slices';
 import { readUsage } from '#machine/containers/stats/read-usage';
 import type { UsageDeps } from '#machine/containers/stats/watch-usage';
+import type { ReadTx } from '#manager/store/types';
 import { openProblems } from '#proto/model/problems';
 import { type AgentState, agentFamilies } from './families/agent.ts';
 import { certificateFamilies, readCertificates } from './families/certificates.ts';
@@ -82,18 +83,9 @@ export class Exporter {
       edge: async () => render(edgeFamilies, readEdge(deps.edge())),
       manager: async () => render(managerFamilies, deps.manager()),
       cluster: () => this.#cluster(),
-      certificates: async () => {
-        const store = this.#leaderStore();
-        return render(certificateFamilies, store && readCertificates(store.view));
-      },
-      problems: async () => {
-        const store = this.#leaderStore();
-        return render(problemFamilies, store && openProblems(store.view));
-      },
-      storage: async () => {
-        const store = this.#leaderStore();
-        return render(storageFamilies, store && readStorage(store.view, deps.clock.now()));
-      },
+      certificates: () => this.#ofLeader(certificateFamilies, readCertificates),
+      problems: () => this.#ofLeader(problemFamilies, openProblems),
+      storage: () => this.#ofLeader(storageFamilies, (view) => readStorage(view, deps.clock.now())),
     };
   }
 
@@ -115,6 +107,11 @@ export class Exporter {
   #leaderStore(): ManagerState['store'] | undefined {
     const manager = this.#deps.manager();
     return manager?.raft.isLeader === true ? manager.store : undefined;
+  }
+
+  async #ofLeader<T>(families: readonly Family<T>[], read: (view: ReadTx) => T): Promise<string> {
+    const store = this.#leaderStore();
+    return render(families, store && read(store.view));
   }
 
   async #cluster(): Promise<string> {

@@ -28,6 +28,15 @@ export function family<State>(
   return { name, help, read };
 }
 
+/** Returns a function like `family`, for families that have one sample for each item. */
+export function perItem<State, Item>(
+  itemsOf: (state: State) => readonly Item[],
+  labelsOf: (item: Item) => Labels,
+): (name: string, help: string, read: (item: Item) => Value) => Family<State> {
+  return (name, help, read) =>
+    family(name, help, (state) => itemsOf(state).map((item) => [labelsOf(item), read(item)]));
+}
+
 /** The lower-case name of a value of a protobuf enum. */
 export function enumLabel(names: Readonly<Record<string, number>>, value = 0): string {
   const name = Object.keys(names).find((key) => names[key] === value);

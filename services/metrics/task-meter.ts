@@ -16,7 +16,7 @@ function hasProcess({ task, status: { state } }: AssignedTask): boolean {
   return isStarted && task.spec?.container !== undefined;
 }
 
-interface Measured<T> {
+export interface Measured<T> {
   readonly task: Task;
   readonly usage: T;
 }

@@ -4,7 +4,7 @@ import { type HostCertificate, HostCertificateIssuer } from '#proto/gen/swarm';
 import { certifiedHosts } from '#proto/model/dashboard/site';
 import { certificateOf } from '#proto/model/edge/certificates';
 import { msOfTimestamp } from '#proto/model/time';
-import { enumLabel, type Family, family, msPerSecond, type Value } from '../family.ts';
+import { enumLabel, type Family, msPerSecond, perItem } from '../family.ts';
 
 type Certificates = readonly HostCertificate[];
 
@@ -13,18 +13,10 @@ export function readCertificates(view: ReadTx): Certificates {
   return certifiedHosts(view).flatMap((host) => certificateOf(view, host) ?? []);
 }
 
-function perHost(
-  name: string,
-  help: string,
-  read: (certificate: HostCertificate) => Value,
-): Family<Certificates> {
-  return family(name, help, (certificates) =>
-    certificates.map((one) => [
-      { host: one.host, issuer: enumLabel(HostCertificateIssuer, one.issuer) },
-      read(one),
-    ]),
-  );
-}
+const perHost = perItem(
+  (certificates: Certificates) => certificates,
+  ({ host, issuer }) => ({ host, issuer: enumLabel(HostCertificateIssuer, issuer) }),
+);
 
 export const certificateFamilies: readonly Family<Certificates>[] = [
   perHost(

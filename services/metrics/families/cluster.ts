@@ -1,5 +1,6 @@
 /** Metrics of the whole cluster. Only the leader serves them, because a follower may be behind. */
 import { must } from '#lib/assert';
+import { addCount, sum } from '#lib/collections';
 import { slices } from '#lib/slices';
 import { listStatusesInTurns } from '#manager/control/service/status';
 import type { ReadTx } from '#manager/store/types';
@@ -18,13 +19,7 @@ import {
 import { followStatusOf } from '#proto/model/images/follow';
 import { openRelease } from '#proto/model/release/release';
 import { serviceModeOf } from '#proto/model/spec-defaults';
-import {
-  isActive,
-  isTerminal,
-  observedState,
-  taskStates,
-  taskStateText,
-} from '#proto/model/task-state';
+import { isWanted, observedState, taskStates, taskStateText } from '#proto/model/task-state';
 import {
   enumLabel,
   type Family,
@@ -76,10 +71,10 @@ async function countTasks(view: ReadTx): Promise<TaskCounts> {
   for await (const tasks of slices(view.task.all(), tasksPerTurn)) {
     for (const task of tasks) {
       const state = observedState(task);
-      byState.set(state, (byState.get(state) ?? 0) + 1);
-      if (!isActive(task.desiredState) || isTerminal(state)) continue;
+      addCount(byState, state, 1);
+      if (!isWanted(task)) continue;
       if (state === TaskState.PENDING) {
-        pending.set(task.serviceId, (pending.get(task.serviceId) ?? 0) + 1);
+        addCount(pending, task.serviceId, 1);
       } else if (usable.has(task.nodeId)) {
         reserved.nanoCpus += task.spec?.resources?.reservations?.nanoCpus ?? 0;
         reserved.memoryBytes += task.spec?.resources?.reservations?.memoryBytes ?? 0;
@@ -144,9 +139,7 @@ function holdingRelease({ release }: Service): Service['release'] {
 }
 
 function capacityOf({ nodes }: ClusterState, resource: 'nanoCpus' | 'memoryBytes'): number {
-  return nodes
-    .filter(takesTasks)
-    .reduce((sum, { description }) => sum + (description?.resources?.[resource] ?? 0), 0);
+  return sum(nodes.filter(takesTasks).map((node) => node.description?.resources?.[resource] ?? 0));
 }
 
 export const clusterFamilies: readonly Family<ClusterState>[] = [

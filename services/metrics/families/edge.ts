@@ -1,6 +1,6 @@
 /** Metrics of a node that serves routes. Only routes label them, never what a client has sent. */
 import type { EdgeFigures, NodeTrafficTotal } from '#agent/edge/types';
-import { type Family, family, msPerSecond } from '../family.ts';
+import { type Family, family, msPerSecond, perItem } from '../family.ts';
 
 /** One reading of the figures, so that the series of a scrape fit together. */
 export interface EdgeState {
@@ -12,18 +12,10 @@ export function readEdge(figures: EdgeFigures | undefined): EdgeState | undefine
   return figures && { isUp: figures.isUp, totals: figures.totals() };
 }
 
-function perRevision(
-  name: string,
-  help: string,
-  read: (total: NodeTrafficTotal) => number,
-): Family<EdgeState> {
-  return family(name, help, ({ totals }) =>
-    totals.map((total) => [
-      { route: total.route, service: total.serviceName, revision: String(total.revision) },
-      read(total),
-    ]),
-  );
-}
+const perRevision = perItem(
+  ({ totals }: EdgeState) => totals,
+  (total) => ({ route: total.route, service: total.serviceName, revision: String(total.revision) }),
+);
 
 export const edgeFamilies: readonly Family<EdgeState>[] = [
   family('shoal_edge_up', 'Whether the proxy of this node serves its routes.', ({ isUp }) => isUp),

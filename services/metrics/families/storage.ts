@@ -4,16 +4,14 @@ import type { ReadTx } from '#manager/store/types';
 import {
   type Backup,
   type BackupStatus,
-  type BackupTargetStatus,
   type Node,
-  type VolumeBackupStatus,
   type VolumeOperation,
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
 import { msOfTimestamp } from '#proto/model/time';
 import { isOpen, volumeOperations } from '#proto/model/volumes/operations';
-import { enumLabel, type Family, family, msPerSecond, type Sample, type Value } from '../family.ts';
+import { enumLabel, type Family, family, msPerSecond, perItem, type Sample } from '../family.ts';
 
 export interface StorageState extends BackupStatus {
   readonly operations: readonly VolumeOperation[];
@@ -31,32 +29,22 @@ export function readStorage(view: ReadTx, nowMs: number): StorageState {
   };
 }
 
-function secondsOf(backup: Backup | undefined): Value {
+function secondsOf(backup: Backup | undefined): number | undefined {
   return backup && msOfTimestamp(backup.time) / msPerSecond;
 }
 
-function perVolume(
-  name: string,
-  help: string,
-  read: (status: VolumeBackupStatus) => Value,
-): Family<StorageState> {
-  return family(name, help, ({ volumes }) =>
-    volumes.map((status) => {
-      const { name: volume = '', nodeId = '', hostname = '' } = status.volume ?? {};
-      return [{ volume, node_id: nodeId, hostname, service: status.serviceName }, read(status)];
-    }),
-  );
-}
+const perVolume = perItem(
+  ({ volumes }: StorageState) => volumes,
+  (status) => {
+    const { name: volume = '', nodeId = '', hostname = '' } = status.volume ?? {};
+    return { volume, node_id: nodeId, hostname, service: status.serviceName };
+  },
+);
 
-function perTarget(
-  name: string,
-  help: string,
-  read: (status: BackupTargetStatus) => Value,
-): Family<StorageState> {
-  return family(name, help, ({ targets }) =>
-    targets.map((status) => [{ target: status.target?.spec?.name ?? '' }, read(status)]),
-  );
-}
+const perTarget = perItem(
+  ({ targets }: StorageState) => targets,
+  ({ target }) => ({ target: target?.spec?.name ?? '' }),
+);
 
 function kindLabel({ kind, isRecovery }: VolumeOperation): string {
   return isRecovery ? 'recover' : enumLabel(VolumeOperationKind, kind);

@@ -1,16 +1,13 @@
 /** What each running task of this node uses, as the kernel counts it. */
+import { sum } from '#lib/collections';
 import { usedBytes } from '#machine/containers/stats/usage-rate';
 import type { ContainerUsage, InterfaceCounters } from '#machine/containers/usage';
 import type { Task } from '#proto/gen/swarm';
 import { type Family, family, nsPerSecond, type Value } from '../family.ts';
+import type { Measured } from '../task-meter.ts';
 import { serviceLabels } from './labels.ts';
 
-export interface MeasuredTask {
-  readonly task: Task;
-  readonly usage: ContainerUsage;
-}
-
-type TaskFamily = Family<readonly MeasuredTask[]>;
+type TaskFamily = Family<readonly Measured<ContainerUsage>[]>;
 
 function perTask(
   name: string,
@@ -37,15 +34,12 @@ function traffic(
 ): TaskFamily {
   return perTask(name, help, ({ networks }) => {
     const counts = Object.values(networks).map(read);
-    return counts.length === 0 ? undefined : counts.reduce((sum, count) => sum + count);
+    return counts.length === 0 ? undefined : sum(counts);
   });
 }
 
 function diskBytes({ io }: ContainerUsage, wanted: string): number {
-  return io.bytes.reduce(
-    (sum, { operation, value }) => sum + (operation === wanted ? value : 0),
-    0,
-  );
+  return sum(io.bytes.filter(({ operation }) => operation === wanted).map(({ value }) => value));
 }
 
 export const taskFamilies: readonly TaskFamily[] = [
