@@ -10,7 +10,7 @@ import { Cluster } from '../../model/cluster.ts';
 import { ProblemList } from '../../model/problems.ts';
 import type { OverviewMessage } from '../../overview.ts';
 import { get, hasStatus, open, readJsonLines } from './api.ts';
-import { useLoad, useRedraw, useStream } from './hooks.ts';
+import { type Loaded, useLoad, useRedraw, useStream } from './hooks.ts';
 
 /** A manager sends a message at least every six seconds. */
 const silenceMsMax = 15_000;
@@ -93,4 +93,9 @@ export function useOverview(): { readonly live: Live | undefined; readonly error
   live.cluster.problems = problems;
   const problemsError = error === undefined ? status.error : 'the manager does not answer';
   return { live: { ...live, problemsError }, error };
+}
+
+/** Loads the JSON at `path`, and again in each period. */
+export function usePolled<T>(path: string, periodMs: number): Loaded<T> {
+  return useLoad(get<T>, path, [Math.floor(useLive().nowMs / periodMs)]);
 }

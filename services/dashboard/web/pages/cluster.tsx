@@ -1,6 +1,7 @@
 /** Totals, the services that change or have a problem, and every node with its tasks. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { sum } from '#lib/collections';
 import { compareHealth, isJob, serviceHealth } from '../../model/health.ts';
 import { countHealth } from '../../model/problems.ts';
 import { counted, numberText, withoutDigest } from '../../model/text.ts';
@@ -61,11 +62,8 @@ export function Totals(): VNode {
       />
       <Total
         title="Replicas running"
-        count={lasting.reduce((sum, { running, desired }) => sum + Math.min(running, desired), 0)}
-        of={lasting.reduce(
-          (sum, { desired, completed }) => sum + Math.max(0, desired - completed),
-          0,
-        )}
+        count={sum(lasting.map(({ running, desired }) => Math.min(running, desired)))}
+        of={sum(lasting.map(({ desired, completed }) => Math.max(0, desired - completed)))}
       />
     </dl>
   );

@@ -10,7 +10,7 @@ import { useLoad } from '../data/hooks.ts';
 import { useLive } from '../data/live.ts';
 import { Action, type Closable, CloseFooter, Dialog } from '../parts/dialog.tsx';
 import { Empty, Filter, PageHead, Pending } from '../parts/layout.tsx';
-import { Badge } from '../parts/status.tsx';
+import { Badge, State } from '../parts/status.tsx';
 import { Table } from '../parts/table.tsx';
 import { UsedBy } from './services.tsx';
 
@@ -50,10 +50,7 @@ function VerifyDialog({ network, onClose }: Closable & { readonly network: Netwo
               node.Healthy ? (
                 <Badge label="Passed" tone="good" />
               ) : (
-                <div>
-                  <Badge label="Failed" tone="bad" />
-                  <p class="detail">{findingOf(node)}</p>
-                </div>
+                <State health={{ label: 'Failed', tone: 'bad' }} text={findingOf(node)} />
               ),
           }}
         />

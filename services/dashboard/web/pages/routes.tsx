@@ -6,24 +6,17 @@ import { errorRateText, latencyText } from '#services/service-spec/release-text'
 import { issuerText, optionsText, rateText, routeName } from '#services/service-spec/route-text';
 import { expiryOf, revisionText, routeHealth, routeUrl } from '../../model/routes.ts';
 import { counted, matches } from '../../model/text.ts';
-import { get } from '../data/api.ts';
-import { type Loaded, useLoad } from '../data/hooks.ts';
-import { useLive } from '../data/live.ts';
+import { useLive, usePolled } from '../data/live.ts';
 import { href } from '../data/route.ts';
 import { Empty, Filter, PageHead, Pending } from '../parts/layout.tsx';
 import { ProblemCards } from '../parts/problem-list.tsx';
-import { Badge, type OfServices } from '../parts/status.tsx';
+import { type OfServices, State } from '../parts/status.tsx';
 import { Table } from '../parts/table.tsx';
 
 /** Traffic is not in the overview. The nodes report it at this interval. */
 const refreshMs = 2_000;
 /** The table of routes has all of them. */
 const linksMax = 3;
-
-function useRoutes(query: string): Loaded<RoutesJson> {
-  const round = Math.floor(useLive().nowMs / refreshMs);
-  return useLoad(get<RoutesJson>, `/shoal/v1/routes${query}`, [round]);
-}
 
 /** `route` is `HOST` or `HOST/PATH`. */
 function RouteLink({ route }: { readonly route: string }): VNode {
@@ -100,12 +93,10 @@ function RouteTable({
           </div>
         ),
         State: (route) => (
-          <div>
-            <Badge {...routeHealth(problems, route)} />
-            {route.Error && problems.ofRoute(route).length === 0 && (
-              <p class="detail">{route.Error}</p>
-            )}
-          </div>
+          <State
+            health={routeHealth(problems, route)}
+            text={route.Error && problems.ofRoute(route).length === 0 ? route.Error : undefined}
+          />
         ),
         Backends: ({ ReadyBackends, DesiredBackends }) => `${ReadyBackends}/${DesiredBackends}`,
         Certificate: (route) => <Certificate route={route} />,
@@ -117,14 +108,14 @@ function RouteTable({
 
 export function ServiceRoutes({ services }: OfServices): VNode {
   const filters = encodeURIComponent(JSON.stringify({ service: services.map(({ ID }) => ID) }));
-  const { value, error } = useRoutes(`?filters=${filters}`);
+  const { value, error } = usePolled<RoutesJson>(`/shoal/v1/routes?filters=${filters}`, refreshMs);
   if (value === undefined) return <Pending error={error} />;
   return <RouteTable {...value} empty={<Empty>No routes to show.</Empty>} />;
 }
 
 export function RoutesPage(): VNode {
   const [query, setQuery] = useState('');
-  const { value, error } = useRoutes('');
+  const { value, error } = usePolled<RoutesJson>('/shoal/v1/routes', refreshMs);
   const { problems } = useLive().cluster;
   const listed = problems.all.filter((one) => one.Object.Type === 'route' || one.Kind === 'proxy');
   const all = value?.Routes ?? [];

@@ -9,7 +9,6 @@ import type {
 } from '#services/api-types/storage';
 import { operationHealth, targetHealth } from '../../model/backups.ts';
 import { capitalized, counted, matches } from '../../model/text.ts';
-import type { Health } from '../../model/tone.ts';
 import {
   isOfStack,
   isOpen,
@@ -26,7 +25,7 @@ import { href } from '../data/route.ts';
 import { BackUpDialog, BackupsDialog, backupsMs, LastBackup } from '../parts/backups.tsx';
 import { Empty, Filter, Notice, PageHead, Pending } from '../parts/layout.tsx';
 import { ProblemCards } from '../parts/problem-list.tsx';
-import { Age, Badge, Due } from '../parts/status.tsx';
+import { Age, Due, State } from '../parts/status.tsx';
 import { Table } from '../parts/table.tsx';
 import { ServiceLinks } from './services.tsx';
 
@@ -38,21 +37,6 @@ interface VolumesJson {
 interface Opened {
   readonly Dialog: typeof BackUpDialog;
   readonly volume: VolumeRow;
-}
-
-function State({
-  health,
-  text,
-}: {
-  readonly health: Health;
-  readonly text?: string | undefined;
-}): VNode {
-  return (
-    <div>
-      <Badge {...health} />
-      {text && <p class="detail">{text}</p>}
-    </div>
-  );
 }
 
 function VolumeState({ volume }: { readonly volume: VolumeRow }): VNode {

@@ -2,9 +2,8 @@
 import type { VNode } from 'preact';
 import type { NodeUsageJson, ServiceUsageJson } from '#services/api-types/usage';
 import { chartsOf } from '../../model/usage.ts';
-import { get } from '../data/api.ts';
 import { useLoad } from '../data/hooks.ts';
-import { useLive } from '../data/live.ts';
+import { usePolled } from '../data/live.ts';
 import { Empty, Notice, Pending } from './layout.tsx';
 
 /** The nodes renew the last step at this interval. */
@@ -13,9 +12,8 @@ const reasonsMax = 3;
 
 /** `of` is `nodes/ID` or `services/ID`. */
 export function DayCharts({ of }: { readonly of: string }): VNode {
-  const round = Math.floor(useLive().nowMs / refreshMs);
   const path = `/shoal/v1/${of}/usage`;
-  const { value, error } = useLoad(get<NodeUsageJson | ServiceUsageJson>, path, [round]);
+  const { value, error } = usePolled<NodeUsageJson | ServiceUsageJson>(path, refreshMs);
   const library = useLoad(() => import('./chart.tsx'), 'chart');
   const heading = <h2>Last day</h2>;
   if (value === undefined || library.value === undefined) {

@@ -1,9 +1,7 @@
 /** What the loss of a node would cost, as `shoal status --without` says it. */
 import type { VNode } from 'preact';
 import type { ForecastJson } from '#services/api-types/status';
-import { get } from '../data/api.ts';
-import { useLoad } from '../data/hooks.ts';
-import { useLive } from '../data/live.ts';
+import { usePolled } from '../data/live.ts';
 import { Empty } from './layout.tsx';
 import { Badge } from './status.tsx';
 import { Table } from './table.tsx';
@@ -13,8 +11,7 @@ const reloadMs = 30_000;
 const tones = { continues: 'good', pauses: 'warn', stops: 'bad' } as const;
 
 export function Forecast({ nodeId }: { readonly nodeId: string }): VNode {
-  const causes = [Math.floor(useLive().nowMs / reloadMs)];
-  const { value, error } = useLoad(get<ForecastJson>, `/shoal/v1/status/without/${nodeId}`, causes);
+  const { value, error } = usePolled<ForecastJson>(`/shoal/v1/status/without/${nodeId}`, reloadMs);
   const effects = value?.Nodes[0]?.Effects ?? [];
   return (
     <>

@@ -2,16 +2,13 @@
 import type { VNode } from 'preact';
 import type { NodeUsageJson } from '#services/api-types/usage';
 import { currentUse } from '../../model/usage.ts';
-import { get } from '../data/api.ts';
-import { useLoad } from '../data/hooks.ts';
-import { useLive } from '../data/live.ts';
+import { usePolled } from '../data/live.ts';
 
 /** Half the time between two samples of a node. */
 const refreshMs = 30_000;
 
 export function NodeUse({ id }: { readonly id: string }): VNode {
-  const round = Math.floor(useLive().nowMs / refreshMs);
-  const { value } = useLoad(get<NodeUsageJson>, `/shoal/v1/nodes/${id}/usage`, [round]);
+  const { value } = usePolled<NodeUsageJson>(`/shoal/v1/nodes/${id}/usage`, refreshMs);
   return (
     <div class="use detail">
       {(value ? currentUse(value) : []).map(([name, percent]) => (

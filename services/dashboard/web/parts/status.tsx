@@ -15,14 +15,27 @@ export interface OfServices {
   readonly services: readonly ServiceRow[];
 }
 
-export function Badge({
-  label,
-  tone,
-}: {
+interface BadgeProps {
   readonly label: string;
   readonly tone: Tone | Phase;
-}): VNode {
+}
+
+export function Badge({ label, tone }: BadgeProps): VNode {
   return <span class={`badge ${tone}`}>{label}</span>;
+}
+
+interface StateProps {
+  readonly health: BadgeProps;
+  readonly text?: string | undefined;
+}
+
+export function State({ health, text }: StateProps): VNode {
+  return (
+    <div>
+      <Badge {...health} />
+      {text && <p class="detail">{text}</p>}
+    </div>
+  );
 }
 
 export function Age({ ms }: { readonly ms: number }): VNode {

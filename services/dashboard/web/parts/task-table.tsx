@@ -16,7 +16,7 @@ import type { TaskRow } from '../../overview.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
 import { Checkbox, Empty, Filter } from './layout.tsx';
-import { Age, Badge } from './status.tsx';
+import { Age, State } from './status.tsx';
 import { Table } from './table.tsx';
 
 export function TaskTable({ tasks }: { readonly tasks: readonly TaskRow[] }): VNode {
@@ -58,10 +58,10 @@ export function TaskTable({ tasks }: { readonly tasks: readonly TaskRow[] }): VN
             </a>
           ),
           State: (task) => (
-            <div>
-              <Badge label={state(task)} tone={phaseOf(cluster, task)} />
-              {task.Error && <p class="detail">{task.Error}</p>}
-            </div>
+            <State
+              health={{ label: state(task), tone: phaseOf(cluster, task) }}
+              text={task.Error}
+            />
           ),
           Node: (task) => task.NodeID && <a href={href('nodes', task.NodeID)}>{node(task)}</a>,
           Image: (task) => <code>{task.Image}</code>,
