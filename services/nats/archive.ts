@@ -14,8 +14,7 @@ import { flushMsMax, reconcilePeriodMs } from './limits.ts';
 import { Link, type Member } from './link.ts';
 import { readArchivedLog, readLoggedTasks } from './logs/read-log.ts';
 import { readStats } from './read-stats.ts';
-import type { NodeState } from './senders.ts';
-import { Senders, type SendersDeps, type SendersOptions } from './senders.ts';
+import { type NodeState, Senders, type SendersDeps, type SendersOptions } from './senders.ts';
 
 export interface ArchiveDeps extends Omit<SendersDeps, 'link'> {
   readonly runtime: Pick<Runtime, 'watch'>;

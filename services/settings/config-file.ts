@@ -5,12 +5,9 @@ import { decodeText } from '#lib/text/text-file';
 
 /** Throws `invalid_argument` with the path of the file. */
 export async function readConfigFile(path: string): Promise<string> {
-  let bytes: Uint8Array;
-  try {
-    bytes = await readFile(path);
-  } catch (error) {
+  const bytes = await readFile(path).catch((error: unknown) => {
     const why = explain(error);
     throw new ShoalError('invalid_argument', `cannot read config file ${path}: ${why}`);
-  }
+  });
   return decodeText(bytes, `config file ${path}`);
 }

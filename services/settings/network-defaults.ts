@@ -1,5 +1,6 @@
 /** Reads the options that set the addresses and the defaults of this node's networks. Pure. */
 
+import { groupBy } from '#lib/collections';
 import {
   bitsOf,
   blockAround,
@@ -138,14 +139,10 @@ function networkOptionsOf(read: OptionReader): NetworkDefaults['networkOptions']
     if (driver === '') throw unusable(`${text} must be driver=key=value`);
     if (driver === 'bridge') validateOptions({ [key]: value }, false);
     else if (key === mtuOption) validateMtu(key, value, false);
-    return { driver, key, value };
+    return { driver, option: [key, value] as const };
   });
+  const drivers = [...groupBy(entries, ({ driver }) => driver)];
   return Object.fromEntries(
-    entries.map(({ driver }) => [
-      driver,
-      Object.fromEntries(
-        entries.filter((each) => each.driver === driver).map(({ key, value }) => [key, value]),
-      ),
-    ]),
+    drivers.map(([driver, own]) => [driver, Object.fromEntries(own.map(({ option }) => option))]),
   );
 }

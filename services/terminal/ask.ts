@@ -1,5 +1,5 @@
 /** Asks the user: before a command removes things, or for a secret. */
-import { createInterface } from 'node:readline';
+import { createInterface, type Interface } from 'node:readline';
 import { Writable } from 'node:stream';
 import type { ReadStream } from 'node:tty';
 import type { TerminalContext } from './context.ts';
@@ -7,13 +7,7 @@ import type { TerminalContext } from './context.ts';
 /** Shows the warning and reads the answer from standard input. Anything but yes means no. */
 export async function confirms(context: TerminalContext, warning: string): Promise<boolean> {
   context.note(`WARNING! ${warning}\nAre you sure you want to continue? [y/N] `);
-  const lines = createInterface({ input: context.input() });
-  try {
-    for await (const line of lines) return /^y(es)?$/i.test(line.trim());
-    return false;
-  } finally {
-    lines.close();
-  }
+  return /^y(es)?$/i.test(await firstLine(createInterface({ input: context.input() })));
 }
 
 /** Whether the input comes from a terminal. Messages may be redirected at the same time. */
@@ -31,11 +25,14 @@ export async function readSecret(context: TerminalContext, prompt: string): Prom
     output: nowhere,
     terminal: isTyped(context),
   });
+  return firstLine(lines).finally(() => context.note('\n'));
+}
+
+async function firstLine(lines: Interface): Promise<string> {
   try {
     for await (const line of lines) return line.trim();
     return '';
   } finally {
     lines.close();
-    context.note('\n');
   }
 }

@@ -1,4 +1,5 @@
 /** `extends`: a service takes over the options of another one, from its own file or another. */
+import { getOrCreate } from '#lib/collections';
 import { chargeCopy, charging } from '../document/budget.ts';
 import { entryOf, errorAt, isMap, type Node, objectsOf, type Source } from '../document/node.ts';
 import { shape, text } from '../document/readers.ts';
@@ -20,15 +21,13 @@ interface Files {
 }
 
 function servicesIn(link: Node, file: string, { count, read }: Files): Services {
-  const known = read.get(link.source) ?? new Map<string, Services>();
-  const cached = known.get(file);
-  if (cached !== undefined) return cached;
-  const text = readNamedFile(link, file, count);
-  const source = sourceIn(link.source, link.source.resolvePath(file));
-  const contents = documentsOf(text, source).map((document) => sectionsOf(document).content);
-  const services = objectsOf(contents.reduce(mergeFiles), 'services');
-  read.set(link.source, known.set(file, services));
-  return services;
+  const known = getOrCreate(read, link.source, () => new Map());
+  return getOrCreate(known, file, () => {
+    const text = readNamedFile(link, file, count);
+    const source = sourceIn(link.source, link.source.resolvePath(file));
+    const contents = documentsOf(text, source).map((document) => sectionsOf(document).content);
+    return objectsOf(contents.reduce(mergeFiles), 'services');
+  });
 }
 
 /** Collects the options that each service of the chain adds, then lays them over the last base. */

@@ -3,7 +3,7 @@
  * not allow is left out with a warning, so that every file deploys that `docker stack` deploys.
  */
 
-import { isShoalError } from '#lib/errors';
+import { isShoalError, orError } from '#lib/errors';
 import { neededBy, policyObjection } from '#proto/model/host-access/policy';
 import { hostAccessOf } from '#proto/model/host-access/settings';
 import {
@@ -66,13 +66,10 @@ export function asksForHostAccess({ services }: Project): boolean {
 export function hostAccessLabels(service: ProjectService, scope: Scope): Record<string, string> {
   const granted = settingsOf(service).filter((setting) => isAllowed(setting, scope.allowed));
   for (const { keys, labels } of granted) {
-    try {
-      hostAccessOf(labels);
-    } catch (error) {
-      if (!isShoalError(error)) throw error;
-      const reason = error.message.replace(` (${error.details.field})`, '');
-      throw scope.errorIn(keys, `is wrong: ${reason}`);
-    }
+    const result = orError(() => hostAccessOf(labels));
+    if (!isShoalError(result)) continue;
+    const reason = result.message.replace(` (${result.details.field})`, '');
+    throw scope.errorIn(keys, `is wrong: ${reason}`);
   }
   return Object.fromEntries(granted.flatMap(({ labels }) => Object.entries(labels)));
 }

@@ -1,8 +1,7 @@
 /** Volumes of a service as mounts. */
 import { definedFields, own } from '#lib/objects';
 import type { MountJson } from '#services/api-types/specs';
-import { bindRecursions } from '#services/parse/mount';
-import { shmMount, shmPath } from '../../parse/mount.ts';
+import { bindRecursions, shmMount, shmPath } from '#services/parse/mount';
 import type { ProjectService } from '../load.ts';
 import { tmpfsMount } from '../model/tmpfs.ts';
 import { cleanPath, type Volume } from '../model/volumes.ts';

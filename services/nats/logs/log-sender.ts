@@ -4,8 +4,7 @@
  * it. So no crash, lost answer or late message can store a line twice.
  */
 
-import type { LogCallsDeps } from '#agent/logs/task-log';
-import { readTaskLog } from '#agent/logs/task-log';
+import { type LogCallsDeps, readTaskLog } from '#agent/logs/task-log';
 import { sleep } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Pace } from '#machine/logs/drivers/pace';
