@@ -8,7 +8,6 @@ import { HaLab } from '../postgres-ha.ts';
 
 const lab = new HaLab();
 const receiver = new Receiver(lab);
-const patronictl = 'service exec shop_db.1 -- with-member patronictl';
 
 /** Gives Raft's lead and the primary to the holder of the address. */
 async function gatherRoles(host: string): Promise<void> {
@@ -19,23 +18,23 @@ async function gatherRoles(host: string): Promise<void> {
     await lab.lab('start', leader);
     return false;
   });
-  await lab.awaitMembers();
+  await lab.database.awaitMembers();
   const candidate = `db-${await lab.slotOn(host, 'shop_db')}`;
   // Only a synchronous replica can take over.
-  await lab.cli(`${patronictl} edit-config --force --quiet -s synchronous_node_count=2`);
+  await lab.database.patronictl('edit-config --force --quiet -s synchronous_node_count=2');
   await waitFor(`${host} has the primary`, deadlineMs, async () => {
-    if ((await lab.primary()).host === host) return true;
-    throw new Error(await lab.cli(`${patronictl} switchover --force --candidate ${candidate}`));
+    if ((await lab.database.primary()).host === host) return true;
+    throw new Error(await lab.database.patronictl(`switchover --force --candidate ${candidate}`));
   });
-  await lab.cli(`${patronictl} edit-config --force --quiet -s synchronous_node_count=1`);
-  await lab.awaitMembers();
+  await lab.database.patronictl('edit-config --force --quiet -s synchronous_node_count=1');
+  await lab.database.awaitMembers();
   await lab.customers.awaitService();
 }
 
 async function rolesOf(host: string): Promise<string[]> {
   const roles = {
-    address: `${await lab.holders()}`,
-    primary: (await lab.primary()).host,
+    address: `${await lab.floating.holders()}`,
+    primary: (await lab.database.primary()).host,
     lead: await lab.leader('m1'),
   };
   return Object.entries(roles).flatMap(([role, holder]) => (holder === host ? role : []));
@@ -60,7 +59,7 @@ async function lose(t: TestContext, host: string, fault: 'power-off' | 'partitio
   });
   assert.equal(alerts.length, 2, alerts.map(({ Text }) => Text).join('\n\n'));
   assert.ok(alerts[0]?.Begun.some((one) => one.Kind === 'node-down' && one.Object.Name === host));
-  assert.equal((await lab.holders()).length, 1);
+  assert.equal((await lab.floating.holders()).length, 1);
 }
 
 describe('the shop on three machines', () => {
@@ -77,7 +76,7 @@ describe('the shop on three machines', () => {
   for (const fault of ['partition', 'power-off'] as const) {
     const turns = new Set<string>();
     test('one machine gets the address, the primary and the lead', async () => {
-      const [holder = ''] = await lab.holders();
+      const [holder = ''] = await lab.floating.holders();
       for (const host of [holder, ...lab.hosts]) turns.add(host);
       await gatherRoles(holder);
       assert.deepEqual(await rolesOf(holder), ['address', 'primary', 'lead']);

@@ -49,11 +49,11 @@ describe('the upkeep of the shop on three machines', () => {
   after(() => lab.down());
 
   test('node upgrade → no order fails, and the primary and the address stay', async (t) => {
-    const [holders, from] = [await lab.holders(), lab.customers.orders.length];
+    const [holders, from] = [await lab.floating.holders(), lab.customers.orders.length];
     const file = await packageOf(lab, 'next', root);
     const changes = await lab.withCustomers(t, () => mustDo(`upgrade --package ${file}`));
     const failed = lab.customers.orders.slice(from).filter(({ failure }) => failure !== '');
-    assert.deepEqual([changes, failed, await lab.holders()], [0, [], holders]);
+    assert.deepEqual([changes, failed, await lab.floating.holders()], [0, [], holders]);
   });
 
   test('an update of etcd and of the database → the primary changes once', async (t) => {
@@ -90,6 +90,6 @@ describe('the upkeep of the shop on three machines', () => {
     const target = `cd ${lab.directory}; export RESTIC_REPOSITORY=backups RESTIC_PASSWORD=${password}`;
     await mustType(next, 'm1', [target, ...stepsOf('Restore a backup')].join('\n'));
     await next.customers.awaitService();
-    assertEachOnce(saved, await next.query('select item from orders'));
+    assertEachOnce(saved, await next.database.query('select item from orders'));
   });
 });
