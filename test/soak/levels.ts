@@ -22,14 +22,23 @@ const resources: Readonly<Record<string, Resource>> = {
   'shoald-memory': { unit: 'MiB', slack: 10, warmsUp: true },
   'containerd-memory': { unit: 'MiB', slack: 10 },
   'haproxy-memory': { unit: 'MiB', slack: 10 },
+  'keepalived-memory': { unit: 'MiB', slack: 2 },
   // A manager that has become the leader has about 20 more connections.
   'shoald-descriptors': { unit: '', slack: 40, isSummed: true, leftoverMax: 30 },
   'containerd-descriptors': { unit: '', slack: 20, isSummed: true, leftoverMax: 3 },
   'haproxy-descriptors': { unit: '', slack: 10, leftoverMax: 0 },
+  'keepalived-descriptors': { unit: '', slack: 2, leftoverMax: 0 },
+  'keepalived-processes': { unit: '', slack: 0, leftoverMax: 0 },
+  'keepalived-files': { unit: '', slack: 0, leftoverMax: 0 },
+  // A few samples meet the leader's look at the repository, but the median does not.
+  'git-processes': { unit: '', slack: 0, isSummed: true, leftoverMax: 0 },
+  'git-checkouts': { unit: '', slack: 0, isSummed: true, leftoverMax: 0 },
+  'git-sockets': { unit: '', slack: 0, isSummed: true, leftoverMax: 0 },
   processes: { unit: '', slack: 20, isSummed: true, leftoverMax: 0 },
   mounts: { unit: '', slack: 10, isSummed: true, leftoverMax: 0 },
   namespaces: { unit: '', slack: 6, isSummed: true, leftoverMax: 0 },
   'network-objects': { unit: '', slack: 400, isSummed: true, leftoverMax: 0 },
+  'block-routes': { unit: '', slack: 0, leftoverMax: 0 },
   cgroups: { unit: '', slack: 20, isSummed: true, leftoverMax: 0 },
   'run-disk': { unit: 'KiB', slack: 400, isSummed: true, leftoverMax: 100 },
   // The log reaches back two snapshots, of which one is made for each 16 MiB.

@@ -17,7 +17,7 @@ import { waitFor } from '../e2e/support/wait.ts';
 import { renderTable } from '../measure/table.ts';
 import { Examples, images } from './examples.ts';
 import { type Level, leftoversOf, levelsOf, type Sample } from './levels.ts';
-import { peersOfRestarted, type Step, shuffled, taskHosts } from './steps.ts';
+import { peersOfRestarted, type Step, shuffled, steps, taskHosts } from './steps.ts';
 
 /** `status` lists a crash loop for up to ten minutes after the last crash. */
 const healingMs = 12 * 60_000;
@@ -101,10 +101,13 @@ async function take(step: Step, random: Random): Promise<void> {
     return choice;
   };
   try {
-    const failures = await examples.failuresIn(() => step.run(lab, pick));
+    const failures = await examples.failuresIn(() => step.run(examples, pick));
     for (const [name, errors] of Object.entries(failures))
       picked.push(`${errors.length} ${name} failed`);
-    if (step.isUnnoticed) assert.deepEqual(failures.orders ?? [], []);
+    const noticed = (step.spares ?? []).flatMap((name) =>
+      (failures[name] ?? []).map((error) => `${name}: ${error}`),
+    );
+    assert.deepEqual(noticed, []);
   } finally {
     say([step.name, ...picked].join(', '));
   }
@@ -155,7 +158,8 @@ async function soak(): Promise<void> {
   const samples: Sample[] = [];
   const end = performance.now() + Number(options.minutes) * 60_000;
   let count = 0;
-  for (; performance.now() < end; count++) {
+  // Each step occurs at least once, however short the run or slow the machine.
+  for (; count < steps.length || performance.now() < end; count++) {
     const step = order.next().value;
     await check(`step ${count + 1}, ${step.name}`, () => take(step, random));
     await check(`sample ${count + 1}`, async () => samples.push(await measure()));

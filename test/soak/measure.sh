@@ -18,7 +18,7 @@ use() {
 network_objects() {
   ip -oneline link
   ip -oneline address show permanent
-  ip route show table all
+  ip route show table all | grep -v ' via .* dev up0 '
   ip neighbour show nud permanent
   bridge fdb show | grep ' dst '
   nft list ruleset | tr , '\n'
@@ -33,11 +33,23 @@ use shoald "$shoald"
 use containerd $(pgrep --exact --ns "$shoald" --nslist pid containerd)
 # shellcheck disable=SC2046
 use haproxy $(pgrep --exact --ns "$shoald" --nslist pid haproxy)
+# For each check of the proxy, keepalived forks a process that has its name for a moment.
+mapfile -t keepalived < <(pgrep --exact --older 2 keepalived)
+use keepalived "${keepalived[@]}"
+echo "keepalived-processes ${#keepalived[@]}"
+echo "keepalived-files $(find /run/shoal/floating 2>/dev/null | wc -l)"
+# Git runs in its own namespaces, which the other counts do not reach. Each has one tmpfs.
+checkouts=$(grep -hs ' - tmpfs shoal-git ' /proc/[0-9]*/mountinfo | grep ' /dev/shm ' | cut -d ' ' -f 3)
+echo "git-processes $(grep -c . <<<"$checkouts")"
+echo "git-checkouts $(sort -u <<<"$checkouts" | grep -c .)"
+echo "git-sockets $(find /run/shoal/git -mindepth 1 2>/dev/null | wc -l)"
 echo "processes $(pgrep --count --ns "$shoald" --nslist pid)"
 # A host that boots again inherits /run/netns if the machine has mounted it meanwhile.
 echo "mounts $(cut -d ' ' -f 5 /proc/self/mountinfo | grep -vx /run/netns | grep -cE "^(/run|$data)/")"
 echo "namespaces $(ip netns list | wc -l)"
 echo "network-objects $({ network_objects && ip -all netns exec bash -c network_objects; } | wc -l)"
+# New hosts differ in these: a host's own block of addresses can equal a prefix that covers all blocks.
+echo "block-routes $(ip route show table all | grep -c ' via .* dev up0 ')"
 cgroup=$(tr '\0' '\n' <"/proc/$shoald/cmdline" | sed -n '/^--cgroup-parent$/{n;p}')
 echo "cgroups $(find /sys/fs/cgroup{,/*}"$cgroup" -mindepth 1 -type d 2>/dev/null | wc -l)"
 disk run-disk /run
