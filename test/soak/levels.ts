@@ -29,7 +29,8 @@ const resources: Readonly<Record<string, Resource>> = {
   'haproxy-descriptors': { unit: '', slack: 10, leftoverMax: 0 },
   'keepalived-descriptors': { unit: '', slack: 2, leftoverMax: 0 },
   'keepalived-processes': { unit: '', slack: 0, leftoverMax: 0 },
-  'keepalived-files': { unit: '', slack: 0, leftoverMax: 0 },
+  // A host can have one file fewer after its keepalived was killed.
+  'keepalived-files': { unit: '', slack: 1, leftoverMax: 0 },
   // A few samples meet the leader's look at the repository, but the median does not.
   'git-processes': { unit: '', slack: 0, isSummed: true, leftoverMax: 0 },
   'git-checkouts': { unit: '', slack: 0, isSummed: true, leftoverMax: 0 },
