@@ -1,11 +1,18 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { addCount, groupBy, RecentMap, SetMap } from './collections.ts';
+import { addCount, getOrCreate, groupBy, RecentMap, SetMap } from './collections.ts';
 
 describe('collections', () => {
   it('groupBy: mixed items → groups and items in their first order', () => {
     const groups = groupBy(['bb', 'a', 'cc', 'd'], ({ length }) => length);
     assert.deepEqual([...groups.values()].map(String), ['bb,cc', 'a,d']);
+  });
+
+  it('getOrCreate: a key is used twice → its first value stays, even a falsy one', () => {
+    const map = new Map<string, number>();
+    const values = [0, 1].map((value) => getOrCreate(map, 'a', () => value));
+    assert.deepEqual(values, [0, 0]);
+    assert.deepEqual([...map], [['a', 0]]);
   });
 
   it('addCount: a count returns to zero → its key is gone', () => {
