@@ -24,7 +24,7 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { hasCode, ShoalError, unlessMissing } from '../errors.ts';
+import { hasCode, ShoalError, unlessCode, unlessMissing } from '../errors.ts';
 import { syncFileSystem } from '../files/sync.ts';
 import { type Disk, type DiskFile, type OpenMode, ownerOnly } from './disk.ts';
 import { withPath } from './problem.ts';
@@ -42,10 +42,8 @@ const ownLevels = 2;
 /** The numbers of tmpfs and ramfs in statfs(2). */
 const memoryFileSystems: ReadonlySet<number> = new Set([0x01021994, 0x858458f6]);
 
-/** Whether a directory cannot be removed because it is a mount point or contains one. */
-function isKeptByMount(error: unknown): boolean {
-  return hasCode(error, 'EBUSY', 'ENOTEMPTY');
-}
+/** The codes when a directory cannot be removed because it is a mount point or contains one. */
+const keptByMount = ['EBUSY', 'ENOTEMPTY'] as const;
 
 class SystemFile implements DiskFile {
   readonly #path: string;
@@ -147,11 +145,7 @@ async function removeAroundMounts(directory: string): Promise<void> {
     if (entry.isDirectory()) await removeAroundMounts(child);
     else await rm(child, { force: true });
   }
-  try {
-    await rmdir(directory);
-  } catch (error) {
-    if (!isKeptByMount(error)) throw error;
-  }
+  await unlessCode(rmdir(directory), ...keptByMount);
 }
 
 export const systemDisk: Disk = {
@@ -205,7 +199,7 @@ export const systemDisk: Disk = {
     try {
       await rm(directory, { recursive: true, force: true });
     } catch (error) {
-      if (!isKeptByMount(error)) throw error;
+      if (!hasCode(error, ...keptByMount)) throw error;
       await removeAroundMounts(directory);
     }
   },

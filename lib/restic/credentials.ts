@@ -3,7 +3,7 @@
  * lines by number and never quote them.
  */
 
-import { isShoalError, type ShoalError } from '../errors.ts';
+import { isShoalError, orError, type ShoalError } from '../errors.ts';
 import { assignmentIn } from '../text/secret-text.ts';
 import { decodeLoosely, decodeText } from '../text/text-file.ts';
 import { problem } from './problems.ts';
@@ -144,12 +144,8 @@ export function checkRepository(repository: Repository): Credentials {
   if (passwordOf(repository).length < passwordCharsMin) {
     throw invalid(`the password needs at least ${passwordCharsMin} characters`);
   }
-  let text: string;
-  try {
-    text = decodeText(repository.credentials, 'its secret');
-  } catch (error) {
-    throw isShoalError(error) ? invalid(error.message) : error;
-  }
+  const text = orError(() => decodeText(repository.credentials, 'its secret'));
+  if (isShoalError(text)) throw invalid(text.message);
   if (kind === 'directory' && text.trim() !== '') {
     throw invalid('a directory needs no secret with credentials');
   }

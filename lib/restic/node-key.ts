@@ -2,7 +2,8 @@
  * The key with which nodes open a repository. The user's password also seals the cluster's state,
  * with all secrets and the key of the root certificate, so no node may learn it.
  */
-import { scrypt } from 'node:crypto';
+import { type ScryptOptions, scrypt } from 'node:crypto';
+import { promisify } from 'node:util';
 import { passwordOf } from './credentials.ts';
 import { isRetry } from './failure.ts';
 import type { Session } from './session.ts';
@@ -13,14 +14,11 @@ const scryptCost = { N: 2 ** 16, r: 8, p: 1, maxmem: 256 * 1024 * 1024 } as cons
 const passwordBytes = 32;
 
 /** Every leader derives the same one, so it is not stored. Changing this adds a key to all. */
-export function nodePasswordOf(repository: Repository): Promise<Buffer> {
+export async function nodePasswordOf(repository: Repository): Promise<Buffer> {
   const salt = `shoal node key ${repository.repositoryId}`;
-  return new Promise((resolve, reject) => {
-    scrypt(passwordOf(repository), salt, passwordBytes, scryptCost, (error, key) => {
-      if (error === null) resolve(Buffer.from(key.toString('hex')));
-      else reject(error);
-    });
-  });
+  const derive = promisify<string, string, number, ScryptOptions, Buffer>(scrypt);
+  const key = await derive(passwordOf(repository), salt, passwordBytes, scryptCost);
+  return Buffer.from(key.toString('hex'));
 }
 
 /** `session` has the user's password. */

@@ -1,6 +1,7 @@
 /** The runs of restic that one call makes on one repository. */
 import type { Clock } from '../clock.ts';
 import type { ShoalError } from '../errors.ts';
+import { tryParseJson } from '../objects.ts';
 import { printable } from '../text/printable.ts';
 import { type ChildOptions, type Exit, runChild } from './child.ts';
 import { type Connection, redact } from './connection.ts';
@@ -131,12 +132,10 @@ export class Session {
   /** Some versions print remarks before their JSON, or after it. */
   jsonOf(exit: Exit): unknown {
     const text = this.outputOf(exit).toString();
-    try {
-      return JSON.parse(/^(\{[\s\S]*\}|\[.*\]|null)$/m.exec(text)?.[0] ?? '');
-    } catch {
-      const what = `the answer of restic ${this.version} is not understood`;
-      throw problem('unavailable', this.repository, what);
-    }
+    const json = tryParseJson(/^(\{[\s\S]*\}|\[.*\]|null)$/m.exec(text)?.[0] ?? '');
+    if (json !== undefined) return json;
+    const what = `the answer of restic ${this.version} is not understood`;
+    throw problem('unavailable', this.repository, what);
   }
 
   /** Returns the id of the repository at the URL, or undefined if there is none. */

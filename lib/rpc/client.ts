@@ -29,11 +29,7 @@ export function createClient<S extends Service>(
 }
 
 function callOf(channel: CallChannel, method: AnyMethod, headers: CallHeaders) {
-  if (method.requestStream) {
-    return method.responseStream
-      ? duplex(channel, method, headers)
-      : clientStream(channel, method, headers);
-  }
+  if (method.requestStream) return clientStream(channel, method, headers);
   return method.responseStream
     ? serverStream(channel, method, headers)
     : unary(channel, method, headers);
@@ -58,19 +54,9 @@ function serverStream(channel: CallChannel, method: AnyMethod, headers: CallHead
 function clientStream(channel: CallChannel, method: AnyMethod, headers: CallHeaders) {
   return (options: CallOptions = {}) => {
     const call = new ClientCall(channel, method, options, headers);
+    const sender = { send: (message: unknown) => call.send(message), end: () => call.end() };
+    if (method.responseStream) return { ...sender, responses: call.responses };
     // A caller whose `send` fails usually does not await the response, which fails the same way.
-    const response = ignoreRejection(call.response());
-    return { send: (message: unknown) => call.send(message), end: () => call.end(), response };
-  };
-}
-
-function duplex(channel: CallChannel, method: AnyMethod, headers: CallHeaders) {
-  return (options: CallOptions = {}) => {
-    const call = new ClientCall(channel, method, options, headers);
-    return {
-      send: (message: unknown) => call.send(message),
-      end: () => call.end(),
-      responses: call.responses,
-    };
+    return { ...sender, response: ignoreRejection(call.response()) };
   };
 }

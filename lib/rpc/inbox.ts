@@ -3,14 +3,10 @@
  * is full, the producer stops reading from the connection; this is how back pressure reaches the
  * peer.
  */
+import type { Deferred } from '#lib/signal';
 
 /** A little read-ahead: the next message is decoded while the consumer handles the last one. */
 const itemsMax = 16;
-
-interface Waiter<T> {
-  resolve(result: IteratorResult<T>): void;
-  reject(error: unknown): void;
-}
 
 export interface InboxEvents {
   /** The inbox accepts items again after `push` returned false. */
@@ -23,7 +19,7 @@ export interface InboxEvents {
 export class Inbox<T> implements AsyncIterableIterator<T> {
   readonly #events: InboxEvents;
   #items: T[] = [];
-  #waiter: Waiter<T> | undefined;
+  #waiter: Omit<Deferred<IteratorResult<T>>, 'promise'> | undefined;
   #isClosed = false;
   #failure: { readonly error: unknown } | undefined;
   #isFull = false;

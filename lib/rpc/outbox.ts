@@ -2,6 +2,7 @@
  * The send queue of a stream: it keeps messages in order, limits how much is in flight to the
  * socket, and tells the sender when its message was written or that the call has failed.
  */
+import type { Deferred } from '#lib/signal';
 
 /** Calls `done` once the bytes have been written to the socket. */
 export type Write<Bytes = Buffer> = (bytes: Bytes, done: () => void) => void;
@@ -11,14 +12,9 @@ export interface OutboxOptions {
   readonly inFlightMax: number;
 }
 
-interface Settle {
-  resolve(): void;
-  reject(error: unknown): void;
-}
-
 interface Message<Bytes> {
   readonly bytes: Bytes;
-  readonly settle: Settle | undefined;
+  readonly settle: Omit<Deferred<void>, 'promise'> | undefined;
 }
 
 /** Enough to fill a socket's buffer, and little memory even with many slow peers. */

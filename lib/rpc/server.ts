@@ -3,15 +3,14 @@
 import type { Socket } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
 import { assert } from '#lib/assert';
-import type { Clock } from '#lib/clock';
 import { within } from '#lib/clock';
-import type { Logger } from '#lib/log';
 import type { RoleProof, Rules } from './authorize.ts';
 import { type Caller, callerOf } from './caller.ts';
 import { directProtocol } from './direct/frames.ts';
 import { type DirectRoutes, serveDirect } from './direct/serve-direct.ts';
 import { releaseLastMessage } from './last-message.ts';
 import { Routes } from './routes.ts';
+import type { ServerCallDeps } from './server-call.ts';
 import type { Service } from './service.ts';
 import { writeInPieces } from './small-writes.ts';
 import { enlargeWindows } from './stream-window.ts';
@@ -26,10 +25,7 @@ export interface RpcServerOptions {
   readonly messageBytesMax?: number;
 }
 
-export interface RpcServerDeps {
-  readonly clock: Clock;
-  readonly log: Logger;
-}
+export type RpcServerDeps = ServerCallDeps;
 
 /** The default of gRPC servers. */
 const messageBytesMaxDefault = 4 * 1024 * 1024;

@@ -4,6 +4,7 @@
  * material applies to new connections.
  */
 import { constants } from 'node:crypto';
+import { once } from 'node:events';
 import {
   type AddressInfo,
   createServer as createTcpServer,
@@ -93,20 +94,12 @@ export class TlsListener {
   }
 
   /** Resolves with the port. Rejects with `unavailable` if the address cannot be bound. */
-  listen(options: TlsListenerOptions): Promise<number> {
-    return new Promise((resolve, reject) => {
-      const onError = (cause: Error): void => {
-        const at = `${options.host}:${options.port}`;
-        reject(
-          new ShoalError('unavailable', `cannot listen on ${at}: ${cause.message}`, { cause }),
-        );
-      };
-      this.#tcp.once('error', onError);
-      this.#tcp.listen({ host: options.host, port: options.port, backlog }, () => {
-        this.#tcp.off('error', onError);
-        resolve((this.#tcp.address() as AddressInfo).port);
-      });
+  async listen({ host, port }: TlsListenerOptions): Promise<number> {
+    await once(this.#tcp.listen({ host, port, backlog }), 'listening').catch((cause: Error) => {
+      const message = `cannot listen on ${host}:${port}: ${cause.message}`;
+      throw new ShoalError('unavailable', message, { cause });
     });
+    return (this.#tcp.address() as AddressInfo).port;
   }
 
   /** Closes connections of peers whose certificates do not chain to the new roots. */
