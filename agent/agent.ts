@@ -28,8 +28,7 @@ import { FloatingLoop } from './edge/floating-loop.ts';
 import { DependencyStore } from './secrets/dependency-store.ts';
 import { SavedDependencies } from './secrets/saved-dependencies.ts';
 import type { ManagerAddress } from './session/remotes.ts';
-import type { SessionState } from './session/session.ts';
-import { Session } from './session/session.ts';
+import { Session, type SessionState } from './session/session.ts';
 import { StartRetries } from './start-retries.ts';
 import { NodeTables } from './tables/tables.ts';
 import { containerIdOf } from './task/executor/container-request.ts';
@@ -42,8 +41,7 @@ import type { AgentDeps, AgentOptions } from './types.ts';
 import { openBootMarker } from './worker/boot-marker.ts';
 import { Reporter } from './worker/reporter.ts';
 import { TaskFile } from './worker/task-file.ts';
-import type { AssignedTask } from './worker/worker.ts';
-import { Worker } from './worker/worker.ts';
+import { type AssignedTask, Worker } from './worker/worker.ts';
 
 /** Containers without a task only appear after failures, and those wake the loop anyway. */
 const orphanPeriodMs = 60_000;
@@ -66,7 +64,7 @@ export class Agent {
   readonly #dependencies: DependencyStore;
   /** Undefined until `start` has probed the machine. */
   #abilities: NetworkAbilities | undefined;
-  readonly #tables: NodeTables;
+  readonly tables: NodeTables;
   readonly #oneOffUsers = new OneOffUsers();
   readonly #relay: Relay<typeof AgentService>;
   #parts: Parts | undefined;
@@ -91,17 +89,17 @@ export class Agent {
     this.#options = options;
     this.#deps = deps;
     this.#dependencies = new DependencyStore(new SavedDependencies(options.dataRoot, deps));
-    this.#tables = this.#makeTables();
+    this.tables = this.#makeTables();
     this.edge = new NodeEdge(options, {
       ...deps,
       proxy: deps.machine.edgeProxy,
-      tables: this.#tables,
+      tables: this.tables,
       isLeader: (managerId) => this.#hasSessionWith(managerId),
     });
     this.#floating = new FloatingLoop(options.nodeId, {
       ...deps,
       floating: deps.machine.floating,
-      tables: this.#tables,
+      tables: this.tables,
       edge: this.edge,
       isSilent: (nodeId) => this.networks?.edge.silentNodes.has(nodeId) === true,
       onReport: () => this.#describer.wake(),
@@ -170,7 +168,7 @@ export class Agent {
     const endMs = this.#deps.clock.monotonic() + patienceMs;
     this.#relay.start();
     this.#loading = Promise.all([
-      this.#tables.start(),
+      this.tables.start(),
       this.#describer.readVolumes(),
       this.edge.load(),
     ]).then(() => this.#floating.load());
@@ -220,7 +218,7 @@ export class Agent {
   #source(): SwarmSource {
     return {
       nodeId: this.#options.nodeId,
-      tables: this.#tables,
+      tables: this.tables,
       attachments: this.#deps.attachments,
       managers: this.managers.map(({ address }) => address),
       tasks: () => this.tasks(),
@@ -263,7 +261,7 @@ export class Agent {
   /** Runs once there are both a session and the parts that report to it. */
   #reportToSession({ reporter }: Parts): void {
     reporter.connected();
-    this.#tables.sessionChanged();
+    this.tables.sessionChanged();
   }
 
   /** Tells the leader that the daemon stops on purpose; see `Session.announceStop`. */
@@ -282,7 +280,7 @@ export class Agent {
     await Promise.all([this.#orphans.stop(), this.#describer.stop(), this.#reporting]);
     await Promise.all([this.#parts?.worker.stop(), this.edge.stop(), this.#floating.stop()]);
     await this.#deps.machine.networks.suspend();
-    await this.#tables.stop();
+    await this.tables.stop();
   }
 
   get session(): SessionState & { readonly wasRefused: boolean } {
@@ -317,10 +315,6 @@ export class Agent {
     return this.#parts?.networks;
   }
 
-  get tables(): NodeTables {
-    return this.#tables;
-  }
-
   tasks(): readonly AssignedTask[] {
     return this.#parts?.worker.tasks() ?? [];
   }
@@ -339,7 +333,7 @@ export class Agent {
       network: networks,
       dependencies: this.#dependencies,
       describeNode: () => this.description,
-      onPrimaryCheck: this.#tables.setPrimaryCheck.bind(this.#tables),
+      onPrimaryCheck: this.tables.setPrimaryCheck.bind(this.tables),
       users: this.#oneOffUsers,
       standalone: deps.machine.standalone.presence,
       isCurrent: () => this.#isCurrent,
@@ -354,7 +348,7 @@ export class Agent {
       ...executors,
       ...{ file, reporter, dependencies },
       marker: await openBootMarker(this.#options.execRoot, deps),
-      tables: this.#tables,
+      tables: this.tables,
       isRefused: () => this.#session.wasRefused,
     });
     await dependencies.load();
@@ -374,7 +368,7 @@ export class Agent {
         this.edge.sessionChanged();
         this.#relay.sessionChanged();
         this.#parts?.reporter.disconnected();
-        this.#tables.sessionChanged();
+        this.tables.sessionChanged();
       },
       onDismissed: () => this.edge.dismiss(),
       onNode: (node) => this.#applyNode(node),
@@ -456,7 +450,7 @@ export class Agent {
       service: AgentService,
       handlers: managerCalls(this.#options.nodeId, {
         ...this.#deps,
-        tables: this.#tables,
+        tables: this.tables,
         edge: this.edge,
         oneOffUsers: this.#oneOffUsers,
         networks: () => this.networks,

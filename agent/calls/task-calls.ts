@@ -3,6 +3,7 @@
 import { sleep } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import { definedFields } from '#lib/objects';
 import type { RunCommand } from '#lib/process/command';
 import type { Handlers } from '#lib/rpc/types';
 import { abortable } from '#lib/signal';
@@ -57,8 +58,7 @@ function processRequestOf(start: TaskCommand): ProcessRequest {
 
 export function requesterOf(sent: TaskCommand['requester'], managerId: string): Requester {
   const { pid, uid, loginUid } = sent ?? {};
-  const known = Object.entries({ pid, uid, loginUid }).filter((entry) => entry[1] !== undefined);
-  return { ...Object.fromEntries(known), managerId };
+  return { ...definedFields({ pid, uid, loginUid }), managerId };
 }
 
 type TaskProcess = ContainerProcess & { readonly isWasm?: boolean };

@@ -31,17 +31,17 @@ export interface DescriberDeps extends Omit<VolumeReportDeps, 'onChange'> {
   onChange(description: NodeDescription): void;
 }
 
-export class Describer {
+export class Describer extends ReconcileLoop {
   readonly #deps: DescriberDeps;
   readonly #volumes: VolumeReport;
-  readonly #loop: ReconcileLoop;
   #current: NodeDescription;
-  #unwatch: (() => void) | undefined;
 
   constructor(deps: DescriberDeps) {
+    const subscribe = (wake: () => void): (() => void) =>
+      deps.conditions?.watch(wake) ?? (() => {});
+    super({ ...deps, subscribe, timing: 'rough', round: () => this.#round() });
     this.#deps = deps;
-    this.#loop = new ReconcileLoop({ ...deps, timing: 'rough', round: () => this.#round() });
-    this.#volumes = new VolumeReport({ ...deps, onChange: () => this.#loop.wake() });
+    this.#volumes = new VolumeReport({ ...deps, onChange: () => this.wake() });
     this.#current = this.#describe();
   }
 
@@ -67,20 +67,9 @@ export class Describer {
     return this.#current;
   }
 
-  start(): void {
-    this.#unwatch = this.#deps.conditions?.watch(() => this.#loop.wake());
-    this.#loop.start();
-  }
-
-  /** Checks the description now. */
-  wake(): void {
-    this.#loop.wake();
-  }
-
-  async stop(): Promise<void> {
-    this.#unwatch?.();
+  override async stop(): Promise<void> {
     this.#volumes.stop();
-    await this.#loop.stop();
+    await super.stop();
   }
 
   #describe(): NodeDescription {
@@ -111,7 +100,7 @@ export class Describer {
     const { runtimes } = this.#deps;
     const before = runtimes?.known;
     await runtimes?.look();
-    if (runtimes?.known !== before) this.#loop.wake();
+    if (runtimes?.known !== before) this.wake();
   }
 
   async #round(): Promise<number> {

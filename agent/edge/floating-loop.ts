@@ -41,10 +41,10 @@ interface Step {
   readonly report?: FloatingReport;
 }
 
-export class FloatingLoop {
+/** After `stop`, the machine keeps its addresses. */
+export class FloatingLoop extends ReconcileLoop {
   readonly #nodeId: string;
   readonly #deps: FloatingLoopDeps;
-  readonly #loop: ReconcileLoop;
   #report: FloatingReport | undefined;
   #failure: { readonly message: string; readonly atMs: number } | undefined;
   /** Whether the machine is known to have no floating address. */
@@ -55,15 +55,11 @@ export class FloatingLoop {
   #isolatedAtMs = never;
 
   constructor(nodeId: string, deps: FloatingLoopDeps) {
+    super({ ...deps, round: () => this.#round(), subscribe: (wake) => this.#subscribe(wake) });
     this.#nodeId = nodeId;
     this.#deps = deps;
     this.#beganAtMs = deps.clock.monotonic();
     this.#fitAtMs = this.#beganAtMs;
-    this.#loop = new ReconcileLoop({
-      ...deps,
-      round: () => this.#round(),
-      subscribe: (wake) => this.#subscribe(wake),
-    });
   }
 
   /** Undefined if the swarm has no floating address for this node. */
@@ -74,15 +70,6 @@ export class FloatingLoop {
   /** Call this before the first session: the peers drop a node that reports nothing. */
   async load(): Promise<void> {
     this.#report = (await this.#plan().catch((): Step => ({}))).report;
-  }
-
-  start(): void {
-    this.#loop.start();
-  }
-
-  /** The machine keeps its addresses. */
-  stop(): Promise<void> {
-    return this.#loop.stop();
   }
 
   /** Most changes concern tasks, and leave the array of nodes as it is. */

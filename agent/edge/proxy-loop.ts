@@ -50,10 +50,10 @@ interface Confirmed {
   readonly busyTasks: readonly string[];
 }
 
-export class ProxyLoop {
+/** After `stop`, the proxy keeps serving. */
+export class ProxyLoop extends ReconcileLoop {
   readonly traffic = new NodeTraffic();
   readonly #deps: ProxyLoopDeps;
-  readonly #loop: ReconcileLoop;
   readonly #watch: BackendWatch;
   readonly #reach: ReachWatch;
   /** True until the first look, because the proxy of an earlier daemon may run. */
@@ -72,31 +72,22 @@ export class ProxyLoop {
   #trafficAtMs = 0;
 
   constructor(deps: ProxyLoopDeps) {
-    this.#deps = deps;
     const { clock, log, networks, proxy } = deps;
-    this.#watch = new BackendWatch({ clock, proxy, onChange: () => this.changed() });
-    this.#reach = new ReachWatch({ clock, proxy, onChange: () => this.changed() });
     const subscribe = (): (() => void) => {
       const ends = [networks.onChange(() => this.changed()), proxy.onExit(() => this.#exited())];
       return () => {
         for (const end of ends) end();
       };
     };
-    this.#loop = new ReconcileLoop({ clock, log, subscribe, round: () => this.#round() });
-  }
-
-  start(): void {
-    this.#loop.start();
-  }
-
-  /** The proxy keeps serving. */
-  stop(): Promise<void> {
-    return this.#loop.stop();
+    super({ clock, log, subscribe, round: () => this.#round() });
+    this.#deps = deps;
+    this.#watch = new BackendWatch({ clock, proxy, onChange: () => this.changed() });
+    this.#reach = new ReachWatch({ clock, proxy, onChange: () => this.changed() });
   }
 
   changed(): void {
     this.#isChanged = true;
-    this.#loop.wake();
+    this.wake();
   }
 
   get faults(): readonly BackendFault[] {
@@ -134,7 +125,7 @@ export class ProxyLoop {
     this.#deps.log.warn('the proxy of the edge has ended: starting it again');
     this.#setMayRun(false);
     this.#applyAtMs = this.#startedAtMs + restartPeriodMs;
-    this.#loop.wake();
+    this.wake();
   }
 
   async #round(): Promise<number> {

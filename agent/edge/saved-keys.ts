@@ -4,13 +4,11 @@
  */
 import { join } from 'node:path';
 import { type Clock, pause } from '#lib/clock';
-import type { Disk } from '#lib/disk/disk';
 import { removeDurable, writeDurable } from '#lib/disk/durable';
 import { explain } from '#lib/errors';
-import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { EdgeUpdate } from '#proto/gen/shoal';
-import type { Sealing } from '../secrets/saved-dependencies.ts';
+import type { SavedDependenciesDeps } from '../secrets/saved-dependencies.ts';
 import { asUpdate, type EdgeKeys, noKeys, withUpdate } from './keys.ts';
 
 /** Another format gets another number. */
@@ -21,11 +19,8 @@ const retryMs = 5_000;
 /** The loop is woken when there is work; this only limits the effect of a lost wake-up. */
 const idlePeriodMs = 3_600_000;
 
-export interface SavedKeysDeps {
-  readonly disk: Disk;
+export interface SavedKeysDeps extends SavedDependenciesDeps {
   readonly clock: Clock;
-  readonly log: Logger;
-  readonly sealing: Sealing;
 }
 
 export class SavedKeys {

@@ -1,6 +1,5 @@
 /** The log of one task as a source of a merge. */
-import type { Clock } from '#lib/clock';
-import { sleep } from '#lib/clock';
+import { type Clock, sleep } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
 import type { MergeControl } from '#lib/merge/merge';
 import type { ContainerInfo, Containers, LogLine, LogQuery } from '#machine/runtime/types';

@@ -20,8 +20,7 @@ import {
   createAssignmentChange,
   createAssignmentsMessage,
 } from '#proto/gen/swarm';
-import type { DataSources, TemplateContext } from '#proto/model/template';
-import { expandData } from '#proto/model/template';
+import { type DataSources, expandData, type TemplateContext } from '#proto/model/template';
 import { templateDriver } from '#proto/model/validate/data';
 import { AwaitedError } from '../task/temporary.ts';
 import type { SavedDependencies } from './saved-dependencies.ts';
@@ -99,6 +98,7 @@ export class DependencyStore {
     if (this.#configs.delete(id)) this.#isChanged = true;
   }
 
+  /** Drops everything that is not listed. */
   retain(secretIds: ReadonlySet<string>, configIds: ReadonlySet<string>): void {
     for (const id of this.#secrets.keys()) if (!secretIds.has(id)) this.removeSecret(id);
     for (const id of this.#configs.keys()) if (!configIds.has(id)) this.removeConfig(id);

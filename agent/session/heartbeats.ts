@@ -2,8 +2,7 @@
  * The heartbeats of one session. A manager that does not answer ends the session; a slow manager,
  * or a node without CPU time, does not.
  */
-import type { Clock } from '#lib/clock';
-import { sleep, within } from '#lib/clock';
+import { type Clock, sleep, within } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { withEither } from '#lib/signal';
 import { createHeartbeatRequest, createPlannedStop } from '#proto/gen/swarm';

@@ -52,7 +52,6 @@ export class Registration {
   readonly #end = new AbortController();
   readonly #heartbeats: Heartbeats;
   #sessionId: string;
-  #ended: unknown;
 
   /** `sessionId` is that of an earlier registration with the same leader, or empty. */
   constructor(describe: () => NodeDescription, sessionId: string, deps: RegistrationDeps) {
@@ -95,7 +94,7 @@ export class Registration {
    * rejects, with the reason for the end.
    */
   async run(stop: AbortSignal, onRegistered: () => void): Promise<never> {
-    const onStop = (): void => this.#finish(stop.reason);
+    const onStop = (): void => this.#end.abort(stop.reason);
     stop.addEventListener('abort', onStop, { once: true });
     if (stop.aborted) onStop();
     try {
@@ -113,25 +112,19 @@ export class Registration {
         this.#endOnFailure(() => this.#followAssignments()),
       ]);
     } catch (error) {
-      this.#finish(error);
+      this.#end.abort(error);
     } finally {
       stop.removeEventListener('abort', onStop);
     }
-    throw this.#ended;
+    throw this.#end.signal.reason;
   }
 
   /** Only the first reason counts; later failures follow from it. */
-  #finish(reason: unknown): void {
-    if (this.#end.signal.aborted) return;
-    this.#ended = reason;
-    this.#end.abort(reason);
-  }
-
   async #endOnFailure(loop: () => Promise<void>): Promise<void> {
     try {
       await loop();
     } catch (error) {
-      this.#finish(error);
+      this.#end.abort(error);
     }
   }
 

@@ -2,8 +2,7 @@
  * Checks the order of an assignments stream: a complete set first, then changes. Each change names
  * the set that it applies to; if that is not the latest one, a change was missed.
  */
-import type { AssignmentsMessage } from '#proto/gen/swarm';
-import { AssignmentsMessageType } from '#proto/gen/swarm';
+import { type AssignmentsMessage, AssignmentsMessageType } from '#proto/gen/swarm';
 
 export class AssignmentSequence {
   /** Undefined before the first complete set. */

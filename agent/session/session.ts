@@ -15,9 +15,8 @@ import type { NodeDescription, SessionMessage, TaskStatus } from '#proto/gen/swa
 import { createHeartbeatRequest, createUpdateTaskStatusRequest } from '#proto/gen/swarm';
 import { isCloneRefusal, isSuspectRefusal } from '#proto/model/node/clones';
 import { Registration, type RegistrationDeps } from './registration.ts';
-import type { ManagerAddress } from './remotes.ts';
-import { Remotes } from './remotes.ts';
-import type { CloneState, Connect, DispatcherClient, SessionListener } from './types.ts';
+import { type ManagerAddress, Remotes } from './remotes.ts';
+import type { CloneState, Connect, DispatcherClient } from './types.ts';
 
 /** A broken stream usually means a new leader, so the first retry follows within this time. */
 const retryFirstMs = 100;
@@ -46,10 +45,9 @@ export interface SessionOptions {
 }
 
 export interface SessionDeps
-  extends Pick<RegistrationDeps, 'runningTasks' | 'startingTasks' | 'startedTasks'> {
+  extends Pick<RegistrationDeps, 'listener' | 'runningTasks' | 'startingTasks' | 'startedTasks'> {
   readonly connect: Connect;
   readonly clone?: CloneState;
-  readonly listener: SessionListener;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -254,15 +252,10 @@ export class Session {
     this.#client = client;
     const describe = (): NodeDescription => this.#description as NodeDescription;
     const registration = new Registration(describe, this.#lastSessionId, {
+      ...this.#deps,
       client,
-      listener: this.#deps.listener,
-      clock: this.#deps.clock,
-      log: this.#deps.log,
       lastPeriodMs: this.#periodMs,
       queueMs,
-      runningTasks: this.#deps.runningTasks,
-      startingTasks: this.#deps.startingTasks,
-      startedTasks: this.#deps.startedTasks,
       onSessionMessage: (message) => this.#handleMessage(message),
     });
     this.#registration = registration;

@@ -101,55 +101,38 @@ export function nextStep(view: TaskView, nowMs: number): Step {
   if (view.retryAtMs !== undefined && nowMs < view.retryAtMs) {
     return { kind: 'wait', untilMs: view.retryAtMs };
   }
-  if (view.isRemoved) return removalStep(view);
-  if (isTerminal(view.observed)) return terminalStep(view);
-  if (view.desired >= TaskState.SHUTDOWN) return stopStep(view);
+  if (view.isRemoved) return haltStep(view) ?? removalStep(view);
+  if (isTerminal(view.observed)) return haltStep(view) ?? terminalStep(view);
+  if (view.desired >= TaskState.SHUTDOWN) {
+    return haltStep(view) ?? report(TaskState.SHUTDOWN, 'shutdown');
+  }
   if (view.failure !== undefined) return failureStep(view, view.failure);
   return progressStep(view, nowMs);
 }
 
-function removalStep(view: TaskView): Step {
+/** Undefined once the container is known not to run. */
+function haltStep(view: TaskView): Step | undefined {
   switch (view.container.kind) {
     case 'unknown':
       return { kind: 'inspect' };
     case 'running':
       return { kind: 'shutdown' };
+    case 'absent':
     case 'created':
     case 'exited':
     case 'lost':
-      return { kind: 'remove' };
-    case 'absent':
-      return view.holdsNetwork || !view.isCleared ? { kind: 'remove' } : { kind: 'forget' };
+      return undefined;
   }
+}
+
+function removalStep(view: TaskView): Step {
+  if (view.container.kind !== 'absent') return { kind: 'remove' };
+  return view.holdsNetwork || !view.isCleared ? { kind: 'remove' } : { kind: 'forget' };
 }
 
 /** The container of an ended task is kept for its logs, but does not run or hold an address. */
 function terminalStep(view: TaskView): Step {
-  switch (view.container.kind) {
-    case 'unknown':
-      return { kind: 'inspect' };
-    case 'running':
-      return { kind: 'shutdown' };
-    case 'absent':
-    case 'created':
-    case 'exited':
-    case 'lost':
-      return view.holdsNetwork ? { kind: 'release' } : { kind: 'rest' };
-  }
-}
-
-function stopStep(view: TaskView): Step {
-  switch (view.container.kind) {
-    case 'unknown':
-      return { kind: 'inspect' };
-    case 'running':
-      return { kind: 'shutdown' };
-    case 'absent':
-    case 'created':
-    case 'exited':
-    case 'lost':
-      return report(TaskState.SHUTDOWN, 'shutdown');
-  }
+  return view.holdsNetwork ? { kind: 'release' } : { kind: 'rest' };
 }
 
 function failureStep(view: TaskView, failure: TaskFailure): Step {

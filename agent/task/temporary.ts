@@ -2,8 +2,7 @@
  * Tells which failures may pass. All others are final: the operation would fail again, so the
  * orchestrator should choose another node or give up.
  */
-import type { ErrorCode } from '#lib/errors';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { type ErrorCode, isShoalError, ShoalError } from '#lib/errors';
 import { isRateLimit } from '#machine/images/registry-client/rate-limits';
 import { FencedError } from '#machine/volumes/gate';
 

@@ -7,8 +7,7 @@ import { damagedPath, setAside, writeDurable } from '#lib/disk/durable';
 import { withPath } from '#lib/disk/problem';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import type { Deferred } from '#lib/signal';
-import { deferred } from '#lib/signal';
+import { type Deferred, deferred } from '#lib/signal';
 import type { Decoded, StoredTask, TaskChange } from './task-record.ts';
 import { applyChanges, changesOf, decodeFile, encodeFrame, fileHeader } from './task-record.ts';
 

@@ -4,7 +4,6 @@
  */
 import type { Timer } from '#lib/clock';
 import { explain } from '#lib/errors';
-import type { Logger } from '#lib/log';
 import type { NodeTask } from '#machine/network/table-source';
 import type { AssignmentsMessage, Config, Secret, Task, TaskStatus } from '#proto/gen/swarm';
 import {
@@ -14,28 +13,14 @@ import {
   TaskState,
 } from '#proto/gen/swarm';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
+import type { DependencyStore } from '../secrets/dependency-store.ts';
 import type { ContainerTaskExecutor, TaskExecutor } from '../task/types.ts';
 import type { BootMarker } from './boot-marker.ts';
 import { InterimStatuses } from './interim-statuses.ts';
 import type { Reporter } from './reporter.ts';
-import type { RunnerDeps } from './runner.ts';
-import { Runner } from './runner.ts';
+import { Runner, type RunnerDeps } from './runner.ts';
 import type { TaskFile } from './task-file.ts';
 import type { StoredTask, TaskChange } from './task-record.ts';
-
-/** Holds the secrets and configs that tasks refer to. */
-export interface DependencyStore {
-  putSecret(secret: Secret): void;
-  putConfig(config: Config): void;
-  removeSecret(id: string): void;
-  removeConfig(id: string): void;
-  /** Drops everything that is not listed. */
-  retain(secretIds: ReadonlySet<string>, configIds: ReadonlySet<string>): void;
-  /** Writes the changes to disk. Never rejects. */
-  save(): Promise<void>;
-  /** Whether there are changes that `save` has not written. */
-  readonly isOutdated: boolean;
-}
 
 /**
  * How long saved tasks whose containers must be started wait for a manager after the start of the
@@ -63,7 +48,6 @@ export interface WorkerDeps extends Omit<RunnerDeps, OwnRunnerDeps> {
   readonly marker: BootMarker;
   readonly reporter: Reporter;
   readonly dependencies: DependencyStore;
-  readonly log: Logger;
   /** Whether managers refuse this node, for example because it was removed. */
   readonly isRefused: () => boolean;
   /** Called on a bug: the process must not continue. */

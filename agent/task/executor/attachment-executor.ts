@@ -11,8 +11,7 @@ import type { ContainerNetwork } from '#machine/network/attachment/container-net
 import type { ContainerNetworks } from '#machine/network/container-networks';
 import type { ContainerLink } from '#machine/network/table-source';
 import type { ContainerInfo, Runtime } from '#machine/runtime/types';
-import type { PortConfig, Task } from '#proto/gen/swarm';
-import { TaskState } from '#proto/gen/swarm';
+import { type PortConfig, type Task, TaskState } from '#proto/gen/swarm';
 import { networkName } from '#proto/model/network';
 import { taskName } from '#proto/model/task-name';
 import type { ContainerView } from '../next-step.ts';

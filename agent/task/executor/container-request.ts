@@ -5,6 +5,7 @@
 
 import { posix } from 'node:path';
 import { must } from '#lib/assert';
+import { getOrCreate } from '#lib/collections';
 import { memoize } from '#lib/memoize';
 import { sha256Hex } from '#lib/sha256';
 import {
@@ -36,8 +37,7 @@ import { settings } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel, taskName } from '#proto/model/task-name';
-import type { TemplateContext } from '#proto/model/template';
-import { expandNames, expandTemplates } from '#proto/model/template';
+import { expandNames, expandTemplates, type TemplateContext } from '#proto/model/template';
 import { secretsDirectory } from '../../secrets/dependency-store.ts';
 import { nodeAccessOf } from './host-access.ts';
 import { networkingOf } from './task-networking.ts';
@@ -186,9 +186,7 @@ function resourceVariables(assigned: readonly GenericResource[]): string[] {
   for (const { namedResourceSpec: named, discreteResourceSpec: discrete } of assigned) {
     const kind = named?.kind ?? discrete?.kind;
     if (kind === undefined) continue;
-    const values = byKind.get(kind) ?? [];
-    values.push(named?.value ?? String(discrete?.value ?? 0));
-    byKind.set(kind, values);
+    getOrCreate(byKind, kind, () => []).push(named?.value ?? String(discrete?.value ?? 0));
   }
   return [...byKind].map(
     ([kind, values]) => `DOCKER_RESOURCE_${kind.toUpperCase()}=${values.join(',')}`,

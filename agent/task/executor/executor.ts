@@ -3,7 +3,7 @@
  * container. Every operation can be repeated; it keeps what exists already.
  */
 
-import { type Clock, pause, sleep, within } from '#lib/clock';
+import { pause, sleep, within } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
@@ -88,7 +88,6 @@ export interface ExecutorDeps extends DefaultsDeps, ListeningDeps {
   readonly imageGate: Pick<ImageGate, 'admit'>;
   readonly volumes: { readonly gate: Pick<VolumeGate, 'probe'> };
   readonly dependencies: DependencyStore;
-  readonly clock: Clock;
   readonly log: Logger;
   describeNode(): NodeDescription;
   /** Gets the results of primary checks; undefined if there is none at present. */

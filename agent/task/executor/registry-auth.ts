@@ -1,7 +1,6 @@
 /** Reads the registry credentials in a service's spec. */
 
-import type { RegistryAuth } from '#machine/images/registry-client/credentials';
-import { decodeCredentials } from '#machine/images/registry-client/credentials';
+import { decodeCredentials, type RegistryAuth } from '#machine/images/registry-client/credentials';
 import { parseImageReference } from '#proto/model/image-reference';
 
 const advice =
