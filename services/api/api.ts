@@ -62,9 +62,9 @@ export interface Delegate {
 }
 
 export class ApiServer {
+  /** The events of this node. */
+  readonly events: EventHub;
   readonly #options: ApiServerOptions;
-  readonly #log: Logger;
-  readonly #events: EventHub;
   readonly #http: HttpServer<RouteDeps>;
   readonly #networkDeps: NetworkApiDeps;
   readonly #signIn: SignInKeeper;
@@ -73,15 +73,14 @@ export class ApiServer {
 
   constructor(options: ApiServerOptions, deps: ApiServerDeps) {
     this.#options = options;
-    this.#log = deps.log;
-    this.#events = new EventHub(deps);
+    this.events = new EventHub(deps);
     const routeDeps: RouteDeps = {
       ...deps,
-      events: this.#events,
+      events: this.events,
       pinWarnings: new PinWarnings(),
       dryRuns: new OpenDryRuns(deps),
       callbacks: buildCallbacks(deps),
-      buildKit: lazyBuildKit({ ...deps, events: this.#events }),
+      buildKit: lazyBuildKit({ ...deps, events: this.events }),
       findRoute: (method, path) => bind(router.find(method, path), routeDeps),
       stopping: this.#stopping.signal,
       reachability: () => this.#network?.reachability(),
@@ -99,11 +98,6 @@ export class ApiServer {
     this.#signIn = new SignInKeeper(options.signIn?.host, this.#networkDeps);
   }
 
-  /** The events of this node. */
-  get events(): EventHub {
-    return this.#events;
-  }
-
   /**
    * Resolves when every socket accepts connections. Throws `invalid_argument` for a host that is
    * not a unix socket and `failed_precondition` if another program serves it; then no socket stays
@@ -112,7 +106,7 @@ export class ApiServer {
   async start(): Promise<void> {
     const { hosts, inherited = [], socketGroupId } = this.#options;
     const paths = hosts.map(socketPathOf);
-    this.#events.start();
+    this.events.start();
     try {
       for (const fd of inherited) await this.#http.adopt(fd);
       for (const path of paths) await this.#http.listen(path, socketGroupId);
@@ -161,7 +155,7 @@ export class ApiServer {
         }
         await this.#http.listen(path, socketGroupId);
       } catch (error) {
-        this.#log.info('optional socket not served', { host, reason: explain(error) });
+        this.#networkDeps.log.info('optional socket not served', { host, reason: explain(error) });
       }
     }
   }
@@ -169,7 +163,7 @@ export class ApiServer {
   /** Ends streams and lets requests in flight finish. Resolves when all sockets are closed. */
   async stop(): Promise<void> {
     this.#stopping.abort(new ShoalError('unavailable', 'the daemon is stopping'));
-    this.#events.stop();
+    this.events.stop();
     await Promise.all([this.#http.stop(), this.#network?.stop(), this.#signIn.stop()]);
     this.#networkDeps.routeDeps.dryRuns.stop();
   }

@@ -23,6 +23,7 @@ import type { AttachmentRequest, NetworkAttachments } from '#machine/network/tab
 import type { Plugins } from '#machine/plugins/plugins';
 import type { Runtime } from '#machine/runtime/types';
 import type { PluginVolumes } from '#machine/volumes/plugins/plugin-volumes';
+import type { Volume } from '#machine/volumes/records';
 import type { VolumeArchives } from '#machine/volumes/volume-archives';
 import type { LocalVolumes } from '#machine/volumes/volumes';
 import type { EventLog } from '#manager/events/event-log';
@@ -221,14 +222,10 @@ export type AgentStatus = MachineContainerStatus;
 export type { AttachmentRequest, BridgeAddresses, NetworkAttachments };
 
 /** A local volume of this node. */
-export interface VolumeInfo {
-  readonly name: string;
-  readonly driver: string;
-  readonly mountpoint: string;
-  readonly createdAt: string;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly options: Readonly<Record<string, string>>;
-}
+export type VolumeInfo = Pick<
+  Volume,
+  'name' | 'driver' | 'mountpoint' | 'createdAt' | 'labels' | 'options'
+>;
 
 /** Reports about the nodes' networks, which the leader keeps outside the replicated state. */
 export interface NetworkReports {

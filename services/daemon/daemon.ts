@@ -8,16 +8,12 @@ import { hostname, networkInterfaces } from 'node:os';
 import { readMachine as readResources } from '#agent/description/node-description';
 import { routeLogCalls } from '#agent/logs/route-log-calls';
 import { must } from '#lib/assert';
-import type { Clock } from '#lib/clock';
-import type { Disk } from '#lib/disk/disk';
 import type { Disks } from '#lib/disk/space';
 import { explain, ShoalError } from '#lib/errors';
 import { readKernelFile, readProcNet, readResolvConf } from '#lib/linux/kernel-files';
 import { shareDirectory } from '#lib/linux/namespaces';
-import type { Logger } from '#lib/log';
 import { runCommand } from '#lib/process/command';
 import { startDetached } from '#lib/process/detached';
-import type { Random } from '#lib/random';
 import { Restic } from '#lib/restic/restic';
 import type { Repositories } from '#lib/restic/types';
 import { systemTransport } from '#lib/rpc/transport';
@@ -69,11 +65,8 @@ import { AutoPrune, type AutoPruneDeps } from './prune/auto-prune.ts';
 import { findUnused } from './prune/find-unused.ts';
 import { resolverProcessOf } from './resolver-program.ts';
 
-export interface DaemonDeps extends Pick<MachineDeps, 'environment'> {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-  readonly disk: Disk;
+export interface DaemonDeps
+  extends Pick<MachineDeps, 'clock' | 'random' | 'log' | 'disk' | 'environment'> {
   readonly disks: Disks;
   /** Called for an unexpected error: the process must exit. */
   readonly onBroken: (error: unknown) => void;

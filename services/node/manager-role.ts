@@ -86,29 +86,21 @@ export class ManagerRole {
     await this.#deps.file.saveRaftId(0);
     await LocalManager.removeState(this.#deps.disk, this.#options.paths);
     const { advertiseAddr } = this.#deps.file.state;
-    const ask = () => this.#deps.addresses();
-    const { lock, files } = this.#deps;
+    const { lock, files, addresses, managerDeps } = this.#deps;
     await lock.applySettings(
-      await fetchLockSettings(ask, this.#deps.managerDeps(), signal),
+      await fetchLockSettings(addresses, managerDeps(), signal),
       this.#deps.material().certPem,
     );
     await files.reseal();
-    await this.#startManager(
-      await joinRaftGroup(ask, advertiseAddr, this.#deps.managerDeps(), signal),
-    );
+    await this.#startManager(await joinRaftGroup(addresses, advertiseAddr, managerDeps(), signal));
     await this.#saveRaftId();
   }
 
   /** Replaces this node's member of the Raft group by a new one, which gets the leader's state. */
   async #rejoinManagers(signal: AbortSignal): Promise<void> {
     await this.stopManager();
-    const ask = () => this.#deps.addresses();
-    const mode = await joinRaftGroup(
-      ask,
-      this.#deps.file.state.advertiseAddr,
-      this.#deps.managerDeps(),
-      signal,
-    );
+    const { file, addresses, managerDeps } = this.#deps;
+    const mode = await joinRaftGroup(addresses, file.state.advertiseAddr, managerDeps(), signal);
     await this.#deps.file.saveRaftId(0);
     await LocalManager.removeState(this.#deps.disk, this.#options.paths);
     await this.#startManager(mode);

@@ -18,7 +18,8 @@ import { createClusterSecurity } from '#manager/ca/cluster-security';
 import { IdentityFiles } from './identity/files.ts';
 import { NodeLock } from './lock/node-lock.ts';
 import { pathsOf } from './paths.ts';
-import { SwarmBackend, type SwarmBackendDeps } from './swarm-backend.ts';
+import { SwarmBackend } from './swarm-backend.ts';
+import type { SwarmEntryDeps } from './swarm-entry.ts';
 
 /** For operations on real files, which take longer on a busy machine. */
 const limitMs = 60_000;
@@ -90,7 +91,7 @@ async function withBackend(
             settle: async () => void calls.push('settle'),
             leave: async () => void calls.push('leave'),
           },
-        } as unknown as SwarmBackendDeps['machine'],
+        } as unknown as SwarmEntryDeps['machine'],
         runCommand: () => assert.fail('no program runs'),
         transport: systemTransport,
         readMachine,

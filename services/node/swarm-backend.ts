@@ -50,12 +50,9 @@ import {
 /** How long the agent retries a failed start when the daemon resumes its membership. */
 const resumePatienceMs = 30_000;
 
-export type SwarmBackendOptions = SwarmEntryOptions;
-export type SwarmBackendDeps = SwarmEntryDeps;
-
 export class SwarmBackend implements Swarm {
-  readonly #options: SwarmBackendOptions;
-  readonly #deps: SwarmBackendDeps;
+  readonly #options: SwarmEntryOptions;
+  readonly #deps: SwarmEntryDeps;
   #node: SwarmNode | undefined;
   readonly #changes: MembershipChanges;
   readonly #entry: SwarmEntry;
@@ -64,7 +61,7 @@ export class SwarmBackend implements Swarm {
   /** Why the saved membership could not be resumed; empty if it was. */
   #problem = '';
 
-  constructor(options: SwarmBackendOptions, deps: SwarmBackendDeps) {
+  constructor(options: SwarmEntryOptions, deps: SwarmEntryDeps) {
     this.#options = options;
     this.#deps = deps;
     this.#changes = new MembershipChanges(deps.clock, () => this.#settleNetworks());

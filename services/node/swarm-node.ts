@@ -14,11 +14,9 @@ import type { Disks } from '#lib/disk/space';
 import { explain, isShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import type { Transport } from '#lib/rpc/transport';
 import type { DefaultsDeps } from '#machine/containers/defaults';
 import { nodePlatform, platformText } from '#machine/images/registry-client/platform';
 import type { Machine } from '#machine/machine';
-import type { ReadProcNet } from '#machine/network/listeners';
 import type { NetworkAttachments } from '#machine/network/table-source';
 import { RelayService } from '#proto/gen/shoal';
 import type { Node } from '#proto/gen/swarm';
@@ -39,7 +37,6 @@ import {
   type LocalManagerDeps,
   type OutsideDeps,
 } from './local-manager.ts';
-import type { NodeLock } from './lock/node-lock.ts';
 import { ManagerImages } from './manager-images.ts';
 import { ManagerRole } from './manager-role.ts';
 import { RoleFollower } from './membership/role-follower.ts';
@@ -60,19 +57,15 @@ export interface SwarmNodeOptions {
 export interface SwarmNodeDeps
   extends DefaultsDeps,
     OutsideDeps,
-    Pick<LocalManagerDeps, 'raftLimits'>,
+    Pick<LocalManagerDeps, 'raftLimits' | 'transport' | 'readProcNet' | 'readKernelFile' | 'lock'>,
     Pick<AgentDeps, 'runCommand' | 'readMachine' | 'conditions' | 'diskWatch' | 'daemonCalls'> {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  readonly transport: Transport;
   readonly disk: Disk;
   readonly disks: Disks;
-  readonly readProcNet: ReadProcNet;
   readonly machine: AgentMachine & Pick<Machine, 'standalone'>;
-  readKernelFile(path: string): string;
   readonly files: IdentityFiles;
-  readonly lock: NodeLock;
   /** Called for an unexpected error: the process must exit. */
   readonly onBroken: (error: unknown) => void;
 }

@@ -1,4 +1,5 @@
 /** The networks, addresses and ports of a container, as the API shows them. */
+import { definedFields } from '#lib/objects';
 import { sha256Hex } from '#lib/sha256';
 import type { BridgeStatus } from '#machine/containers/standalone/on-bridges';
 import {
@@ -166,20 +167,17 @@ function isOnLocal({ place }: StandaloneRecord): boolean {
 /** What the user requested for this network, so that clients can send it again. */
 function requestedEndpointJson(wanted: Partial<WantedNetwork> = {}) {
   const { aliases = [], addresses = [], linkLocalAddresses, hardware, links, priority } = wanted;
-  const v4 = addresses.find((address) => !isV6(address));
-  const v6 = addresses.find(isV6);
-  const ipam = {
-    ...(v4 === undefined ? {} : { IPv4Address: v4 }),
-    ...(v6 === undefined ? {} : { IPv6Address: v6 }),
-    ...(linkLocalAddresses === undefined ? {} : { LinkLocalIPs: linkLocalAddresses }),
-  };
+  const ipam = definedFields({
+    IPv4Address: addresses.find((address) => !isV6(address)),
+    IPv6Address: addresses.find(isV6),
+    LinkLocalIPs: linkLocalAddresses,
+  });
   return {
     Aliases: aliases.length === 0 ? null : aliases,
     IPAMConfig: Object.keys(ipam).length === 0 ? null : ipam,
     Links: links?.map(({ name, alias }) => `${name}:${alias}`) ?? null,
     DriverOpts: wanted.driverOptions ?? null,
-    ...(hardware === undefined ? {} : { MacAddress: hardware }),
-    ...(priority === undefined ? {} : { GwPriority: priority }),
+    ...definedFields({ MacAddress: hardware, GwPriority: priority }),
   };
 }
 

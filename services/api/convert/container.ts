@@ -176,9 +176,7 @@ function configJson(
     Tty: request.tty,
     OpenStdin: request.openStdin,
     Image: imageTextOf(info),
-    ...(request.healthcheck === undefined
-      ? {}
-      : { Healthcheck: healthcheckJson(request.healthcheck) }),
+    ...(request.healthcheck && { Healthcheck: healthcheckJson(request.healthcheck) }),
   };
 }
 

@@ -51,18 +51,14 @@ function updateStatusJson(status: UpdateStatus) {
 
 function endpointJson(endpoint: Endpoint | undefined) {
   const ports = endpoint?.ports ?? [];
-  const addresses = endpoint?.virtualIps ?? [];
+  const addresses = (endpoint?.virtualIps ?? []).map(({ networkId, addr }) => ({
+    NetworkID: networkId,
+    ...ifSet('Addr', addr),
+  }));
   return {
     Spec: endpoint?.spec === undefined ? {} : endpointSpec.encode(endpoint.spec),
     ...(ports.length === 0 ? {} : { Ports: ports.map((entry) => port.encode(entry)) }),
-    ...(addresses.length === 0
-      ? {}
-      : {
-          VirtualIPs: addresses.map(({ networkId, addr }) => ({
-            NetworkID: networkId,
-            ...ifSet('Addr', addr),
-          })),
-        }),
+    ...(addresses.length === 0 ? {} : { VirtualIPs: addresses }),
   };
 }
 
@@ -80,16 +76,12 @@ function scheduleJson(service: Service, schedule: JobSchedule | undefined) {
   const { finishedAt, skippedAt } = schedule ?? {};
   return {
     ...ifSet('NextExecution', dueMs ? rfc3339(timestampOfMs(dueMs)) : undefined),
-    ...(finishedAt === undefined
-      ? {}
-      : {
-          FinishedAt: rfc3339(finishedAt),
-          CompletedTasks: schedule?.completedTasks,
-          FailedTasks: schedule?.failedTasks,
-        }),
-    ...(skippedAt === undefined
-      ? {}
-      : { SkippedAt: rfc3339(skippedAt), SkipReason: schedule?.skipReason }),
+    ...(finishedAt && {
+      FinishedAt: rfc3339(finishedAt),
+      CompletedTasks: schedule?.completedTasks,
+      FailedTasks: schedule?.failedTasks,
+    }),
+    ...(skippedAt && { SkippedAt: rfc3339(skippedAt), SkipReason: schedule?.skipReason }),
   };
 }
 
@@ -106,21 +98,19 @@ export function serviceJson(service: Service, status?: ServiceStatus, problem?: 
     ID: service.id,
     ...metaJson(service.meta),
     Spec: encodeOrEmpty(ServiceSpec, serviceSpec, specWithLiveReplicas(service)),
-    ...(previousSpec === undefined ? {} : { PreviousSpec: serviceSpec.encode(previousSpec) }),
+    ...(previousSpec && { PreviousSpec: serviceSpec.encode(previousSpec) }),
     Endpoint: endpointJson(service.endpoint),
-    ...(updateStatus === undefined ? {} : { UpdateStatus: updateStatusJson(updateStatus) }),
-    ...(status === undefined
-      ? {}
-      : {
-          ServiceStatus: {
-            RunningTasks: status.runningTasks,
-            DesiredTasks: status.desiredTasks,
-            CompletedTasks: status.completedTasks,
-            ...ifSet('FinishedTasks', status.finishedTasks || undefined),
-          },
-        }),
+    ...(updateStatus && { UpdateStatus: updateStatusJson(updateStatus) }),
+    ...(status && {
+      ServiceStatus: {
+        RunningTasks: status.runningTasks,
+        DesiredTasks: status.desiredTasks,
+        CompletedTasks: status.completedTasks,
+        ...ifSet('FinishedTasks', status.finishedTasks || undefined),
+      },
+    }),
     ...ifSet('Problem', problem && problemJson(problem)),
-    ...(jobStatus === undefined ? {} : { JobStatus: jobStatusJson(service, jobStatus) }),
+    ...(jobStatus && { JobStatus: jobStatusJson(service, jobStatus) }),
     ...(service.isHeld ? { RunsInDocker: true } : {}),
     ...ifSet('AutoscaleStatus', autoscaleJson(service)),
     ...ifSet('RebalanceStatus', service.rebalance && rebalanceJson(service.rebalance)),

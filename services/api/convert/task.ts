@@ -49,18 +49,16 @@ function statusJson(task: Task) {
     // Docker's API does not have these two fields.
     ...ifSet('RanForMs', ranFor && msOfDuration(ranFor)),
     ...ifSet('Reason', err ? reasonJson(reasonOf(task) ?? { code: 'without-data' }) : undefined),
-    ...(container === undefined
-      ? {}
-      : {
-          ContainerStatus: {
-            ContainerID: container.containerId,
-            PID: container.pid,
-            ExitCode: container.exitCode,
-            ...ifSet('ExitCodeUnknown', container.isExitCodeUnknown || undefined),
-            ...ifSet('ImageDigest', container.imageDigest),
-            ...listed('AnonymousVolumes', container.anonymousPaths),
-          },
-        }),
+    ...(container && {
+      ContainerStatus: {
+        ContainerID: container.containerId,
+        PID: container.pid,
+        ExitCode: container.exitCode,
+        ...ifSet('ExitCodeUnknown', container.isExitCodeUnknown || undefined),
+        ...ifSet('ImageDigest', container.imageDigest),
+        ...listed('AnonymousVolumes', container.anonymousPaths),
+      },
+    }),
     PortStatus: listed('Ports', ports.map(port.encode)),
   };
 }
@@ -87,9 +85,7 @@ export function taskJson(task: Task, service?: Service) {
       'GenericResources',
       task.assignedGenericResources.map((entry) => genericResource.encode(entry)),
     ),
-    ...(task.jobIteration === undefined
-      ? {}
-      : { JobIteration: { Index: task.jobIteration.index } }),
+    ...(task.jobIteration && { JobIteration: { Index: task.jobIteration.index } }),
     Volumes: task.volumes.map(({ id, source, target }) => ({
       ID: id,
       Source: source,

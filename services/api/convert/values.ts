@@ -163,9 +163,7 @@ export const textMap: Codec<TextMap, TextMap> = {
 /** A value that may be absent. */
 export function optional<T, J>(codec: Codec<T, J>): Codec<T | undefined, J | null> {
   return {
-    wants: codec.wants,
-    wantsMany: codec.wantsMany,
-    decode: codec.decode,
+    ...codec,
     encode: (value) => (value === undefined ? null : codec.encode(value)),
     isEmpty: (value) => value === undefined,
   };
@@ -209,8 +207,7 @@ export function wrapped<V, J, M extends { readonly value: V }>(
   codec: Codec<V, J>,
 ): Codec<M | undefined, J | null> {
   return {
-    wants: codec.wants,
-    wantsMany: codec.wantsMany,
+    ...codec,
     decode: (value, path) => type.create({ value: codec.decode(value, path) }),
     encode: (message) => (message === undefined ? null : codec.encode(message.value)),
     isEmpty: (message) => message === undefined,

@@ -2,10 +2,12 @@
 import type { Backend } from '../backend.ts';
 import { isOnNodeNetwork, localNetworkOf } from '../convert/container-network.ts';
 import { shortImageName } from '../convert/image.ts';
+import type { LocalNetwork } from '../convert/network.ts';
 import { localNetworks } from '../routes/network/local.ts';
 import type { EventDetails } from './event.ts';
 
 type Attributes = EventDetails['attributes'];
+export type EventNetwork = LocalNetwork;
 
 export type ImageAction =
   | 'create'
@@ -32,12 +34,6 @@ export function imageEvent(
 export function volumeEvent(action: string, name: string, more: Attributes = {}): EventDetails {
   const attributes = { driver: 'local', ...more };
   return { type: 'volume', action, id: name, attributes, scope: 'local' };
-}
-
-export interface EventNetwork {
-  readonly id: string;
-  readonly name: string;
-  readonly driver: string;
 }
 
 export function networkEvent(

@@ -29,12 +29,16 @@ export function writeError(response: ServerResponse, status: number, error: unkn
   const details = isShoalError(error) ? error.details : {};
   const headers = error instanceof HttpError ? error.headers : refusalHeader(details);
   const body = errorBody(messageOf(error));
-  response.writeHead(status, {
-    ...headers,
-    'content-type': jsonType,
-    'content-length': Buffer.byteLength(body),
+  writeWhole(response, { kind: 'whole', status, headers, contentType: jsonType, body });
+}
+
+function writeWhole(response: ServerResponse, answer: Extract<Answer, { kind: 'whole' }>): void {
+  response.writeHead(answer.status, {
+    ...answer.headers,
+    'content-type': answer.contentType,
+    'content-length': Buffer.byteLength(answer.body),
   });
-  response.end(body);
+  response.end(answer.body);
 }
 
 async function writeChunks(
@@ -59,16 +63,7 @@ export async function writeAnswer(
     response.end();
     return;
   }
-  if (answer.kind === 'whole') {
-    const length = Buffer.byteLength(answer.body);
-    response.writeHead(answer.status, {
-      ...answer.headers,
-      'content-type': answer.contentType,
-      'content-length': length,
-    });
-    response.end(answer.body);
-    return;
-  }
+  if (answer.kind === 'whole') return writeWhole(response, answer);
   response.writeHead(200, { 'content-type': answer.contentType });
   // Clients wait for the status line, and the first event or log line may come much later.
   response.flushHeaders();

@@ -36,10 +36,9 @@ export interface LockReconcilerDeps {
   readonly onBroken: (error: unknown) => void;
 }
 
-export class LockReconciler {
+/** `stop` resolves when no write is in progress. Stop Raft before, or right after. */
+export class LockReconciler extends ReconcileLoop {
   readonly #deps: LockReconcilerDeps;
-  readonly #loop: ReconcileLoop;
-  #unwatch: () => void = () => {};
   #isRewriting = false;
   /** Id of the key with which the whole log was last rewritten. */
   #rewrittenWith: number | undefined;
@@ -48,27 +47,17 @@ export class LockReconciler {
   #lastError = '';
 
   constructor(deps: LockReconcilerDeps) {
+    const subscribe = (wake: () => void): (() => void) =>
+      deps.store.watch(({ changes }) => {
+        if (changes.some(({ table }) => table === 'cluster')) wake();
+      });
+    super({ ...deps, subscribe, round: () => this.#round() });
     this.#deps = deps;
-    this.#loop = new ReconcileLoop({ ...deps, round: () => this.#round() });
-  }
-
-  /** Starts the loop. Call it once. */
-  start(): void {
-    this.#unwatch = this.#deps.store.watch(({ changes }) => {
-      if (changes.some(({ table }) => table === 'cluster')) this.#loop.wake();
-    });
-    this.#loop.start();
   }
 
   /** Call this when the node has a new certificate. */
   identityChanged(): void {
-    this.#loop.wake();
-  }
-
-  /** Resolves when no write is in progress. Stop Raft before, or right after. */
-  async stop(): Promise<void> {
-    this.#unwatch();
-    await this.#loop.stop();
+    this.wake();
   }
 
   async #round(): Promise<number> {
@@ -149,7 +138,7 @@ export class LockReconciler {
       .then(
         () => {
           this.#rewrittenWith = keyId;
-          this.#loop.wake();
+          this.wake();
         },
         (error: unknown) => {
           if (!isShoalError(error)) return onBroken(error);

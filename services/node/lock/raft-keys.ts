@@ -7,6 +7,7 @@
 
 import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
+import { type Fields, tryParseJson } from '#lib/objects';
 import type { Random } from '#lib/random';
 import { type CipherKey, createCipher, type KeyRing } from '#manager/raft/cipher';
 import { isSealed, type Secrets } from './sealing.ts';
@@ -108,13 +109,11 @@ function parseKey(json: { id?: unknown; key?: unknown }): CipherKey | undefined 
 }
 
 function parseKeys(text: string, path: string): Keys {
-  try {
-    const json: { id?: unknown; key?: unknown; older?: unknown } = JSON.parse(text);
+  const json = tryParseJson(text) as Fields | undefined;
+  if (json !== undefined) {
     const current = parseKey(json);
     const older = (Array.isArray(json.older) ? json.older : []).map(parseKey);
     if (current !== undefined && older.every((key) => key !== undefined)) return { current, older };
-  } catch (cause) {
-    if (!(cause instanceof SyntaxError)) throw cause;
   }
   const message = `${path} is damaged: the Raft log cannot be read without it; restore it from a backup`;
   throw new ShoalError('data_loss', message);

@@ -5,7 +5,7 @@
 
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
-import { authorizationUrl, codeOf, newSecret } from '#lib/oidc/code-flow';
+import { type Attempt, authorizationUrl, codeOf, newSecret } from '#lib/oidc/code-flow';
 import { sha256Hex } from '#lib/sha256';
 import { FinishLoginRequest } from '#proto/gen/swarm';
 import { browserProviders } from '#proto/model/access/trust';
@@ -32,10 +32,9 @@ import {
 import { sessionOf, tokenOf } from './sessions.ts';
 
 type Deps = RouteDeps & { readonly origin: string };
-type Flow = Readonly<Record<'redirectUri' | 'state' | 'nonce' | 'verifier', string>>;
 
 /** Derives state and nonce, so that a stolen code is useless even if the provider ignores PKCE. */
-function flowOf(origin: string, providerId: string, verifier: string): Flow {
+function flowOf(origin: string, providerId: string, verifier: string): Attempt {
   const derived = (use: string): string =>
     `${use}-${sha256Hex(JSON.stringify([use, providerId, verifier]))}`;
   const redirectUri = origin + pagePath;

@@ -7,6 +7,7 @@ import type { ShownContainer, StandaloneRequest } from '#machine/containers/stan
 import type { Healthcheck } from '#machine/images/registry-client/image-config';
 import type { ImageInfo } from '#machine/images/types';
 import { maskedPaths, readonlyPaths } from '#machine/oci/spec';
+import type { ContainerRequest } from '#machine/runtime/types';
 import { clearsEntrypoint } from '#proto/model/entrypoint';
 import { fileLogDriver } from '#proto/model/logging/log-driver';
 import type { Reader } from '../reader.ts';
@@ -17,16 +18,10 @@ export type JsonObject = Readonly<Record<string, unknown>>;
 type ImageDefaults = Pick<ImageInfo, 'config' | 'labels' | 'volumes' | 'healthcheck'>;
 
 /** The part of a request that the image may complete. Empty values were not set. */
-export interface RequestedConfig {
-  readonly hostname: string;
-  readonly user: string;
-  readonly env: readonly string[];
-  readonly command: readonly string[];
-  readonly args: readonly string[];
-  readonly workingDirectory: string;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly stopSignal: string;
-}
+export type RequestedConfig = Pick<
+  ContainerRequest,
+  'hostname' | 'user' | 'env' | 'command' | 'args' | 'workingDirectory' | 'labels' | 'stopSignal'
+>;
 
 const keyOf = (entry: string): string => entry.split('=', 1)[0] ?? '';
 export const listOrNull = (values: readonly string[]) => (values.length === 0 ? null : values);

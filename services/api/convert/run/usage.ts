@@ -77,7 +77,9 @@ export function usageJson(
   usage: ContainerUsage | undefined,
   previous: ContainerUsage | undefined,
 ) {
-  const networks = Object.entries(usage?.networks ?? {});
+  const networks = Object.entries(usage?.networks ?? {}).map(
+    ([key, counters]) => [key, interfaceJson(counters)] as const,
+  );
   const limit = usage?.processes.limit;
   return {
     read: timeJson(usage),
@@ -94,12 +96,6 @@ export function usageJson(
     memory_stats: { ...(usage?.memory && memoryJson(usage.memory)) },
     name: `/${name}`,
     id,
-    ...(networks.length === 0
-      ? {}
-      : {
-          networks: Object.fromEntries(
-            networks.map(([key, counters]) => [key, interfaceJson(counters)]),
-          ),
-        }),
+    ...(networks.length > 0 && { networks: Object.fromEntries(networks) }),
   };
 }
