@@ -8,9 +8,12 @@ import {
   BeginDeploymentRequest,
   DeploymentMark,
   NodeCondition,
+  NodeStatus,
+  NodeStatusState,
   UpdateConfig,
 } from '#proto/gen/swarm';
 import { bad, good, type Report, started } from './testing/site.ts';
+import { changeNode } from './testing/watch.ts';
 
 const breakages: readonly (readonly [string, (second: number) => Report, string])[] = [
   ['all requests fail', () => bad, 'route-errors'],
@@ -111,6 +114,18 @@ test('route problems: requests fail after a completed update → the advice is i
   });
   await site.serve(90, bad);
   assert.equal(site.problems[0]?.command, 'shoal stack rollback shop');
+});
+
+test('route problems: a node is lost after an update → the advice is no rollback', async (t) => {
+  const site = await started(t);
+  await site.addNodes('n2');
+  await site.updateService('web', { image: 'next' });
+  await site.serve(60, good);
+  await changeNode(site.store, 'n2', {
+    status: NodeStatus.create({ state: NodeStatusState.DOWN }),
+  });
+  await site.serve(90, bad);
+  assert.match(site.problems.find(({ kind }) => kind === 'route-errors')?.command ?? '', /logs/);
 });
 
 test('route problems: an update follows the last burst → the advice does not blame it', async (t) => {

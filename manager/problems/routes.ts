@@ -4,6 +4,7 @@
  */
 
 import { closureOf } from '#manager/edge/closed-routes';
+import { bucketMs } from '#manager/edge/limits';
 import { isReady } from '#manager/edge/readiness';
 import type { Period } from '#manager/edge/route-history';
 import {
@@ -47,6 +48,7 @@ import {
   seeRoutes,
   unreachablePatienceMs,
 } from './edge.ts';
+import { isAway } from './nodes.ts';
 import { hasRecovered, lastFailureMs, lastingFailure, returningFailure } from './route-traffic.ts';
 import { undoHint } from './services.ts';
 import { type StackState, stackStates } from './stacks.ts';
@@ -129,7 +131,10 @@ function closedVerdict(
   return { kind: 'route-closed', severity: CRITICAL, cause, hints: [hint(...help)], ...excuse };
 }
 
-/** A change that is under way or has just ended is the likeliest cause of failures since then. */
+/**
+ * A change that is under way or has just ended is the likeliest cause of failures since then, unless
+ * a node is lost. Failures that end with an update come from its stops, and are reported late.
+ */
 function failureHint({ view, nowMs }: Round, service: Service, periods: readonly Period[]): Hint {
   const { objectName: name, stack = '' } = ofService(service);
   const { state, completedAt } = service.updateStatus ?? {};
@@ -137,7 +142,8 @@ function failureHint({ view, nowMs }: Round, service: Service, periods: readonly
   if (
     state === UpdateStatusUpdateState.COMPLETED &&
     ageMs < recentUpdateMs &&
-    lastFailureMs(periods, true) <= ageMs
+    lastFailureMs(periods, true) <= ageMs - bucketMs &&
+    !view.node.all().some(isAway)
   ) {
     const text = 'It was updated recently. Read its logs, and if the update is the cause, undo it';
     return isOfLastDeployment(view, service)
