@@ -51,6 +51,7 @@ async function restore(context: Context, name: string, flags: RestoreFlags): Pro
     .client()
     .put<{ Notes: readonly string[] }>(path`/shoal/v1/volumes/${name}/archive`, { query, stream });
   for (const note of Notes) context.note(`Note: ${note}\n`);
+  if (flags.force) context.note(`Note: if ${name} has backups, run "shoal backup run ${name}"\n`);
   context.print(`${name}\n`);
 }
 

@@ -109,7 +109,8 @@ test('volume restore: → sends standard input; prints notes and the name', asyn
   const answers = { [route]: { body: { Notes: ['null: device left out'] } } };
   const words = ['volume', 'restore', '--force', 'db'];
   const { out, err, seen } = await shoal(words, { answers, input: 'tar' });
-  assert.deepEqual([out, err], ['db\n', 'Note: null: device left out\n']);
+  assert.equal(out, 'db\n');
+  assert.match(err, /^Note: null: device left out\nNote: .*"shoal backup run db"\n$/);
   assert.deepEqual([seen[0]?.request, seen[0]?.body], [`${route}?force=1`, 'tar']);
 });
 
