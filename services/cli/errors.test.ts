@@ -12,6 +12,11 @@ describe('errors and help', () => {
     assert.equal(run.code, 1);
     assert.match(run.err, /unknown command 'frobnicate'\n[\s\S]*See 'shoal service --help'/);
   });
+  test('compose → points to stack deploy', async () => {
+    const { code, err } = await shoal(['compose', 'up', '-d']);
+    assert.equal(code, 1);
+    assert.match(err, /unknown command 'compose'.*shoal stack deploy/s);
+  });
   test('--help and --version → exit 0', async () => {
     assert.equal((await shoal(['--version'])).out, 'shoal version 1.2.3\n');
     const help = await shoal(['service', 'create', '--help']);

@@ -27,7 +27,7 @@ export function part(
 }
 
 /** Returns the arguments from the first one that is not an option of `parent` or its value. */
-function afterOptions(parent: Command, args: readonly string[]): readonly string[] {
+export function afterOptions(parent: Command, args: readonly string[]): readonly string[] {
   const [first = '', ...rest] = args;
   const flag = first.split('=')[0];
   const option = parent.options.find(({ long, short }) => flag === long || first === short);

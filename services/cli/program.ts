@@ -6,7 +6,7 @@ import { defaultHost } from '#services/client/endpoint';
 import { ShoalCommand } from './command.ts';
 import { type Context, makeContext } from './context.ts';
 import { Overview } from './overview.ts';
-import { addParts } from './parts.ts';
+import { addParts, afterOptions } from './parts.ts';
 import { programParts } from './program-parts.ts';
 
 export interface ProgramOptions {
@@ -59,5 +59,8 @@ export async function makeProgram(options: ProgramOptions): Promise<Program> {
   const shared = context ?? (await makeContext(program, env));
   await addParts(program, programParts(shared, program, version), args);
   hintAtHelp(program, 'shoal');
+  if (afterOptions(program, args)[0] === 'compose') {
+    program.showHelpAfterError("Run a Compose file with 'shoal stack deploy -c compose.yml NAME'.");
+  }
   return { command: program, context: shared };
 }
