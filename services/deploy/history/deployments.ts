@@ -140,6 +140,13 @@ function isHalfDone({ record, mark }: PastDeployment): boolean {
   return record !== undefined && (mark?.Removed?.length ?? 0) > record.Removed.length;
 }
 
+/** Whether the managers have rolled back all its changes, so that it left the stack as it was. */
+export function isUndone(deployment: PastDeployment): boolean {
+  const { changes } = deployment;
+  if (changes.length === 0 || removedBy(deployment).length > 0) return false;
+  return changes.every(({ revision }) => revision.State === 'failed');
+}
+
 /**
  * The number of the deployment before the last one. Rollbacks of single services are not undone,
  * which would deploy what they have removed. After a rollback of the stack it is the same target
@@ -152,7 +159,7 @@ export function usualTarget(deployments: readonly PastDeployment[]): number | un
   const earlier = deployments.slice(0, Math.max(0, last));
   return (
     deployments[last]?.mark?.Restored ??
-    earlier.findLast((each) => each.number && !isHalfDone(each))?.number
+    earlier.findLast((each) => each.number && !isHalfDone(each) && !isUndone(each))?.number
   );
 }
 

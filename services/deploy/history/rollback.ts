@@ -115,7 +115,7 @@ export async function prepare(
  * A service that has rolled itself back now has the spec that the user wants. An update with the
  * same spec tells the leader so: it drops the status of the failed update, and replaces no task.
  */
-async function acceptOwnRollbacks(
+export async function acceptOwnRollbacks(
   context: DeployContext,
   past: Past,
   services: readonly Deployed[],

@@ -3,7 +3,7 @@
 import type { RevisionJson } from '#services/api-types/history';
 import type { DeployContext } from '../context.ts';
 import { isJob } from '../wait/convergence.ts';
-import { returnOf } from './deployments.ts';
+import { isUndone, returnOf } from './deployments.ts';
 import { type Past, requirePast } from './past.ts';
 import { versionLines } from './versions.ts';
 
@@ -30,7 +30,7 @@ export function soundTarget(
       if (to.kind !== 'changed') return to.kind === 'added' || hasWorked(revisions.at(-1));
       return hasWorked(revisions.find(({ Revision }) => Revision === to.revision));
     });
-    if (!isSound) continue;
+    if (!isSound || earlier.slice(-1).some(isUndone)) continue;
     const hasPruned = later.some(({ record }) => record?.Removed.length);
     return hasPruned || returns.some(({ to }) => to.kind === 'changed')
       ? earlier.at(-1)?.number
@@ -51,7 +51,12 @@ export async function noteWayBack(
     context.note(`Stack ${stack} now runs:\n${lines.map((line) => `  ${line}\n`).join('')}`);
   }
   const target = past && soundTarget(past, hasChanged);
-  if (target === undefined) return;
+  if (past === undefined || target === undefined) return;
+  const isStuck = past.services.some(({ revisions }) => revisions.at(-1)?.State === 'paused');
+  if (!isStuck && past.deployments.findLast((one) => !isUndone(one))?.number === target) {
+    const back = `The services go back to deployment ${target} by themselves. `;
+    return context.note(`${hasChanged ? back : ''}Correct the cause and deploy again.\n`);
+  }
   const command = `shoal stack rollback --to ${target} ${stack}`;
   context.note(`Correct the cause and deploy again, or go back with "${command}".\n`);
 }

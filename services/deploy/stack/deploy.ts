@@ -14,7 +14,7 @@ import { stackSpecs } from '#services/compose/specs/stack-specs';
 import { versionText } from '#services/service-spec/version-text';
 import type { DeployContext } from '../context.ts';
 import type { PastDeployment } from '../history/deployments.ts';
-import { rollback } from '../history/rollback.ts';
+import { acceptOwnRollbacks, rollback } from '../history/rollback.ts';
 import { awaitTurn, errorText, type Intent, Run } from '../history/run.ts';
 import { noteWayBack, soundTarget } from '../history/way-back.ts';
 import { Review } from '../plan/review.ts';
@@ -129,6 +129,10 @@ async function apply(context: DeployContext, prepared: Prepared): Promise<number
   if (flags.detach === true) notePaused(context, applied.services);
   else await waitForStack(context, applied.services, flags);
   await handover.finish(context);
+  await acceptOwnRollbacks(context, past, applied.services).catch((error: unknown) => {
+    if (error instanceof Exit || isConnectionLoss(error)) throw error;
+    context.note(`warning: an earlier failed update stays listed: ${visible(errorText(error))}\n`);
+  });
   await pruneObjects(context, applied, flags, past.records !== undefined);
   await noteAddresses(context, applied.services, flags, applied.before);
   return applied.services.filter(

@@ -68,3 +68,9 @@ test('standing: all tasks run → complete only when one of them is the primary'
   });
   assert.deepEqual(outcomes, ['it has no primary', 'it has no primary', true]);
 });
+
+test('standing: a rollback has begun → counts updated tasks, because the others still run', () => {
+  const service = jsonOf(rolledBack(Service.create(), { task, reason: 'boom' }, 0));
+  const { line } = standingOf({ service, tasks: [], allTasks: [], nodes: [] });
+  assert.equal(line, '0 of 1 tasks updated');
+});

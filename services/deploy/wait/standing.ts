@@ -203,11 +203,12 @@ function serviceCounts(seen: Observation, reason: string): Counts {
       DesiredState === 'running' &&
       !down.has(NodeID),
   );
-  const isUpdating = service.UpdateStatus?.State === 'updating' && !converged;
+  const state = service.UpdateStatus?.State;
+  const isUpdating = (state === 'updating' || state === 'rollback_started') && !converged;
   const oldCount = awaitedByUpdate(service) === '' ? 0 : old.length;
   const text = countText(running, desired, oldCount, isUpdating);
   // An update replaces an ended task of an earlier spec, and a rollback any ended task.
-  const isRestored = converged || service.UpdateStatus?.State === 'rollback_started';
+  const isRestored = converged || state === 'rollback_started';
   const failed = isRestored ? [] : endedSlots(service, allTasks).filter((t) => current.has(t.ID));
   const advice = `"shoal service update --force ${service.Spec.Name}" starts them again`;
   return {

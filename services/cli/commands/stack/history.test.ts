@@ -302,6 +302,51 @@ describe('a deployment fails', () => {
     return /go back with "shoal (.*)"/.exec(err)?.[1];
   }
 
+  function undoBadUpdates(): void {
+    const { store } = harness.backend;
+    const undo = (): Promise<void> =>
+      store.update((tx) => {
+        for (const before of tx.service.all()) {
+          if (!before.spec?.task?.container?.image.includes(':bad')) continue;
+          const after = tx.update('service', {
+            ...before,
+            spec: before.previousSpec,
+            specVersion: before.meta?.version,
+            updateStatus: UpdateStatus.create({ state: ROLLBACK_COMPLETED }),
+          });
+          recordChange(tx, { before, after, cause: ServiceRevisionCause.AUTO_ROLLBACK });
+        }
+      });
+    store.watch(() => void undo());
+  }
+
+  test('twice, and the managers undo both → no message names a failed one', async () => {
+    undoBadUpdates();
+    await deploy(pair(1));
+    const words = 'stack deploy --resolve-image=never --wait-timeout=1s -c - s';
+    for (const tag of ['bad', 'bad2']) {
+      const { err } = await run(words, `services: {a: {image: "a:${tag}"}, b: {image: "b:1"}}`);
+      assert.match(err, /go back to deployment 1 by themselves/);
+    }
+    const advice = await adviceAfter('a: {image: "a:bad"}, b: {image: "b:2"}');
+    assert.equal(advice, 'stack rollback --to 1 s');
+    assert.match((await succeed('stack rollback -d s')).err, /to deployment 1\b/);
+    assert.deepEqual(await images(), ['a:1', 'b:1']);
+  });
+
+  test('the managers undo it, and the earlier file is deployed → no longer reported', async () => {
+    undoBadUpdates();
+    await deploy(pair(1));
+    await adviceAfter('a: {image: "a:bad"}, b: {image: "b:1"}');
+    const history = async (): Promise<string> => (await run('stack history --format json s')).out;
+    const before = await history();
+    await deploy(pair(1), ' --dry-run');
+    assert.match((await run('service explain s_a')).out, /revision 2/i);
+    await deploy(pair(1));
+    assert.doesNotMatch((await run('service explain s_a')).out, /revision 2/i);
+    assert.equal(await history(), before);
+  });
+
   test('once, again, and in another service → always advises the last that worked', async () => {
     pauseBadUpdates();
     for (const tag of [1, 2]) await deploy(pair(tag));
