@@ -163,7 +163,7 @@ async function prepareMount(
   if (posix.normalize(target) === '/') throw invalid(mount, rootTargetRefusal);
   switch (mount.type) {
     case MountType.BIND: {
-      const found = await prepareBindSource(mount, deps);
+      const found = await prepareBindSource(mount, input, deps);
       const options = found.nodeVolumes ? inwardOnly(bindOptions(mount)) : bindOptions(mount);
       return { type: 'bind', ...found, target, options };
     }
@@ -185,7 +185,14 @@ async function prepareMount(
   }
 }
 
-async function prepareBindSource(mount: Mount, { disk, volumes }: MountDeps): Promise<BindSource> {
+const taskBindAdvice =
+  ' (each node needs its own copy: copy the files there, build them into the image, or use configs)';
+
+async function prepareBindSource(
+  mount: Mount,
+  { context }: MountInput,
+  { disk, volumes }: MountDeps,
+): Promise<BindSource> {
   if (!isAbsolute(mount.source)) {
     throw invalid(mount, `bind source "${mount.source}" is not absolute`);
   }
@@ -196,7 +203,8 @@ async function prepareBindSource(mount: Mount, { disk, volumes }: MountDeps): Pr
     return found;
   }
   if (mount.bindOptions?.createmountpoint !== true || isSocketPath(mount.source)) {
-    const advice = isContainerFilesPath(source) ? `: ${containerFilesAdvice}` : '';
+    const usual = context === undefined || isSocketPath(mount.source) ? '' : taskBindAdvice;
+    const advice = isContainerFilesPath(source) ? `: ${containerFilesAdvice}` : usual;
     throw invalid(mount, `bind source path does not exist: ${source}${advice}`);
   }
   await disk.makeDirectory(source, 0o755);

@@ -4,7 +4,7 @@ import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { Registries } from '#machine/images/types';
-import { NodeDescription, NodeVolume, Service, TaskState } from '#proto/gen/swarm';
+import { Node, NodeDescription, NodeVolume, Service, TaskState } from '#proto/gen/swarm';
 import { renderUnlockKey } from '#proto/model/unlock-key';
 import { Harness, type Loose } from '../../testing/harness.ts';
 import {
@@ -77,11 +77,16 @@ describe('cluster routes', () => {
       await store.update((tx) => {
         for (const id of ['zz1', 'zz2']) {
           tx.create('service', Service.create({ id: id.padEnd(25, '0') }));
+          tx.create('node', Node.create({ id: id.padEnd(25, '0') }));
         }
       });
       const ambiguous = await harness.call('GET', '/services/zz');
       assert.equal(ambiguous.status, 400);
       assert.match(ambiguous.text, /service zz is ambiguous \(2 matches found\)/);
+      assert.match(
+        (await harness.call('DELETE', '/nodes/zz')).text,
+        /found\): use its id.*node ls/,
+      );
     });
 
     test('update: without, with an old and with the right version → 400, 500, 200', async () => {

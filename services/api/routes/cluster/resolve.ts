@@ -34,9 +34,10 @@ export async function resolve<T>(lookup: Lookup<T>, wanted: string): Promise<T> 
     throw new ShoalError('not_found', `${lookup.kind} ${wanted} not found`);
   }
   if (found.length > 1) {
+    const advice = lookup.kind === 'node' ? ': use its id, which "docker node ls" shows' : '';
     throw new ShoalError(
       'invalid_argument',
-      `${lookup.kind} ${wanted} is ambiguous (${found.length} matches found)`,
+      `${lookup.kind} ${wanted} is ambiguous (${found.length} matches found)${advice}`,
     );
   }
   return must(found[0], 'one match');
