@@ -120,11 +120,12 @@ export async function acceptOwnRollbacks(
   past: Past,
   services: readonly Deployed[],
 ): Promise<void> {
-  for (const { id, spec, unchanged } of services) {
+  for (const { id, unchanged } of services) {
     const last = past.services.find(({ service }) => service.ID === id)?.revisions.at(-1);
     if (unchanged === undefined || last?.Cause !== 'auto-rollback') continue;
     const now = await context.client().get<ServiceJson>(path`/services/${id}`);
-    if (now.UpdateStatus?.State !== 'rollback_completed' || !continuesRollback(now, spec)) continue;
+    if (now.UpdateStatus?.State !== 'rollback_completed') continue;
+    if (!continuesRollback(now, unchanged.Spec)) continue;
     await sendService(context, now, now.Spec, { registryAuthFrom: 'spec' });
   }
 }
