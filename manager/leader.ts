@@ -220,7 +220,12 @@ export class Leader {
       this.volumeOperations,
       new VolumeChores(volumeDeps),
       new Drainer(as('drain')),
-      new ProblemKeeper({ ...as('problems'), edge: this.edge, voters: () => this.#voters() }),
+      new ProblemKeeper({
+        ...as('problems'),
+        agentOf,
+        edge: this.edge,
+        voters: () => this.#voters(),
+      }),
       ...(this.alerter ? [this.alerter] : []),
       ...gitFollowerOf(as('git')),
     ];

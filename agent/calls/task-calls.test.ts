@@ -72,4 +72,13 @@ test('ports of a task: it has just started → gets time to listen; later → an
   const late = await node.client.checkTaskPorts({ taskId: 't1', ports: [80] });
   assert.match(`${late.closedPort}: ${late.advice}`, /^80: it listens on 8080;/);
   assert.equal(late.instead, 'on 8080');
+  for (const [address, areAllClosed] of [
+    ['00000000', false],
+    ['0200000A', false],
+    ['0100007F', true],
+  ]) {
+    node.files.set(`/proc/${2 ** 22 + 1}/net/tcp`, `head\n0: ${address}:1F90 00000000:0000 0A 0:0`);
+    const answer = await node.client.checkTaskPorts({ taskId: 't1', ports: [80, 8080] });
+    assert.equal(answer.areAllClosed, areAllClosed);
+  }
 });

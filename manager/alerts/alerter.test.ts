@@ -71,7 +71,10 @@ class Swarm extends TestCluster {
       if (!this.hasMajority) throw new ShoalError('unavailable', 'no majority');
     };
     const deps = { store, clock, random, network, edge, confirm, log: nullLogger, nodeId: 'n1' };
-    this.#loops = [new ProblemKeeper({ ...deps, voters: () => [] }), new Alerter(deps)];
+    this.#loops = [
+      new ProblemKeeper({ ...deps, agentOf: () => undefined, voters: () => [] }),
+      new Alerter(deps),
+    ];
     for (const loop of this.#loops) loop.start();
   }
 

@@ -256,7 +256,12 @@ scenario(
       () => ({
         checkTaskPorts: async ({ ports }) => {
           const closedPort = ports.find((port) => !open.includes(port)) ?? 0;
-          return { closedPort, advice: '', instead: closedPort === 80 ? 'on 3000' : '' };
+          return {
+            closedPort,
+            areAllClosed: false,
+            advice: '',
+            instead: closedPort === 80 ? 'on 3000' : '',
+          };
         },
       });
     assert.deepEqual((await explain(0, listening(81))).split('\n').slice(1), [

@@ -4,6 +4,7 @@ import { isShoalError, messageOf } from '#lib/errors';
 import type { Client } from '#lib/rpc/types';
 import type { AgentService, CheckTaskPortsResponse } from '#proto/gen/shoal';
 import { NodeStatusState, type PortConfig, PortConfigProtocol, type Task } from '#proto/gen/swarm';
+import { hasHealthCheck } from '#proto/model/http-check';
 import { isServing } from '#proto/model/release/transitions';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { isJob } from '#proto/model/revision/iteration';
@@ -18,7 +19,7 @@ const askedTasksMax = 3;
 /** A range may have thousands of ports that the program opens only when it needs them. */
 const namedPortsMax = 3;
 /** A node waits up to 5 s for a task that has just started. */
-const answerMsMax = 6_000;
+export const answerMsMax = 6_000;
 
 export async function explainPorts(scope: Scope, agentOf: AgentOf): Promise<Explained[]> {
   const { endpoint, spec } = scope.service;
@@ -32,7 +33,7 @@ export async function explainPorts(scope: Scope, agentOf: AgentOf): Promise<Expl
 }
 
 /** The oldest tasks of the current spec, which have had the most time to start. */
-function tasksToAsk({ view, service }: Scope): Task[] {
+export function tasksToAsk({ view, service }: Scope): Task[] {
   const current = service.spec?.task;
   const defaultLog = view.cluster.all()[0]?.spec?.taskDefaults?.logDriver;
   const oldestFirst = view.task
@@ -70,7 +71,7 @@ async function ask(
     }
     const port = published.find(({ targetPort }) => targetPort === answer.closedPort);
     if (port === undefined) break;
-    found.push({ finding: findingOf(port, answer), tasks: [task] });
+    found.push({ finding: findingOf(task, port, answer), tasks: [task] });
     ports = ports.filter((other) => other !== port.targetPort);
   }
   return found;
@@ -82,17 +83,22 @@ function unknownOf(error: unknown): Finding {
   return { kind: 'port', needsAction: false, reason: `${reason}: ${messageOf(error)}` };
 }
 
-function findingOf(port: PortConfig, { instead }: CheckTaskPortsResponse): Finding {
+export function findingOf(
+  task: Task,
+  port: PortConfig,
+  { instead }: CheckTaskPortsResponse,
+): Finding {
   const { publishedPort, targetPort } = port;
   const name = publishedPort === 0 ? 'a published port' : `published port ${publishedPort}`;
   const state = instead === '' ? 'nothing listens' : `the task listens ${instead}`;
+  const slow = 'If the program only starts slowly, add a health check, so that clients wait for it';
   return {
     kind: 'port',
     needsAction: true,
     reason: `${name} leads to port ${targetPort}, but ${state}`,
     hints: [
       hint(`Correct the target of the port, or make the program listen on 0.0.0.0:${targetPort}`),
-      hint('If the program only starts slowly, add a health check, so that clients wait for it'),
+      ...(hasHealthCheck(task.spec?.container) ? [] : [hint(slow)]),
     ],
   };
 }

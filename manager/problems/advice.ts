@@ -27,8 +27,9 @@ import { isJob } from '#proto/model/revision/iteration';
 import { lostExitCode } from '#proto/model/runtimes';
 import { settings } from '#proto/model/settings/table';
 import { isGlobal } from '#proto/model/spec-defaults';
+import { isDrained } from '#proto/model/volumes/drain';
 import { splitRemedy } from '#proto/model/volumes/split';
-import { isRetired, type Voter } from './nodes.ts';
+import { isAway, isRetired, type Voter } from './nodes.ts';
 import { ofNode, ofService, type ProblemObject, problemOf, theSwarm } from './symptom.ts';
 
 function advice(kind: AdviceKind, object: ProblemObject, cause: string, help: Hint): Problem {
@@ -36,13 +37,15 @@ function advice(kind: AdviceKind, object: ProblemObject, cause: string, help: Hi
   return problemOf(id, object, { kind, severity: ProblemSeverity.ADVICE, cause, hints: [help] });
 }
 
-function aboutManagers({ length }: readonly Voter[]): Problem[] {
+function aboutManagers(view: ReadTx, { length }: readonly Voter[]): Problem[] {
   if (length > 2) return [];
   const cause =
     length === 1
       ? 'has a single manager: while it is away, no task is replaced'
       : 'has two managers: if either fails, the swarm has no leader';
-  return [advice('few-managers', theSwarm, cause, hint('Have three', 'node', 'promote', 'NODE'))];
+  const text =
+    view.node.all().length < 3 ? 'Add machines until there are three, and then run' : 'Have three';
+  return [advice('few-managers', theSwarm, cause, hint(text, 'node', 'promote', 'NODE'))];
 }
 
 function aboutNeededNodes(view: ReadTx, nodeIds: readonly string[]): Problem[] {
@@ -68,6 +71,14 @@ function aboutNode(node: Node): Problem[] {
   if (!node.description?.conditions.some(({ type }) => type === 'reboot-required')) return [];
   const help = hint('Reboot the nodes in turn', 'node', 'reboot', '--all', '--if-required');
   return [advice('reboot-required', object, 'needs a reboot after an update', help)];
+}
+
+function aboutDrain(node: Node): Problem[] {
+  if (!isDrained(node) || isRetired(node) || isAway(node)) return [];
+  const object = ofNode(node);
+  const words = ['node', 'update', '--availability', 'active', object.objectName];
+  const help = hint('Unless it should stay empty, end the drain', ...words);
+  return [advice('node-drained', object, 'is drained, so it gets no tasks', help)];
 }
 
 function aboutVolumes(view: ReadTx): Problem[] {
@@ -166,10 +177,11 @@ export function adviceOf(
   neededNodeIds: readonly string[] = [],
 ): Problem[] {
   return [
-    ...aboutManagers(voters),
+    ...aboutManagers(view, voters),
     ...aboutNeededNodes(view, neededNodeIds),
     ...aboutAlerts(view),
     ...view.node.all().flatMap(aboutNode),
+    ...view.node.all().flatMap(aboutDrain),
     ...aboutClashes(view),
     ...aboutAddressJob(view),
     ...aboutVolumes(view),

@@ -355,3 +355,16 @@ test('problems: a new leader does not know the crashes of a loop → it stays li
   await pass(cluster, 30);
   assert.deepEqual(list(), []);
 });
+
+test('advice: two machines, of which one is drained → add one, and end the drain', async (t) => {
+  const [cluster] = await started(t);
+  await cluster.setNode('n2', { availability: NodeSpecAvailability.DRAIN });
+  const text = (): string =>
+    adviceOf(cluster.store.view, [])
+      .map(({ remedy, command }) => `${remedy}: ${command}`)
+      .join();
+  assert.match(text(), /^Add machines.*node promote.*--availability active n2$/);
+  await cluster.addNodes('n3');
+  await cluster.setNode('n2', { availability: NodeSpecAvailability.ACTIVE });
+  assert.doesNotMatch(text(), /Add machines|drain/);
+});

@@ -20,6 +20,7 @@ import { judgeFloating } from './floating.ts';
 import { judgeFollowedStacks } from './git.ts';
 import { NodeLosses } from './losses.ts';
 import { judgeNodes, type NodeFacts, type Voter } from './nodes.ts';
+import { type FindAgent, PortJudge } from './ports.ts';
 import { ReapedTasks } from './reaped.ts';
 import { judgeRoutes } from './routes.ts';
 import { judgeService } from './services.ts';
@@ -51,6 +52,7 @@ const problemsPerTransaction = 50;
 
 export interface ProblemKeeperDeps extends LeaderLoopDeps {
   readonly edge: EdgeObservations;
+  readonly agentOf: FindAgent;
   readonly voters: () => readonly Voter[];
 }
 
@@ -81,6 +83,7 @@ export class ProblemKeeper extends ReconcileLoop {
   readonly #startedMs: number;
   readonly #timeline: Timeline;
   readonly #losses: NodeLosses;
+  readonly #ports = new PortJudge();
   readonly #reaped = new ReapedTasks();
   /** By the id of the service. Sound services have no entry. */
   readonly #unsound = new Map<string, Judged>();
@@ -152,13 +155,18 @@ export class ProblemKeeper extends ReconcileLoop {
 
   async #judgeService(view: ReadTx, id: string): Promise<readonly Symptom[]> {
     const service = view.service.get(id);
-    if (service === undefined) return [];
+    if (service === undefined) {
+      this.#ports.forget(id);
+      return [];
+    }
     const [timeline, reaped] = [this.#timeline, this.#reaped.of(id)];
     const leadsForMs = this.#deps.clock.monotonic() - this.#startedMs;
     const owns = (one: Problem): boolean => one.objectType === 'service' && one.serviceId === id;
-    return this.#ask({ id, what: 'it', object: ofService(service), owns }, () =>
-      judgeService({ view, service, nowMs: timeline.now(), timeline, reaped, leadsForMs }),
-    );
+    const facts = { view, service, nowMs: timeline.now(), timeline, reaped, leadsForMs };
+    return this.#ask({ id, what: 'it', object: ofService(service), owns }, async () => [
+      ...(await judgeService(facts)),
+      ...this.#ports.judge(facts, this.#deps.agentOf),
+    ]);
   }
 
   async #judgeServices(view: ReadTx, atMs: number): Promise<Symptom[]> {

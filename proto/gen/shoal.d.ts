@@ -312,6 +312,8 @@ export interface CheckTaskPortsResponse {
   readonly advice: string;
   /** Where it listens instead, such as `on 8080` or `only on 127.0.0.1:80`; may be empty. */
   readonly instead: string;
+  /** None of the ports has a listener, except on loopback. Nodes up to version 0.4.0 never set it. */
+  readonly areAllClosed: boolean;
 }
 export declare const CheckTaskPortsResponse: MessageType<CheckTaskPortsResponse>;
 export declare function createCheckTaskPortsResponse(init?: Partial<CheckTaskPortsResponse>): CheckTaskPortsResponse;

@@ -878,12 +878,13 @@ export function readCheckTaskPortsRequest(r, end) {
 export const CheckTaskPortsRequest = messageType('shoal.v1.CheckTaskPortsRequest', createCheckTaskPortsRequest, writeCheckTaskPortsRequest, readCheckTaskPortsRequest);
 
 export function createCheckTaskPortsResponse(init) {
-  return { closedPort: 0, advice: '', instead: '', ...init };
+  return { closedPort: 0, advice: '', instead: '', areAllClosed: false, ...init };
 }
 export function writeCheckTaskPortsResponse(m, w) {
   if (m.closedPort !== 0) w.uint32(8).uint32(m.closedPort);
   if (m.advice !== '') w.uint32(18).string(m.advice);
   if (m.instead !== '') w.uint32(26).string(m.instead);
+  if (m.areAllClosed !== false) w.uint32(32).bool(m.areAllClosed);
   return w;
 }
 export function readCheckTaskPortsResponse(r, end) {
@@ -901,6 +902,10 @@ export function readCheckTaskPortsResponse(r, end) {
       }
       case 3: {
         m.instead = r.string();
+        break;
+      }
+      case 4: {
+        m.areAllClosed = r.bool();
         break;
       }
       default:

@@ -15,3 +15,8 @@ export function validateHttpCheck({ task }: ServiceSpec): void {
   const reason = 'a service has one health check: remove either its command or its HTTP check';
   throw invalidLabel(settings.healthHttp.name, reason, 'container');
 }
+
+/** Only the node knows the health check of an image. */
+export function hasHealthCheck(spec: ContainerSpec | undefined): boolean {
+  return (spec?.healthcheck?.test[0] ?? 'NONE') !== 'NONE' || httpCheckOf(spec) !== undefined;
+}

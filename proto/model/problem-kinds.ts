@@ -23,14 +23,15 @@ export const problemKinds = {
     'long as last time: at least a minute, and at most 10',
   'out-of-memory': 'the kernel has killed a task at its limit. It ends like a crash loop',
   'waits-for-data': 'a replica waits for the node that has its volumes, or for their copy',
+  'ports-closed': 'tasks listen on no published target for 2 minutes, or on no port for 10',
   'no-primary': 'for a minute, no task has passed the [primary check](services.md#the-primary)',
   'several-primaries': 'more than one task passes the primary check',
   'job-failed': 'a run of a job has failed, and no later one has succeeded',
   'runs-skipped': 'a scheduled job has missed three of its last ten due times',
   'update-paused': 'an update or a release has failed, and waits for you',
   'update-aborted':
-    'an update or a release was rolled back. It is listed until the next update has ' +
-    'succeeded, or `stack rollback`, for at most a day',
+    'an update or a release was rolled back. It is listed until the next good update, ' +
+    'deployment or `stack rollback`, for at most a day',
   'release-stalled': 'for an hour, a [release](releases.md) has had no verdict',
   'tag-not-followed': 'for an hour, the tag of an image could not be followed',
   'commit-refused': 'the plan of a [commit](git.md#results) has warnings, so nothing was changed',
@@ -78,6 +79,7 @@ export const adviceKinds = {
   'no-backup': 'a service writes to a volume that has no scheduled backup',
   'split-data':
     'replicas have [different files](volumes.md#replicas-that-share-files) in a volume or folder',
+  'node-drained': 'a node is drained and up',
   'node-retired': 'a worker is drained and down',
   'reboot-required': 'a node needs a reboot after an update',
   'address-clash': 'a machine uses other [addresses of the swarm](networks.md#addresses)',

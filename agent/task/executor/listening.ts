@@ -4,6 +4,7 @@
  * the task listens instead.
  */
 import { type Clock, sleep } from '#lib/clock';
+import { isLoopback } from '#machine/images/registry-client/endpoint';
 import { type HostListener, parseListeners } from '#machine/network/listeners';
 import type { CheckTaskPortsResponse } from '#proto/gen/shoal';
 import type { StartObserver } from '../types.ts';
@@ -55,17 +56,21 @@ export function findClosedPort(
   const open = new Set(listeners.filter(isOnAllAddresses).map(({ port }) => port));
   const closedPort = ports.find((port) => !open.has(port));
   if (closedPort === undefined) return undefined;
+  const areAllClosed = listeners.every(
+    ({ host, port }) => isLoopback(host) || !ports.includes(port),
+  );
   const bound = listeners.find(({ port }) => port === closedPort);
   if (bound !== undefined) {
     const instead = `only on ${bound.address}`;
-    return { closedPort, instead, advice: `it listens ${instead}; make it listen on 0.0.0.0` };
+    const advice = `it listens ${instead}; make it listen on 0.0.0.0`;
+    return { closedPort, instead, advice, areAllClosed };
   }
   const others = [...open].filter((port) => !ports.includes(port)).sort((a, b) => a - b);
   const shown = others.slice(0, portsShownMax).join(', ');
   const advice =
     shown &&
     `it listens on ${shown}; if that is the right port, name it in the route, as in HOST:${others[0]}`;
-  return { closedPort, instead: shown && `on ${shown}`, advice };
+  return { closedPort, instead: shown && `on ${shown}`, advice, areAllClosed };
 }
 
 /** The edge connects to the task's gateway address, which the application does not know. */

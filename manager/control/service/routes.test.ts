@@ -80,7 +80,7 @@ class Swarm {
         const open = this.openPorts;
         if (open === undefined) throw new Error('unknown method');
         const closedPort = ports.find((port) => !open.includes(port)) ?? 0;
-        return { closedPort, advice: '', instead: '' };
+        return { closedPort, areAllClosed: false, advice: '', instead: '' };
       },
     }),
   });

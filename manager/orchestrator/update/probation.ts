@@ -5,7 +5,7 @@
  */
 import type { Task } from '#proto/gen/swarm';
 import { hasRoutes } from '#proto/model/edge/routes';
-import { httpCheckOf } from '#proto/model/http-check';
+import { hasHealthCheck } from '#proto/model/http-check';
 import { openRelease } from '#proto/model/release/release';
 import { isRunning } from '#proto/model/task-state';
 import type { Draft } from '../draft.ts';
@@ -18,14 +18,12 @@ const probationMsMax = 30_000;
 
 /**
  * The old tasks that serve while the new program is unproven. A rollback returns to a program that
- * has run, and a release has its canary. Only the node knows the health check of an image.
+ * has run, and a release has its canary.
  */
 export function tasksAtRisk(draft: Draft): readonly Task[] {
   const { service, info } = draft;
   if (!hasRoutes(service.spec) || isRollback(service) || openRelease(service)) return [];
-  const container = service.spec?.task?.container;
-  const [check = 'NONE'] = container?.healthcheck?.test ?? [];
-  if (check !== 'NONE' || httpCheckOf(container) !== undefined) return [];
+  if (hasHealthCheck(service.spec?.task?.container)) return [];
   draft.spanSlots();
   const running = info.tasks.filter((task) => isActive(task) && isRunning(task));
   const isProven = running.some((task) => task.probation !== undefined && !isDirty(draft, task));

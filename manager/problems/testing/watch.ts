@@ -10,6 +10,7 @@ import { openProblems, severityText } from '#proto/model/problems';
 import { timestampOfMs } from '#proto/model/time';
 import { ProblemKeeper } from '../keeper.ts';
 import type { Voter } from '../nodes.ts';
+import type { FindAgent } from '../ports.ts';
 
 export interface Watched {
   readonly voters: Voter[];
@@ -21,7 +22,11 @@ export interface Watched {
   restart(): Promise<void>;
 }
 
-export function watch(t: TestContext, { store, clock }: { store: Store; clock: Clock }): Watched {
+export function watch(
+  t: TestContext,
+  { store, clock }: { store: Store; clock: Clock },
+  agentOf: FindAgent = () => undefined,
+): Watched {
   const [voters, begun]: [Voter[], string[]] = [[], []];
   const edge = {
     statusOf: () => undefined,
@@ -31,7 +36,7 @@ export function watch(t: TestContext, { store, clock }: { store: Store; clock: C
     silentNodes: () => [],
     recentOf: () => ({ periodMs: 0, totals: [] }),
   };
-  const deps = { store, clock, log: nullLogger, edge, voters: () => voters };
+  const deps = { store, clock, log: nullLogger, edge, agentOf, voters: () => voters };
   let keeper = new ProblemKeeper(deps);
   keeper.start();
   const restart = async (): Promise<void> => {
@@ -52,11 +57,14 @@ export function watch(t: TestContext, { store, clock }: { store: Store; clock: C
   return { voters, begun, list, restart };
 }
 
-export async function started(t: TestContext): Promise<[TestCluster, Watched]> {
+export async function started(
+  t: TestContext,
+  agentOf?: FindAgent,
+): Promise<[TestCluster, Watched]> {
   const cluster = new TestCluster();
   t.after(() => cluster.stop());
   await cluster.addNodes('n1', 'n2');
-  return [cluster, watch(t, cluster)];
+  return [cluster, watch(t, cluster, agentOf)];
 }
 
 export const pass = (cluster: TestCluster, seconds: number, stepMs = 500): Promise<void> =>

@@ -80,11 +80,14 @@ function repositoriesOf(
   });
 }
 
-/** Every container listens on port 80 of all its addresses. */
+/** Every container listens on the ports 80, 81 and 5432 of all its addresses. */
 function kernelFileOf({ kernel }: SimHost, path: string): string {
   if (path.endsWith('/boot_id')) return kernel.sysctls.get('kernel.random.boot_id') ?? '';
   if (!/^\/proc\/\d+\/net\/tcp$/.test(path)) return '';
-  return 'sl local_address rem_address st\n0: 00000000:0050 00000000:0000 0A 0:0 0:0 0 0 0 1\n';
+  const lines = ['0050', '0051', '1538'].map(
+    (port) => `0: 00000000:${port} 00000000:0000 0A 0:0 0:0 0 0 0 1\n`,
+  );
+  return `sl local_address rem_address st\n${lines.join('')}`;
 }
 
 function gatewayOf({ kernel }: SimHost): SandboxState {
