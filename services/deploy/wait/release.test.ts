@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { ReleaseJson } from '#services/api-types/edge';
 import type { Context } from '#services/cli/context';
+import { Api } from '#services/client/api';
 import type { Client } from '#services/client/client';
 import { stalledMsMax, type Target, type WaitFlags, waitFor } from './wait.ts';
 
@@ -52,7 +53,7 @@ async function wait(
     return path === '/tasks' ? tasksAt(moment, filters.includes('up-to-date')) : serviceAt(moment);
   };
   const context: Partial<Context> = {
-    client: () => ({ get }) as Client,
+    client: () => ({ get, list: Api.prototype.list }) as Client,
     note: (text) => {
       err += text;
     },

@@ -4,7 +4,7 @@ import { sentenceOf } from '#proto/model/reasons/sentences';
 import { lostExitCode } from '#proto/model/runtimes';
 import { settings } from '#proto/model/settings/table';
 import type { Context } from '#services/cli/context';
-import { ApiError } from '#services/client/api';
+import { Api, ApiError } from '#services/client/api';
 import type { Client } from '#services/client/client';
 import { stalledMsMax, type Target, type WaitFlags, waitFor } from './wait.ts';
 
@@ -102,7 +102,7 @@ async function wait(
     return service.tasks.map(taskJson).filter((_, index) => shown(index));
   };
   const context: Partial<Context> = {
-    client: () => ({ get, open }) as Client,
+    client: () => ({ get, open, list: Api.prototype.list }) as Client,
     note: (text) => {
       err += text;
     },
