@@ -53,7 +53,14 @@ class Site extends TestCluster {
     const { store, clock, edge } = this;
     await this.#keeper?.stop();
     this.traffic = new TrafficTotals({ clock });
-    this.#keeper = new ProblemKeeper({ store, clock, edge, log: nullLogger, voters: () => [] });
+    this.#keeper = new ProblemKeeper({
+      agentOf: () => undefined,
+      store,
+      clock,
+      edge,
+      log: nullLogger,
+      voters: () => [],
+    });
     this.#keeper.start();
     t.after(() => this.#keeper?.stop());
   }

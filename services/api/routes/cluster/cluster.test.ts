@@ -87,6 +87,7 @@ describe('cluster routes', () => {
         (await harness.call('DELETE', '/nodes/zz')).text,
         /found\): use its id.*node ls/,
       );
+      for (const id of ['zz1', 'zz2']) await harness.call('DELETE', `/nodes/${id}?force=1`);
     });
 
     test('update: without, with an old and with the right version → 400, 500, 200', async () => {
