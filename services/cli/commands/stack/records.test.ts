@@ -214,9 +214,11 @@ describe('deployments', () => {
   });
 
   test('a rollback is repeated → its last line says how to go further back', async () => {
-    for (const tag of [1, 2]) await deploy(idle('a', tag));
-    await run('stack rollback -d s');
-    assert.match((await run('stack rollback s')).err, /at deployment 1 already: .*--to.*\n$/);
+    await deploy(idle('a'));
+    await deploy(`${idle('a')}, ${idle('b')}`);
+    await run('stack rollback -d --prune s');
+    const { err } = await run('stack rollback --wait-timeout=8s s');
+    assert.match(err, /at deployment 1 already: .*--to.*\n$/);
   });
 
   test('it fails → lists the versions; with the key in the file, all services return', async () => {
