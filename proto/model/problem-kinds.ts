@@ -23,7 +23,8 @@ export const problemKinds = {
     'long as last time: at least a minute, and at most 10',
   'out-of-memory': 'the kernel has killed a task at its limit. It ends like a crash loop',
   'waits-for-data': 'a replica waits for the node that has its volumes, or for their copy',
-  'ports-closed': 'tasks listen on no published target for 2 minutes, or on no port for 10',
+  'ports-closed':
+    'for 2 minutes, the tasks have listened only on unpublished ports, or for 10 on none',
   'no-primary': 'for a minute, no task has passed the [primary check](services.md#the-primary)',
   'several-primaries': 'more than one task passes the primary check',
   'job-failed': 'a run of a job has failed, and no later one has succeeded',
