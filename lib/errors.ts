@@ -95,6 +95,11 @@ export async function unlessCode<T>(
   }
 }
 
+/** For `catch`: turns a `ShoalError` into undefined. Other errors are bugs. */
+export function ignoreExpected(error: unknown): undefined {
+  if (!isShoalError(error)) throw error;
+}
+
 /** Returns the result of `parse`, or undefined if it throws `invalid_argument`. */
 export function unlessInvalid<T>(parse: () => T): T | undefined {
   try {

@@ -102,7 +102,8 @@ export async function openMachineCore(
   const all = { ...deps, volumes, pluginVolumes, networks, imageGate, bridges: networks.bridges };
   const standalone = await Standalone.open({ ...places, nodeHostname: deps.hostname }, all);
   loaded = standalone;
-  const unmounter = VolumeUnmounter.start(all);
+  const unmounter = new VolumeUnmounter(all);
+  unmounter.start();
   const tasks = (): readonly Task[] => networks.swarm?.tasks().map(({ task }) => task) ?? [];
   const holdVolumes = (names: readonly string[]) => volumes.hold(names);
   return {

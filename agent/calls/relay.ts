@@ -33,36 +33,31 @@ export interface RelayDeps<S extends Service> {
   readonly handlers: Handlers<S>;
 }
 
-export class Relay<S extends Service> {
+export class Relay<S extends Service> extends ReconcileLoop {
   readonly #deps: RelayDeps<S>;
-  readonly #listening: ReconcileLoop;
   readonly #stop = new AbortController();
   /** By call id. */
   readonly #calls = new Map<string, Promise<void>>();
   #endStream = new AbortController();
 
   constructor(deps: RelayDeps<S>) {
+    super({ ...deps, round: (signal) => this.#listen(signal) });
     this.#deps = deps;
-    this.#listening = new ReconcileLoop({ ...deps, round: (signal) => this.#listen(signal) });
-  }
-
-  start(): void {
-    this.#listening.start();
   }
 
   /** Ends all calls. */
-  async stop(): Promise<void> {
+  override async stop(): Promise<void> {
     const reason = new ShoalError('cancelled', 'the agent stops');
     this.#endStream.abort(reason);
     this.#stop.abort(reason);
-    await this.#listening.stop();
+    await super.stop();
     await Promise.all(this.#calls.values());
   }
 
   /** Call when the session began, ended or moved to another leader. */
   sessionChanged(): void {
     this.#endStream.abort(new ShoalError('cancelled', 'the session with the leader changed'));
-    this.#listening.wake();
+    this.wake();
   }
 
   /** The number of calls that have not ended. */

@@ -51,10 +51,9 @@ export interface DiskWatchDeps {
 /** What other parts ask of the watch. No call rejects. */
 export type NodeDisk = Pick<DiskWatch, 'problem' | 'check' | 'makeRoom'>;
 
-export class DiskWatch {
+export class DiskWatch extends ReconcileLoop {
   readonly #options: DiskWatchOptions;
   readonly #deps: DiskWatchDeps;
-  readonly #loop: ReconcileLoop;
   /** An older look must not overwrite the result of a newer one. */
   readonly #mutex = new KeyedMutex();
   /** One directory for each file system, with its state. */
@@ -65,21 +64,17 @@ export class DiskWatch {
   #isHanging = false;
 
   constructor(options: DiskWatchOptions, deps: DiskWatchDeps) {
+    super({ ...deps, timing: 'rough', round: () => this.#round() });
     this.#options = options;
     this.#deps = deps;
-    this.#loop = new ReconcileLoop({ ...deps, timing: 'rough', round: () => this.#round() });
   }
 
   /** Resolves when the state of the disks is known, and there is room to start containerd. */
-  async start(): Promise<void> {
+  override async start(): Promise<void> {
     this.#deps.conditions.expect('disks', 'disk-full');
     await this.check();
     await this.makeRoom();
-    this.#loop.start();
-  }
-
-  stop(): Promise<void> {
-    return this.#loop.stop();
+    super.start();
   }
 
   /** The room of the data directory, as of the last look. */

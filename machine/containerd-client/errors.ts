@@ -1,5 +1,5 @@
 /** Handles the errors of calls to containerd. */
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ignoreExpected, isShoalError, ShoalError } from '#lib/errors';
 
 /**
  * Returns a runtime's error without the `: unknown` that containerd appends. crun's errors get the
@@ -23,9 +23,5 @@ export function runcRefusal(error: unknown, prefix = ''): unknown {
 }
 
 export async function ignoreFailure(call: Promise<unknown>): Promise<void> {
-  try {
-    await call;
-  } catch (error) {
-    if (!isShoalError(error)) throw error;
-  }
+  await call.catch(ignoreExpected);
 }

@@ -5,7 +5,7 @@
 
 import { SetMap } from '#lib/collections';
 import { deferred } from '#lib/signal';
-import type { OutputChunk, ProcessOutput, ProcessStreams } from '../runtime/process.ts';
+import { closingOutput, type ProcessOutput, type ProcessStreams } from '../runtime/process.ts';
 import type { AttachOptions, ContainerInfo, Runtime } from '../runtime/types.ts';
 
 interface Client {
@@ -33,11 +33,12 @@ export class AttachedClients {
     const over = deferred<void>();
     const client = { output: streams.output, isOver: over.promise, isWaiting };
     this.#clients.add(id, client);
-    const forget = (): void => {
+    const close = (): void => {
+      streams.output.close();
       this.#clients.delete(id, client);
       over.resolve();
     };
-    return { ...streams, output: new WatchedOutput(streams.output, forget) };
+    return { ...streams, output: closingOutput(() => streams.output, close) };
   }
 
   /** Resolves when no client reads the container's output any more. */
@@ -54,30 +55,6 @@ export class AttachedClients {
   notStarted(id: string): void {
     for (const { output, isWaiting } of this.#clients.get(id)) {
       if (isWaiting) output.close();
-    }
-  }
-}
-
-/** Calls `onOver` when the reader is gone or has everything. */
-class WatchedOutput implements ProcessOutput {
-  readonly #output: ProcessOutput;
-  readonly #onOver: () => void;
-
-  constructor(output: ProcessOutput, onOver: () => void) {
-    this.#output = output;
-    this.#onOver = onOver;
-  }
-
-  close(): void {
-    this.#output.close();
-    this.#onOver();
-  }
-
-  async *[Symbol.asyncIterator](): AsyncGenerator<OutputChunk> {
-    try {
-      yield* this.#output;
-    } finally {
-      this.close();
     }
   }
 }

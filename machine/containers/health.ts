@@ -11,14 +11,11 @@ import type { Healthcheck } from '../images/registry-client/image-config.ts';
 import type { HealthReport, ProbeRecord } from '../runtime/health-report.ts';
 import type { HealthRequest } from '../runtime/types.ts';
 
-export interface HealthCheck {
+export interface HealthCheck extends Omit<Healthcheck, 'test'> {
   /** A command, or an HTTP request. */
   readonly probe: readonly string[] | HttpCheck;
-  readonly intervalMs: number;
-  readonly timeoutMs: number;
   /** Counted failures in a row that make a container unhealthy. */
   readonly retries: number;
-  readonly startPeriodMs: number;
   /** The interval during the start period. */
   readonly startIntervalMs: number;
 }

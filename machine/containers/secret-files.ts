@@ -30,14 +30,12 @@ export interface SecretFilesDeps {
 
 export class SecretFiles {
   readonly #directory: string;
-  readonly #disk: Disk;
-  readonly #runCommand: RunCommand;
+  readonly #deps: SecretFilesDeps;
   #isReady: Promise<void> | undefined;
 
-  constructor(directory: string, { disk, runCommand }: SecretFilesDeps) {
+  constructor(directory: string, deps: SecretFilesDeps) {
     this.#directory = directory;
-    this.#disk = disk;
-    this.#runCommand = runCommand;
+    this.#deps = deps;
   }
 
   /**
@@ -51,29 +49,29 @@ export class SecretFiles {
       throw error;
     });
     const directory = join(this.#directory, containerId);
-    await this.#disk.makeDirectory(directory, ownerOnly.directory);
+    await this.#deps.disk.makeDirectory(directory, ownerOnly.directory);
     return Promise.all(
       files.map(async ({ target, data, uid, gid, mode }, index) => {
         const source = join(directory, String(index));
-        await this.#disk.remove(source);
-        await this.#disk.overwrite(source, data, ownerOnly.file);
-        await this.#disk.setAccess(source, { uid, gid, permissions: mode });
+        await this.#deps.disk.remove(source);
+        await this.#deps.disk.overwrite(source, data, ownerOnly.file);
+        await this.#deps.disk.setAccess(source, { uid, gid, permissions: mode });
         return { type: 'bind', source, target, options: mountOptions, isInternal: true };
       }),
     );
   }
 
   remove(containerId: string): Promise<void> {
-    return this.#disk.removeTree(join(this.#directory, containerId));
+    return this.#deps.disk.removeTree(join(this.#directory, containerId));
   }
 
   /** Mounts a tmpfs if the directory is on a disk. Throws `failed_precondition` if that fails. */
   async #prepare(): Promise<void> {
     const directory = this.#directory;
-    await this.#disk.makeDirectory(directory, ownerOnly.directory);
-    if (await this.#disk.isInMemory(directory)) return;
+    await this.#deps.disk.makeDirectory(directory, ownerOnly.directory);
+    if (await this.#deps.disk.isInMemory(directory)) return;
     const options = ['-t', 'tmpfs', '-o', 'mode=700,nosuid,nodev', 'shoal-secrets', directory];
-    const { code, stderr } = await this.#runCommand('mount', options, '');
+    const { code, stderr } = await this.#deps.runCommand('mount', options, '');
     if (code === 0) return;
     throw new ShoalError(
       'failed_precondition',

@@ -31,7 +31,7 @@ test('task files: written and removed on a memory disk → only the named volume
   await prepare();
   await files.writeEtc('c1', { hostname: 'h', address: '', hosts: [], resolvConf: '' }, 'rw');
   const secret = { target: '/key', data: Buffer.from('x'), uid: 7, gid: 8, mode: 0o440 };
-  await files.writeSecrets('c1', [secret]);
+  await files.secrets.write('c1', [secret]);
   assert.equal(memory.permissionsOf('/run/shoal/secrets/c1/0'), 0o440);
   assert.equal(Buffer.from(memory.contentOf('/shoal/containers/c1/hostname')).toString(), 'h\n');
   await files.remove('t1', 'c1');

@@ -13,7 +13,7 @@ import {
   removeAnonymousVolumes,
   startWithVolumes,
 } from './mounts.ts';
-import { type SecretFile, SecretFiles, type SecretFilesDeps } from './secret-files.ts';
+import { SecretFiles, type SecretFilesDeps } from './secret-files.ts';
 
 export interface TaskFilesOptions {
   readonly dataRoot: string;
@@ -25,15 +25,15 @@ export type TaskFilesDeps = MountParts & SecretFilesDeps;
 
 export class TaskFiles {
   readonly inheritances: Inheritances;
+  readonly secrets: SecretFiles;
   readonly #directory: string;
   readonly #deps: TaskFilesDeps;
-  readonly #secrets: SecretFiles;
 
   constructor(options: TaskFilesOptions, deps: TaskFilesDeps) {
     this.#directory = join(options.dataRoot, 'containers');
     this.#deps = deps;
     this.inheritances = new Inheritances(options.dataRoot, deps);
-    this.#secrets = new SecretFiles(join(options.execRoot, 'secrets'), deps);
+    this.secrets = new SecretFiles(join(options.execRoot, 'secrets'), deps);
   }
 
   /** Finds or creates the sources of the mounts. New volumes start with the content of `image`. */
@@ -86,15 +86,6 @@ export class TaskFiles {
     return etcMounts(directory, access);
   }
 
-  /** Writes the container's secrets and configs and returns their mounts. */
-  writeSecrets(containerId: string, files: readonly SecretFile[]): Promise<MountRequest[]> {
-    return this.#secrets.write(containerId, files);
-  }
-
-  removeSecrets(containerId: string): Promise<void> {
-    return this.#secrets.remove(containerId);
-  }
-
   /**
    * Removes the files in /etc and the secrets that belong to no container and are not `isNeeded`.
    * They stay behind if the task file is damaged, and a power cut may undo their removal.
@@ -105,7 +96,7 @@ export class TaskFiles {
       if (isNeeded(id) || (await runtime.containers.inspect(id)) !== undefined) continue;
       // A task may have arrived during the call.
       if (isNeeded(id)) continue;
-      await this.#secrets.remove(id);
+      await this.secrets.remove(id);
       await disk.removeTree(join(this.#directory, id));
     }
   }
@@ -113,7 +104,7 @@ export class TaskFiles {
   /** Removes the files and the anonymous volumes of a container that was removed. */
   async remove(taskId: string, containerId: string): Promise<void> {
     await removeAnonymousVolumes(taskId, this.#deps);
-    await this.#secrets.remove(containerId);
+    await this.secrets.remove(containerId);
     await this.#deps.disk.removeTree(join(this.#directory, containerId));
   }
 }

@@ -3,7 +3,12 @@
  * digest of the configuration or, in the Engine's containerd store, of the manifest or index.
  */
 import { ShoalError, unlessInvalid } from '#lib/errors';
-import { type ArchivedImage, type ArchiveFiles, planArchive, planRoot } from './archive-plan.ts';
+import {
+  type ArchivedImage,
+  type ArchiveFiles,
+  LayoutPlanner,
+  planArchive,
+} from './archive-plan.ts';
 import { mediaTypeOf } from './content/documents.ts';
 import { ContentStore } from './content-store.ts';
 import { targetOf } from './image-store.ts';
@@ -48,7 +53,7 @@ export function planAdoption(archive: ArchiveFiles, id: string, platform: Platfo
   if (listed.config.digest === id || root?.bytes === undefined) return { image: listed };
   // An index may lack this node's platform, or lead to the manifest through another index.
   const blob = describeBlob(mediaTypeOf(root.bytes), root);
-  const image = unlessInvalid(() => planRoot(archive, blob, platform));
+  const image = unlessInvalid(() => new LayoutPlanner(archive, platform).plan(blob));
   const document = parseManifest(root.bytes, `image ${id}`);
   if (image === undefined) return { image: listed };
   if (document.kind === 'manifest') return { image };

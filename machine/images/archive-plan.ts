@@ -3,6 +3,8 @@
  * belong together. Supports archives of `docker save` and OCI image layouts.
  */
 import { posix } from 'node:path';
+import { must } from '#lib/assert';
+import { groupBy } from '#lib/collections';
 import { ShoalError, unlessInvalid } from '#lib/errors';
 import { tryParseJson } from '#lib/objects';
 import {
@@ -107,16 +109,17 @@ function planDockerEntry(archive: ArchiveFiles, entry: DockerEntry): ArchivedIma
     const file = fileAt(archive, path);
     return describeBlob(layerTypes[file.compression], file);
   });
-  const manifestBytes = renderManifest(config, layers);
-  return {
-    names: textsOf(entry.RepoTags).map(normalizeName),
-    manifestBytes,
-    manifestType: mediaTypes.ociManifest,
-    manifestDigest: sha256Digest(manifestBytes),
-    config,
-    configBytes,
-    layers,
-  };
+  const names = textsOf(entry.RepoTags).map(normalizeName);
+  return withManifest({ names, config, configBytes, layers });
+}
+
+/** Completes an image that has no manifest of its own. */
+export function withManifest(
+  image: Pick<ArchivedImage, 'names' | 'config' | 'configBytes' | 'layers'>,
+): ArchivedImage {
+  const manifestBytes = renderManifest(image.config, image.layers);
+  const manifestDigest = sha256Digest(manifestBytes);
+  return { ...image, manifestBytes, manifestType: mediaTypes.ociManifest, manifestDigest };
 }
 
 function blobAt(archive: ArchiveFiles, digest: string): StoredFile {
@@ -135,7 +138,7 @@ function namesOf(annotations: Readonly<Record<string, string>>): string[] {
 }
 
 /** Plans the images of an OCI layout. Parses each manifest and index only once. */
-class LayoutPlanner {
+export class LayoutPlanner {
   readonly #archive: ArchiveFiles;
   readonly #platform: Platform;
   readonly #planned = new Map<string, ArchivedImage>();
@@ -145,6 +148,7 @@ class LayoutPlanner {
     this.#platform = platform;
   }
 
+  /** Plans the image of a manifest or index among the blobs. Errors: invalid_argument. */
   plan(entry: BlobDescriptor): ArchivedImage {
     return { ...this.#planBlob(entry, 0), names: namesOf(entry.annotations) };
   }
@@ -191,27 +195,13 @@ class LayoutPlanner {
   }
 }
 
-/** Plans the image of a manifest or index among the blobs. Errors: invalid_argument. */
-export function planRoot(
-  archive: ArchiveFiles,
-  root: BlobDescriptor,
-  platform: Platform,
-): ArchivedImage {
-  return new LayoutPlanner(archive, platform).plan(root);
-}
-
 /** Merges entries with the same manifest: they are one image with several tags. */
 function mergeNames(images: readonly ArchivedImage[]): readonly ArchivedImage[] {
-  const byDigest = new Map<
-    string,
-    { readonly image: ArchivedImage; readonly names: Set<string> }
-  >();
-  for (const image of images) {
-    const known = byDigest.get(image.manifestDigest) ?? { image, names: new Set() };
-    for (const name of image.names) known.names.add(name);
-    byDigest.set(image.manifestDigest, known);
-  }
-  return [...byDigest.values()].map(({ image, names }) => ({ ...image, names: [...names] }));
+  const groups = groupBy(images, ({ manifestDigest }) => manifestDigest);
+  return [...groups.values()].map((same) => ({
+    ...must(same[0], 'a group has an image'),
+    names: [...new Set(same.flatMap(({ names }) => names))],
+  }));
 }
 
 /**

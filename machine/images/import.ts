@@ -1,19 +1,14 @@
 /** Loads an image archive: stores its files, unpacks its layers and creates its image records. */
 
 import type { Descriptor } from '#proto/gen/containerd/types';
-import type { ArchivedImage } from './archive-plan.ts';
+import { type ArchivedImage, withManifest } from './archive-plan.ts';
 import { planForPlatforms } from './archive-platforms.ts';
 import { ContentStore } from './content-store.ts';
 import { type ImageStore, targetOf } from './image-store.ts';
 import { manifestLabels } from './layers.ts';
 import { type LeaseDeps, type LeasedClients, withLease } from './lease.ts';
 import { parseImageConfig } from './registry-client/image-config.ts';
-import {
-  type BlobDescriptor,
-  describeBlob,
-  mediaTypes,
-  renderManifest,
-} from './registry-client/manifest.ts';
+import { type BlobDescriptor, describeBlob, mediaTypes } from './registry-client/manifest.ts';
 import type { Platform } from './registry-client/platform.ts';
 import { sha256Digest } from './registry-client/registry.ts';
 import { readArchive } from './transfer/archive-read.ts';
@@ -80,14 +75,8 @@ export async function createImage(
   const write = { ref: `shoal-${digest}`, size: configBytes.length, digest, labels: {} };
   await new ContentStore(clients).writeBytes(configBytes, write, signal);
   const config = describeBlob(mediaTypes.ociConfig, write);
-  const manifestBytes = renderManifest(config, layers);
-  const manifest = {
-    manifestBytes,
-    manifestType: mediaTypes.ociManifest,
-    manifestDigest: sha256Digest(manifestBytes),
-  };
   const names = name === '' ? [] : [name];
-  await loadImage({ names, config, configBytes, layers, ...manifest }, clients, deps, signal);
+  await loadImage(withManifest({ names, config, configBytes, layers }), clients, deps, signal);
   return digest;
 }
 

@@ -118,10 +118,10 @@ class World {
         random: seededRandom(1),
         log,
         presence: () =>
-          new Presence(
-            (id) => this.records.find((record) => record.id === id),
-            () => this.records,
-          ),
+          new Presence({
+            get: (id) => this.records.find((record) => record.id === id),
+            all: () => this.records,
+          }),
         runCommand,
         kernel: this.kernel,
         startDetached: () => assert.fail('nothing is encrypted here'),

@@ -24,27 +24,14 @@ export interface TableLoopDeps
   readonly wireguard: NodeWireguard;
 }
 
-export class TableLoop {
+export class TableLoop extends ReconcileLoop {
   readonly #deps: TableLoopDeps;
   readonly #pace: TablePace;
-  readonly #loop: ReconcileLoop;
 
   constructor(deps: TableLoopDeps) {
+    super({ ...deps, round: (signal) => this.#reconcile(signal) });
     this.#deps = deps;
     this.#pace = new TablePace(deps.clock);
-    this.#loop = new ReconcileLoop({ ...deps, round: (signal) => this.#reconcile(signal) });
-  }
-
-  start(): void {
-    this.#loop.start();
-  }
-
-  stop(): Promise<void> {
-    return this.#loop.stop();
-  }
-
-  wake(): void {
-    this.#loop.wake();
   }
 
   tablesChanged(networkIds: readonly string[]): void {
@@ -56,7 +43,7 @@ export class TableLoop {
     if (gateway !== undefined && networkIds.includes(gateway.networkId))
       this.#deps.mesh.reconciler.isDirty = true;
     this.#deps.probes.setTables(this.#deps.tables.tables());
-    this.#loop.wake();
+    this.wake();
   }
 
   silentNodesChanged(): void {
@@ -67,7 +54,7 @@ export class TableLoop {
     this.#deps.mesh.reconciler.isDirty = true;
     this.#pace.hurry();
     this.#deps.edge.changed();
-    this.#loop.wake();
+    this.wake();
     this.#deps.tables.reportChanged();
   }
 

@@ -22,6 +22,23 @@ export interface ProcessOutput extends AsyncIterable<OutputChunk> {
   close(): void;
 }
 
+/** An output that calls `close` also when its reader is gone or has everything. */
+export function closingOutput(
+  read: () => AsyncIterable<OutputChunk>,
+  close: () => void,
+): ProcessOutput {
+  return {
+    close,
+    async *[Symbol.asyncIterator](): AsyncGenerator<OutputChunk> {
+      try {
+        yield* read();
+      } finally {
+        close();
+      }
+    },
+  };
+}
+
 export interface ProcessInput {
   /**
    * Resolves when the process can take more input. What a process does not read before it ends is

@@ -1,7 +1,6 @@
 /**
  * The file system of a volume with options: how mount(8) gets it, and what its answers mean. Pure.
  */
-import { isIP } from 'node:net';
 import { hasFileSystem, type VolumeOptions } from '#proto/model/validate/volume-options';
 
 export interface FileSystem {
@@ -37,10 +36,6 @@ export function withServer(fileSystem: FileSystem, address: string): FileSystem 
     .split(',')
     .filter((option) => option !== '' && !/^(addr|ip)=/.test(option));
   return { ...fileSystem, options: [...others, `addr=${address}`].join(',') };
-}
-
-export function needsLookup(server: string): boolean {
-  return isIP(server) === 0;
 }
 
 /**

@@ -3,6 +3,7 @@
  * that a new daemon finds what an earlier one has mounted.
  */
 import { lookup } from 'node:dns/promises';
+import { isIP } from 'node:net';
 import { join, relative } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { explain, ShoalError, unlessMissing } from '#lib/errors';
@@ -16,7 +17,6 @@ import {
   mountContaining,
   mountFailure,
   mountPointsIn,
-  needsLookup,
   serverOf,
   withServer,
 } from './file-system.ts';
@@ -105,7 +105,7 @@ export class FileSystems {
   async #resolve(wanted: FileSystem, target: string): Promise<FileSystem> {
     const server = serverOf(wanted);
     if (server === undefined) return wanted;
-    if (!needsLookup(server)) return withServer(wanted, server);
+    if (isIP(server) !== 0) return withServer(wanted, server);
     try {
       return withServer(wanted, await this.#resolveHost(server));
     } catch (cause) {

@@ -27,37 +27,31 @@ export class Fillings {
    * own must be mounted, see `fillInPlace`.
    */
   fill(
-    volume: Volume,
-    isUsed: () => Promise<boolean>,
-    gather: (directory: string) => Promise<boolean>,
-  ): Promise<void> {
-    // Each caller checks the volume itself, so the result of the previous one does not matter.
-    return this.#mutex.run(volume.name, () => this.#fill(volume, isUsed, gather));
-  }
-
-  async #fill(
     { name, mountpoint, options, link }: Volume,
     isUsed: () => Promise<boolean>,
     gather: (directory: string) => Promise<boolean>,
   ): Promise<void> {
-    const isTaken = async (): Promise<boolean> =>
-      (await this.#disk.hasEntries(mountpoint)) || (await isUsed());
-    const staging = join(this.#directory, name, fillingDirectory);
-    if (hasFileSystem(options) || link !== undefined) {
-      return fillInPlace({ mountpoint, notes: staging }, isUsed, gather);
-    }
-    if (await isTaken()) return;
-    await this.#disk.removeUntrusted([staging]);
-    await this.#disk.makeDirectory(staging, 0o755);
-    try {
-      if (!(await gather(staging))) return;
-      await syncFilling(this.#disk, staging);
-      // Gathering takes time: a container may have mounted the directory in the meantime.
+    // Each caller checks the volume itself, so the result of the previous one does not matter.
+    return this.#mutex.run(name, async () => {
+      const isTaken = async (): Promise<boolean> =>
+        (await this.#disk.hasEntries(mountpoint)) || (await isUsed());
+      const staging = join(this.#directory, name, fillingDirectory);
+      if (hasFileSystem(options) || link !== undefined) {
+        return fillInPlace({ mountpoint, notes: staging }, isUsed, gather);
+      }
       if (await isTaken()) return;
-      await this.#disk.rename(staging, mountpoint);
-      await this.#disk.syncDirectory(join(this.#directory, name));
-    } finally {
       await this.#disk.removeUntrusted([staging]);
-    }
+      await this.#disk.makeDirectory(staging, 0o755);
+      try {
+        if (!(await gather(staging))) return;
+        await syncFilling(this.#disk, staging);
+        // Gathering takes time: a container may have mounted the directory in the meantime.
+        if (await isTaken()) return;
+        await this.#disk.rename(staging, mountpoint);
+        await this.#disk.syncDirectory(join(this.#directory, name));
+      } finally {
+        await this.#disk.removeUntrusted([staging]);
+      }
+    });
   }
 }

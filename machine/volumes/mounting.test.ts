@@ -249,13 +249,14 @@ test('the last container of a volume ends → the volume is unmounted', () =>
     }
     const log = nullLogger;
     const { volumes } = bench;
-    const unmounter = VolumeUnmounter.start({
+    const unmounter = new VolumeUnmounter({
       clock,
       random: seededRandom(1),
       log,
       runtime,
       volumes,
     });
+    unmounter.start();
     runtime.end('a', 0);
     await volumes.unmountUnused(async () => new Set(['v1']));
     assert.deepEqual(bench.mounted, [mountpoint]);
@@ -273,7 +274,8 @@ test('a container without volumes ends → the table of mounts is not read', (t)
     await runtime.containers.create(requestOf('a', runtime.addImage('busybox').name, ['x']));
     await runtime.containers.start('a');
     const deps = { clock, random: seededRandom(1), log: nullLogger, runtime, volumes };
-    const unmounter = VolumeUnmounter.start(deps);
+    const unmounter = new VolumeUnmounter(deps);
+    unmounter.start();
     await settle();
     mock.resetCalls();
     runtime.end('a', 0);

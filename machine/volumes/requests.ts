@@ -4,10 +4,7 @@ import { deepEqual } from '#proto/model/equal';
 import { type VolumeOptions, volumeOptionsProblem } from '#proto/model/validate/volume-options';
 import { namePattern, type Volume } from './records.ts';
 
-export interface VolumeRequest {
-  readonly name: string;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly options: Readonly<Record<string, string>>;
+export interface VolumeRequest extends Pick<Volume, 'name' | 'labels' | 'options'> {
   readonly ownerTaskId: string;
 }
 

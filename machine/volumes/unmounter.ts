@@ -17,36 +17,24 @@ export interface VolumeUnmounterDeps {
   readonly volumes: LocalVolumes;
 }
 
-export class VolumeUnmounter {
+export class VolumeUnmounter extends ReconcileLoop {
   readonly #deps: VolumeUnmounterDeps;
-  readonly #loop: ReconcileLoop;
-  readonly #endWatch: () => void;
 
-  private constructor(deps: VolumeUnmounterDeps) {
+  constructor(deps: VolumeUnmounterDeps) {
+    const subscribe = (wake: () => void): (() => void) =>
+      deps.runtime.watch((event) => {
+        if (event.kind === 'reconnected') wake();
+        if (event.kind === 'exit') void this.#handleExit(event.id);
+      });
+    super({ ...deps, subscribe, round: () => this.#round() });
     this.#deps = deps;
-    this.#loop = new ReconcileLoop({ ...deps, round: () => this.#round() });
-    this.#endWatch = deps.runtime.watch((event) => {
-      if (event.kind === 'reconnected') this.#loop.wake();
-      if (event.kind === 'exit') void this.#handleExit(event.id);
-    });
-  }
-
-  static start(deps: VolumeUnmounterDeps): VolumeUnmounter {
-    const unmounter = new VolumeUnmounter(deps);
-    unmounter.#loop.start();
-    return unmounter;
-  }
-
-  async stop(): Promise<void> {
-    this.#endWatch();
-    await this.#loop.stop();
   }
 
   /** A round reads the kernel's table of mounts, which grows with the number of containers. */
   async #handleExit(id: string): Promise<void> {
     const info = await this.#deps.runtime.containers.inspect(id).catch(() => undefined);
     const mayHaveVolumes = info?.request.mounts.some(({ volume }) => volume !== undefined) ?? true;
-    if (mayHaveVolumes) this.#loop.wake();
+    if (mayHaveVolumes) this.wake();
   }
 
   async #round(): Promise<number> {

@@ -377,7 +377,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const containerId = containerIdOf(id);
     this.#prepared.delete(containerId);
     const { secrets = [], configs = [] } = spec?.container ?? {};
-    if (secrets.length + configs.length > 0) await this.#deps.taskFiles.removeSecrets(containerId);
+    if (secrets.length + configs.length > 0) await this.#deps.taskFiles.secrets.remove(containerId);
   }
 
   async remove(task: Task): Promise<void> {
@@ -472,7 +472,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     };
     const etc = await taskFiles.writeEtc(containerId, input, spec.readOnly ? 'ro' : 'rw');
     const secrets = dependencies.filesOf(spec, task.id, context);
-    return [...(await taskFiles.writeSecrets(containerId, secrets)), ...etc];
+    return [...(await taskFiles.secrets.write(containerId, secrets)), ...etc];
   }
 }
 

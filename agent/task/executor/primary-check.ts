@@ -1,6 +1,6 @@
 /** Asks a running task again and again whether it is the primary. No answer ends the task. */
 import { sleep } from '#lib/clock';
-import { isShoalError } from '#lib/errors';
+import { ignoreExpected } from '#lib/errors';
 import { abortable } from '#lib/signal';
 import { type ProbeDeps, tryProbe } from '#machine/containers/prober';
 import type { PrimaryCheck } from '#proto/model/primary';
@@ -23,12 +23,8 @@ export async function followPrimaryCheck(
   signal: AbortSignal,
 ): Promise<never> {
   const ask = async (): Promise<boolean | undefined> => {
-    try {
-      return (await tryProbe({ probe, timeoutMs }, deps, signal)).code === 0;
-    } catch (error) {
-      if (!isShoalError(error)) throw error;
-      return undefined;
-    }
+    const result = await tryProbe({ probe, timeoutMs }, deps, signal).catch(ignoreExpected);
+    return result && result.code === 0;
   };
   try {
     for (;;) {

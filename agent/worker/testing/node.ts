@@ -74,13 +74,13 @@ export class Node {
   readonly network = new FakeNetwork();
   /** The standalone containers, and whether they are up. */
   readonly standalone = new Map<string, boolean>();
-  readonly presence = new Presence(
-    (id) => {
+  readonly presence = new Presence({
+    get: (id) => {
       const isUp = this.standalone.get(id);
       return isUp === undefined ? undefined : plainRecord({ id, phase: isUp ? 'up' : 'down' });
     },
-    () => [],
-  );
+    all: () => [],
+  });
   /** Tasks that get no connections although they may be RUNNING. */
   readonly unhealthy = new Set<string>();
   /** The text of `/proc/PID/net/tcp` for all containers. */

@@ -115,11 +115,7 @@ export class ContainerdContainers implements Containers {
     this.#ending = new Stopper(options, deps, this.#records, this.#exits);
     // In memory, so that health checks work on a full disk.
     this.#exec = new ExecRunner(join(options.execRoot, 'exec-output'), deps);
-    this.#processes = new ExecProcesses(
-      join(options.execRoot, 'process-pipes'),
-      { ...deps, records: this.#records },
-      signal,
-    );
+    this.#processes = new ExecProcesses(join(options.execRoot, 'process-pipes'), runDeps, signal);
     this.#roots = new ContainerRoots({
       ...deps,
       ...options,

@@ -83,22 +83,17 @@ export class ExecRunner {
     const stderr = `${dirname(file)}/./${basename(file)}`;
     const io = { stdin: '', stdout: file, stderr, terminal: false };
     const spec = jsonAny(typeUrls.process, process);
-    await this.#translateErrors(
-      id,
-      tasks.exec({ containerId: id, execId, ...io, spec }, callOptions),
-    );
+    const ids = { containerId: id, execId };
+    await this.#translateErrors(id, tasks.exec({ ...ids, ...io, spec }, callOptions));
     try {
       // If the start fails, no code awaits this promise.
-      const ended = ignoreRejection(tasks.wait({ containerId: id, execId }));
-      const starting = tasks.start(
-        { containerId: id, execId },
-        { deadlineMs: execStartDeadlineMs },
-      );
+      const ended = ignoreRejection(tasks.wait(ids));
+      const starting = tasks.start(ids, { deadlineMs: execStartDeadlineMs });
       await this.#translateErrors(id, starting, true);
       return await this.#awaitEnd(id, execId, ended, timeoutMs);
     } finally {
       // The output is complete only after this call, which fails if the container has ended.
-      await tasks.deleteProcess({ containerId: id, execId }, callOptions).catch((error) => {
+      await tasks.deleteProcess(ids, callOptions).catch((error) => {
         this.#deps.logger.debug('exec process is already gone', { id, reason: explain(error) });
       });
     }

@@ -1,5 +1,5 @@
 /** Decides whether the installed containerd can take over the containers that run. */
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ignoreExpected, ShoalError } from '#lib/errors';
 import { runCommand } from '#lib/process/command';
 import { programAt } from '#lib/process/programs';
 import { isAtLeast } from '#lib/program-finder';
@@ -9,13 +9,9 @@ import type { Shim } from '../shims/find-shims.ts';
 
 /** Undefined if the program does not work, as while its package is being installed. */
 export async function installedVersion(binary: string): Promise<string | undefined> {
-  try {
-    const { code, stdout } = await runCommand(programAt('containerd', binary), ['--version'], '');
-    return code === 0 ? /\sv?(\d+\.\d+\.\d+)/.exec(stdout)?.[1] : undefined;
-  } catch (error) {
-    if (isShoalError(error)) return undefined;
-    throw error;
-  }
+  const program = programAt('containerd', binary);
+  const result = await runCommand(program, ['--version'], '').catch(ignoreExpected);
+  return result?.code === 0 ? /\sv?(\d+\.\d+\.\d+)/.exec(result.stdout)?.[1] : undefined;
 }
 
 /** containerd 1.x takes the shims of 2.x for dead, and kills their containers. Rejects in doubt. */

@@ -6,17 +6,19 @@
 import { type FileHandle, mkdir, open, readFile } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { assert } from '#lib/assert';
-import { type Clock, within } from '#lib/clock';
+import { within } from '#lib/clock';
+import { getOrCreate } from '#lib/collections';
 import { ShoalError, unlessMissing } from '#lib/errors';
 import { fromBytes } from '#lib/files/walk';
 import { type Deferred, deferred } from '#lib/signal';
 import type { Mount } from '#proto/gen/containerd/types';
-import { type Connection, callOptions } from '../../containerd-client/connection.ts';
+import { callOptions } from '../../containerd-client/connection.ts';
 import { textOf } from '../../containerd-client/values.ts';
 import { type ImageViews, shortenLowerdirs } from '../../images/view.ts';
 import type { OciSpec } from '../../oci/oci.ts';
 import type { ContainerRoot, FileChange } from '../../runtime/types.ts';
 import { unescapeField } from '../../volumes/file-system.ts';
+import type { ContainersDeps } from '../containers/deps.ts';
 import type { ImageMounts } from '../containers/image-mounts.ts';
 import { initPaths } from '../containers/init-layer.ts';
 import { parseStored } from '../containers/record.ts';
@@ -31,11 +33,9 @@ const upperOption = 'upperdir=';
 const scopes = ['all', 'own'] as const;
 type Scope = (typeof scopes)[number];
 
-export interface ContainerRootsDeps {
-  readonly clock: Clock;
+export interface ContainerRootsDeps extends Pick<ContainersDeps, 'clock' | 'connection'> {
   /** Any directory. The mounts on it are private. */
   readonly mountPoint: string;
-  readonly connection: Connection;
   readonly imageMounts: Pick<ImageMounts, 'whileMounted'>;
   readonly views: Pick<ImageViews, 'withRoot'>;
   readonly snapshotter: string;
@@ -66,7 +66,11 @@ export class ContainerRoots {
   /** Errors: not_found, unavailable. */
   async open(id: string, scope: Scope): Promise<ContainerRoot> {
     const key = `${id} ${scope}`;
-    const view = this.#views.get(key) ?? this.#add(id, scope, key);
+    const view = getOrCreate(this.#views, key, () => ({
+      opening: this.#mount(id, scope),
+      closed: deferred<void>(),
+      users: 0,
+    }));
     view.users += 1;
     const close = async (): Promise<void> => {
       view.users -= 1;
@@ -85,12 +89,6 @@ export class ContainerRoots {
       await close();
       throw error;
     }
-  }
-
-  #add(id: string, scope: Scope, key: string): View {
-    const view = { opening: this.#mount(id, scope), closed: deferred<void>(), users: 0 };
-    this.#views.set(key, view);
-    return view;
   }
 
   /** See `changesOf`. Errors: not_found, unavailable. */

@@ -9,11 +9,12 @@ import type { LogMark } from '../../logs/piped-log.ts';
 import type { Attachment } from '../../pipes/attachments.ts';
 import { PipeWriter } from '../../pipes/pipe-writer.ts';
 import { wholeLog } from '../../runtime/log-query.ts';
-import type {
-  OutputChunk,
-  ProcessInput,
-  ProcessOutput,
-  ProcessStreams,
+import {
+  closingOutput,
+  type OutputChunk,
+  type ProcessInput,
+  type ProcessOutput,
+  type ProcessStreams,
 } from '../../runtime/process.ts';
 import type { AttachOptions } from '../../runtime/types.ts';
 import type { RecordStore } from '../containers/record-store.ts';
@@ -45,85 +46,59 @@ export async function attach(
   const { made = add(), at } = marked ?? {};
   const output =
     isAlive && !isPiped
-      ? new LogOutput(logs, id, withLog)
+      ? logOutput(logs, id, withLog)
       : withLog
-        ? new OutputWithLog(logs, id, at, made.output)
+        ? outputWithLog(logs, id, at, made.output)
         : made.output;
-  const input = openStdin ? new MainInput(stdinPath(logs.folder(id)), made, deps, id) : undefined;
+  const input = openStdin ? new MainInput(made, deps, id) : undefined;
   return { hasTerminal: tty, input, output };
 }
 
 /** The output of a process that writes to files: each line once it is in the log. */
-class LogOutput implements ProcessOutput {
-  readonly #closing = new AbortController();
-  readonly #lines: AsyncIterable<readonly OutputChunk[]>;
-
-  constructor(logs: LogCollector, id: string, withLog: boolean) {
-    const query = { ...wholeLog, follow: true, tail: withLog ? undefined : 0 };
-    this.#lines = logs.read(id, query, this.#closing.signal);
+function logOutput(logs: LogCollector, id: string, withLog: boolean): ProcessOutput {
+  const closing = new AbortController();
+  const query = { ...wholeLog, follow: true, tail: withLog ? undefined : 0 };
+  const batches = logs.read(id, query, closing.signal);
+  async function* read(): AsyncGenerator<OutputChunk> {
+    for await (const lines of batches) yield* lines;
   }
-
-  close(): void {
-    this.#closing.abort();
-  }
-
-  async *[Symbol.asyncIterator](): AsyncGenerator<OutputChunk> {
-    try {
-      for await (const lines of this.#lines) yield* lines;
-    } finally {
-      this.close();
-    }
-  }
+  return closingOutput(read, () => closing.abort());
 }
 
 /** The log up to the moment when the client attached, then the output since. */
-class OutputWithLog implements ProcessOutput {
-  readonly #logs: LogCollector;
-  readonly #id: string;
+function outputWithLog(
+  logs: LogCollector,
+  id: string,
   /** Undefined if the container did not run: then the log was complete. */
-  readonly #mark: LogMark | undefined;
-  readonly #since: ProcessOutput;
-  readonly #closing = new AbortController();
-
-  constructor(logs: LogCollector, id: string, mark: LogMark | undefined, since: ProcessOutput) {
-    this.#logs = logs;
-    this.#id = id;
-    this.#mark = mark;
-    this.#since = since;
-  }
-
-  close(): void {
-    this.#closing.abort();
-    this.#since.close();
-  }
-
-  async *[Symbol.asyncIterator](): AsyncGenerator<OutputChunk> {
-    try {
-      const last = this.#mark?.timestamp;
-      for await (const lines of this.#logs.read(this.#id, wholeLog, this.#closing.signal)) {
-        const earlier = lines.filter(({ timestamp }) => last === undefined || timestamp <= last);
-        yield* earlier;
-        if (earlier.length < lines.length) break;
-      }
-      yield* this.#mark?.unfinished ?? [];
-      yield* this.#since;
-    } finally {
-      this.close();
+  mark: LogMark | undefined,
+  since: ProcessOutput,
+): ProcessOutput {
+  const closing = new AbortController();
+  async function* read(): AsyncGenerator<OutputChunk> {
+    const last = mark?.timestamp;
+    for await (const lines of logs.read(id, wholeLog, closing.signal)) {
+      const earlier = lines.filter(({ timestamp }) => last === undefined || timestamp <= last);
+      yield* earlier;
+      if (earlier.length < lines.length) break;
     }
+    yield* mark?.unfinished ?? [];
+    yield* since;
   }
+  return closingOutput(read, () => {
+    closing.abort();
+    since.close();
+  });
 }
 
 /** Opens the pipe once the process takes input: before that, the pipe does not exist. */
 class MainInput implements ProcessInput {
-  readonly #path: string;
   readonly #attachment: Attachment;
   readonly #deps: AttachDeps;
   readonly #id: string;
   #opening: Promise<PipeWriter | undefined> | undefined;
   #isClosed = false;
 
-  constructor(path: string, attachment: Attachment, deps: AttachDeps, id: string) {
-    this.#path = path;
+  constructor(attachment: Attachment, deps: AttachDeps, id: string) {
     this.#attachment = attachment;
     this.#deps = deps;
     this.#id = id;
@@ -155,7 +130,7 @@ class MainInput implements ProcessInput {
   async #openNow(): Promise<PipeWriter | undefined> {
     if (!(await this.#attachment.started) || this.#isClosed) return undefined;
     try {
-      return new PipeWriter(this.#path);
+      return new PipeWriter(stdinPath(this.#deps.logs.folder(this.#id)));
     } catch (error) {
       // The run has ended, and its pipe is gone.
       if (hasCode(error, 'ENOENT')) return undefined;

@@ -10,7 +10,7 @@ import type { ContainerRequest, MountRequest, Runtime } from '../../runtime/type
 import { etcMounts, writeEtcFiles } from '../etc-files.ts';
 import { mergeHealthcheck } from '../health.ts';
 import { type MountParts, mountDepsOf, prepareMounts } from '../mounts.ts';
-import type { StandaloneRecord, StandaloneRequest } from './types.ts';
+import { noRestarts, type StandaloneRecord, type StandaloneRequest } from './types.ts';
 
 export interface CreationOptions {
   readonly dataRoot: string;
@@ -49,12 +49,9 @@ export function recordOf(
     isStoppedByHand: false,
     hasStarted: false,
     removal: 'no',
-    restarts: 0,
-    pauseMs: 0,
-    restartAtMs: 0,
+    ...noRestarts,
     seenExit: '',
     exitCode: 0,
-    error: '',
     ...(request.shown === undefined ? {} : { shown: request.shown }),
   };
 }

@@ -4,7 +4,7 @@
  */
 import type { ContainerInfo, ExitStatus } from '../../runtime/types.ts';
 import { goodRunMs, restartCapMs, restartFirstMs } from './limits.ts';
-import { isOnBridge, type NetworkSettings, type StandaloneRecord } from './types.ts';
+import { isOnBridge, type NetworkSettings, noRestarts, type StandaloneRecord } from './types.ts';
 
 export interface StandaloneView {
   readonly record: StandaloneRecord;
@@ -117,15 +117,7 @@ function scheduleRestart(record: StandaloneRecord, nowMs: number): StandaloneRec
 
 /** A user starts the container, so earlier failures no longer count. */
 export function afterStartByUser(record: StandaloneRecord): StandaloneRecord {
-  return {
-    ...record,
-    phase: 'up',
-    isStoppedByHand: false,
-    restarts: 0,
-    pauseMs: 0,
-    restartAtMs: 0,
-    error: '',
-  };
+  return { ...record, phase: 'up', isStoppedByHand: false, ...noRestarts };
 }
 
 /** The daemon starts. The policy `always` restarts even containers that a user has stopped. */

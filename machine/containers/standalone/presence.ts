@@ -6,44 +6,40 @@ import { SetMap } from '#lib/collections';
 import { abortable, type Deferred, deferred } from '#lib/signal';
 import type { NodeNetworking } from '../../network/node-networking.ts';
 import { hasUnknownAttachments } from './networking.ts';
-import { needsSwarm, type StandaloneRecord } from './types.ts';
+import type { Records } from './records.ts';
+import { needsSwarm } from './types.ts';
 
 export class Presence {
-  readonly #find: (id: string) => StandaloneRecord | undefined;
-  readonly #all: () => readonly StandaloneRecord[];
+  readonly #records: Pick<Records, 'get' | 'all'>;
   readonly #waiting = new SetMap<string, Deferred<void>>();
 
-  constructor(
-    find: (id: string) => StandaloneRecord | undefined,
-    all: () => readonly StandaloneRecord[],
-  ) {
-    this.#find = find;
-    this.#all = all;
+  constructor(records: Pick<Records, 'get' | 'all'>) {
+    this.#records = records;
   }
 
   knows(id: string): boolean {
-    return this.#find(id) !== undefined;
+    return this.#records.get(id) !== undefined;
   }
 
   isUp(id: string): boolean {
-    const record = this.#find(id);
+    const record = this.#records.get(id);
     return record !== undefined && record.phase !== 'down';
   }
 
   /** The ids of all containers that are up. */
   ids(): readonly string[] {
-    return this.#all().flatMap(({ id }) => (this.isUp(id) ? [id] : []));
+    return this.#records.all().flatMap(({ id }) => (this.isUp(id) ? [id] : []));
   }
 
   /** The ids of containers that are up and need no swarm. The others wait for the next swarm. */
   idsOutsideSwarm(): readonly string[] {
-    const running = this.#all().filter(({ place }) => !needsSwarm(place));
+    const running = this.#records.all().filter(({ place }) => !needsSwarm(place));
     return running.flatMap(({ id }) => (this.isUp(id) ? [id] : []));
   }
 
   /** Whether a container may have attachments that the node does not know yet. */
   awaitsAttachments(swarm: NodeNetworking['swarm']): boolean {
-    return this.#all().some((record) => hasUnknownAttachments(record, { swarm }));
+    return this.#records.all().some((record) => hasUnknownAttachments(record, { swarm }));
   }
 
   /** Resolves when the container is no longer up. Rejects with the signal's reason. */

@@ -77,10 +77,7 @@ export class ContainerReconciler {
     this.networking = new Networking((id) => etcDirectory(options, id), { ...deps, records });
     this.health = new HealthWatch(deps);
     this.clients = new AttachedClients(deps.runtime);
-    this.presence = new Presence(
-      (id) => records.get(id),
-      () => records.all(),
-    );
+    this.presence = new Presence(records);
   }
 
   async reconcile(id: string): Promise<number> {

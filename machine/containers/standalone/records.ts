@@ -3,7 +3,7 @@
 import type { Disk } from '#lib/disk/disk';
 import { RecordFiles } from '#lib/disk/record-files';
 import type { Logger } from '#lib/log';
-import type { StandaloneRecord } from './types.ts';
+import { noRestarts, type StandaloneRecord } from './types.ts';
 
 export type Records = RecordFiles<StandaloneRecord>;
 
@@ -53,11 +53,8 @@ export function recordForRemoval(
     isStoppedByHand: true,
     hasStarted: true,
     removal,
-    restarts: 0,
-    pauseMs: 0,
-    restartAtMs: 0,
+    ...noRestarts,
     seenExit: '',
     exitCode: 0,
-    error: '',
   };
 }

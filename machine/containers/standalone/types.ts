@@ -149,3 +149,6 @@ export interface LentNetwork {
   /** The paths of /etc/hosts and the like on the node, by their path in a container. */
   readonly files: Readonly<Record<string, string>>;
 }
+
+/** The part of a record that a start by the user resets. */
+export const noRestarts = { restarts: 0, pauseMs: 0, restartAtMs: 0, error: '' } as const;

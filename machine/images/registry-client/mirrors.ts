@@ -7,47 +7,19 @@ import { isShoalError } from '#lib/errors';
 import type { RegistryAuth } from './credentials.ts';
 import { hubDomain, mirrorEndpoint, resolveEndpoint } from './endpoint.ts';
 import type { ImageReference } from './reference.ts';
-import { type BlobPart, type FetchedManifest, Repository, type TaggedSource } from './registry.ts';
+import { Repository, type TaggedSource } from './registry.ts';
 import type { RegistryDeps } from './session.ts';
 import type { RegistrySettings } from './settings.ts';
 
-class MirroredRepository implements TaggedSource {
-  readonly #registry: TaggedSource;
+function withMirrors(mirrors: readonly TaggedSource[], registry: TaggedSource): TaggedSource {
   /** The mirrors that are not known to be down. */
-  #mirrors: readonly TaggedSource[];
-
-  constructor(mirrors: readonly TaggedSource[], registry: TaggedSource) {
-    this.#mirrors = mirrors;
-    this.#registry = registry;
-  }
-
-  manifest(target: string, signal: AbortSignal): Promise<FetchedManifest> {
-    return this.#first(signal, (source) => source.manifest(target, signal));
-  }
-
-  digestOf(tag: string, signal: AbortSignal): Promise<string | undefined> {
-    return this.#first(signal, (source) => source.digestOf(tag, signal));
-  }
-
-  blob(digest: string, offset: number, signal: AbortSignal): Promise<BlobPart> {
-    return this.#first(signal, (source) => source.blob(digest, offset, signal));
-  }
-
-  document(digest: string, signal: AbortSignal): Promise<Uint8Array> {
-    return this.#first(signal, (source) => source.document(digest, signal));
-  }
-
-  referrers(digest: string, signal: AbortSignal): Promise<FetchedManifest> {
-    return this.#first(signal, (source) => source.referrers(digest, signal));
-  }
-
-  tags(signal: AbortSignal): Promise<readonly string[]> {
-    return this.#first(signal, (source) => source.tags(signal));
-  }
-
+  let usable = mirrors;
   /** Ignores errors from mirrors and reports only those of the registry itself. */
-  async #first<T>(signal: AbortSignal, ask: (source: TaggedSource) => Promise<T>): Promise<T> {
-    for (const mirror of this.#mirrors) {
+  async function first<T>(
+    signal: AbortSignal,
+    ask: (source: TaggedSource) => Promise<T>,
+  ): Promise<T> {
+    for (const mirror of usable) {
       try {
         return await ask(mirror);
       } catch (error) {
@@ -55,11 +27,20 @@ class MirroredRepository implements TaggedSource {
         if (!isShoalError(error)) throw error;
         // Skip a mirror that is down, or every layer would wait for its timeout.
         const isDown = error.code === 'unavailable';
-        if (isDown) this.#mirrors = this.#mirrors.filter((other) => other !== mirror);
+        if (isDown) usable = usable.filter((other) => other !== mirror);
       }
     }
-    return ask(this.#registry);
+    return ask(registry);
   }
+  return {
+    manifest: (target, signal) => first(signal, (source) => source.manifest(target, signal)),
+    digestOf: (tag, signal) => first(signal, (source) => source.digestOf(tag, signal)),
+    blob: (digest, offset, signal) =>
+      first(signal, (source) => source.blob(digest, offset, signal)),
+    document: (digest, signal) => first(signal, (source) => source.document(digest, signal)),
+    referrers: (digest, signal) => first(signal, (source) => source.referrers(digest, signal)),
+    tags: (signal) => first(signal, (source) => source.tags(signal)),
+  };
 }
 
 /** Errors: invalid_argument for invalid settings. */
@@ -76,5 +57,5 @@ export function openRepository(
   const sources = mirrors.map(
     (url) => new Repository(reference, undefined, mirrorEndpoint(url, insecure), deps),
   );
-  return new MirroredRepository(sources, registry);
+  return withMirrors(sources, registry);
 }

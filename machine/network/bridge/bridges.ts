@@ -3,15 +3,12 @@
  * not touch them. Every change is saved before the kernel gets it.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { Clock } from '#lib/clock';
 import type { RecordFiles } from '#lib/disk/record-files';
 import { ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
-import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
 import type { NetworkSpec } from '#proto/gen/swarm';
 import { shortId } from '../names.ts';
-import type { RepairSchedule, ScheduledRepair } from '../repair-schedule.ts';
+import type { RepairSchedule, RepairScheduleDeps, ScheduledRepair } from '../repair-schedule.ts';
 import { assignEndpoint, endpointOn } from './endpoints.ts';
 import { type NodeFacts, newNetwork } from './new-network.ts';
 import type { BridgeEvent, BridgeNetwork, EndpointRequest, Sandboxes } from './types.ts';
@@ -21,10 +18,7 @@ const repairPeriodMs = 300_000;
 
 type Origin = Pick<BridgeNetwork, 'isTakenOver'>;
 
-export interface BridgesDeps {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
+export interface BridgesDeps extends RepairScheduleDeps {
   readonly records: Pick<RecordFiles<BridgeNetwork>, 'get' | 'all' | 'add' | 'remove'>;
   readonly sandboxes: Sandboxes;
   readNode(): Promise<Omit<NodeFacts, 'networks'>>;

@@ -4,14 +4,14 @@
  * The warnings name the size that works.
  */
 
-import type { Clock, Timer } from '#lib/clock';
+import type { Timer } from '#lib/clock';
 import { requireIpv4Block } from '#lib/ip/ip-block';
 import { type Deferred, deferred } from '#lib/signal';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { deepEqual } from '#proto/model/equal';
 import { ownAddress } from '../addresses/address-pool.ts';
 import { PathSearch, packetBytesMin } from './path-search.ts';
-import type { OpenProbe } from './prober.ts';
+import type { ProberDeps } from './prober.ts';
 import { Verdicts } from './verdicts.ts';
 
 /** How long to wait for an answer: far longer than any takes. */
@@ -32,9 +32,7 @@ export interface PathTarget {
   readonly packetBytes: number;
 }
 
-export interface PathProberDeps {
-  readonly clock: Clock;
-  readonly open: OpenProbe;
+export interface PathProberDeps extends ProberDeps {
   /** Called when `warnings` has changed. */
   onChange(): void;
 }

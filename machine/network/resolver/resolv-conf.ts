@@ -5,11 +5,7 @@
 import { isIP } from 'node:net';
 import { containerNameserver } from './render-dns.ts';
 
-export interface ResolvConf {
-  readonly nameservers: readonly string[];
-  readonly search: readonly string[];
-  readonly options: readonly string[];
-}
+export type ResolvConf = Readonly<Record<keyof ContainerDns, readonly string[]>>;
 
 /** Try a name as it is before the search domains: most names are services, without dots. */
 const defaultOptions = ['ndots:0'];

@@ -2,15 +2,13 @@
  * Finds, creates and removes the volumes of plugins. A plugin is authoritative for its volumes; the
  * records add what it does not keep: labels, options and mounts. Changes need the volume's lock.
  */
-import { type Clock, within } from '#lib/clock';
-import { isShoalError, ShoalError } from '#lib/errors';
-import type { Logger } from '#lib/log';
+import { within } from '#lib/clock';
+import { ignoreExpected, isShoalError, ShoalError } from '#lib/errors';
 import type { VolumeRequest } from '../requests.ts';
 import { type DriverVolume, quickMs, RefusedError, type VolumeDriver } from './driver.ts';
 import { type Drivers, driverKey } from './drivers.ts';
-import type { PluginPaths } from './host.ts';
-import { ignoreExpected, ignoreRefusal, type Mounter, refusalOf, touchMs } from './mounter.ts';
-import { type PluginVolumeRecord, type PluginVolumeRecords, recordIdOf } from './records.ts';
+import { ignoreRefusal, type Mounter, type MounterDeps, refusalOf, touchMs } from './mounter.ts';
+import { type PluginVolumeRecord, recordIdOf } from './records.ts';
 import {
   isVolumeName,
   newRecord,
@@ -37,12 +35,8 @@ export interface PluginVolumeList {
   readonly warnings: readonly string[];
 }
 
-export interface CatalogDeps {
-  readonly clock: Clock;
-  readonly log: Logger;
+export interface CatalogDeps extends Pick<MounterDeps, 'clock' | 'log' | 'paths' | 'records'> {
   readonly drivers: Drivers;
-  readonly paths: PluginPaths;
-  readonly records: PluginVolumeRecords;
   readonly mounter: Mounter;
   onChange(change: VolumeChange): void;
 }

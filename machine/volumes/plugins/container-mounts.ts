@@ -3,16 +3,14 @@
  * its creation: the task that it replaces may have the same disk on another node until then.
  */
 import { join } from 'node:path';
-import type { Disk } from '#lib/disk/disk';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { KeyedMutex } from '#lib/keyed-mutex';
 import { abortable, ignoreRejection, settleAll } from '#lib/signal';
 import type { ContainerInfo, MountRequest, Runtime } from '../../runtime/types.ts';
 import { isAlive } from '../work/users.ts';
 import type { Catalog } from './catalog.ts';
-import type { PluginPaths } from './host.ts';
-import type { Mounter } from './mounter.ts';
-import { type PluginVolumeRecords, recordIdOf } from './records.ts';
+import type { Mounter, MounterDeps } from './mounter.ts';
+import { recordIdOf } from './records.ts';
 
 /** As long as a local volume may take to get its first content. */
 const fillMs = 10 * 60 * 1000;
@@ -23,11 +21,8 @@ export function isPluginMount(mount: MountRequest): mount is PluginMount {
   return mount.volume !== undefined && mount.plugin !== undefined;
 }
 
-export interface ContainerMountsDeps {
-  readonly disk: Disk;
+export interface ContainerMountsDeps extends Pick<MounterDeps, 'disk' | 'paths' | 'records'> {
   readonly runtime: Runtime;
-  readonly paths: PluginPaths;
-  readonly records: PluginVolumeRecords;
   readonly mounter: Mounter;
   readonly catalog: Catalog;
   readonly mutex: KeyedMutex;

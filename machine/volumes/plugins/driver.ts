@@ -1,7 +1,7 @@
 /** Speaks Docker's volume plugin protocol with one plugin. Each call has a deadline. */
 import { posix } from 'node:path';
 import type { Clock } from '#lib/clock';
-import { ShoalError } from '#lib/errors';
+import { orError, ShoalError } from '#lib/errors';
 import { type Fields, isObject } from '#lib/objects';
 import { type JsonLimits, parseNestedJson } from '#lib/text/nested-json';
 import { printable } from '#lib/text/printable';
@@ -152,12 +152,9 @@ export class VolumeDriver {
 
   #shownPath(fields: Fields): string {
     const path = textOf(fields, 'Mountpoint');
-    try {
-      return isUsablePath(path) ? this.#endpoint.hostPath(posix.resolve(path)) : '';
-    } catch (error) {
-      if (error instanceof ShoalError) return '';
-      throw error;
-    }
+    if (!isUsablePath(path)) return '';
+    const shown = orError(() => this.#endpoint.hostPath(posix.resolve(path)));
+    return shown instanceof ShoalError ? '' : shown;
   }
 
   #about(volume: VolumeSubject, verb: string, more: Fields, limitMs: number): Promise<Fields> {

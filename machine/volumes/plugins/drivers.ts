@@ -54,9 +54,8 @@ export interface DriversDeps {
   readonly signal: AbortSignal;
 }
 
-export class Drivers {
+export class Drivers extends ReconcileLoop {
   readonly #deps: DriversDeps;
-  readonly #loop: ReconcileLoop;
   readonly #listeners = new Set<() => void>();
   #entries = new Map<string, Entry>();
   #found: readonly FoundPlugin[] = [];
@@ -66,20 +65,16 @@ export class Drivers {
   #unwatch: () => void = () => undefined;
 
   constructor(deps: DriversDeps) {
-    this.#deps = deps;
-    this.#loop = new ReconcileLoop({
+    super({
       ...deps,
       round: () => this.#round(),
       subscribe: () => deps.source?.watch(() => this.#update()) ?? (() => undefined),
     });
+    this.#deps = deps;
   }
 
-  start(): void {
-    this.#loop.start();
-  }
-
-  async stop(): Promise<void> {
-    await this.#loop.stop();
+  override async stop(): Promise<void> {
+    await super.stop();
     await this.#scanning;
     this.#unwatch();
   }
@@ -197,7 +192,7 @@ export class Drivers {
       entry.dueAtMs = 0;
       entry.retryMs = retryFirstMs;
     }
-    this.#loop.wake();
+    this.wake();
   }
 
   #update(): void {
@@ -238,7 +233,7 @@ export class Drivers {
     const onSilence = (): void => {
       if (entry.greeting !== undefined) return;
       entry.dueAtMs = 0;
-      this.#loop.wake();
+      this.wake();
     };
     const driver = new VolumeDriver(endpoint, { ...this.#deps, onSilence });
     const entry: Entry = {
@@ -254,7 +249,7 @@ export class Drivers {
     if (driver === undefined) return Promise.resolve();
     entry.greeting ??= this.#ask(entry, driver).finally(() => {
       entry.greeting = undefined;
-      this.#loop.wake();
+      this.wake();
     });
     return entry.greeting;
   }
@@ -286,7 +281,7 @@ export class Drivers {
   }
 
   #changed(): void {
-    this.#loop.wake();
+    this.wake();
     for (const listener of this.#listeners) listener();
   }
 }

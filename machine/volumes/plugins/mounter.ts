@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { assert } from '#lib/assert';
 import { type Clock, sleep, within } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ignoreExpected, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
@@ -301,8 +301,4 @@ export function refusalOf(call: Promise<unknown>): Promise<RefusedError | undefi
 
 export function ignoreRefusal(error: unknown): undefined {
   if (!(error instanceof RefusedError)) throw error;
-}
-
-export function ignoreExpected(error: unknown): undefined {
-  if (!isShoalError(error)) throw error;
 }

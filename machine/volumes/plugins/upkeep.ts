@@ -2,16 +2,13 @@
  * Looks after the volumes of plugins: notices dead mounts, unmounts what no container needs, and
  * removes abandoned volumes. Each volume has its own turn, so a plugin that hangs delays no other.
  */
-import type { Clock } from '#lib/clock';
 import { isSystemError } from '#lib/disk/problem';
 import { explain, isShoalError } from '#lib/errors';
 import type { KeyedMutex } from '#lib/keyed-mutex';
-import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import type { Catalog } from './catalog.ts';
+import type { Catalog, CatalogDeps } from './catalog.ts';
 import { idleMs } from './drivers.ts';
-import type { Mounter } from './mounter.ts';
-import type { PluginVolumeRecord, PluginVolumeRecords } from './records.ts';
+import type { PluginVolumeRecord } from './records.ts';
 
 /** How often a mount is checked, and failed work is repeated. */
 export const upkeepPeriodMs = 10_000;
@@ -28,46 +25,29 @@ interface Turns {
   failure: string;
 }
 
-export interface UpkeepDeps {
-  readonly clock: Clock;
-  readonly log: Logger;
-  readonly records: PluginVolumeRecords;
-  readonly mounter: Mounter;
+export interface UpkeepDeps extends Pick<CatalogDeps, 'clock' | 'log' | 'records' | 'mounter'> {
   readonly catalog: Catalog;
   readonly mutex: KeyedMutex;
   /** The names of the volumes that containers need. */
   readUsed(): Promise<ReadonlySet<string>>;
 }
 
-export class Upkeep {
+/** Call `wake` when a volume may have lost its last user. */
+export class Upkeep extends ReconcileLoop {
   readonly #deps: UpkeepDeps;
-  readonly #loop: ReconcileLoop;
   readonly #turns = new Map<string, Turns>();
   /** The volumes whose turn is waiting or running, by id. */
   readonly #busy = new Set<string>();
 
   constructor(deps: UpkeepDeps) {
+    super({ ...deps, round: () => this.#round() });
     this.#deps = deps;
-    this.#loop = new ReconcileLoop({ ...deps, round: () => this.#round() });
-  }
-
-  start(): void {
-    this.#loop.start();
-  }
-
-  stop(): Promise<void> {
-    return this.#loop.stop();
-  }
-
-  /** Call when a volume may have lost its last user. */
-  wake(): void {
-    this.#loop.wake();
   }
 
   /** Call when a plugin has come or gone. */
   retry(): void {
     this.#turns.clear();
-    this.#loop.wake();
+    this.wake();
   }
 
   async #round(): Promise<number> {
@@ -113,7 +93,7 @@ export class Upkeep {
     }
     turns.dueAtMs = clock.monotonic() + upkeepPeriodMs;
     this.#busy.delete(id);
-    this.#loop.wake();
+    this.wake();
   }
 
   async #tend(id: string, turns: Turns): Promise<void> {

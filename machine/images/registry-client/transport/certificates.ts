@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { createSecureContext, rootCertificates, type SecureContext } from 'node:tls';
 import { explain, ShoalError, unlessMissing } from '#lib/errors';
 import { decodeLoosely } from '#lib/text/text-file';
+import type { RegistrySettings } from '../settings.ts';
 
 /** The certificate stores of Debian, Red Hat, SUSE and Alpine. */
 const authoritiesFiles = [
@@ -16,10 +17,7 @@ const authoritiesFiles = [
   '/etc/ssl/cert.pem',
 ];
 
-export interface CertificatesOptions {
-  readonly certificateFolders: readonly string[];
-  readonly authoritiesFile: string;
-}
+export type CertificatesOptions = Pick<RegistrySettings, 'certificateFolders' | 'authoritiesFile'>;
 
 interface CachedContext {
   readonly context: SecureContext;
