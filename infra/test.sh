@@ -22,15 +22,18 @@ source "$INFRA_DIR/build.sh"
 source "$INFRA_DIR/test-parts.sh"
 
 # The seeds are fixed, so that a faster machine runs the same ones. With --cover, the cluster gets
-# more, until each required situation has occurred.
+# more, until each required situation has occurred. The short run uses the Node.js of the Debian
+# package, which is faster, and the full run that of the machine.
 case $* in
   '')
     UNIT=() E2E=(--short) RUNTIME=runtime/features TRANSCRIPTS=(services stacks updates)
     CONSENSUS=(--seeds 20) CLUSTER=(--seeds 10) COMBINATIONS=(--pairs)
+    NPM=(preferring_node bundled npm)
     ;;
   --full)
     UNIT=(--all) E2E=() RUNTIME=runtime TRANSCRIPTS=()
     CONSENSUS=(--seeds 100) CLUSTER=(--seeds 10 --cover) COMBINATIONS=()
+    NPM=(npm)
     ;;
   *) die "usage: $0 [--full]" ;;
 esac
@@ -80,7 +83,7 @@ with_crun() {
 checks_and_unit_tests() {
   local checks='generated code, types, lint, format and style' unit='unit tests' failed=0
   start_part "$checks" check_sources
-  start_part "$unit" npm test --silent -- "${UNIT[@]}"
+  start_part "$unit" "${NPM[@]}" test --silent -- "${UNIT[@]}"
   follow_part "$checks" || failed=1
   follow_part "$unit" || failed=1
   return "$failed"
@@ -92,16 +95,11 @@ end_to_end_tests() {
   local conformance='conformance with Docker Swarm'
   local e2e=(npm run --silent e2e --)
   start_part "$fetch" fetch_node_releases
-  # The short run uses the Node.js of the Debian package, and the full run that of the machine.
-  if [[ -n $IS_FULL ]]; then
-    start_part "$all" "${e2e[@]}"
-  else
-    start_part "$all" preferring_node bundled "${e2e[@]}" --short
-  fi
+  start_part "$all" "${NPM[@]}" run --silent e2e -- "${E2E[@]}"
   follow_part "$all" || failed=1
   finish_part "$fetch" || failed=1
   start_part "$crun" with_crun "${e2e[@]}" "${E2E[@]}" apps/stories/wasm
-  start_part "$conformance" npm run --silent conformance -- "${TRANSCRIPTS[@]}"
+  start_part "$conformance" "${NPM[@]}" run --silent conformance -- "${TRANSCRIPTS[@]}"
   start_part "$v2" test/e2e/support/on-cgroup2.sh "${e2e[@]}" "$RUNTIME"
   # One after the other, because the runs of a test file share the folder for its logs.
   for release in "${NODE_RELEASES[@]}"; do
