@@ -65,6 +65,9 @@ async function partition(lab: VmLab): Promise<void> {
   }
   await lab.awaitReady();
   await awaitWeb(lab);
+  // The manager may have replaced the worker's replica, and later tests look into one there.
+  await lab.sh('m1', 'shoal service rebalance web');
+  await assertWebOnBothNodes(lab);
 }
 
 export function network(lab: VmLab): void {
