@@ -23,7 +23,7 @@ const uriPrefix = 'shoal:login?';
 
 /** An entry may also be the name of a login, as the audit log shows it. */
 export function isExcluded({ excluded }: Trust, { subject, email }: Person): boolean {
-  const names = excluded.flatMap((one) => [one, one.replace(/^[\w.-]+\/(?=.)/, '')]);
+  const names = excluded.flatMap((one) => [one, one.replace(/^(user:)?[\w.-]+\/(?=.)/, '')]);
   return names.some((one) => one === subject || one.toLowerCase() === email.toLowerCase());
 }
 

@@ -130,7 +130,7 @@ test('a rule: changed, narrowed, or removed and made again → applies to open l
   const first = await at.person('ana');
   await at.update('staff', { Role: 'viewer' });
   assert.equal((await first.ok(whoami)).Role, 'viewer');
-  for (const name of ['Ana@example.com', 'staff/ana@example.com']) {
+  for (const name of ['Ana@example.com', 'staff/ana@example.com', 'user:staff/ana']) {
     await at.update('staff', { Trust: { Claims: ['sub=ana'], Excluded: [name] } });
     await first.refused(401, /excludes ana@/, whoami);
     await assert.rejects(at.person('ana'), /excluded/);

@@ -63,6 +63,7 @@ describe('shoal user login', () => {
     assert.equal(await whoami(), 'shop/ana@example.com');
     await asAna('login swarm --rule all');
     assert.match(await asAna('login swarm'), /viewer of the whole swarm/);
+    assert.match(await user('rm user:all/ana'), /user update all --exclude-add ana"/);
     assert.match(await user('update all --exclude-add ana'), /ana must be the exact subject/);
     await assert.rejects(whoami(), /excludes/);
     assert.match(await user('ls'), /all +viewer .* people of https.* with sub=ana \(1 excluded\)/);

@@ -110,14 +110,22 @@ async function update(context: Context, name: string, flags: UpdateFlags): Promi
     body: { Role: flags.role ?? user.Role, Stacks, Shared, Trust, Provider },
   });
   context.print(`${name}\n`);
-  for (const entry of flags.excludeAdd.filter((one) => !/[@/]/.test(one))) {
+  for (const entry of flags.excludeAdd) {
     context.note(
-      `${entry} must be the exact subject, which is seldom the user name. "shoal events --audit" shows who has logged in.\n`,
+      `${entry} must be the exact subject or email address: compare it with "shoal events --audit".\n`,
     );
   }
   if (Claims.some((claim) => !user.Trust?.Claims.includes(claim))) {
     context.note('The new claim has ended all logins by this rule.\n');
   }
+}
+
+async function remove(context: Context, name: string): Promise<void> {
+  const [, rule, person] = /^(?:user:)?([\w.-]+)\/(.+)/.exec(name) ?? [];
+  if (person !== undefined) {
+    throw new Error(`${name} is a login: run "shoal user update ${rule} --exclude-add ${person}"`);
+  }
+  await warningOfStacks(context, name, () => context.client().delete(userPath(name)));
 }
 
 async function whoami(context: Context, format: string | undefined): Promise<void> {
@@ -260,11 +268,7 @@ export function userCommand(context: Context): Command {
     .description('Remove users or rules, and end their connections')
     .argument('<name...>')
     .examples('shoal user rm ci')
-    .action((names: List) =>
-      changeEach(context, names, (name) =>
-        warningOfStacks(context, name, () => context.client().delete(userPath(name))),
-      ),
-    );
+    .action((names: List) => changeEach(context, names, (name) => remove(context, name)));
   user
     .command('whoami')
     .description('Show your own name and role')
