@@ -68,7 +68,11 @@ export function findTarget(
   to: string | undefined,
 ): PastDeployment {
   const wanted = to ?? usualTarget(deployments);
-  const found = deployments.find(({ number }) => number && String(number) === String(wanted));
+  const isOfCommit = ({ number, record }: PastDeployment): boolean =>
+    Boolean(number && to && /^[\da-f]{7,}$/.test(to) && record?.Commit?.startsWith(to));
+  const found =
+    deployments.find(({ number }) => number && String(number) === String(wanted)) ??
+    deployments.findLast(isOfCommit);
   if (found !== undefined) return found;
   const what = wanted === undefined ? 'earlier deployment' : `deployment ${wanted}`;
   throw new Error(

@@ -57,6 +57,15 @@ export async function noteWayBack(
     const back = `The services go back to deployment ${target} by themselves. `;
     return context.note(`${hasChanged ? back : ''}Correct the cause and deploy again.\n`);
   }
+  // A new service has no update whose state would show that it never ran.
+  const { record, changes = [] } = past.deployments.find((one) => one.number === target) ?? {};
+  if (
+    record?.State === 'failed' &&
+    changes.every(({ revision }) => revision.Cause === 'create') &&
+    changes.length > 0
+  ) {
+    return context.note('Correct the cause and deploy again.\n');
+  }
   const command = `shoal stack rollback --to ${target} ${stack}`;
   context.note(`Correct the cause and deploy again, or go back with "${command}".\n`);
 }

@@ -347,6 +347,12 @@ describe('a deployment fails', () => {
     assert.equal(await history(), before);
   });
 
+  test('the first one has failed, too → it is not advised', async () => {
+    pauseBadUpdates();
+    await adviceAfter('a: {image: "a:1"}');
+    assert.equal(await adviceAfter('a: {image: "a:bad"}'), undefined);
+  });
+
   test('once, again, and in another service → always advises the last that worked', async () => {
     pauseBadUpdates();
     for (const tag of [1, 2]) await deploy(pair(tag));

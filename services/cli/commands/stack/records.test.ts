@@ -213,6 +213,13 @@ describe('deployments', () => {
     assert.doesNotMatch(err, /loses a protection/);
   });
 
+  test('a rollback to a commit → returns to its deployment', async () => {
+    for (const tag of [1, 2, 3]) await deploy(idle('a', tag), `-d --commit abcdef${tag}00`);
+    await run('stack rollback -d --to abc s', {}, 1);
+    await run('stack rollback -d --to abcdef1 s');
+    assert.equal(await images(), 'a:1');
+  });
+
   test('a rollback is repeated → its last line says how to go further back', async () => {
     await deploy(idle('a'));
     await deploy(`${idle('a')}, ${idle('b')}`);

@@ -11,7 +11,10 @@ export function addRollbackCommand(stack: ShoalCommand, context: Context): void 
   addPlanOptions(stack.command('rollback'))
     .description('Return all services of a stack to an earlier deployment')
     .argument('<stack>')
-    .option('--to <deployment>', 'A number of "stack history" (default: the one before the last)')
+    .option(
+      '--to <deployment>',
+      'A number or commit of "stack history" (default: the one before the last)',
+    )
     .option('--dry-run', 'Only check the rollback, and print what would change')
     .option('--prune', 'Remove the services that were added since that deployment')
     .option('--run-jobs', 'Also return jobs and migrations, which runs them again')
