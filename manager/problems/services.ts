@@ -33,6 +33,7 @@ import { isUpdateOpen } from '#proto/model/scaling/open-update';
 import { restartPolicyOf, stopGraceMs } from '#proto/model/spec-defaults';
 import { isRunning, isWanted } from '#proto/model/task-state';
 import { msOfDuration, msOfTimestamp } from '#proto/model/time';
+import { recoveryPolicyOf } from '#proto/model/volumes/away';
 import { fullDisksOf } from './conditions.ts';
 import { isAway } from './nodes.ts';
 import { outageDeadlineMs, type ServiceFacts } from './outages.ts';
@@ -177,6 +178,8 @@ export function undoHint(service: Service): Hint | undefined {
 /** The remedies of a wait for data can lose that data, so none of them is the command to copy. */
 function dataHint(scope: Scope, { hints = [] }: Finding): Hint {
   const explain = explainHint(scope);
+  // The cause says when the leader recovers the volume, or why it cannot.
+  if (recoveryPolicyOf(scope.service.spec)) return explain;
   if (!hints.some(({ command }) => command.startsWith('shoal volume recover '))) return explain;
   const text =
     'If the node will return, wait for it. If it is gone for good, "shoal volume recover" ' +

@@ -412,6 +412,25 @@ test('scheduler: the node with the data is down → the task waits; the service 
   }
 });
 
+test('scheduler: the volume of a lost node is set to be recovered → the task says that first', async (t) => {
+  const clock = new FakeClock();
+  const store = createTestStore(clock);
+  const labels = { [settings.volumesAway.name]: 'recover', [settings.lossMax.name]: '1h' };
+  await store.update((tx) => {
+    tx.create('node', makeNode('a', { volumes: ['db'], state: NodeStatusState.DOWN }));
+    tx.create('service', Service.create({ id: 'web' }));
+    tx.create('task', { ...makeTask('t'), serviceAnnotations: Annotations.create({ labels }) });
+  });
+  const scheduler = new Scheduler({ store, clock, log: nullLogger });
+  t.after(() => scheduler.stop());
+  scheduler.start();
+  await settle();
+  assert.match(
+    store.view.task.get('t')?.status?.err ?? '',
+    /recovered by itself; to start without/,
+  );
+});
+
 describe('volumes: a replica without data, on nodes with room for one', () => {
   const volumes = ['db-{{.Task.Slot}}'];
   const home = makeNode('a', { volumes: ['db-1'] });

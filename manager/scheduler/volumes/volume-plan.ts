@@ -6,6 +6,7 @@
 import {
   NodeRole,
   NodeStatusState,
+  ServiceSpec,
   type Task,
   TaskState,
   type VolumePlace,
@@ -16,6 +17,7 @@ import { removalCommand } from '#proto/model/node/rejoin';
 import { type Reason, volumeText } from '#proto/model/reasons/sentences';
 import { reasonOf } from '#proto/model/reasons/task';
 import { settings } from '#proto/model/settings/table';
+import { recoveryPolicyOf } from '#proto/model/volumes/away';
 import { isDrained } from '#proto/model/volumes/drain';
 import { activityOf } from '#proto/model/volumes/holds';
 import { namesOn } from '#proto/model/volumes/names';
@@ -177,7 +179,10 @@ function wait(task: Task, { info, name }: Found, obstacle: string): Decision {
   const command = `shoal volume move ${name} --from ${hostname}`;
   const withData =
     isUp && isDrained(info.node) && !isFolder(name) ? `to move it, run "${command}"; ` : '';
-  const detail = `${withData}${withoutData(name, hostname)}`;
+  const spec = ServiceSpec.create({ annotations: task.serviceAnnotations, task: task.spec });
+  const recovery =
+    !isUp && recoveryPolicyOf(spec) ? '"shoal status" says when it is recovered by itself; ' : '';
+  const detail = `${recovery}${withData}${withoutData(name, hostname)}`;
   const place = { name, nodeId: info.id, hostname };
   return waiting(task, place, { code: 'volume-away', obstacle, detail });
 }
