@@ -27,7 +27,7 @@ source "$INFRA_DIR/test-parts.sh"
 case $* in
   '')
     UNIT=() E2E=(--short) RUNTIME=runtime/features TRANSCRIPTS=(services stacks updates)
-    CONSENSUS=(--seeds 20) CLUSTER=(--seeds 10) COMBINATIONS=(--pairs)
+    CONSENSUS=(--seeds 20) CLUSTER=(--seeds 10) COMBINATIONS=(--seeds 10)
     NPM=(preferring_node bundled npm)
     ;;
   --full)

@@ -32,7 +32,7 @@ const longest = [
   'network/overlay',
   'membership/suite',
 ];
-/** Other files cover the features of these, with fewer hosts or fewer variants. */
+/** Other files cover these features with fewer hosts or variants, or they seldom change. */
 const longFiles = [
   'agent/edge-changes',
   'agent/edge-log',
@@ -52,6 +52,7 @@ const longFiles = [
   'network/overlay',
   'network/resolver',
   'runtime/process',
+  'takeover/suite',
   'volumes/recovery',
 ];
 /** These files need no cluster and are short. They run last, so that all jobs end together. */

@@ -16,8 +16,6 @@ const given = new Arguments(`usage: npm run sim -- [OPTIONS]
   --trace          print each run as it goes, with the daemons' logs
   --without NAME   leave out a kind of fault; for a cluster also an operation, a feature or "faults"
   --mutant TEXT    put in the mutant whose name contains the text
- for combinations:
-  --pairs          only as many seeds as cover all pairs
  for the cluster:
   --focus FEATURE  give every run all actions of this file in test/sim/cluster/features
   --nodes N        3 to 9 nodes; by default the seed decides
@@ -28,7 +26,6 @@ const values = given.parse({
   profile: { type: 'string', multiple: true, default: [...profileNames] },
   seed: { type: 'string', default: '1' },
   seeds: { type: 'string' },
-  pairs: { type: 'boolean', default: false },
   jobs: { type: 'string', default: '1' },
   first: { type: 'boolean', default: false },
   trace: { type: 'boolean', default: false },
@@ -72,16 +69,11 @@ function print(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
-/** Runs each row once. Those of the pairs are the first rows, so only they need the first seed. */
+/** Runs each row once. */
 async function runSample(): Promise<number> {
-  const size = values.pairs ? 'pairs' : 'triples';
-  const { rows, tuples } = sample(size);
-  const firstSeed = values.pairs ? 1 : batch.firstSeed;
-  const failed = await runBatch(
-    { ...batch, profile: 'combinations', firstSeed, seeds: rows.length },
-    deps,
-  );
-  const covered = `all ${tuples} ${size} of values that admission accepts, each with every action`;
+  const { rows, tuples } = sample('triples');
+  const failed = await runBatch({ ...batch, profile: 'combinations', seeds: rows.length }, deps);
+  const covered = `all ${tuples} triples of values that admission accepts, each with every action`;
   if (failed === 0) print(`combinations: ${rows.length} rows have covered ${covered}`);
   return failed;
 }

@@ -1,6 +1,7 @@
 /** Events, history, metrics, scaling, access and the dashboard, in one lab. */
 
 import { after, before, describe } from 'node:test';
+import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 import { accessFlags, accessTests } from './access.ts';
 import { alertTests } from './alerts.ts';
@@ -27,7 +28,7 @@ describe('one manager and one worker', () => {
   describe('alerts', alertTests);
   describe('bug report', bugReportTests);
   describe('metrics', metricsTests);
-  describe('nats', natsTests);
+  describe('nats', long, natsTests);
   describe('dashboard', dashboardTests);
   describe('access', accessTests);
 });

@@ -124,7 +124,7 @@ export async function publishPlugin(lab: Lab): Promise<void> {
 }
 
 export function managedPluginTests(lab: Lab, published: () => Promise<void>): void {
-  describe('managed plugins', () => {
+  describe('managed plugins', long, () => {
     const trial = new Trial(lab);
 
     before(async () => {
