@@ -1,6 +1,6 @@
 /**
  * Takes over an autolocked Docker Swarm of three hosts, step by step. It has one manager;
- * SHOAL_TAKEOVER_MANAGERS=3 makes all hosts managers. The short run has two hosts and only the shop.
+ * SHOAL_TAKEOVER_MANAGERS=3 makes all hosts managers.
  */
 
 import assert from 'node:assert/strict';
