@@ -24,7 +24,7 @@ export const problemKinds = {
   'out-of-memory': 'the kernel has killed a task at its limit. It ends like a crash loop',
   'waits-for-data': 'a replica waits for the node that has its volumes, or for their copy',
   'ports-closed':
-    'for 2 minutes, the tasks have listened only on unpublished ports, or for 10 on none',
+    'the tasks have listened only on unpublished ports for 2 minutes, or on no port for 10 minutes',
   'no-primary': 'for a minute, no task has passed the [primary check](services.md#the-primary)',
   'several-primaries': 'more than one task passes the primary check',
   'job-failed': 'a run of a job has failed, and no later one has succeeded',
