@@ -94,6 +94,26 @@ test('alerts: a critical follower outlasts its root → no end before its own al
   assert.deepEqual(leader.run(recoverMs, [critical('')]), ['+a -n']);
 });
 
+test('alerts: a follower begins just before its root ends → it has the same time to recover', () => {
+  const leader = new Leader();
+  const critical = { severity: ProblemSeverity.CRITICAL };
+  assert.deepEqual(leader.run(60_000, [problem('n')]), ['+n']);
+  assert.deepEqual(leader.run(1_000, [problem('n'), problem('a', 'n', critical)]), []);
+  assert.deepEqual(leader.run(recoverMs - 1, [problem('a', '', critical)]), ['-n']);
+  assert.deepEqual(leader.run(1), ['+a']);
+});
+
+test('alerts: a follower whose root keeps coming and going → its wait begins anew only once', () => {
+  const leader = new Leader();
+  const critical = { severity: ProblemSeverity.CRITICAL };
+  const sent: string[] = [];
+  while (leader.nowMs < collectMs + recoverMs) {
+    sent.push(...leader.run(7_000, [problem('n'), problem('a', 'n', critical)]));
+    sent.push(...leader.run(7_000, [problem('a', '', critical)]));
+  }
+  assert.match(sent.join(), /\+a/);
+});
+
 test('alerts: a problem that is short, or returns at once → no message for that', () => {
   const leader = new Leader();
   assert.deepEqual([...leader.run(collectMs - 1, [problem('a')]), ...leader.run(60_000, [])], []);

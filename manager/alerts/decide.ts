@@ -122,8 +122,12 @@ function newsOf(facts: Facts): News {
 
 function waitsFor(news: News, before: Memory | undefined, atMs: number): Map<string, Wait> {
   const waits = new Map<string, Wait>();
-  const add = (key: string, waitMs: number, mayJoin: boolean): void =>
-    void waits.set(key, before?.waits.get(key) ?? { dueMs: atMs + waitMs, mayJoin });
+  const add = (key: string, waitMs: number, mayJoin: boolean): void => {
+    const last = before?.waits.get(key);
+    // A follower that loses its root while it waits gets the time to recover, once.
+    const isNew = last === undefined || (last.mayJoin && !mayJoin);
+    waits.set(key, isNew ? { dueMs: atMs + waitMs, mayJoin } : last);
+  };
   for (const problem of [...news.begun, ...news.worse]) {
     const { id, rootId } = problem;
     const mayRecover = before === undefined || (rootId === '' && before.followers.has(id));
