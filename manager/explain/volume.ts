@@ -83,24 +83,34 @@ function backupHint({ view }: Scope, { name, nodeId }: VolumePlace): Hint {
   return hint(`Continue with its backup${condition}, and lose the later writes`, ...words);
 }
 
+/** Names the newest copy that a move has left on one of the nodes. Its name ends with its time. */
+function movedCopyHints(scope: Scope, name: string, nodes: readonly Node[]): Hint[] {
+  const [newest] = nodes
+    .flatMap((node) => (node.description?.volumes ?? []).map((copy) => ({ node, copy })))
+    .filter(({ copy }) => copy.setAside !== '' && copy.name.startsWith(`${name}.moved-`))
+    .sort((a, b) => b.copy.name.localeCompare(a.copy.name));
+  if (newest === undefined) return [];
+  const text = `A move has left an older copy. To use it, save it, and restore the file as ${name}`;
+  const flags = ['--node', nodeName(scope, newest.node), '--output', `${name}.tar`];
+  return [hint(text, 'volume', 'backup', ...flags, newest.copy.name)];
+}
+
 /** For data on a node that is down or removed. */
 function lossHints(scope: Scope, place: VolumePlace): Hint[] {
   const { view } = scope;
   const { name, nodeId, hostname } = place;
   const hasBackup = trackedOn(view, nodeId, name)?.lastBackup !== undefined;
   const holders = readHomes(view).holdersOf(name);
-  const other = view.node
-    .all()
-    .filter(
-      ({ id, status }) =>
-        status?.state === NodeStatusState.READY && holders.every((one) => one.nodeId !== id),
-    )
+  const ready = view.node.all().filter(({ status }) => status?.state === NodeStatusState.READY);
+  const isMember = view.node.get(nodeId) || ready.some((node) => hostnameOf(node) === hostname);
+  const other = ready
+    .filter(({ id }) => holders.every((one) => one.nodeId !== id))
     .find((node) => reportedVolume(node, name) !== undefined);
   return [
-    ...(view.node.get(nodeId) ? [] : [hint(`Let the machine ${hostname} join the swarm again`)]),
+    ...(isMember ? [] : [hint(`Let the machine ${hostname} join the swarm again`)]),
     ...(hasBackup ? [backupHint(scope, place)] : []),
     ...(other
       ? [useHint(scope, `Use the other volume of that name on ${hostnameOf(other)}`, place, other)]
-      : []),
+      : movedCopyHints(scope, name, ready)),
   ];
 }

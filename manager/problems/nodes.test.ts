@@ -21,6 +21,7 @@ import {
   NodeDescription,
   NodeRole,
   NodeSpec,
+  NodeStatus,
   NodeStatusState,
   Placement,
 } from '#proto/gen/swarm';
@@ -93,6 +94,23 @@ test('node problems: a manager is down in a swarm with autolock → the remedy i
   const commands = openProblems(cluster.store.view).map(({ command }) => command);
   assert.deepEqual(commands, ['shoal swarm unlock', 'shoal doctor']);
 });
+
+for (const [addr, role, command] of [
+  ['10.0.0.1', NodeRole.WORKER, 'shoal node rm n1'],
+  ['10.0.0.1', NodeRole.MANAGER, 'shoal node demote n1'],
+  ['10.0.0.2', NodeRole.WORKER, 'shoal doctor'],
+] as const) {
+  test(`node problems: 10.0.0.1 is down, and ${addr} has joined with its name → ${command}`, async (t) => {
+    const [cluster] = await started(t);
+    const description = NodeDescription.create({ hostname: 'Web' });
+    const down = NodeStatus.create({ state: NodeStatusState.DOWN, addr: '10.0.0.1' });
+    const ready = NodeStatus.create({ state: NodeStatusState.READY, addr });
+    await changeNode(cluster.store, 'n1', { description, role, status: down });
+    await changeNode(cluster.store, 'n2', { description, status: ready });
+    await pass(cluster, 20);
+    assert.equal(openProblems(cluster.store.view)[0]?.command, command);
+  });
+}
 
 test('node problems: the last manager forces a new cluster → the problem of the majority ends at once', async (t) => {
   const [cluster, { list, voters, restart }] = await started(t);

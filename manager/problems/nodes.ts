@@ -8,7 +8,7 @@ import type { ReadTx } from '#manager/store/types';
 import { originOf } from '#manager/takeover/origins';
 import { type Node, NodeRole, NodeStatusState, ProblemSeverity } from '#proto/gen/swarm';
 import { lacks, obstacleFor } from '#proto/model/manager-abilities';
-import { isDown } from '#proto/model/node/basics';
+import { hostnameOf, isDown } from '#proto/model/node/basics';
 import { gatewayClaims, nodeClashes } from '#proto/model/node/claims';
 import { clashKind } from '#proto/model/node/clashes';
 import { isDrainedForReboot, isRebooting } from '#proto/model/node/reboot';
@@ -80,7 +80,22 @@ function isStillDockers(view: ReadTx, { id, status, description }: Node): boolea
   return isUnseen && originOf(view, id).digest !== '';
 }
 
-function lossHint(view: ReadTx, { role }: Node): Hint {
+/** Whether the node is down, and a ready one has its name and its address. */
+function isReplaced(view: ReadTx, node: Node): boolean {
+  const namesakes = isDown(node) ? view.node.where('name', hostnameOf(node).toLowerCase()) : [];
+  return namesakes.some(
+    ({ status }) => status?.state === NodeStatusState.READY && status.addr === node.status?.addr,
+  );
+}
+
+function lossHint(view: ReadTx, node: Node): Hint {
+  const { id, role } = node;
+  if (isReplaced(view, node)) {
+    const joined = 'A machine with its name and address has joined again';
+    return role === NodeRole.MANAGER
+      ? hint(`${joined}. Demote the former entry, and then remove it`, 'node', 'demote', id)
+      : hint(`${joined}. Remove the former entry`, 'node', 'rm', id);
+  }
   const check = 'Check the machine and its network';
   const isLocking = view.cluster.all()[0]?.spec?.encryptionConfig?.autoLockManagers === true;
   return isLocking && role === NodeRole.MANAGER

@@ -2,11 +2,13 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { must } from '#lib/assert';
+import type { Hint } from '#manager/explain/finding';
 import { explainPending } from '#manager/explain/placement';
+import { changeNode } from '#manager/problems/testing/watch';
 import type { DataCluster } from '#manager/scheduler/volumes/testing/data-cluster';
 import { outcome, story } from '#manager/scheduler/volumes/testing/stories';
 import { keptFromPrune, unusedNote } from '#manager/volumes/guard';
-import { Backup, NodeDescription, TrackedVolume } from '#proto/gen/swarm';
+import { Backup, NodeDescription, NodeVolume, TrackedVolume } from '#proto/gen/swarm';
 import { putTracked } from '#proto/model/volumes/tracked';
 import { removeNode } from '../node/removal.ts';
 import { context, createFixture } from '../testing/fixture.ts';
@@ -30,12 +32,22 @@ async function remove(cluster: DataCluster, nodeId: string): Promise<string> {
   return (await removeNode(deps, { nodeId, force: false })).warnings.join('\n');
 }
 
-async function advice(cluster: DataCluster): Promise<string[]> {
+async function advice(cluster: DataCluster, part: keyof Hint = 'command'): Promise<string[]> {
   await cluster.run();
   const { view } = cluster.store;
   const service = must(view.service.all()[0], 'the service exists');
   const [first] = await explainPending({ view, service, nowMs: 0 }, cluster.wanted());
-  return (first?.finding.hints ?? []).map(({ command }) => command).filter(Boolean);
+  return (first?.finding.hints ?? []).map((one) => one[part]).filter(Boolean);
+}
+
+async function report(
+  cluster: DataCluster,
+  id: string,
+  init: Partial<NodeDescription>,
+): Promise<void> {
+  cluster.host(id).report = 'late';
+  const description = NodeDescription.create({ hostname: id, ...init });
+  await changeNode(cluster.store, id, { description });
 }
 
 describe('node rm', () => {
@@ -66,6 +78,22 @@ describe('node rm', () => {
     assert.deepEqual(await advice(cluster), ['shoal node rm a']);
     assert.match(await remove(cluster, 'a'), /continues with it on node a \(a2\)$/);
     assert.equal(await outcome(cluster), 'a2');
+  });
+
+  story('the machine has joined again with an empty disk → no advice to join', async (cluster) => {
+    await remove(cluster, 'a');
+    assert.match((await advice(cluster, 'text')).join(), /join the swarm again/);
+    await report(cluster, 'b', { hostname: 'a' });
+    assert.doesNotMatch((await advice(cluster, 'text')).join(), /join the swarm again/);
+  });
+
+  story('moves have left copies → the newest comes before an empty start', async (cluster) => {
+    await remove(cluster, 'a');
+    const copy = (name: string): NodeVolume => NodeVolume.create({ name, setAside: 'moved' });
+    await report(cluster, 'b', { volumes: ['db.moved-1', 'db2.moved-3'].map(copy) });
+    await report(cluster, 'c', { volumes: [copy('db.moved-2')] });
+    const [first] = await advice(cluster);
+    assert.equal(first, 'shoal volume backup --node c --output db.tar db.moved-2');
   });
 
   story(
