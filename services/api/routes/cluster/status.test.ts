@@ -33,6 +33,15 @@ describe('status', () => {
     );
   });
 
+  test('a replica is missing, which is no problem yet → says so, with exit code 0', async (t) => {
+    assert.doesNotMatch((await run('status')).out, /Not all replicas/);
+    await run('service create -d --name late --constraint node.hostname==none busybox');
+    t.after(() => run('service rm late'));
+    const { code, out } = await run('status');
+    assert.equal(code, 0);
+    assert.match(out, /^No problems.*\n\nNot all replicas run.*\n.*shoal service explain/);
+  });
+
   test('problems → exit code 1, each below its root; a stack has only its own and their roots', async () => {
     const { store } = site.api.backend;
     const since = timestampOfMs(Date.UTC(2025, 11, 31, 23, 55));

@@ -50,9 +50,11 @@ function limited<T>(items: readonly T[], max: number, lines: (item: T) => string
   return [...items.slice(0, max).flatMap(lines), ...rest];
 }
 
+function isShort({ RunningTasks, DesiredTasks, FinishedTasks = 0 }: StackCountsJson): boolean {
+  return RunningTasks + FinishedTasks < DesiredTasks;
+}
+
 function stackLines(stacks: readonly StackCountsJson[], max: number, { paint }: Style): string[] {
-  const isShort = ({ RunningTasks, DesiredTasks, FinishedTasks = 0 }: StackCountsJson): boolean =>
-    RunningTasks + FinishedTasks < DesiredTasks;
   const nameOf = ({ Name }: StackCountsJson): string => visible(Name) || '(no stack)';
   const sorted = stacks.toSorted((a, b) => Number(isShort(b)) - Number(isShort(a)));
   const width = Math.max(...sorted.slice(0, max).map((stack) => nameOf(stack).length));
@@ -90,9 +92,13 @@ export function renderStatus(
     const followers = Problems.filter(({ RootID }) => RootID === root.ID);
     return [...lines(root), ...limited(followers, limit(followersMax), lines)];
   });
+  const tooEarly = 'Not all replicas run. If that lasts, it is listed as a problem.';
   const blocks = [
     [headline(status, style), ...addressLines(status.EdgeAddress, limit(followersMax))],
     ...groups,
+    Problems.length === 0 && Stacks.some(isShort)
+      ? [style.paint('doubtful', tooEarly), 'To see the reason now: shoal service explain SERVICE']
+      : [],
     stackLines(Stacks, limit(stacksMax), style),
     limited(Advice, limit(adviceMax), lines),
   ];
