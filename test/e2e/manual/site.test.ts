@@ -21,6 +21,7 @@ const searches: Readonly<Record<string, string>> = {
   rollback: 'guides/history',
   "let's encrypt": 'guides/certificates',
   'disk full': 'guides/full-disk',
+  maintenance: 'guides/maintenance',
   cron: 'guides/jobs',
   firewall: 'guides/install',
   'lost quorum': 'guides/managers',
