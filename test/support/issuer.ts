@@ -136,7 +136,11 @@ export class TestIssuer {
         },
       ],
       jwks: { keys: [{ ...key.export({ format: 'jwk' }), kid }] },
-      claims: { email: ['email', 'email_verified'], groups: ['groups'] },
+      claims: {
+        email: ['email', 'email_verified'],
+        groups: ['groups'],
+        profile: ['preferred_username'],
+      },
       cookies: { keys: [kid] },
       features: { devInteractions: { enabled: false } },
       ttl: { AccessToken: 600, Grant: 600, IdToken: 600, Interaction: 600, Session: 600 },

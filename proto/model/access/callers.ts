@@ -22,7 +22,10 @@ export interface CertifiedLogin {
 const uriPrefix = 'shoal:login?';
 
 /** An entry may also be the name of a login, as the audit log shows it. */
-export function isExcluded({ excluded }: Trust, { subject, email }: Person): boolean {
+export function isExcluded(
+  { excluded }: Pick<Trust, 'excluded'>,
+  { subject, email }: Person,
+): boolean {
   const names = excluded.flatMap((one) => [one, one.replace(/^(user:)?[\w.-]+\/(?=.)/, '')]);
   return names.some((one) => one === subject || one.toLowerCase() === email.toLowerCase());
 }

@@ -64,13 +64,25 @@ describe('shoal user login', () => {
     await asAna('login swarm --rule all');
     assert.match(await asAna('login swarm'), /viewer of the whole swarm/);
     assert.match(await user('rm user:all/ana'), /user update all --exclude-add ana"/);
-    assert.match(await user('update all --exclude-add ana'), /ana must be the exact subject/);
+    assert.match(await user('update all --exclude-add ana'), /ana@example.com has lost the access/);
     await assert.rejects(whoami(), /excludes/);
     assert.match(await user('ls'), /all +viewer .* people of https.* with sub=ana \(1 excluded\)/);
     assert.match(await asAna('login swarm'), /choose one of shop/);
     assert.match(await asAna(login, (url) => url.replace('iss=', 'iss=x')), /another issuer/);
     await trust('more --claim sub=ana --role viewer --client-id second');
     assert.match(await user(login), /choose where to log in: .*--client-id second/);
+  });
+
+  test('an exclusion that matches no login → a warning, with the subject of such an account', async () => {
+    issuer.accounts.set('ana', { preferred_username: 'ana-account' });
+    await asAna(await trust('all --claim sub=ana --role viewer'));
+    assert.match(
+      await user('update all --exclude-add Ana-Account'),
+      /WARNING: .*its subject: ana$/m,
+    );
+    assert.match(await user('update all --exclude-add anna'), /WARNING: no login with the subject/);
+    await trust('other --claim sub=bo --role viewer');
+    assert.match(await user('update other --exclude-add ana'), /WARNING: no login/);
   });
 
   test('an unverified manager, or a context of another kind → the token is not sent', async () => {

@@ -11,6 +11,7 @@ import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { changeEach } from '../each.ts';
 import { addInspect } from '../inspect.ts';
 import { warningOfStacks } from '../stack/followed.ts';
+import { noteExclusions } from './exclusions.ts';
 import type { IssueFlags, issue as issueNow } from './issue.ts';
 import type { LoginFlags } from './login.ts';
 import {
@@ -110,11 +111,7 @@ async function update(context: Context, name: string, flags: UpdateFlags): Promi
     body: { Role: flags.role ?? user.Role, Stacks, Shared, Trust, Provider },
   });
   context.print(`${name}\n`);
-  for (const entry of flags.excludeAdd) {
-    context.note(
-      `${entry} must be the exact subject or email address: compare it with "shoal events --audit".\n`,
-    );
-  }
+  if (flags.excludeAdd.length > 0) await noteExclusions(context, user.ID, flags.excludeAdd);
   if (Claims.some((claim) => !user.Trust?.Claims.includes(claim))) {
     context.note('The new claim has ended all logins by this rule.\n');
   }
