@@ -124,6 +124,7 @@ describe('what differs from the files', () => {
     assert.equal(await reason(), 'its release was aborted');
     await deploy(7, 'x: y');
     assert.match(await reason(), /has deployed the stack since/);
+    assert.match(await run('stack rollback --dry-run s'), /follows a repository.*"git revert"/);
     await follow('b');
     assert.match(await run('stack ls'), /deployed/);
   });

@@ -5,6 +5,7 @@ import type { RollbackFlags } from '#services/deploy/history/rollback-steps';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { waitTimeoutOption } from '../wait-option.ts';
+import { readFollowed } from './followed.ts';
 import { addPlanOptions, deployContext } from './progress.ts';
 
 export function addRollbackCommand(stack: ShoalCommand, context: Context): void {
@@ -25,10 +26,14 @@ export function addRollbackCommand(stack: ShoalCommand, context: Context): void 
     .addOption(waitTimeoutOption())
     .option('--with-registry-auth', 'Send the credentials of "docker login" for removed services')
     .examples('shoal stack rollback shop', 'shoal stack rollback --to 3 --dry-run shop')
-    .action((name: string, flags: RollbackFlags & { withRegistryAuth?: boolean }) => {
+    .action(async (name: string, flags: RollbackFlags & { withRegistryAuth?: boolean }) => {
       const loginHeaders = flags.withRegistryAuth
         ? (image: string) => registryHeaders(context, image)
         : undefined;
+      if ((await readFollowed(context, name)).length > 0) {
+        const advice = 'Also run "git revert" there, or its next commit brings back what you undo';
+        context.note(`Stack ${name} follows a repository. ${advice}.\n`);
+      }
       return rollback(deployContext(context, flags), name, { ...flags, loginHeaders });
     });
 }
