@@ -86,10 +86,15 @@ function startText({ view }: Loss, starting: readonly Task[]): string {
   return `${starting.length} ${verb} on ${listed([...new Set(hosts)].sort())}`;
 }
 
-/** Undefined unless the service's address has to move to one of its running tasks. */
-function judgePrimary(aftermath: Aftermath, candidates: number): Verdict | undefined {
+/** Undefined unless the primary is at stake. `share` is the part of the replicas that can run. */
+function judgePrimary(
+  aftermath: Aftermath,
+  candidates: number,
+  share: number,
+): Verdict | undefined {
   const { view, node, service } = aftermath;
   if (candidates === 0 || !hasPrimaryCheck(service.spec?.task)) return undefined;
+  if (share < 0.5) return { outcome: STOPS, detail: 'a minority usually elects no primary' };
   const primary = view.task.get(primaryIdOf(service) ?? '');
   if (primary !== undefined && primary.nodeId !== node.id) return undefined;
   return keepsQuorum(aftermath)
@@ -105,7 +110,7 @@ export function judgeReplicas(aftermath: Aftermath): ServiceVerdict {
   const wanted = countReplicas(view.task.where('service', service.id).filter(isWanted));
   const running = countReplicas(placed.filter(isRunning));
   const starting = placed.filter((task) => !isRunning(task));
-  const primary = judgePrimary(aftermath, running);
+  const primary = judgePrimary(aftermath, running, replicas / wanted);
   const parts = [
     primary?.detail,
     running > 0 && `keeps ${running} of ${wanted} replicas`,

@@ -7,6 +7,7 @@ import {
   AddressMove,
   Annotations,
   ClusterSpec,
+  ContainerSpec,
   Endpoint,
   FloatingReport,
   NodeDescription,
@@ -171,3 +172,28 @@ test('advice: a needed node → named after ten minutes, or after --without any'
   await control.getForecast({ node: '' }, context);
   assert.match(`${await advice()}`, / in n2, n3$/);
 });
+
+for (const [members, expected] of [
+  [['n1', 'n2', 'n3'], /^pauses: needs a new primary; keeps 2 of 3/],
+  [['n1', 'n2'], /^pauses: needs a new primary; keeps 1 of 2/],
+  [['n1', 'n1', 'n2'], /^stops: a minority .*keeps 1 of 3/],
+] as const) {
+  test(`forecast: a database has members on ${members} → needs half of them for a primary`, async () => {
+    const fixture = await swarm(3);
+    const labels = { 'shoal.primary-http': ':80/primary' };
+    const task = TaskSpec.create({
+      container: ContainerSpec.create({ image: 'db', labels }),
+      placement: Placement.create({ constraints: ['node.id==n1'] }),
+    });
+    const spec = serviceSpec('db', { task, replicated: { replicas: members.length } });
+    const status = TaskStatus.create({ state: TaskState.RUNNING });
+    const running = { serviceId: 'db', spec: task, status, desiredState: TaskState.RUNNING };
+    await fixture.store.update((tx) => {
+      tx.create('service', Service.create({ id: 'db', spec, endpoint: Endpoint.create() }));
+      for (const [index, nodeId] of members.entries()) {
+        tx.create('task', Task.create({ ...running, id: `db${index}`, slot: index + 1, nodeId }));
+      }
+    });
+    assert.match((await without(fixture, 'n1', 'db')) ?? '', expected);
+  });
+}

@@ -165,8 +165,11 @@ function judge(
   before: Before,
   effect: LossEffect | undefined,
 ): void {
-  const now = serving(cluster, name);
   const replicas = runningContainers(cluster, name).length;
+  // A database that falls below half of its members takes no writes.
+  const half = (findService(cluster, name)?.spec?.replicated?.replicas ?? 0) / 2;
+  const isOutvoted = name === 'elected' && replicas < half && before.replicas >= half;
+  const now = isOutvoted ? [] : serving(cluster, name);
   const isUnbroken = before.replicas === 0 || now.some((id) => before.serving.includes(id));
   const outcome = isUnbroken ? CONTINUES : now.length > 0 ? PAUSES : STOPS;
   const said = effect ?? { outcome: CONTINUES, replicas: before.replicas, detail: 'nothing' };
