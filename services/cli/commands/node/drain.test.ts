@@ -69,6 +69,7 @@ test('node drain: a move fails, a needed volume stays, or the node is down → e
   );
   assert.deepEqual([code, out], [1, '']);
   assert.match(err, /has failed: full\n.*logs stays on node w1, and a task needs it: no node has/);
+  assert.match(err, /their data there, run "shoal node drain --keep-volumes --stop-tasks w1"/);
   const down = { body: { ...on('w1'), NodeState: 'down', TasksLeft: 1, Volumes: [db] } };
   assert.match((await drain([down, down], [[]])).err, /Error: .*needs it: the node is down\n$/);
 });

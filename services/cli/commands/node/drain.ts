@@ -188,13 +188,13 @@ async function stopRest(context: Context, follower: Follower, nodeId: string): P
   }
 }
 
-function notEmptyText(hostname: string, { keepVolumes }: DrainFlags): string {
+function notEmptyText(hostname: string, { keepVolumes }: DrainFlags, hasData: boolean): string {
   const undo = `"shoal node update --availability active ${hostname}"`;
-  const keep = keepVolumes === true ? ' --keep-volumes' : '';
+  const keep = keepVolumes === true || hasData ? ' --keep-volumes' : '';
   const force = `"shoal node drain${keep} --stop-tasks ${hostname}"`;
   return (
     `Node ${hostname} is not empty. It stays drained until you run ${undo}.\n` +
-    `To stop its tasks anyway, run ${force}.\n`
+    `To stop its tasks anyway${keep && ', and leave their data there'}, run ${force}.\n`
   );
 }
 
@@ -246,8 +246,9 @@ export async function drainNode(context: Context, name: string, flags: DrainFlag
     for (const { Name, Problem } of stops ? (drain.Leaving ?? []) : []) {
       context.note(`WARNING: task ${Name} has no replacement${Problem ? `: ${Problem}` : ''}\n`);
     }
-    const staying = [...judgeRest(context, drain), ...(stops ? [] : leaving.staying(Hostname))];
-    if (staying.length > 0 && flags.stopTasks !== true) context.note(notEmptyText(Hostname, flags));
+    const volumes = judgeRest(context, drain);
+    const staying = [...volumes, ...(stops ? [] : leaving.staying(Hostname))];
+    if (staying.length > 0) context.note(notEmptyText(Hostname, flags, volumes.length > 0));
     throwAll([...staying, ...notRunning, ...notReplaced]);
     follower.print(drainedText(last));
   });

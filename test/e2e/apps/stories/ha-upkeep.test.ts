@@ -70,6 +70,16 @@ describe('the upkeep of the shop on three machines', () => {
     assert.deepEqual(receiver.alerts(), []);
   });
 
+  test('a drain that keeps the volumes → it succeeds, and no other machine can be spared', async (t) => {
+    await lab.withCustomers(t, async () => {
+      await lab.cli('node drain --keep-volumes --stop-tasks m3');
+      await lab.customers.awaitService();
+      const { stdout } = await lab.shoal('m1', 'status --without m2');
+      await lab.cli('node update --availability active m3');
+      assert.match(stdout, /shop_db +STOPS +a minority/);
+    });
+  });
+
   test('a machine is replaced as the page says → the shop outlives the loss of another', async (t) => {
     await lab.withCustomers(t, replaceMachine);
     await lab.withCustomers(t, async () => {
