@@ -7,6 +7,8 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { ShoalError } from '#lib/errors';
+import { Task, TaskState, TaskStatus } from '#proto/gen/swarm';
+import { taskIdLabel } from '#proto/model/task-name';
 import { archiveOf, type Entry, inChunks, never, withBench } from './testing/archive-bench.ts';
 import { VolumeArchives } from './volume-archives.ts';
 
@@ -45,6 +47,27 @@ test('restore: the volume is in use, or a container starts meanwhile → refused
     await restore(true);
     assert.deepEqual(await readdir(mountpoint), ['new']);
   }));
+
+for (const state of ['created', 'exited']) {
+  test(`restore: a former task has left a container, ${state} → no refusal, and no empty volume`, () =>
+    withBench(async (bench) => {
+      const request = { mounts: [{ volume: 'db' }] };
+      const left = { id: 'c1', state, labels: { [taskIdLabel]: 't1' }, request };
+      const status = TaskStatus.create({ state: TaskState.SHUTDOWN });
+      const archives = new VolumeArchives({
+        volumes: bench.volumes,
+        runtime: { containers: { list: async () => [left] as never } },
+        tasks: () => [Task.create({ id: 't1', desiredState: TaskState.SHUTDOWN, status })],
+        sync: async () => undefined,
+      });
+      const restore = (archive: Uint8Array) =>
+        archives.restore({ name: 'db', force: false }, inChunks(archive), never);
+      await assert.rejects(restore(new Uint8Array(0)), /does not look like a tar archive/);
+      assert.equal(await bench.volumes.find('db'), undefined);
+      await restore(await archiveOf([{ name: 'new' }]));
+      assert.deepEqual(await readdir((await bench.volumes.inspect('db')).mountpoint), ['new']);
+    }));
+}
 
 test('restore: names and links that lead out of the volume → refused, nothing is written', () =>
   withBench(async (bench) => {

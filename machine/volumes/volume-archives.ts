@@ -2,11 +2,11 @@
 import { readdir } from 'node:fs/promises';
 import { ShoalError } from '#lib/errors';
 import type { Task } from '#proto/gen/swarm';
-import type { Runtime } from '../runtime/types.ts';
+import type { ContainerInfo, Runtime } from '../runtime/types.ts';
 import { workspacePrefix } from './archive/replacement.ts';
 import { noteSockets, removeDevices } from './archive/special-files.ts';
 import { pack, unpack } from './archive/tar.ts';
-import { containersWith, usersOf } from './volume-users.ts';
+import { containersWith, endedTaskContainers, usersOf } from './volume-users.ts';
 import type { LocalVolumes } from './volumes.ts';
 
 /** A part of the archive or, before and after the archive, something to tell the user. */
@@ -76,7 +76,7 @@ export class VolumeArchives {
     archive: AsyncIterable<Uint8Array>,
     signal: AbortSignal,
   ): Promise<readonly string[]> {
-    const { volumes, runtime, sync } = this.#deps;
+    const { volumes, sync } = this.#deps;
     this.#deps.pluginVolumes?.refuseArchive(name);
     let notes: readonly string[] = [];
     await volumes.replace(name, {
@@ -89,7 +89,7 @@ export class VolumeArchives {
         notes = [...notes, ...(await removeDevices(directory, signal))];
         await sync(directory, 'the restored files');
       },
-      isUsed: async () => containersWith(await runtime.containers.list(), name).length > 0,
+      isUsed: async () => containersWith(await this.#containers(), name).length > 0,
     });
     return notes;
   }
@@ -109,9 +109,15 @@ export class VolumeArchives {
 
   /** Containers that have ended do not count: they see the restored files if they start again. */
   async #usersOf(name: string): Promise<readonly string[]> {
-    const { runtime, tasks } = this.#deps;
-    const containers = await runtime.containers.list();
+    const containers = await this.#containers();
     const ended = new Set(containers.filter(({ state }) => state === 'exited').map(({ id }) => id));
-    return usersOf(name, containers, tasks()).filter((id) => !ended.has(id));
+    return usersOf(name, containers, this.#deps.tasks()).filter((id) => !ended.has(id));
+  }
+
+  /** Leaves out the containers of former tasks, which still name a volume that has moved away. */
+  async #containers(): Promise<readonly ContainerInfo[]> {
+    const containers = await this.#deps.runtime.containers.list();
+    const former = endedTaskContainers(containers, this.#deps.tasks());
+    return containers.filter(({ id }) => !former.has(id));
   }
 }

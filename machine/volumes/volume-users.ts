@@ -33,10 +33,11 @@ export function endedTaskContainers(
   tasks: readonly Task[],
 ): ReadonlySet<string> {
   const retired = tasks.filter(({ desiredState }) => !isActive(desiredState));
-  const taskIds = new Set<string | undefined>(retired.map(({ id }) => id));
-  const found = containers.filter(
-    ({ state, labels }) => state === 'exited' && taskIds.has(labels[taskIdLabel]),
-  );
+  const byId = new Map(retired.map((task) => [task.id, task]));
+  const found = containers.filter(({ state, labels }) => {
+    const task = byId.get(labels[taskIdLabel] ?? '');
+    return task && (state === 'exited' || (state === 'created' && isTerminal(observedState(task))));
+  });
   return new Set(found.map(({ id }) => id));
 }
 

@@ -2,14 +2,9 @@
 import { readHomes } from '#manager/scheduler/volumes/homes';
 import { recoveryOf } from '#manager/scheduler/volumes/recovery';
 import { type AwaitedVolume, isFolder } from '#manager/scheduler/volumes/volume-plan';
-import {
-  type Node,
-  NodeRole,
-  NodeStatusState,
-  type Task,
-  type VolumePlace,
-} from '#proto/gen/swarm';
-import { hostnameOf } from '#proto/model/node/basics';
+import { isReady } from '#manager/volumes/nodes';
+import { type Node, NodeRole, type Task, type VolumePlace } from '#proto/gen/swarm';
+import { hostnameOf, isDown } from '#proto/model/node/basics';
 import { settings } from '#proto/model/settings/table';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { nodeOutages, trackedOn } from '#proto/model/volumes/tracked';
@@ -33,7 +28,7 @@ export function explainVolume(
   const nodes = view.node
     .all()
     .filter((node) => (place ? node.id === place.nodeId : isAwaited(node.id, hostnameOf(node))));
-  const isLost = nodes.every(({ status }) => status?.state === NodeStatusState.DOWN);
+  const isLost = nodes.every(isDown);
   const heir = place && isLost ? homes.heirOf(place) : undefined;
   const { refusals, hints } = judge((heir ? [heir] : nodes).map(({ id }) => id));
   const note = nodeOutages.get(view, nodeId)?.notes[name];
@@ -90,7 +85,7 @@ function movedCopyHints(scope: Scope, name: string, nodes: readonly Node[]): Hin
     .filter(({ copy }) => copy.setAside !== '' && copy.name.startsWith(`${name}.moved-`))
     .sort((a, b) => b.copy.name.localeCompare(a.copy.name));
   if (newest === undefined) return [];
-  const text = `A move has left an older copy. To use it, save it, and restore the file as ${name}`;
+  const text = `A move has left an older copy. Save it, run "shoal volume restore -i ${name}.tar ${name}", and ask again`;
   const flags = ['--node', nodeName(scope, newest.node), '--output', `${name}.tar`];
   return [hint(text, 'volume', 'backup', ...flags, newest.copy.name)];
 }
@@ -101,7 +96,7 @@ function lossHints(scope: Scope, place: VolumePlace): Hint[] {
   const { name, nodeId, hostname } = place;
   const hasBackup = trackedOn(view, nodeId, name)?.lastBackup !== undefined;
   const holders = readHomes(view).holdersOf(name);
-  const ready = view.node.all().filter(({ status }) => status?.state === NodeStatusState.READY);
+  const ready = view.node.all().filter(isReady);
   const isMember = view.node.get(nodeId) || ready.some((node) => hostnameOf(node) === hostname);
   const other = ready
     .filter(({ id }) => holders.every((one) => one.nodeId !== id))
@@ -111,6 +106,7 @@ function lossHints(scope: Scope, place: VolumePlace): Hint[] {
     ...(hasBackup ? [backupHint(scope, place)] : []),
     ...(other
       ? [useHint(scope, `Use the other volume of that name on ${hostnameOf(other)}`, place, other)]
-      : movedCopyHints(scope, name, ready)),
+      : []),
+    ...movedCopyHints(scope, name, ready),
   ];
 }
