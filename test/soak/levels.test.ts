@@ -29,6 +29,17 @@ test('levels: memory of a restarted daemon → refused only if it ends above tha
   assert.deepEqual(refused(levelsOf(samples, { m2: 'm1', m3: 'm1' }), 'shoald-memory'), ['m3']);
 });
 
+test('levels: memory rises in the last third → accepted only of a new leader, and within bounds', () => {
+  const judge = (leadsFrom: number, rise: number): string[] => {
+    const samples = run((step) => ({
+      m1: { 'shoald-memory': step < 60 ? 80 : 80 + rise, leads: Number(step >= leadsFrom) },
+    }));
+    return refused(levelsOf(samples), 'shoald-memory');
+  };
+  assert.deepEqual(judge(60, 30), []);
+  assert.deepEqual([judge(60, 40), judge(0, 15), judge(90, 15)], [['m1'], ['m1'], ['m1']]);
+});
+
 test('levels: a peak at the end → accepted', () => {
   const samples = run((step) => ({ m1: { 'shoald-memory': step > 85 ? 500 : 80 } }));
   assert.deepEqual(levelsOf(samples)[0], {

@@ -1,6 +1,6 @@
 /** Judges from samples whether the use of resources has levelled off, and whether any is left over. */
 
-/** What each host uses at one time: by host, and then by the name of the resource. */
+/** What each host uses at one time, by the name of the resource. `leads` is 1 on the leader. */
 export type Sample = Readonly<Record<string, Readonly<Record<string, number>>>>;
 
 interface Resource {
@@ -13,13 +13,15 @@ interface Resource {
   readonly isSummed?: boolean;
   /** The use rises for a while after the daemon starts, so a restarted one is compared with its peer. */
   readonly warmsUp?: boolean;
+  /** How much more a daemon uses once it has led the swarm. */
+  readonly ofLeader?: number;
   /** How much more than a new host an emptied host may use. Without it, this is not judged. */
   readonly leftoverMax?: number;
 }
 
 /** The names are those of `measure.sh`. Each slack is less than a leak of one for each task. */
 const resources: Readonly<Record<string, Resource>> = {
-  'shoald-memory': { unit: 'MiB', slack: 10, warmsUp: true },
+  'shoald-memory': { unit: 'MiB', slack: 10, warmsUp: true, ofLeader: 25 },
   'containerd-memory': { unit: 'MiB', slack: 10 },
   'haproxy-memory': { unit: 'MiB', slack: 10 },
   'keepalived-memory': { unit: 'MiB', slack: 2 },
@@ -71,6 +73,9 @@ function titleOf(name: string, { unit }: Resource): string {
  * `peers` maps each host whose daemon is restarted to a host of the same role whose daemon is not.
  * The thirds of such a host show processes of different ages, so its memory must instead stay
  * within the slack of the peer's last third.
+ *
+ * A daemon that has led after the first third, and is compared with a follower, may also use
+ * `ofLeader`.
  */
 export function levelsOf(
   samples: readonly Sample[],
@@ -91,7 +96,11 @@ export function levelsOf(
         const host = resource.isSummed ? 'all' : group.join();
         const values = mediansOf(name, group);
         const peer = resource.warmsUp ? peers[host] : undefined;
-        const base = (peer === undefined ? values[1] : mediansOf(name, [peer])[2]) ?? Number.NaN;
+        const baseOf = (key: string): number =>
+          (peer === undefined ? mediansOf(key, group)[1] : mediansOf(key, [peer])[2]) ?? Number.NaN;
+        const hasLed = samples.slice(border(1)).some((sample) => sample[host]?.leads === 1);
+        const ofRole = hasLed && baseOf('leads') === 0 ? (resource.ofLeader ?? 0) : 0;
+        const base = baseOf(name) + ofRole;
         const last = values[2] ?? Number.NaN;
         const isGood = last <= Math.max(base + resource.slack, resource.ceiling ?? 0);
         return { name: titleOf(name, resource), host, values, isGood };

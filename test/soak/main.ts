@@ -72,9 +72,10 @@ async function check(what: string, work: () => Promise<unknown>): Promise<void> 
 async function measure(...flags: readonly string[]): Promise<Sample> {
   const script = join(import.meta.dirname, 'measure.sh');
   const sample: Record<string, Record<string, number>> = {};
+  const leader = await lab.leader('m1');
   for (const host of lab.hosts) {
     const lines = (await lab.mustExec(host, script, lab.path(host), ...flags)).trim().split('\n');
-    const pairs = lines.map((line) => line.split(' '));
+    const pairs = [...lines.map((line) => line.split(' ')), ['leads', host === leader]];
     sample[host] = Object.fromEntries(pairs.map(([name, value]) => [name, Number(value)]));
   }
   appendFileSync(join(logs, 'samples.jsonl'), `${JSON.stringify({ at: now(), sample })}\n`);
