@@ -2,7 +2,6 @@
 import { readHomes } from '#manager/scheduler/volumes/homes';
 import { recoveryOf } from '#manager/scheduler/volumes/recovery';
 import { type AwaitedVolume, isFolder } from '#manager/scheduler/volumes/volume-plan';
-import { isReady } from '#manager/volumes/nodes';
 import { type Node, NodeRole, type Task, type VolumePlace } from '#proto/gen/swarm';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
 import { settings } from '#proto/model/settings/table';
@@ -96,9 +95,9 @@ function lossHints(scope: Scope, place: VolumePlace): Hint[] {
   const { name, nodeId, hostname } = place;
   const hasBackup = trackedOn(view, nodeId, name)?.lastBackup !== undefined;
   const holders = readHomes(view).holdersOf(name);
-  const ready = view.node.all().filter(isReady);
-  const isMember = view.node.get(nodeId) || ready.some((node) => hostnameOf(node) === hostname);
-  const other = ready
+  const present = view.node.all().filter((node) => !isDown(node));
+  const isMember = view.node.get(nodeId) || present.some((node) => hostnameOf(node) === hostname);
+  const other = present
     .filter(({ id }) => holders.every((one) => one.nodeId !== id))
     .find((node) => reportedVolume(node, name) !== undefined);
   return [
@@ -107,6 +106,6 @@ function lossHints(scope: Scope, place: VolumePlace): Hint[] {
     ...(other
       ? [useHint(scope, `Use the other volume of that name on ${hostnameOf(other)}`, place, other)]
       : []),
-    ...movedCopyHints(scope, name, ready),
+    ...movedCopyHints(scope, name, present),
   ];
 }
