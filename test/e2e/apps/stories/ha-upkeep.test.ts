@@ -74,7 +74,7 @@ describe('the upkeep of the shop on three machines', () => {
     await lab.withCustomers(t, async () => {
       await lab.cli('node drain --keep-volumes --stop-tasks m3');
       await lab.customers.awaitService();
-      const { stdout } = await lab.shoal('m1', 'status --without m2');
+      const { stdout } = await lab.shoal('m1', 'status', '--without', 'm2');
       await lab.cli('node update --availability active m3');
       assert.match(stdout, /shop_db +STOPS +a minority/);
     });
