@@ -1,4 +1,4 @@
-/** Says whom new exclusions lock out, so that a wrong name does not pass for a right that is gone. */
+/** Says whom new exclusions lock out, and warns of those that match no login. */
 import { visible } from '#lib/text/visible';
 import { isExcluded, type Person } from '#proto/model/access/callers';
 import type { EventJson } from '#services/api-types/cluster';
@@ -22,7 +22,8 @@ async function loginsBy(context: Context, ruleId: string): Promise<Login[]> {
   return logins;
 }
 
-function verdictOn(entry: string, logins: readonly Login[]): string {
+function verdictOn(entry: string, logins: readonly Login[] | undefined): string {
+  if (!logins) return `WARNING: cannot read the audit log to check whom ${entry} excludes.`;
   const person = logins.findLast((one) => isExcluded({ excluded: [entry] }, one));
   if (person) return `${person.email || person.subject} has lost the access by this rule.`;
   const meant = logins.findLast(({ account }) => account.toLowerCase() === entry.toLowerCase());
@@ -37,6 +38,6 @@ export async function noteExclusions(
   entries: readonly string[],
 ): Promise<void> {
   // The change is made, even if the log cannot be read, as by an admin who has excluded themselves.
-  const logins = await loginsBy(context, ruleId).catch(() => []);
+  const logins = await loginsBy(context, ruleId).catch(() => undefined);
   for (const entry of entries) context.note(`${visible(verdictOn(entry, logins))}\n`);
 }

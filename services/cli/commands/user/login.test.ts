@@ -85,6 +85,19 @@ describe('shoal user login', () => {
     assert.match(await user('update other --exclude-add ana'), /WARNING: no login/);
   });
 
+  test('an exclusion whose check is refused → says so, and succeeds', async () => {
+    await trust('all --claim sub=ana --role viewer');
+    const answers = {
+      'GET /shoal/v1/users/all': { body: await site.api.get('/shoal/v1/users/all') },
+      'POST /shoal/v1/users/all/update': {},
+      'GET /shoal/v1/followed-stacks': { body: { Stacks: [] } },
+      'GET /info': { status: 403, body: { message: 'excluded' } },
+    };
+    const { code, err } = await shoal('user update all --exclude-add ana'.split(' '), { answers });
+    assert.match(err, /cannot read the audit log/);
+    assert.equal(code, 0);
+  });
+
   test('an unverified manager, or a context of another kind → the token is not sent', async () => {
     const login = await trust('ci --claim id=7 --role viewer --pipeline');
     const input = `${await issuer.token({ id: 7 })}\r\n`;
