@@ -196,8 +196,9 @@ function addressTable(
     marking: [
       'type filter hook prerouting priority mangle; policy accept;',
       ...resetRules,
-      `iifname "${device}" ct direction original ct state new ` +
-        'ct mark set ether saddr map @marks',
+      `iifname "${device}" ct direction original ct state new ct mark set ether saddr map @marks`,
+      // Each datagram renews the mark, because a client keeps its port when it changes the node.
+      `iifname "${device}" meta l4proto udp ct direction original ct mark set ether saddr map @marks`,
       'iifname "v-*" ct direction reply ct mark != 0x00000000 meta mark set ct mark',
     ],
   };

@@ -120,6 +120,7 @@ table ip mesh {
     ct mark 0x08000000 tcp flags rst accept
     ct mark 0x08000000 tcp dport != 0 reject with tcp reset
     iifname "vx4096" ct direction original ct state new ct mark set ether saddr map @marks
+    iifname "vx4096" meta l4proto udp ct direction original ct mark set ether saddr map @marks
     iifname "v-*" ct direction reply ct mark != 0x00000000 meta mark set ct mark
   }
   chain postrouting {
@@ -186,6 +187,7 @@ test('mesh plan: node with IPv6 → the same routes and ports for IPv6', () => {
     ct mark 0x08000000 tcp flags rst accept
     ct mark 0x08000000 tcp dport != 0 reject with tcp reset
     iifname "vx4096" ct direction original ct state new ct mark set ether saddr map @marks
+    iifname "vx4096" meta l4proto udp ct direction original ct mark set ether saddr map @marks
     iifname "v-*" ct direction reply ct mark != 0x00000000 meta mark set ct mark
   }
 }

@@ -321,20 +321,26 @@ export async function ask(
   return JSON.parse(await must('nsenter', [path, 'node', '-e', program])) as string[];
 }
 
-/** Like `ask`, with one UDP datagram from each of `count` new sockets. */
+/** A random port could continue an earlier flow, which does not pass the balancer again. */
+let unusedPort = 20_000;
+
+/** Like `ask`, with one UDP datagram from each of `count` consecutive source ports. */
 export async function askUdp(
   netns: string,
   address: string,
   port: number,
   count = 1,
+  firstSourcePort = unusedPort,
 ): Promise<string[]> {
+  unusedPort += count;
   const program = `
+    let sourcePort = ${firstSourcePort};
     const ask = () => new Promise((done) => {
       const s = require('dgram').createSocket('${address.includes(':') ? 'udp6' : 'udp4'}');
       const timer = setTimeout(() => { done('timeout'); s.close(); }, 3000);
       s.on('message', (m) => { clearTimeout(timer); done(String(m)); s.close(); });
       s.on('error', (e) => { clearTimeout(timer); done(e.code); s.close(); });
-      s.connect(${port}, '${address}', () => s.send('x'));
+      s.bind(sourcePort++, () => s.connect(${port}, '${address}', () => s.send('x')));
     });
     (async () => { const all = []; for (let i = 0; i < ${count}; i++) all.push(await ask());
       console.log(JSON.stringify(all)); })();`;

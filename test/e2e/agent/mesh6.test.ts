@@ -195,6 +195,13 @@ test(
   },
 );
 
+test('mesh: UDP client keeps its port and changes the node → answered', options, async () => {
+  for (const host of [...hosts, one]) {
+    for (const address of [host.address, host.address6])
+      assert.deepEqual(tasksOf(await askUdp(client, address, 8080, 3, 10_000)), everyTask, address);
+  }
+});
+
 test('mesh, IPv6: container to its own and another node → all tasks answer', options, async () => {
   const from = one.container(idOf(one));
   for (const host of [one, two]) {
