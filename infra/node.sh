@@ -66,7 +66,7 @@ EOF
 
 # npm records the installed packages in node_modules/.package-lock.json. If that file is older than
 # package-lock.json, the packages have to be installed again.
-ensure_node_modules() {
+install_node_modules_if_stale() {
   local installed=$ROOT/node_modules/.package-lock.json
   [[ -e $installed && ! $installed -ot $ROOT/package-lock.json ]] && return
   printf 'installing the packages of package-lock.json\n'
@@ -78,4 +78,12 @@ ensure_node_modules() {
   }
   # npm does not touch its record if nothing changed.
   touch "$installed"
+}
+
+# Commands take turns, because two runs of npm at once delete each other's files.
+ensure_node_modules() {
+  {
+    flock 7
+    install_node_modules_if_stale 7<&-
+  } 7<"$ROOT/package.json"
 }
