@@ -1,4 +1,4 @@
-/** Says whom new exclusions lock out, and warns of those that match no login. */
+/** Says whom new exclusions lock out, and warns of those that match no login or may not last. */
 import { visible } from '#lib/text/visible';
 import { isExcluded, type Person } from '#proto/model/access/callers';
 import type { EventJson } from '#services/api-types/cluster';
@@ -25,6 +25,8 @@ async function loginsBy(context: Context, ruleId: string): Promise<Login[]> {
 function verdictOn(entry: string, logins: readonly Login[] | undefined): string {
   if (!logins) return `WARNING: cannot read the audit log to check whom ${entry} excludes.`;
   const person = logins.findLast((one) => isExcluded({ excluded: [entry] }, one));
+  if (person && person.subject !== entry)
+    return `WARNING: ${entry} is locked out only until that address changes. Also exclude its subject: ${person.subject}`;
   if (person) return `${person.email || person.subject} has lost the access by this rule.`;
   const meant = logins.findLast(({ account }) => account.toLowerCase() === entry.toLowerCase());
   return meant

@@ -85,6 +85,15 @@ describe('shoal user login', () => {
     assert.match(await user('update other --exclude-add ana'), /WARNING: no login/);
   });
 
+  test('an exclusion by address → the login ends, and a warning names the subject', async () => {
+    await asAna(await trust('all --claim sub=ana --role viewer'));
+    assert.match(
+      await user('update all --exclude-add Ana@example.com'),
+      /WARNING: .* until that address changes. .*its subject: ana$/m,
+    );
+    await assert.rejects(whoami(), /excludes/);
+  });
+
   test('an exclusion whose check is refused → says so, and succeeds', async () => {
     await trust('all --claim sub=ana --role viewer');
     const answers = {
