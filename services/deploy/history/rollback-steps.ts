@@ -2,8 +2,7 @@
 import { must } from '#lib/assert';
 import type { RollbackJson } from '#services/api-types/history';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import type { Api } from '#services/client/api';
-import { path } from '#services/client/api';
+import { type Api, path } from '#services/client/api';
 import { isSameService } from '#services/service-spec/compare';
 import type { DeployContext } from '../context.ts';
 import type { ReviewFlags } from '../plan/review.ts';
