@@ -40,6 +40,20 @@ test('levels: memory rises in the last third → accepted only of a new leader, 
   assert.deepEqual([judge(60, 40), judge(0, 15), judge(90, 15)], [['m1'], ['m1'], ['m1']]);
 });
 
+test('levels: a daemon leads again → compared with its earlier time as the leader', () => {
+  const judge = (returnsAt: number, leakPerStep: number): string[] => {
+    const samples = run((step) => {
+      const leads = step < 30 || step >= returnsAt;
+      const ofRole = step < 30 ? 20 : Math.min(20, Math.max(0, 4 * (step - returnsAt)));
+      return { m1: { 'shoald-memory': 100 + ofRole + step * leakPerStep, leads: Number(leads) } };
+    });
+    return refused(levelsOf(samples), 'shoald-memory');
+  };
+  for (let returnsAt = 30; returnsAt <= 65; returnsAt++) {
+    assert.deepEqual([judge(returnsAt, 0), judge(returnsAt, 0.4)], [[], ['m1']], `${returnsAt}`);
+  }
+});
+
 test('levels: a peak at the end → accepted', () => {
   const samples = run((step) => ({ m1: { 'shoald-memory': step > 85 ? 500 : 80 } }));
   assert.deepEqual(levelsOf(samples)[0], {

@@ -66,43 +66,66 @@ function titleOf(name: string, { unit }: Resource): string {
   return unit === '' ? name : `${name} (${unit})`;
 }
 
+type Thirds = readonly [readonly Sample[], readonly Sample[], readonly Sample[]];
+
+function thirdsOf(samples: readonly Sample[]): Thirds {
+  const [second, last] = [1, 2].map((third) => Math.round((samples.length * third) / 3));
+  return [samples.slice(0, second), samples.slice(second, last), samples.slice(last)];
+}
+
+/** Returns the median of what the hosts use together. */
+function useOf(samples: readonly Sample[], name: string, hosts: readonly string[]): number {
+  return median(
+    samples.map((sample) =>
+      hosts.reduce((sum, host) => sum + (sample[host]?.[name] ?? Number.NaN), 0),
+    ),
+  );
+}
+
 /**
- * Returns the median of each third of the run. The last must not exceed the middle one by more than
- * the slack. The first is not judged, because caches and histories fill then.
+ * Returns the use that is expected of one host in the last third: usually that of the second.
+ *
+ * A restarted daemon is compared with the last third of its peer, because its own thirds show
+ * processes of different ages.
+ *
+ * A daemon that has led after the first third is compared with its latest samples as the leader,
+ * because the second third may mix both roles. If it has led for less than a third, it is still
+ * warming up, and may use `ofLeader` more than in the second.
+ */
+function expectedUse(thirds: Thirds, name: string, host: string, peer?: string): number {
+  const [first, second, last] = thirds;
+  const { warmsUp, ofLeader = 0 } = resources[name] ?? {};
+  const leads = (sample: Sample): boolean => sample[host]?.leads === 1;
+  const ofRole = [...second, ...last].some(leads) ? ofLeader : 0;
+  if (warmsUp && peer !== undefined) {
+    return useOf(last, name, [peer]) + (useOf(last, 'leads', [peer]) === 0 ? ofRole : 0);
+  }
+  const asLeader = [...first, ...second].filter(leads).slice(-second.length);
+  if (ofRole > 0 && asLeader.length === second.length) return useOf(asLeader, name, [host]);
+  return useOf(second, name, [host]) + ofRole;
+}
+
+/**
+ * Returns the median of each third of the run. The last must not exceed the expected use by more
+ * than the slack. The first is not judged, because caches and histories fill then.
  *
  * `peers` maps each host whose daemon is restarted to a host of the same role whose daemon is not.
- * The thirds of such a host show processes of different ages, so its memory must instead stay
- * within the slack of the peer's last third.
- *
- * A daemon that has led after the first third, and is compared with a follower, may also use
- * `ofLeader`.
  */
 export function levelsOf(
   samples: readonly Sample[],
   peers: Readonly<Record<string, string>> = {},
 ): Level[] {
   const hosts = Object.keys(samples[0] ?? {});
-  const border = (third: number): number => Math.round((samples.length * third) / 3);
-  const thirds = [0, 1, 2].map((third) => samples.slice(border(third), border(third + 1)));
-  const mediansOf = (name: string, group: readonly string[]): number[] => {
-    const use = (sample: Sample): number =>
-      group.reduce((sum, host) => sum + (sample[host]?.[name] ?? Number.NaN), 0);
-    return thirds.map((third) => median(third.map(use)));
-  };
+  const thirds = thirdsOf(samples);
   return Object.entries(resources)
     .filter(([name]) => hosts.some((host) => samples[0]?.[host]?.[name] !== undefined))
     .flatMap(([name, resource]) =>
       (resource.isSummed ? [hosts] : hosts.map((host) => [host])).map((group): Level => {
         const host = resource.isSummed ? 'all' : group.join();
-        const values = mediansOf(name, group);
-        const peer = resource.warmsUp ? peers[host] : undefined;
-        const baseOf = (key: string): number =>
-          (peer === undefined ? mediansOf(key, group)[1] : mediansOf(key, [peer])[2]) ?? Number.NaN;
-        const hasLed = samples.slice(border(1)).some((sample) => sample[host]?.leads === 1);
-        const ofRole = hasLed && baseOf('leads') === 0 ? (resource.ofLeader ?? 0) : 0;
-        const base = baseOf(name) + ofRole;
-        const last = values[2] ?? Number.NaN;
-        const isGood = last <= Math.max(base + resource.slack, resource.ceiling ?? 0);
+        const values = thirds.map((third) => useOf(third, name, group));
+        const [, second = Number.NaN, last = Number.NaN] = values;
+        const expected = resource.isSummed ? second : expectedUse(thirds, name, host, peers[host]);
+        const isGood = last <= Math.max(expected + resource.slack, resource.ceiling ?? 0);
         return { name: titleOf(name, resource), host, values, isGood };
       }),
     );
