@@ -95,7 +95,7 @@ function lostMachines(): void {
   test('no daemon runs → a dead HAProxy and a power cut each move the address', async (t) => {
     const holder = await fitHolder();
     for (const host of lab.hosts) await lab.lab('kill', host);
-    await whileAsking(t, () => lab.mustExec(holder, 'sh', '-c', 'kill -KILL $(pgrep -x haproxy)'));
+    await whileAsking(t, () => lab.mustExec(holder, 'pkill', '-KILL', '-x', 'haproxy'));
     const second = await movedFrom(holder);
     await whileAsking(t, () => lab.lab('power-off', second));
     assert.notEqual(await movedFrom(second), holder);
