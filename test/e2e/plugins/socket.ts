@@ -120,6 +120,7 @@ async function stacks(): Promise<void> {
   writeFileSync(file, stackFile(remote));
   const deploy = ['deploy', '--detach=true', '--resolve-image=never', '-c', file];
   await lab.mustDocker('m1', 'stack', ...deploy, 'shop');
+  await containerOf('shop_app');
   await lab.mustShoal('m1', 'stack', ...deploy, 'blog');
   for (const service of ['shop_app', 'blog_app']) {
     const id = await containerOf(service);
@@ -177,8 +178,11 @@ export function socketTests(): void {
   });
   test('a task waits for a node with the plugin; it moves → it reads its files there', moving);
   describe('on both nodes at once', { concurrency: true }, () => {
-    test('volume create, ls, cp and rm → they reach the plugin and its files', commands);
-    test('a stack file with a driver → both clients deploy it, but only for admins', stacks);
+    // rclone 1.73 can deadlock when the mounts and unmounts of several volumes overlap.
+    describe('one volume at a time', { concurrency: false }, () => {
+      test('volume create, ls, cp and rm → they reach the plugin and its files', commands);
+      test('a stack file with a driver → both clients deploy it, but only for admins', stacks);
+    });
     test('it hangs, then is killed → only its own task fails, and returns with it', long, failing);
   });
 }
