@@ -4,6 +4,8 @@
 # The first 20.x release with require() of ES modules, which the sources need.
 NODE_MAJOR_MIN=20
 NODE_MINOR_MIN=19
+# How long a command waits while another one installs the packages.
+NPM_WAIT_SECONDS=900
 
 # shellcheck source=commands/settings.sh
 source "$ROOT/infra/commands/settings.sh"
@@ -83,7 +85,14 @@ install_node_modules_if_stale() {
 # Commands take turns, because two runs of npm at once delete each other's files.
 ensure_node_modules() {
   {
-    flock 7
+    if ! flock --nonblock 7; then
+      printf 'waiting for another command that checks or installs node_modules\n' >&2
+      flock --timeout "$NPM_WAIT_SECONDS" 7 || {
+        printf 'node_modules is still locked after %s s: see fuser %s\n' \
+          "$NPM_WAIT_SECONDS" "$ROOT/package.json" >&2
+        exit 1
+      }
+    fi
     install_node_modules_if_stale 7<&-
   } 7<"$ROOT/package.json"
 }

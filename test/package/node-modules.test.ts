@@ -19,3 +19,15 @@ test('several commands start at once in a new checkout → npm runs once', async
   await mustRun('bash', ['-c', script, root, checkout]);
   assert.equal(readFileSync(join(checkout, 'calls'), 'utf8'), 'ci\n');
 });
+
+test('another command keeps the lock → says that it waits, then how to find the holder', async (t) => {
+  const checkout = mkdtempSync(join(tmpdir(), 'shoal-node-modules-'));
+  t.after(() => rmSync(checkout, { recursive: true }));
+  const script = `ROOT=$0; source "$ROOT/infra/node.sh"; ROOT=$1 NPM_WAIT_SECONDS=0
+    exec 8>"$ROOT/package.json"; flock 8
+    ensure_node_modules`;
+  await assert.rejects(
+    mustRun('bash', ['-c', script, root, checkout]),
+    /waiting for another command.*\n.*still locked after 0 s: see fuser /,
+  );
+});
