@@ -252,10 +252,7 @@ export function userCommand(context: Context): Command {
     .listOption('--exclude-add <list>', 'Refuse a subject or email address')
     .listOption('--exclude-rm <list>', 'Accept an excluded subject again');
   withProviderFlags(change)
-    .examples(
-      'shoal user update ci --stack-add blog',
-      'shoal user update ops --exclude-add bo@example.com',
-    )
+    .examples('shoal user update ci --stack-add blog', 'shoal user update ops --exclude-add 1042')
     .action((name: string, flags: UpdateFlags) =>
       warningOfStacks(context, name, () => update(context, name, flags)),
     );
