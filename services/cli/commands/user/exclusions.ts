@@ -22,10 +22,10 @@ async function loginsBy(context: Context, ruleId: string): Promise<Login[]> {
   return logins;
 }
 
-function verdictOn(entry: string, logins: readonly Login[] | undefined): string {
+function verdictOn(entry: string, excluded: readonly string[], logins?: readonly Login[]): string {
   if (!logins) return `WARNING: cannot read the audit log to check whom ${entry} excludes.`;
   const person = logins.findLast((one) => isExcluded({ excluded: [entry] }, one));
-  if (person && person.subject !== entry)
+  if (person && !excluded.includes(person.subject))
     return `WARNING: ${entry} is locked out only until that address changes. Also exclude its subject: ${person.subject}`;
   if (person) return `${person.email || person.subject} has lost the access by this rule.`;
   const meant = logins.findLast(({ account }) => account.toLowerCase() === entry.toLowerCase());
@@ -37,9 +37,10 @@ function verdictOn(entry: string, logins: readonly Login[] | undefined): string 
 export async function noteExclusions(
   context: Context,
   ruleId: string,
-  entries: readonly string[],
+  added: readonly string[],
+  excluded: readonly string[],
 ): Promise<void> {
   // The change is made, even if the log cannot be read, as by an admin who has excluded themselves.
   const logins = await loginsBy(context, ruleId).catch(() => undefined);
-  for (const entry of entries) context.note(`${visible(verdictOn(entry, logins))}\n`);
+  for (const entry of added) context.note(`${visible(verdictOn(entry, excluded, logins))}\n`);
 }

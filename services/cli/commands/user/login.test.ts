@@ -94,6 +94,14 @@ describe('shoal user login', () => {
     await assert.rejects(whoami(), /excludes/);
   });
 
+  test('an exclusion by address, when the subject is excluded too → no warning', async () => {
+    await asAna(await trust('all --claim sub=ana --role viewer'));
+    await user('update all --exclude-add ana');
+    const said = await user('update all --exclude-add ana@example.com');
+    assert.match(said, /ana@example.com has lost the access/);
+    assert.doesNotMatch(said, /WARNING/);
+  });
+
   test('an exclusion whose check is refused → says so, and succeeds', async () => {
     await trust('all --claim sub=ana --role viewer');
     const answers = {

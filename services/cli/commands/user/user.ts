@@ -111,7 +111,9 @@ async function update(context: Context, name: string, flags: UpdateFlags): Promi
     body: { Role: flags.role ?? user.Role, Stacks, Shared, Trust, Provider },
   });
   context.print(`${name}\n`);
-  if (flags.excludeAdd.length > 0) await noteExclusions(context, user.ID, flags.excludeAdd);
+  if (flags.excludeAdd.length > 0) {
+    await noteExclusions(context, user.ID, flags.excludeAdd, Excluded);
+  }
   if (Claims.some((claim) => !user.Trust?.Claims.includes(claim))) {
     context.note('The new claim has ended all logins by this rule.\n');
   }
