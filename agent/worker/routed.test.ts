@@ -21,6 +21,7 @@ function listen(node: Node, ports: readonly number[], address = anyAddress): voi
 }
 
 const errorOf = (node: Node): string => node.worker.tasks()[0]?.status.err ?? '';
+const codeOf = (node: Node): string => node.worker.tasks()[0]?.status.reason?.code ?? '';
 
 async function untilWaiting(node: Node, reason: RegExp): Promise<void> {
   await node.until(`${reason}`, () => reason.test(errorOf(node)));
@@ -32,6 +33,7 @@ test('routes: the task listens late → STARTING with the reason, until all port
     await untilWaiting(node, /^waiting for the task to listen on port 8080 of its route$/);
     listen(node, [8080]);
     await untilWaiting(node, /port 9090 of its route$/);
+    assert.equal(codeOf(node), 'not-listening');
     assert.equal(node.stateOf('a'), STARTING);
     listen(node, [8080, 9090]);
     await node.until('running', () => node.stateOf('a') === RUNNING);
@@ -51,6 +53,7 @@ test('routes: the task listens on loopback → the status says so', () =>
     listen(node, [8080], loopback);
     await node.complete([routed(8080)]);
     await untilWaiting(node, /listens only on 127\.0\.0\.1:8080; make it listen on 0\.0\.0\.0/);
+    assert.equal(codeOf(node), 'listens-elsewhere');
     assert.equal(node.stateOf('a'), STARTING);
   }));
 
@@ -60,6 +63,7 @@ test('routes: a user corrects the port or removes the route → the same contain
       listen(node, [3000]);
       await node.complete([routed(80)]);
       await untilWaiting(node, /it listens on 3000; .* name it in the route, as in HOST:3000/);
+      assert.equal(codeOf(node), 'listens-elsewhere');
       await node.change([corrected], []);
       await node.until('running', () => node.stateOf('a') === RUNNING);
       assert.deepEqual([...node.runtime.starts.values()], [1]);

@@ -14,7 +14,11 @@ import {
   PortConfigProtocol,
   Task,
   TaskSpec,
+  TaskState,
+  TaskStatus,
 } from '#proto/gen/swarm';
+import { statusFor } from '#proto/model/reasons/task';
+import { timestampOfMs } from '#proto/model/time';
 import { changeNode, pass, started, type Watched } from './testing/watch.ts';
 
 const open = CheckTaskPortsResponse.create();
@@ -93,3 +97,29 @@ test('ports: the task has a health check → no hint to add one', () => {
   });
   assert.deepEqual(counts, [2, 1]);
 });
+
+for (const [code, minutes] of [
+  ['listens-elsewhere', 2],
+  ['not-listening', 10],
+] as const) {
+  test(`ports: a new task with a route reports ${code} → listed after ${minutes} minutes`, async (t) => {
+    const [cluster, { list }] = await started(t);
+    await cluster.createService('web', { replicas: 1 });
+    await pass(cluster, 10);
+    cluster.silent.add('n1').add('n2');
+    await cluster.updateService('web', { replicas: 2 });
+    await pass(cluster, 2);
+    const task = must(
+      cluster.tasks('web').find(({ slot }) => slot === 2),
+      'it was scaled',
+    );
+    const timestamp = timestampOfMs(cluster.clock.now());
+    const reason = statusFor({ code, detail: 'port 80 of its route' });
+    const status = TaskStatus.create({ state: TaskState.STARTING, timestamp, ...reason });
+    await cluster.store.update((tx) => tx.update('task', { ...task, status }));
+    await pass(cluster, minutes * 60);
+    assert.deepEqual(list(), []);
+    await pass(cluster, 60);
+    assert.deepEqual(list(), ['warning missing-replicas web']);
+  });
+}

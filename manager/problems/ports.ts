@@ -7,11 +7,8 @@ import { hasRoutes } from '#proto/model/edge/routes';
 import { hasPrimaryCheck } from '#proto/model/primary';
 import { isServing } from '#proto/model/release/transitions';
 import { chooseRuntime, plainRuntime, runtimeOf } from '#proto/model/runtimes';
-import { slowStartMs } from './services.ts';
-import { minuteMs, ofService, type Symptom, symptom, undecided } from './symptom.ts';
-
-/** A program may open one port, such as that of its metrics, some time before the others. */
-const otherPortMs = 2 * minuteMs;
+import { otherPortMs, slowStartMs } from './services.ts';
+import { ofService, type Symptom, symptom, undecided } from './symptom.ts';
 
 export type FindAgent = (nodeId: string) => ReturnType<AgentOf> | undefined;
 

@@ -27,6 +27,7 @@ import {
 } from '#proto/gen/swarm';
 import type { ProblemKind } from '#proto/model/problem-kinds';
 import { isOfKind, problemRecords } from '#proto/model/problems';
+import { reasonOf } from '#proto/model/reasons/task';
 import { openRelease } from '#proto/model/release/release';
 import { isJob } from '#proto/model/revision/iteration';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
@@ -56,6 +57,8 @@ const { WARNING, CRITICAL } = ProblemSeverity;
 
 /** A task may pull a large image. An update gives it the same time. */
 export const slowStartMs = 10 * minuteMs;
+/** A program may open one port, such as that of its metrics, some time before the others. */
+export const otherPortMs = 2 * minuteMs;
 /** For a task that waits for a job that runs, such as a migration, or for a copy of its volume. */
 export const longWorkMs = 60 * minuteMs;
 /** After this time, the revision before a failed update counts as the wanted one. */
@@ -128,7 +131,8 @@ function lateAtMs({ timeline }: ServiceFacts, service: Service, task: Task): num
   if (isWorking || awaitedVolume(task)?.isInOperation) return reportedMs + longWorkMs;
   const startPeriod = spec?.container?.healthcheck?.startPeriod;
   const startMs = startPeriod === undefined ? 0 : msOfDuration(startPeriod);
-  return reportedMs + slowStartMs + startMs + stopGraceMs(spec) + restartPolicyOf(spec).delayMs;
+  const patienceMs = reasonOf(task)?.code === 'listens-elsewhere' ? otherPortMs : slowStartMs;
+  return reportedMs + patienceMs + startMs + stopGraceMs(spec) + restartPolicyOf(spec).delayMs;
 }
 
 /** A wait for a service is not late before that service is, or one that it waits for in turn. */
@@ -244,7 +248,6 @@ function judgeTasks(scope: ServiceFacts, findings: readonly Explained[]): Sympto
   const [worst] = troubles;
   if (worst === undefined) return judgeStart(scope, ofTasks);
   const { finding, tasks } = worst;
-  const explain = explainHint(scope);
   const count = tasks.length > 1 ? `${tasks.length} tasks: ` : '';
   return [
     symptom(id, ofService(service), {
@@ -254,7 +257,7 @@ function judgeTasks(scope: ServiceFacts, findings: readonly Explained[]): Sympto
       hints:
         finding.kind === 'volume'
           ? [dataHint(scope, finding)]
-          : [...(finding.hints ?? []), explain],
+          : [...(finding.hints ?? []), explainHint(scope)],
       rootId: rootOf(scope, worst),
       // A run that was given up stays failed, and the next one may begin at once.
       patienceMs: isJob(service.spec) && finding.kind === 'ended' ? 0 : undefined,

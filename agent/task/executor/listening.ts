@@ -27,19 +27,17 @@ export interface ListeningDeps {
 export async function untilListening(
   pid: number,
   observer: StartObserver,
-  { clock, readKernelFile }: ListeningDeps,
+  { clock, ...kernel }: ListeningDeps,
   signal: AbortSignal,
 ): Promise<void> {
   const startMs = clock.monotonic();
   for (;;) {
-    const closed = findClosedPort(pid, Object.values(observer.task().routePorts), {
-      readKernelFile,
-    });
+    const closed = findClosedPort(pid, Object.values(observer.task().routePorts), kernel);
     if (closed === undefined) return;
-    const port = `port ${closed.closedPort} of its route`;
-    const detail = closed.advice === '' ? port : `${port}: ${closed.advice}`;
+    const code = closed.instead === '' ? 'not-listening' : 'listens-elsewhere';
+    const detail = `port ${closed.closedPort} of its route${closed.advice && `: ${closed.advice}`}`;
     const waitedMs = clock.monotonic() - startMs;
-    if (waitedMs >= explainAfterMs) observer.onWait({ code: 'not-listening', detail });
+    if (waitedMs >= explainAfterMs) observer.onWait({ code, detail });
     await sleep(clock, Math.min(pauseMsMax, Math.max(pauseMsMin, waitedMs * pauseShare)), signal);
   }
 }

@@ -24,6 +24,7 @@ const reasons: readonly Reason[] = [
   { code: 'evicted' },
   { code: 'node-unfit' },
   { code: 'not-listening' },
+  { code: 'listens-elsewhere', detail: 'port 80 of its route: it listens on 8080' },
   { code: 'unhealthy', detail: 'No such image; only the task that it replaces is in the way' },
   { code: 'exited' },
   { code: 'out-of-memory' },

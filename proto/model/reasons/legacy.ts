@@ -20,6 +20,7 @@ const taskPatterns: readonly (readonly [RegExp, ReasonCode])[] = [
   [/^waiting for service /, 'service-awaited'],
   [/^waiting for itself/, 'service-cycle'],
   [/^waiting for the node: /, 'node-unfit'],
+  [/^waiting for the task to listen on [^:]*: it listens /, 'listens-elsewhere'],
   [/^waiting for the task to listen/, 'not-listening'],
   [/^task: exit code is not known: the container ended while/, 'machine-stopped'],
   [/unhealthy container/, 'unhealthy'],

@@ -62,6 +62,7 @@ const sentences = {
   'bad-command': quoted,
   'not-started': quoted,
   'not-listening': ({ detail }) => `waiting for the task to listen on ${detail}`,
+  'listens-elsewhere': ({ detail }) => `waiting for the task to listen on ${detail}`,
   unhealthy: ({ detail }) => `task: unhealthy container: ${detail}`,
   exited,
   'out-of-memory': (fields) =>
