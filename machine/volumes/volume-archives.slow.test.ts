@@ -7,7 +7,15 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { ShoalError } from '#lib/errors';
-import { Task, TaskState, TaskStatus } from '#proto/gen/swarm';
+import {
+  ContainerSpec,
+  Mount,
+  MountType,
+  Task,
+  TaskSpec,
+  TaskState,
+  TaskStatus,
+} from '#proto/gen/swarm';
 import { taskIdLabel } from '#proto/model/task-name';
 import { archiveOf, type Entry, inChunks, never, withBench } from './testing/archive-bench.ts';
 import { VolumeArchives } from './volume-archives.ts';
@@ -48,16 +56,23 @@ test('restore: the volume is in use, or a container starts meanwhile → refused
     assert.deepEqual(await readdir(mountpoint), ['new']);
   }));
 
-for (const state of ['created', 'exited']) {
-  test(`restore: a former task has left a container, ${state} → no refusal, and no empty volume`, () =>
+// After a power cut, the leader's last word on a retired task can be that it runs.
+for (const [state, observed] of [
+  ['created', 'SHUTDOWN'],
+  ['exited', 'SHUTDOWN'],
+  ['exited', 'RUNNING'],
+] as const) {
+  test(`restore: a former task, ${observed}, has left a container, ${state} → no refusal, and no empty volume`, () =>
     withBench(async (bench) => {
       const request = { mounts: [{ volume: 'db' }] };
       const left = { id: 'c1', state, labels: { [taskIdLabel]: 't1' }, request };
-      const status = TaskStatus.create({ state: TaskState.SHUTDOWN });
+      const status = TaskStatus.create({ state: TaskState[observed] });
+      const mounts = [Mount.create({ type: MountType.VOLUME, source: '{{.Service.Name}}' })];
+      const spec = TaskSpec.create({ container: ContainerSpec.create({ mounts }) });
       const archives = new VolumeArchives({
         volumes: bench.volumes,
         runtime: { containers: { list: async () => [left] as never } },
-        tasks: () => [Task.create({ id: 't1', desiredState: TaskState.SHUTDOWN, status })],
+        tasks: () => [Task.create({ id: 't1', desiredState: TaskState.SHUTDOWN, spec, status })],
         sync: async () => undefined,
       });
       const restore = (archive: Uint8Array) =>

@@ -49,8 +49,7 @@ export class VolumeArchives {
       const users = await this.#usersOf(name);
       if (users.length > 0) {
         const advice = 'stop its containers first if files must not change during the backup';
-        const note = `volume is in use - [${users.join(', ')}]: ${advice}`;
-        yield { data: nothing, note };
+        yield { data: nothing, note: `volume is in use - [${users.join(', ')}]: ${advice}` };
       }
       for (const note of await noteSockets(mountpoint, signal)) yield { data: nothing, note };
       const archive = pack(mountpoint, [`${workspacePrefix}*`], signal);
@@ -109,9 +108,10 @@ export class VolumeArchives {
 
   /** Containers that have ended do not count: they see the restored files if they start again. */
   async #usersOf(name: string): Promise<readonly string[]> {
-    const containers = await this.#containers();
-    const ended = new Set(containers.filter(({ state }) => state === 'exited').map(({ id }) => id));
-    return usersOf(name, containers, this.#deps.tasks()).filter((id) => !ended.has(id));
+    const [containers, tasks] = [await this.#deps.runtime.containers.list(), this.#deps.tasks()];
+    const exited = containers.filter(({ state }) => state === 'exited').map(({ id }) => id);
+    const ended = new Set([...exited, ...endedTaskContainers(containers, tasks)]);
+    return usersOf(name, containers, tasks).filter((id) => !ended.has(id));
   }
 
   /** Leaves out the containers of former tasks, which still name a volume that has moved away. */
