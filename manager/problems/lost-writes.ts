@@ -40,7 +40,7 @@ function judgeCopy(view: ReadTx, volume: TrackedVolume, copy: FormerCopy): Sympt
     asideName === ''
       ? hint(`If ${host} returns, it sets its copy aside. If it is gone for good, remove the node`)
       : hint(
-          `Get what you need from the old copy with "shoal volume backup --node ${host} -o old.tar ${asideName}", or merge its files as the guide "High availability" shows. Then remove it`,
+          `Get what you need from the old copy with "shoal volume backup --node ${host} -o old.tar ${asideName}". Uploads, but never a database, can be merged: see the guide "High availability". Then remove the copy`,
           'volume',
           'rm',
           '--node',
