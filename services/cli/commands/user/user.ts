@@ -252,7 +252,7 @@ export function userCommand(context: Context): Command {
     .listOption('--claim-add <list>', 'Require another claim, which ends all logins')
     .listOption('--claim-rm <list>', 'Remove a claim from a rule')
     .listOption('--exclude-add <list>', 'Refuse a subject or email address')
-    .listOption('--exclude-rm <list>', 'Accept a subject and its old logins again');
+    .listOption('--exclude-rm <list>', 'End an exclusion, also for earlier logins');
   withProviderFlags(change)
     .examples('shoal user update ci --stack-add blog', 'shoal user update ops --exclude-add 1042')
     .action((name: string, flags: UpdateFlags) =>
