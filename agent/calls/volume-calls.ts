@@ -1,8 +1,8 @@
 /** Lets managers save and restore volumes of this node. */
 
 import { ShoalError } from '#lib/errors';
+import { dataOf } from '#lib/rpc/stream-data';
 import type { Handlers } from '#lib/rpc/types';
-import { dataOf } from '#machine/containers/archive/file-calls';
 import type { VolumeArchives } from '#machine/volumes/volume-archives';
 import {
   type AgentService,

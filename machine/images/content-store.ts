@@ -6,6 +6,7 @@ import { Readable } from 'node:stream';
 import { isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/collector';
 import { readAtMost } from '#lib/read-at-most';
+import { dataOf } from '#lib/rpc/stream-data';
 import { ignoreRejection } from '#lib/signal';
 import {
   createInfo,
@@ -151,12 +152,6 @@ async function* piecesOf(
   }
 }
 
-async function* dataOf(
-  responses: AsyncIterable<{ readonly data: Uint8Array }>,
-): AsyncGenerator<Uint8Array> {
-  for await (const { data } of responses) yield data;
-}
-
 export class ContentStore {
   readonly files: BlobFiles;
   readonly #clients: Clients;
@@ -175,7 +170,7 @@ export class ContentStore {
   /** Reads a manifest or configuration. Errors: not_found, data_loss (damaged, too large). */
   async readDocument(digest: string): Promise<Buffer> {
     const request = { digest, offset: 0, size: 0 };
-    const responses = this.#clients.content.read(request, callOptions);
+    const responses = this.#clients.content.read(request, callOptions)[Symbol.asyncIterator]();
     const bytes = await readAtMost(verified(digest, dataOf(responses)), documentBytesMax);
     if (bytes !== undefined) return bytes;
     throw new ShoalError('data_loss', `document ${digest} is larger than ${documentBytesMax}`);

@@ -1,6 +1,7 @@
 /** Lets managers copy files out of and into the containers of this node's tasks. */
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import { dataOf } from '#lib/rpc/stream-data';
 import type { Handlers } from '#lib/rpc/types';
 import {
   type AgentService,
@@ -19,14 +20,6 @@ export interface FileCallsDeps {
   readonly files: Pick<ContainerFiles, 'of'>;
   readonly log: Logger;
   containerIdOf(taskId: string): string;
-}
-
-export async function* dataOf(
-  parts: AsyncIterator<{ readonly data: Uint8Array }>,
-): AsyncGenerator<Uint8Array> {
-  for (let next = await parts.next(); next.done !== true; next = await parts.next()) {
-    yield next.value.data;
-  }
 }
 
 export function fileCalls({ files, log, containerIdOf }: FileCallsDeps): Calls {

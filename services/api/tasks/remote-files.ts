@@ -1,6 +1,7 @@
 /** The files of a task's container on any node. */
 
 import { ShoalError } from '#lib/errors';
+import { dataOf } from '#lib/rpc/stream-data';
 import type { Client } from '#lib/rpc/types';
 import type { FileAccess, PathStat } from '#machine/containers/container-files';
 import {
@@ -9,25 +10,12 @@ import {
   createStatTaskFileRequest,
   createWriteTaskFilesRequest,
   createWriteTaskFilesStart,
-  type ReadTaskFilesResponse,
 } from '#proto/gen/shoal';
 import { sendArchive } from './send-archive.ts';
 
 function required(file: PathStat | undefined): PathStat {
   if (file !== undefined) return file;
   throw new ShoalError('internal', 'the node does not say what the file is');
-}
-
-async function* dataOf(
-  responses: AsyncIterator<ReadTaskFilesResponse>,
-): AsyncGenerator<Uint8Array> {
-  try {
-    for (let next = await responses.next(); next.done !== true; next = await responses.next()) {
-      yield next.value.data;
-    }
-  } finally {
-    await responses.return?.();
-  }
 }
 
 export function remoteFiles(
