@@ -27,7 +27,8 @@ import { FakeRuntime } from '../runtime/testing/fake.ts';
 import { requestOf } from '../runtime/testing/runtime-suite.ts';
 import type { ContainerRequest } from '../runtime/types.ts';
 import { goMode } from './archive/path-stat.ts';
-import { ContainerFiles, type FileAccess, type WriteRequest } from './container-files.ts';
+import type { WriteRequest } from './archive/unpack.ts';
+import { ContainerFiles, type FileAccess } from './container-files.ts';
 
 const run = promisify(execFile);
 const { signal } = new AbortController();
@@ -117,6 +118,7 @@ describe('files of a container', () => {
       sizeBytes: 12,
       mode: 0x800_01ff,
       linkTarget: '/etc/motd',
+      canKeepNewer: true,
     });
     assert.equal((await files.stat('/')).name, '/');
     await assert.rejects(files.stat('/no'), {
@@ -243,6 +245,35 @@ describe('files of a container', () => {
     assert.equal(await write([file, directory], { keepsKinds: false }), 'written');
     assert.equal((await stat(join(root, 'data/d'))).isFile(), true);
     assert.equal((await stat(join(root, 'data/f'))).isDirectory(), true);
+  });
+
+  test('write: keepsNewer → adds files, and replaces only older ones', async () => {
+    const at = (seconds: number): Date => new Date(mtime.getTime() + seconds * 1000);
+    const directory = { name: 'd', type: 'directory' as const };
+    await write([
+      { ...directory, mode: 0o700, mtime: at(1) },
+      { name: 'd/newer', text: 'live', mtime: at(1) },
+      { name: 'd/same', text: 'live' },
+      { name: 'd/older', text: 'live', mtime: at(-1) },
+    ]);
+    const names = ['d/newer', 'd/same', 'd/older', 'd/missing'];
+    const copies = names.map((name) => ({ name, text: 'copy'.repeat(50_000) }));
+    assert.equal(await write([directory, ...copies], { keepsNewer: true }), 'written');
+    const texts = await Promise.all(names.map((name) => readFile(join(root, 'data', name))));
+    assert.equal(texts.map((text) => text.subarray(0, 4)).join(' '), 'live live copy copy');
+    assert.equal((await stat(join(root, 'data/d'))).mode & 0o777, 0o700);
+  });
+
+  test('write: keepsNewer with an archive that ends early → fails, and can be repeated', async () => {
+    const entry = { name: 'photo', text: 'x'.repeat(5000) };
+    const archive = await tarOf(entry);
+    const files = await container();
+    const into = { path: '/data', keepsKinds: true, keepsNewer: true, belongsToUser: false };
+    const send = (bytes: number) => files.write(into, piecesOf(archive.subarray(0, bytes)), signal);
+    await assert.rejects(send(0), /cannot be unpacked: it is empty/);
+    await assert.rejects(send(3000), /cannot be unpacked/);
+    await send(archive.length);
+    assert.equal(await readFile(join(root, 'data/photo'), 'utf8'), entry.text);
   });
 
   test('write: an entry in place of a mount, or of a directory with one → refused', async () => {

@@ -12,7 +12,7 @@ import { type ContainerMounts, isPluginMount } from '../volumes/plugins/containe
 import { ChildFiles, type FileWork, type OpenFiles } from './archive/child-files.ts';
 import { fileError, noSuchFile } from './archive/file-errors.ts';
 import { type PathStat, pathStat } from './archive/path-stat.ts';
-import { type Owner, unpack } from './archive/unpack.ts';
+import { type Owner, unpack, type WriteRequest } from './archive/unpack.ts';
 
 export type { PathStat };
 
@@ -27,15 +27,6 @@ export interface ReadFiles {
   readonly stat: PathStat;
   /** A tar archive. */
   readonly archive: AsyncGenerator<Uint8Array>;
-}
-
-export interface WriteRequest {
-  /** A directory of the container. */
-  readonly path: string;
-  /** Whether to refuse that a directory replaces another kind of file, or the other way round. */
-  readonly keepsKinds: boolean;
-  /** Whether the files belong to the container's user, instead of the owners in the archive. */
-  readonly belongsToUser: boolean;
 }
 
 /** The files of one container. */
@@ -142,12 +133,12 @@ export class ContainerFiles {
 
   async #write(
     target: Target,
-    { path, keepsKinds, belongsToUser }: WriteRequest,
+    { path, belongsToUser, ...rules }: WriteRequest,
     archive: AsyncIterable<Uint8Array>,
     signal: AbortSignal,
   ): Promise<void> {
     const opened = await this.#open(target);
-    const child = this.#inChild(opened, { kind: 'write', path, keepsKinds, belongsToUser }, signal);
+    const child = this.#inChild(opened, { kind: 'write', path, belongsToUser, ...rules }, signal);
     if (child !== undefined) return child.write(archive);
     const { info, name, root, close } = opened;
     try {
@@ -159,7 +150,7 @@ export class ContainerFiles {
       }
       refuseReadOnly(info, fromBytes(place.path));
       const owner = belongsToUser ? await ownerOf(info, root) : undefined;
-      const options = { target: place.path, keepsKinds, owner, isDurable: true };
+      const options = { ...rules, target: place.path, owner, isDurable: true };
       await unpack(root, archive, options, signal);
     } catch (error) {
       throw fileError(error, path);

@@ -412,6 +412,8 @@ export interface TaskFile {
   readonly modifiedMs: number;
   /** The path that a symbolic link leads to. */
   readonly linkTarget: string;
+  /** The node obeys `keeps_newer`. False before version 0.5.0. */
+  readonly canKeepNewer: boolean;
 }
 export declare const TaskFile: MessageType<TaskFile>;
 export declare function createTaskFile(init?: Partial<TaskFile>): TaskFile;
@@ -453,6 +455,8 @@ export interface WriteTaskFilesStart {
   readonly keepsKinds: boolean;
   /** The files belong to the container's user, instead of the owners in the archive. */
   readonly belongsToUser: boolean;
+  /** Replaces only files that are older than their entries in the archive. */
+  readonly keepsNewer: boolean;
 }
 export declare const WriteTaskFilesStart: MessageType<WriteTaskFilesStart>;
 export declare function createWriteTaskFilesStart(init?: Partial<WriteTaskFilesStart>): WriteTaskFilesStart;

@@ -1174,7 +1174,7 @@ export function readStatTaskFileResponse(r, end) {
 export const StatTaskFileResponse = messageType('shoal.v1.StatTaskFileResponse', createStatTaskFileResponse, writeStatTaskFileResponse, readStatTaskFileResponse);
 
 export function createTaskFile(init) {
-  return { name: '', sizeBytes: 0, mode: 0, modifiedMs: 0, linkTarget: '', ...init };
+  return { name: '', sizeBytes: 0, mode: 0, modifiedMs: 0, linkTarget: '', canKeepNewer: false, ...init };
 }
 export function writeTaskFile(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
@@ -1182,6 +1182,7 @@ export function writeTaskFile(m, w) {
   if (m.mode !== 0) w.uint32(24).uint32(m.mode);
   if (m.modifiedMs !== 0) writeInt64(w.uint32(32), m.modifiedMs);
   if (m.linkTarget !== '') w.uint32(42).string(m.linkTarget);
+  if (m.canKeepNewer !== false) w.uint32(48).bool(m.canKeepNewer);
   return w;
 }
 export function readTaskFile(r, end) {
@@ -1207,6 +1208,10 @@ export function readTaskFile(r, end) {
       }
       case 5: {
         m.linkTarget = r.string();
+        break;
+      }
+      case 6: {
+        m.canKeepNewer = r.bool();
         break;
       }
       default:
@@ -1305,13 +1310,14 @@ export function readWriteTaskFilesRequest(r, end) {
 export const WriteTaskFilesRequest = messageType('shoal.v1.WriteTaskFilesRequest', createWriteTaskFilesRequest, writeWriteTaskFilesRequest, readWriteTaskFilesRequest);
 
 export function createWriteTaskFilesStart(init) {
-  return { taskId: '', path: '', keepsKinds: false, belongsToUser: false, ...init };
+  return { taskId: '', path: '', keepsKinds: false, belongsToUser: false, keepsNewer: false, ...init };
 }
 export function writeWriteTaskFilesStart(m, w) {
   if (m.taskId !== '') w.uint32(10).string(m.taskId);
   if (m.path !== '') w.uint32(18).string(m.path);
   if (m.keepsKinds !== false) w.uint32(24).bool(m.keepsKinds);
   if (m.belongsToUser !== false) w.uint32(32).bool(m.belongsToUser);
+  if (m.keepsNewer !== false) w.uint32(40).bool(m.keepsNewer);
   return w;
 }
 export function readWriteTaskFilesStart(r, end) {
@@ -1333,6 +1339,10 @@ export function readWriteTaskFilesStart(r, end) {
       }
       case 4: {
         m.belongsToUser = r.bool();
+        break;
+      }
+      case 5: {
+        m.keepsNewer = r.bool();
         break;
       }
       default:

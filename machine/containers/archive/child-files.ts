@@ -7,18 +7,14 @@ import { abortable, deferred, ignoreRejection } from '#lib/signal';
 import { type ChildError, startFileProgram } from '../../runtime/file-program.ts';
 import type { ContainerInfo, ContainerRoot } from '../../runtime/types.ts';
 import type { PathStat } from './path-stat.ts';
+import type { WriteRequest } from './unpack.ts';
 
 /** A client gives no signal for this request, and a file system may have to ask its server. */
 const statMs = 30_000;
 
 export type FileWork =
   | { readonly kind: 'stat' | 'read'; readonly path: string }
-  | {
-      readonly kind: 'write';
-      readonly path: string;
-      readonly keepsKinds: boolean;
-      readonly belongsToUser: boolean;
-    };
+  | ({ readonly kind: 'write' } & WriteRequest);
 
 export interface FileJob {
   readonly work: FileWork;

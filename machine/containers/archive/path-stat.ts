@@ -14,6 +14,8 @@ export interface PathStat {
   readonly modifiedMs: number;
   /** For a symbolic link, the path that it leads to, without other links; otherwise empty. */
   readonly linkTarget: string;
+  /** False from nodes before version 0.5.0, which ignore `keepsNewer` in a write. */
+  readonly canKeepNewer: boolean;
 }
 
 const kindBits: Readonly<Record<number, number>> = {
@@ -56,6 +58,7 @@ export async function pathStat(
     mode: goMode(stats.mode),
     modifiedMs: Math.trunc(stats.mtimeMs),
     linkTarget,
+    canKeepNewer: true,
   };
 }
 

@@ -61,10 +61,19 @@ export interface UnpackOptions {
   readonly target: string;
   /** Whether to refuse that a directory replaces another kind of file, or the other way round. */
   readonly keepsKinds: boolean;
+  /** Whether to replace only files that are older than their entries. */
+  readonly keepsNewer?: boolean;
   /** The owner of all files; undefined for those in the archive. */
   readonly owner: Owner | undefined;
   /** Whether the files must be on the disk when the call returns. */
   readonly isDurable?: boolean;
+}
+
+export interface WriteRequest extends Pick<UnpackOptions, 'keepsKinds' | 'keepsNewer'> {
+  /** A directory of the container. */
+  readonly path: string;
+  /** Whether the files belong to the container's user, instead of the owners in the archive. */
+  readonly belongsToUser: boolean;
 }
 
 /** An entry, with the records of its extended header. */
@@ -105,7 +114,10 @@ class Unpacker {
     const base = posix.basename(name);
     if (header.type === 'file' && (await this.#addNewFile(directory, base, header, body))) return;
     const existing = await statEntry(directory, base);
-    if (existing !== undefined) await this.#clear(directory, name, existing, header);
+    if (existing !== undefined) {
+      if (this.#options.keepsNewer && existing.mtime >= this.#attributesOf(header).modified) return;
+      await this.#clear(directory, name, existing, header);
+    }
     await this.#create(directory, name, header, body, existing?.isDirectory() === true);
   }
 
@@ -343,7 +355,7 @@ export async function unpack(
   tar.on('error', (error) => {
     damage = error;
   });
-  let path = options.target;
+  let path: string | undefined;
   const add = (entry: TarHeader, body: AsyncIterable<Uint8Array>): Promise<void> => {
     const header = entry as Header;
     path = nameOf(header);
@@ -351,11 +363,13 @@ export async function unpack(
   };
   try {
     await readTar(archive, tar, add, signal);
+    // The source of a pipe has probably failed, and a script must not take that for a merge.
+    if (options.keepsNewer && path === undefined) throw new Error('it is empty');
     await unpacker.finish();
     await unpacker.sync(signal);
   } catch (error) {
     signal.throwIfAborted();
-    const known = fileError(error, fromBytes(path));
+    const known = fileError(error, fromBytes(path ?? options.target));
     if (isShoalError(known)) throw known;
     if ((error as NodeJS.ErrnoException).syscall !== undefined) throw error;
     const message = `the archive cannot be unpacked: ${explain(damage ?? error)}`;

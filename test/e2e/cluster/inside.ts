@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -127,6 +127,9 @@ export function insideContainers(): void {
     await docker('rm', '-v', 'box');
     await docker('rmi', 'boxed:2');
     await lab.shoal('m1', 'service', 'cp', page, `${service}.3:/srv`);
+    await writeFile(page, 'outdated');
+    await utimes(page, 1, 1);
+    await lab.shoal('m1', 'service', 'cp', '--keep-newer', page, `${service}.3:/srv`);
     await lab.shoal('m1', 'service', 'cp', `${service}.3:/srv`, join(directory, 'back'));
     assert.equal(await readFile(join(directory, 'back'), 'utf8'), 'hello');
   });

@@ -31,6 +31,7 @@ function answerStat({ answerHeaders }: ApiRequest, stat: PathStat): void {
   const mtime = new Date(modifiedMs).toISOString();
   const text = JSON.stringify({ name, size, mode, mtime, linkTarget });
   answerHeaders.set('X-Docker-Container-Path-Stat', Buffer.from(text).toString('base64'));
+  if (stat.canKeepNewer) answerHeaders.set('Shoal-Keep-Newer', 'yes');
 }
 
 export async function statFile(request: ApiRequest, files: CopiedFiles): Promise<Answer> {
@@ -48,6 +49,7 @@ export async function writeFiles(request: ApiRequest, files: CopiedFiles): Promi
   const wanted = {
     path: pathParam(request),
     keepsKinds: request.flag('noOverwriteDirNonDir'),
+    keepsNewer: request.flag('keepNewer'),
     belongsToUser: request.flag('copyUIDGID'),
   };
   await withUpload(request, (upload) => files.write(wanted, upload, request.signal));

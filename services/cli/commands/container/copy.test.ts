@@ -36,3 +36,21 @@ test('cp and build: a machine without tar → the files go both ways', async (t)
   assert.equal(back.code, 0, back.err);
   assert.equal(readFileSync(join(folder, 'back', 'page'), 'utf8'), 'welcome');
 });
+
+test('cp --keep-newer: a daemon that would ignore it → nothing is sent', async () => {
+  const stat = Buffer.from(JSON.stringify({ mode: 2 ** 31 })).toString('base64');
+  const answers = {
+    'HEAD /containers/web/archive': { headers: { 'x-docker-container-path-stat': stat } },
+  };
+  const words = ['cp', '--keep-newer', import.meta.filename, 'web:/srv'];
+  const { code, err, seen } = await shoal(words, { answers });
+  assert.equal(code, 1);
+  assert.match(err, /too old for --keep-newer/);
+  assert.doesNotMatch(JSON.stringify(seen), /PUT/);
+});
+
+test('cp --keep-newer: out of a container → refused', async () => {
+  const { code, err } = await shoal(['cp', '--keep-newer', 'web:/srv', '-'], { answers: {} });
+  assert.equal(code, 1);
+  assert.match(err, /only copies into a container/);
+});

@@ -12,6 +12,7 @@ import { type CopyTarget, planCopy, sourceName } from './copy-plan.ts';
 export interface CopyFlags {
   readonly archive?: boolean;
   readonly followLink?: boolean;
+  readonly keepNewer?: boolean;
 }
 
 /** Standard input or output, as a tar archive. */
@@ -20,6 +21,8 @@ const stream = '-';
 interface RemoteStat {
   readonly mode: number;
   readonly linkTarget: string;
+  /** Whether both the daemon and the container's node obey `keepNewer`. */
+  readonly canKeepNewer: boolean;
 }
 
 /** Kinds of files in the numbers of Go. */
@@ -29,7 +32,8 @@ const hasBit = ({ mode }: RemoteStat, bit: number): boolean => Math.floor(mode /
 
 function statOf({ headers }: IncomingMessage): RemoteStat {
   const text = String(headers['x-docker-container-path-stat']);
-  return JSON.parse(Buffer.from(text, 'base64').toString());
+  const canKeepNewer = headers['shoal-keep-newer'] === 'yes';
+  return { ...JSON.parse(Buffer.from(text, 'base64').toString()), canKeepNewer };
 }
 
 /** The files of a container, through `…/archive` of the API. */
@@ -79,10 +83,14 @@ class RemoteFiles {
   async write(
     directory: string,
     archive: AsyncIterable<Uint8Array>,
-    { archive: isArchive }: CopyFlags,
+    { archive: isArchive, keepNewer: keepsNewer }: CopyFlags,
   ): Promise<void> {
+    if (keepsNewer === true && (await this.stat(directory))?.canKeepNewer === false) {
+      throw new Error("the daemon or the container's node is too old for --keep-newer: upgrade it");
+    }
+    const keepNewer = keepsNewer === true ? 'true' : undefined;
     const copyUIDGID = isArchive === true ? 'true' : undefined;
-    const query = { path: directory, noOverwriteDirNonDir: 'true', copyUIDGID };
+    const query = { path: directory, noOverwriteDirNonDir: 'true', copyUIDGID, keepNewer };
     await this.#context.client().put(this.#route, { query, stream: archive });
   }
 }
@@ -155,6 +163,7 @@ export async function copy(
     throw new Error('copying between containers is not supported: copy to this machine first');
   }
   if (from !== undefined) {
+    if (flags.keepNewer === true) throw new Error('--keep-newer only copies into a container');
     const files = new RemoteFiles(context, await routeOf(from.name));
     await copyOut(context, files, from.path, target, flags);
   } else if (to !== undefined) {
@@ -170,6 +179,7 @@ export function addCopyFlags(command: ShoalCommand): ShoalCommand {
     .argument('<source>', 'A local path, NAME:PATH, or - for a tar archive on STDIN')
     .argument('<destination>', 'A local path, NAME:PATH, or - for a tar archive on STDOUT')
     .option('-a, --archive', "Give the files to the container's user")
+    .option('--keep-newer', 'Replace only those files in the container that are older')
     .option('-L, --follow-link', 'Follow a symbolic link at the end of the source');
 }
 
