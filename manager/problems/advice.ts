@@ -10,6 +10,7 @@ import type { ReadTx } from '#manager/store/types';
 import { splitOf } from '#manager/volumes/split';
 import { type Node, type Problem, ProblemSeverity } from '#proto/gen/swarm';
 import { secretNameOf, swarmLabels } from '#proto/model/alerts/records';
+import { isLeavingEdge } from '#proto/model/edge/edge-settings';
 import { floatingPolicyOf } from '#proto/model/edge/floating';
 import {
   coveredImagesOf,
@@ -52,14 +53,8 @@ function aboutNeededNodes(view: ReadTx, nodeIds: readonly string[]): Problem[] {
   const names = nodeIds.flatMap((id) => view.node.get(id) ?? []).map(hostnameOf);
   if (names.length === 0) return [];
   const cause = `has a single point of failure in ${listed(names)}`;
-  return [
-    advice(
-      'node-needed',
-      theSwarm,
-      cause,
-      hint('See what would stop', 'status', '--without', 'any'),
-    ),
-  ];
+  const help = hint('See what would stop', 'status', '--without', 'any');
+  return [advice('node-needed', theSwarm, cause, help)];
 }
 
 function aboutNode(node: Node): Problem[] {
@@ -79,6 +74,14 @@ function aboutDrain(node: Node): Problem[] {
   const words = ['node', 'update', '--availability', 'active', object.objectName];
   const help = hint('Unless it should stay empty, end the drain', ...words);
   return [advice('node-drained', object, 'is drained, so it gets no tasks', help)];
+}
+
+function aboutHealthLabel(node: Node): Problem[] {
+  if (!isLeavingEdge(node) || isDrained(node)) return [];
+  const object = ofNode(node);
+  const words = ['node', 'update', '--label-rm', settings.edgeHealth.name, object.objectName];
+  const cause = 'has a label that keeps balancers and the floating address away';
+  return [advice('node-avoided', object, cause, hint('After maintenance, remove it', ...words))];
 }
 
 function aboutVolumes(view: ReadTx): Problem[] {
@@ -117,12 +120,8 @@ function aboutResults(view: ReadTx): Problem[] {
     if (!hasUnknownResult({ service, tasks: view.task.where('service', service.id) })) return [];
     const object = ofService(service);
     const help = hint('Read its output', 'service', 'logs', object.objectName);
-    return advice(
-      'result-unknown',
-      object,
-      `has ended, but may have failed: ${lostExitCode}`,
-      help,
-    );
+    const cause = `has ended, but may have failed: ${lostExitCode}`;
+    return advice('result-unknown', object, cause, help);
   });
 }
 
@@ -180,8 +179,7 @@ export function adviceOf(
     ...aboutManagers(view, voters),
     ...aboutNeededNodes(view, neededNodeIds),
     ...aboutAlerts(view),
-    ...view.node.all().flatMap(aboutNode),
-    ...view.node.all().flatMap(aboutDrain),
+    ...[aboutNode, aboutDrain, aboutHealthLabel].flatMap((about) => view.node.all().flatMap(about)),
     ...aboutClashes(view),
     ...aboutAddressJob(view),
     ...aboutVolumes(view),

@@ -10,6 +10,7 @@ import {
   ClusterSpec,
   NodeCondition,
   NodeDescription,
+  NodeSpec,
   NodeSpecAvailability,
   Placement,
   RestartPolicy,
@@ -367,4 +368,18 @@ test('advice: two machines, of which one is drained → add one, and end the dra
   await cluster.addNodes('n3');
   await cluster.setNode('n2', { availability: NodeSpecAvailability.ACTIVE });
   assert.doesNotMatch(text(), /Add machines|drain/);
+});
+
+test('advice: a health label that outlasts the drain → remove it', async (t) => {
+  const [cluster] = await started(t);
+  const commands = (): string[] =>
+    adviceOf(cluster.store.view, [])
+      .filter(({ kind }) => kind === 'node-avoided')
+      .map(({ command }) => command);
+  const annotations = Annotations.create({ labels: { 'shoal.edge.health': 'fail' } });
+  const spec = NodeSpec.create({ annotations, availability: NodeSpecAvailability.DRAIN });
+  await cluster.store.update((tx) => tx.update('node', { ...must(tx.node.get('n2'), 'n2'), spec }));
+  assert.deepEqual(commands(), []);
+  await cluster.setNode('n2', { availability: NodeSpecAvailability.ACTIVE });
+  assert.deepEqual(commands(), ['shoal node update --label-rm shoal.edge.health n2']);
 });

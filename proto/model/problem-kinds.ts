@@ -81,6 +81,7 @@ export const adviceKinds = {
   'split-data':
     'replicas have [different files](volumes.md#replicas-that-share-files) in a volume or folder',
   'node-drained': 'a node is drained and up',
+  'node-avoided': 'an undrained node has `shoal.edge.health=fail`',
   'node-retired': 'a worker is drained and down',
   'reboot-required': 'a node needs a reboot after an update',
   'address-clash': 'a machine uses other [addresses of the swarm](networks.md#addresses)',
