@@ -37,7 +37,7 @@ test('stack follow: as an admin, and a manager has only git → a warning for ea
   const line = 'stack follow -d --git https://git.test/a --decrypt-secret key --build shop';
   const { code, err } = await shoal(line.split(' '), { socket: socketPath });
   assert.equal(code, 0, err);
-  assert.match(err, /warning: anyone who can push there deploys as an admin/);
+  assert.match(err, /warning: anyone who can push there deploys as an admin.*shoal stack unfollow/);
   assert.deepEqual(err.match(/(?<=manager m1 lacks )\w+/g), ['age', 'sops', 'buildah']);
 });
 

@@ -105,7 +105,7 @@ async function follow(context: Context, stack: string, flags: FollowFlags): Prom
     .get<FollowedStacksJson>(listPath, { stack, managers: true });
   context.note(
     followed.Stacks[0]?.ByAdmin
-      ? `warning: anyone who can push there deploys as an admin, and so is root on every node. Protect the branch, or ${flags.build ? 'build in a pipeline and ' : ''}follow as an operator\n`
+      ? `warning: anyone who can push there deploys as an admin, and so is root on every node. Protect the branch, or ${flags.build ? 'build in a pipeline and ' : ''}follow as an operator, after you have run "shoal stack unfollow ${stack}"\n`
       : 'Anyone who can push there deploys with your rights.\n',
   );
   for (const { message, fix } of checkGit({ followed }))

@@ -46,7 +46,7 @@ export async function warningOfStacks(
   for (const one of all.filter(({ Owner }) => `${Owner}/`.startsWith(`user:${name}/`))) {
     context.note(
       `warning: stack ${one.Stack} gets new commits only while ${one.Owner} may deploy it. ` +
-        `To take it over, run:\n  ${followCommand(one)}\n`,
+        `To take it over, run this as the user whose rights pushes should get:\n  ${followCommand(one)}\n`,
     );
   }
 }
