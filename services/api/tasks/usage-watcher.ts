@@ -1,5 +1,6 @@
 /** Collects what tasks on any nodes use, for `service stats`. Follows new and moved tasks. */
 import { type Clock, sleep } from '#lib/clock';
+import { getOrCreate } from '#lib/collections';
 import { isShoalError, type ShoalError } from '#lib/errors';
 import type { Client } from '#lib/rpc/types';
 import { type Deferred, deferred } from '#lib/signal';
@@ -93,9 +94,7 @@ function followTasks(
   deps: UsageWatcherDeps,
 ): void {
   const wanted = new Map<string, string[]>();
-  for (const { task } of tasks) {
-    wanted.set(task.nodeId, [...(wanted.get(task.nodeId) ?? []), task.id]);
-  }
+  for (const { task } of tasks) getOrCreate(wanted, task.nodeId, () => []).push(task.id);
   for (const [nodeId, { taskIds, problem, stop }] of streams) {
     if (problem === undefined && wanted.get(nodeId)?.join() === taskIds) continue;
     stop.abort();

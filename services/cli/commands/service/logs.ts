@@ -1,5 +1,6 @@
 /** `shoal service logs`: the output of all tasks of a service, or of one task. */
 
+import { getOrCreate } from '#lib/collections';
 import { shortId } from '#lib/text/human';
 import { visible } from '#lib/text/visible';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
@@ -34,11 +35,9 @@ class TaskNames {
   }
 
   nameOf(details: string): Promise<string> {
-    const known = this.#names.get(details);
-    if (known !== undefined) return known;
-    const name = this.#look(new Map(new URLSearchParams(details.replaceAll(',', '&'))));
-    this.#names.set(details, name);
-    return name;
+    return getOrCreate(this.#names, details, () =>
+      this.#look(new Map(new URLSearchParams(details.replaceAll(',', '&')))),
+    );
   }
 
   async #look(ids: ReadonlyMap<string, string>): Promise<string> {
