@@ -6,7 +6,8 @@ import type { Style } from '#services/terminal/streams';
 const labels = { continues: 'continues', pauses: 'pauses', stops: 'STOPS' } as const;
 const tones = { continues: 'good', pauses: 'doubtful', stops: 'bad' } as const;
 const labelWidth = 'continues  '.length;
-const limits = 'This knows neither real memory use, nor DNS, nor what a service needs from others.';
+const limits =
+  'This knows neither real memory use, nor DNS, nor what a service needs from others, nor which nodes have an image without a digest.';
 
 function effectLines(effect: LossEffectJson, nameWidth: number, style: Style): string[] {
   const name = `  ${visible(effect.Object.Name).padEnd(nameWidth)}  `;

@@ -26,7 +26,8 @@ export function Forecast({ nodeId }: { readonly nodeId: string }): VNode {
         empty={<Empty>{value ? 'Nothing would change.' : (error ?? 'Loading…')}</Empty>}
       />
       <p class="muted">
-        This knows neither real memory use, nor DNS, nor what a service needs from others.
+        This knows neither real memory use, nor DNS, nor what a service needs from others, nor which
+        nodes have an image without a digest.
       </p>
     </>
   );
