@@ -270,10 +270,31 @@ describe('files of a container', () => {
     const files = await container();
     const into = { path: '/data', keepsKinds: true, keepsNewer: true, belongsToUser: false };
     const send = (bytes: number) => files.write(into, piecesOf(archive.subarray(0, bytes)), signal);
+    await write([{ name: 'photo', text: 'live', mtime: new Date(1000) }]);
+    const names = await readdir(join(root, 'data'));
     await assert.rejects(send(0), /cannot be unpacked: it is empty/);
     await assert.rejects(send(3000), /cannot be unpacked/);
+    assert.equal(await readFile(join(root, 'data/photo'), 'utf8'), 'live');
+    assert.deepEqual(await readdir(join(root, 'data')), names);
     await send(archive.length);
     assert.equal(await readFile(join(root, 'data/photo'), 'utf8'), entry.text);
+  });
+
+  test('write: keepsNewer, and the container writes the file meanwhile → its version stays', async () => {
+    const archive = await tarOf({ name: 'd/photo', text: 'x'.repeat(5000) });
+    const folder = join(root, 'data/d');
+    await mkdir(folder);
+    async function* slowly(): AsyncGenerator<Uint8Array> {
+      yield archive.subarray(0, 3000);
+      let names: string[] = [];
+      while (names.length === 0) names = await readdir(folder);
+      await writeFile(join(folder, 'photo'), 'live', { flag: 'wx' });
+      yield archive.subarray(3000);
+    }
+    const into = { path: '/data', keepsKinds: true, keepsNewer: true, belongsToUser: false };
+    await (await container()).write(into, slowly(), signal);
+    assert.deepEqual(await readdir(folder), ['photo']);
+    assert.equal(await readFile(join(folder, 'photo'), 'utf8'), 'live');
   });
 
   test('write: an entry in place of a mount, or of a directory with one → refused', async () => {

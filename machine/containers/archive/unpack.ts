@@ -14,6 +14,7 @@ import {
   lutimes,
   mkdir,
   open,
+  rename,
   symlink,
   unlink,
   utimes,
@@ -21,11 +22,10 @@ import {
 } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { extract, type Header as TarHeader } from 'tar-stream';
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError, unlessCode } from '#lib/errors';
 import { readTar } from '#lib/files/read-tar';
 import { syncFileSystem } from '#lib/files/sync';
 import {
-  codeOf,
   entryPath,
   FileError,
   fromBytes,
@@ -36,6 +36,8 @@ import {
   toBytes,
   walk,
 } from '#lib/files/walk';
+import { newId } from '#lib/ids';
+import { systemRandom } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
 import type { ContainerRoot } from '../../runtime/types.ts';
 import { fileError } from './file-errors.ts';
@@ -78,6 +80,7 @@ export interface WriteRequest extends Pick<UnpackOptions, 'keepsKinds' | 'keepsN
 
 /** An entry, with the records of its extended header. */
 type Header = Omit<TarHeader, 'pax'> & { readonly pax?: Readonly<Record<string, string>> | null };
+type Body = AsyncIterable<Uint8Array>;
 
 interface Attributes extends Owner {
   readonly mode: number;
@@ -103,7 +106,7 @@ class Unpacker {
     this.#options = options;
   }
 
-  async add(header: Header, body: AsyncIterable<Uint8Array>): Promise<void> {
+  async add(header: Header, body: Body): Promise<void> {
     const name = this.#localName(nameOf(header));
     if (name === '.') return;
     if (Object.keys(header.pax ?? {}).some((key) => key.startsWith('GNU.sparse.'))) {
@@ -112,37 +115,43 @@ class Unpacker {
     }
     const directory = await this.#openParent(posix.dirname(name));
     const base = posix.basename(name);
-    if (header.type === 'file' && (await this.#addNewFile(directory, base, header, body))) return;
-    const existing = await statEntry(directory, base);
-    if (existing !== undefined) {
-      if (this.#options.keepsNewer && existing.mtime >= this.#attributesOf(header).modified) return;
-      await this.#clear(directory, name, existing, header);
+    const { keepsNewer = false } = this.#options;
+    if (header.type === 'file' && !keepsNewer) {
+      // Saves a call for each file of a new directory.
+      const file = await unlessCode(writeNewFile(directory, base, body), 'EEXIST');
+      if (file !== undefined) return this.#finishLater(file, this.#attributesOf(header));
     }
-    await this.#create(directory, name, header, body, existing?.isDirectory() === true);
+    const existing = await statEntry(directory, base);
+    if (keepsNewer && this.#isCurrent(existing, header)) return;
+    const isDirectory = existing?.isDirectory() === true;
+    const isMerged = keepsNewer && header.type === 'file';
+    if (existing !== undefined && !(isDirectory && header.type === 'directory')) {
+      this.#checkReplaceable(name, existing, header);
+      if (isDirectory) await removeDirectory(directory, base);
+      else if (!isMerged) await unlink(entryPath(directory, base));
+    }
+    if (isMerged) return this.#merge(directory, base, header, body);
+    await this.#create(directory, name, header, body, isDirectory);
   }
 
-  /** Saves a call for each file of a new directory. Returns false if something has this name. */
-  async #addNewFile(
-    directory: FileHandle,
-    base: string,
-    header: Header,
-    body: AsyncIterable<Uint8Array>,
-  ): Promise<boolean> {
-    try {
-      const file = await writeNewFile(directory, base, body);
-      await this.#finishLater(file, this.#attributesOf(header));
-      return true;
-    } catch (error) {
-      if (codeOf(error) === 'EEXIST') return false;
-      throw error;
-    }
+  #isCurrent(existing: Stats | undefined, header: Header): boolean {
+    return existing !== undefined && existing.mtime >= this.#attributesOf(header).modified;
+  }
+
+  /** Names the file when it is complete, because the container may read or replace it meanwhile. */
+  async #merge(directory: FileHandle, base: string, header: Header, body: Body): Promise<void> {
+    const draft = `.shoal-${newId(systemRandom)}`;
+    await setFile(await writeNewFile(directory, draft, body), this.#attributesOf(header));
+    const existing = await statEntry(directory, base);
+    if (this.#isCurrent(existing, header)) await unlink(entryPath(directory, draft));
+    else await rename(entryPath(directory, draft), entryPath(directory, base));
   }
 
   async #create(
     directory: FileHandle,
     name: string,
     header: Header,
-    body: AsyncIterable<Uint8Array>,
+    body: Body,
     exists: boolean,
   ): Promise<void> {
     const base = posix.basename(name);
@@ -215,10 +224,8 @@ class Unpacker {
     return posix.join(this.#options.target, name);
   }
 
-  /** Removes what has the name of the entry, unless both are directories. */
-  async #clear(directory: FileHandle, name: string, stats: Stats, header: Header): Promise<void> {
+  #checkReplaceable(name: string, stats: Stats, header: Header): void {
     const becomesDirectory = header.type === 'directory';
-    if (stats.isDirectory() && becomesDirectory) return;
     if (this.#options.keepsKinds && stats.isDirectory() !== becomesDirectory) {
       const [old, other] = becomesDirectory
         ? ['non-directory', 'directory']
@@ -232,8 +239,6 @@ class Unpacker {
     if (this.#mountPaths.some((mounted) => mounted.startsWith(path))) {
       throw new FileError('EBUSY', path);
     }
-    if (stats.isDirectory()) await removeDirectory(directory, base);
-    else await unlink(entryPath(directory, base));
   }
 
   /** The archive names the other file from its own root. */
@@ -290,11 +295,7 @@ function linkNameOf({ linkname, pax }: Header): string {
 }
 
 /** Returns the open file. One that could not be written completely is removed. */
-async function writeNewFile(
-  directory: FileHandle,
-  name: string,
-  body: AsyncIterable<Uint8Array>,
-): Promise<FileHandle> {
+async function writeNewFile(directory: FileHandle, name: string, body: Body): Promise<FileHandle> {
   const file = await open(entryPath(directory, name), newFileFlags, 0o600);
   try {
     await writeFile(file, body);
@@ -356,7 +357,7 @@ export async function unpack(
     damage = error;
   });
   let path: string | undefined;
-  const add = (entry: TarHeader, body: AsyncIterable<Uint8Array>): Promise<void> => {
+  const add = (entry: TarHeader, body: Body): Promise<void> => {
     const header = entry as Header;
     path = nameOf(header);
     return unpacker.add(header, body);
