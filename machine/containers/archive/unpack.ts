@@ -138,10 +138,11 @@ class Unpacker {
     return existing !== undefined && existing.mtime >= this.#attributesOf(header).modified;
   }
 
-  /** Names the file when it is complete, because the container may read or replace it meanwhile. */
+  /** Names the file once it is on disk, so that no reader and no later merge finds a partial one. */
   async #merge(directory: FileHandle, base: string, header: Header, body: Body): Promise<void> {
     const draft = `.shoal-${newId(systemRandom)}`;
-    await setFile(await writeNewFile(directory, draft, body), this.#attributesOf(header));
+    const file = await writeNewFile(directory, draft, body);
+    await file.sync().finally(() => setFile(file, this.#attributesOf(header)));
     const existing = await statEntry(directory, base);
     if (this.#isCurrent(existing, header)) await unlink(entryPath(directory, draft));
     else await rename(entryPath(directory, draft), entryPath(directory, base));

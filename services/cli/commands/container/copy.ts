@@ -83,12 +83,11 @@ class RemoteFiles {
   async write(
     directory: string,
     archive: AsyncIterable<Uint8Array>,
-    { archive: isArchive, keepNewer: keepsNewer }: CopyFlags,
+    { archive: isArchive, keepNewer }: CopyFlags,
   ): Promise<void> {
-    if (keepsNewer === true && (await this.stat(directory))?.canKeepNewer === false) {
+    if (keepNewer === true && (await this.stat(directory))?.canKeepNewer === false) {
       throw new Error("the daemon or the container's node is too old for --keep-newer: upgrade it");
     }
-    const keepNewer = keepsNewer === true ? 'true' : undefined;
     const copyUIDGID = isArchive === true ? 'true' : undefined;
     const query = { path: directory, noOverwriteDirNonDir: 'true', copyUIDGID, keepNewer };
     await this.#context.client().put(this.#route, { query, stream: archive });
