@@ -34,15 +34,20 @@ export function followCommand(followed: FollowedStackJson): string {
   return `shoal stack follow ${shellText([...words, followed.Stack])}`;
 }
 
-/** Changes a user or rule, and names the stacks that depend on its rights. */
+/** Changes a user or rule, and names the stacks that depend on its rights, or exceed them. */
 export async function warningOfStacks(
   context: Context,
   name: string,
   change: () => Promise<unknown>,
+  granted: readonly string[] = [],
 ): Promise<void> {
   // Read first, because users can take away their own access.
   const all = await readFollowed(context);
   await change();
+  for (const { Stack } of all.filter((one) => one.ByAdmin && granted.includes(one.Stack))) {
+    const remedy = 'To limit them, see the guide "Push to deploy"';
+    context.note(`warning: pushes to stack ${Stack} still deploy as an admin. ${remedy}\n`);
+  }
   for (const one of all.filter(({ Owner }) => `${Owner}/`.startsWith(`user:${name}/`))) {
     context.note(
       `warning: stack ${one.Stack} gets new commits only while ${one.Owner} may deploy it. ` +

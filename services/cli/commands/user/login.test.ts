@@ -115,6 +115,25 @@ describe('shoal user login', () => {
     assert.equal(code, 0);
   });
 
+  test('a role for a stack that an admin follows → warns that pushes exceed it', async () => {
+    await trust('all --claim sub=ana --role viewer');
+    const User = await site.api.get('/shoal/v1/users/all');
+    const Stacks = ['shop', 'blog', 'wiki'].map((Stack) => ({ Stack, ByAdmin: Stack !== 'blog' }));
+    const answers = {
+      'GET /shoal/v1/followed-stacks': { body: { Stacks } },
+      'GET /shoal/v1/users/all': { body: User },
+      'POST /shoal/v1/users/all/update': {},
+      'POST /shoal/v1/users/trust': { body: { User, Hosts: [] } },
+    };
+    for (const line of [
+      'user update all --stack-add shop --stack-add blog',
+      'user trust all --issuer i --client-id c --role operator --stack shop --stack blog',
+    ]) {
+      const { err } = await shoal(line.split(' '), { answers });
+      assert.deepEqual(err.match(/\w+(?= still deploy as an admin)/g), ['shop']);
+    }
+  });
+
   test('an unverified manager, or a context of another kind → the token is not sent', async () => {
     const login = await trust('ci --claim id=7 --role viewer --pipeline');
     const input = `${await issuer.token({ id: 7 })}\r\n`;

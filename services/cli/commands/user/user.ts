@@ -164,7 +164,8 @@ function addCertificateCommands(user: ShoalCommand, context: Context): void {
     )
     .action((name: string, flags: AddFlags) => {
       const fields = { Name: name, Role: flags.role, Stacks: flags.stack, Shared: flags.share };
-      return issue(context, name, flags, { path: '/shoal/v1/users/create', fields });
+      const call = { path: '/shoal/v1/users/create', fields };
+      return warningOfStacks(context, name, () => issue(context, name, flags, call), flags.stack);
     });
   withIssueFlags(user.command('renew'))
     .description('Issue a new certificate and revoke the old ones')
@@ -202,7 +203,9 @@ function addLoginCommands(user: ShoalCommand, context: Context): void {
       'shoal user trust staff --issuer https://id.example.com --client-id shoal \\',
       '  --claim groups=ops --role admin',
     )
-    .action((name: string, flags: TrustFlags) => trust(context, name, flags));
+    .action((name: string, flags: TrustFlags) =>
+      warningOfStacks(context, name, () => trust(context, name, flags), flags.stack),
+    );
   user
     .command('login')
     .description('Log in with OpenID Connect, and save a Docker context')
@@ -256,7 +259,7 @@ export function userCommand(context: Context): Command {
   withProviderFlags(change)
     .examples('shoal user update ci --stack-add blog', 'shoal user update ops --exclude-add 1042')
     .action((name: string, flags: UpdateFlags) =>
-      warningOfStacks(context, name, () => update(context, name, flags)),
+      warningOfStacks(context, name, () => update(context, name, flags), flags.stackAdd),
     );
   user
     .command('rm')
