@@ -280,14 +280,27 @@ describe('files of a container', () => {
     assert.equal(await readFile(join(root, 'data/photo'), 'utf8'), entry.text);
   });
 
-  test('write: keepsNewer, and the container writes the file meanwhile → its version stays', async () => {
+  test('write: keepsNewer with an archive that is cut at any block → fails', async () => {
+    // The zeros resemble the end marker, and the second name needs an extended header.
+    const archive = await tarOf({ name: 'zeros', text: '\0'.repeat(1500) }, { name: 'ü' });
+    const files = await container();
+    const into = { path: '/data', keepsKinds: true, keepsNewer: true, belongsToUser: false };
+    for (let bytes = 512; bytes < archive.length; bytes += 512) {
+      const cut = piecesOf(archive.subarray(0, bytes));
+      await assert.rejects(files.write(into, cut, signal), /cannot be unpacked/, `${bytes} bytes`);
+    }
+    await files.write(into, piecesOf(gzipSync(archive)), signal);
+    await files.write({ ...into, keepsNewer: false }, piecesOf(archive.subarray(0, -1024)), signal);
+  });
+
+  test('write: keepsNewer, and the container writes the file meanwhile → its version stays', async (t) => {
     const archive = await tarOf({ name: 'd/photo', text: 'x'.repeat(5000) });
     const folder = join(root, 'data/d');
     await mkdir(folder);
     async function* slowly(): AsyncGenerator<Uint8Array> {
       yield archive.subarray(0, 3000);
       let names: string[] = [];
-      while (names.length === 0) names = await readdir(folder);
+      while (names.length === 0 && !t.signal.aborted) names = await readdir(folder);
       await writeFile(join(folder, 'photo'), 'live', { flag: 'wx' });
       yield archive.subarray(3000);
     }

@@ -364,9 +364,10 @@ export async function unpack(
     return unpacker.add(header, body);
   };
   try {
-    await readTar(archive, tar, add, signal);
+    const { hasEndMarker } = await readTar(archive, tar, add, signal);
     // The source of a pipe has probably failed, and a script must not take that for a merge.
     if (options.keepsNewer && path === undefined) throw new Error('it is empty');
+    if (options.keepsNewer && !hasEndMarker) throw new Error('it ends early, so copy it again');
     await unpacker.finish();
     await unpacker.sync(signal);
   } catch (error) {

@@ -129,7 +129,7 @@ export function insideContainers(): void {
     await lab.shoal('m1', 'service', 'cp', page, `${service}.3:/srv`);
     await writeFile(page, 'outdated');
     await utimes(page, 1, 1);
-    await lab.shoal('m1', 'service', 'cp', '--keep-newer', page, `${service}.3:/srv`);
+    await lab.mustShoal('m1', 'service cp --keep-newer', page, `${service}.3:/srv`);
     await lab.shoal('m1', 'service', 'cp', `${service}.3:/srv`, join(directory, 'back'));
     assert.equal(await readFile(join(directory, 'back'), 'utf8'), 'hello');
   });
