@@ -11,6 +11,7 @@ export interface Alert {
   readonly Text: string;
   readonly Begun: readonly SwarmProblemJson[];
   readonly Ended: readonly SwarmProblemJson[];
+  readonly Lasting: readonly SwarmProblemJson[];
   readonly Test?: boolean;
 }
 

@@ -210,11 +210,12 @@ function entryOf({ kind, object }: Expected) {
   return page.locator(`.problems .listed[data-kind="${kind}"]`).filter({ hasText: object });
 }
 
+/** A follower that begins after its root was announced arrives in `Lasting`. */
 function awaitAlert(part: 'Begun' | 'Ended', { ID }: SwarmProblemJson): Promise<SwarmProblemJson> {
   return waitFor(`${ID} in ${part} of an alert`, longMs, async () =>
     receiver
       .alerts()
-      .flatMap((alert) => alert[part])
+      .flatMap(({ Begun, Lasting, Ended }) => (part === 'Begun' ? [...Begun, ...Lasting] : Ended))
       .find((problem) => problem.ID === ID),
   );
 }
