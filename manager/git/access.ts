@@ -44,8 +44,13 @@ function usableSecret(view: ReadTx, user: Caller, name: string): Secret {
   const secret = secretNamed(view, name);
   const { annotations } = secret?.spec ?? {};
   const isSeen = coversStack(user, stackOf(annotations)) || isSharedWith(user, 'secret', name);
-  if (secret === undefined || !isSeen)
-    throw new ShoalError('not_found', `secret ${name} not found`);
+  if (!isSeen) {
+    // The answer does not tell whether another stack has such a secret.
+    const share = `shoal user update ${user.name.split('/')[0]} --share-add secret:${name}`;
+    const message = `secret ${name} not found in your stacks: if it exists, ask an admin to run "${share}"`;
+    throw new ShoalError('not_found', message);
+  }
+  if (secret === undefined) throw new ShoalError('not_found', `secret ${name} not found`);
   const use = hasRole(user, 'admin') ? undefined : swarmUseOf(view, annotations);
   if (use === undefined) return secret;
   const message = `${user.name} may not use secret ${name}: ${use.user} uses it; ask an admin`;

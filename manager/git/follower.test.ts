@@ -23,6 +23,7 @@ import {
   GitSpec,
   NodeRole,
   Principal,
+  Problem,
   SecretSpec,
   Service,
   GitStatusState as State,
@@ -35,6 +36,7 @@ import { followedStacks } from '#proto/model/git/followed';
 import { gitLimits } from '#proto/model/git/limits';
 import type { GitOutcome } from '#proto/model/git/order';
 import { obstacleFor } from '#proto/model/manager-abilities';
+import { problemRecords } from '#proto/model/problems';
 import { GitFollower, type GitRun } from './follower.ts';
 
 const url = 'https://git.test/shop.git';
@@ -210,6 +212,32 @@ describe('git follower', () => {
   });
 });
 
+test('status → has the result of each commit before the stored problems do', async () => {
+  const world = new World();
+  const listed = async () =>
+    (await world.control.getStatus({ onlyProblems: true }, context)).problems;
+  const kinds = async () => (await listed()).map(({ kind }) => kind).sort();
+  await world.follow();
+  await world.end('failed');
+  const failed = must((await listed())[0], 'the failure is listed');
+  await world.fixture.store.update((tx) => {
+    const update = Problem.create({ id: 'update', kind: 'update-aborted', rootId: failed.id });
+    const node = Problem.create({ id: 'node', kind: 'node-down' });
+    for (const one of [failed, update, node]) problemRecords.put(tx, one.id, one);
+  });
+  world.head = second;
+  await world.sync();
+  assert.deepEqual(await kinds(), ['commit-failed', 'node-down', 'update-aborted']);
+  await world.end('refused', 'loses data');
+  assert.deepEqual(await kinds(), ['commit-refused', 'node-down', 'update-aborted']);
+  assert.deepEqual((await listed())[0]?.since, failed.since);
+  await world.sync(second);
+  await world.end('deployed');
+  assert.deepEqual(await kinds(), ['node-down']);
+  await world.control.unfollowStack({ stack: 'shop', byAdmin: true }, context);
+  assert.ok((await kinds()).includes('update-aborted'), 'only a deployed commit hides it');
+});
+
 describe('git follower: obstacles', () => {
   test('downloads keep stalling → another stack deploys', async () => {
     const world = new World();
@@ -293,10 +321,12 @@ describe('stack follow', () => {
     const world = new World();
     await world.setUser('u1', 'operator');
     for (const name of ['blog_git', 'shop_git']) await world.setSecret(name, 'token');
-    await assert.rejects(
-      world.follow({ gitSecret: 'blog_git' }, 'u1'),
-      errorWith('not_found', 'blog_git'),
-    );
+    for (const gitSecret of ['blog_git', 'absent']) {
+      await assert.rejects(
+        world.follow({ gitSecret }, 'u1'),
+        errorWith('not_found', `shoal user update olga --share-add secret:${gitSecret}`),
+      );
+    }
     await assert.rejects(world.follow({ build: true }, 'u1'), /--build/);
     await assert.rejects(world.follow({}, 'u1', 'blog'), /may not deploy/);
     await world.follow({ gitSecret: 'shop_git' });

@@ -41,6 +41,16 @@ test('stack follow: as an admin, and a manager has only git → a warning for ea
   assert.deepEqual(err.match(/(?<=manager m1 lacks )\w+/g), ['age', 'sops', 'buildah']);
 });
 
+test('stack unfollow → prints the command that follows again', async (t) => {
+  const { api } = await startSite(t);
+  const run = (line: string) => shoal(line.split(' '), { socket: api.socketPath });
+  const settings = '--git https://git.test/a --ref main --prune shop';
+  await run(`stack follow -d ${settings}`);
+  const { code, err } = await run('stack unfollow shop');
+  assert.equal(code, 0, err);
+  assert.ok(err.endsWith(`shoal stack follow ${settings}\n`), err);
+});
+
 test('a commit: the tag has moved → only a changed image line changes the service', async (t) => {
   const site = await startSite(t);
   const directory = mkdtempSync(join(tmpdir(), 'shoal-commit-'));

@@ -122,8 +122,11 @@ async function sync(context: Context, stack: string, flags: SyncFlags): Promise<
 }
 
 export async function unfollow(context: Context, stack: string): Promise<void> {
+  const [before] = await readFollowed(context, stack);
   await context.client().delete(path`/shoal/v1/stacks/${stack}/follow`);
   context.print(`Stack ${stack} no longer follows a repository\n`);
+  if (before)
+    context.note(`To follow again, ${before.Owner} can run:\n  ${followCommand(before)}\n`);
 }
 
 export function addFollowCommands(stack: ShoalCommand, context: Context): void {
