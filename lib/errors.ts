@@ -120,6 +120,20 @@ export function orError<T>(action: () => T): T | ShoalError {
   }
 }
 
+/** The input is wrong in any state. */
+export function invalid(message: string): ShoalError {
+  return new ShoalError('invalid_argument', message);
+}
+
+export function refuse(message: string): never {
+  throw invalid(message);
+}
+
+/** The present state does not allow the request. */
+export function refusal(message: string): ShoalError {
+  return new ShoalError('failed_precondition', message);
+}
+
 export function grpcStatusOf(code: ErrorCode): number {
   return codes[code].grpc;
 }

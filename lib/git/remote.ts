@@ -1,5 +1,5 @@
 /** The URL of a Git repository and the credentials for it. Errors quote neither. */
-import { ShoalError } from '../errors.ts';
+import { invalid } from '../errors.ts';
 import { knownHost, needsPassphrase } from '../restic/credentials.ts';
 import { contentLines, unwrapped } from '../text/secret-text.ts';
 
@@ -24,10 +24,6 @@ const sshUrl = new RegExp(`^(ssh://${user}${host}${port}/|${user}${host}:(?!//))
 const pemBlock = /^-----BEGIN ([A-Z\d ]+)-----$.*?^-----END \1-----$/gms;
 /** GitHub wants this name beside the token of an app. Otherwise servers ignore the name. */
 const anyUser = 'x-access-token';
-
-function invalid(message: string): ShoalError {
-  return new ShoalError('invalid_argument', message);
-}
 
 /** Throws `invalid_argument`. */
 export function transportOf(url: string): 'https' | 'ssh' {

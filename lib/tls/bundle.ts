@@ -1,6 +1,6 @@
 /** Reads a server's certificate, its intermediates and its key from one file of PEM blocks. */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
-import { ShoalError } from '#lib/errors';
+import { invalid } from '#lib/errors';
 import type { Validity } from './certificate.ts';
 import { dersOf } from './pem.ts';
 
@@ -32,10 +32,6 @@ const keyForms = [
   { label: 'RSA PRIVATE KEY', type: 'pkcs1' },
   { label: 'EC PRIVATE KEY', type: 'sec1' },
 ] as const;
-
-function invalid(message: string): ShoalError {
-  return new ShoalError('invalid_argument', message);
-}
 
 /**
  * PEM is ASCII, so dropping the zero bytes reads UTF-16 with or without a byte-order mark, and

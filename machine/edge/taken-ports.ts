@@ -68,6 +68,6 @@ async function readProc(name: string): Promise<string> {
   return (await whileAlive(readFile(`/proc/${name}`, 'utf8'))) ?? '';
 }
 
-function whileAlive<T>(reading: Promise<T>): Promise<T | undefined> {
+export function whileAlive<T>(reading: Promise<T>): Promise<T | undefined> {
   return unlessMissing(reading, 'ESRCH', 'EACCES', 'EPERM');
 }

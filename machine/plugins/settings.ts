@@ -3,7 +3,7 @@
  * are stored, so that an upgrade keeps them and brings new defaults for the rest. Values may be
  * credentials, and never appear in errors.
  */
-import { ShoalError } from '#lib/errors';
+import { refuse } from '#lib/errors';
 import { printable } from '#lib/text/printable';
 import type { Named, PluginConfig, PluginDevice, PluginMount } from './config.ts';
 
@@ -62,10 +62,6 @@ function partsOf({ Env, Mounts, Linux, Args }: PluginConfig): Part[] {
 
 function isSettable({ kind, Settable }: Part): boolean {
   return Settable.includes(fieldOf[kind]);
-}
-
-function refuse(message: string): never {
-  throw new ShoalError('invalid_argument', message);
 }
 
 function findPart(config: PluginConfig, key: string): Part {

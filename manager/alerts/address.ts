@@ -1,7 +1,7 @@
 /** Reads the URL in the secret of a receiver or heartbeat. No error quotes any part of it. Pure. */
 
 import type { Mailbox } from '#lib/alerts/network';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { isShoalError, refuse } from '#lib/errors';
 import { printable } from '#lib/text/printable';
 import { unwrapped } from '#lib/text/secret-text';
 import { decodeText } from '#lib/text/text-file';
@@ -35,10 +35,6 @@ const knownHooks: readonly (readonly [RegExp, HookFormat])[] = [
   [/^(\w+\.)?discord(app)?\.com\/api\/(v\d+\/)?webhooks\/[^/]+\/[^/]+\/?$/, 'discord'],
   [/^ntfy\.sh\//, 'ntfy'],
 ];
-
-function refuse(reason: string): never {
-  throw new ShoalError('invalid_argument', reason);
-}
 
 function decoded(part: string): string {
   try {

@@ -1,5 +1,6 @@
 /** Words a message as plain text, and fits it into a receiver's limit. Pure. */
 import { groupBy } from '#lib/collections';
+import { counted } from '#lib/text/human';
 import { humanDuration } from '#lib/text/human-duration';
 import { objectWords, problemWords } from '#lib/text/problem-text';
 import { visible } from '#lib/text/visible';
@@ -31,10 +32,6 @@ const explainedMax = 3;
 export function cut(text: string, charsMax: number): string {
   if (text.length <= charsMax) return text;
   return `${text.slice(0, charsMax - 1).replace(/[\ud800-\udbff]$/, '')}…`;
-}
-
-function count({ length }: { readonly length: number }): string {
-  return `${length} problem${length === 1 ? '' : 's'}`;
 }
 
 function objectText({ objectType, objectName }: Problem): string {
@@ -82,7 +79,7 @@ function titleOf({ begun, lasting, ended }: AlertMessage): string {
         : ['ENDED', ended];
   const [first] = problems;
   if (first === undefined) return 'TEST: alerts of this swarm arrive here';
-  return `${label}: ${problems.length > 1 ? `${count(problems)}, such as ` : ''}${problemText(first)}`;
+  return `${label}: ${problems.length > 1 ? `${counted(problems.length, 'problem')}, such as ` : ''}${problemText(first)}`;
 }
 
 export function wordingOf(message: AlertMessage, { swarmId, manager }: Sender): Wording {
@@ -99,7 +96,7 @@ export function wordingOf(message: AlertMessage, { swarmId, manager }: Sender): 
     ]),
     ...ended.map((one) => `ENDED after ${age(one)}: ${problemText(one)}`),
   ];
-  const state = open === 0 ? 'no problems' : count({ length: open });
+  const state = open === 0 ? 'no problems' : counted(open, 'problem');
   return {
     title: cut(visible(title), titleCharsMax),
     lines: lines.map((line) => cut(visible(line), lineCharsMax)),

@@ -3,6 +3,7 @@
  * Pure. A period is bad if too many of its requests fail. Bad periods form a burst until two good
  * ones follow each other; time without requests proves nothing.
  */
+import { sumOf } from '#lib/collections';
 import { bucketMs, errorShareMax, historyMs } from '#manager/edge/limits';
 import type { Period } from '#manager/edge/route-history';
 import { calmMsAfter, minuteMs, outageMs, returnsMin, type Verdict } from './symptom.ts';
@@ -50,16 +51,12 @@ interface Burst {
   readonly failed: number;
 }
 
-function sum(periods: readonly Period[], counter: keyof Period): number {
-  return periods.reduce((total, period) => total + period[counter], 0);
-}
-
 function within(periods: readonly Period[], ageMsMax: number): Period[] {
   return periods.filter(({ ageMs }) => ageMs <= ageMsMax);
 }
 
 function shareOf(periods: readonly Period[], { counter }: Failure): number {
-  return Math.min(1, sum(periods, counter) / sum(periods, 'ended'));
+  return Math.min(1, sumOf(periods, counter) / sumOf(periods, 'ended'));
 }
 
 /** `pause` is the number of good periods that end a burst. */
@@ -89,8 +86,8 @@ function burstsOf(
 
 function failuresOf(periods: readonly Period[]): readonly Failure[] {
   const recent = within(periods, 2 * minuteMs);
-  const answers = sum(recent, 'ended') - sum(recent, 'abandoned');
-  const hasLongPolls = answers > 0 && sum(recent, 'latencyMs') >= answers * longPollMs;
+  const answers = sumOf(recent, 'ended') - sumOf(recent, 'abandoned');
+  const hasLongPolls = answers > 0 && sumOf(recent, 'latencyMs') >= answers * longPollMs;
   return failures.filter(({ counter }) => counter !== 'abandoned' || !hasLongPolls);
 }
 
@@ -130,7 +127,7 @@ function judgeBursts(all: readonly Period[], failure: Failure, windowMs: number)
   // One outage and a few stray failures are not a fault that returns.
   const [, ...lesser] = bursts.map(({ failed }) => failed).sort((a, b) => b - a);
   const failed = lesser.reduce((total, count) => total + count);
-  if (failed < failuresMin || failed <= errorShareMax * sum(periods, 'ended')) return [];
+  if (failed < failuresMin || failed <= errorShareMax * sumOf(periods, 'ended')) return [];
   const share = shareOf(within(periods, bursts.at(-1)?.beganMs ?? 0), failure);
   const pauses = bursts.slice(1).map(({ endedMs }, at) => endedMs - (bursts[at]?.beganMs ?? 0));
   const calmMs = calmMsAfter(pauses);

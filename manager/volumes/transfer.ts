@@ -3,6 +3,7 @@
  * passes the data on if they cannot connect. It stores none of it.
  */
 import { type Clock, within } from '#lib/clock';
+import { sumOf } from '#lib/collections';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Client } from '#lib/rpc/types';
@@ -70,7 +71,7 @@ export async function copyPass(
     const work = { ...request.work, volumes: [volume] };
     return copyVolume({ ...request, work }, deps, either, (latest) => {
       const all = [...progress.set(volume.name, latest).values()];
-      onProgress({ doneBytes: sum(all, 'doneBytes'), totalBytes: sum(all, 'totalBytes') });
+      onProgress({ doneBytes: sumOf(all, 'doneBytes'), totalBytes: sumOf(all, 'totalBytes') });
     });
   };
   try {
@@ -87,18 +88,14 @@ export async function copyPass(
       ),
     );
     return {
-      sentBytes: sum(results, 'sentBytes'),
-      changedBytes: sum(results, 'changedBytes'),
+      sentBytes: sumOf(results, 'sentBytes'),
+      changedBytes: sumOf(results, 'changedBytes'),
       notes: [...new Set(results.flatMap(({ notes }) => notes))],
     };
   } catch (error) {
     signal.throwIfAborted();
     throw error;
   }
-}
-
-function sum<K extends string>(items: readonly Readonly<Record<K, number>>[], key: K): number {
-  return items.reduce((total, item) => total + item[key], 0);
 }
 
 /** What the leader notices during a pass. */

@@ -2,7 +2,7 @@
  * Checks whether an interface of the node can be the parent of a container's macvlan link. Errors
  * name the node, the network, the parent and what to do.
  */
-import { ShoalError } from '#lib/errors';
+import { refusal } from '#lib/errors';
 import { isInterfaceName, macvlanModes } from '#proto/model/network';
 import type { Snapshot } from '../kernel/objects.ts';
 import type { LanLink } from './desired.ts';
@@ -26,10 +26,6 @@ export function checkLink(link: LanLink, node: Snapshot, nodeName: string): void
   if (mtuBytes === undefined || mtuBytes <= found.mtu) return;
   const instead = `raise the MTU of the interface, or create the network again with ${found.mtu} at most`;
   throw refusal(`${start}: MTU ${mtuBytes} is more than the ${found.mtu} of ${parent}; ${instead}`);
-}
-
-function refusal(message: string): ShoalError {
-  return new ShoalError('failed_precondition', message);
 }
 
 /** Reports a parent that is down; empty otherwise. A parent that is gone took its links with it. */

@@ -6,7 +6,7 @@
 
 import { createHash } from 'node:crypto';
 import { must } from '#lib/assert';
-import { ShoalError } from '#lib/errors';
+import { refusal } from '#lib/errors';
 import {
   formatIp,
   formatIpBlock,
@@ -136,10 +136,6 @@ function refuseNodeWithin(view: ReadTx, config: IPAMConfig): void {
 
 function unusable({ subnet }: IPAMConfig): string {
   return `subnet ${subnet} cannot be used`;
-}
-
-function refusal(message: string): ShoalError {
-  return new ShoalError('failed_precondition', message);
 }
 
 /** Finds a node with an address in the block. An overlay there would cut the node off. */

@@ -1,5 +1,5 @@
 /** Decides which volumes of a lost node may be recovered without a command. Pure. */
-import { ShoalError } from '#lib/errors';
+import { refusal } from '#lib/errors';
 import { chooseDestination, imageTasks } from '#manager/scheduler/volumes/destination';
 import { serviceVolumes, volumeGroup } from '#manager/scheduler/volumes/inventory';
 import type { ReadTx, WriteTx } from '#manager/store/types';
@@ -67,10 +67,6 @@ export function swarmObstacle(view: ReadTx): string | undefined {
   if (down > 1) return `${down} nodes are down`;
   const rebooting = nodes.find(isRebooting);
   return rebooting && `the reboot of node ${hostnameOf(rebooting)} has not ended`;
-}
-
-function refusal(why: string): ShoalError {
-  return new ShoalError('failed_precondition', why);
 }
 
 function requireFresh(

@@ -1,10 +1,9 @@
 /** Takes Docker's networks, with their subnets and VNIs unless Shoal has given these to others. */
-import { isShoalError, orError } from '#lib/errors';
+import { isShoalError, orError, refusal } from '#lib/errors';
 import { networkOrigin, originOf, putOrigin } from '#manager/takeover/origins';
 import { Driver, Network, type NetworkSpec } from '#proto/gen/swarm';
 import { isPredefined, networkName, vniOf, vniOption } from '#proto/model/network';
 import { validateNetworkSpec } from '#proto/model/validate/network';
-import { refusal } from './refusals.ts';
 import { hasLiveTasks } from './removals.ts';
 import type { Scope } from './scope.ts';
 

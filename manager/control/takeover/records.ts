@@ -1,7 +1,7 @@
 /** Reads and writes the records of a takeover. Each write names the version that it replaces. */
 import { createHash } from 'node:crypto';
 import { sum } from '#lib/collections';
-import { ShoalError } from '#lib/errors';
+import { refusal, ShoalError } from '#lib/errors';
 import { poll } from '#lib/poll';
 import type { ReadTx, WriteTx } from '#manager/store/types';
 import { writeInBatches } from '#manager/takeover/batches';
@@ -37,7 +37,7 @@ import {
 } from '#proto/model/takeover';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import type { ControlDeps } from '../types.ts';
-import { namesOf, refusal, requireMoving, requireTakeover } from './refusals.ts';
+import { namesOf, requireMoving, requireTakeover } from './refusals.ts';
 
 /** All records are returned in one message, which may have 16 MiB. */
 const recordsBytesMax = 12 * 1024 * 1024;

@@ -1,5 +1,5 @@
 /** What users and commands cannot do during a takeover, or without one. */
-import { ShoalError } from '#lib/errors';
+import { refusal } from '#lib/errors';
 import type { ReadTx } from '#manager/store/types';
 import type { Annotations, Service, Takeover, TakeoverPart } from '#proto/gen/swarm';
 import { isTakingOver, takeoverOf } from '#proto/model/takeover';
@@ -19,10 +19,6 @@ const servicesNamedMax = 10;
 export function namesOf(services: readonly Service[]): string {
   const names = services.map(nameOf).sort().slice(0, servicesNamedMax).join(', ');
   return services.length > servicesNamedMax ? `${names}, …` : names;
-}
-
-export function refusal(message: string): ShoalError {
-  return new ShoalError('failed_precondition', message);
 }
 
 const moveFirst = 'move its group to Shoal first ("shoal takeover status" lists the groups)';

@@ -1,4 +1,5 @@
 /** Takes the services that run in Docker, as held services. */
+import { refusal } from '#lib/errors';
 import { ipBlockHas, parseIp, parseIpBlock } from '#lib/ip/ip-block';
 import type { ReadTx } from '#manager/store/types';
 import { asHeld } from '#manager/takeover/holds';
@@ -18,7 +19,7 @@ import { isReleasedIn, referencesOf } from '#proto/model/takeover';
 import { validateServiceSpec } from '#proto/model/validate/service';
 import { admit } from '../service/admission.ts';
 import { areInConflict } from '../service/ports.ts';
-import { nameOf, refusal } from './refusals.ts';
+import { nameOf } from './refusals.ts';
 import { followsDocker, type Scope } from './scope.ts';
 
 export function syncService(scope: Scope, docker: Service): void {

@@ -2,7 +2,7 @@
  * Makes variables from the data of a secret, for the node that starts a task and for the manager that
  * checks its service. Messages quote nothing of the data, because viewers see them.
  */
-import { ShoalError } from '#lib/errors';
+import { refuse } from '#lib/errors';
 import {
   assignmentIn,
   contentLines,
@@ -37,10 +37,6 @@ const paddingOnly: Doubt = [/^=?$/, `it is read as a name without a value; ${sin
 const openQuote = /^[^=]*=\s*(?:"[^"]*|'[^']*)$/;
 /** Values on which shells and the readers of env files agree. */
 const certainValue = /^[^=]*=\s*(?:'[^']*'|"[^"$`\\]*"|(?![\s#~])[^"'$`\\]*?(?:\s#|$))/;
-
-function refuse(message: string): never {
-  throw new ShoalError('invalid_argument', message);
-}
 
 /** After `NAME=`, the value is the rest of the line, as with `--env-file`. */
 function variableIn({ number, text }: Line): Variable | undefined {

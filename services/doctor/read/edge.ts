@@ -7,13 +7,9 @@ import { unlessMissing } from '#lib/errors';
 import type { RunCommand } from '#lib/process/command';
 import { Master, masterSocket } from '#machine/edge/master';
 import { Program, programPaths } from '#machine/edge/program';
-import { portOwner } from '#machine/edge/taken-ports';
+import { portOwner, whileAlive } from '#machine/edge/taken-ports';
 import { edgePorts } from '../ports.ts';
 import type { Edge } from '../types.ts';
-
-function whileAlive<T>(reading: Promise<T>): Promise<T | undefined> {
-  return unlessMissing(reading, 'ESRCH', 'EACCES', 'EPERM');
-}
 
 /** Tells the daemon's HAProxy from that of the distribution, and from one in a container. */
 async function runningProxyDirectory(): Promise<string | undefined> {

@@ -1,5 +1,6 @@
 /** `shoal takeover check`: lists what a takeover would find, what would differ and what blocks. */
 import { sum } from '#lib/collections';
+import { counted } from '#lib/text/human';
 import { NodeRole } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { isPredefined } from '#proto/model/network';
@@ -9,7 +10,6 @@ import type { Finding } from '../finding.ts';
 import type { ReportFlags } from '../flags.ts';
 import { isIngress } from '../import/networks.ts';
 import {
-  counted,
   paragraph,
   printReport,
   type Report,

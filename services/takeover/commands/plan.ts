@@ -1,6 +1,6 @@
 /** `shoal takeover plan`: shows the groups, their order, and what the move of each takes. */
 import { groupBy } from '#lib/collections';
-import { humanSize } from '#lib/text/human';
+import { counted, humanSize } from '#lib/text/human';
 import { hostnameOf } from '#proto/model/node/basics';
 import type { TerminalContext } from '#services/terminal/context';
 import type { Finding } from '../finding.ts';
@@ -15,7 +15,6 @@ import {
 } from '../plan/estimate.ts';
 import type { Group } from '../plan/types.ts';
 import {
-  counted,
   listed,
   paragraph,
   placeOf,

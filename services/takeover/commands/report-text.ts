@@ -1,6 +1,7 @@
 /** Texts that `check` and `plan` share. Names from Docker are escaped, because anyone may set them. */
 import { groupBy } from '#lib/collections';
 import { Exit } from '#lib/process/exit';
+import { counted } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
 import { visible } from '#lib/text/visible';
 import type { TerminalContext } from '#services/terminal/context';
@@ -21,11 +22,6 @@ export function printReport(context: TerminalContext, { text, isBlocked }: Repor
 const lineLength = 100;
 /** A longer list ends with a count; the JSON has all names. */
 const namesMax = 20;
-
-/** `1 node`, `3 nodes`. */
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}
 
 export function listed(names: readonly string[]): string {
   const shown = names.slice(0, namesMax).join(', ');

@@ -6,6 +6,7 @@ import { resolve } from 'node:path';
 import { systemDisk } from '#lib/disk/system-disk';
 import { ShoalError } from '#lib/errors';
 import { systemRandom } from '#lib/random';
+import { counted } from '#lib/text/human';
 import { readVersion } from '#lib/version';
 import { StoreSnapshot } from '#proto/gen/swarm';
 import { hostnameOf } from '#proto/model/node/basics';
@@ -17,7 +18,7 @@ import { convertState } from '../import/convert.ts';
 import { Folder } from '../state/folder.ts';
 import { hasSwarm } from '../state/read-member.ts';
 import { readDockerState } from '../state/read-state.ts';
-import { counted, listed, paragraph, renderFindings, sections } from './report-text.ts';
+import { listed, paragraph, renderFindings, sections } from './report-text.ts';
 import { askUnlockKey } from './unlock-key.ts';
 
 const passphraseBytes = 32;

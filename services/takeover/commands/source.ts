@@ -1,6 +1,6 @@
 /** Finds Docker's Engine, folder and unlock key, and reads a state that the Engine's API confirms. */
 import { join, resolve } from 'node:path';
-import { isShoalError, ShoalError, unlessCode } from '#lib/errors';
+import { isShoalError, refusal, unlessCode } from '#lib/errors';
 import { parseUnlockKey } from '#proto/model/unlock-key';
 import type { InfoJson } from '#services/api-types/node';
 import type { Client } from '#services/client/client';
@@ -54,10 +54,6 @@ interface NodeJson extends ObjectJson {
   readonly ManagerStatus?: { readonly Leader?: boolean };
 }
 
-function refused(why: string): ShoalError {
-  return new ShoalError('failed_precondition', why);
-}
-
 function hostnameOf({ ID, Description }: NodeJson): string {
   return Description?.Hostname ?? ID;
 }
@@ -67,15 +63,15 @@ function managerIdOf({ Swarm }: Partial<InfoJson>, host: string): string {
   const engine = `the Docker Engine at ${host}`;
   const state = Swarm?.LocalNodeState ?? 'inactive';
   if (Swarm === undefined || state === 'inactive') {
-    throw refused(`${engine} is not part of a swarm: run this on the leader of Docker's swarm`);
+    throw refusal(`${engine} is not part of a swarm: run this on the leader of Docker's swarm`);
   }
-  if (state === 'locked') throw refused(`${engine} is locked: run \`docker swarm unlock\` first`);
+  if (state === 'locked') throw refusal(`${engine} is locked: run \`docker swarm unlock\` first`);
   if (state !== 'active') {
     const why = Swarm.Error ? ` (${Swarm.Error})` : '';
-    throw refused(`the swarm of ${engine} is in the state ${state}${why}: repair it first`);
+    throw refusal(`the swarm of ${engine} is in the state ${state}${why}: repair it first`);
   }
   if (Swarm.ControlAvailable) return Swarm.NodeID;
-  throw refused(`${engine} is a worker: run this on the leader, which \`docker node ls\` shows`);
+  throw refusal(`${engine} is a worker: run this on the leader, which \`docker node ls\` shows`);
 }
 
 async function requireLeader(engine: Client, nodeId: string): Promise<void> {
@@ -83,7 +79,7 @@ async function requireLeader(engine: Client, nodeId: string): Promise<void> {
   const leader = nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader === true);
   if (leader?.ID === nodeId) return;
   const remedy = leader ? `run this on ${hostnameOf(leader)}` : 'wait until the swarm has one';
-  throw refused(`this manager is not the leader of Docker's swarm: ${remedy}`);
+  throw refusal(`this manager is not the leader of Docker's swarm: ${remedy}`);
 }
 
 async function listingOf(engine: Client): Promise<Listing> {
@@ -121,7 +117,7 @@ async function confirmedState(
     if (state.member.nodeId !== nodeId) {
       const what = `${swarmDir} belongs to the node ${state.member.nodeId}`;
       const remedy = 'give --docker-root and --docker-host of the same Engine';
-      throw refused(`${what}, but the Engine at ${engine.host} is the node ${nodeId}: ${remedy}`);
+      throw refusal(`${what}, but the Engine at ${engine.host} is the node ${nodeId}: ${remedy}`);
     }
     const after = await answerOf(engine, listingOf(engine));
     const found = differences(state.store, before ?? after, after);
@@ -129,7 +125,7 @@ async function confirmedState(
     if (read === readsMax) {
       const what = `${swarmDir} does not agree with the Engine's API`;
       const remedy = "check that it is the Engine's own folder and not a copy, then try again";
-      throw refused(`${what} (${found.slice(0, differencesMax).join(', ')}): ${remedy}`);
+      throw refusal(`${what} (${found.slice(0, differencesMax).join(', ')}): ${remedy}`);
     }
     before = after;
     await context.sleep(pauseMs, new AbortController().signal);

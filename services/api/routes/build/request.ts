@@ -1,6 +1,6 @@
 /** Reads the parameters, headers and body of `POST /build`. */
 
-import { ShoalError } from '#lib/errors';
+import { invalid, ShoalError } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/collector';
 import { isObject, tryParseJson } from '#lib/objects';
 import { fixedClient } from '#machine/builds/fixed-client';
@@ -18,10 +18,6 @@ import { bytes, list, optional, text, textMap } from '../../convert/values.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { jsonBodyBytesMax } from '../../limits.ts';
 import { type Asking, agentsOf, namedContextOf } from './callbacks.ts';
-
-function invalid(message: string): ShoalError {
-  return new ShoalError('invalid_argument', message);
-}
 
 /** The error does not quote the text, which may be secret. */
 function parseJson(json: string, what: string): unknown {

@@ -1,4 +1,5 @@
 /** Renders the screen of `shoal status`. Pure. */
+import { counted } from '#lib/text/human';
 import { humanDuration } from '#lib/text/human-duration';
 import { objectWords, problemWords } from '#lib/text/problem-text';
 import { visible } from '#lib/text/visible';
@@ -14,10 +15,6 @@ const stacksMax = 10;
 const tones = { critical: 'bad', warning: 'doubtful', advice: 'faint' } as const;
 const labelWidth = 'CRITICAL  '.length;
 const margin = ' '.repeat(labelWidth);
-
-function count(number: number, noun: string): string {
-  return `${number} ${noun}${number === 1 ? '' : 's'}`;
-}
 
 export function objectText({ Object: { Type, Name } }: SwarmProblemJson): string {
   return objectWords(Type, Name);
@@ -63,7 +60,7 @@ function stackLines(stacks: readonly StackCountsJson[], max: number, { paint }: 
     const wanted = DesiredTasks - FinishedTasks;
     const tasks = paint(isShort(stack) ? 'doubtful' : 'good', `${RunningTasks}/${wanted}`);
     const completed = FinishedTasks === 0 ? '' : `, ${FinishedTasks} completed`;
-    const services = count(Services, 'service');
+    const services = counted(Services, 'service');
     return [`${nameOf(stack).padEnd(width)}   ${tasks} replicas in ${services}${completed}`];
   });
 }
@@ -73,7 +70,7 @@ function headline({ Problems, Counts }: StatusJson, { paint }: Style): string {
   const verdict =
     Problems.length === 0
       ? paint('good', 'No problems.')
-      : paint(isCritical ? 'bad' : 'doubtful', `${count(Problems.length, 'problem')}.`);
+      : paint(isCritical ? 'bad' : 'doubtful', `${counted(Problems.length, 'problem')}.`);
   if (Counts === undefined) return `${verdict} Without a leader, only the first is current.`;
   const { Nodes, ReadyNodes, Managers, ReachableManagers } = Counts;
   const nodes = `${ReadyNodes}/${Nodes} nodes are ready`;
