@@ -354,7 +354,7 @@ describe('files of a container', () => {
     const { stdout } = await run('tar', words, options);
     const into = { path: '/data', keepsKinds: true, belongsToUser: false };
     const writing = (await container()).write(into, piecesOf(stdout), signal);
-    await assert.rejects(writing, /is a sparse file: make the archive without --sparse/);
+    await assert.rejects(writing, { message: /^hole is a sparse file: unpack the archive/ });
   });
 
   test('write: a damaged archive → refused; a gzipped one → unpacked', async () => {

@@ -110,8 +110,9 @@ class Unpacker {
     const name = this.#localName(nameOf(header));
     if (name === '.') return;
     if (Object.keys(header.pax ?? {}).some((key) => key.startsWith('GNU.sparse.'))) {
-      const advice = 'make the archive without --sparse';
-      throw new ShoalError('invalid_argument', `${fromBytes(name)} is a sparse file: ${advice}`);
+      const shown = header.pax?.['GNU.sparse.name'] ?? fromBytes(name);
+      const advice = 'unpack the archive with GNU tar, and copy the directory';
+      throw new ShoalError('invalid_argument', `${shown} is a sparse file: ${advice}`);
     }
     const directory = await this.#openParent(posix.dirname(name));
     const base = posix.basename(name);
