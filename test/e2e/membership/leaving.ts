@@ -80,7 +80,10 @@ export function leaving(): void {
       const script = 'ip -o link show; nft list tables; ip netns list; ip route show';
       return (await lab.exec(host, 'sh', '-c', script)).stdout;
     };
-    assert.match(await left('w1'), /up0.*table ip shoal.*shoal-gw/s);
+    await waitFor('the network of w1', deadlineMs, async () => {
+      assert.match(await left('w1'), /up0.*table ip shoal.*shoal-gw/s);
+      return true;
+    });
     await lab.mustDocker('w1', 'swarm', 'leave');
     await lab.mustDocker('m1', 'swarm', 'leave', '--force');
     for (const host of ['w1', 'm1']) {
