@@ -2,10 +2,10 @@
 
 import { groupBy, sum } from '#lib/collections';
 import { adviceOf } from '#manager/problems/advice';
-import { currentProblems } from '#manager/problems/git';
 import type { ReadTx } from '#manager/store/types';
 import { GetStatusResponse, NodeStatusState, type StackCounts } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
+import { openProblems } from '#proto/model/problems';
 import { isJob } from '#proto/model/revision/iteration';
 import { floatingStatusOf } from './floating.ts';
 import type { Forecasts } from './node/forecasts.ts';
@@ -42,7 +42,7 @@ export function statusHandlers(
     }),
     getStatus: async ({ onlyProblems }) => {
       const { view } = deps.store;
-      const problems = currentProblems(view, deps.clock.now());
+      const problems = openProblems(view);
       if (onlyProblems) return GetStatusResponse.create({ problems });
       const voters = deps.membership().members.filter(({ learner }) => learner !== true);
       const nodes = view.node.all();

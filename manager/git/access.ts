@@ -46,9 +46,11 @@ function usableSecret(view: ReadTx, user: Caller, name: string): Secret {
   const isSeen = coversStack(user, stackOf(annotations)) || isSharedWith(user, 'secret', name);
   if (!isSeen) {
     // The answer does not tell whether another stack has such a secret.
-    const share = `shoal user update ${user.name.split('/')[0]} --share-add secret:${name}`;
+    const [holder, person] = user.name.split('/');
+    const share = `shoal user update ${holder} --share-add secret:${name}`;
+    const reach = person === undefined ? '' : ', which shares it with all logins by that rule';
     const message = `secret ${name} not found in your stacks: if it exists, ask an admin to run "${share}"`;
-    throw new ShoalError('not_found', message);
+    throw new ShoalError('not_found', message + reach);
   }
   if (secret === undefined) throw new ShoalError('not_found', `secret ${name} not found`);
   const use = hasRole(user, 'admin') ? undefined : swarmUseOf(view, annotations);

@@ -5,6 +5,7 @@ import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { abortable, deferred } from '#lib/signal';
+import { FakeClock } from '#lib/testing/fake-clock';
 import { gitHandlers } from '#manager/control/git/handlers';
 import {
   addNode,
@@ -15,6 +16,8 @@ import {
 } from '#manager/control/testing/fixture';
 import { recordRemoval } from '#manager/history/deployments';
 import { judgeFollowedStacks } from '#manager/problems/git';
+import { watch } from '#manager/problems/testing/watch';
+import { newLeaderMs } from '#manager/problems/track';
 import {
   Annotations,
   BeginDeploymentRequest,
@@ -23,10 +26,10 @@ import {
   GitSpec,
   NodeRole,
   Principal,
-  Problem,
   SecretSpec,
   Service,
   GitStatusState as State,
+  Trust,
   User,
   UserSpec,
 } from '#proto/gen/swarm';
@@ -36,7 +39,7 @@ import { followedStacks } from '#proto/model/git/followed';
 import { gitLimits } from '#proto/model/git/limits';
 import type { GitOutcome } from '#proto/model/git/order';
 import { obstacleFor } from '#proto/model/manager-abilities';
-import { problemRecords } from '#proto/model/problems';
+import { openProblems } from '#proto/model/problems';
 import { GitFollower, type GitRun } from './follower.ts';
 
 const url = 'https://git.test/shop.git';
@@ -212,30 +215,48 @@ describe('git follower', () => {
   });
 });
 
-test('status → has the result of each commit before the stored problems do', async () => {
+test('problems → follow each result of a stack while no time passes', async (t) => {
   const world = new World();
-  const listed = async () =>
-    (await world.control.getStatus({ onlyProblems: true }, context)).problems;
-  const kinds = async () => (await listed()).map(({ kind }) => kind).sort();
+  const { store } = world.fixture;
+  const clock = new FakeClock();
+  watch(t, { store, clock });
+  await clock.advance(newLeaderMs);
+  const causes = async (): Promise<string> => {
+    await world.pass(0);
+    return openProblems(store.view)
+      .map(({ cause }) => cause)
+      .join();
+  };
   await world.follow();
   await world.end('failed');
-  const failed = must((await listed())[0], 'the failure is listed');
-  await world.fixture.store.update((tx) => {
-    const update = Problem.create({ id: 'update', kind: 'update-aborted', rootId: failed.id });
-    const node = Problem.create({ id: 'node', kind: 'node-down' });
-    for (const one of [failed, update, node]) problemRecords.put(tx, one.id, one);
-  });
+  assert.match(await causes(), /has failed/);
   world.head = second;
   await world.sync();
-  assert.deepEqual(await kinds(), ['commit-failed', 'node-down', 'update-aborted']);
-  await world.end('refused', 'loses data');
-  assert.deepEqual(await kinds(), ['commit-refused', 'node-down', 'update-aborted']);
-  assert.deepEqual((await listed())[0]?.since, failed.since);
-  await world.sync(second);
+  await world.end('failed');
+  assert.equal(await causes(), `commit ${second.slice(0, 12)} has failed: why`);
+  await world.sync();
   await world.end('deployed');
-  assert.deepEqual(await kinds(), ['node-down']);
+  assert.equal(await causes(), '');
+  world.head = first;
+  await world.sync();
+  assert.equal(await causes(), '');
+  await world.end('refused', 'loses data');
+  assert.match(await causes(), /is refused/);
   await world.control.unfollowStack({ stack: 'shop', byAdmin: true }, context);
-  assert.ok((await kinds()).includes('update-aborted'), 'only a deployed commit hides it');
+  assert.equal(await causes(), '');
+});
+
+test('a login names a secret of others → the advice says that its whole rule would get it', async () => {
+  const world = new World();
+  const spec = UserSpec.create({ name: 'team', role: 'operator', stacks: ['shop'] });
+  const rule = User.create({ spec, trust: Trust.create() });
+  await world.fixture.store.update((tx) => users.put(tx, 'u1', rule));
+  const principal = Principal.create({ userId: 'u1', subject: 'olga' });
+  const request = { stack: 'shop', spec: GitSpec.create({ url, gitSecret: 'git' }), principal };
+  await assert.rejects(
+    world.control.followStack(request, context),
+    errorWith('not_found', 'team --share-add secret:git", which shares it with all logins'),
+  );
 });
 
 describe('git follower: obstacles', () => {

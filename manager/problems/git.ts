@@ -6,13 +6,10 @@ import type { ReadTx } from '#manager/store/types';
 import {
   type FollowedStack,
   GitStatus,
-  type Problem,
   ProblemSeverity,
   GitStatusState as State,
 } from '#proto/gen/swarm';
 import { followedStacks } from '#proto/model/git/followed';
-import { problemRecords, sortedProblems } from '#proto/model/problems';
-import { timestampOfMs } from '#proto/model/time';
 import { ids, minuteMs, type ProblemObject, type Symptom, symptom, undecided } from './symptom.ts';
 
 const severity = ProblemSeverity.WARNING;
@@ -69,23 +66,4 @@ export function judgeFollowedStacks(view: ReadTx): Symptom[] {
     .all(view)
     .flatMap((one) => [judgeCommit(one), judgeRepository(view, one)])
     .filter((found) => found !== undefined);
-}
-
-/**
- * Returns the open problems with the present verdicts on followed stacks. The stored list changes
- * seconds later, and would contradict the result that `stack sync` has just printed.
- */
-export function currentProblems(view: ReadTx, nowMs: number): Problem[] {
-  const symptoms = judgeFollowedStacks(view);
-  const open = new Map(problemRecords.all(view).map((one) => [one.id, one]));
-  for (const { id, problem, patienceMs } of symptoms) {
-    const since = open.get(id)?.since ?? timestampOfMs(nowMs);
-    if (problem !== undefined && patienceMs === 0) open.set(id, { ...problem, since });
-  }
-  const hasEnded = (id: string): boolean => {
-    const { objectType, stack = '' } = open.get(id) ?? {};
-    if (objectType !== 'stack' || symptoms.some((one) => one.id === id)) return false;
-    return followedStacks.get(view, stack)?.status?.state === State.DEPLOYED;
-  };
-  return sortedProblems([...open.values()].filter(({ id, rootId }) => !hasEnded(rootId || id)));
 }

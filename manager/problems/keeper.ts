@@ -1,6 +1,7 @@
 /**
  * Keeps the stored list of problems. Every few seconds it judges what has changed or was not sound,
  * so an idle swarm costs next to nothing, and a busy one at most a fixed share of the leader's time.
+ * A change of a followed stack starts a round at once, because a user may wait for its result.
  */
 import { explain } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
@@ -12,6 +13,7 @@ import type { Change, ReadTx } from '#manager/store/types';
 import { type Problem, ProblemSeverity } from '#proto/gen/swarm';
 import { Timeline } from '#proto/model/clocks/timeline';
 import { deepEqual } from '#proto/model/equal';
+import { followedStacks } from '#proto/model/git/followed';
 import { problemRecords } from '#proto/model/problems';
 import { judgeAlerts } from './alerts.ts';
 import { judgeBackups } from './backups.ts';
@@ -118,6 +120,7 @@ export class ProblemKeeper extends ReconcileLoop {
       return;
     }
     if (table === 'service') this.#changed.add(object.id);
+    if (table === 'resource' && object.kind === followedStacks.kind) this.wake();
     if (table !== 'resource' || object.kind !== problemRecords.kind) {
       this.#backupsAtMs = Number.NEGATIVE_INFINITY;
     }

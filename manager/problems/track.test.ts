@@ -120,6 +120,20 @@ test('track: only the wording changes → it is written again after a while; a w
   assert.equal(causeAfter(stepMs, { cause: '9%', severity: ProblemSeverity.CRITICAL }), '9%');
 });
 
+test('track: a commit succeeds → the failure ends at once, with each follower that is gone', () => {
+  const leader = new Leader();
+  const commit = symptom(
+    'commit',
+    { objectType: 'stack', objectName: 'shop' },
+    { kind: 'commit-failed', severity: ProblemSeverity.WARNING, cause: 'cause' },
+  );
+  const follower = (id: string): Symptom => seen(id, { rootId: 'commit' });
+  leader.see(30_000, commit, seen('other'), ...['gone', 'holds', 'lingers'].map(follower));
+  const before = leader.see(stepMs, commit, follower('holds'), undecided('lingers', 60_000));
+  assert.ok(before.includes('gone<commit'));
+  assert.deepEqual(leader.see(stepMs, follower('holds')), ['holds', 'lingers', 'other']);
+});
+
 test('track: any history → roots are open and have no root; what lasts is listed, and only that', () => {
   const id = fc.constantFrom('a', 'b', 'c', 'd');
   const one = fc.oneof(

@@ -1,7 +1,7 @@
 /**
  * Decides when symptoms become problems, and when problems end. Pure. A problem begins when its
  * symptom has lasted, and never before the problem that it follows from. At its deadline, both begin.
- * It ends when its symptom has been gone for a while.
+ * It ends when its symptom has been gone for a while, or at once if it reports a stored result.
  */
 import type { Problem } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
@@ -103,9 +103,17 @@ function sight(
   return sightings;
 }
 
+/**
+ * Whether the problem reports the stored result of a followed stack. Such a result does not flap,
+ * and a delay would contradict what `stack sync` has just printed.
+ */
+function isResult({ objectType }: Problem): boolean {
+  return objectType === 'stack';
+}
+
 function isReworded(stored: Problem, next: Problem): boolean {
   const { cause, remedy, command } = stored;
-  return deepEqual(stored, { ...next, cause, remedy, command });
+  return !isResult(stored) && deepEqual(stored, { ...next, cause, remedy, command });
 }
 
 /** The problem's root, the root of that, and so on. Services that wait for one another have none. */
@@ -131,7 +139,13 @@ export function track(before: Tracked, symptoms: readonly Symptom[], moment: Mom
   const byId = worstById(symptoms);
   const sightings = sight(before.sightings, byId.values(), atMs);
   const stored = new Map(before.open.map((problem) => [problem.id, problem]));
-  const open = new Map([...stored].filter(([id]) => sightings.has(id) || leadsForMs < newLeaderMs));
+  const isGone = ({ id }: Problem): boolean =>
+    !byId.has(id) && (sightings.get(id)?.lastMs ?? never) <= atMs;
+  const hasEnded = (problem: Problem): boolean => {
+    const root = stored.get(problem.rootId) ?? problem;
+    return isResult(root) && isGone(root) ? isGone(problem) : !sightings.has(problem.id);
+  };
+  const open = new Map([...stored].filter(([, one]) => !hasEnded(one) || leadsForMs < newLeaderMs));
   const ageOf = (id: string): number => atMs - (sightings.get(id)?.firstMs ?? atMs);
   const hasLasted = ({ id }: Problem): boolean => atMs >= (sightings.get(id)?.dueMs ?? atMs);
   const ripe: Problem[] = [];
