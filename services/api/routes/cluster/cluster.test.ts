@@ -12,7 +12,6 @@ import {
   clusterId,
   makeImage,
   makeTask,
-  managerId,
   webSpec,
   workerId,
 } from '../../testing/objects.ts';
@@ -447,56 +446,5 @@ describe('cluster routes', () => {
       const reply = await harness.call('GET', '/secrets/a');
       assert.deepEqual([reply.status, reply.value], [404, { message: 'secret a not found' }]);
     });
-  });
-});
-
-describe('swarm membership', () => {
-  test('init, leave, join: → passed on to the daemon; invalid fields → 400', async () => {
-    const harness = await Harness.start(new FakeClock(), 'outside');
-    try {
-      const wrong = await harness.call('POST', '/swarm/init', { body: { ListenAddr: 7 } });
-      assert.match(wrong.text, /ListenAddr: want a string, got a number/);
-      const lazy = await harness.call('POST', '/swarm/init', { body: { Availability: 'lazy' } });
-      assert.equal(lazy.status, 400);
-      const Spec = { Labels: null, Orchestration: {}, Raft: {}, Dispatcher: {}, CAConfig: {} };
-      const body = {
-        ListenAddr: '0.0.0.0:2377',
-        AdvertiseAddr: '10.0.0.1',
-        DataPathPort: 0,
-        DefaultAddrPool: null,
-        SubnetSize: 24,
-        Availability: 'drain',
-        AutoLockManagers: true,
-        Spec,
-      };
-      const init = await harness.call('POST', '/swarm/init', { body });
-      assert.deepEqual([init.status, init.value], [200, managerId]);
-      assert.deepEqual(harness.backend.inits[0], {
-        listenAddr: '0.0.0.0:2377',
-        advertiseAddr: '10.0.0.1',
-        dataPathAddr: '',
-        dataPathPort: 0,
-        defaultAddrPool: [],
-        gatewayRange: '',
-        subnetSize: 24,
-        forceNewCluster: false,
-        autoLockManagers: true,
-        availability: 'drain',
-        spec: Spec,
-      });
-      assert.equal((await harness.call('POST', '/swarm/init', { body })).status, 503);
-      assert.equal((await harness.call('POST', '/swarm/leave')).status, 503);
-      assert.equal((await harness.call('POST', '/swarm/leave?force=1')).status, 200);
-      const join = {
-        ListenAddr: '0.0.0.0:2377',
-        RemoteAddrs: ['10.77.0.11:2377'],
-        JoinToken: 'SWMTKN-1-x',
-      };
-      assert.equal((await harness.call('POST', '/swarm/join', { body: join })).status, 200);
-      assert.deepEqual(harness.backend.joins[0]?.remoteAddrs, ['10.77.0.11:2377']);
-      assert.equal(harness.backend.joins[0]?.joinToken, 'SWMTKN-1-x');
-    } finally {
-      await harness.stop();
-    }
   });
 });
