@@ -125,6 +125,7 @@ export function invalid(message: string): ShoalError {
   return new ShoalError('invalid_argument', message);
 }
 
+/** Throws for input that is wrong in any state. */
 export function refuse(message: string): never {
   throw invalid(message);
 }
