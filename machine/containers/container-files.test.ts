@@ -354,7 +354,7 @@ describe('files of a container', () => {
     const { stdout } = await run('tar', words, options);
     const into = { path: '/data', keepsKinds: true, belongsToUser: false };
     const writing = (await container()).write(into, piecesOf(stdout), signal);
-    await assert.rejects(writing, { message: /^hole is a sparse file: unpack the archive/ });
+    await assert.rejects(writing, { message: /^hole is a sparse file: unpack .* not copied$/ });
   });
 
   test('write: a damaged archive → refused; a gzipped one → unpacked', async () => {

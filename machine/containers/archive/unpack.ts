@@ -112,7 +112,8 @@ class Unpacker {
     if (Object.keys(header.pax ?? {}).some((key) => key.startsWith('GNU.sparse.'))) {
       const shown = header.pax?.['GNU.sparse.name'] ?? fromBytes(name);
       const advice = 'unpack the archive with GNU tar, and copy the directory';
-      throw new ShoalError('invalid_argument', `${shown} is a sparse file: ${advice}`);
+      const message = `${shown} is a sparse file: ${advice}. The files after it were not copied`;
+      throw new ShoalError('invalid_argument', message);
     }
     const directory = await this.#openParent(posix.dirname(name));
     const base = posix.basename(name);
