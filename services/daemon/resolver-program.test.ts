@@ -90,6 +90,7 @@ class Node {
 
   /** Asks once, so a lost query fails. */
   lookUp(name: string): Promise<string[]> {
+    assert.notEqual(this.#port, 0, 'the resolver has not opened its sockets');
     const client = new DnsClient({ tries: 1, timeout: 20_000 });
     client.setServers([`${address}:${this.#port}`]);
     return client.resolve4(name);

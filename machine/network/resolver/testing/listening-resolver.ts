@@ -5,7 +5,19 @@ import { resolverAddress } from '../render-dns.ts';
 import { Resolver, type ResolverDeps, type ResolverOptions } from '../resolver.ts';
 import { type OpenSockets, socketsBy } from '../sockets/open.ts';
 
-export const openHere: OpenSockets = socketsBy((address) => openSocket(undefined, address));
+const openOnce = socketsBy((address) => openSocket(undefined, address));
+const attemptsMax = 20;
+
+/** Tries port 0 again, because another test may use the free UDP port for TCP. */
+export const openHere: OpenSockets = async (address, port) => {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await openOnce(address, port);
+    } catch (error) {
+      if (port !== 0 || attempt === attemptsMax) throw error;
+    }
+  }
+};
 
 interface ListeningOptions extends ResolverOptions {
   /** By default where containers send their queries. */
@@ -26,9 +38,7 @@ export class ListeningResolver extends Resolver {
 
   /** Throws `unavailable` when the address does not exist or the port is taken. */
   async start(): Promise<void> {
-    const open = (): ReturnType<OpenSockets> => openHere(this.#address, this.port);
-    // Any free UDP port may be taken for TCP, by a test that runs beside this one.
-    const { udp, tcp } = await (this.port === 0 ? open().catch(open).catch(open) : open());
+    const { udp, tcp } = await openHere(this.#address, this.port);
     this.port = udp.address().port;
     this.serveUdp(udp);
     this.serveTcp(tcp);
