@@ -4,25 +4,41 @@ import fc from 'fast-check';
 import { ProblemSeverity } from '#proto/gen/swarm';
 import { msOfTimestamp } from '#proto/model/time';
 import { runs } from '#test/support/runs';
-import { type Symptom, symptom, theSwarm, undecided, type Verdict } from './symptom.ts';
+import {
+  type ProblemObject,
+  type Symptom,
+  symptom,
+  theSwarm,
+  undecided,
+  type Verdict,
+} from './symptom.ts';
 import { goneMs, newLeaderMs, rewordMs, type Tracked, track } from './track.ts';
 
 const stepMs = 3_000;
+const shop: ProblemObject = { objectType: 'stack', objectName: 'shop' };
 
-function seen(id: string, change: Partial<Verdict> = {}): Symptom {
+function seen(id: string, change: Partial<Verdict> = {}, object = theSwarm): Symptom {
   const verdict: Verdict = {
     kind: 'proxy',
     severity: ProblemSeverity.WARNING,
     cause: 'cause',
     ...change,
   };
-  return symptom(id, theSwarm, verdict);
+  return symptom(id, object, verdict);
 }
 
 class Leader {
   tracked: Tracked = { open: [], sightings: new Map() };
   nowMs = 0;
   #electedMs = -newLeaderMs;
+
+  get leadsForMs(): number {
+    return this.nowMs - this.#electedMs;
+  }
+
+  lists(id: string): boolean {
+    return this.tracked.open.some((problem) => problem.id === id);
+  }
 
   change(): void {
     this.tracked = { ...this.tracked, sightings: new Map() };
@@ -32,8 +48,8 @@ class Leader {
   /** Returns the open problems as `ID` or `ID<ROOT`. */
   see(forMs: number, ...symptoms: readonly Symptom[]): string[] {
     for (const endMs = this.nowMs + forMs; this.nowMs < endMs; this.nowMs += stepMs) {
-      const { nowMs } = this;
-      const moment = { monotonicMs: nowMs, nowMs, leadsForMs: nowMs - this.#electedMs };
+      const { nowMs, leadsForMs } = this;
+      const moment = { monotonicMs: nowMs, nowMs, leadsForMs };
       this.tracked = track(this.tracked, symptoms, moment);
     }
     return this.tracked.open.map(({ id, rootId }) => (rootId ? `${id}<${rootId}` : id)).sort();
@@ -122,11 +138,7 @@ test('track: only the wording changes → it is written again after a while; a w
 
 test('track: a commit succeeds → the failure ends at once, with each follower that is gone', () => {
   const leader = new Leader();
-  const commit = symptom(
-    'commit',
-    { objectType: 'stack', objectName: 'shop' },
-    { kind: 'commit-failed', severity: ProblemSeverity.WARNING, cause: 'cause' },
-  );
+  const commit = seen('commit', { kind: 'commit-failed' }, shop);
   const follower = (id: string): Symptom => seen(id, { rootId: 'commit' });
   leader.see(30_000, commit, seen('other'), ...['gone', 'holds', 'lingers'].map(follower));
   const before = leader.see(stepMs, commit, follower('holds'), undecided('lingers', 60_000));
@@ -136,10 +148,12 @@ test('track: a commit succeeds → the failure ends at once, with each follower 
 
 test('track: any history → roots are open and have no root; what lasts is listed, and only that', () => {
   const id = fc.constantFrom('a', 'b', 'c', 'd');
+  const root = fc.oneof(id, fc.constantFrom('', 'commit'));
   const one = fc.oneof(
     id.map(undecided),
+    fc.constantFrom(undecided('commit'), seen('commit', { patienceMs: 0 }, shop)),
     fc
-      .tuple(id, fc.option(id, { nil: '' }), fc.constantFrom(10_000, 60_000))
+      .tuple(id, root, fc.constantFrom(0, 10_000, 60_000))
       .map(([own, rootId, patienceMs]) => seen(own, { rootId, patienceMs })),
   );
   const moment = fc.uniqueArray(one, { selector: (each) => each.id });
@@ -149,7 +163,13 @@ test('track: any history → roots are open and have no root; what lasts is list
       const leader = new Leader();
       for (const [symptoms, forMs, isNewLeader] of steps) {
         if (isNewLeader) leader.change();
+        const holding = symptoms.filter((each) => leader.lists(each.id));
+        const hasSettled = leader.leadsForMs >= newLeaderMs;
         leader.see(forMs, ...symptoms);
+        for (const each of holding) assert.ok(leader.lists(each.id), `${each.id} has ended`);
+        if (hasSettled && symptoms.every((each) => each.id !== 'commit')) {
+          assert.ok(!leader.lists('commit'), 'the result of a stack has not ended at once');
+        }
         const { open } = leader.tracked;
         for (const { rootId } of open.filter((problem) => problem.rootId !== '')) {
           assert.equal(open.find((root) => root.id === rootId)?.rootId, '');
