@@ -108,9 +108,11 @@ if (process.getuid?.() !== 0) {
 }
 if (values.short) process.env[shortRun] = '1';
 const files = selectFiles(positionals);
+const unknown = positionals.filter((prefix) => !files.some((name) => name.startsWith(prefix)));
+if (unknown.length > 0) fail(`no end-to-end test matches ${unknown.join(', ')}`);
 const leftOut = values.short ? files.filter((name) => longFiles.includes(name)) : [];
 const selected = files.filter((name) => !leftOut.includes(name));
-if (selected.length === 0) fail(`no end-to-end test matches ${positionals.join(', ')}`);
+if (selected.length === 0) fail(`--short leaves out ${leftOut.join(', ')}: run without it`);
 
 await removeLeftovers();
 const results = await runFiles(selected, jobs);
