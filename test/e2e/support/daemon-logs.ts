@@ -1,7 +1,8 @@
 /**
- * Keeps the daemon logs of a failed test file after its lab is gone: a rare failure can only be
- * understood from the logs of that run.
+ * Keeps the logs of a failed test file's daemons and containers after its lab is gone: a rare failure
+ * can only be understood from the logs of that run.
  */
+import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
@@ -11,6 +12,9 @@ const variable = 'SHOAL_E2E_LOGS';
 /** The number of level `error` in pino. */
 const errorLevel = 50;
 const linesShownMax = 40;
+const containerLogs = 'container-logs';
+/** Leaves out the floods that the tests of logging write. */
+const containerLogSizeMax = '4MiB';
 
 /** The folder for the logs of a test file; `name` is its path below `test/e2e`. */
 export function logFolder(name: string): string {
@@ -22,22 +26,27 @@ export function environmentOf(folder: string): NodeJS.ProcessEnv {
   return { ...process.env, [variable]: folder };
 }
 
-/** Copies the log of every host of the lab whose state is in `state`, into a folder for that lab. */
+/** Copies the logs of every host of the lab whose state is in `state`, into a folder for that lab. */
 export function keepLogs(state: string): void {
   const folder = process.env[variable];
   if (folder === undefined || !existsSync(state)) return;
+  const kept = join(folder, basename(dirname(state)));
   for (const host of readdirSync(state)) {
     const log = join(state, host, 'shoald.log');
-    if (existsSync(log)) cpSync(log, join(folder, basename(dirname(state)), `${host}.log`));
+    if (!existsSync(log)) continue;
+    cpSync(log, join(kept, `${host}.log`));
+    // The exit code is ignored: the folder may be absent, and the daemon removes files meanwhile.
+    const source = join(state, host, 'data', containerLogs);
+    spawnSync('rsync', ['-r', `--max-size=${containerLogSizeMax}`, source, join(kept, host)]);
   }
 }
 
-/** The last error lines of all logs in the folder, each with its host. */
+/** The last error lines of all daemons' logs in the folder, each with its host. */
 export function errorLines(folder: string): string[] {
   if (!existsSync(folder)) return [];
   const logs = readdirSync(folder, { recursive: true, encoding: 'utf8' });
   return logs
-    .filter((name) => name.endsWith('.log'))
+    .filter((name) => name.endsWith('.log') && !name.includes(`/${containerLogs}/`))
     .flatMap((name) => {
       const lines = readFileSync(join(folder, name), 'utf8').split('\n');
       return lines.filter(isError).map((line) => `${basename(name, '.log')} ${line}`);
