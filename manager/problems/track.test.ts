@@ -136,14 +136,28 @@ test('track: only the wording changes → it is written again after a while; a w
   assert.equal(causeAfter(stepMs, { cause: '9%', severity: ProblemSeverity.CRITICAL }), '9%');
 });
 
-test('track: a commit succeeds → the failure ends at once, with each follower that is gone', () => {
-  const leader = new Leader();
-  const commit = seen('commit', { kind: 'commit-failed' }, shop);
-  const follower = (id: string): Symptom => seen(id, { rootId: 'commit' });
-  leader.see(30_000, commit, seen('other'), ...['gone', 'holds', 'lingers'].map(follower));
-  const before = leader.see(stepMs, commit, follower('holds'), undecided('lingers', 60_000));
-  assert.ok(before.includes('gone<commit'));
-  assert.deepEqual(leader.see(stepMs, follower('holds')), ['holds', 'lingers', 'other']);
+test('track: the result of a stack ends → exactly the followers that are gone end with it', () => {
+  const fate = fc.constantFrom('gone', 'holds', 'undecided', 'lingers');
+  fc.assert(
+    fc.property(fc.array(fate), (fates) => {
+      const leader = new Leader();
+      const commit = seen('commit', { kind: 'commit-failed' }, shop);
+      const ids = fates.map((_, index) => `follower-${index}`);
+      const those = (wanted: string): string[] => ids.filter((_, at) => fates[at] === wanted);
+      const follower = (id: string): Symptom => seen(id, { rootId: 'commit' });
+      const staying = [
+        ...those('holds').map(follower),
+        ...those('undecided').map((id) => undecided(id)),
+      ];
+      const lingering = those('lingers').map((id) => undecided(id, 60_000));
+      leader.see(30_000, commit, seen('other'), ...ids.map(follower));
+      const before = leader.see(stepMs, commit, ...staying, ...lingering);
+      for (const id of ids) assert.ok(before.includes(`${id}<commit`));
+      const left = [...staying, ...lingering].map(({ id }) => id);
+      assert.deepEqual(leader.see(stepMs, ...staying), [...left, 'other'].sort());
+    }),
+    { numRuns: runs(100) },
+  );
 });
 
 test('track: any history → roots are open and have no root; what lasts is listed, and only that', () => {
