@@ -56,7 +56,7 @@ const longFiles = [
   'volumes/recovery',
 ];
 /** These files need no cluster and are short. They run last, so that all jobs end together. */
-const shortFile = /^(agent|runtime|smoke)\//;
+const shortFile = /^(agent|runner|runtime|smoke)\//;
 /** The stories of the examples take long, and run only if a prefix names them. */
 const longStory = /^apps\/stories\//;
 const suffix = '.test.ts';

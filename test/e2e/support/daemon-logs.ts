@@ -15,6 +15,9 @@ const linesShownMax = 40;
 const containerLogs = 'container-logs';
 /** Leaves out the floods that the tests of logging write. */
 const containerLogSizeMax = '4MiB';
+const copyLimitMs = 60_000;
+/** rsync's exit code for files that have vanished. A running daemon removes old logs. */
+const filesVanished = 24;
 
 /** The folder for the logs of a test file; `name` is its path below `test/e2e`. */
 export function logFolder(name: string): string {
@@ -26,18 +29,27 @@ export function environmentOf(folder: string): NodeJS.ProcessEnv {
   return { ...process.env, [variable]: folder };
 }
 
+/** Warns if the copy fails. It does not throw, because the caller must still remove the lab. */
+function copyContainerLogs(source: string, destination: string): void {
+  if (!existsSync(source)) return;
+  const { status, error, stderr } = spawnSync(
+    'rsync',
+    ['-r', `--max-size=${containerLogSizeMax}`, source, destination],
+    { encoding: 'utf8', timeout: copyLimitMs },
+  );
+  if (status === 0 || status === filesVanished) return;
+  process.emitWarning(`cannot keep ${source}: ${error?.message ?? stderr}`);
+}
+
 /** Copies the logs of every host of the lab whose state is in `state`, into a folder for that lab. */
-export function keepLogs(state: string): void {
-  const folder = process.env[variable];
+export function keepLogs(state: string, folder = process.env[variable]): void {
   if (folder === undefined || !existsSync(state)) return;
   const kept = join(folder, basename(dirname(state)));
   for (const host of readdirSync(state)) {
     const log = join(state, host, 'shoald.log');
     if (!existsSync(log)) continue;
     cpSync(log, join(kept, `${host}.log`));
-    // The exit code is ignored: the folder may be absent, and the daemon removes files meanwhile.
-    const source = join(state, host, 'data', containerLogs);
-    spawnSync('rsync', ['-r', `--max-size=${containerLogSizeMax}`, source, join(kept, host)]);
+    copyContainerLogs(join(state, host, 'data', containerLogs), join(kept, host));
   }
 }
 
