@@ -9,5 +9,9 @@ for (const target of targets) {
     const server = connect({ host, port: Number(port), noDelay: true });
     client.on('error', () => server.destroy()).pipe(server);
     server.on('error', () => client.destroy()).pipe(client);
+    // Discard what arrives after the other side has closed, such as the last alert of TLS. A socket
+    // with unread data never closes, and a long test would run out of descriptors.
+    client.on('close', () => server.resume());
+    server.on('close', () => client.resume());
   }).listen(`${directory}/${target}`);
 }
