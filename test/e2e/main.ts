@@ -18,6 +18,7 @@ import { shortRun } from './support/long.ts';
  */
 const longest = [
   'apps/stories/shop',
+  'manual/guides',
   'combinations/suite',
   'network/suite',
   'edge/suite',
@@ -52,7 +53,6 @@ const longFiles = [
   'network/overlay',
   'network/resolver',
   'runtime/process',
-  'takeover/suite',
   'volumes/recovery',
 ];
 /** These files need no cluster and are short. They run last, so that all jobs end together. */

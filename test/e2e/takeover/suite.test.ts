@@ -1,6 +1,7 @@
 /**
  * Takes over an autolocked Docker Swarm of three hosts, step by step. It has one manager;
- * SHOAL_TAKEOVER_MANAGERS=3 makes all hosts managers.
+ * SHOAL_TAKEOVER_MANAGERS=3 makes all hosts managers. The short run has two hosts, and only the
+ * shop.
  */
 
 import assert from 'node:assert/strict';
@@ -9,6 +10,7 @@ import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from '
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { DockerLab, shoalCommand } from '../support/docker-lab.ts';
+import { isShortRun, long } from '../support/long.ts';
 import { commandIn, mustType } from '../support/manual.ts';
 import { waitFor } from '../support/wait.ts';
 import { compareInside } from './inside.ts';
@@ -25,7 +27,7 @@ import {
 
 const deadlineMs = 120_000;
 const managers = Number(process.env.SHOAL_TAKEOVER_MANAGERS ?? 1);
-const lab = new DockerLab(managers, Math.max(0, 3 - managers));
+const lab = new DockerLab(managers, Math.max(0, (isShortRun ? 2 : 3) - managers));
 const lastHost = lab.hosts.at(-1) ?? '';
 const keyFile = join(lab.directory, 'unlock-key');
 const key = ['--unlock-key-file', keyFile];
@@ -307,7 +309,7 @@ describe(`takeover of a Docker Swarm with ${managers} of ${lab.hosts.length} hos
     writeFileSync(keyFile, await docker('m1', 'swarm', 'unlock-key', '-q'));
     token = (await docker('m1', 'swarm', 'join-token', '-q', 'worker')).trim();
     await docker('m1', 'node', 'update', '--label-add', 'zone=north', lastHost);
-    await createShop(lab, await createSpecialCases(lab, lastHost));
+    await createShop(lab, isShortRun ? 0 : await createSpecialCases(lab, lastHost));
     databaseHost = (await find(docker, 'shop_db')).host;
     await execIn(docker, 'shop_db', 'echo from Docker >/data/first');
     inDocker = await containersOf(docker);
@@ -316,19 +318,22 @@ describe(`takeover of a Docker Swarm with ${managers} of ${lab.hosts.length} hos
 
   test('check → names only the service with awslogs, and changes no file', testCheck);
   test('start → the same nodes, labels and tokens, and no container restarts', testStart);
-  test('a container from inside → differs from Docker as documented', (t) => compareInside(lab, t));
+  test('a container from inside → differs from Docker as documented', long, (t) =>
+    compareInside(lab, t),
+  );
   test('move → names, the volume in place and ports work; other groups run on', testMove);
   test('undo → Docker runs the group with the data that Shoal has written', testUndo);
-  test('a move is killed and repeated → two databases never run', testKilledMove);
-  test('move and undo with an image that one host has → back on that host', testRareImage);
+  test('a move is killed and repeated → two databases never run', long, testKilledMove);
+  test('move and undo with an image that one host has → back on that host', long, testRareImage);
   test(
     'move and undo with a rebuilt tag and an anonymous volume → the same image and data',
+    long,
     testDiary,
   );
   test('move --all and finish → the shop runs, and Shoal has the socket', testFinish);
-  test('a container, a job, secrets and rebuilt images → as in Docker', testSpecialCases);
-  test("mounts of Docker's paths → old and new volumes, and Shoal's socket", testDockerPaths);
+  test('a container, a job, secrets and rebuilt images → as in Docker', long, testSpecialCases);
+  test("mounts of Docker's paths → old and new volumes, and Shoal's socket", long, testDockerPaths);
   test('an unchanged stack file → its tag stays unpinned, and nothing restarts', testRedeploy);
-  test('a power cycle → everything runs, and the job has not run again', testPowerCycle);
+  test('a power cycle → everything runs, and the job has not run again', long, testPowerCycle);
   test("a new node → joins on port 2377 with Docker's token", () => testJoin(token));
 });
