@@ -21,6 +21,7 @@ import { stop } from 'esbuild';
 import { editsOf, findMutant } from './mutants/mutant.ts';
 import { bundleTests } from './support/bundle-tests.ts';
 import { bundled } from './support/bundled.ts';
+import { Progress, progressDescriptor } from './support/progress.ts';
 import { allRuns } from './support/runs.ts';
 import { type Group, groupsOf } from './support/test-groups.ts';
 
@@ -69,6 +70,10 @@ if (!Number.isSafeInteger(Number(values.seed))) {
 }
 
 const edits = values.mutant === undefined ? [] : editsOf(await findMutant(values.mutant));
+const progress = new Progress(groups.flatMap(({ files }) => files).length, {
+  now: () => performance.now(),
+  print: (line) => process.stdout.write(`${line}\n`),
+});
 
 /** Returns the folder of the bundle. It is removed when this process ends. */
 async function bundle({ files }: Group): Promise<string> {
@@ -76,7 +81,7 @@ async function bundle({ files }: Group): Promise<string> {
   mkdirSync(cache, { recursive: true });
   const folder = mkdtempSync(join(cache, 'tests-'));
   process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
-  await bundleTests(root, files, folder, edits);
+  await bundleTests(root, files, folder, { edits, reportsProgress: true });
   return folder;
 }
 
@@ -94,11 +99,12 @@ async function run({ isSlow }: Group, folder: string): Promise<boolean> {
   const options = [`--tests=${join(folder, bundled.tests)}`, `--seed=${values.seed}`];
   if (wanted.length > 0) options.push('--track');
   const child = spawn(process.execPath, [...flags, join(folder, bundled.start), ...options], {
-    stdio: 'inherit',
+    stdio: ['inherit', 'inherit', 'inherit', 'pipe'],
     env: isSlow ? { ...process.env, [allRuns]: '1' } : process.env,
   });
+  child.stdio[progressDescriptor]?.on('data', (bytes: Buffer) => progress.add(bytes.length));
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => child.kill(signal));
-  const [code, signal] = await once(child, 'exit');
+  const [code, signal] = await once(child, 'close');
   if (signal !== null) {
     process.stdout.write(`FAILED: ${signal} ended the ${isSlow ? 'slow' : 'fast'} tests\n`);
   }

@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type BuildOptions, build, type Plugin } from 'esbuild';
 import { bundled } from './bundled.ts';
+import { markerModule } from './progress.ts';
 
 /** Changes one source file on its way into a bundle. */
 export interface Edit {
@@ -68,13 +69,23 @@ export async function bundleProgram(
   await build({ ...options, entryPoints: [entry], outfile });
 }
 
+interface TestOptions {
+  readonly edits?: readonly Edit[];
+  /** The process then needs the pipe that progress.ts describes. */
+  readonly reportsProgress?: boolean;
+}
+
 /** `folder` lies below `root`, so that the bundle finds the npm packages. */
 export async function bundleTests(
   root: string,
   files: readonly string[],
   folder: string,
-  edits: readonly Edit[] = [],
+  { edits = [], reportsProgress = false }: TestOptions = {},
 ): Promise<void> {
+  const contents = files
+    .flatMap((file) => (reportsProgress ? [`./${file}`, markerModule(file)] : [`./${file}`]))
+    .map((module) => `import ${JSON.stringify(module)};`)
+    .join('\n');
   const options = optionsOf(root);
   await build({
     ...options,
@@ -86,7 +97,7 @@ export async function bundleTests(
   });
   await build({
     ...options,
-    stdin: { contents: files.map((file) => `import './${file}';`).join('\n'), resolveDir: root },
+    stdin: { contents, resolveDir: root },
     outfile: join(folder, bundled.tests),
     ...withSources,
     plugins: [sources(root, edits)],

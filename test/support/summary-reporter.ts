@@ -6,6 +6,7 @@
 import { join } from 'node:path';
 import type { TestEvent } from 'node:test/reporters';
 import { bundled } from './bundled.ts';
+import { markerName } from './progress.ts';
 import { SourcePositions } from './source-positions.ts';
 
 interface Place {
@@ -46,7 +47,7 @@ export default async function* summary(source: AsyncIterable<TestEvent>): AsyncG
         skipped++;
         const reason = data.skip === true ? '' : data.skip;
         yield positions.translate(`skipped: ${title(data)}: ${reason}\n`);
-      } else if (data.details.type !== 'suite') passed++;
+      } else if (data.details.type !== 'suite' && data.name !== markerName) passed++;
     } else if (type === 'test:fail') {
       if (data.details.type !== 'suite') failed++;
       if (isConsequence(data.details.error, data.details.type)) continue;
