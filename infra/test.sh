@@ -1,9 +1,15 @@
 #!/usr/bin/env bash
-# infra/test.sh [--full]: installs the required packages and runs the checks and tests: types, lint,
-# style, unit tests, simulator, and end-to-end tests with real containers. Works on a fresh clone and
-# can be repeated. Only --full runs the slow unit tests, the long end-to-end tests, many seeds,
-# Debian testing and the README. No test gets a second try. The summary names what has failed and
-# what was skipped.
+# infra/test.sh [--full] [PART...]: installs the required packages and runs the checks and tests.
+# Works on a fresh clone and can be repeated. Only --full runs the slow unit tests, the long
+# end-to-end tests and many seeds. No test gets a second try. The summary names what has failed and
+# what was skipped. Without a PART, it runs all of them:
+#   checks          generated code, types, lint, format and style
+#   unit            unit tests
+#   simulator       consensus, the whole cluster, and combinations of settings
+#   e2e             end-to-end tests with real containers; e2e:2/4 is the second of four shards
+#   compatibility   Docker Swarm's transcripts, crun, cgroup v2, and other releases of Node.js
+#   debian-testing  hosts with Debian testing; needs --full
+#   readme          the README on a bare Debian; needs --full
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
 PATH=$PATH:/usr/sbin:/sbin
@@ -13,6 +19,8 @@ ROOT=$(realpath "$INFRA_DIR/..")
 source "$INFRA_DIR/lab/common.sh"
 # shellcheck source=lab/system.sh
 source "$INFRA_DIR/lab/system.sh"
+# shellcheck source=lab/engine.sh
+source "$INFRA_DIR/lab/engine.sh"
 # shellcheck source=packages.sh
 source "$INFRA_DIR/packages.sh"
 # shellcheck source=node.sh
@@ -22,23 +30,36 @@ source "$INFRA_DIR/build.sh"
 # shellcheck source=test-parts.sh
 source "$INFRA_DIR/test-parts.sh"
 
+USAGE="usage: $0 [--full] [PART...]
+parts: checks, unit, simulator, e2e or one e2e:K/N, compatibility; after --full: debian-testing, readme"
+IS_FULL='' SHARD=()
+declare -A WANTED=()
+KNOWN='checks|unit|simulator|e2e(:[0-9]+/[0-9]+)?|compatibility'
+if [[ ${1:-} == --full ]]; then
+  IS_FULL=true KNOWN+='|debian-testing|readme'
+  shift
+fi
+for part; do
+  [[ $part =~ ^($KNOWN)$ && -z ${WANTED[${part%:*}]:-} ]] || die "$USAGE"
+  WANTED[${part%:*}]=true
+  [[ $part != e2e:* ]] || SHARD=(--shard "${part#*:}")
+done
+
+# wants PART: whether this run includes the part.
+wants() { [[ ${#WANTED[@]} -eq 0 || -n ${WANTED[$1]:-} ]]; }
+
 # The seeds are fixed, so that a faster machine runs the same ones. With --cover, the cluster gets
 # more, until each required situation has occurred. The short run uses the Node.js of the Debian
 # package, which is faster, and the full run that of the machine.
-case $* in
-  '')
-    UNIT=() E2E=(--short) RUNTIME=runtime/features TRANSCRIPTS=(services stacks updates)
-    CONSENSUS=(--seeds 20) CLUSTER=(--seeds 10) COMBINATIONS=(--seeds 10)
-    NPM=(preferring_node bundled npm)
-    ;;
-  --full)
-    UNIT=(--all) E2E=() RUNTIME=runtime TRANSCRIPTS=()
-    CONSENSUS=(--seeds 100) CLUSTER=(--seeds 10 --cover) COMBINATIONS=()
-    NPM=(npm)
-    ;;
-  *) die "usage: $0 [--full]" ;;
-esac
-IS_FULL=${1:+true}
+if [[ -z $IS_FULL ]]; then
+  UNIT=() E2E=(--short) RUNTIME=runtime/features TRANSCRIPTS=(services stacks updates)
+  CONSENSUS=(--seeds 20) CLUSTER=(--seeds 10) COMBINATIONS=(--seeds 10)
+  NPM=(preferring_node bundled npm)
+else
+  UNIT=(--all) E2E=() RUNTIME=runtime TRANSCRIPTS=()
+  CONSENSUS=(--seeds 100) CLUSTER=(--seeds 10 --cover) COMBINATIONS=()
+  NPM=(npm)
+fi
 # The oldest and the newest supported release of Node.js.
 NODE_RELEASES=("$NODE_MAJOR_MIN.$NODE_MINOR_MIN" 26)
 
@@ -83,22 +104,31 @@ with_crun() {
 
 checks_and_unit_tests() {
   local checks='generated code, types, lint, format and style' unit='unit tests' failed=0
-  start_part "$checks" check_sources
-  start_part "$unit" "${NPM[@]}" test --silent -- "${UNIT[@]}"
-  follow_part "$checks" || failed=1
-  follow_part "$unit" || failed=1
+  if wants checks; then start_part "$checks" check_sources; fi
+  if wants unit; then start_part "$unit" "${NPM[@]}" test --silent -- "${UNIT[@]}"; fi
+  if wants checks; then follow_part "$checks" || failed=1; fi
+  if wants unit; then follow_part "$unit" || failed=1; fi
   return "$failed"
 }
 
 end_to_end_tests() {
-  local all='end-to-end tests' v2='the runtime with cgroup v2 only' failed=0 release trial
-  local fetch='download of other releases of Node.js' crun='crun and WebAssembly'
+  local all='end-to-end tests' fetch='download of other releases of Node.js' failed=0
+  if wants compatibility; then start_part "$fetch" fetch_node_releases; fi
+  if wants e2e; then
+    start_part "$all" "${NPM[@]}" run --silent e2e -- "${E2E[@]}" "${SHARD[@]}"
+    follow_part "$all" || failed=1
+  fi
+  if wants compatibility; then
+    finish_part "$fetch" || failed=1
+    compatibility_tests || failed=1
+  fi
+  return "$failed"
+}
+
+compatibility_tests() {
+  local v2='the runtime with cgroup v2 only' crun='crun and WebAssembly' failed=0 release trial
   local conformance='conformance with Docker Swarm'
   local e2e=(npm run --silent e2e --)
-  start_part "$fetch" fetch_node_releases
-  start_part "$all" "${NPM[@]}" run --silent e2e -- "${E2E[@]}"
-  follow_part "$all" || failed=1
-  finish_part "$fetch" || failed=1
   start_part "$crun" with_crun "${e2e[@]}" "${E2E[@]}" apps/stories/wasm
   start_part "$conformance" "${NPM[@]}" run --silent conformance -- "${TRANSCRIPTS[@]}"
   start_part "$v2" test/e2e/support/on-cgroup2.sh "${e2e[@]}" "$RUNTIME"
@@ -129,41 +159,32 @@ conclude() {
   fi
 }
 
-main() {
-  [[ $EUID -eq 0 ]] || die "namespaces and containers need root: sudo $0"
+run_parts() {
   local failed=0
   local consensus='simulator: raft, store and consensus under faults'
   local cluster='simulator: the whole cluster under faults'
   local combinations='simulator: combinations of settings'
   local readme='the README on a bare Debian' testing='hosts with Debian testing'
-  cd "$ROOT"
-  ensure_packages
-  ensure_test_packages
-  ensure_build_packages
-  ensure_node
-  ensure_node_modules
-  use_test_programs
-  infra/clients.sh true || step 'tests with the current Docker clients will be skipped'
-  infra/tools.sh storage true || step 'tests with rclone and SeaweedFS will be skipped'
-  infra/tools.sh cosign true || step 'tests with cosign will be skipped'
-  infra/tools.sh git true || step 'tests with Gitea, sops and age will be skipped'
-  infra/tools.sh actionlint true || step 'the test of the workflows will be skipped'
-  IS_COMPLETE=0
-  trap conclude EXIT
-  start_part "$consensus" simulate --profile raft --profile store --profile consensus \
-    "${CONSENSUS[@]}"
-  start_part "$cluster" simulate --profile cluster "${CLUSTER[@]}" --no-shrink
-  start_part "$combinations" simulate --profile combinations "${COMBINATIONS[@]}"
+  if wants simulator; then
+    start_part "$consensus" simulate --profile raft --profile store --profile consensus \
+      "${CONSENSUS[@]}"
+    start_part "$cluster" simulate --profile cluster "${CLUSTER[@]}" --no-shrink
+    start_part "$combinations" simulate --profile combinations "${COMBINATIONS[@]}"
+  fi
   checks_and_unit_tests
   # Otherwise the test of the package builds again, which voids the code cache of all running labs.
-  build_if_stale --all-architectures
+  if wants e2e || wants compatibility; then build_if_stale --all-architectures; fi
   end_to_end_tests || failed=1
-  finish_part "$consensus" || failed=1
-  finish_part "$cluster" || failed=1
-  finish_part "$combinations" || failed=1
-  if [[ -n $IS_FULL ]]; then
+  if wants simulator; then
+    finish_part "$consensus" || failed=1
+    finish_part "$cluster" || failed=1
+    finish_part "$combinations" || failed=1
+  fi
+  if [[ -n $IS_FULL ]] && wants debian-testing; then
     start_part "$testing" test/e2e/systems/debian-testing.sh
     follow_part "$testing" || failed=1
+  fi
+  if [[ -n $IS_FULL ]] && wants readme; then
     start_part "$readme" test/package/readme.sh
     follow_part "$readme" || failed=1
   fi
@@ -171,4 +192,26 @@ main() {
   return "$failed"
 }
 
-main "$@"
+main() {
+  [[ $EUID -eq 0 ]] || die "namespaces and containers need root: sudo $0"
+  cd "$ROOT"
+  ensure_packages
+  ensure_test_packages
+  ensure_build_packages
+  ensure_node
+  ensure_node_modules
+  use_test_programs
+  # For the takeover. The download may take longer than a test waits for its lab.
+  if wants e2e; then engine_fetch; fi
+  infra/clients.sh true || step 'tests with the current Docker clients will be skipped'
+  infra/tools.sh storage true || step 'tests with rclone and SeaweedFS will be skipped'
+  infra/tools.sh cosign true || step 'tests with cosign will be skipped'
+  infra/tools.sh git true || step 'tests with Gitea, sops and age will be skipped'
+  infra/tools.sh actionlint true || step 'the test of the workflows will be skipped'
+  IS_COMPLETE=0
+  trap conclude EXIT
+  run_parts
+}
+
+# test/package/ci-parts.test.ts sources this file, to see which commands each part starts.
+[[ ${BASH_SOURCE[0]} != "$0" ]] || main

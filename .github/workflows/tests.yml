@@ -13,7 +13,20 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  tests:
+  # The parts of infra/test.sh, except `checks`, which checks.yml runs.
+  part:
+    name: ${{ matrix.name }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { name: unit, part: unit }
+          - { name: simulator, part: simulator }
+          - { name: e2e-1, part: 'e2e:1/4' }
+          - { name: e2e-2, part: 'e2e:2/4' }
+          - { name: e2e-3, part: 'e2e:3/4' }
+          - { name: e2e-4, part: 'e2e:4/4' }
+          - { name: compatibility, part: compatibility }
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
@@ -24,5 +37,17 @@ jobs:
           fetch-depth: 0
       - uses: ./.github/actions/as-root
         with:
-          name: tests
-          command: infra/test.sh
+          name: ${{ matrix.name }}
+          command: infra/test.sh ${{ matrix.part }}
+
+  # The job that branch protection requires. It must run after a failure, too, because GitHub
+  # counts a skipped job as passed.
+  tests:
+    needs: part
+    if: always()
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - run: test "$RESULT" = success
+        env:
+          RESULT: ${{ needs.part.result }}
