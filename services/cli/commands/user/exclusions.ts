@@ -85,9 +85,10 @@ function verdictOn(entry: string, excluded: readonly string[], logins?: readonly
 /** Names the other rules of the issuer that have admitted the person, and still would. */
 function otherWaysIn(
   entry: string,
-  rules: readonly UserJson[],
+  rules: readonly UserJson[] | undefined,
   logins: readonly Login[],
 ): string[] {
+  if (!rules) return [`WARNING: cannot list the other rules to check whether one admits ${entry}.`];
   const named = logins.filter((one) => namesPerson(entry, one));
   return rules
     .filter(({ ID, Trust }) =>
@@ -123,8 +124,8 @@ export async function noteExclusions(
   const users = await context
     .client()
     .get<UserJson[]>('/shoal/v1/users')
-    .catch(() => []);
-  const others = users.filter(
+    .catch(() => undefined);
+  const others = users?.filter(
     ({ ID, Trust }) => ID !== rule.ID && Trust?.Issuer === rule.Trust?.Issuer,
   );
   const own = logins?.filter(({ ruleId }) => ruleId === rule.ID);

@@ -114,9 +114,11 @@ describe('shoal user login', () => {
       'POST /shoal/v1/users/all/update': {},
       'GET /shoal/v1/followed-stacks': { body: { Stacks: [] } },
       'GET /info': { status: 403, body: { message: 'excluded' } },
+      'GET /shoal/v1/users': { status: 403, body: { message: 'excluded' } },
     };
     const { code, err } = await shoal('user update all --exclude-add ana'.split(' '), { answers });
     assert.match(err, /cannot read the audit log/);
+    assert.match(err, /cannot list the other rules to check whether one admits ana/);
     assert.match(err, /the leader runs 0.5.0/);
     assert.equal(code, 0);
   });
