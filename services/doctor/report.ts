@@ -12,7 +12,7 @@ import {
   describeLack,
 } from './checks/machine.ts';
 import { checkPasswords } from './checks/passwords.ts';
-import { checkMovePort, checkOpenPorts, checkVrrp } from './checks/ports.ts';
+import { checkMovePort, checkOpenPorts, checkTunnelPeers, checkVrrp } from './checks/ports.ts';
 import { checkProblems } from './checks/problems.ts';
 import { checkRoutes } from './checks/routes.ts';
 import { backupSummary, checkStorage } from './checks/storage.ts';
@@ -23,6 +23,7 @@ import { warningsOf } from './warnings.ts';
 const checks = [
   checkKernel,
   checkFirewall,
+  checkTunnelPeers,
   checkMovePort,
   checkOpenPorts,
   checkRouting,

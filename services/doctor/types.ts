@@ -78,6 +78,8 @@ export interface Entrance {
   readonly isInTakeover?: boolean;
   /** The addresses from which the node accepts container traffic. Unknown before a join. */
   readonly tunnelPeers?: readonly string[];
+  /** Why these addresses could not be read. */
+  readonly tunnelPeersFailure?: string;
 }
 
 /** What the machine has for serving routes. */

@@ -113,6 +113,14 @@ export function checkPorts(facts: EntranceFacts, ports: readonly NeededPort[]): 
   );
 }
 
+export function checkTunnelPeers({ machine }: EntranceFacts): Finding[] {
+  if (machine.tunnelPeersFailure === undefined) return [];
+  const message =
+    'could not check that the firewall admits each of the other nodes, because their addresses ' +
+    `could not be read: ${machine.tunnelPeersFailure}`;
+  return [adviceOn(topic, message)];
+}
+
 export function checkMovePort(facts: EntranceFacts): Finding[] {
   return otherNodes(facts).length === 0 ? [] : checkPorts(facts, [movePort]);
 }

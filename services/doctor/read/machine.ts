@@ -131,7 +131,7 @@ export async function readMachine(
   return {
     ...entrance,
     isInTakeover: existsSync(takeoverFilePath(dataRoot)),
-    tunnelPeers: await readTunnelPeers(run),
+    ...(await readTunnelPeers(run)),
     missingPrograms: await missingPrograms(requiredPrograms, searchPathOf(environment)),
     missingCopyPrograms: await missingPrograms(copyPrograms, searchPathOf(environment)),
     controllers: node.info.controllers,
