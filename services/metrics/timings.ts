@@ -23,7 +23,7 @@ export class Timings {
     this.#record(
       probes.apiRequest,
       'shoal_api_request_duration_seconds',
-      'Time until the answer to an API request begins.',
+      'Time until the response to an API request begins.',
     );
     this.#record(
       probes.rpcCall,

@@ -19,7 +19,7 @@ export const routeSettings = {
     initial: 'http',
     needs: 'shoal.route',
     flag: '--route-protocol <string>',
-    help: 'What the tasks speak; h2c for gRPC',
+    help: 'Protocol of the tasks; h2c for gRPC',
   }),
   routeHttp: routes('shoal.route.http', word('redirect', 'serve'), {
     initial: 'redirect',
@@ -36,7 +36,7 @@ export const routeSettings = {
     initial: '10s',
     needs: 'shoal.route',
     flag: '--route-drain <duration>',
-    help: 'How long a task that is to stop may finish its requests',
+    help: 'How long a stopping task has to finish its requests',
   }),
   routeRepeat: routes('shoal.route.repeat', word('safe', 'never'), {
     initial: 'safe',
@@ -55,7 +55,7 @@ export const routeSettings = {
     {
       needs: 'shoal.route',
       flag: '--route-deny-paths <list>',
-      help: 'Answer 404 for these paths and all below them',
+      help: 'Respond with 404 to these paths and all below them',
     },
   ),
   routeUsers: routes('shoal.route.users', routeValues.secretName, {
@@ -66,12 +66,12 @@ export const routeSettings = {
   routeAuth: routes('shoal.route.auth', routeValues.login, {
     needs: 'shoal.route',
     flag: '--route-auth <address>',
-    help: 'Ask this routed login service about each request (HOST/PATH)',
+    help: 'Check each request with the login service at this route (HOST/PATH)',
   }),
   routeAuthHeaders: routes('shoal.route.auth-headers', list(routeValues.authHeader), {
     needs: 'shoal.route.auth',
     flag: '--route-auth-headers <list>',
-    help: "Headers of the login service's answer that the tasks get",
+    help: "Headers of the login service's response to pass on to the tasks",
   }),
   routeLimit: routes('shoal.route.limit', routeValues.requestLimit, {
     needs: 'shoal.route',
@@ -81,7 +81,7 @@ export const routeSettings = {
   routeHeaders: routes('shoal.route.headers', routeValues.headers, {
     needs: 'shoal.route',
     flag: '--route-headers <list>',
-    help: 'Set headers of the answers ("X-Frame-Options: DENY")',
+    help: 'Set response headers ("X-Frame-Options: DENY")',
   }),
   routeCompress: routes('shoal.route.compress', word('true', 'false'), {
     initial: 'false',
@@ -108,6 +108,6 @@ export const routeSettings = {
   }),
   routeFallback: fallback('shoal.route.fallback', routeValues.fallbackPorts, {
     flag: '--route-fallback <ports>',
-    help: 'Pass all hosts without a route to these ports of the tasks (80,443)',
+    help: 'Send requests for hosts without a route to these ports of the tasks (80,443)',
   }),
 } as const;

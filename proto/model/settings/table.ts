@@ -105,7 +105,7 @@ export const settings = {
   // The maximum is 100 processors, or 100 times the reservation.
   scaleCpu: autoscaling('shoal.scale.cpu', percentage(10_000), {
     flag: '--scale-cpu <percent>',
-    help: 'Autoscale to this CPU use (70%) of the reservation, else the limit, else one CPU',
+    help: 'Target CPU use (70%) for autoscaling; 100% is the reservation, else the limit, else one CPU',
   }),
   scaleRequests: autoscaling('shoal.scale.requests', values.positiveNumber, {
     needs: 'shoal.route',
@@ -154,7 +154,7 @@ export const settings = {
   ...routeSettings,
   release: releases('shoal.release', steps, {
     flag: '--release <steps>',
-    help: 'Update in steps that hold (10%:5m,50%:manual, or blue-green)',
+    help: 'Update in steps, and wait after each (10%:5m,50%:manual, or blue-green)',
   }),
   releaseCheck: releases('shoal.release.check', word('traffic', 'health'), {
     initial: 'traffic',
@@ -166,12 +166,12 @@ export const settings = {
     initial: '500',
     needs: 'shoal.release',
     flag: '--release-requests <uint>',
-    help: 'Fewest requests that the canary must answer in a step',
+    help: 'Minimum number of requests that the canary must serve in each step',
   }),
   releaseLatency: releases('shoal.release.latency', values.positiveNumber, {
     needs: 'shoal.release',
     flag: '--release-latency <decimal>',
-    help: 'Abort if the canary answers this many times more slowly than the stable tasks',
+    help: 'Abort if the response time of the canary is this many times that of the stable tasks',
   }),
   releaseQuery: releases('shoal.release.query', values.query, {
     needs: 'shoal.release',
@@ -189,7 +189,7 @@ export const settings = {
   }),
   imageFollow: following('shoal.image.follow', duration('1m', '168h'), {
     flag: '--image-follow <duration>',
-    help: "Look this often for a new digest of the image's tag, and update to it",
+    help: "Check at this interval for a new digest of the image's tag, and update to it",
   }),
   volumesAway: volumes('shoal.volumes.away', word('wait', 'move', 'recover'), {
     initial: 'wait',
@@ -312,7 +312,7 @@ export const settings = {
   allow: policy('shoal.allow', list(word(...permissions)), {
     initial: '',
     flag: '--allow <list>',
-    help: `All that services may use of their nodes: ${permissions.join(', ')}, or none`,
+    help: `Complete list of the host access that services may have: ${permissions.join(', ')}, or none`,
   }),
   requireSignature: signatures('shoal.require-signature', signatureRules, {
     initial: '',
@@ -336,7 +336,7 @@ export const settings = {
   trustedProxies: edge('shoal.edge.trusted-proxies', list(addressBlock), {
     initial: '',
     flag: '--edge-trusted-proxies <list>',
-    help: 'Balancers in front of the nodes, whose forwarded headers are believed',
+    help: 'Load balancers in front of the nodes, whose forwarded headers are trusted',
   }),
   edgeAddress: edge('shoal.edge.address', floatingAddresses, {
     initial: '',
@@ -391,7 +391,7 @@ export const settings = {
   dashboardCertificate: dashboard('shoal.dashboard.certificate', secretName, {
     initial: '',
     flag: '--dashboard-certificate <name>',
-    help: 'Secret with the certificate and key for that name (default: as for routes)',
+    help: 'Secret with the certificate and key of the dashboard (default: as for routes)',
   }),
   alertSecret: alerts('shoal.alert.secret', secretName, {
     initial: '',
@@ -401,7 +401,7 @@ export const settings = {
   alertFormat: alerts('shoal.alert.format', alertFormat, {
     initial: '',
     flag: '--alert-format <string>',
-    help: 'What that webhook takes: json, slack, discord or ntfy (default: by its URL, else json)',
+    help: 'Message format of the alert webhook: json, slack, discord or ntfy (default: by its URL, else json)',
   }),
   alertHeartbeatSecret: alerts('shoal.alert.heartbeat-secret', secretName, {
     initial: '',
@@ -413,7 +413,7 @@ export const settings = {
   }),
   edgeHealth: balancers('shoal.edge.health', word('pass', 'fail'), {
     initial: 'pass',
-    help: 'Whether the node fails /.shoal/health, so that balancers take it out. Its routes keep serving',
+    help: 'Whether the node fails /.shoal/health, so that load balancers take it out. Its routes keep serving',
   }),
   imageTags: images('shoal.image-tags', word('trusted', 'ignored'), {
     // A mistyped value must not trust a node that the operator wanted to ignore.

@@ -198,7 +198,7 @@ function updateCommand(context: Context): Command {
   command
     .option(
       '--require-signature <prefix=keyfile>',
-      'Run images below the prefix only if this public key has signed them; repeat for more keys',
+      'Run images with this prefix only if this public key has signed them; repeat for more keys',
       collect,
     )
     .option('--require-signature-rm <prefix>', 'Stop requiring signatures for a prefix', collect);
@@ -240,7 +240,7 @@ export function initCommand(context: Context): Command {
     .option('--default-addr-pool-mask-length <uint32>', 'Prefix length of each subnet', '24')
     .option(
       '--gateway-range <subnet>',
-      'Range of which each node gets a /23 for its containers; by default, one that this machine does not use',
+      'Range from which each node gets a /23 for its containers; by default, one that this machine does not use',
     )
     .optionsGroup('Swarm settings:')
     .examples('shoal swarm init', 'shoal swarm init --advertise-addr eth1 --autolock')
@@ -251,7 +251,7 @@ export function initCommand(context: Context): Command {
 
 export function joinCommandOf(context: Context): Command {
   return new ShoalCommand('join')
-    .description('Join a swarm as the worker or manager that the token is for')
+    .description('Join a swarm as a worker or a manager, depending on the token')
     .argument('<host:port...>', 'Address of a manager')
     .requiredOption(
       '--token <string>',

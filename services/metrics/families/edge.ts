@@ -26,7 +26,7 @@ export const edgeFamilies: readonly Family<EdgeState>[] = [
   ),
   perRevision(
     'shoal_route_errors_total',
-    'Requests that got a status of 500 or more, or no answer.',
+    'Requests that got a status of 500 or more, or no response.',
     ({ errors }) => errors,
   ),
   perRevision(

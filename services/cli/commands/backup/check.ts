@@ -110,7 +110,7 @@ export function addChecks(backup: ShoalCommand, context: Context): void {
     .command('repair')
     .summary('Repair a damaged backup target')
     .description(
-      'Rebuild the index of a damaged target, so that new backups are whole, and check it. It ' +
+      'Rebuild the index of a damaged target, so that new backups are complete, and check it. It ' +
         'waits for the backups and restores that use the target. Only --remove deletes backups.',
     )
     .argument('<target>')

@@ -71,7 +71,7 @@ export const changeableFlags: readonly HostFlag[] = [
   [
     '--pids-limit <int>',
     'PidsLimit',
-    'Most processes that the container may have (-1 = no limit)',
+    'Maximum number of processes in the container (-1 = no limit)',
     integerOrUnlimited,
   ],
 ];

@@ -69,7 +69,7 @@ function addTransfers(plugin: ShoalCommand, context: Context): void {
     );
   plugin
     .command('create')
-    .description('Make a plugin of a directory that holds config.json and rootfs/')
+    .description('Create a plugin from a directory that holds config.json and rootfs/')
     .argument('<plugin>')
     .argument('<directory>')
     .examples('shoal plugin create registry.example.com/driver:1 ./plugin')

@@ -40,9 +40,9 @@ async function move(context: Context, route: string, to: string, flags: MoveFlag
 export function addMoveCommand(route: ShoalCommand, context: Context): void {
   route
     .command('move')
-    .summary('Give a route to another service, without a failed request')
+    .summary('Move a route to another service without failing a request')
     .description(
-      'Give a route to another service, without a failed request. A host that moves to ' +
+      'Move a route to another service without failing a request. A host that moves to ' +
         'another stack takes all its paths along.',
     )
     .argument('<route>', 'HOST or HOST/PATH')

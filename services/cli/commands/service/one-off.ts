@@ -168,7 +168,7 @@ function addRunFlags(command: ShoalCommand): ShoalCommand {
   const volumes = new Option('--volumes <mode>', help).choices(['read-only', 'writable', 'none']);
   return addFlags(command)
     .addOption(volumes)
-    .option('--end', "End all users' commands of run and debug with this service");
+    .option('--end', "End every user's run and debug commands for this service");
 }
 
 function addDebugFlags(command: ShoalCommand): ShoalCommand {

@@ -299,7 +299,7 @@ const placement: Group = {
     },
     {
       flags: '--oom-score-adj <int>',
-      text: 'How readily the kernel kills a task for memory, from -1000 (never) to 1000',
+      text: 'How readily a task is killed when memory runs out, from -1000 (never) to 1000',
     },
   ],
 };

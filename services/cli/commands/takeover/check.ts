@@ -9,7 +9,7 @@ const discardText = 'Judge as for a move with this option';
 
 export function checkCommand(context: Context): Command {
   return dockerCommand('check')
-    .description('List what would differ in Shoal and what blocks; exit code 1 if anything blocks')
+    .description('List what would differ in Shoal; exit with 1 if anything blocks the takeover')
     .option('--discard-anonymous-volumes', discardText)
     .addOption(unlockKeyOption())
     .addOption(formatOption())
@@ -19,7 +19,7 @@ export function checkCommand(context: Context): Command {
 
 export function planCommand(context: Context): Command {
   return dockerCommand('plan')
-    .description('Show the groups that move together, their order and their interruption')
+    .description('Show the groups that move together, their order and their downtime')
     .option('--discard-anonymous-volumes', discardText)
     .addOption(unlockKeyOption())
     .addOption(formatOption())

@@ -9,7 +9,9 @@ import { loadTakeover } from './load.ts';
 export function startCommand(context: Context): Command {
   const port = new Option('--port <number>', "Port of Shoal's managers until `finish`");
   const command = dockerCommand('start')
-    .description('Import the swarm with all services held, and bring in the other nodes')
+    .description(
+      'Import the swarm without starting its services in Shoal, and join the other nodes',
+    )
     .addOption(unlockKeyOption())
     .addOption(port.default(undefined, String(defaultTakeoverPort)))
     .option('--ssh <user>', 'Log in to the other nodes as root, or as a user with sudo');

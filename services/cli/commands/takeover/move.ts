@@ -48,7 +48,10 @@ export function undoCommand(context: Context): Command {
     .description('Give a group, or all groups, back to Docker')
     .examples('shoal takeover undo shop', 'shoal takeover undo')
     .argument('[group]', groupText)
-    .option('--anywhere', 'Start a replica without its data if Docker cannot use the node with it')
+    .option(
+      '--anywhere',
+      'Start a replica without its data if Docker cannot use the node that has the data',
+    )
     .addOption(timeoutOption('Wait this long for a group to run in Docker'))
     .option('-y, --yes', 'Do not ask before changes or data stay behind in Shoal')
     .action(async (name: string | undefined, flags: UndoFlags) =>

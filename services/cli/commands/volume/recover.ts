@@ -109,7 +109,7 @@ export function addRecover(volume: ShoalCommand, context: Context): void {
     .command('recover')
     .summary('Restore the volumes of a lost node from their backups')
     .description(
-      'Restore the volumes of a node that is down or removed on other nodes, and start their ' +
+      'When a node is down or removed, restore its volumes on other nodes, and start their ' +
         'tasks there. It first says how old the backups are. If the node returns, it sets its ' +
         'copies aside.',
     )

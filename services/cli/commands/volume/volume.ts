@@ -68,7 +68,9 @@ export function volumeCommand(context: Context): Command {
   volume
     .command('ls')
     .alias('list')
-    .description('List volumes: on a manager the named ones of all nodes, else those of this node')
+    .description(
+      'List volumes. A manager lists the named volumes of all nodes, and a worker its own volumes',
+    )
     .option('--local', 'Only list the volumes of this node')
     .option('-q, --quiet', 'Print only the names of the volumes')
     .listOption(

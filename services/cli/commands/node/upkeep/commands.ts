@@ -128,7 +128,7 @@ function withSharedOptions(command: ShoalCommand, timeout: string): ShoalCommand
     .option('--all', 'All nodes of the swarm')
     .option('--dry-run', 'Only check the machines and print the plan')
     .option('-y, --yes', 'Go ahead without asking')
-    .option('--ssh-user <user>', 'Log in as this user: root, or one with sudo and no password')
+    .option('--ssh-user <user>', 'Log in as this user: root, or one with passwordless sudo')
     .option('--ssh-by-name', 'Log in at the hostnames of the nodes instead of their addresses')
     .listOption('--ssh-option <list>', 'Option for ssh, as in its configuration file')
     .addOption(unlockKeyOption())
@@ -157,16 +157,19 @@ export function addUpgrade(node: ShoalCommand, context: Context): void {
 }
 
 export function addReboot(node: ShoalCommand, context: Context): void {
-  const delayHelp = 'How long a balancer takes to see that /.shoal/health fails or passes again';
+  const delayHelp = 'How long a load balancer takes to notice a change of /.shoal/health';
   const command = node
     .command('reboot')
     .summary('Drain and reboot nodes, one at a time')
     .description(
-      'Drain and reboot nodes through ssh, one at a time, and give each its former availability. ' +
+      'Drain and reboot nodes through ssh, one at a time, and restore the availability of each. ' +
         'The command stops at the first failure, and continues when repeated.',
     )
     .option('--if-required', 'Only nodes whose updates ask for a reboot')
-    .option('--move-volumes', 'Move tasks with their volumes, instead of stopping them meanwhile')
+    .option(
+      '--move-volumes',
+      'Move tasks with their volumes, instead of stopping them for the reboot',
+    )
     .option('--stop-tasks', 'Stop tasks that cannot leave their node, instead of failing')
     .addOption(durationOption('--balancer-delay <duration>', delayHelp, '30s'));
   withSharedOptions(command, '15m')
