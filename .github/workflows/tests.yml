@@ -22,10 +22,10 @@ jobs:
         include:
           - { name: unit, part: unit }
           - { name: simulator, part: simulator }
-          - { name: e2e-1, part: 'e2e:1/4' }
-          - { name: e2e-2, part: 'e2e:2/4' }
-          - { name: e2e-3, part: 'e2e:3/4' }
-          - { name: e2e-4, part: 'e2e:4/4' }
+          - { name: e2e-1, part: "e2e:1/4" }
+          - { name: e2e-2, part: "e2e:2/4" }
+          - { name: e2e-3, part: "e2e:3/4" }
+          - { name: e2e-4, part: "e2e:4/4" }
           - { name: compatibility, part: compatibility }
     runs-on: ubuntu-24.04
     timeout-minutes: 45
