@@ -26,9 +26,10 @@ fail() {
   FAILED=$((FAILED + 1))
 }
 
-# Prints the lines of all code blocks, without their comments.
+# Prints the lines of the code blocks that name no language, without their comments.
+# test/e2e/manual/guides.test.ts runs the other blocks.
 readme_commands() {
-  sed -n '/^```/,/^```/ { /^```/d; s/ *#.*//; /./p }' "$ROOT/README.md"
+  sed -n '/^```./,/^```$/d; /^```/,/^```/ { /^```/d; s/ *#.*//; /./p }' "$ROOT/README.md"
 }
 
 # check NAME COMMAND [--online]: the output is also in WORK/output. Questions get the answer yes.
@@ -116,6 +117,8 @@ follow_readme() {
       say "skipped: $line"
     elif [[ $line =~ ^(first|second)\$\ +(.*) ]]; then
       on_node "${BASH_REMATCH[1]}" "${BASH_REMATCH[2]}"
+    elif [[ $line == npm* ]]; then
+      check desk "cd shoal && infra/node-release.sh bundled sh -c '$line'"
     else
       check desk "cd shoal && $line"
       check_owner desk

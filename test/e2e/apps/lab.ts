@@ -42,13 +42,18 @@ export class AppsLab extends EdgeLab {
     await this.loadApps(...images);
   }
 
-  /** Only the first manager gets the images, and the other nodes copy them. It runs no task. */
+  /** Loads the images, and keeps tasks away from the first manager. */
   async loadApps(...images: readonly string[]): Promise<void> {
+    await this.loadStandIns(...images);
+    await this.cli('node update --availability pause m1');
+  }
+
+  /** Only the first manager gets the images, and the other nodes copy them. */
+  async loadStandIns(...images: readonly string[]): Promise<void> {
     const build = join(import.meta.dirname, 'images', 'build.sh');
     for (const name of images) {
       await this.cli('image load --input', (await mustRun(build, [name], { timeoutMs })).trim());
     }
-    await this.cli('node update --availability pause m1');
   }
 
   /** The arguments of `node` that run `shoal` on the manager. */

@@ -10,12 +10,17 @@ export const { version } = JSON.parse(readFileSync(join(root, 'package.json'), '
 };
 const timeoutMs = 30 * 60_000;
 
-/** Runs `shoal node LINE` against m1. */
-export function throughStandIns(lab: Lab, line: string): Promise<CommandResult> {
+/** Runs `shoal node LINE` against m1. The redirection `2>&1` keeps the order of all its output. */
+export function throughStandIns(
+  lab: Lab,
+  line: string,
+  redirection: '' | '2>&1' = '',
+): Promise<CommandResult> {
   const main = join(root, 'dist', 'services', 'cli', 'main.js');
   const words = `-H unix://${lab.socket('m1')} node ${line}`.split(' ');
   const PATH = `${join(import.meta.dirname, 'client')}:${process.env.PATH}`;
-  return run('node', [main, ...words], { env: { ...lab.environment, PATH }, timeoutMs });
+  const shell = ['-c', `exec node "$0" "$@" ${redirection}`];
+  return run('sh', [...shell, main, ...words], { env: { ...lab.environment, PATH }, timeoutMs });
 }
 
 /** Tells the stand-ins which build and version a host has. */
