@@ -9,7 +9,7 @@ import { AgentService } from '#proto/gen/shoal';
 import { NodeDescription, NodeVolume } from '#proto/gen/swarm';
 import type { Backend } from '../../backend.ts';
 import { Harness } from '../../testing/harness.ts';
-import { workerId } from '../../testing/objects.ts';
+import { managerId, workerId } from '../../testing/objects.ts';
 
 const part = (text: string, note = ''): ArchivePart => ({ data: Buffer.from(text), note });
 
@@ -51,6 +51,7 @@ describe('volume archives', () => {
     const peer = { role: 'manager', nodeId: 'm1', organization: '', address: '' } as const;
     const link = new LocalLink(peer, harness.clock);
     backend.agents.set(workerId, link.client(AgentService, archiveCalls(archivesOn('w1'))));
+    backend.agents.set(managerId, link.client(AgentService, archiveCalls(archivesOn('m1'))));
   });
   beforeEach(() => seen.splice(0));
   after(() => harness.stop());
@@ -87,6 +88,12 @@ describe('volume archives', () => {
       { node: 'm1', name: 'data', force: true, length: 3 },
       { node: 'w1', name: 'db', force: false, length: raw.length },
     ]);
+  });
+
+  test('restore: on a node that lacks the volume → names the node that has it', async () => {
+    const { value } = await harness.call('PUT', archive('db', '?node=m1'), { raw: 'tar' });
+    const note = 'db is a new volume on m1. The volume of that name on w1 has not changed';
+    assert.deepEqual(value, { Notes: ['restored on m1', note] });
   });
 
   test('restore: refused before the upload is read → the reason arrives', async () => {

@@ -41,16 +41,38 @@ async function archivesOf(deps: RouteDeps, request: ApiRequest): Promise<Archive
   return agent === undefined ? deps.backend.volumeArchives : remoteArchives(agent);
 }
 
+/** The names of the nodes that have the volume, by their ids. */
+async function ownersOf(
+  { backend }: Pick<RouteDeps, 'backend'>,
+  request: ApiRequest,
+): Promise<Map<string, string>> {
+  const name = request.param('name');
+  const owners = (await listNodes(backend.swarm.control(), request)).filter(({ description }) =>
+    description?.volumes.some((volume) => volume.name === name),
+  );
+  return new Map(owners.map(({ id, description }) => [id, description?.hostname || id]));
+}
+
+/** Says so if a restore creates a second volume of this name: the user may have meant the first. */
+async function notesOnSecondCopy(deps: RouteDeps, request: ApiRequest): Promise<string[]> {
+  const node = request.text('node');
+  if (node === '' || node === thisNode) return [];
+  const owners = await ownersOf(deps, request);
+  const { id } = await resolveNode(deps.backend.swarm.control(), request, node);
+  if (owners.size === 0 || owners.has(id)) return [];
+  return [
+    `${request.param('name')} is a new volume on ${node}. The volume of that name on ` +
+      `${[...owners.values()].join(', ')} has not changed`,
+  ];
+}
+
 /** Throws `not_found` if only other nodes have the volume: the client probably means one of them. */
 async function refuseForeign({ backend }: Pick<RouteDeps, 'backend'>, request: ApiRequest) {
   if (!backend.swarm.membership().controlAvailable) return;
   const name = request.param('name');
   if ((await backend.volumes()).some((volume) => volume.name === name)) return;
   if ((await backend.pluginVolumes?.inspect(name)) !== undefined) return;
-  const nodes = await listNodes(backend.swarm.control(), request);
-  const owners = nodes
-    .filter(({ description }) => description?.volumes.some((volume) => volume.name === name))
-    .map(({ id, description }) => description?.hostname || id);
+  const owners = [...(await ownersOf({ backend }, request)).values()];
   const [first] = owners;
   if (first === undefined) return;
   throw new ShoalError(
@@ -110,8 +132,9 @@ async function backup(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 async function restore(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const archives = await archivesOf(deps, request);
   const wanted = { name: request.param('name'), force: request.flag('force') };
+  const notes = await notesOnSecondCopy(deps, request);
   return withUpload(request, async (archive) =>
-    json({ Notes: await archives.restore(wanted, archive, request.signal) }),
+    json({ Notes: [...(await archives.restore(wanted, archive, request.signal)), ...notes] }),
   );
 }
 
