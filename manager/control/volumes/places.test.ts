@@ -196,6 +196,14 @@ describe('a lost node with a backup', () => {
     await assert.rejects(remove(cluster, 'a'), new RegExp(`"${recover}" first`));
   });
 
+  story('down, then removed → the task names the recovery before abandon', async (cluster) => {
+    await lose(cluster);
+    const ways = `gone for good, "${recover}" restores its backup; to start without the data`;
+    assert.match(await outcome(cluster), new RegExp(`which is down.*${ways}`));
+    await cluster.store.update((tx) => tx.remove('node', 'a'));
+    assert.match(await outcome(cluster), new RegExp(`which was removed.*${ways}`));
+  });
+
   story('driver options → a restore into a new volume, also after node rm', async (cluster) => {
     await lose(cluster, 'db');
     assert.equal((await advice(cluster))[0], copy);

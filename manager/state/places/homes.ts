@@ -55,6 +55,8 @@ export interface Homes {
   isInterrupted(task: Task): boolean;
   /** Absent if there are no operations to consider. */
   readonly holds?: VolumeHolds;
+  /** Says how to restore a volume of a lost node; undefined if it has no backup. */
+  readonly recoveryAdvice?: (nodeId: string, name: string) => string | undefined;
 }
 
 export const noHomes: Homes = {

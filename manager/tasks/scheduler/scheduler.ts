@@ -38,6 +38,7 @@ import { NodeInfo } from './node-info.ts';
 import { readOutgoing } from './outgoing.ts';
 import { planSchedule } from './plan.ts';
 import { Portions } from './portions.ts';
+import { readRecoveryAdvice } from './volumes/recovery.ts';
 import { readRemovedWriters } from './volumes/removed-writers.ts';
 
 export interface SchedulerDeps {
@@ -60,7 +61,7 @@ export function decide(
     tasks,
     mirror.nodes,
     now,
-    readHomes(view),
+    { ...readHomes(view), recoveryAdvice: readRecoveryAdvice(view) },
     allowedIn(view),
     readFormerNodes(view),
     readOutgoing(view),

@@ -67,3 +67,15 @@ export function recoveryText(recovery: Recovery): string {
   const end = recovery.isCopy ? ' into a new volume' : recovery.condition;
   return `"${recoveryCommand(recovery)}" restores its backup${end}`;
 }
+
+/** Gives the `recoveryText` of a volume that has a backup. Valid as long as the view. */
+export function readRecoveryAdvice(
+  view: ReadTx,
+): (nodeId: string, name: string) => string | undefined {
+  let inventory: readonly ServiceVolume[] | undefined;
+  return (nodeId, name) => {
+    if (trackedOn(view, nodeId, name)?.lastBackup === undefined) return undefined;
+    inventory ??= serviceVolumes(view);
+    return recoveryText(recoveryOf(view, nodeId, [name], inventory));
+  };
+}

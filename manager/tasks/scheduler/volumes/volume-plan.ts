@@ -103,7 +103,8 @@ function returnHome(task: Task, input: VolumeFinderInput): Decision | Seeker {
     const apart = tied.find(({ info, name }) => info !== home.info && !volumeOn(home.info, name));
     const pipeline = pipelineAtHome(task, home.info, input);
     if (apart === undefined || mayMove) return join(task, home, { ...input, pipeline });
-    return wait(task, home, `but volume "${apart.name}" is on node ${hostnameOf(apart.info.node)}`);
+    const obstacle = `but volume "${apart.name}" is on node ${hostnameOf(apart.info.node)}`;
+    return wait(task, home, obstacle, homes);
   }
   // The replica has left each of these nodes, or has written nothing there.
   const places = volumes.flatMap(({ places }) => places);
@@ -127,9 +128,11 @@ function waitForMachine(
   if (former !== undefined && former.status?.state !== NodeStatusState.DOWN) return undefined;
   const heir = homes.heirOf(place);
   if (heir === undefined) {
+    if (former !== undefined) return undefined;
     const obstacle = 'which was removed from the swarm';
-    const detail = `let the machine join again or, ${withoutData(name, hostname)}`;
-    return former ? undefined : waiting(task, place, { code: 'volume-away', obstacle, detail });
+    const backup = fromBackup(homes, nodeId, name);
+    const detail = `let the machine join again${backup ? `; ${backup}` : ' or, '}${withoutData(name, hostname)}`;
+    return waiting(task, place, { code: 'volume-away', obstacle, detail });
   }
   const unmet = unmetConstraint(task.spec?.placement?.constraints ?? [], heir);
   const renamed = hostnameOf(heir) === hostname ? '' : ` (${hostnameOf(heir)})`;
@@ -143,10 +146,14 @@ function waitForMachine(
 }
 
 /** Assigns the task to the node with its volumes, or says why it waits for that node. */
-export function join(task: Task, found: Found, { pipeline, nodes }: VolumeFinderInput): Decision {
+export function join(
+  task: Task,
+  found: Found,
+  { pipeline, nodes, homes }: VolumeFinderInput,
+): Decision {
   const { info } = found;
   if (!pipeline.allows(info)) {
-    return wait(task, found, pipeline.awaited(info, task) ?? 'which cannot run the task');
+    return wait(task, found, pipeline.awaited(info, task) ?? 'which cannot run the task', homes);
   }
   if (!isBeingLeft(info, task)) return assign(task, info, nodes);
   const place = { name: found.name, nodeId: info.id, hostname: hostnameOf(info.node) };
@@ -159,11 +166,17 @@ export function isFolder(name: string): boolean {
   return name.startsWith('/');
 }
 
+/** Empty without a backup. It must come before the advice that gives up the data. */
+function fromBackup(homes: Homes, nodeId: string, name: string): string {
+  const advice = homes.recoveryAdvice?.(nodeId, name);
+  return advice === undefined ? '' : `if the node is gone for good, ${advice}; `;
+}
+
 export function withoutData(name: string, hostname: string): string {
   const label = `set the label ${settings.volumesAway.name}=move`;
-  if (isFolder(name)) return `to start without it, ${label}`;
+  if (isFolder(name)) return `to start without the data, ${label}`;
   const command = `shoal volume abandon ${name} --from ${hostname}`;
-  return `to start without it, run "${command}" or ${label}`;
+  return `to start without the data, run "${command}" or ${label}`;
 }
 
 export function waiting(
@@ -174,7 +187,7 @@ export function waiting(
   return { kind: 'explain', task, reason: { ...reason, volume: name, nodeId, hostname } };
 }
 
-function wait(task: Task, { info, name }: Found, obstacle: string): Decision {
+function wait(task: Task, { info, name }: Found, obstacle: string, homes: Homes): Decision {
   const hostname = hostnameOf(info.node);
   const isUp = info.node.status?.state === NodeStatusState.READY;
   const command = `shoal volume move ${name} --from ${hostname}`;
@@ -183,7 +196,8 @@ function wait(task: Task, { info, name }: Found, obstacle: string): Decision {
   const spec = ServiceSpec.create({ annotations: task.serviceAnnotations, task: task.spec });
   const recovery =
     !isUp && recoveryPolicyOf(spec) ? '"shoal status" says when it is recovered by itself; ' : '';
-  const detail = `${recovery}${withData}${withoutData(name, hostname)}`;
+  const backup = isUp ? '' : fromBackup(homes, info.id, name);
+  const detail = `${recovery}${backup}${withData}${withoutData(name, hostname)}`;
   const place = { name, nodeId: info.id, hostname };
   return waiting(task, place, { code: 'volume-away', obstacle, detail });
 }
