@@ -3,7 +3,8 @@
 import { visible } from '#lib/text/visible';
 import { isFallback } from '#proto/model/edge/fallback';
 import { routeLabel } from '#proto/model/edge/route';
-import type { ServiceJson } from '#services/api-types/cluster';
+import { settings } from '#proto/model/settings/table';
+import type { ServiceJson, SwarmJson } from '#services/api-types/cluster';
 import type { RouteJson } from '#services/api-types/edge';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { ApiError, hasStatus } from '#services/client/api';
@@ -16,21 +17,36 @@ export function routesText({ Labels }: ServiceSpecJson): string {
   return Labels?.[routeLabel] ?? '';
 }
 
-function notesOn(all: readonly RouteJson[], hasWaited: boolean, isNews: boolean): string[] {
+/** Says nothing about public certificates if the settings of the swarm cannot be read. */
+async function ownCertificateNote(context: DeployContext): Promise<string> {
+  const signed =
+    'The swarm\'s own authority has signed the certificate: "shoal route ca" prints its root.';
+  const swarm = await context
+    .client()
+    .get<SwarmJson>('/swarm')
+    .catch(() => undefined);
+  if (swarm === undefined) return signed;
+  return swarm.Spec.Labels?.[settings.acmeEmail.name]
+    ? `${signed} "shoal route ls" shows when a public name has its public certificate.`
+    : `${signed} With "shoal swarm update --acme-email", public names get a public one.`;
+}
+
+async function notesOn(
+  context: DeployContext,
+  all: readonly RouteJson[],
+  hasWaited: boolean,
+  isNews: boolean,
+): Promise<string[]> {
   const waiting = all.filter(isWaiting);
   const routes = all.filter((it) => !waiting.includes(it) && !isFallback({ host: it.Host }));
   const isOwn = routes.some(({ Certificate }) => Certificate?.Issuer === 'swarm');
-  const authority =
-    "The swarm's own authority has signed the certificate: " +
-    '"shoal route ca" prints its root. With "shoal swarm update --acme-email", public names get ' +
-    'a public one.';
   // Tasks that are still starting cause errors, too.
   const errors = hasWaited ? routes.filter((route) => route.Error !== undefined) : [];
   return [
     ...routes.map((route) => `${route.ServiceName} is at https://${routeName(route)}`),
     ...waiting.map((route) => `${routeName(route)} ${route.Error}`),
     ...(waiting.length > 0 ? ['"shoal route ls" shows when it has moved.'] : []),
-    ...(isOwn && isNews ? [authority] : []),
+    ...(isOwn && isNews ? [await ownCertificateNote(context)] : []),
     ...errors.map((route) => `warning: ${routeName(route)}: ${route.Error}`),
   ];
 }
@@ -56,7 +72,7 @@ export async function noteAddresses(
   const ids = routed.map(({ id }) => id);
   try {
     const routes = await confirmedRoutes(context, ids, flags);
-    const notes = notesOn(routes, flags.detach !== true, isNews);
+    const notes = await notesOn(context, routes, flags.detach !== true, isNews);
     for (const note of notes) context.note(`${visible(note)}\n`);
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
