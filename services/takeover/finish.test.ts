@@ -80,7 +80,7 @@ describe('finish', () => {
 
   test('a group in Docker, a node that is down, or no consent → nothing changes', async () => {
     const { calls, state, deps } = swarm();
-    assert.equal(await finishTakeover({ ...deps, confirm: async () => false }), 'declined');
+    await assert.rejects(finishTakeover({ ...deps, confirm: async () => false }), /add --yes/);
     state.left = ['The group db runs in Docker.'];
     await assert.rejects(finishTakeover(deps), /cannot finish yet:\n {2}The group db/);
     state.left = [];

@@ -34,16 +34,16 @@ const warning =
   'This stops and disables the Docker Engine on every node. There is no way back: ' +
   '"shoal takeover undo" no longer works.';
 
-export async function finishTakeover(
-  deps: FinishDeps,
-): Promise<'finished' | 'was-finished' | 'declined'> {
+export async function finishTakeover(deps: FinishDeps): Promise<'finished' | 'was-finished'> {
   const { takeover } = await deps.records.read();
   if (takeover === undefined) {
     throw new Error('this swarm has no takeover to finish: "shoal takeover start" begins one');
   }
   if (takeover.value.phase === 'finished') return 'was-finished';
   const record = takeover.value.phase === 'moving' ? await begin(takeover, deps) : takeover;
-  if (record === undefined) return 'declined';
+  if (record === undefined) {
+    throw new Error('the takeover is not finished; nothing has changed: answer y, or add --yes');
+  }
 
   const { ports = {}, nodeId: ownId } = record.value;
   // Workers first, and last the node on which the operator works.

@@ -40,7 +40,6 @@ export async function finish(
   }).finally(() => {
     for (const [text, hostnames] of notes) context.print(`\nOn ${hostnames.join(', ')}: ${text}\n`);
   });
-  if (outcome === 'declined') throw new Error('the takeover is not finished; nothing has changed');
   context.print(
     outcome === 'finished'
       ? '\nThe takeover is finished. Shoal runs the swarm, and the docker command talks to Shoal.\n'
