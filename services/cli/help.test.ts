@@ -36,6 +36,9 @@ describe('help', () => {
       assert.match(examples, new RegExp(`^ .*shoal .*${command.name()}`), command.name());
     }
   });
+  test('every command: names a package file → without a version that would age', () => {
+    for (const command of commands) assert.doesNotMatch(helpAt(command, 80), /shoal_\d/);
+  });
   test('options: with a value, choices and a default → docker’s layout', () => {
     const text = helpAt(find('create', 'service'), 120);
     assert.match(text, /^Usage: shoal service create \[OPTIONS\] IMAGE \[ARG\.\.\.\]\n/);

@@ -45,7 +45,7 @@ export function addCommand(context: Context): Command {
   return withSshOptions(command)
     .examples(
       'shoal node add root@192.168.1.12',
-      'shoal node add --package shoal_0.3.0_amd64.deb admin@192.168.1.12',
+      'shoal node add --package shoal_VERSION_amd64.deb admin@192.168.1.12',
     )
     .action((target: string, flags: AddFlags) => add(context, target, flags));
 }

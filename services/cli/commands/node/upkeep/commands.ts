@@ -147,7 +147,7 @@ export function addUpgrade(node: ShoalCommand, context: Context): void {
   withSharedOptions(command, '2m')
     .examples(
       'shoal node upgrade --all',
-      'shoal node upgrade --package shoal_0.5.0_amd64.deb --all',
+      'shoal node upgrade --package shoal_VERSION_amd64.deb --all',
     )
     .action(async (names: string[], flags: Flags) => {
       await packageKind(flags.package);
