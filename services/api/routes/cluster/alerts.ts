@@ -74,7 +74,7 @@ async function unmute({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
 export const alertRoutes: Routes = [
   route('GET', '/shoal/v1/alerts', list, {
     role: 'admin',
-    description: 'Lists the problems with what the receiver was told, and the mutes.',
+    description: 'Lists the problems, the alerts sent for them, and the muted scopes.',
   }),
   route('POST', '/shoal/v1/alerts/test', test, {
     role: 'admin',
@@ -86,6 +86,6 @@ export const alertRoutes: Routes = [
   }),
   route('POST', '/shoal/v1/alerts/unmute', unmute, {
     role: 'admin',
-    description: 'Ends the mute of a `Scope`.',
+    description: 'Unmutes the alerts of a `Scope`.',
   }),
 ];

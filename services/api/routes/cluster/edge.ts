@@ -115,10 +115,10 @@ export const edgeRoutes: Routes = [
   }),
   route('POST', '/shoal/v1/routes/move', move, {
     role: 'operator',
-    description: 'Gives `Route` to `Service`, optionally with `Port` and `Force`.',
+    description: 'Moves `Route` to `Service`, optionally with `Port` and `Force`.',
   }),
   route('GET', '/shoal/v1/routes/ca', authority, {
     role: 'viewer',
-    description: "Returns the root certificate of the swarm's authority for routes.",
+    description: "Returns the root certificate of the swarm's CA for routes.",
   }),
 ];

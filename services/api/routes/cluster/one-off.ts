@@ -170,7 +170,7 @@ async function endAll({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
 export const oneOffRoutes: Routes = [
   route('DELETE', '/shoal/v1/services/{id}/run', endAll, {
     role: 'operator',
-    description: 'Ends all commands of `run` and `debug` with a service.',
+    description: 'Stops all `run` and `debug` commands of a service.',
   }),
   route('POST', '/shoal/v1/services/{id}/run', run, {
     role: 'operator',

@@ -19,6 +19,6 @@ export const signatureRoutes: Routes = [
   route('POST', '/shoal/v1/signatures/check', check, {
     role: 'admin',
     description:
-      'Verifies the images of a `service`, or lists the nodes that cannot, in `Warnings`.',
+      'Verifies the images of a `service`, or lists the nodes that cannot verify images in `Warnings`.',
   }),
 ];

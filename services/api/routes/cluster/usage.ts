@@ -104,10 +104,10 @@ async function serviceUsage(deps: RouteDeps, request: ApiRequest): Promise<Answe
 export const usageRoutes: Routes = [
   route('GET', '/shoal/v1/nodes/{id}/usage', nodeUsage, {
     role: 'viewer',
-    description: "Returns a node's use of processor, memory and disk over the last day.",
+    description: "Returns a node's CPU, memory and disk usage over the last day.",
   }),
   route('GET', '/shoal/v1/services/{id}/usage', serviceUsage, {
     role: 'viewer',
-    description: "Returns a service's use of processor, memory and disk over the last day.",
+    description: "Returns a service's CPU, memory and disk usage over the last day.",
   }),
 ];

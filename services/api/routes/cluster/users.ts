@@ -156,7 +156,7 @@ const routes = [
   route('POST', '/shoal/v1/users/rotate-ca', rotate, {
     role: 'admin',
     changesAccess: true,
-    description: "Replaces the users' authority, which revokes all their certificates.",
+    description: 'Replaces the CA for users, which revokes all user certificates.',
   }),
   route('GET', '/shoal/v1/users/{name}', inspect, {
     role: 'admin',

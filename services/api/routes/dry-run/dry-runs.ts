@@ -49,7 +49,7 @@ function onCopy({ verb, pattern }: Pattern): Route<RouteDeps> {
   const { handle } = must(original, 'a dry run covers routes that exist');
   const answer: Handler<RouteDeps> = (deps, request) =>
     handle({ ...deps, backend: deps.dryRuns.backendOf(request.param('run'), deps.user) }, request);
-  const description = `Answers \`${verb} ${pattern}\` from the copy of a dry run.`;
+  const description = `Runs \`${verb} ${pattern}\` on the dry run's copy of the cluster.`;
   return route(verb, dryRunPath + pattern, answer, { role: 'operator', description });
 }
 

@@ -123,7 +123,7 @@ export const gitRoutes: Routes = [
   }),
   route('DELETE', '/shoal/v1/stacks/{name}/follow', unfollow, {
     role: 'operator',
-    description: 'Ends the following. The services stay.',
+    description: 'Stops following the repository. The services keep running.',
   }),
   route('POST', '/shoal/v1/stacks/{name}/sync', sync, {
     role: 'operator',

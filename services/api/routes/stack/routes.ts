@@ -14,11 +14,11 @@ export const stackRoutes: Routes = [
   route('POST', '/shoal/v1/stacks/{name}/rollback/plan', lazy('plan'), {
     role: 'operator',
     description:
-      'Plans the return to deployment `to`. Takes `prune`, `runJobs`, `skipRemoved` and `replaceMissing`.',
+      'Plans a rollback to deployment `to`. Takes `prune`, `runJobs`, `skipRemoved` and `replaceMissing`.',
   }),
   route('POST', '/shoal/v1/stacks/{name}/rollback', lazy('rollBack'), {
     role: 'operator',
     description:
-      'Begins a rollback. Takes the parameters of its plan, and the ID of that as `plan`.',
+      'Begins a rollback. Takes the parameters of its plan, and the ID of the plan as `plan`.',
   }),
 ];

@@ -108,7 +108,7 @@ export const targetRoutes: Routes = [
   }),
   route('POST', `${pattern}/{name}/check`, (deps, request) => check(deps, request, false), {
     role: 'admin',
-    description: 'Starts a check of a backup target, which has `Pending` until that has ended.',
+    description: 'Starts to check a backup target. The target has `Pending` until the check ends.',
   }),
   route('POST', `${pattern}/{name}/repair`, (deps, request) => check(deps, request, true), {
     role: 'admin',
@@ -116,6 +116,6 @@ export const targetRoutes: Routes = [
   }),
   route('DELETE', `${pattern}/{name}`, remove, {
     role: 'admin',
-    description: 'Removes a backup target. Its repository stays.',
+    description: 'Removes a backup target. Its repository is not deleted.',
   }),
 ];
