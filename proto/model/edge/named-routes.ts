@@ -1,9 +1,8 @@
 /** Tells the routes that a service names from its fallback. Only the former have options. */
 
 import type { ServiceSpec } from '#proto/gen/swarm';
-import type { Labels } from '../settings/table.ts';
 import { isFallback } from './fallback.ts';
-import { keptProtections, type LostProtection, lostProtections } from './lost-protections.ts';
+import { keptProtections, lostProtections } from './lost-protections.ts';
 import { routesOf, type ServiceRoute } from './routes.ts';
 
 export function namedRoutesOf(spec: ServiceSpec | undefined): readonly ServiceRoute[] {
@@ -21,20 +20,12 @@ export function lostProtectionWarnings(
 ): string[] {
   const labels = spec?.annotations?.labels ?? {};
   const lost = lostProtections(before?.annotations?.labels ?? {}, labels);
-  if (namedRoutesOf(spec).length > 0) return openedRouteWarnings(lost, labels);
-  const removed = removedLabels(lost, labels);
-  return removed === ''
-    ? []
-    : [`removing the last route also removes ${removed}: a new route would be public`];
-}
-
-function removedLabels(lost: readonly LostProtection[], labels: Labels): string {
-  return lost.flatMap(({ label }) => (label in labels ? [] : label)).join(' and ');
-}
-
-/** The warnings for a service that still has routes. `labels` are its new ones. */
-export function openedRouteWarnings(lost: readonly LostProtection[], labels: Labels): string[] {
-  const removed = removedLabels(lost, labels);
+  const removed = lost.flatMap(({ label }) => (label in labels ? [] : label)).join(' and ');
+  if (namedRoutesOf(spec).length === 0) {
+    return removed === ''
+      ? []
+      : [`removing the last route also removes ${removed}: a new route would be public`];
+  }
   const weakened = lost.flatMap(({ label, text }) => (label in labels ? text : [])).join(', ');
   return [
     ...(removed === '' ? [] : [`the routes are no longer protected by ${removed}`]),

@@ -1,6 +1,5 @@
 /** Finds the routes that a deployment takes away, opens or passes to another service. Pure. */
 import { lostProtections } from '#proto/model/edge/lost-protections';
-import { openedRouteWarnings } from '#proto/model/edge/named-routes';
 import { type Route, routeKey, routeLabel, wildcardOver } from '#proto/model/edge/route';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
@@ -25,25 +24,6 @@ function answering(routes: readonly Served[], { host, path }: Route): Served | u
   return of(host) ?? of(wildcardOver(host));
 }
 
-function lossText(key: string, text: string): string {
-  return `route ${key} loses a protection: ${text}`;
-}
-
-/** The daemon's warnings about this update that would only repeat the findings. */
-export function repeatedWarnings(
-  findings: readonly Finding[],
-  before: ServiceSpecJson,
-  after: ServiceSpecJson,
-): string[] {
-  const labels = after.Labels ?? {};
-  const lost = lostProtections(before.Labels ?? {}, labels);
-  const shown = new Set(findings.map(({ Text }) => Text));
-  const isShown = routesOf(after).some((route) =>
-    lost.every(({ text }) => shown.has(lossText(routeKey(route), text))),
-  );
-  return isShown ? openedRouteWarnings(lost, labels) : [];
-}
-
 function openings(key: string, old: Served, next: Served): Finding[] {
   const labels = old.spec.Labels ?? {};
   // A service denies a path so that another one can have it.
@@ -54,7 +34,7 @@ function openings(key: string, old: Served, next: Served): Finding[] {
     .map(({ label, text }) => ({
       Kind: 'protection-lost',
       Name: key,
-      Text: lossText(key, text),
+      Text: `route ${key} loses a protection: ${text}`,
       Remedy: `Give service ${next.spec.Name} the label ${label}: "${labels[label]}"`,
     }));
 }

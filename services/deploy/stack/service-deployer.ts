@@ -17,8 +17,6 @@ import type { DeployContext } from '../context.ts';
 import type { Past } from '../history/past.ts';
 import { rejectionOf } from '../plan/repairs.ts';
 import type { ReviewFlags } from '../plan/review.ts';
-import { repeatedWarnings } from '../plan/routes.ts';
-import type { Finding } from '../plan/types.ts';
 import { refuseFileWithoutFallback } from '../routes/fallback-file.ts';
 import { type KnownImages, needsNoImageYet, pinImage } from '../service/pin-image.ts';
 import { withReferenceIds } from '../service/reference-ids.ts';
@@ -77,8 +75,6 @@ function withoutJobNames(spec: ServiceSpecJson): ServiceSpecJson {
 export interface DeployerOptions {
   readonly stack: string;
   readonly past: Past;
-  /** What the plan tells the user. Absent until there is one. */
-  readonly findings?: readonly Finding[];
   readonly source: StackSource;
   readonly flags: DeployFlags;
   readonly images: KnownImages;
@@ -182,7 +178,6 @@ export async function deployService(
   );
   const head = `Updating service ${spec.Name} (id: ${before.ID})`;
   announce(context, { Action: 'update', Kind: 'service', Name: spec.Name, Changes }, head);
-  const repeated = new Set(repeatedWarnings(deployment.findings ?? [], before.Spec, body));
-  showWarnings(named, { Warnings: answer.Warnings?.filter((text) => !repeated.has(text)) });
+  showWarnings(named, answer);
   return { id: before.ID, spec, sent: body };
 }
