@@ -423,7 +423,7 @@ describe('images, containers and the rest', () => {
     assert.deepEqual([run.out, run.seen[0]?.body], ['Loaded image: a:1\n', 'tar']);
     const missing = await shoal(['image', 'load', '-i', '/nonexistent']);
     assert.equal(missing.code, 1);
-    assert.match(missing.err, /ENOENT.*\/nonexistent/);
+    assert.match(missing.err, /^Error: cannot open \/nonexistent: .*current directory/);
   });
   test('image pull → an error within the stream fails the command', async () => {
     const body = '{"status":"Pulling"}\n{"error":"no such image"}\n';

@@ -22,10 +22,18 @@ function withOwnAdvice(message: string): string {
   );
 }
 
+/** Explains the error of Node.js for a missing file, if the command has not done so. */
+function missingFileText(error: unknown): string | undefined {
+  if (!(error instanceof Error)) return undefined;
+  const { code, syscall, path }: NodeJS.ErrnoException = error;
+  if (code !== 'ENOENT' || syscall !== 'open') return undefined;
+  return `cannot open ${path}: no such file or directory: check the path and your current directory`;
+}
+
 function errorLine(error: unknown, isAboutDocker: boolean): string {
   const prefix = error instanceof ApiError ? 'Error response from daemon: ' : 'Error: ';
   const isOfApi = [error, error instanceof Error && error.cause].some((e) => e instanceof ApiError);
-  const message = messageOf(error);
+  const message = missingFileText(error) ?? messageOf(error);
   return `${prefix}${isOfApi && !isAboutDocker ? withOwnAdvice(message) : message}\n`;
 }
 

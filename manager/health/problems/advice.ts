@@ -47,7 +47,9 @@ function aboutManagers(view: ReadTx, { length }: readonly Voter[]): Problem[] {
       ? 'has a single manager: while it is away, no task is replaced'
       : 'has two managers: if either fails, the swarm has no leader';
   const text =
-    view.node.all().length < 3 ? 'Add machines until there are three, and then run' : 'Have three';
+    view.node.all().length < 3
+      ? 'Add machines until there are three, and then run'
+      : 'Promote nodes until there are three managers';
   return [advice('few-managers', theSwarm, cause, hint(text, 'node', 'promote', 'NODE'))];
 }
 

@@ -177,7 +177,7 @@ test('order: a rate limit → named, and no request before its end, whatever cha
   await world.run();
   await setRoutes(world.store, host);
   await world.skip(2 * hourMs - minuteMs);
-  assert.match(world.problem(host), /^a rate limit of .* too many \(50\)\\u001b; next attempt at/);
+  assert.match(world.problem(host), /: a rate limit of .* too many \(50\)\\u001b; next attempt at/);
   assert.equal(authority.requests.length, count);
   await world.run(2 * minuteMs);
   assertIssued(world);
@@ -230,7 +230,7 @@ test('renewal: no advice → after two thirds; while it fails, the certificate s
   assert.equal(authority.orders.length, 1);
   authority.intercept = () => refusal(500, 'serverInternal', 'maintenance');
   await world.skip(2 * hourMs);
-  assert.match(world.problem(host), /^acme.* has failed: maintenance/);
+  assert.match(world.problem(host), /^cannot get a certificate: acme.* has failed: maintenance/);
   await world.skip(2 * dayMs);
   assert.match(world.problem(host), /^the certificate expired at .*maintenance/);
   assert.equal(world.certificate(host).chain, chain);
@@ -406,7 +406,10 @@ test('Cloudflare: a rate limit → no request for its 5 minutes, then the same o
   cloudflare.intercept = () => undefined;
   await world.changeLeader();
   await world.run(5 * minuteMs - 5_000);
-  assert.match(world.problem(wildcard), /^a rate limit of Cloudflare is reached: .*; next attempt/);
+  assert.match(
+    world.problem(wildcard),
+    /: a rate limit of Cloudflare is reached: .*; next attempt/,
+  );
   assert.equal(cloudflare.requests.length, 1);
   await world.run(minuteMs);
   assertIssued(world, wildcard);

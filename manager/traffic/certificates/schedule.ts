@@ -100,7 +100,7 @@ export function afterFailure(
   const retryAt = timestampOfMs(Math.ceil((nowMs + delayMs) / 1000) * 1000);
   return {
     ...withProgress(record, { failures, retryAt, limitedBy: isLimit ? directory : '' }),
-    error: `${error.message}; next attempt at ${rfc3339(retryAt)}`,
+    error: `cannot get a certificate: ${error.message}; next attempt at ${rfc3339(retryAt)}`,
   };
 }
 

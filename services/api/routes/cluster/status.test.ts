@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
-import { Problem, ProblemSeverity } from '#proto/gen/swarm';
+import { Node, Problem, ProblemSeverity } from '#proto/gen/swarm';
 import { problemRecords } from '#proto/model/problems';
 import { timestampOfMs } from '#proto/model/time';
 import type { ForecastJson, StatusJson } from '#services/api-types/status';
@@ -40,6 +40,14 @@ describe('status', () => {
     const { code, out } = await run('status');
     assert.equal(code, 0);
     assert.match(out, /^No problems.*\n\nNot all replicas run.*\n.*shoal service explain/);
+  });
+
+  test('a node is not ready, which is no problem yet → says so', async (t) => {
+    assert.doesNotMatch((await run('status')).out, /Not all nodes/);
+    const { store } = site.api.backend;
+    await store.update((tx) => tx.create('node', Node.create({ id: 'silent' })));
+    t.after(() => store.update((tx) => tx.remove('node', 'silent')));
+    assert.match((await run('status')).out, /^No problems.*\n\nNot all nodes are ready/);
   });
 
   test('problems → exit code 1, each below its root; a stack has only its own and their roots', async () => {

@@ -82,19 +82,23 @@ export function renderStatus(
   { nowMs, showsAll }: { readonly nowMs: number; readonly showsAll: boolean },
   style: Style,
 ): string {
-  const { Problems, Advice, Stacks } = status;
+  const { Problems, Advice, Stacks, Counts } = status;
   const limit = (max: number): number => (showsAll ? Number.POSITIVE_INFINITY : max);
   const lines = (problem: SwarmProblemJson): string[] => problemLines(problem, nowMs, style);
   const groups = Problems.filter(({ RootID }) => RootID === undefined).map((root) => {
     const followers = Problems.filter(({ RootID }) => RootID === root.ID);
     return [...lines(root), ...limited(followers, limit(followersMax), lines)];
   });
-  const tooEarly = 'Not all replicas run. If that lasts, it is listed as a problem.';
+  const tooEarly = (fault: string): string =>
+    style.paint('doubtful', `${fault}. If that lasts, it is listed as a problem.`);
   const blocks = [
     [headline(status, style), ...addressLines(status.EdgeAddress, limit(followersMax))],
     ...groups,
+    Problems.length === 0 && Counts !== undefined && Counts.ReadyNodes < Counts.Nodes
+      ? [tooEarly('Not all nodes are ready'), 'To see which: shoal node ls']
+      : [],
     Problems.length === 0 && Stacks.some(isShort)
-      ? [style.paint('doubtful', tooEarly), 'To see the reason now: shoal service explain SERVICE']
+      ? [tooEarly('Not all replicas run'), 'To see the reason now: shoal service explain SERVICE']
       : [],
     stackLines(Stacks, limit(stacksMax), style),
     limited(Advice, limit(adviceMax), lines),
