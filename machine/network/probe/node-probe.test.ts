@@ -62,6 +62,22 @@ test('node probe: checks keep timing out → said so, and repeated until they an
   assert.deepEqual([probe.warnings, probe.improved?.wireguard.kind], [[], 'kernel']);
 });
 
+test('node probe: a firewall stops dropping packets → the warning and the repeats end', async (t) => {
+  const node = new ProbedNode();
+  node.ruleset =
+    'table ip filter {\n\tchain FORWARD {\n\t\ttype filter hook forward priority filter; policy drop;\n\t}\n}\n';
+  const { probe, clock } = probeOf(t, node);
+  await probe.start();
+  await clock.advanceAsync(2 * repeatPeriodMs);
+  assert.equal(probe.warnings[0]?.code, 'firewall-drops');
+  node.ruleset = '';
+  await clock.advanceAsync(2 * repeatPeriodMs);
+  assert.deepEqual(probe.warnings, []);
+  const { length } = node.steps;
+  await clock.advanceAsync(2 * repeatPeriodMs);
+  assert.equal(node.steps.length, length);
+});
+
 test('node probe: two checks answer in turn → each feature is gained once and kept', async (t) => {
   const node = new ProbedNode();
   node.refuse(/ip6|^wg /, timeout);

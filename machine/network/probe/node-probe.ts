@@ -60,7 +60,7 @@ export class NodeProbe {
     const cache = await BootCache.open(this.#deps.disk, this.#options.execRoot, stamp);
     const report = known ?? (await this.#attemptUntil(endMs, cache));
     this.warnings = report.warnings;
-    if (report.unanswered.length > 0 && !this.#stop.signal.aborted) this.#repeat(cache, report);
+    if (!isFinal(report) && !this.#stop.signal.aborted) this.#repeat(cache, report);
     return report;
   }
 
@@ -110,13 +110,21 @@ export class NodeProbe {
       if (!isDone) {
         const report = await this.#attempt(cache);
         this.improved = improve(this.improved ?? inUse, report) ?? this.improved;
-        isDone = report.unanswered.length === 0;
+        isDone = isFinal(report);
       }
       return clock.now() + repeatPeriodMs;
     };
     this.#repeats = new ReconcileLoop({ ...this.#deps, round });
     this.#repeats.start();
   }
+}
+
+/**
+ * Whether the probes need not be repeated. A firewall may stop dropping packets: the operator
+ * corrects it, or a Docker Engine was writing its rules at that moment.
+ */
+function isFinal({ unanswered, warnings }: ProbeReport): boolean {
+  return unanswered.length === 0 && !warnings.some(({ code }) => code === 'firewall-drops');
 }
 
 /**

@@ -16,6 +16,9 @@ export class ProbedNode implements ProbeDeps {
   /** Called for each step, which fails if it throws. */
   onStep: (step: string) => void = () => undefined;
 
+  /** What `nft list ruleset` prints. */
+  ruleset = '';
+
   constructor() {
     const apply = this.kernel.apply.bind(this.kernel);
     this.kernel.apply = async (namespace, operations) => {
@@ -26,7 +29,7 @@ export class ProbedNode implements ProbeDeps {
 
   readonly runCommand: RunCommand = async (program, args) => {
     this.#step([program, ...args].join(' '));
-    return { code: 0, stdout: '', stderr: '' };
+    return { code: 0, stdout: args.includes('ruleset') ? this.ruleset : '', stderr: '' };
   };
 
   readonly readProcNet: ReadProcNet = async (name) => {
