@@ -240,3 +240,9 @@ test('doctor: the swarm hides networks of the machine → names the block and th
   assert.match(found('10.0.0.0/16'), /^advice this machine uses 10.0.0.0\/16, .* of network web/);
   assert.doesNotMatch(found('10.0.0.0/8'), /problem/);
 });
+
+test('doctor: Docker has taken the subnet of a bridge network → a problem, except in a takeover', () => {
+  const addresses = { own: ['172.17.0.0/16', '172.19.0.0/16'], routed: ['172.19.0.0/16'] };
+  assert.match(check({ addresses }).join(), /^problem 172.19.0.0\/16 is the subnet of both/);
+  assert.doesNotMatch(check({ addresses, isInTakeover: true }).join(), /subnet of both/);
+});

@@ -1,5 +1,5 @@
 /** Runs the checks and renders their findings, grouped by topic. Pure. */
-import { checkAddresses } from './checks/addresses.ts';
+import { checkAddresses, checkBridgeSubnets } from './checks/addresses.ts';
 import { checkDocker, checkNames, checkPeers } from './checks/connections.ts';
 import { checkFirewall, checkRouting } from './checks/firewall.ts';
 import { checkGit } from './checks/git.ts';
@@ -41,6 +41,7 @@ const checks = [
   checkPasswords,
   checkVrrp,
   checkAddresses,
+  checkBridgeSubnets,
   checkProblems,
   checkBenchmark,
 ];

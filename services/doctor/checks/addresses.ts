@@ -1,5 +1,5 @@
 /** Compares the addresses of the swarm with the networks of this machine. Pure. */
-import { ipBlockCovers, requireIpv4Block } from '#lib/ip/ip-block';
+import { formatIpBlock, ipBlockCovers, ipBlocksOverlap, requireIpv4Block } from '#lib/ip/ip-block';
 import { defaultGatewayRange, ipv4Blocks } from '#proto/model/mesh/gateway-range';
 import { type Claim, type Clash, clashesOf, clashKind } from '#proto/model/node/clashes';
 import type { Facts, Finding } from '../types.ts';
@@ -33,5 +33,26 @@ export function checkAddresses({ machine, info, overlays = [], listed }: Facts):
       topic: 'Network',
       level: isSerious ? 'problem' : 'advice',
       message: `this machine ${cause}. ${remedy}`,
+    }));
+}
+
+/**
+ * Reports if another interface has the subnet of the network `bridge`. A Docker Engine can choose
+ * that subnet for a new network. In a takeover, the two share subnets on purpose.
+ */
+export function checkBridgeSubnets({ machine, info }: Facts): Finding[] {
+  if (machine.addresses === undefined || machine.isInTakeover) return [];
+  const { own, routed } = machine.addresses;
+  const range = requireIpv4Block(info?.Swarm.GatewayRange || defaultGatewayRange);
+  return ipv4Blocks(own.filter((subnet) => routed.includes(subnet)))
+    .filter((block) => !ipBlocksOverlap(block, range))
+    .map((block) => ({
+      topic: 'Network',
+      level: 'problem',
+      message:
+        `${formatIpBlock(block)} is the subnet of both the network "bridge" and another ` +
+        "network of this machine, such as one of Docker's, so one of them cannot be reached. " +
+        'Stop the containers on "bridge", and restart shoald, which then chooses another subnet',
+      fix: 'systemctl restart shoald',
     }));
 }
