@@ -144,6 +144,8 @@ function cutNetworks(): void {
       await lab.mustExec(host, 'sh', '-c', /nft insert .* 112 accept/.exec(stdout)?.[0] ?? 'false');
     }
     await lab.settled();
+    // The command admits only the IPv4 addresses in use, and a later test needs VRRP over IPv6.
+    for (const host of lab.hosts) await lab.mustExec(host, 'nft', 'delete table inet blocked');
   });
 }
 
