@@ -20,7 +20,9 @@ function folderWith(t: TestContext, names: readonly string[]): string {
 
 function runWith(folder: string, line: string) {
   const text = `source "$0"; PATH=$1; ${line}`;
-  return spawnSync('bash', ['-euo', 'pipefail', '-c', text, script, folder], { encoding: 'utf8' });
+  // Without --norc, a top-level bash reads its start-up files, because its input is a socket.
+  const args = ['--norc', '-euo', 'pipefail', '-c', text, script, folder];
+  return spawnSync('bash', args, { encoding: 'utf8' });
 }
 
 test('installer: no apt, and optional programs are missing → names them, and goes on', (t) => {
