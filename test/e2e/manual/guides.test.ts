@@ -106,4 +106,6 @@ test('a page with a wrong flag, line or phrase → following it fails', async ()
   const withWrongFlag = page.replace('--format', '--formt').replace('manager', '…');
   await assert.rejects(reader.follow(withWrongFlag), /--formt.*exited with [1-9]/s);
   await assert.rejects(reader.follow(page, { 'Switch it off': async () => 0 }), /lacks/);
+  await assert.rejects(reader.follow(page.replace('console', 'text')), /has no commands/);
+  await assert.rejects(reader.follow('```sh\nfalse && true\n```\n'), /exited with 1/);
 });

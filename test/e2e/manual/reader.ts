@@ -15,7 +15,7 @@ export type Actions = Readonly<Record<string, () => Promise<unknown>>>;
 
 /** A reader can safely repeat these commands until the swarm has caught up. */
 const repeatable =
-  /^(shoal (\w+ )?(ls|ps|status|services|history|logs|explain|volume rm)\b|curl (?!.* -d ))/s;
+  /^(shoal (\w+ )?(ls|ps|status|services|history|logs|explain|volume rm)\b|curl(?!.* -d ) )/s;
 /** A command must fail if its output has such a line, and must succeed otherwise. */
 const failure = /^Error: /m;
 
@@ -43,7 +43,12 @@ export class Reader {
 
   async follow(page: string, actions: Actions = {}): Promise<void> {
     const waiting = new Map(Object.entries(actions));
-    for (const step of stepsOf(page)) {
+    const steps = stepsOf(page);
+    assert.ok(
+      steps.some(({ kind }) => kind === 'command'),
+      'the page has no commands',
+    );
+    for (const step of steps) {
       if (step.kind === 'file') await this.#write(step);
       else if (step.kind === 'command') await this.#check(step);
       else {
@@ -61,6 +66,8 @@ export class Reader {
     const script = [
       `source ${this.#session}`,
       `{ ${command}\n} 2>&1`,
+      // `set -e` ignores a failure on the left of `&&`.
+      '(exit $?)',
       `{ ${save}; } >${this.#session}`,
     ];
     return type(this.#lab, host, script.join('\n'));
