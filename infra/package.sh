@@ -80,6 +80,8 @@ fill_lib() {
   done
   install -D -m 644 -t "$1/dist/native" "$ROOT"/dist/native/koffi-*.node
   install -D -m 644 -t "$1/dist/dashboard" "$ROOT"/dist/dashboard/*
+  cp -R "$ROOT/parts" "$1/parts"
+  chmod -R u=rwX,go=rX "$1/parts"
   install -D -m 644 -t "$1/infra/commands" "$ROOT"/infra/commands/*.sh
   install -m 755 -t "$1/infra/commands" "$ROOT"/infra/commands/{shoal,shoald}
   printf '{ "name": "shoal", "version": "%s", "type": "module" }\n' \

@@ -28,7 +28,8 @@ export interface ComposeFile {
   readonly text: string;
 }
 
-export interface Outside extends Pick<Source, 'resolvePath' | 'variable' | 'readFile'> {
+export interface Outside
+  extends Pick<Source, 'resolvePath' | 'variable' | 'readFile' | 'findPart'> {
   /** The name of the stack, if the command has one. */
   readonly stack?: string | undefined;
   /** Receives the findings, so that the caller has them after an error, too. */

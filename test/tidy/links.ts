@@ -28,6 +28,7 @@ const directories = [
   'lib',
   'machine',
   'manager',
+  'parts',
   'proto',
   'services',
   'test',

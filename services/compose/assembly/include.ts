@@ -44,17 +44,25 @@ function exists({ source }: Node, path: string): boolean {
   }
 }
 
+/** Replaces `shoal:NAME` with the file of that part. */
+function fileOf(item: Node, path: string): string {
+  const { findPart } = item.source;
+  const name = /^shoal:(.*)$/s.exec(path)?.[1];
+  return name === undefined || findPart === undefined ? path : parsedAt(item, () => findPart(name));
+}
+
 function includedDocuments(item: Node, count: FileCount): Node[] {
   const given = isMap(item.value) ? longForm(item) : { path: [text(item)] };
   const { path = [], project_directory, env_file } = given as ReturnType<typeof longForm>;
-  const [first] = path;
+  const files = path.map((each) => fileOf(item, each));
+  const [first] = files;
   if (first === undefined || first === '') throw errorAt(item, 'has no path');
   const { resolvePath } = item.source;
   const directory = resolvePath(project_directory ?? dirname(resolvePath(first)));
   const usual = `${directory}/.env`;
   const envFiles = env_file ?? (exists(item, usual) ? [usual] : []);
   const source = withVariables(item.source, item, envFiles, count);
-  return path.flatMap((name) =>
+  return files.flatMap((name) =>
     documentsOf(readNamedFile(item, name, count), sourceIn(source, resolvePath(name), directory)),
   );
 }

@@ -15,6 +15,8 @@ export interface Source extends Findings {
   readonly projectName: () => string | undefined;
   /** Throws if the file cannot be read. */
   readonly readFile: (path: string) => Uint8Array;
+  /** Returns the file that `include: [shoal:NAME]` means. Throws if there is no such part. */
+  readonly findPart?: (name: string) => string;
   /** Shared by all files of the project. */
   readonly budget: Budget;
 }

@@ -34,6 +34,26 @@ describe('the files of a stack', () => {
     assert.doesNotMatch(err, /Xy7|kQ2/);
   });
 
+  async function including(item: string): Promise<Outcome> {
+    await writeFile(join(folder, 'c.yml'), `name: blog\ninclude: [${item}]`);
+    return shoal(['stack', 'config', '-c', join(folder, 'c.yml')]);
+  }
+
+  test('include of a part, short or long → its services, without a warning', async () => {
+    for (const item of ['shoal:postgres-17', '{path: shoal:postgres-17}']) {
+      const { out, err } = await including(item);
+      assert.match(out, /^ {2}etcd:$/m);
+      assert.equal(err, '');
+    }
+  });
+
+  test('include of an unknown part → the line, and the parts that exist', async () => {
+    for (const name of ['postgres', '../examples/shop', '']) {
+      const { err } = await including(`"shoal:${name}"`);
+      assert.match(err, /line 2.* has no part .*: it has shoal:postgres-17/);
+    }
+  });
+
   test('no -c → the file that Compose prefers, without its override file, and says so', async () => {
     let notes = '';
     const note = (text: string | Uint8Array): void => {

@@ -11,6 +11,7 @@ import { type ComposeFile, type Loaded, loadCompose } from '#services/compose/lo
 import type { Lookup } from '#services/parse/env-file';
 import type { Context } from '../../context.ts';
 import { defaultFiles } from './default-files.ts';
+import { findPart } from './files/parts.ts';
 import { type FileReader, fileReader } from './files/reader.ts';
 
 export interface ComposeFlags {
@@ -92,6 +93,7 @@ export async function readStack(
     variable,
     resolvePath: (path: string) => resolve(directory, path),
     readFile: read,
+    findPart,
     stack,
     findings,
   };

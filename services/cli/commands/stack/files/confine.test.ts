@@ -6,6 +6,7 @@ import { after, test } from 'node:test';
 import { readBuild } from '#services/compose/build/settings';
 import type { Context } from '../../../context.ts';
 import { sourceOf } from '../deploy.ts';
+import { partsDirectory } from './parts.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'shoal-confine-'));
 after(() => rmSync(folder, { recursive: true }));
@@ -38,12 +39,16 @@ async function load(keys: string, top = ''): Promise<void> {
   const source = await sourceOf(context as unknown as Context, 'shop', flags);
   const { project } = source.loaded;
   project.secrets.key?.data?.();
-  const build = project.services.web?.build;
-  if (build) await source.checkBuild(readBuild(build, project).settings);
+  for (const { build } of Object.values(project.services)) {
+    if (build) await source.checkBuild(readBuild(build, project).settings);
+  }
 }
 
 test('a checkout: links inside it, a missing optional file, a folder of the nodes → accepted', () =>
   load('build: ., env_file: [near, {path: none, required: false}], volumes: ["/srv:/srv"]'));
+
+test('a checkout: a part of Shoal with its build → accepted', () =>
+  load('', 'include: [shoal:postgres-17]'));
 
 for (const [keys = '', top] of [
   ['env_file: link'],
@@ -53,6 +58,7 @@ for (const [keys = '', top] of [
   ['', 'include: [link]'],
   ['', 'include: [c/c.yml]'],
   ['', `secrets: {key: {file: ${directory}/away/../repo-2/file}}`],
+  ['', `secrets: {key: {file: ${partsDirectory}/../package.json}}`],
   ['build: away'],
   ['build: a'],
   ['build: b'],
@@ -60,7 +66,7 @@ for (const [keys = '', top] of [
   ['build: {dockerfile: D}'],
   ['build: {additional_contexts: {x: ..}}'],
 ]) {
-  test(`a checkout: ${keys || top?.replace(folder, '')} → refused`, () =>
+  test(`a checkout: ${keys || top?.replace(folder, '').replace(partsDirectory, 'parts')} → refused`, () =>
     assert.rejects(load(keys, top), /leads out of the repository/));
 }
 

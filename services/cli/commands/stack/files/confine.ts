@@ -1,4 +1,4 @@
-/** Keeps a deployment from Git to the files of its checkout. */
+/** Keeps a deployment from Git to the files of its checkout, and to Shoal's parts. */
 import { existsSync, realpathSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { ShoalError } from '#lib/errors';
@@ -6,6 +6,7 @@ import { ignoreFileName } from '#lib/files/dockerignore';
 import type { BuildSettings } from '#services/compose/build/settings';
 import type { Loaded } from '#services/compose/load';
 import type { Checkout } from '../../../context.ts';
+import { partsDirectory } from './parts.ts';
 
 function isInside(directory: string, path: string): boolean {
   return relative(directory, path).split(sep)[0] !== '..';
@@ -16,7 +17,9 @@ export function confine({ directory }: Checkout, path: string): void {
   const root = realpathSync.native(directory);
   // After a link, `..` means another directory to the kernel than to `resolve`.
   const targets = [path, resolve(path)].filter(existsSync).map((one) => realpathSync.native(one));
-  if ([resolve(path), ...targets].every((one) => isInside(root, one))) return;
+  const staysIn = (top: string): boolean =>
+    [resolve(path), ...targets].every((one) => isInside(top, one));
+  if (staysIn(root) || staysIn(partsDirectory)) return;
   const name = isInside(root, path) ? relative(root, path) : path;
   throw new ShoalError(
     'permission_denied',
