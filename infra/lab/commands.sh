@@ -4,6 +4,8 @@
 # All processes of the lab start in its cgroup, so this also removes a lab whose `up` was killed
 # half way. Namespaces end with their processes.
 remove_lab() {
+  local host
+  for host in $(hosts_all); do disk_resume "$host"; done
   cgroup_remove "$LAB_CGROUP"
   state_remove
 }
@@ -141,6 +143,19 @@ command_power_on() {
   host_power_off "$1"
   start_host "$1"
   say "$1: on"
+}
+
+command_hang_disk() {
+  require_one_host "$@"
+  disk_hang "$1"
+  say "$1: writes to the disk hang"
+}
+
+command_resume_disk() {
+  require_one_host "$@"
+  require_disk "$1"
+  disk_resume "$1"
+  say "$1: the disk takes writes"
 }
 
 require_one_host() {

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Gives a host a disk of its own: an ext4 file system in the file HOST/disk.img, mounted at
-# HOST/data. Such a disk can fill up, and it loses unsynced writes in a power cut.
+# HOST/data. Such a disk can fill up or hang, and it loses unsynced writes in a power cut.
 
 # A copy is repeated while the kernel still writes to the disk, which it does in short bursts.
 DISK_COPY_SECONDS=60
@@ -52,6 +52,23 @@ disk_unmount() {
   umount --lazy "$data"
   rmdir "$data"
   mkdir "$data"
+}
+
+# fsfreeze acts on the file system that contains a path. Without the mount, that is the machine's.
+disk_is_mounted() { disk_exists "$1" && mountpoint --quiet --nofollow "$(host_dir "$1")/data"; }
+
+require_disk() {
+  disk_is_mounted "$1" || die "host $1 has no disk of its own: start the lab with --disk SIZE"
+}
+
+disk_hang() {
+  require_disk "$1"
+  fsfreeze --freeze "$(host_dir "$1")/data" || die "the disk of $1 hangs already, or cannot hang"
+}
+
+# Does nothing unless the host has a disk that hangs. No signal ends a process that waits for one.
+disk_resume() {
+  ! disk_is_mounted "$1" || fsfreeze --unfreeze "$(host_dir "$1")/data" 2>/dev/null || true
 }
 
 # Prints the numbers of finished and running writes of the loop device.

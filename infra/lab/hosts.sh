@@ -83,6 +83,7 @@ host_boot() {
 host_power_off() {
   (in_switch ip link set "p-$1" down) 2>/dev/null || true
   process_signal "$(host_dir "$1")/init.proc" KILL || true
+  disk_resume "$1"
   cgroup_remove "$LAB_CGROUP/$1"
   rm -f "$(host_dir "$1")"/{booted,init.proc,shoald.proc,sockets.proc}
 }
