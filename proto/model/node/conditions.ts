@@ -26,6 +26,7 @@ export type ConditionType =
   | 'disk-filling'
   | 'disk-full'
   | 'disk-read-only'
+  | 'disk-stalled'
   | 'edge'
   | 'manager-stopped'
   | 'more'
@@ -129,6 +130,11 @@ export function unreadyNodes(nodes: readonly Node[]): readonly Node[] {
 /** The condition because of which the node takes no new tasks; undefined if there is none. */
 export function refusalOf(node: Node | undefined): NodeCondition | undefined {
   return node?.description?.conditions.find(({ refusesTasks }) => refusesTasks);
+}
+
+/** Whether a disk of the node has stopped answering. Its tasks may hang although they run. */
+export function hasStalledDisk(conditions: readonly NodeCondition[] = []): boolean {
+  return conditions.some(({ type }) => type === 'disk-stalled');
 }
 
 /** The summaries in one line, each once. */
