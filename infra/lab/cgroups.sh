@@ -102,12 +102,13 @@ cgroup_kill_all() {
   return 1
 }
 
-# Stops every process in the cgroup. The second round gets those that were forked during the first.
-cgroup_stop_all() {
+# cgroup_signal_all PATH SIGNAL: signals every process in the cgroup. The second round gets those
+# that were forked during the first.
+cgroup_signal_all() {
   local pids
   for _ in 1 2; do
     mapfile -t pids < <(cgroup_processes "$1")
-    kill -STOP "${pids[@]}" 2>/dev/null || true
+    kill -s "$2" "${pids[@]}" 2>/dev/null || true
   done
 }
 

@@ -158,6 +158,26 @@ command_resume_disk() {
   say "$1: the disk takes writes"
 }
 
+command_fail_disk() {
+  require_one_host "$@"
+  disk_fail "$1"
+  say "$1: the disk is read-only"
+}
+
+command_freeze() {
+  require_one_host "$@"
+  require_host_on "$1"
+  cgroup_signal_all "$LAB_CGROUP/$1" STOP
+  say "$1: frozen"
+}
+
+command_thaw() {
+  require_one_host "$@"
+  require_host_on "$1"
+  cgroup_signal_all "$LAB_CGROUP/$1" CONT
+  say "$1: thawed"
+}
+
 require_one_host() {
   (($# == 1)) || usage
   [[ $1 != switch ]] || die 'the switch is not a host: it lives as long as the lab'

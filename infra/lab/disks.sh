@@ -71,10 +71,20 @@ disk_resume() {
   ! disk_is_mounted "$1" || fsfreeze --unfreeze "$(host_dir "$1")/data" 2>/dev/null || true
 }
 
+disk_device() { findmnt --noheadings --output SOURCE --mountpoint "$(host_dir "$1")/data"; }
+
+# Reports an error to ext4, which then refuses all writes, also to files that are open.
+disk_fail() {
+  local device
+  require_disk "$1"
+  device=$(disk_device "$1")
+  echo 'lab fail-disk' >"/sys/fs/ext4/${device##*/}/trigger_fs_error"
+}
+
 # Prints the numbers of finished and running writes of the loop device.
 disk_writes() {
   local device finished running
-  device=$(findmnt --noheadings --output SOURCE --mountpoint "$(host_dir "$1")/data")
+  device=$(disk_device "$1")
   read -r _ _ _ _ finished _ <"/sys/block/${device##*/}/stat"
   read -r _ running <"/sys/block/${device##*/}/inflight"
   printf '%s %s' "$finished" "$running"
@@ -93,7 +103,7 @@ disk_try_copy() {
 # Turns the host off and leaves on its disk only what the kernel had written. The processes are
 # stopped for the copy and killed after it, because the end of a container syncs the disk.
 disk_cut_power() {
-  cgroup_stop_all "$LAB_CGROUP/$1"
+  cgroup_signal_all "$LAB_CGROUP/$1" STOP
   wait_until "$DISK_COPY_SECONDS" disk_try_copy "$1" || {
     host_power_off "$1"
     die "$1 is off but has lost no writes: its disk was still busy after $DISK_COPY_SECONDS s"
