@@ -114,6 +114,11 @@ export const suites: Readonly<Record<string, Suite>> = {
     rounds: 5,
     against: 'runs',
   },
+  faults: {
+    about: 'the seconds of failed requests in each fault of one machine or link',
+    run: async (options) => (await import('./faults.ts')).runFaults(options),
+    rounds: 1,
+  },
   volumes: {
     about: 'moves of 2 GB in 20,000 files under writes, compared with rsync over ssh',
     run: async (options) => (await import('./volumes/suite.ts')).runVolumes(options),

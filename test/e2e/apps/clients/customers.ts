@@ -42,14 +42,14 @@ export class Customers {
     return `pages: ${summaryOf(this.pages, fromMs)}; orders: ${summaryOf(this.orders, fromMs)}`;
   }
 
-  /** Waits until ten new orders in a row have succeeded, and as many pages. */
-  async awaitService(): Promise<void> {
+  /** Waits until so many new orders in a row have succeeded, and as many pages. */
+  async awaitService(count = 10): Promise<void> {
     const fromMs = Date.now();
     await waitFor('the shop serves', 2 * deadlineMs, async () =>
       [this.pages, this.orders].every((visits) => {
-        const last = visits.filter(({ beganMs }) => beganMs > fromMs).slice(-10);
+        const last = visits.filter(({ beganMs }) => beganMs > fromMs).slice(-count);
         for (const { failure } of last) if (failure !== '') throw new Error(failure);
-        return last.length === 10;
+        return last.length === count;
       }),
     );
   }
@@ -74,6 +74,18 @@ export function longestGap(
     .map((one) => one.endedMs);
   const gaps = ends.map((endMs, at) => ({ ms: endMs - (ends[at - 1] ?? fromMs), endMs }));
   return gaps.reduce((longest, gap) => (gap.ms > longest.ms ? gap : longest));
+}
+
+/** A customer leaves after this time. */
+const patienceMs = 8_000;
+
+/** Counts the seconds since `fromMs` in which a request began that failed or took too long. */
+export function failedSeconds(visits: readonly Visit[], fromMs: number): number {
+  const failed = visits.filter(
+    ({ beganMs, endedMs, failure }) =>
+      beganMs >= fromMs && (failure !== '' || endedMs - beganMs > patienceMs),
+  );
+  return new Set(failed.map(({ beganMs }) => Math.floor((beganMs - fromMs) / 1000))).size;
 }
 
 export const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;

@@ -1,94 +1,59 @@
-/** Each machine of the example `postgres-ha` loses power, and is cut off. Nobody types a command. */
+/**
+ * The machines of the example `postgres-ha` lose power or are cut off, for 30 failovers in a row.
+ * Nobody types a command.
+ */
 import assert from 'node:assert/strict';
 import { after, before, describe, type TestContext, test } from 'node:test';
-import { waitFor } from '../../support/wait.ts';
-import { Receiver } from '../clients/receiver.ts';
-import { deadlineMs } from '../lab.ts';
+import { type Fault, partition, powerCut } from '../faults/table.ts';
+import { awaitCalm } from '../faults/trial.ts';
 import { HaLab } from '../postgres-ha.ts';
 
+const failovers = 30;
+
 const lab = new HaLab();
-const receiver = new Receiver(lab);
+lab.upFlags = ['--disk', '4G'];
 
-/** Gives Raft's lead and the primary to the holder of the address. */
-async function gatherRoles(host: string): Promise<void> {
-  await waitFor(`${host} leads`, 2 * deadlineMs, async () => {
-    const leader = await lab.leader(host);
-    if (leader === host) return true;
-    await lab.lab('kill', leader);
-    await lab.lab('start', leader);
-    return false;
+/** Returns how often the primary has changed. */
+function lose(t: TestContext, host: string, fault: Fault): Promise<number> {
+  return lab.withCustomers(t, async () => {
+    const repair = await fault.begin(lab, host, '');
+    await lab.customers.awaitService().finally(repair);
   });
-  await lab.database.awaitMembers();
-  const candidate = `db-${await lab.slotOn(host, 'shop_db')}`;
-  // Only a synchronous replica can take over.
-  await lab.database.patronictl('edit-config --force --quiet -s synchronous_node_count=2');
-  await waitFor(`${host} has the primary`, deadlineMs, async () => {
-    if ((await lab.database.primary()).host === host) return true;
-    throw new Error(await lab.database.patronictl(`switchover --force --candidate ${candidate}`));
-  });
-  await lab.database.patronictl('edit-config --force --quiet -s synchronous_node_count=1');
-  await lab.database.awaitMembers();
-  await lab.customers.awaitService();
-}
-
-async function rolesOf(host: string): Promise<string[]> {
-  const roles = {
-    address: `${await lab.floating.holders()}`,
-    primary: (await lab.database.primary()).host,
-    lead: await lab.leader('m1'),
-  };
-  return Object.entries(roles).flatMap(([role, holder]) => (holder === host ? role : []));
-}
-
-async function lose(t: TestContext, host: string, fault: 'power-off' | 'partition'): Promise<void> {
-  t.diagnostic(`${host} has: ${await rolesOf(host)}`);
-  const from = receiver.alerts().length;
-  await lab.withCustomers(t, async () => {
-    await lab.lab(fault, host);
-    try {
-      await lab.customers.awaitService();
-      await waitFor('an alert', 2 * deadlineMs, async () => receiver.alerts().length > from);
-    } finally {
-      await lab.lab(...(fault === 'partition' ? ['heal'] : ['power-on', host]));
-    }
-  });
-  await waitFor('no problem', 2 * deadlineMs, () => lab.cli('status'));
-  const alerts = await waitFor('the end of the alert', deadlineMs, async () => {
-    const sent = receiver.alerts().slice(from);
-    return sent.some(({ Ended }) => Ended.some(({ Kind }) => Kind === 'node-down')) && sent;
-  });
-  assert.equal(alerts.length, 2, alerts.map(({ Text }) => Text).join('\n\n'));
-  assert.ok(alerts[0]?.Begun.some((one) => one.Kind === 'node-down' && one.Object.Name === host));
-  assert.equal((await lab.floating.holders()).length, 1);
 }
 
 describe('the shop on three machines', () => {
-  before(async () => {
-    await lab.startShop();
-    await receiver.start();
-  });
+  before(() => lab.startShop());
   after(() => lab.down());
 
   test('status --without any → nothing would stop', async (t) => {
     t.diagnostic(await lab.cli('status --without any'));
   });
 
-  for (const fault of ['partition', 'power-off'] as const) {
-    const turns = new Set<string>();
-    test('one machine gets the address, the primary and the lead', async () => {
-      const [holder = ''] = await lab.floating.holders();
-      for (const host of [holder, ...lab.hosts]) turns.add(host);
-      await gatherRoles(holder);
-      assert.deepEqual(await rolesOf(holder), ['address', 'primary', 'lead']);
+  test('each machine with a replica is lost → the primary stays', async (t) => {
+    const { host } = await lab.database.primary();
+    const [first = '', second = ''] = lab.hosts.filter((other) => other !== host);
+    assert.equal(await lose(t, first, powerCut), 0);
+    assert.equal(await lose(t, second, partition), 0);
+  });
+
+  test('all machines lose power, and boot → the shop returns with all orders', async (t) => {
+    await lab.withCustomers(t, async () => {
+      const repairs = await Promise.all(lab.hosts.map((host) => powerCut.begin(lab, host, '')));
+      await Promise.all(repairs.map((repair) => repair()));
     });
-    for (const [at, which] of ['that machine', 'the second', 'the third'].entries()) {
-      test(`${fault} of ${which} → the shop goes on with all orders; one alert, and its end`, (t) =>
-        lose(t, [...turns][at] ?? assert.fail(), fault));
-    }
+  });
+
+  for (let turn = 1; turn <= failovers; turn++) {
+    const fault = turn % 3 === 0 ? partition : powerCut;
+    test(`failover ${turn}: ${fault.name} → the shop goes on with all orders`, async (t) => {
+      const { host } = await lab.database.primary();
+      assert.notEqual(await lose(t, host, fault), 0);
+    });
   }
 
-  test('afterwards → no problem is listed, and nothing would stop', async () => {
-    assert.match(await lab.cli('status'), /^No problems/);
+  test('afterwards → one holder, no problem, and nothing would stop', async () => {
+    await lab.floating.awaitHolder();
+    await awaitCalm(lab);
     await lab.cli('status --without any');
   });
 });
