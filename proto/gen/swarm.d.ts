@@ -4146,6 +4146,8 @@ export interface PrimaryStatus {
   readonly rivalIds: readonly string[];
   /** The previous primary, as long as its node has not reported on it since the change. */
   readonly unheardId: string;
+  /** The tasks that have run as replicas. If one of them begins to pass the check, it was promoted. */
+  readonly standbyIds: readonly string[];
 }
 export declare const PrimaryStatus: MessageType<PrimaryStatus>;
 export declare function createPrimaryStatus(init?: Partial<PrimaryStatus>): PrimaryStatus;
@@ -5946,6 +5948,43 @@ export declare const Snapshot: MessageType<Snapshot>;
 export declare function createSnapshot(init?: Partial<Snapshot>): Snapshot;
 export declare function readSnapshot(reader: Reader, end: number): Snapshot;
 export declare function writeSnapshot(message: Snapshot, writer: Writer): Writer;
+
+/** Who has a role. The names are stored because the node or task may be removed. */
+export interface RoleOwner {
+  readonly nodeId: string;
+  readonly nodeName: string;
+  /** Only for a primary. */
+  readonly taskId: string;
+  readonly taskName: string;
+}
+export declare const RoleOwner: MessageType<RoleOwner>;
+export declare function createRoleOwner(init?: Partial<RoleOwner>): RoleOwner;
+export declare function readRoleOwner(reader: Reader, end: number): RoleOwner;
+export declare function writeRoleOwner(message: RoleOwner, writer: Writer): Writer;
+
+/** The last change of the leader, of the floating address's holder, or of one service's primary. Stored as the payload of one Resource. */
+export interface RoleChange {
+  /** `leader`, `address` or `primary`. */
+  readonly role: string;
+  /** Only for a primary. */
+  readonly serviceId: string;
+  /** Absent for the first known owner. */
+  readonly from: RoleOwner | undefined;
+  readonly to: RoleOwner | undefined;
+  /** A code of `proto/model/events/role-changes.ts`, and the same in words. */
+  readonly reason: string;
+  readonly message: string;
+  /** The number of changes so far, by reason. */
+  readonly counts: Readonly<Record<string, number>>;
+  /** Only for the address: the nodes whose claim to hold it is known already. */
+  readonly claimantIds: readonly string[];
+  /** Only for the leader: the term of Raft in which it took over. */
+  readonly term: number;
+}
+export declare const RoleChange: MessageType<RoleChange>;
+export declare function createRoleChange(init?: Partial<RoleChange>): RoleChange;
+export declare function readRoleChange(reader: Reader, end: number): RoleChange;
+export declare function writeRoleChange(message: RoleChange, writer: Writer): Writer;
 
 /** The takeover as a whole. */
 export interface Takeover {

@@ -11449,7 +11449,7 @@ export function readService(r, end) {
 export const Service = messageType('docker.swarmkit.v1.Service', createService, writeService, readService);
 
 export function createPrimaryStatus(init) {
-  return { taskId: '', nodeId: '', isVacant: false, rivalIds: emptyList, unheardId: '', ...init };
+  return { taskId: '', nodeId: '', isVacant: false, rivalIds: emptyList, unheardId: '', standbyIds: emptyList, ...init };
 }
 export function writePrimaryStatus(m, w) {
   if (m.taskId !== '') w.uint32(10).string(m.taskId);
@@ -11457,6 +11457,7 @@ export function writePrimaryStatus(m, w) {
   if (m.isVacant !== false) w.uint32(24).bool(m.isVacant);
   if (m.rivalIds !== emptyList) for (const v of m.rivalIds) w.uint32(34).string(v);
   if (m.unheardId !== '') w.uint32(42).string(m.unheardId);
+  if (m.standbyIds !== emptyList) for (const v of m.standbyIds) w.uint32(50).string(v);
   return w;
 }
 export function readPrimaryStatus(r, end) {
@@ -11482,6 +11483,10 @@ export function readPrimaryStatus(r, end) {
       }
       case 5: {
         m.unheardId = r.string();
+        break;
+      }
+      case 6: {
+        m.standbyIds = withElement(m.standbyIds, r.string());
         break;
       }
       default:
@@ -16796,6 +16801,122 @@ export function readSnapshot(r, end) {
   return m;
 }
 export const Snapshot = messageType('docker.swarmkit.v1.Snapshot', createSnapshot, writeSnapshot, readSnapshot);
+
+export function createRoleOwner(init) {
+  return { nodeId: '', nodeName: '', taskId: '', taskName: '', ...init };
+}
+export function writeRoleOwner(m, w) {
+  if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
+  if (m.nodeName !== '') w.uint32(18).string(m.nodeName);
+  if (m.taskId !== '') w.uint32(26).string(m.taskId);
+  if (m.taskName !== '') w.uint32(34).string(m.taskName);
+  return w;
+}
+export function readRoleOwner(r, end) {
+  const m = createRoleOwner();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 2: {
+        m.nodeName = r.string();
+        break;
+      }
+      case 3: {
+        m.taskId = r.string();
+        break;
+      }
+      case 4: {
+        m.taskName = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RoleOwner = messageType('docker.swarmkit.v1.RoleOwner', createRoleOwner, writeRoleOwner, readRoleOwner);
+
+export function createRoleChange(init) {
+  return { role: '', serviceId: '', from: undefined, to: undefined, reason: '', message: '', counts: emptyMap, claimantIds: emptyList, term: 0, ...init };
+}
+export function writeRoleChange(m, w) {
+  if (m.role !== '') w.uint32(10).string(m.role);
+  if (m.serviceId !== '') w.uint32(18).string(m.serviceId);
+  if (m.from !== undefined) writeRoleOwner(m.from, w.uint32(26).fork()).ldelim();
+  if (m.to !== undefined) writeRoleOwner(m.to, w.uint32(34).fork()).ldelim();
+  if (m.reason !== '') w.uint32(42).string(m.reason);
+  if (m.message !== '') w.uint32(50).string(m.message);
+  if (m.counts !== emptyMap) for (const k of globalThis.Object.keys(m.counts)) {
+    w.uint32(58).fork().uint32(10).string(k);
+    w.uint32(16).uint32(m.counts[k]);
+    w.ldelim();
+  }
+  if (m.claimantIds !== emptyList) for (const v of m.claimantIds) w.uint32(66).string(v);
+  if (m.term !== 0) writeUint64(w.uint32(72), m.term);
+  return w;
+}
+export function readRoleChange(r, end) {
+  const m = createRoleChange();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.role = r.string();
+        break;
+      }
+      case 2: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 3: {
+        m.from = readRoleOwner(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.to = readRoleOwner(r, readEnd(r));
+        break;
+      }
+      case 5: {
+        m.reason = r.string();
+        break;
+      }
+      case 6: {
+        m.message = r.string();
+        break;
+      }
+      case 7: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = 0;
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.uint32();
+          else r.skipType(entryTag & 7);
+        }
+        m.counts = withEntry(m.counts, key, value);
+        break;
+      }
+      case 8: {
+        m.claimantIds = withElement(m.claimantIds, r.string());
+        break;
+      }
+      case 9: {
+        m.term = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RoleChange = messageType('docker.swarmkit.v1.RoleChange', createRoleChange, writeRoleChange, readRoleChange);
 
 export function createTakeover(init) {
   return { phase: '', details: '', version: 0, ...init };

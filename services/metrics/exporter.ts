@@ -19,6 +19,7 @@ import { edgeFamilies, readEdge } from './families/edge.ts';
 import { type ManagerState, managerFamilies } from './families/manager.ts';
 import { problemFamilies } from './families/problems.ts';
 import { processFamilies, readProcess } from './families/process.ts';
+import { roleFamilies } from './families/roles.ts';
 import { readStorage, storageFamilies } from './families/storage.ts';
 import { taskFamilies } from './families/tasks.ts';
 import { type Family, family, renderFamily, type Sample } from './family.ts';
@@ -85,6 +86,7 @@ export class Exporter {
       cluster: () => this.#cluster(),
       certificates: () => this.#ofLeader(certificateFamilies, readCertificates),
       problems: () => this.#ofLeader(problemFamilies, openProblems),
+      roles: () => this.#ofLeader(roleFamilies, (view) => view),
       storage: () => this.#ofLeader(storageFamilies, (view) => readStorage(view, deps.clock.now())),
     };
   }

@@ -6,6 +6,7 @@ import type { BackupTarget, Meta } from '#proto/gen/swarm';
 import { alertFailures, alertLedgers } from '#proto/model/alerts/records';
 import { statePolicyOf } from '#proto/model/backups/target-spec';
 import { backupTargets } from '#proto/model/backups/targets';
+import { roleChanges } from '#proto/model/events/role-changes';
 import { problemRecords } from '#proto/model/problems';
 import { msOfTimestamp } from '#proto/model/time';
 import { volumeOperations } from '#proto/model/volumes/operations';
@@ -18,10 +19,10 @@ export const ownersDelayMs = 10_000;
 
 export type Digests = Pick<BackupTarget, 'stateDigest' | 'ownersDigest'>;
 
-/** Backups change these themselves; one that fails becomes a problem and an alert. */
+/** These need no new backup. Backups change most of them; one that fails becomes a problem. */
 const bookkeepingKinds = [
   ...[backupTargets, trackedVolumes, volumeOperations, nodeOutages],
-  ...[problemRecords, alertLedgers, alertFailures],
+  ...[problemRecords, alertLedgers, alertFailures, roleChanges],
 ].map(({ kind }) => kind);
 
 function versionsOf(objects: readonly { id: string; meta: Meta | undefined }[]): string[] {

@@ -4,6 +4,7 @@ import type { Change, Commit, ReadTx } from '#manager/state/store/types';
 import type { StoreEvent, StoreRecord } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { certificateEvent } from '#proto/model/edge/certificate-events';
+import { roleEvent } from '#proto/model/events/role-changes';
 import { isOwnKind, type KindWith } from '#proto/model/stored/kinds';
 import { msOfTimestamp } from '#proto/model/time';
 import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
@@ -45,6 +46,7 @@ const eventsByKind: Readonly<Record<string, EventOf>> = {
   'shoal.certificate': certificateEvent,
   'shoal.deployment': deploymentEvent,
   'shoal.replica-volumes': volumeReset,
+  'shoal.role-change': roleEvent,
   'shoal.volume': trackedEvent,
   'shoal.volume-operation': operationEvent,
 } satisfies Record<KindWith<{ hasEvents: true }>, EventOf>;

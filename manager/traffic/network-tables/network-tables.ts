@@ -40,6 +40,7 @@ import {
 } from './limits.ts';
 import { NodeReports } from './node-reports.ts';
 import { PrimaryKeeper } from './primary/keeper.ts';
+import { reportedStates } from './primary/results.ts';
 import { SendQueue } from './send-queue.ts';
 import type { Table } from './table.ts';
 import { type DrainChange, Tables } from './tables.ts';
@@ -93,10 +94,12 @@ export class NetworkTables {
     this.#loop = new ReconcileLoop({ ...deps, round: (signal) => this.#round(signal) });
     this.#primaries = new PrimaryKeeper({
       store: deps.store,
-      resultOf: ({ id, nodeId }) => {
+      clock: deps.clock,
+      stateOf: ({ id, nodeId }) => {
         const watcher = this.#watchers.get(nodeId);
-        return watcher?.stream.isEnded ? undefined : watcher?.primaryChecks.get(id);
+        return (watcher?.stream.isEnded ? undefined : watcher?.primaryChecks.get(id)) ?? 'unknown';
       },
+      askAgain: (nodeId) => this.#dropPrimaryChecks(nodeId),
     });
     this.#primaryLoop = new LeaderLoop(this.#primaries, deps);
   }
@@ -158,18 +161,23 @@ export class NetworkTables {
     if (hasNodes || this.#tables.isStale) this.#loop.wake();
   }
 
-  /** They would be out of date when the node returns. With its next stream, it reports them again. */
+  /** For results that may be out of date. With its next stream, the node reports them again. */
   #dropPrimaryChecks(nodeId: string): void {
     const watcher = this.#watchers.get(nodeId);
     if (watcher === undefined || watcher.primaryChecks.size === 0) return;
-    watcher.stream.end(new ShoalError('unavailable', `node ${nodeId} is down`));
+    watcher.stream.end(new ShoalError('unavailable', 'the leader needs current primary checks'));
   }
 
-  #takePrimaryChecks(nodeId: string, { primaryChecks }: ReportTablesRequest): void {
+  #takePrimaryChecks(nodeId: string, request: ReportTablesRequest): void {
     const watcher = this.#watchers.get(nodeId);
     if (watcher === undefined) return;
+    const primaryChecks = reportedStates(request);
     if (deepEqual(primaryChecks, Object.fromEntries(watcher.primaryChecks))) return;
     watcher.primaryChecks = new Map(Object.entries(primaryChecks));
+    this.#choosePrimariesOn(nodeId);
+  }
+
+  #choosePrimariesOn(nodeId: string): void {
     this.#primaries.markNode(nodeId);
     this.#primaryLoop.wake();
   }
@@ -310,6 +318,7 @@ export class NetworkTables {
     const stream = new StreamWaiter(context.signal, () => {
       watcher.hurry();
       this.#sendQueue.leave(watcher);
+      if (watcher.primaryChecks.size > 0) this.#choosePrimariesOn(nodeId);
     });
     const watcher: Watcher = new Watcher(nodeId, request, stream, this.#deps.clock);
     this.#watchers.set(nodeId, watcher);

@@ -14,13 +14,14 @@ import {
 } from '#proto/gen/shoal';
 import { rowsOfChange, rowsOfTable } from '#proto/model/table-rows';
 import { messageCostMs, messagePace, rowsPerMessageMax, tableRowsPerMessageMax } from './limits.ts';
+import type { CheckState } from './primary/results.ts';
 import type { Table } from './table.ts';
 
 export class Watcher {
   readonly nodeId: string;
   readonly stream: StreamWaiter;
   /** The node's last results, by task id. They count only while this stream lasts. */
-  primaryChecks: ReadonlyMap<string, boolean> = new Map();
+  primaryChecks: ReadonlyMap<string, CheckState> = new Map();
   readonly #pacer: Pacer;
   readonly #changed = new Set<string>();
   readonly #sent = new Map<string, number>();

@@ -34,6 +34,7 @@ const kinds = {
   'shoal.protected-service': { hasEvents: false, needs: 'nothing' },
   'shoal.replica-folders': { isPublic: true, hasEvents: false, needs: 'nothing' },
   'shoal.replica-volumes': { isPublic: true, hasEvents: true, needs: 'nothing' },
+  'shoal.role-change': { hasEvents: true, needs: 'nothing' },
   'shoal.route-authority': { hasEvents: false, needs: 'nothing' },
   'shoal.service-revision': { isPublic: true, hasEvents: false, needs: 'nothing' },
   'shoal.spent-token': { hasEvents: false, needs: 'nothing' },

@@ -77,7 +77,7 @@ export function parseEventQuery(request: ApiRequest): EventQuery {
 /** The event as this client gets it; undefined if it did not ask for it. */
 export function select(event: ApiEvent, query: EventQuery): ApiEvent | undefined {
   const { filters, untilMs = Number.POSITIVE_INFINITY } = query;
-  if (['cluster', 'stack'].includes(event.Type) && !query.hasAllTypes) return undefined;
+  if (['cluster', 'stack', 'role'].includes(event.Type) && !query.hasAllTypes) return undefined;
   if (event.timeNano > untilMs * 1_000_000 || !matchesEvent(event, filters)) return undefined;
   const { cursor, by = '', Actor } = event;
   if (cursor === undefined || !filters.has('after')) return event;

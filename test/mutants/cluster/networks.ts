@@ -126,8 +126,15 @@ const bugs: readonly Omit<Mutant, 'by'>[] = [
     name: 'primaries: an unknown result counts as a failure',
     needs: ['primaries', 'lost leader beside a primary'],
     path: 'manager/traffic/network-tables/primary/choose.ts',
-    search: '?? task.id === primaryIdOf(service)',
-    replace: '?? false',
+    search: 'it.id === primaryIdOf(service)',
+    replace: 'false',
+  },
+  {
+    name: 'primaries: a returning former one displaces a slow one',
+    needs: ['primaries'],
+    path: 'manager/traffic/network-tables/primary/choose.ts',
+    search: 'Math.min(primary.ageMs, claimant.ageMs) >= silenceMs',
+    replace: '!claimant.wasRival',
   },
   {
     name: 'primaries: a former one keeps its clients',

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EndpointRole, EndpointState } from '#proto/gen/shoal';
 import { ContainerSpec, NodeStatusState, ServiceSpec, TaskSpec, TaskState } from '#proto/gen/swarm';
+import { roleChanges } from '#proto/model/events/role-changes';
 import { openAgent, withCluster } from '../testing/small-cluster.ts';
 import type { TablesBench } from '../testing/tables-bench.ts';
 
@@ -9,10 +10,14 @@ const container = ContainerSpec.create({ labels: { 'shoal.primary-http': ':80' }
 
 interface Members {
   readonly bench: TablesBench;
-  /** Node N reports on its task tN. */
-  say(member: 1 | 2, passes?: boolean): Promise<void>;
+  /** Node N reports on its task tN, and time passes. */
+  say(member: 1 | 2, passes?: boolean, seconds?: number): Promise<void>;
   /** What node n2 does with t1 and t2. */
   rows(): string[];
+  /** Node n1 opens a new stream. */
+  reconnect(): Promise<void>;
+  /** The last change, as in `t1 t2 stopped`. */
+  change(): string;
   changeLeader(): Promise<void>;
 }
 
@@ -30,10 +35,10 @@ function withMembers(body: (members: Members) => Promise<void>): Promise<void> {
     });
     for (const id of ['t1', 't2']) await bench.setTask(id, { state: TaskState.RUNNING });
     const agents = [await openAgent(bench, 'n1'), await openAgent(bench, 'n2')];
-    const say: Members['say'] = async (member, passes) => {
+    const say: Members['say'] = async (member, passes, seconds = 1) => {
       const primaryChecks = passes === undefined ? {} : { [`t${member}`]: passes };
       await bench.report(`n${member}`, { primaryChecks });
-      await bench.clock.advanceAsync(1_000);
+      await bench.clock.advanceAsync(seconds * 1_000);
     };
     const rows = (): string[] =>
       ['t1', 't2'].map((id) => {
@@ -49,7 +54,12 @@ function withMembers(body: (members: Members) => Promise<void>): Promise<void> {
     assert.deepEqual(rows(), ['replica', 'replica']);
     await say(1, true);
     assert.deepEqual(rows(), ['serves', 'replica']);
-    await body({ bench, say, rows, changeLeader });
+    const reconnect = async (): Promise<void> => void (await agents[0]?.open());
+    const change = (): string => {
+      const { from, to, reason } = roleChanges.get(bench.store.view, 'web') ?? {};
+      return `${from?.taskId} ${to?.taskId} ${reason}`;
+    };
+    await body({ bench, reconnect, change, say, rows, changeLeader });
   });
 }
 
@@ -71,8 +81,9 @@ test('primary: a second claim reaches a new leader first → nothing moves', () 
     assert.deepEqual(rows(), ['serves', 'replica']);
   }));
 
-test('primary: a new leader hears only a new claim → that task takes over at once', () =>
+test('primary: a new leader hears only of a promotion → that task takes over at once', () =>
   withMembers(async ({ say, rows, changeLeader }) => {
+    await say(2, false, 11);
     await changeLeader();
     assert.deepEqual(rows(), ['serves', 'replica']);
     await say(2, true);
@@ -96,4 +107,68 @@ test("primary: a node reports on another node's task → ignored", () =>
     await bench.report('n1', { primaryChecks: { t1: false, t2: true } });
     await say(2);
     assert.deepEqual(rows(), ['keeps clients', 'replica']);
+  }));
+
+test('primary: a task passes from its start while the primary is slow → it waits for a failure', () =>
+  withMembers(async ({ say, rows, change }) => {
+    await say(1);
+    await say(2, false, 2);
+    await say(2, true);
+    for (let check = 0; check < 10; check++) {
+      await say(1, undefined, 6);
+      await say(1, true, 3);
+    }
+    assert.deepEqual(rows(), ['serves', 'replica']);
+    await say(1, false);
+    assert.equal(change(), 't1 t2 check-failed');
+  }));
+
+test('primary: a standby restarts slowly after a reboot, and passes → that is no promotion', () =>
+  withMembers(async ({ bench, say, rows, changeLeader }) => {
+    await say(2, false, 11);
+    await bench.report('n2', { primaryChecks: { t2: false }, unhealthyTasks: ['t2'] });
+    await bench.clock.advanceAsync(20_000);
+    await changeLeader();
+    await say(2, true, 20);
+    assert.deepEqual(rows(), ['serves', 'replica']);
+  }));
+
+test('primary: its result stays unknown → any lasting claim takes over in the end', () =>
+  withMembers(async ({ say, rows, change }) => {
+    await say(1, undefined, 40);
+    await say(2, true, 29);
+    assert.deepEqual(rows(), ['serves', 'replica']);
+    await say(2, true, 2);
+    assert.equal(change(), 't1 t2 no-answer');
+  }));
+
+test('primary: its node freezes after a pass → a promoted task takes over, and stays', () =>
+  withMembers(async ({ say, rows, reconnect, change }) => {
+    await say(2, false, 11);
+    await say(2, true, 6);
+    assert.equal(change(), 't1 t2 no-answer');
+    await say(2);
+    await reconnect();
+    await say(1, true, 8);
+    assert.deepEqual(rows(), ['replica', 'serves']);
+  }));
+
+test('primary: its node confirms the pass beside a promoted task → it stays, also if slow later', () =>
+  withMembers(async ({ say, rows, reconnect }) => {
+    await say(2, false, 11);
+    await say(2, true, 2);
+    await reconnect();
+    await say(1, true, 10);
+    await say(1, undefined, 8);
+    assert.deepEqual(rows(), ['serves', 'replica']);
+  }));
+
+test('primary: it ends, and later the service is removed → the record says so, and is removed', () =>
+  withMembers(async ({ bench, say, change }) => {
+    await bench.setTask('t1', { state: TaskState.FAILED });
+    await say(2, true);
+    assert.equal(change(), 't1 t2 stopped');
+    await bench.store.update((tx) => tx.remove('service', 'web'));
+    await say(2);
+    assert.deepEqual(roleChanges.all(bench.store.view), []);
   }));

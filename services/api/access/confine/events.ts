@@ -18,8 +18,9 @@ const stackTypes = [
 
 function sees(user: UserSpec, { Type, Actor, stack }: ApiEvent): boolean {
   if (Type === 'node' || Type === 'cluster') return true;
-  // An event about the volume of a task names the task's service, too.
+  // An event about the volume or the role of a task names the task's service, too.
   const isOfTask = Actor.Attributes['task.id'] !== undefined;
+  if (Type === 'role') return !isOfTask || coversStack(user, stack ?? '');
   if (Type === 'volume')
     return isOfTask ? coversStack(user, stack ?? '') : seesVolume(user, Actor.ID);
   return (
