@@ -10,9 +10,9 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { Client } from '#lib/rpc/types';
 import type { RaftPeerService } from '#proto/gen/shoal';
-import type { Position, RoleName } from './consensus/types.ts';
+import type { LeadCause, Position, RoleName } from './consensus/types.ts';
 
-export type { Position };
+export type { LeadCause, Position };
 
 /**
  * A committed entry that carries a proposal. Indexes have gaps, because the log also holds other
@@ -74,6 +74,12 @@ export interface RaftStatus {
   readonly role: RaftRole;
   /** True once this node leads and has applied everything that earlier leaders committed. */
   readonly isLeader: boolean;
+  /** Why this node has become the leader. Only the leader knows it. */
+  readonly leadCause?: LeadCause | undefined;
+  /** The node that led before this one, if this node has heard it since its start. */
+  readonly formerLeader?: string | undefined;
+  /** How long the leader's entries have waited for the disks of a majority, without progress. */
+  readonly commitWaitMs?: number;
   readonly leader?:
     | { readonly raftId: number; readonly nodeId: string; readonly address: string }
     | undefined;

@@ -19,6 +19,7 @@ import {
   type Entry,
   EntryType,
   type Heartbeat,
+  type LeadCause,
   type Message,
   type Peer,
   type Position,
@@ -47,6 +48,9 @@ interface Candidate {
 
 type Role = Follower | Candidate | Leader;
 
+/** The most election timeouts that a candidate with a slow disk adds to its wait for votes. */
+const voteTimeoutsMax = 10;
+
 const answerKinds: ReadonlySet<Message['kind']> = new Set([
   'acknowledgement',
   'mismatch',
@@ -68,6 +72,9 @@ export class Consensus {
   /** Ticks since this member heard its leader, granted a vote or began a campaign. */
   #waitedTicks = 0;
   #timeoutTicks = 0;
+  /** The age of the write under way. */
+  #writeTicks = 0;
+  #leadCause: LeadCause = 'election';
 
   /** The state machine must hold the snapshot of `stored`. Committed entries are applied again. */
   constructor(settings: Settings, stored: Stored, random: Pick<Random, 'integer'>) {
@@ -115,6 +122,16 @@ export class Consensus {
     return this.#leading?.successor ?? 0;
   }
 
+  /** Why this member last stood for election. */
+  get leadCause(): LeadCause {
+    return this.#leadCause;
+  }
+
+  /** How long this leader's entries have waited for a majority, without any progress. */
+  get commitTicks(): number {
+    return this.#leading?.lag.commitTicks ?? 0;
+  }
+
   /** True from the arrival of a snapshot until its write has ended. */
   get isInstalling(): boolean {
     return this.#log.isInstalling;
@@ -156,6 +173,7 @@ export class Consensus {
   }
 
   tick(): void {
+    if (this.#outbox.isWriting) this.#writeTicks++;
     if (this.#role.kind === 'leader') {
       if (!this.#role.tick()) this.#follow(0, 'quorum-lost');
     } else if (++this.#waitedTicks >= this.#timeoutTicks) {
@@ -220,6 +238,12 @@ export class Consensus {
   /** The last `write` effect is durable, and its snapshot is loaded. */
   written(): void {
     const { hardState } = this.#outbox.written();
+    const { electionTicks } = this.settings;
+    // Its requests leave only now, and the voters' disks may be as slow as this one.
+    if (this.#role.kind === 'candidate') {
+      this.#waitedTicks = -Math.min(2 * this.#writeTicks, voteTimeoutsMax * electionTicks);
+    } else if (this.leader === 0 && this.#writeTicks >= electionTicks) this.#restartTimeout();
+    this.#writeTicks = 0;
     if (this.#role.kind === 'leader') this.#role.advanceCommit();
     else if (hardState.term === this.#term) this.#count('candidate', this.settings.id, true);
   }
@@ -315,7 +339,8 @@ export class Consensus {
         this.#count(message.isPreVote ? 'pre-candidate' : 'candidate', from, false);
         break;
       case 'campaign-now':
-        if (this.#role.kind === 'follower' && this.canCampaign) this.#stand('transfer');
+        if (this.#role.kind === 'follower' && this.canCampaign)
+          this.#stand('transfer', message.cause);
         break;
       case 'read-request':
         this.#leading?.read(from, message.name);
@@ -382,10 +407,16 @@ export class Consensus {
 
   /**
    * Requests for votes wait for the disk. A candidate that crashed before could stand in the same
-   * term again, with a shorter log, and be elected by the votes for its first attempt.
+   * term again, with a shorter log, and be elected by the votes for its first attempt. A member
+   * whose write hangs does not stand: its term would rise unseen, and later depose a working leader.
    */
-  #stand(ballot: Ballot): void {
-    const { id } = this.settings;
+  #stand(ballot: Ballot, cause: LeadCause = 'election'): void {
+    const { id, electionTicks } = this.settings;
+    if (this.#writeTicks >= electionTicks) {
+      this.forgetLeader();
+      return;
+    }
+    this.#leadCause = cause;
     const isPreVote = ballot === 'pre-vote';
     const term = this.#term + 1;
     if (!isPreVote) {

@@ -4,11 +4,13 @@
  */
 import { must } from '#lib/assert';
 import { changed, majorityOf, membersOf, reachedByMajority } from './configuration.ts';
+import { DiskLag } from './disk-lag.ts';
 import { Feed, type Office } from './feed.ts';
 import {
   type Change,
   type Configuration,
   EntryType,
+  type HandoverCause,
   type HeartbeatAnswer,
   noBytes,
   type Refusal,
@@ -27,6 +29,7 @@ interface Read {
 
 interface Transfer {
   readonly to: number;
+  readonly cause: HandoverCause;
   ticksLeft: number;
   /** The successor was told to campaign since the last regular heartbeat. */
   isTold: boolean;
@@ -34,6 +37,7 @@ interface Transfer {
 
 export class Leader {
   readonly kind = 'leader';
+  readonly lag: DiskLag;
   readonly #office: Office;
   #configuration: Configuration;
   #feeds: Feed[] = [];
@@ -50,6 +54,7 @@ export class Leader {
   #transfer: Transfer | undefined;
 
   constructor(office: Office, configuration: Configuration) {
+    this.lag = new DiskLag(office.settings.electionTicks);
     this.#office = office;
     this.#configuration = configuration;
     this.#firstIndex = this.#append(EntryType.data, noBytes);
@@ -95,6 +100,7 @@ export class Leader {
       if (isBeat) this.#transfer.isTold = false;
       if (--this.#transfer.ticksLeft === 0) this.#abandonTransfer();
     }
+    if (this.lag.tick(this.#office.log)) this.#leaveStalledDisk();
     if (this.#ticks % electionTicks !== 0) return true;
     const heard = this.#configuration.voters.filter(
       (id) => this.#isSelf(id) || this.#feedOfVoter(id).isHeard,
@@ -161,11 +167,25 @@ export class Leader {
   }
 
   /** Returns false unless `to` is another voter. */
-  transferTo(to: number): boolean {
+  transferTo(to: number, cause: HandoverCause = 'handover'): boolean {
     const { id, electionTicks } = this.#office.settings;
     if (to === id || !this.#configuration.voters.includes(to)) return false;
-    if (to !== this.successor) this.#transfer = { to, ticksLeft: electionTicks, isTold: false };
+    if (to !== this.successor)
+      this.#transfer = { to, cause, ticksLeft: electionTicks, isTold: false };
     return true;
+  }
+
+  /** This member cannot store a vote, so the successor needs a majority without it. */
+  #leaveStalledDisk(): void {
+    const { log, outbox } = this.#office;
+    const { voters } = this.#configuration;
+    const fit = this.#feeds.filter(
+      ({ id, isHeard, match }) => voters.includes(id) && isHeard && match >= log.commit,
+    );
+    if (fit.length < majorityOf(this.#configuration)) return;
+    const { id: to } = fit.reduce((best, feed) => (feed.match > best.match ? feed : best));
+    outbox.add({ kind: 'event', event: { kind: 'disk-stalled', to } });
+    this.transferTo(to, 'disk-stalled');
   }
 
   #abandonTransfer(): void {
@@ -220,6 +240,12 @@ export class Leader {
     const { log, outbox, settings, term } = this.#office;
     if (this.feedOf(transfer.to)?.match !== log.lastIndex) return;
     transfer.isTold = true;
-    outbox.send({ kind: 'campaign-now', from: settings.id, to: transfer.to, term });
+    outbox.send({
+      kind: 'campaign-now',
+      from: settings.id,
+      to: transfer.to,
+      term,
+      cause: transfer.cause,
+    });
   }
 }

@@ -6,6 +6,9 @@ import { must } from '#lib/assert';
 import type { Log } from './log.ts';
 import type { Effect, HardState, Message, Write } from './types.ts';
 
+/** Only a disk that hangs gathers more. They are dropped, and their receivers ask again. */
+const promisesMax = 1024;
+
 export class Outbox {
   readonly #log: Log;
   #effects: Effect[] = [];
@@ -20,6 +23,10 @@ export class Outbox {
     this.#hardState = hardState;
   }
 
+  get isWriting(): boolean {
+    return this.#underWay !== undefined;
+  }
+
   add(effect: Effect): void {
     this.#effects.push(effect);
   }
@@ -30,6 +37,7 @@ export class Outbox {
 
   /** Sends the message when the present term, vote and log are on disk. */
   promise(message: Message): void {
+    if (this.#promises.length + (this.#underWay?.promises.length ?? 0) >= promisesMax) return;
     this.#promises.push(message);
   }
 

@@ -117,6 +117,14 @@ export interface VoteRefusal extends Envelope<'vote-refusal'> {
   readonly committed: Position | undefined;
 }
 
+/** Why a leader hands over: it was asked to, or its disk is far behind those of a majority. */
+export type HandoverCause = 'handover' | 'disk-stalled';
+export type LeadCause = 'election' | HandoverCause;
+
+export interface CampaignNow extends Envelope<'campaign-now'> {
+  readonly cause: HandoverCause;
+}
+
 /** Its term is 0. */
 export interface ReadRequest extends Envelope<'read-request'> {
   readonly name: Uint8Array;
@@ -137,7 +145,7 @@ export type Message =
   | VoteRequest
   | VoteGrant
   | VoteRefusal
-  | Envelope<'campaign-now'>
+  | CampaignNow
   | ReadRequest
   | ReadAnswer;
 
@@ -167,6 +175,7 @@ export type RoleCause =
 export type Event =
   | { readonly kind: 'voted'; readonly term: number; readonly candidate: number }
   | { readonly kind: 'entries-replaced'; readonly from: number; readonly leader: number }
+  | { readonly kind: 'disk-stalled'; readonly to: number }
   | { readonly kind: 'transfer-abandoned'; readonly to: number };
 
 export type Effect =

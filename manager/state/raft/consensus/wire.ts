@@ -26,6 +26,7 @@ import {
 /** In the order of their stored numbers. */
 const changeKinds = ['make-voter', 'remove', 'update', 'make-learner'] as const;
 const transferMark = new TextEncoder().encode('CampaignTransfer');
+const stallMark = new TextEncoder().encode('DiskStalled');
 const none: readonly never[] = [];
 
 /** The data of an entry of the type `change`. */
@@ -165,6 +166,7 @@ function fill(wire: Draft, message: Message): Type {
       wire.context = encodeHint(message.committed);
       return message.isPreVote ? Type.MsgPreVoteResp : Type.MsgVoteResp;
     case 'campaign-now':
+      if (message.cause === 'disk-stalled') wire.context = stallMark;
       return Type.MsgTimeoutNow;
     case 'read-request':
       wire.entries = [{ type: EntryType.data, term: 0, index: 0, data: message.name }];
@@ -212,8 +214,10 @@ export function decodeMessage(wire: WireMessage): Message | undefined {
       if (!wire.reject) return { kind: 'vote-grant', from, to, term, isPreVote };
       return { kind: 'vote-refusal', from, to, term, isPreVote, committed: decodeHint(context) };
     }
-    case Type.MsgTimeoutNow:
-      return { kind: 'campaign-now', from, to, term };
+    case Type.MsgTimeoutNow: {
+      const cause = Buffer.compare(context, stallMark) === 0 ? 'disk-stalled' : 'handover';
+      return { kind: 'campaign-now', from, to, term, cause };
+    }
     case Type.MsgReadIndex:
       return entries[0] && { kind: 'read-request', from, to, term, name: entries[0].data };
     case Type.MsgReadIndexResp:

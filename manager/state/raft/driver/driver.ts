@@ -58,6 +58,9 @@ export class Driver {
   readonly proposals: Proposals;
   readonly reads: Reads;
   readonly leadership: LeadershipState;
+  readonly tickMs: number;
+  /** The last other member that this one has followed, or 0. */
+  formerLeader = 0;
   readonly #applier: Applier;
   readonly #snapshotter: Snapshotter;
   readonly #logWriter: LogWriter;
@@ -97,6 +100,7 @@ export class Driver {
     const addressOf = (raftId: number): string | undefined => this.addressOf(raftId);
     const ping = (raftId: number): void => this.transport.ping(raftId);
     const { tickMs = tickMsDefault } = options;
+    this.tickMs = tickMs;
     this.#earlyElection = new EarlyElection(this.core, tickMs, deps, { addressOf, ping, wake });
     this.#ticker = new Ticker(tickMs, deps, { wake, onLate: owner.onLate });
     this.proposals = new Proposals(owner.notLeaderError);
@@ -260,6 +264,7 @@ export class Driver {
         break;
       case 'role': {
         const { kind: _, ...fields } = effect;
+        if (effect.cause === 'leader-heard') this.formerLeader = effect.leader;
         if (fields.cause !== 'quorum-lost') this.#log.debug('raft role changed', fields);
         else this.#log.warn('raft leader stepped down, because no majority answers', fields);
         this.#observeRole();
@@ -274,7 +279,8 @@ export class Driver {
       case 'entries-lost':
         throw new LostEntriesError(this.#walDirectory);
       case 'event':
-        this.#log.debug('raft event', effect.event);
+        if (effect.event.kind !== 'disk-stalled') this.#log.debug('raft event', effect.event);
+        else this.#log.warn('raft leader hands over, because its disk is stalled', effect.event);
         break;
       default:
         unreachable(effect);
