@@ -6,7 +6,7 @@ import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { abortable, ignoreRejection, Wakeup, withEither } from '#lib/signal';
-import type { NodeDescription, SessionMessage } from '#proto/gen/swarm';
+import type { NodeDescription, SessionMessage, SessionRequest } from '#proto/gen/swarm';
 import { Heartbeats } from './heartbeats.ts';
 import { AssignmentSequence } from './sequence.ts';
 import type { DispatcherClient, SessionListener } from './types.ts';
@@ -103,7 +103,11 @@ export class Registration {
       const runningIds = await this.#deps.runningTasks?.();
       // Without that list, the leader goes by the reports that it has, and may have missed a start.
       const startedIds = runningIds === undefined ? (this.#deps.startedTasks?.() ?? []) : [];
-      const opened = await this.#openSession(runningIds, [...startingIds, ...startedIds]);
+      const opened = await this.#openSession({
+        running: runningIds && { ids: runningIds },
+        startingTaskIds: [...startingIds, ...startedIds],
+        startedTaskIds: startedIds,
+      });
       onRegistered();
       this.#deps.onSessionMessage(opened.first);
       await Promise.all([
@@ -130,8 +134,10 @@ export class Registration {
 
   /** Registers the node, or sends its new description within the existing session. */
   async #openSession(
-    runningIds?: readonly string[],
-    startingTaskIds: readonly string[] = [],
+    tasks: Omit<SessionRequest, 'description' | 'sessionId'> = {
+      startingTaskIds: [],
+      startedTaskIds: [],
+    },
   ): Promise<OpenSession> {
     const { client, clock, queueMs } = this.#deps;
     const own = new AbortController();
@@ -140,9 +146,8 @@ export class Registration {
       'the manager did not register this node in time',
     );
     const deadline = clock.schedule(registerDeadlineMs + queueMs, () => own.abort(late));
-    const running = runningIds && { ids: runningIds };
     const description = this.#describe();
-    const request = { description, sessionId: this.#sessionId, running, startingTaskIds };
+    const request = { description, sessionId: this.#sessionId, ...tasks };
     const signal = AbortSignal.any([this.#end.signal, own.signal]);
     const messages = client.session(request, { signal })[Symbol.asyncIterator]();
     try {

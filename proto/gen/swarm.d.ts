@@ -16,6 +16,7 @@ export declare const LossEffectOutcome: {
   readonly CONTINUES: 0;
   readonly PAUSES: 1;
   readonly STOPS: 2;
+  readonly UNKNOWN: 3;
 };
 export type LossEffectOutcome = (typeof LossEffectOutcome)[keyof typeof LossEffectOutcome];
 
@@ -6150,8 +6151,10 @@ export interface SessionRequest {
   readonly sessionId: string;
   /** Shoal only. Lets the leader resume tasks that it retired while the node was down. Absent if the node does not know; the leader then assumes that they still run. */
   readonly running: RunningTasks | undefined;
-  /** Shoal only. The tasks whose containers may start before the node gets its assignments. Without `running`, also those that ran when they were last seen. */
+  /** Shoal only. The tasks whose containers may start before the node gets its assignments. Without `running`, also the started ones, because a leader of 0.5.0 does not read the next field. */
   readonly startingTaskIds: readonly string[];
+  /** Shoal only, and only without `running`. The tasks whose containers ran when they were last seen. */
+  readonly startedTaskIds: readonly string[];
 }
 export declare const SessionRequest: MessageType<SessionRequest>;
 export declare function createSessionRequest(init?: Partial<SessionRequest>): SessionRequest;

@@ -14,6 +14,7 @@ export const LossEffectOutcome = globalThis.Object.freeze({
   CONTINUES: 0,
   PAUSES: 1,
   STOPS: 2,
+  UNKNOWN: 3,
 });
 
 export const TargetDamageKind = globalThis.Object.freeze({
@@ -17360,13 +17361,14 @@ export function readTakeoverResults(r, end) {
 export const TakeoverResults = messageType('docker.swarmkit.v1.TakeoverResults', createTakeoverResults, writeTakeoverResults, readTakeoverResults);
 
 export function createSessionRequest(init) {
-  return { description: undefined, sessionId: '', running: undefined, startingTaskIds: emptyList, ...init };
+  return { description: undefined, sessionId: '', running: undefined, startingTaskIds: emptyList, startedTaskIds: emptyList, ...init };
 }
 export function writeSessionRequest(m, w) {
   if (m.description !== undefined) writeNodeDescription(m.description, w.uint32(10).fork()).ldelim();
   if (m.sessionId !== '') w.uint32(18).string(m.sessionId);
   if (m.running !== undefined) writeRunningTasks(m.running, w.uint32(8002).fork()).ldelim();
   if (m.startingTaskIds !== emptyList) for (const v of m.startingTaskIds) w.uint32(8010).string(v);
+  if (m.startedTaskIds !== emptyList) for (const v of m.startedTaskIds) w.uint32(8018).string(v);
   return w;
 }
 export function readSessionRequest(r, end) {
@@ -17388,6 +17390,10 @@ export function readSessionRequest(r, end) {
       }
       case 1001: {
         m.startingTaskIds = withElement(m.startingTaskIds, r.string());
+        break;
+      }
+      case 1002: {
+        m.startedTaskIds = withElement(m.startedTaskIds, r.string());
         break;
       }
       default:
