@@ -5,13 +5,17 @@ import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { ModelFloating } from '#machine/floating/testing/model-floating';
 import { noAddresses } from '#machine/floating/types';
-import { NetworkTable, type TableFloating, TableNode } from '#proto/gen/shoal';
+import { NetworkTable, TableFloating, TableNode } from '#proto/gen/shoal';
 import { vrrpNodesMax } from '#proto/model/edge/floating';
 import { FloatingLoop } from './floating-loop.ts';
 import { type FloatingPlan, type FloatingSituation, planFloating } from './floating-plan.ts';
 
 function rowOf(number: number): TableFloating {
-  return { addresses: ['192.0.2.200'], routerId: 7, source: `192.0.2.${number}`, isLeaving: false };
+  return TableFloating.create({
+    addresses: ['192.0.2.200'],
+    routerId: 7,
+    source: `192.0.2.${number}`,
+  });
 }
 
 function tableOf(numbers: readonly number[]): NetworkTable {

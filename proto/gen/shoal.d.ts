@@ -1298,6 +1298,10 @@ export interface TableNode {
   readonly isEdge: boolean;
   /** On the gateway network, if the swarm has floating addresses and the node should serve routes. */
   readonly floating: TableFloating | undefined;
+  /** On the gateway network: the leader counts the node as down, and asks who still reaches it. */
+  readonly isDown: boolean;
+  /** On the gateway network: see `NodeFitness`. */
+  readonly failsHealth: boolean;
 }
 export declare const TableNode: MessageType<TableNode>;
 export declare function createTableNode(init?: Partial<TableNode>): TableNode;
@@ -1313,6 +1317,10 @@ export interface TableFloating {
   readonly source: string;
   /** The node reboots or leaves soon, so it holds the addresses only if no other can. */
   readonly isLeaving: boolean;
+  /** For these three, see `NodeFitness`. */
+  readonly handicap: number;
+  readonly isPreferred: boolean;
+  readonly standsAside: boolean;
 }
 export declare const TableFloating: MessageType<TableFloating>;
 export declare function createTableFloating(init?: Partial<TableFloating>): TableFloating;
@@ -1345,6 +1353,8 @@ export interface TableEndpoint {
   /** The task's node is down, and the task will be stopped if the node returns, or another one has become the primary in its place. Other nodes end its connections unless its node still answers their probes. */
   readonly isGivenUp: boolean;
   readonly role: EndpointRole;
+  /** Its node is less fit than others. It gets new connections only from nodes that reach no other ready task of the service. */
+  readonly isAvoided: boolean;
 }
 export declare const TableEndpoint: MessageType<TableEndpoint>;
 export declare function createTableEndpoint(init?: Partial<TableEndpoint>): TableEndpoint;
@@ -1505,11 +1515,33 @@ export interface ReportTablesRequest {
   readonly busyTasks: readonly string[];
   /** Whether each task passes its primary check, by task id. A task without a current result is absent. */
   readonly primaryChecks: Readonly<Record<string, boolean>>;
+  /** Nodes with `is_down` that have answered through the tunnel since they got that mark, and still do. */
+  readonly answeringNodes: readonly string[];
+  /** Absent if the node serves no routes, or has not read its firewall. */
+  readonly edgePorts: EdgePorts | undefined;
+  /** Its proxy has failed, or reaches no task. */
+  readonly isEdgeUnfit: boolean;
+  /** The node stands aside, and the holder's VRRP packets reach it. */
+  readonly hearsVrrp: boolean;
 }
 export declare const ReportTablesRequest: MessageType<ReportTablesRequest>;
 export declare function createReportTablesRequest(init?: Partial<ReportTablesRequest>): ReportTablesRequest;
 export declare function readReportTablesRequest(reader: Reader, end: number): ReportTablesRequest;
 export declare function writeReportTablesRequest(message: ReportTablesRequest, writer: Writer): Writer;
+
+/** What a node's own firewall does with the ports 80 and 443. */
+export interface EdgePorts {
+  /** Closed to everybody. */
+  readonly closed: readonly number[];
+  /** Open at most to the senders that rules name, such as a CDN. */
+  readonly restricted: readonly number[];
+  /** The chain that drops the packets, with its table. */
+  readonly chain: string;
+}
+export declare const EdgePorts: MessageType<EdgePorts>;
+export declare function createEdgePorts(init?: Partial<EdgePorts>): EdgePorts;
+export declare function readEdgePorts(reader: Reader, end: number): EdgePorts;
+export declare function writeEdgePorts(message: EdgePorts, writer: Writer): Writer;
 
 export interface ReportTablesResponse {
   /** The next report may set `versions_only`. Leaders of version 0.1.0 do not know that field. */

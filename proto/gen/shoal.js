@@ -3837,7 +3837,7 @@ export function readTableChange(r, end) {
 export const TableChange = messageType('shoal.v1.TableChange', createTableChange, writeTableChange, readTableChange);
 
 export function createTableNode(init) {
-  return { nodeId: '', hostname: '', address: '', number: 0, wireguardKey: '', gatewaySubnet: '', isEdge: false, floating: undefined, ...init };
+  return { nodeId: '', hostname: '', address: '', number: 0, wireguardKey: '', gatewaySubnet: '', isEdge: false, floating: undefined, isDown: false, failsHealth: false, ...init };
 }
 export function writeTableNode(m, w) {
   if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
@@ -3848,6 +3848,8 @@ export function writeTableNode(m, w) {
   if (m.gatewaySubnet !== '') w.uint32(50).string(m.gatewaySubnet);
   if (m.isEdge !== false) w.uint32(56).bool(m.isEdge);
   if (m.floating !== undefined) writeTableFloating(m.floating, w.uint32(66).fork()).ldelim();
+  if (m.isDown !== false) w.uint32(72).bool(m.isDown);
+  if (m.failsHealth !== false) w.uint32(80).bool(m.failsHealth);
   return w;
 }
 export function readTableNode(r, end) {
@@ -3887,6 +3889,14 @@ export function readTableNode(r, end) {
         m.floating = readTableFloating(r, readEnd(r));
         break;
       }
+      case 9: {
+        m.isDown = r.bool();
+        break;
+      }
+      case 10: {
+        m.failsHealth = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -3896,13 +3906,16 @@ export function readTableNode(r, end) {
 export const TableNode = messageType('shoal.v1.TableNode', createTableNode, writeTableNode, readTableNode);
 
 export function createTableFloating(init) {
-  return { addresses: emptyList, routerId: 0, source: '', isLeaving: false, ...init };
+  return { addresses: emptyList, routerId: 0, source: '', isLeaving: false, handicap: 0, isPreferred: false, standsAside: false, ...init };
 }
 export function writeTableFloating(m, w) {
   if (m.addresses !== emptyList) for (const v of m.addresses) w.uint32(10).string(v);
   if (m.routerId !== 0) w.uint32(16).uint32(m.routerId);
   if (m.source !== '') w.uint32(26).string(m.source);
   if (m.isLeaving !== false) w.uint32(32).bool(m.isLeaving);
+  if (m.handicap !== 0) w.uint32(40).uint32(m.handicap);
+  if (m.isPreferred !== false) w.uint32(48).bool(m.isPreferred);
+  if (m.standsAside !== false) w.uint32(56).bool(m.standsAside);
   return w;
 }
 export function readTableFloating(r, end) {
@@ -3926,6 +3939,18 @@ export function readTableFloating(r, end) {
         m.isLeaving = r.bool();
         break;
       }
+      case 5: {
+        m.handicap = r.uint32();
+        break;
+      }
+      case 6: {
+        m.isPreferred = r.bool();
+        break;
+      }
+      case 7: {
+        m.standsAside = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -3935,7 +3960,7 @@ export function readTableFloating(r, end) {
 export const TableFloating = messageType('shoal.v1.TableFloating', createTableFloating, writeTableFloating, readTableFloating);
 
 export function createTableEndpoint(init) {
-  return { taskId: '', serviceId: '', nodeId: '', addresses: emptyList, names: emptyList, state: 0, slot: 0, ports: emptyList, started: false, isCanary: false, routePorts: emptyMap, revision: 0, isEncrypted: false, isGivenUp: false, role: 0, ...init };
+  return { taskId: '', serviceId: '', nodeId: '', addresses: emptyList, names: emptyList, state: 0, slot: 0, ports: emptyList, started: false, isCanary: false, routePorts: emptyMap, revision: 0, isEncrypted: false, isGivenUp: false, role: 0, isAvoided: false, ...init };
 }
 export function writeTableEndpoint(m, w) {
   if (m.taskId !== '') w.uint32(10).string(m.taskId);
@@ -3957,6 +3982,7 @@ export function writeTableEndpoint(m, w) {
   if (m.isEncrypted !== false) w.uint32(104).bool(m.isEncrypted);
   if (m.isGivenUp !== false) w.uint32(112).bool(m.isGivenUp);
   if (m.role !== 0) w.uint32(120).int32(m.role);
+  if (m.isAvoided !== false) w.uint32(160).bool(m.isAvoided);
   return w;
 }
 export function readTableEndpoint(r, end) {
@@ -4031,6 +4057,10 @@ export function readTableEndpoint(r, end) {
       }
       case 15: {
         m.role = r.int32();
+        break;
+      }
+      case 20: {
+        m.isAvoided = r.bool();
         break;
       }
       default:
@@ -4432,7 +4462,7 @@ export function readTablePort(r, end) {
 export const TablePort = messageType('shoal.v1.TablePort', createTablePort, writeTablePort, readTablePort);
 
 export function createReportTablesRequest(init) {
-  return { applied: emptyMap, gatewayAddresses: emptyMap, silentNodes: emptyList, verifications: emptyMap, verified: 0, unhealthyTasks: emptyList, versionsOnly: false, busyTasks: emptyList, primaryChecks: emptyMap, ...init };
+  return { applied: emptyMap, gatewayAddresses: emptyMap, silentNodes: emptyList, verifications: emptyMap, verified: 0, unhealthyTasks: emptyList, versionsOnly: false, busyTasks: emptyList, primaryChecks: emptyMap, answeringNodes: emptyList, edgePorts: undefined, isEdgeUnfit: false, hearsVrrp: false, ...init };
 }
 export function writeReportTablesRequest(m, w) {
   if (m.applied !== emptyMap) for (const k of globalThis.Object.keys(m.applied)) {
@@ -4460,6 +4490,10 @@ export function writeReportTablesRequest(m, w) {
     w.uint32(16).bool(m.primaryChecks[k]);
     w.ldelim();
   }
+  if (m.answeringNodes !== emptyList) for (const v of m.answeringNodes) w.uint32(162).string(v);
+  if (m.edgePorts !== undefined) writeEdgePorts(m.edgePorts, w.uint32(170).fork()).ldelim();
+  if (m.isEdgeUnfit !== false) w.uint32(176).bool(m.isEdgeUnfit);
+  if (m.hearsVrrp !== false) w.uint32(184).bool(m.hearsVrrp);
   return w;
 }
 export function readReportTablesRequest(r, end) {
@@ -4539,6 +4573,22 @@ export function readReportTablesRequest(r, end) {
         m.primaryChecks = withEntry(m.primaryChecks, key, value);
         break;
       }
+      case 20: {
+        m.answeringNodes = withElement(m.answeringNodes, r.string());
+        break;
+      }
+      case 21: {
+        m.edgePorts = readEdgePorts(r, readEnd(r));
+        break;
+      }
+      case 22: {
+        m.isEdgeUnfit = r.bool();
+        break;
+      }
+      case 23: {
+        m.hearsVrrp = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -4546,6 +4596,54 @@ export function readReportTablesRequest(r, end) {
   return m;
 }
 export const ReportTablesRequest = messageType('shoal.v1.ReportTablesRequest', createReportTablesRequest, writeReportTablesRequest, readReportTablesRequest);
+
+export function createEdgePorts(init) {
+  return { closed: emptyList, restricted: emptyList, chain: '', ...init };
+}
+export function writeEdgePorts(m, w) {
+  if (m.closed.length > 0) {
+    w.uint32(10).fork();
+    for (const v of m.closed) w.uint32(v);
+    w.ldelim();
+  }
+  if (m.restricted.length > 0) {
+    w.uint32(18).fork();
+    for (const v of m.restricted) w.uint32(v);
+    w.ldelim();
+  }
+  if (m.chain !== '') w.uint32(26).string(m.chain);
+  return w;
+}
+export function readEdgePorts(r, end) {
+  const m = createEdgePorts();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        if ((tag & 7) === 2) {
+          const packedEnd = readEnd(r);
+          while (r.pos < packedEnd) m.closed = withElement(m.closed, r.uint32());
+        } else m.closed = withElement(m.closed, r.uint32());
+        break;
+      }
+      case 2: {
+        if ((tag & 7) === 2) {
+          const packedEnd = readEnd(r);
+          while (r.pos < packedEnd) m.restricted = withElement(m.restricted, r.uint32());
+        } else m.restricted = withElement(m.restricted, r.uint32());
+        break;
+      }
+      case 3: {
+        m.chain = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EdgePorts = messageType('shoal.v1.EdgePorts', createEdgePorts, writeEdgePorts, readEdgePorts);
 
 export function createReportTablesResponse(init) {
   return { acceptsVersionsOnly: false, ...init };

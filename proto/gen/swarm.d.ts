@@ -4083,11 +4083,36 @@ export interface Node {
   readonly cloneAddrs: readonly string[];
   /** The machine's networks as it joined, which its block must avoid. Empty after its first session. */
   readonly joinNetworks: readonly string[];
+  /** Absent while the leader has nothing to say about the node. */
+  readonly fitness: NodeFitness | undefined;
 }
 export declare const Node: MessageType<Node>;
 export declare function createNode(init?: Partial<Node>): Node;
 export declare function readNode(reader: Reader, end: number): Node;
 export declare function writeNode(message: Node, writer: Writer): Writer;
+
+/** How a node compares with the others. See `proto/model/node/fitness.ts`. */
+export interface NodeFitness {
+  /** The codes of the lasting faults that another node does not have, the worst first. */
+  readonly faults: readonly string[];
+  /** With a fault of its links: some of the living nodes that it does not reach. */
+  readonly silentPeerIds: readonly string[];
+  /** With a fault of its ports: which of 80 and 443, and the chain of the firewall that drops them. */
+  readonly ports: readonly number[];
+  readonly chain: string;
+  /** Lowers its priority for the floating address. 0 unless a fitter node can hold that. */
+  readonly handicap: number;
+  /** It must take the floating address from a less fit node, which may not know its handicap. */
+  readonly isPreferred: boolean;
+  /** Its `/.shoal/health` fails, because a fitter node serves the routes. */
+  readonly failsHealth: boolean;
+  /** It has held the floating address beside another node, and takes no part until VRRP reaches it. */
+  readonly standsAside: boolean;
+}
+export declare const NodeFitness: MessageType<NodeFitness>;
+export declare function createNodeFitness(init?: Partial<NodeFitness>): NodeFitness;
+export declare function readNodeFitness(reader: Reader, end: number): NodeFitness;
+export declare function writeNodeFitness(message: NodeFitness, writer: Writer): Writer;
 
 /** A user's definition of identical tasks. */
 export interface Service {

@@ -11220,7 +11220,7 @@ export function readMeta(r, end) {
 export const Meta = messageType('docker.swarmkit.v1.Meta', createMeta, writeMeta, readMeta);
 
 export function createNode(init) {
-  return { id: '', meta: undefined, spec: undefined, description: undefined, status: undefined, managerStatus: undefined, attachment: undefined, certificate: undefined, role: 0, attachments: emptyList, vxlanudpport: 0, gatewaySubnet: '', number: 0, cloneAddrs: emptyList, joinNetworks: emptyList, ...init };
+  return { id: '', meta: undefined, spec: undefined, description: undefined, status: undefined, managerStatus: undefined, attachment: undefined, certificate: undefined, role: 0, attachments: emptyList, vxlanudpport: 0, gatewaySubnet: '', number: 0, cloneAddrs: emptyList, joinNetworks: emptyList, fitness: undefined, ...init };
 }
 export function writeNode(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -11238,6 +11238,7 @@ export function writeNode(m, w) {
   if (m.number !== 0) w.uint32(8008).uint32(m.number);
   if (m.cloneAddrs !== emptyList) for (const v of m.cloneAddrs) w.uint32(9122).string(v);
   if (m.joinNetworks !== emptyList) for (const v of m.joinNetworks) w.uint32(12802).string(v);
+  if (m.fitness !== undefined) writeNodeFitness(m.fitness, w.uint32(14402).fork()).ldelim();
   return w;
 }
 export function readNode(r, end) {
@@ -11305,6 +11306,10 @@ export function readNode(r, end) {
         m.joinNetworks = withElement(m.joinNetworks, r.string());
         break;
       }
+      case 1800: {
+        m.fitness = readNodeFitness(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -11312,6 +11317,72 @@ export function readNode(r, end) {
   return m;
 }
 export const Node = messageType('docker.swarmkit.v1.Node', createNode, writeNode, readNode);
+
+export function createNodeFitness(init) {
+  return { faults: emptyList, silentPeerIds: emptyList, ports: emptyList, chain: '', handicap: 0, isPreferred: false, failsHealth: false, standsAside: false, ...init };
+}
+export function writeNodeFitness(m, w) {
+  if (m.faults !== emptyList) for (const v of m.faults) w.uint32(10).string(v);
+  if (m.silentPeerIds !== emptyList) for (const v of m.silentPeerIds) w.uint32(18).string(v);
+  if (m.ports.length > 0) {
+    w.uint32(26).fork();
+    for (const v of m.ports) w.uint32(v);
+    w.ldelim();
+  }
+  if (m.chain !== '') w.uint32(34).string(m.chain);
+  if (m.handicap !== 0) w.uint32(40).uint32(m.handicap);
+  if (m.isPreferred !== false) w.uint32(48).bool(m.isPreferred);
+  if (m.failsHealth !== false) w.uint32(56).bool(m.failsHealth);
+  if (m.standsAside !== false) w.uint32(64).bool(m.standsAside);
+  return w;
+}
+export function readNodeFitness(r, end) {
+  const m = createNodeFitness();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.faults = withElement(m.faults, r.string());
+        break;
+      }
+      case 2: {
+        m.silentPeerIds = withElement(m.silentPeerIds, r.string());
+        break;
+      }
+      case 3: {
+        if ((tag & 7) === 2) {
+          const packedEnd = readEnd(r);
+          while (r.pos < packedEnd) m.ports = withElement(m.ports, r.uint32());
+        } else m.ports = withElement(m.ports, r.uint32());
+        break;
+      }
+      case 4: {
+        m.chain = r.string();
+        break;
+      }
+      case 5: {
+        m.handicap = r.uint32();
+        break;
+      }
+      case 6: {
+        m.isPreferred = r.bool();
+        break;
+      }
+      case 7: {
+        m.failsHealth = r.bool();
+        break;
+      }
+      case 8: {
+        m.standsAside = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NodeFitness = messageType('docker.swarmkit.v1.NodeFitness', createNodeFitness, writeNodeFitness, readNodeFitness);
 
 export function createService(init) {
   return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', earlierRevision: undefined, creationMark: undefined, primary: undefined, ...init };

@@ -60,6 +60,9 @@ export function floatingRowOf(node: Node, cluster: Cluster | undefined): TableFl
     routerId,
     source: isValid ? formatIp(ip) : '',
     isLeaving: isLeavingEdge(node),
+    handicap: node.fitness?.handicap ?? 0,
+    isPreferred: node.fitness?.isPreferred ?? false,
+    standsAside: node.fitness?.standsAside ?? false,
   };
 }
 
