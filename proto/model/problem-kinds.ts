@@ -7,6 +7,9 @@ export const problemKinds = {
     'the managers have lost their quorum. The other listed problems are the last known ones',
   'no-spare-manager': 'the swarm loses its quorum if one more manager fails',
   'node-down': 'the leader receives no heartbeats from the node',
+  'link-cut': 'the node counts as down because the leader does not reach it, but another node does',
+  'packet-loss':
+    'a node, or the link between two nodes, [loses packets](#one-fault-is-one-problem)',
   'node-unsteady': 'the node is up, but went down three times within 10 minutes',
   'manager-unreachable': 'the leader cannot reach a manager, so that manager cannot vote',
   'node-certificate':
@@ -67,6 +70,8 @@ export const problemKinds = {
   'address-unheld': 'no node holds the [floating address](floating-address.md)',
   'address-split': 'several nodes hold the floating address, because VRRP is blocked',
   'address-node': 'a node cannot hold the floating address, for example without keepalived',
+  'address-host-port':
+    'a port with `mode: host` is not served on every node that can hold the floating address',
   'address-job': 'the job that moves the floating address is missing, or has failed twice in a row',
   'protection-lags':
     'for 10 s, a node has not confirmed a [new or narrower protection](route-options.md#nodes-that-lag)',

@@ -5,12 +5,10 @@ import type { TestCluster } from '#manager/tasks/orchestrator/testing/test-clust
 import { NodeDescription, NodeStatusState } from '#proto/gen/swarm';
 import { findingOf, nodeCondition, peerReturnMs, unchecked } from '#proto/model/node/conditions';
 import { silentTunnel } from '#proto/model/reasons/lacks';
-import { conditionsBehindFailures } from './conditions.ts';
 import { pass, started } from './testing/watch.ts';
 
 const silence = silentTunnel({ nodeId: 'n1', hostname: 'n1', address: '192.0.2.1' }, 4789);
 const coded = { lacks: ['any words'], lackCodes: [findingOf(silence)] };
-const fullDisk = { conditions: [nodeCondition({ type: 'disk-full', refusesTasks: true })] };
 
 async function report({ store }: TestCluster, fields: Partial<NodeDescription>): Promise<void> {
   const description = NodeDescription.create({ hostname: 'n2', ...fields });
@@ -55,21 +53,10 @@ test('conditions: unchecked, but not listed or about another peer → nothing is
 test('conditions: the silent peer goes down → listed for the time of a reboot', async (t) => {
   const [cluster, { list }] = await started(t);
   await report(cluster, coded);
-  await pass(cluster, 70);
+  await pass(cluster, 110);
   await cluster.setNode('n1', { state: NodeStatusState.DOWN });
   await pass(cluster, peerReturnMs / 1_000);
   assert.ok(list().includes('warning network n2'));
   await pass(cluster, 30);
   assert.deepEqual(list(), ['warning node-down n1']);
-});
-
-test('conditions behind failures: → tunnels in both directions, and own disks', async (t) => {
-  const [cluster] = await started(t);
-  await cluster.addNodes('n3');
-  await report(cluster, { ...coded, ...fullDisk });
-  const of = (id: string): string[] => conditionsBehindFailures(cluster.store.view, [id]);
-  const [disk, tunnel] = ['condition/n2/disk', 'condition/n2/does not reach other nodes'];
-  assert.deepEqual(['n1', 'n2', 'n3'].map(of), [[tunnel], [disk, tunnel], []]);
-  await cluster.setNode('n1', { state: NodeStatusState.DOWN });
-  assert.deepEqual(['n1', 'n2'].map(of), [[], [disk]]);
 });

@@ -18,6 +18,7 @@ import {
 import { dashboardIn } from '#proto/model/dashboard/site';
 import { certificateOf, certificateProblemOf } from '#proto/model/edge/certificates';
 import { msOfTimestamp, rfc3339 } from '#proto/model/time';
+import { diskFaultOf } from './conditions.ts';
 import {
   minuteMs,
   ofNode,
@@ -112,7 +113,7 @@ function judgeProxy({ view, edge }: RouteFacts, { nodeId, problem }: EdgeNodeSta
       severity: edge.statusOf(nodeId)?.isFailing === false ? WARNING : CRITICAL,
       cause: `does not serve all routes: ${problem}`,
       hints: [hint('On that node, run', 'doctor')],
-      rootId: `condition/${nodeId}/edge`,
+      rootId: diskFaultOf(node) ?? `condition/${nodeId}/edge`,
     }),
   ];
 }

@@ -24,6 +24,7 @@ import { NodeLosses } from './losses.ts';
 import { judgeNodes, type NodeFacts, type Voter } from './nodes.ts';
 import { type FindAgent, PortJudge } from './ports.ts';
 import { ReapedTasks } from './reaped.ts';
+import { withFaultsAsRoots } from './roots.ts';
 import { judgeRoutes } from './routes.ts';
 import { judgeService } from './services.ts';
 import {
@@ -214,7 +215,7 @@ export class ProblemKeeper extends ReconcileLoop {
       [...ofNodes, ...ofServices].flatMap(({ problem }) => problem?.id ?? []),
     );
     const ofRoutes = await this.#ask(routes, () => judgeRoutes({ ...moment, view, edge }, failing));
-    const symptoms = [
+    const found = [
       ofNodes,
       this.#ofBackups,
       ofServices,
@@ -222,6 +223,7 @@ export class ProblemKeeper extends ReconcileLoop {
       judgeAlerts(view),
       judgeFollowedStacks(view),
     ].flat();
+    const symptoms = withFaultsAsRoots(view, found, nowMs);
     const stored = problemRecords.all(store.view);
     // After --force-new-cluster, the leader knows at once that no manager is missing.
     const kept = stored.filter(({ id }) => id !== ids.majority || voters().length !== 1);

@@ -2,6 +2,7 @@
 
 import { unlessInvalid } from '#lib/errors';
 import { certificateInfo, type Validity } from '#lib/tls/certificate';
+import { reportsSilence, witnessOfLife } from '#manager/data/backups/recovery/witnesses';
 import { type Hint, hint } from '#manager/health/explain/finding';
 import { restartMsOf } from '#manager/nodes/dispatcher/node-writes';
 import { originOf } from '#manager/sources/takeover/origins';
@@ -17,8 +18,9 @@ import { isDrainedForReboot, isRebooting } from '#proto/model/node/reboot';
 import { problemRecords } from '#proto/model/problems';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
 import { isDrained } from '#proto/model/volumes/drain';
-import { judgeConditions } from './conditions.ts';
+import { diskFaultOf, judgeConditions } from './conditions.ts';
 import type { Unsteadiness } from './losses.ts';
+import { judgePaths } from './paths.ts';
 import {
   ids,
   minuteMs,
@@ -38,6 +40,7 @@ const { WARNING, CRITICAL } = ProblemSeverity;
 export interface Voter {
   readonly nodeId: string;
   readonly reachable: boolean;
+  readonly isLeader?: boolean;
 }
 
 export interface NodeFacts {
@@ -105,19 +108,42 @@ function lossHint(view: ReadTx, node: Node): Hint {
     : hint(`${check}. There, run`, 'doctor');
 }
 
-function lossOf(view: ReadTx, node: Node, isUnreachable: boolean): Verdict | undefined {
+/** For a node that is down: its machine answers the probes of another node, but not the leader's. */
+function cutLinkOf({ view, voters }: NodeFacts, node: Node): Partial<Verdict> | undefined {
+  const leader = view.node.get(voters.find(({ isLeader }) => isLeader)?.nodeId ?? '');
+  if (leader === undefined || !reportsSilence(leader, node)) return undefined;
+  const witness = witnessOfLife(view, node);
+  if (witness === undefined) return undefined;
+  const [name, leaderName, witnessName] = [node, leader, witness].map(hostnameOf);
+  return {
+    kind: 'link-cut',
+    cause: `the link between ${name} and the leader ${leaderName} is cut, so ${name} counts as down, although ${witnessName} reaches it`,
+    hints: [hint('Check the firewalls and the network. On both nodes, run', 'doctor')],
+    impairs: [node.id, leader.id],
+  };
+}
+
+function lossOf(facts: NodeFacts, node: Node, isUnreachable: boolean): Verdict | undefined {
+  const { view } = facts;
   const hints = [lossHint(view, node)];
   const common = { severity: WARNING, hints, patienceMs: patienceWith(node) };
   if (node.status?.state === NodeStatusState.DOWN) {
     const { message } = node.status;
-    return { ...common, kind: 'node-down', cause: `is down${message && `: ${message}`}` };
+    const down: Verdict = {
+      ...common,
+      kind: 'node-down',
+      cause: `is down${message && `: ${message}`}`,
+    };
+    const isPlanned = isRebooting(node) || node.status.shutdownAt !== undefined;
+    return isPlanned ? down : { ...down, impairs: [node.id], ...cutLinkOf(facts, node) };
   }
   if (restartMsOf(node) !== undefined) {
     return { ...common, kind: 'node-down', cause: `is away: ${node.status?.message}` };
   }
   if (isUnreachable) {
     const cause = 'is a manager that the leader does not reach, so it has no vote';
-    return { ...common, kind: 'manager-unreachable', cause };
+    const rootId = diskFaultOf(node) ?? `condition/${node.id}/manager-stopped`;
+    return { ...common, kind: 'manager-unreachable', cause, rootId };
   }
   // What waits for a node that is drained for its reboot then follows from this.
   if (!isDrainedForReboot(node)) return undefined;
@@ -147,9 +173,12 @@ function unsteadyVerdict({ count, calmMs }: Unsteadiness, loss: Verdict | undefi
 function judgePresence(facts: NodeFacts, node: Node, isUnreachable: boolean): Symptom[] {
   if (isRetired(node)) return [];
   const id = ids.node(node.id);
-  const loss = lossOf(facts.view, node, isUnreachable);
+  const loss = lossOf(facts, node, isUnreachable);
   const unsteadiness = facts.unsteadinessOf(node, problemRecords.get(facts.view, id)?.calmMs ?? 0);
-  const verdict = unsteadiness === undefined ? loss : unsteadyVerdict(unsteadiness, loss);
+  const verdict =
+    unsteadiness === undefined
+      ? loss
+      : { impairs: [node.id], suspects: [node.id], ...unsteadyVerdict(unsteadiness, loss) };
   if (verdict !== undefined) return [symptom(id, ofNode(node), verdict)];
   const isKnown = node.status?.state === NodeStatusState.READY;
   return isKnown ? [] : [undecided(id)];
@@ -240,7 +269,8 @@ export function judgeNodes(facts: NodeFacts): Symptom[] {
   return [
     ...presence,
     ...judgeMajority(voters),
-    ...judgeConditions(view, nodes, present, nowMs),
+    ...judgeConditions(view, present),
+    ...judgePaths(view, present, nowMs),
     ...present.flatMap((node) => judgeCertificate(node, nowMs)),
     ...present.flatMap((node) => judgePromotion(view, node, voters)),
     ...judgeClashes(view),

@@ -26,7 +26,8 @@ function verdictOn(scope: Scope, running: readonly Task[]): Verdict | undefined 
   const named = (tasks: readonly Task[]): string => listed(tasks.map((it) => taskWords(view, it)));
   const help = 'The program elects its primary. Test the check, and read what the members say';
   const hints = [hint(help, 'service', 'logs', '--tail', '20', serviceName(scope))];
-  const common = { severity: ProblemSeverity.CRITICAL, hints };
+  const suspects = [nodeId, ...running.map((task) => task.nodeId)];
+  const common = { severity: ProblemSeverity.CRITICAL, hints, suspects };
   const primary = running.find(({ id }) => id === primaryIdOf(service));
   if (primary !== undefined) {
     const rivals = running.filter(({ id }) => rivalIds.includes(id));

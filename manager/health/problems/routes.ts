@@ -63,7 +63,7 @@ import {
   undecided,
   type Verdict,
 } from './symptom.ts';
-import { isInherited, isYoung } from './track.ts';
+import { isInherited } from './track.ts';
 
 const { WARNING, CRITICAL } = ProblemSeverity;
 
@@ -182,7 +182,7 @@ function verdictOn(
     .where('service', service.id)
     .filter((task) => isReady(view, task) && !isStandby(service, task))
     .filter((task) => portFor(task, key) !== undefined);
-  const { absent, nodeFaults, upMs } = round.stateOf(service);
+  const { absent, nodeIds, upMs } = round.stateOf(service);
   const traffic = lastingFailure(periods, upMs);
   if (ready.length === 0) {
     // A sound service has no task for a route that an update is adding.
@@ -194,26 +194,20 @@ function verdictOn(
     ({ task, port }) => ready.includes(task) && portFor(task, key) === port,
   );
   if (traffic === undefined && faults.length === 0) return undefined;
-  const listed = problemRecords.get(view, routeProblemId(service.id, key));
-  // A fault of a node does not explain failures that began long before it.
-  const mayFollow = listed === undefined || listed.rootId !== '' || isYoung(listed, round.nowMs);
-  const ofNodes = mayFollow ? nodeFaults() : [];
-  const rootId = [ownId, ...absent, ...ofNodes].find((id) => failing.has(id));
+  const rootId = [ownId, ...absent].find((id) => failing.has(id));
   const ofTraffic = traffic && {
     ...traffic,
     severity: CRITICAL,
     hints: [failureHint(round, service, periods)],
     rootId,
-    // A fault of a node is not planned work, so it does not delay the problem.
-    ...(traffic.patienceMs === 0 && ofNodes.includes(rootId ?? '') && { deadlineMs: 0 }),
+    suspects: nodeIds,
   };
   // A task that gets no requests any more does not explain the failures of the others.
   const isUnexplained = faults.length < ready.length && traffic?.deadlineMs === 0;
   if (faults.length === 0 || isUnexplained) return ofTraffic;
   const ofFaults = faultVerdict(view, name, faults, ready.length);
-  return rootId === undefined || faults[0]?.kind === BackendFaultKind.TLS
-    ? ofFaults
-    : { ...ofFaults, rootId };
+  if (faults[0]?.kind === BackendFaultKind.TLS) return ofFaults;
+  return { ...ofFaults, rootId: rootId ?? ofFaults.rootId, suspects: nodeIds };
 }
 
 /**
@@ -232,8 +226,8 @@ function burstsVerdict(
   const isUnseen = listed !== undefined && isInherited(listed, round);
   const failedMs = Math.min(lastFailureMs(periods, isUnseen), round.leadsForMs);
   if (found === undefined && failedMs >= calmMs) return undefined;
-  const { absent, nodeFaults } = round.stateOf(service);
-  const rootId = [ids.tasks(service.id), ...absent, ...nodeFaults()].find(
+  const { absent, nodeIds } = round.stateOf(service);
+  const rootId = [ids.tasks(service.id), ...absent].find(
     (id) => round.failing.has(id) && problemRecords.get(round.view, id) !== undefined,
   );
   const now = lastingFailure(periods, Number.POSITIVE_INFINITY);
@@ -246,6 +240,7 @@ function burstsVerdict(
     severity: CRITICAL,
     hints: [failureHint(round, service, periods)],
     rootId,
+    suspects: nodeIds,
     calmMs,
     deadlineMs: 0,
   };

@@ -35,7 +35,6 @@ import { restartPolicyOf, stopGraceMs } from '#proto/model/spec-defaults';
 import { isRunning, isWanted } from '#proto/model/task-state';
 import { msOfDuration, msOfTimestamp } from '#proto/model/time';
 import { recoveryPolicyOf } from '#proto/model/volumes/away';
-import { fullDisksOf } from './conditions.ts';
 import { isAway } from './nodes.ts';
 import { outageDeadlineMs, type ServiceFacts } from './outages.ts';
 import { judgePrimary } from './primary.ts';
@@ -92,15 +91,18 @@ function onlyUnavailable({ refusals = [] }: Finding): string[] {
   return nodes.slice(0, onlyCount).map(({ id }) => id);
 }
 
-/** The absent node that the tasks suffer from, a service that they wait for, or a full disk. */
-function rootOf(scope: Scope, { finding, tasks }: Explained): string | undefined {
-  const own = tasks.slice(0, listedMax).flatMap((task) => nodesOf(scope, task));
-  const away = [...own, ...onlyUnavailable(finding)]
+function suspectsOf(scope: Scope, { tasks }: Explained): string[] {
+  return tasks.slice(0, listedMax).flatMap((task) => nodesOf(scope, task));
+}
+
+/** The absent node that the tasks suffer from, or a service that they wait for. */
+function rootOf(scope: Scope, explained: Explained): string | undefined {
+  const { finding } = explained;
+  const away = [...suspectsOf(scope, explained), ...onlyUnavailable(finding)]
     .flatMap((id) => scope.view.node.get(id) ?? [])
     .find((node) => isAway(node));
   if (away !== undefined) return ids.node(away.id);
-  if (finding.awaited !== undefined) return ids.tasks(finding.awaited.id);
-  return fullDisksOf(scope.view, own)[0];
+  return finding.awaited && ids.tasks(finding.awaited.id);
 }
 
 function kindOf({ service }: Scope, { kind, isLoop, isOutOfMemory }: Finding): ProblemKind {
@@ -232,6 +234,7 @@ function judgeStart(scope: ServiceFacts, ofTasks: readonly Explained[]): Symptom
       cause: `${which}${causeOf(starting)}`,
       hints: [undoHint(service) ?? explainHint(scope)],
       rootId: rootOf(scope, starting) ?? listed?.rootId,
+      suspects: suspectsOf(scope, starting),
       patienceMs: wasWait ? 0 : Number.POSITIVE_INFINITY,
       deadlineMs,
     }),
@@ -259,6 +262,7 @@ function judgeTasks(scope: ServiceFacts, findings: readonly Explained[]): Sympto
           ? [dataHint(scope, finding)]
           : [...(finding.hints ?? []), explainHint(scope)],
       rootId: rootOf(scope, worst),
+      suspects: suspectsOf(scope, worst),
       // A run that was given up stays failed, and the next one may begin at once.
       patienceMs: isJob(service.spec) && finding.kind === 'ended' ? 0 : undefined,
       deadlineMs: outageDeadlineMs(scope),

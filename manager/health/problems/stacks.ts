@@ -4,16 +4,14 @@ import type { ReadTx } from '#manager/state/store/types';
 import { hasEnded, reportedAtMs } from '#manager/tasks/orchestrator/task';
 import { isReady } from '#manager/traffic/edge/readiness';
 import type { Service } from '#proto/gen/swarm';
-import { problemRecords } from '#proto/model/problems';
 import { isJob } from '#proto/model/revision/iteration';
-import { conditionsBehindFailures } from './conditions.ts';
 import { ids, ofService } from './symptom.ts';
 
 export interface StackState {
   /** The ids that the symptoms of its services without a ready task would have. */
   readonly absent: readonly string[];
-  /** The ids of the symptoms of its nodes: unsteady ones, full disks and silent tunnels. */
-  nodeFaults(): readonly string[];
+  /** The nodes that have its tasks. */
+  readonly nodeIds: readonly string[];
   /** The shortest time for which one of the services has had a ready task. */
   readonly upMs: number;
 }
@@ -30,9 +28,7 @@ function stateOf(view: ReadTx, nowMs: number, services: readonly Service[]): Sta
     if (ages.length === 0) absent.push(ids.tasks(id), ids.primary(id));
     for (const task of tasks) if (!hasEnded(task)) nodeIds.add(task.nodeId);
   }
-  const unsteady = [...nodeIds].map(ids.node).filter((id) => problemRecords.get(view, id)?.calmMs);
-  const nodeFaults = (): string[] => [...unsteady, ...conditionsBehindFailures(view, [...nodeIds])];
-  return { absent, nodeFaults, upMs };
+  return { absent, nodeIds: [...nodeIds], upMs };
 }
 
 /** Reads each stack once, and only on demand. A service outside stacks stands alone. */

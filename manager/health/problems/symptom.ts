@@ -6,7 +6,15 @@ import { type Node, Problem, type Service, type Task } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import type { AdviceKind, ProblemKind } from '#proto/model/problem-kinds';
 
-export interface Symptom {
+/** Lets `roots.ts` find the machine or link behind a symptom. Both are ids of nodes. */
+interface Places {
+  /** For the fault of a machine or link: the nodes whose work may fail because of it. */
+  readonly impairs?: readonly string[] | undefined;
+  /** The nodes whose fault would explain this symptom, the likeliest first. */
+  readonly suspects?: readonly string[] | undefined;
+}
+
+export interface Symptom extends Places {
   readonly id: string;
   /** Undefined if nothing can be said now: an open problem then stays open, and no new one begins. */
   readonly problem: Problem | undefined;
@@ -16,6 +24,8 @@ export interface Symptom {
   readonly deadlineMs?: number | undefined;
   /** How long it stays undecided after its judge has last said so. */
   readonly lingersMs?: number;
+  /** Its root is not planned work, and so does not delay it. The root begins with it instead. */
+  readonly followsFault?: boolean;
 }
 
 /** Longer than the restart of a task or of a daemon, and than the election of a leader. */
@@ -55,7 +65,8 @@ export function taskWords(view: ReadTx, { serviceId, slot, nodeId }: Task): stri
 }
 
 export interface Verdict<Kind = ProblemKind>
-  extends Pick<Problem, 'severity' | 'cause'>,
+  extends Places,
+    Pick<Problem, 'severity' | 'cause'>,
     Partial<Pick<Problem, 'calmMs' | 'isCalm'>> {
   readonly kind: Kind;
   /** The first one with a command counts, or else the first. */
@@ -87,8 +98,8 @@ export function problemOf(
 }
 
 export function symptom(id: string, object: ProblemObject, verdict: Verdict): Symptom {
-  const { patienceMs = usualPatienceMs, deadlineMs } = verdict;
-  return { id, problem: problemOf(id, object, verdict), patienceMs, deadlineMs };
+  const { patienceMs = usualPatienceMs, deadlineMs, impairs, suspects } = verdict;
+  return { id, problem: problemOf(id, object, verdict), patienceMs, deadlineMs, impairs, suspects };
 }
 
 export function undecided(id: string, lingersMs = 0): Symptom {

@@ -149,11 +149,12 @@ export function track(before: Tracked, symptoms: readonly Symptom[], moment: Mom
   const ageOf = (id: string): number => atMs - (sightings.get(id)?.firstMs ?? atMs);
   const hasLasted = ({ id }: Problem): boolean => atMs >= (sightings.get(id)?.dueMs ?? atMs);
   const ripe: Problem[] = [];
-  for (const { id, problem } of byId.values()) {
+  for (const { id, problem, followsFault } of byId.values()) {
     const sighting = sightings.get(id);
     if (problem === undefined || sighting === undefined) continue;
     const roots = rootsOf(problem, (rootId) => byId.get(rootId)?.problem);
-    const excuse = roots.find((root) => !open.has(root.id) && !hasLasted(root));
+    const excuses = followsFault ? [] : roots;
+    const excuse = excuses.find((root) => !open.has(root.id) && !hasLasted(root));
     if (excuse) sightings.set(id, { ...sighting, excuse: { id: excuse.id, atMs } });
     // What planned work has caused needs a moment to recover after that work.
     const { id: excuseId = '', atMs: excusedMs = never } = sighting.excuse ?? {};
@@ -162,7 +163,9 @@ export function track(before: Tracked, symptoms: readonly Symptom[], moment: Mom
     const listed = stored.get(id);
     const causes = listed === undefined || isYoung(listed, nowMs) ? roots : [];
     if (atMs >= sighting.overdueMs) ripe.push(problem, ...causes);
-    else if (hasLasted(problem) && !excuse && !isRecovering) ripe.push(problem);
+    else if (hasLasted(problem) && !excuse && !isRecovering) {
+      ripe.push(problem, ...(followsFault ? causes : []));
+    }
   }
   ripe.sort((a, b) => Number(a.rootId !== '') - Number(b.rootId !== '') || b.severity - a.severity);
   for (const problem of ripe) {

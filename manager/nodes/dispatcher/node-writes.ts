@@ -15,7 +15,6 @@ import { deepEqual } from '#proto/model/equal';
 import { isDockerEngine, predates, supports } from '#proto/model/levels/nodes';
 import { restartMsMax } from '#proto/model/limits';
 import { withUnconfirmed } from '#proto/model/node/unconfirmed';
-import { problemRecords } from '#proto/model/problems';
 import { orphan } from '#proto/model/task-batch';
 import { durationOfMs, msOfDuration, rfc3339, timestampOfMs } from '#proto/model/time';
 import { validateNodeDescription } from '#proto/model/validate/node-description';
@@ -55,7 +54,7 @@ function storedForm(
   node: Node,
   sent: NodeDescription | undefined,
 ): NodeDescription | undefined {
-  return sent && withUnconfirmed(node, sent, (id) => problemRecords.get(tx, id) !== undefined);
+  return sent && withUnconfirmed(tx, node, sent);
 }
 
 /** Whether the node is ready at this address, and with this description. */

@@ -20,6 +20,7 @@ import type { Feature } from './features.ts';
 export type ConditionType =
   | 'clone'
   | 'containerd-downgraded'
+  | 'containerd-hung'
   | 'damaged-file'
   | 'dashboard'
   | 'disk-failing'
@@ -105,14 +106,30 @@ export function isSilence({ code }: NodeFinding): boolean {
   return code === 'silent-tunnel' || code === 'silent-wireguard';
 }
 
+export type PathCode = 'silent-tunnel' | 'silent-wireguard' | 'lossy-tunnel';
+
+/** Whether the finding is about the path to another node, so that either end may be at fault. */
+export function isOfPath(
+  finding: NodeFinding,
+): finding is NodeFinding & { readonly code: PathCode } {
+  return isSilence(finding) || finding.code === 'lossy-tunnel';
+}
+
 /** Those of `nodes` that the finding is about. Older nodes give only a hostname. */
-export function peersAmong(
-  nodes: readonly Node[],
-  { peerId, subject }: NodeFinding,
-): readonly Node[] {
+function peersAmong(nodes: readonly Node[], { peerId, subject }: NodeFinding): readonly Node[] {
   return nodes.filter(({ id, description }) =>
     peerId === '' ? description?.hostname === subject : id === peerId,
   );
+}
+
+export interface NodeView {
+  readonly node: { all(): readonly Node[]; get(id: string): Node | undefined };
+}
+
+/** The stored nodes that the finding is about. */
+export function peersIn(view: NodeView, finding: NodeFinding): readonly Node[] {
+  const peer = view.node.get(finding.peerId);
+  return peer === undefined ? peersAmong(view.node.all(), finding) : [peer];
 }
 
 /**

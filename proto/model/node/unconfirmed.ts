@@ -4,7 +4,17 @@
  */
 import type { Node, NodeDescription, NodeFinding } from '#proto/gen/swarm';
 import { deepEqual } from '../equal.ts';
-import { checkOf, conditionIdOf, findingOf, lacksOf } from './conditions.ts';
+import { problemRecords } from '../problems.ts';
+import type { ResourceView } from '../stored/stored-kind.ts';
+import {
+  checkOf,
+  conditionIdOf,
+  findingOf,
+  isOfPath,
+  lacksOf,
+  type NodeView,
+  peersIn,
+} from './conditions.ts';
 
 /** Bounds the node's object. A node reports only a few findings for each problem. */
 const unconfirmedMax = 64;
@@ -22,15 +32,22 @@ function covers(unchecked: NodeFinding, { code, peerId }: NodeFinding): boolean 
   return isOfPeer && checkOf(unchecked.code) === checkOf(code);
 }
 
+/** The problem of a path may be listed for either end. */
+function isListed(view: NodeView & ResourceView, node: Node, finding: NodeFinding): boolean {
+  const ends = [node, ...(isOfPath(finding) ? peersIn(view, finding) : [])];
+  return ends.some(({ id }) => problemRecords.get(view, conditionIdOf(id, finding)) !== undefined);
+}
+
 /** The description to store when `node` has sent `next`. */
 export function withUnconfirmed(
-  { id, description: before }: Node,
+  view: NodeView & ResourceView,
+  node: Node,
   next: NodeDescription,
-  isListed: (problemId: string) => boolean,
 ): NodeDescription {
+  const before = node.description;
   const reported = findingsOf(next);
   const unconfirmed = [...(before?.unconfirmed ?? []), ...findingsOf(before)]
-    .filter((finding) => isListed(conditionIdOf(id, finding)))
+    .filter((finding) => isListed(view, node, finding))
     .filter((finding) => next.unchecked.some((one) => covers(one, finding)))
     .filter((finding) => !reported.some((one) => deepEqual(one, finding)));
   return { ...next, unchecked: [], unconfirmed: unconfirmed.slice(0, unconfirmedMax) };

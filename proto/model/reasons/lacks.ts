@@ -18,6 +18,7 @@ const summaries = {
   'other-family': 'does not reach other nodes',
   'silent-tunnel': 'does not reach other nodes',
   'silent-wireguard': 'Routes do not reach tasks of encrypted networks',
+  'lossy-tunnel': 'packets are lost',
   /** Ends a list of silent nodes, and is not a condition of its own. */
   'more-nodes': '',
   /** Since version 0.3.0 this is the condition `small-mtu`. */
@@ -130,6 +131,11 @@ export function silentTunnel({ nodeId, hostname, address }: Peer, port: number):
     `Containers here do not reach those of node ${hostname}: nothing answers from ${address} ` +
     `through the tunnel. If that node is up, a firewall blocks it: ${admitAdvice(port)}`;
   return lack('silent-tunnel', message, '', nodeId);
+}
+
+export function lossyTunnel({ nodeId, hostname }: Peer): Lack {
+  const message = `Packets between nodes are lost: node ${hostname} answers only some of the probes`;
+  return lack('lossy-tunnel', message, '', nodeId);
 }
 
 export function wireguardSilenceText(hostname: string): string {

@@ -16,7 +16,7 @@ import {
   TaskState,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { problemRecords } from '#proto/model/problems';
+import { isOfKind, problemRecords } from '#proto/model/problems';
 import { isBetweenRuns } from '#proto/model/schedule/status';
 import { observedState } from '#proto/model/task-state';
 import { durationOfMs, msOfTimestamp } from '#proto/model/time';
@@ -90,7 +90,7 @@ class Watch {
       this.#require(
         'lost nodes',
         host.name,
-        (one) => one.nodeId === id && one.kind === 'node-down',
+        (one) => one.nodeId === id && isOfKind(one, 'node-down', 'link-cut'),
       );
     }
   }

@@ -1,0 +1,64 @@
+/** Makes the fault of a machine or a link the root of the symptoms that it can explain. Pure. */
+import { getOrCreate } from '#lib/collections';
+import type { ReadTx } from '#manager/state/store/types';
+import { type Problem, ProblemSeverity } from '#proto/gen/swarm';
+import { problemRecords } from '#proto/model/problems';
+import { msOfTimestamp } from '#proto/model/time';
+import { minuteMs, type Symptom } from './symptom.ts';
+import { isYoung } from './track.ts';
+
+/** The effects of a fault are listed within this time. */
+const effectsMs = 5 * minuteMs;
+
+function isCritical({ severity }: Problem): boolean {
+  return severity === ProblemSeverity.CRITICAL;
+}
+
+function mayExplain(view: ReadTx, fault: Problem, effect: Problem, nowMs: number): boolean {
+  if (fault.id === effect.id) return false;
+  const listed = problemRecords.get(view, fault.id);
+  // If the effect comes and goes, its cause must not begin and end each time.
+  if (listed === undefined) return effect.calmMs === 0;
+  if (nowMs - msOfTimestamp(listed.since) < effectsMs) return true;
+  // The tasks of a lost node have been replaced by now.
+  if (fault.kind === 'node-down' && fault.calmMs === 0) return false;
+  // A warning that follows has no alert of its own, so an old warning must not hide it.
+  return isCritical(fault) || isCritical(effect);
+}
+
+function faultsByNode(symptoms: readonly Symptom[]): Map<string, Problem[]> {
+  const faults = new Map<string, Problem[]>();
+  for (const { problem, impairs = [] } of symptoms) {
+    if (problem === undefined) continue;
+    for (const nodeId of impairs) getOrCreate(faults, nodeId, () => []).push(problem);
+  }
+  return faults;
+}
+
+/** Matches `suspects` with `impairs`. A root that the symptom's judge has named comes first. */
+export function withFaultsAsRoots(
+  view: ReadTx,
+  symptoms: readonly Symptom[],
+  nowMs: number,
+): Symptom[] {
+  const failing = new Set(symptoms.flatMap(({ problem }) => problem?.id ?? []));
+  const faults = faultsByNode(symptoms);
+  const rootOf = (problem: Problem, suspects: readonly string[]): Problem | undefined => {
+    const listed = problemRecords.get(view, problem.id);
+    const former = listed && problemRecords.get(view, listed.rootId);
+    // The tasks may have left the faulty node since.
+    if (former?.objectType === 'node') return former;
+    // A fault does not explain what began long before it.
+    if (listed?.rootId === '' && listed.calmMs === 0 && !isYoung(listed, nowMs)) return undefined;
+    const found = suspects
+      .flatMap((id) => faults.get(id) ?? [])
+      .filter((fault) => mayExplain(view, fault, problem, nowMs));
+    return found.find(isCritical) ?? found[0];
+  };
+  return symptoms.map((one) => {
+    const { problem, suspects } = one;
+    if (problem === undefined || suspects === undefined || failing.has(problem.rootId)) return one;
+    const root = rootOf(problem, suspects);
+    return root ? { ...one, problem: { ...problem, rootId: root.id }, followsFault: true } : one;
+  });
+}
