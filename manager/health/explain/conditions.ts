@@ -49,6 +49,7 @@ const descriptions: Readonly<Record<FilterName, Describe>> = {
   'secret-env': feature('has secrets as variables', 'Run a current shoald on'),
   'http-check': feature('has an HTTP health check', 'Run a current shoald on'),
   'primary-check': feature('has a primary check', 'Run a current shoald on'),
+  'ready-check': feature('has a ready check', 'Run a current shoald on'),
   signatures: feature('has an image that needs a signature', 'Run a current shoald on'),
   platform,
   runtime,

@@ -16,10 +16,10 @@ import {
   TaskSpec,
 } from '#proto/gen/swarm';
 import { stackLabel } from '#proto/model/access/roles';
+import { checkLabels } from '#proto/model/checks';
 import { parseImageReference } from '#proto/model/image-reference';
 import { noLogDriver } from '#proto/model/logging/log-driver';
 import { attachmentsOf } from '#proto/model/network';
-import { primaryLabels } from '#proto/model/primary';
 import { settings } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
 import { stopGraceMs } from '#proto/model/spec-defaults';
@@ -71,7 +71,7 @@ function runLabelsOf(
   { env }: CreateOneOffTaskRequest,
 ): ContainerSpec['labels'] {
   const isSetting = (name: string): boolean =>
-    name.startsWith('shoal.') && !primaryLabels.includes(name);
+    name.startsWith('shoal.') && !checkLabels.includes(name);
   const kept = pick(labels, (name) => name === stackLabel || isSetting(name));
   const { name } = settings.secretEnv;
   if (kept[name] === undefined) return kept;

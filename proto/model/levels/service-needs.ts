@@ -9,6 +9,7 @@ import { optionName, optionNamesIn, optionSettings } from '../edge/option-labels
 import { hasRoutes } from '../edge/routes.ts';
 import { httpCheckOf } from '../http-check.ts';
 import { hasPrimaryCheck } from '../primary.ts';
+import { hasReadyCheck } from '../ready.ts';
 import { releasePolicyOf } from '../release/release.ts';
 import { needsWasm, runtimeOf } from '../runtimes.ts';
 import { hasSecretEnv } from '../secret-env.ts';
@@ -16,7 +17,6 @@ import { readStored } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
 import { recoveryPolicyOf } from '../volumes/away.ts';
 import { staysTogether } from '../volumes/local-data.ts';
-
 import type { Feature } from './table.ts';
 
 export interface Need {
@@ -62,6 +62,7 @@ const needs: readonly Need[] = [
   need('automaticRecovery', 'automatic recovery', (spec) => recoveryPolicyOf(spec) !== undefined),
   need('sharedVolumes', 'replicas that stay together', staysTogether),
   need('primaryChecks', 'a primary check', ({ task }) => hasPrimaryCheck(task)),
+  need('readyChecks', 'a ready check', ({ task }) => hasReadyCheck(task)),
   need(
     'httpCheckHosts',
     'a host in its HTTP health check',

@@ -78,6 +78,7 @@ const levels = {
   lastingExclusions: 6,
   /** `--only-scopes` and `--redirect-host`. */
   loginOverrides: 6,
+  readyChecks: 6,
 } as const satisfies Record<string, Level>;
 
 export type Feature = keyof typeof levels;

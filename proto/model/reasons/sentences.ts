@@ -63,6 +63,7 @@ const sentences = {
   'not-started': quoted,
   'not-listening': ({ detail }) => `waiting for the task to listen on ${detail}`,
   'listens-elsewhere': ({ detail }) => `waiting for the task to listen on ${detail}`,
+  'not-ready': ({ detail }) => `not ready: ${detail}`,
   unhealthy: ({ detail }) => `task: unhealthy container: ${detail}`,
   exited,
   'out-of-memory': (fields) =>

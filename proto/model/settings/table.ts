@@ -45,6 +45,8 @@ const backups = rowsOf('backups', 'operator', 'mount');
 const secrets = rowsOf('secrets', 'operator', 'container');
 const health = rowsOf('health', 'operator', 'container');
 const primary = rowsOf('primary', 'operator', 'container');
+const ready = rowsOf('ready', 'operator', 'container');
+const updates = rowsOf('updates', 'operator', 'service');
 // A runtime may hand out GPUs, and the node's default may be a sandbox.
 const runtimes = rowsOf('runtime', 'admin', 'container');
 const hostAccess = rowsOf('host access', 'admin', 'container');
@@ -265,6 +267,19 @@ export const settings = {
   primaryCmd: primary('shoal.primary-cmd', values.shellCommand, {
     flag: '--primary-cmd <string>',
     help: 'Send connections only to the task in which this shell command succeeds',
+  }),
+  readyHttp: ready('shoal.ready-http', httpCheck, {
+    flag: '--ready-http <address>',
+    help: 'Count a task as ready only while it passes this HTTP check ([HOST]:8080/ready)',
+  }),
+  readyCmd: ready('shoal.ready-cmd', values.shellCommand, {
+    flag: '--ready-cmd <string>',
+    help: 'Count a task as ready only while this shell command succeeds in it',
+  }),
+  readyTimeout: updates('shoal.ready-timeout', duration('1s', '168h'), {
+    initial: '5m',
+    flag: '--ready-timeout <duration>',
+    help: 'How long an update waits for a running task to pass its ready check',
   }),
   runtime: runtimes('shoal.runtime', runtimeName, {
     initial: '',

@@ -19,6 +19,7 @@ import { parseFollowPolicy } from '../images/follow.ts';
 import { completionsMax, portMax, portsMax, replicasMax } from '../limits.ts';
 import { isMesh } from '../network.ts';
 import { validatePrimaryCheck } from '../primary.ts';
+import { validateReadyCheck } from '../ready.ts';
 import { isJob } from '../revision/iteration.ts';
 import { parseRebalancePolicy } from '../scaling/rebalance.ts';
 import { parseScalePolicy } from '../scaling/scale-policy.ts';
@@ -82,6 +83,7 @@ const topicChecks = [
   [settings.secretEnv, validateSecretEnv],
   [settings.healthHttp, validateHttpCheck],
   [settings.primaryHttp, validatePrimaryCheck],
+  [settings.readyHttp, validateReadyCheck],
 ] as const;
 
 function validateServiceSettings(spec: ServiceSpec, earlier: (ServiceSpec | undefined)[]): void {

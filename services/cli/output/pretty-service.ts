@@ -234,6 +234,15 @@ function health({ Healthcheck, Labels }: ContainerSpecJson): string {
   ]);
 }
 
+function readyCheck({ Labels }: ContainerSpecJson): string {
+  const [http, command] = [Labels?.[settings.readyHttp.name], Labels?.[settings.readyCmd.name]];
+  if (http === undefined && command === undefined) return '';
+  return block('Ready check', [
+    ['HTTP', http],
+    ['Command', command],
+  ]);
+}
+
 function primary({ PrimaryStatus }: ServiceJson, { Labels }: ContainerSpecJson): string {
   if (PrimaryStatus === undefined) return '';
   return block('Primary', [
@@ -281,6 +290,7 @@ export function renderService(service: ServiceJson, nowMs: number): string {
     section('Ports', ports(service)),
     prettyRoutes(service),
     health(ContainerSpec),
+    readyCheck(ContainerSpec),
     primary(service, ContainerSpec),
   ].join('');
 }

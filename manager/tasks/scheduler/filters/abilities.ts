@@ -14,6 +14,7 @@ import { isEncrypted, isLan, isMesh, isNodeLocal, macvlanPlugin } from '#proto/m
 import { hasSwapSettings, isTooOldForSwap } from '#proto/model/node/swap';
 import { isOneOff, isUnattended } from '#proto/model/one-off';
 import { hasPrimaryCheck } from '#proto/model/primary';
+import { hasReadyCheck } from '#proto/model/ready';
 import { hasSecretEnv } from '#proto/model/secret-env';
 import { encryptionPlugin } from '#proto/model/wireguard';
 import { countNodes, type Filter } from './filter.ts';
@@ -94,6 +95,11 @@ export function httpCheckFilter({ spec }: Task): Filter | undefined {
 export function primaryCheckFilter({ spec }: Task): Filter | undefined {
   if (!hasPrimaryCheck(spec)) return undefined;
   return requiring(hasFeature('primaryChecks'), 'primary checks need a newer shoald');
+}
+
+export function readyCheckFilter({ spec }: Task): Filter | undefined {
+  if (!hasReadyCheck(spec)) return undefined;
+  return requiring(hasFeature('readyChecks'), 'ready checks need a newer shoald');
 }
 
 /** An older node may have any image under a signed digest's name. */

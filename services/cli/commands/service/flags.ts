@@ -46,6 +46,8 @@ export interface ServiceFlags extends WaitFlags, Readonly<Partial<Record<Rollout
   readonly healthHttp?: string;
   readonly primaryHttp?: string;
   readonly primaryCmd?: string;
+  readonly readyHttp?: string;
+  readonly readyCmd?: string;
   readonly healthInterval?: string;
   readonly healthTimeout?: string;
   readonly healthRetries?: string;

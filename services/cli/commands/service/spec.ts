@@ -44,7 +44,7 @@ function applyContainer(container: ContainerSpecJson, flags: ServiceFlags): void
   });
   Object.assign(container, changes);
   applyHealth(container, flags);
-  dropOtherPrimaryCheck(container, flags);
+  dropOtherCheckForms(container, flags);
   applyCapabilities(container, flags);
 }
 
@@ -73,11 +73,13 @@ function applyHealth(container: ContainerSpecJson, flags: ServiceFlags): void {
   if (healthCmd || flags.healthcheck === false) delete container.Labels?.[settings.healthHttp.name];
 }
 
-function dropOtherPrimaryCheck({ Labels }: ContainerSpecJson, flags: ServiceFlags): void {
-  const { primaryHttp, primaryCmd } = flags;
-  if (primaryHttp && primaryCmd) throw new Error('--primary-http conflicts with --primary-cmd');
-  if (primaryHttp) delete Labels?.[settings.primaryCmd.name];
-  if (primaryCmd) delete Labels?.[settings.primaryHttp.name];
+function dropOtherCheckForms({ Labels }: ContainerSpecJson, flags: ServiceFlags): void {
+  for (const kind of ['primary', 'ready'] as const) {
+    const [http, cmd] = [`${kind}Http`, `${kind}Cmd`] as const;
+    if (flags[http] && flags[cmd]) throw new Error(`--${kind}-http conflicts with --${kind}-cmd`);
+    if (flags[http]) delete Labels?.[settings[cmd].name];
+    if (flags[cmd]) delete Labels?.[settings[http].name];
+  }
 }
 
 function applyResources(spec: ServiceSpecJson, flags: ServiceFlags): void {
