@@ -22,6 +22,13 @@ export interface StartObserver {
   onFailedCheck(detail: string): void;
 }
 
+/** Holds the result of a task's ready check. */
+export interface ReadyObserver {
+  isReady(): boolean;
+  /** Gets the reason why the task is not ready, or undefined once it is. */
+  onChange(reason: Reason | undefined): void;
+}
+
 export interface TaskExecutor {
   /** The id that the task's container has or will have. */
   containerId(task: Task): string;
@@ -46,12 +53,13 @@ export interface TaskExecutor {
   hasStartCheck(task: Task): boolean;
   /**
    * Watches a running container until it ends or becomes unhealthy. With `starting`, also until it is
-   * ready, which is the outcome `healthy`.
+   * ready, which is the outcome `healthy`. Otherwise, `ready` gets the results of its ready check.
    */
   watch(
     task: Task,
     starting: StartObserver | undefined,
     signal: AbortSignal,
+    ready?: ReadyObserver,
   ): Promise<WatchOutcome>;
   /** Whether the container's main process is alive at this moment. Only containers have one. */
   isRunning?(task: Task): Promise<boolean>;

@@ -14,12 +14,8 @@ import { abortable } from '#lib/signal';
 import { printable } from '#lib/text/printable';
 import type { NodeDisk } from '#machine/conditions/disk-watch';
 import type { NodeCondition, Task, TaskStatus } from '#proto/gen/swarm';
-import {
-  createContainerStatus,
-  createPortStatus,
-  RestartPolicyRestartCondition,
-  TaskState,
-} from '#proto/gen/swarm';
+import { RestartPolicyRestartCondition, TaskState } from '#proto/gen/swarm';
+import { hasReadyCheck } from '#proto/model/ready';
 import type { Reason } from '#proto/model/reasons/sentences';
 import { reasonCodeOf, statusFor } from '#proto/model/reasons/task';
 import { restartPolicyOf } from '#proto/model/spec-defaults';
@@ -31,6 +27,7 @@ import type { ContainerView, HealthView, Step, StepKind, TaskFailure } from '../
 import { nextStep } from '../task/next-step.ts';
 import { isAwaited, isTemporary, patienceMs } from '../task/temporary.ts';
 import type { StartObserver, TaskExecutor, WatchOutcome } from '../task/types.ts';
+import { containerStatusOf } from './container-status.ts';
 
 /** The first retry comes quickly, because the usual cause is a daemon that restarts. */
 const retryFirstMs = 200;
@@ -41,6 +38,7 @@ const retryCapMs = 10_000;
 const diskWaitMs = 1_000;
 
 const restartedMessage = 'restarted after a reboot';
+const notReadyYet: Reason = { code: 'not-ready', detail: 'its ready check has not passed yet' };
 
 export interface RunnerDeps {
   /** For a container task, `agent/task/executor/executor.ts`. */
@@ -110,10 +108,7 @@ export class Runner {
     this.#monitor = new Monitor(task, status, {
       ...deps,
       isRunning: async () => (await deps.executor.isRunning?.(task)) ?? true,
-      onPassed: (ranFor) => {
-        this.#status = { ...this.#status, ranFor };
-        deps.onStatus(task.id, this.#status);
-      },
+      onPassed: (ranFor) => this.#amend({ ranFor }),
     });
     this.#health = this.#currentHealth();
   }
@@ -320,7 +315,10 @@ export class Runner {
         break;
       }
       case 'watch': {
-        const watching = executor.watch(task, this.#startObserver(), signal);
+        const watching = executor.watch(task, this.#startObserver(), signal, {
+          isReady: () => this.#status.err === '',
+          onChange: (reason) => this.#amend(statusFor(reason)),
+        });
         this.#handleWatchOutcome(await this.#monitor.during(watching));
         break;
       }
@@ -366,6 +364,7 @@ export class Runner {
   /** The task may be RUNNING for the managers, but must become healthy again. */
   #beginRestart(): void {
     this.#isRestarting = true;
+    if (hasReadyCheck(this.#task.spec) && this.#status.err === '') this.#explainDelay(notReadyYet);
     const isHealthy = !this.#deps.executor.hasStartCheck(this.#task);
     this.#deps.tables.setHealthy(this.#task.id, isHealthy);
   }
@@ -388,8 +387,7 @@ export class Runner {
     if (state !== TaskState.RUNNING || container?.anonymousPaths.length !== 0) return;
     const anonymousPaths = this.#deps.executor.anonymousPaths?.(this.#task) ?? [];
     if (anonymousPaths.length === 0) return;
-    this.#status = { ...this.#status, container: { ...container, anonymousPaths } };
-    this.#deps.onStatus(this.#task.id, this.#status);
+    this.#amend({ container: { ...container, anonymousPaths } });
   }
 
   #handleWatchOutcome(outcome: WatchOutcome): void {
@@ -406,6 +404,8 @@ export class Runner {
       case 'unhealthy':
         this.#monitor.noteFailure();
         this.#failure = { reason: { code: 'unhealthy', detail: outcome.detail }, wasRunning: true };
+        // The stop takes time, in which nothing may rely on the task.
+        if (hasReadyCheck(this.#task.spec)) this.#amend(statusFor(this.#failure.reason));
         break;
     }
   }
@@ -436,30 +436,20 @@ export class Runner {
 
   #report(state: TaskState, message: string, reason?: Reason): void {
     const { executor, clock } = this.#deps;
-    const container = this.#container;
-    const pid = container.kind === 'running' ? container.pid : 0;
-    const created = container.kind === 'created' ? container : undefined;
-    const isContainerKnown = container.kind !== 'unknown' && container.kind !== 'absent';
-    const ports = executor.hostPorts(this.#task);
-    this.#status = {
-      ...this.#status,
-      ...statusFor(reason),
+    // Only its ready check clears the error of a task that has started.
+    const isUnproven = state === TaskState.RUNNING && hasReadyCheck(this.#task.spec);
+    this.#amend({
+      ...statusFor(reason ?? (isUnproven ? notReadyYet : undefined)),
       state,
       message: printable(message),
       timestamp: timestampOfMs(clock.now()),
-      ranFor: this.#monitor.measure(state, container),
-      container: isContainerKnown
-        ? createContainerStatus({
-            containerId: executor.containerId(this.#task),
-            pid,
-            exitCode: container.kind === 'exited' ? container.code : 0,
-            isExitCodeUnknown: container.kind === 'exited' && container.isCodeUnknown === true,
-            anonymousPaths: executor.anonymousPaths?.(this.#task) ?? [],
-            imageDigest: created?.imageDigest ?? this.#status.container?.imageDigest ?? '',
-          })
-        : this.#status.container,
-      portStatus: ports.length > 0 ? createPortStatus({ ports }) : this.#status.portStatus,
-    };
+      ranFor: this.#monitor.measure(state, this.#container),
+      ...containerStatusOf(this.#task, this.#container, this.#status, executor),
+    });
+  }
+
+  #amend(fields: Partial<TaskStatus>): void {
+    this.#status = { ...this.#status, ...fields };
     this.#deps.onStatus(this.#task.id, this.#status);
   }
 

@@ -14,7 +14,7 @@ import { type HttpProbeDeps, probeHttp } from './http-probe.ts';
 /** The part of a check's output that goes into the status: one line that fits into a table. */
 const detailLengthMax = 200;
 
-interface ProbeResult extends ExecResult {
+export interface ProbeResult extends ExecResult {
   /** No command has run, so the code only says whether the check has passed. */
   readonly isHttp?: true;
 }
@@ -93,8 +93,8 @@ export async function tryProbe(
   }
 }
 
-export function detailOf({ code, output, isHttp }: ProbeResult): string {
+export function detailOf({ code, output, isHttp }: ProbeResult, kind = 'health'): string {
   const line = output.trim().split('\n')[0]?.slice(0, detailLengthMax) ?? '';
   const end = isHttp ? 'failed' : `ended with ${code}`;
-  return `its health check ${end}${line === '' ? '' : `: ${line}`}`;
+  return `its ${kind} check ${end}${line === '' ? '' : `: ${line}`}`;
 }

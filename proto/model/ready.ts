@@ -6,7 +6,11 @@ import type { ServiceSpec, Task, TaskSpec } from '#proto/gen/swarm';
 import { checkOf, validateCheck } from './checks.ts';
 import { readStored } from './settings/read.ts';
 import { settings } from './settings/table.ts';
+import { stopGraceMs } from './spec-defaults.ts';
 import { isRunning } from './task-state.ts';
+
+/** Leaves a health check 90 of the 120 seconds in which a member that hangs should restart. */
+const unhealthyGraceMsMax = 30_000;
 
 export function hasReadyCheck(spec: TaskSpec | undefined): boolean {
   return checkOf('ready', spec) !== undefined;
@@ -24,6 +28,14 @@ export function runsReady(task: Task): boolean {
 
 export function readyTimeoutMsOf(spec: ServiceSpec | undefined): number {
   return readStored(spec?.annotations?.labels, settings.readyTimeout);
+}
+
+/**
+ * The stop grace period after a failed health check. Beside a ready check, that failure means that
+ * the program hangs, so it would use up a period of any length.
+ */
+export function unhealthyGraceMs(spec: TaskSpec | undefined): number {
+  return Math.min(stopGraceMs(spec), hasReadyCheck(spec) ? unhealthyGraceMsMax : Infinity);
 }
 
 /** Throws `invalid_argument`. */

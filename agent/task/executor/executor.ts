@@ -40,9 +40,11 @@ import type { VolumeGate } from '#machine/volumes/gate';
 import type { ContainerSpec, NodeDescription, PortConfig, Task } from '#proto/gen/swarm';
 import { MountType, TaskState } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
+import { checkOf } from '#proto/model/checks';
 import { isRouted } from '#proto/model/edge/routes';
 import { removedLogMs } from '#proto/model/logging/removed-log';
-import { hasPrimaryCheck, primaryCheckOf } from '#proto/model/primary';
+import { hasPrimaryCheck } from '#proto/model/primary';
+import { unhealthyGraceMs } from '#proto/model/ready';
 import type { Reason } from '#proto/model/reasons/sentences';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel, taskName } from '#proto/model/task-name';
@@ -50,13 +52,19 @@ import { expandNames, expandTemplate, templateContextOf } from '#proto/model/tem
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import type { DependencyStore } from '../../secrets/dependency-store.ts';
 import type { ContainerView } from '../next-step.ts';
-import type { ContainerTaskExecutor, StartObserver, WatchOutcome } from '../types.ts';
+import type {
+  ContainerTaskExecutor,
+  ReadyObserver,
+  StartObserver,
+  WatchOutcome,
+} from '../types.ts';
 import { containerIdOf, containerRequest, hostnameOf } from './container-request.ts';
 import { viewOf } from './container-view.ts';
 import { ImagePuller, type ImagePullerDeps } from './image-puller.ts';
 import { type ListeningDeps, untilListening } from './listening.ts';
 import { hostPortRequests, portConfigs, shareHostPort } from './ports.ts';
 import { followPrimaryCheck } from './primary-check.ts';
+import { followReadyCheck } from './ready-check.ts';
 import { isSameRegistry, parseRegistryAuth } from './registry-auth.ts';
 import { aliasEntries, networkingOf } from './task-networking.ts';
 
@@ -251,6 +259,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     task: Task,
     starting: StartObserver | undefined,
     signal: AbortSignal,
+    ready?: ReadyObserver,
   ): Promise<WatchOutcome> {
     const id = containerIdOf(task.id);
     const { containers } = this.#deps.runtime;
@@ -262,23 +271,29 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const broken = this.#deps.taskFiles
       .whenBroken(id, both)
       ?.then((detail): WatchOutcome => ({ kind: 'unhealthy', detail }));
-    const asked = starting ? undefined : this.#followPrimaryCheck(task, both);
-    if (!isProbed && !broken && !asked && !this.#unadopted.has(id)) return ended;
+    const asked = starting ? [] : this.#followChecks(task, ready, both);
+    if (!isProbed && !broken && asked.length === 0 && !this.#unadopted.has(id)) return ended;
     const probed = isProbed ? this.#probe(id, check, starting, both) : undefined;
     const adopted = this.#keepAdopting(task, both);
     try {
-      return await Promise.race([ended, probed ?? ended, broken ?? ended, asked ?? ended]);
+      return await Promise.race([ended, probed ?? ended, broken ?? ended, ...asked]);
     } finally {
       either.abort();
       // The abort also ends the other waits, whose results do not matter.
-      await Promise.allSettled([ended, probed, broken, asked, adopted]);
+      await Promise.allSettled([ended, probed, broken, ...asked, adopted]);
     }
   }
 
-  #followPrimaryCheck({ id, spec }: Task, signal: AbortSignal): Promise<never> | undefined {
-    const check = primaryCheckOf(spec);
-    const onResult = (passes: boolean | undefined): void => this.#deps.onPrimaryCheck(id, passes);
-    return check && followPrimaryCheck(check, this.#probeDeps(containerIdOf(id)), onResult, signal);
+  #followChecks(
+    task: Task,
+    observer: ReadyObserver | undefined,
+    signal: AbortSignal,
+  ): Promise<never>[] {
+    const [primary, ready] = [checkOf('primary', task.spec), checkOf('ready', task.spec)];
+    const deps = this.#probeDeps(containerIdOf(task.id));
+    const onResult = (passes?: boolean): void => this.#deps.onPrimaryCheck(task.id, passes);
+    const asked = primary ? [followPrimaryCheck(primary, deps, onResult, signal)] : [];
+    return ready && observer ? [...asked, followReadyCheck(ready, deps, observer, signal)] : asked;
   }
 
   /** Resolves when the container becomes unhealthy or, with `starting`, ready. */
@@ -345,7 +360,9 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       if (signal.aborted) throw signal.reason;
     }
     const { clock, runtime } = this.#deps;
-    const [startMs, graceMs] = [clock.monotonic(), stopGraceMs(task.spec)];
+    const isUnhealthy = this.#health.get(containerIdOf(task.id))?.status === 'unhealthy';
+    const graceMs = isUnhealthy ? unhealthyGraceMs(task.spec) : stopGraceMs(task.spec);
+    const startMs = clock.monotonic();
     const { code } = await runtime.containers.stop(containerIdOf(task.id), graceMs);
     // A user who allows no grace period expects the kill.
     const isLate = graceMs > 0 && clock.monotonic() - startMs >= graceMs;

@@ -8,6 +8,7 @@ import {
   type Service,
   type ServiceSpec,
 } from '#proto/gen/swarm';
+import { isUnready } from '#proto/model/ready';
 import { canaryCount, isCanary, openRelease, releasePolicyOf } from '#proto/model/release/release';
 import { currentStep, isServing, passedStep } from '#proto/model/release/transitions';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
@@ -59,7 +60,7 @@ export function promoted(view: ReadTx, service: Service, promotion: Promotion): 
   const needed = canaryCount(currentStep(release, policy), desiredReplicas(service));
   const running = view.task
     .where('service', service.id)
-    .filter((task) => isCanary(service, task) && isServing(task)).length;
+    .filter((task) => isCanary(service, task) && isServing(task) && !isUnready(task)).length;
   if (running < needed) {
     const advice = `wait for them, or see 'shoal service explain ${name}'`;
     throw refusal(`${running} of the ${needed} canary tasks of this step run; ${advice}`);

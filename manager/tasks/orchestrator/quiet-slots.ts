@@ -7,6 +7,7 @@
 import { type Cluster, NodeSpecAvailability, type Service, TaskState } from '#proto/gen/swarm';
 import { dependenciesOf } from '#proto/model/depends-on';
 import { refusalOf } from '#proto/model/node/conditions';
+import { hasReadyCheck } from '#proto/model/ready';
 import { isSideBySide, openRelease } from '#proto/model/release/release';
 import { observedState } from '#proto/model/task-state';
 import { wasReleased } from './depends-on/wait.ts';
@@ -54,6 +55,7 @@ export class QuietSlots {
   /** Sorts all slots of `info`. Returns undefined if they depend on each other. */
   static of(service: Service, info: PlanInput, grouping: Grouping): QuietSlots | undefined {
     if (!hasIndependentSlots(service)) return undefined;
+    if (info.tasks.some((task) => !hasEnded(task) && hasReadyCheck(task.spec))) return undefined;
     const draft = new Draft(info, grouping);
     if (competesForNodes(draft)) return undefined;
     const slots = new QuietSlots(service, info.cluster, grouping);
@@ -111,9 +113,9 @@ export class QuietSlots {
   }
 }
 
-/** Releases, moves, the turn of a primary and waits for other services count over all slots. */
+/** Releases, moves, primaries, ready checks and waits for other services count over all slots. */
 function hasIndependentSlots(service: Service): boolean {
-  if (service.primary !== undefined) return false;
+  if (service.primary !== undefined || hasReadyCheck(service.spec?.task)) return false;
   if (service.isHeld || openRelease(service) !== undefined || isSideBySide(service)) return false;
   if ((service.rebalance?.moves.length ?? 0) > 0 || service.earlierRevision) return false;
   return dependenciesOf(service.spec).every(({ restarts }) => !restarts && wasReleased(service));

@@ -5,6 +5,7 @@
 import { type Change, type Commit, type ReadTx, slotKey } from '#manager/state/store/types';
 import { type Node, NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
+import { isUnready } from '#proto/model/ready';
 import { isBlockedByOldTask, waitsForNode } from '#proto/model/reasons/task';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { isActive } from './task.ts';
@@ -42,6 +43,7 @@ export function taskMatters(
   if (waitsForNode(task)) return true;
   if (task.eviction !== previous.eviction || task.stoppedFor !== previous.stoppedFor) return true;
   if (task.status?.fullNetworkId !== previous.status?.fullNetworkId) return true;
+  if (isUnready(task) !== isUnready(previous)) return true;
   const state = observedState(task);
   // A prepared task that is held back must say what it waits for.
   const isHeld = task.desiredState === TaskState.READY && state === TaskState.READY;

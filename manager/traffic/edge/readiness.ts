@@ -3,12 +3,12 @@ import type { ReadTx } from '#manager/state/store/types';
 import type { Node, Task } from '#proto/gen/swarm';
 import { servesRoutes } from '#proto/model/edge/edge-settings';
 import { isDown } from '#proto/model/node/basics';
-import { isPassedOver } from '#proto/model/primary';
 import { isServing } from '#proto/model/release/transitions';
+import { yieldsToOthers } from '../network-tables/unready-tasks.ts';
 
 export function isReady(view: ReadTx, task: Task): boolean {
   if (!isServing(task) || isDown(view.node.get(task.nodeId))) return false;
-  return !isPassedOver(view.service.get(task.serviceId), task);
+  return !yieldsToOthers(view, task);
 }
 
 export function servingNodes(view: ReadTx): Node[] {

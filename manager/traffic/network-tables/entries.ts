@@ -58,6 +58,7 @@ import type { NodeReports } from './node-reports.ts';
 import { mayServe } from './primary/choose.ts';
 import { tableOptionsOf, tablePortsOf } from './route-options.ts';
 import { revisionOfTask } from './task-revision.ts';
+import { yieldsToOthers } from './unready-tasks.ts';
 
 /** Length of a container's short id. */
 const shortIdLength = 12;
@@ -107,7 +108,9 @@ export function endpointOf(
     nodeId: task.nodeId,
     addresses,
     names: namesOf(task, node, network),
-    state: isDown(node) ? stateWhileDown(view, task, service) : stateOf(task, service, reports),
+    state: isDown(node)
+      ? stateWhileDown(view, task, service)
+      : stateOf(view, task, service, reports),
     isGivenUp: fate === 'given up' || (isDown(node) && service?.primary?.unheardId === taskId),
     role: roleOf(task, service),
     isCanary: service !== undefined && isCanary(service, task),
@@ -203,13 +206,18 @@ function stateWhileDown(view: ReadTx, task: Task, service: Service | undefined):
   return serves ? EndpointState.ENDPOINT_READY : EndpointState.ENDPOINT_DRAINING;
 }
 
-function stateOf(task: Task, service: Service | undefined, reports: NodeReports): EndpointState {
+function stateOf(
+  view: ReadTx,
+  task: Task,
+  service: Service | undefined,
+  reports: NodeReports,
+): EndpointState {
   if (!isActive(task.desiredState)) return EndpointState.ENDPOINT_DRAINING;
   const isReady =
     observedState(task) === TaskState.RUNNING &&
     task.desiredState >= TaskState.RUNNING &&
     !reports.of(task.nodeId).unhealthyTasks.has(task.id);
-  if (!isReady || isPassedOver(service, task)) return EndpointState.ENDPOINT_STARTING;
+  if (!isReady || yieldsToOthers(view, task)) return EndpointState.ENDPOINT_STARTING;
   const hasNoShare = service !== undefined && isStandby(service, task);
   return hasNoShare ? EndpointState.ENDPOINT_STANDBY : EndpointState.ENDPOINT_READY;
 }

@@ -21,6 +21,7 @@ import { followsTables, hasGateway6, hasTable, isGateway, networksOfTask } from 
 import { retiredMatesOf } from './lost-tasks.ts';
 import type { NodeReports } from './node-reports.ts';
 import { possibleRows, StaleRows, Table } from './table.ts';
+import { UnreadyTasks } from './unready-tasks.ts';
 
 /** More versions than a leader will ever create. */
 const versionsPerEpoch = 2 ** 32;
@@ -49,6 +50,7 @@ export class Tables {
   /** The ids of the tables in which a node has a row, by node id. */
   readonly #networksByNode = new SetMap<string, string>();
   readonly #gatewayTables = new Set<string>();
+  readonly #unready = new UnreadyTasks();
   #stale = new Map<string, StaleRows>();
   /** Each commit and each report asks for it. */
   #gateway: Network | undefined;
@@ -95,6 +97,7 @@ export class Tables {
   }
 
   markAllStale(): void {
+    for (const task of this.#view.task.all()) this.#unready.note(task);
     this.#areRoutesStale = true;
     for (const network of this.#view.network.all()) {
       if (hasTable(network)) this.#stale.set(network.id, possibleRows(this.#view, network));
@@ -134,6 +137,7 @@ export class Tables {
   refresh(): RefreshResult {
     if (this.#areRoutesStale) this.#markOutranked();
     if (this.#areUsersStale) this.#markUsers();
+    this.markTasks(this.#unready.takeStale(this.#view));
     const stale = this.#stale;
     this.#stale = new Map();
     const changed = new Map<string, string[]>();
@@ -195,6 +199,7 @@ export class Tables {
   #markChange(change: Change, gatewayId: string | undefined): void {
     switch (change.table) {
       case 'task':
+        this.#unready.note(change.object);
         for (const task of [change.object, change.previous]) {
           if (task === undefined) continue;
           for (const id of networksOfTask(task, gatewayId)) this.#staleOf(id).tasks.add(task.id);

@@ -8,6 +8,7 @@ import {
 } from '#proto/gen/swarm';
 import { isLost } from '#proto/model/node/basics';
 import { isPassedOver } from '#proto/model/primary';
+import { isUnready } from '#proto/model/ready';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
@@ -48,7 +49,7 @@ export function isMet(
   // An update that has tolerated a failure may retry the new task for ever, while the old one serves.
   const isUpdated = service.updateStatus?.state === UpdateStatusUpdateState.COMPLETED;
   return slots.flatMap(isUpdated ? representatives : stayingTasks).some((task) => {
-    if (condition === 'healthy' && isPassedOver(service, task)) return false;
+    if (condition === 'healthy' && (isPassedOver(service, task) || isUnready(task))) return false;
     const state = observedState(task);
     return state === COMPLETE || (isActive(task) && state >= from && state <= RUNNING);
   });

@@ -1,6 +1,7 @@
 /** Finds the services that wait for a changed one, so that they are planned again. */
 import { SetMap } from '#lib/collections';
 import type { Commit } from '#manager/state/store/types';
+import { isUnready } from '#proto/model/ready';
 import { observedState } from '#proto/model/task-state';
 
 export class Dependents {
@@ -29,6 +30,7 @@ export class Dependents {
         previous === undefined ||
         change.kind !== 'update' ||
         observedState(task) !== observedState(previous) ||
+        isUnready(task) !== isUnready(previous) ||
         task.desiredState !== previous.desiredState;
       if (isProgress) names.add(task.serviceAnnotations?.name ?? '');
     }

@@ -5,7 +5,7 @@
  */
 import { type Task, UpdateStatusUpdateState } from '#proto/gen/swarm';
 import { dependenciesOf } from '#proto/model/depends-on';
-import { isRunning } from '#proto/model/task-state';
+import { runsReady } from '#proto/model/ready';
 import { msOfTimestamp } from '#proto/model/time';
 import type { Draft } from '../draft.ts';
 import { replaceTasks } from '../restart/restart.ts';
@@ -13,6 +13,7 @@ import { activeTasks, type SlotKey } from '../slot.ts';
 import { createdAtMs } from '../task.ts';
 import { updateConfig } from '../update/config.ts';
 import { isPaused, isUnderWay } from '../update/status.ts';
+import { mustStay } from '../update/unready.ts';
 
 /** How soon to look whether the restarted tasks run and the next ones can follow. */
 const lookAgainMs = 1_000;
@@ -32,13 +33,14 @@ export function restartAfterUpdates(draft: Draft, keys: readonly SlotKey[]): voi
   if (outdated.length === 0) return;
   draft.wakeAt(info.nowMs + lookAgainMs);
   const starting = active.filter(
-    ({ task }) => !isRunning(task) && ends.every((end) => wasCreatedAfter(draft, task, end)),
+    ({ task }) => !runsReady(task) && ends.every((end) => wasCreatedAfter(draft, task, end)),
   );
   const { parallelism } = updateConfig(service);
   const tasksMax = parallelism === 0 ? outdated.length : parallelism - starting.length;
   const replicas = outdated.filter(({ task }) => task.id !== service.primary?.taskId);
   const due = replicas.length + starting.length > 0 ? replicas : outdated;
-  for (const { key, task } of due.slice(0, Math.max(0, tasksMax))) {
+  const allowed = due.filter(({ key }) => !mustStay(draft, draft.slotAt(key)));
+  for (const { key, task } of allowed.slice(0, Math.max(0, tasksMax))) {
     replaceTasks(draft, key, [task]);
   }
 }
@@ -72,7 +74,8 @@ function wasCreatedAfter({ info }: Draft, task: Task, end: UpdateEnd): boolean {
 }
 
 function runsSinceBefore(draft: Draft, task: Task, end: UpdateEnd): boolean {
-  const sinceMs = draft.info.runTimes.runningSinceMs(task);
+  const { runTimes } = draft.info;
+  const sinceMs = runTimes.runningSinceMs(task) ?? runTimes.unreadySinceMs(task);
   if (sinceMs === undefined || wasCreatedAfter(draft, task, end)) return false;
   const isUnchangedSince = (task.meta?.version?.index ?? 0) < end.version;
   return isUnchangedSince || sinceMs < end.atMs;

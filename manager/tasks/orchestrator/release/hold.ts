@@ -11,6 +11,7 @@ import {
   type Task,
 } from '#proto/gen/swarm';
 import { routesOf } from '#proto/model/edge/routes';
+import { isUnready } from '#proto/model/ready';
 import { type Reason, sentenceOf } from '#proto/model/reasons/sentences';
 import { canaryCount, type ReleasePolicy, releasePolicyOf } from '#proto/model/release/release';
 import { currentStep, isServing, passedStep, replacing } from '#proto/model/release/transitions';
@@ -42,7 +43,7 @@ export function holdRelease(draft: Draft): void {
   draft.merge(stable);
   draft.merge(canary);
   removeLeftovers(draft, keys);
-  const starting = canaries.filter((task) => !isServing(task));
+  const starting = canaries.filter((task) => !isServing(task) || isUnready(task));
   for (const task of starting) {
     const slot = draft.slotAt({ slot: task.slot, nodeId: '' });
     draft.wakeAt(progressDeadlineMs(draft, task, slot));

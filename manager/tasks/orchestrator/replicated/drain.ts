@@ -15,6 +15,7 @@ import {
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
 import { mayRunTwice } from '#proto/model/edge/update-order';
+import { hasReadyCheck, readyTimeoutMsOf } from '#proto/model/ready';
 import { isSideBySide } from '#proto/model/release/release';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { updateConfigOf } from '#proto/model/spec-defaults';
@@ -32,6 +33,7 @@ import { hasEnded, mustLeave, reportedAtMs } from '../task.ts';
 import { updateConfig } from '../update/config.ts';
 import { isDirty } from '../update/dirty.ts';
 import { isPaused } from '../update/status.ts';
+import { awaitedReplica, mustStay } from '../update/unready.ts';
 import { trialOf } from './moves.ts';
 
 type Wait = Pick<TaskDeparture, 'problem' | 'isStuck'>;
@@ -98,7 +100,8 @@ function advanceDeparture(draft: Draft, old: Task, successor: Task | undefined):
   const isCareful = isCarefulDrain(nodeOf(old.nodeId));
   const departure = old.departure ?? TaskDeparture.create({ beganAt: timestampOfMs(nowMs) });
   const wait = judge(draft, old, successor, isCareful);
-  const limitMs = msOfTimestamp(departure.beganAt) + drainDeadlineMs;
+  const readyMs = hasReadyCheck(old.spec) ? readyTimeoutMsOf(draft.service.spec) : 0;
+  const limitMs = msOfTimestamp(departure.beganAt) + drainDeadlineMs + readyMs;
   const deadlineMs = isCareful ? Infinity : Math.max(limitMs, leadsSinceMs + reportWaitMs);
   const isHopeless = !isCareful && typeof wait === 'object' && wait.isStuck;
   if (wait === 'ready' || isHopeless || deadlineMs <= nowMs) {
@@ -181,7 +184,7 @@ function judgeSuccessor(
     return stuck([trial.failure, successor.status?.err || []].flat().join(': '));
   // The last report of a node without a session may be outdated.
   const isConfirmed = info.nodeOf(successor.nodeId)?.status?.state === NodeStatusState.READY;
-  const wait = isConfirmed ? isCareful && stopsFirst && awaitedTurn(draft) : underWay;
+  const wait = isConfirmed ? stopsFirst && awaitedTurn(draft, old, isCareful) : underWay;
   if (wait) draft.wakeAt(info.nowMs + drainPollMs);
   return wait || 'ready';
 }
@@ -196,9 +199,12 @@ function mayOverlap(draft: Draft, old: Task): boolean {
 }
 
 /** A careful drain stops no more replicas at a time than an update does. Undefined if one may stop. */
-function awaitedTurn(draft: Draft): Wait | undefined {
+function awaitedTurn(draft: Draft, old: Task, isCareful: boolean): Wait | undefined {
+  if (mustStay(draft, slotOf(draft, old))) {
+    return { problem: `it waits for ${awaitedReplica(draft)}`, isStuck: false };
+  }
   const { parallelism } = updateConfigOf(draft.service.spec);
-  if (parallelism === 0) return undefined;
+  if (!isCareful || parallelism === 0) return undefined;
   draft.spanSlots();
   const starting = draft
     .slots()

@@ -4,6 +4,7 @@
  * counts neither as a restart nor as an attempt of an update.
  */
 import { type Task, type TaskMove, TaskState } from '#proto/gen/swarm';
+import { isUnready } from '#proto/model/ready';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
 import { isRebalancing } from '#proto/model/scaling/rebalance';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
@@ -108,6 +109,7 @@ export function trialOf(
     draft.wakeAt(dueMs);
     return 'under way';
   }
+  if (isUnready(next)) return { failure: 'its new task did not become ready in time' };
   const late = `its new task did not run within ${updateProgressDeadlineMs / 60_000} minutes`;
   return sinceMs === undefined ? { failure: late } : 'moved';
 }

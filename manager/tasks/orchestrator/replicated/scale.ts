@@ -2,7 +2,7 @@
 import { groupBy } from '#lib/collections';
 import { TaskState } from '#proto/gen/swarm';
 import { primaryIdOf } from '#proto/model/primary';
-import { observedState } from '#proto/model/task-state';
+import { runsReady } from '#proto/model/ready';
 import type { Draft } from '../draft.ts';
 import { isFilled } from '../filled.ts';
 import { firstDesiredState } from '../restart/delay.ts';
@@ -80,7 +80,7 @@ function bestFirst(left: Slot, right: Slot): number {
 }
 
 function isRunning(slot: Slot): boolean {
-  return slot.tasks.some((task) => observedState(task) === TaskState.RUNNING);
+  return slot.tasks.some(runsReady);
 }
 
 /** `count` slot numbers that are not in `taken`: the preferred ones, then the lowest from 1. */

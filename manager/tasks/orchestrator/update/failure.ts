@@ -1,9 +1,11 @@
 /**
  * Counts the failed slots of an update. A slot has failed if a task with the new revision ended
- * before it ran or within the monitoring time after that, or does not run by the deadline.
+ * before it ran or within the monitoring time after that, or is not ready by the deadline.
  */
 
+import { durationText } from '#lib/text/units';
 import { type Task, TaskState } from '#proto/gen/swarm';
+import { isUnready, readyTimeoutMsOf, runsReady } from '#proto/model/ready';
 import type { EffectiveUpdateConfig } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import type { Draft } from '../draft.ts';
@@ -13,6 +15,8 @@ import { createdAtMs, hasEnded, isActive, reportedAtMs } from '../task.ts';
 import { isDirty } from './dirty.ts';
 import { attemptsOf, progressDeadlineMs } from './progress.ts';
 import type { Failure } from './status.ts';
+
+const nsPerMs = 1e6;
 
 export interface Assessment {
   /** One failure for each failed slot. */
@@ -85,19 +89,24 @@ function endedEarly(draft: Draft, task: Task, monitorMs: number): boolean {
   return reportedAtMs(task) - createdAtMs(task, draft.info.nowMs) <= monitorMs;
 }
 
-/** The failure of a task that does not run by its deadline. */
+/** The failure of a task that is not ready by its deadline. */
 export function lateFailure(draft: Draft, slot: Slot, task: Task): Failure | undefined {
   return isLate(draft, slot, task) ? { task, reason: lateReason(draft, task) } : undefined;
 }
 
 function isLate(draft: Draft, slot: Slot, task: Task): boolean {
   if (!isActive(task) || hasEnded(task)) return false;
-  if (observedState(task) === TaskState.RUNNING) return false;
-  return progressDeadlineMs(draft, task, slot) <= draft.info.nowMs;
+  if (runsReady(task)) return false;
+  const deadlineMs = progressDeadlineMs(draft, task, slot);
+  if (isUnready(task) && deadlineMs > draft.info.nowMs) draft.wakeAt(deadlineMs);
+  return deadlineMs <= draft.info.nowMs;
 }
 
-function lateReason({ info: { nowMs } }: Draft, task: Task): string {
-  const minutes = Math.floor((nowMs - createdAtMs(task, nowMs)) / 60_000);
+function lateReason({ service, info: { nowMs } }: Draft, task: Task): string {
   const err = task.status?.err ?? '';
+  if (isUnready(task)) {
+    return `after ${durationText(readyTimeoutMsOf(service.spec) * nsPerMs)}, still ${err}`;
+  }
+  const minutes = Math.floor((nowMs - createdAtMs(task, nowMs)) / 60_000);
   return `not running after ${minutes} minutes${err === '' ? '' : `: ${err}`}`;
 }

@@ -8,6 +8,7 @@ import { mayStopFirst } from './config.ts';
 import { isDirty } from './dirty.ts';
 import { tasksAtRisk } from './probation.ts';
 import { isPaused, stoppedFirst } from './status.ts';
+import { mustStay } from './unready.ts';
 
 /**
  * Stops the slot's old task if the scheduler has found that the new one needs its room. This may
@@ -24,6 +25,7 @@ export function makeRoom(draft: Draft, key: SlotKey): void {
     draft.setDesired([next], TaskState.REMOVE);
     return;
   }
+  if (mustStay(draft, draft.slotAt(key))) return;
   draft.setDesired(old, TaskState.SHUTDOWN);
   const isLast = tasksAtRisk(draft).length <= old.length;
   if (isLast && next.probation !== undefined) draft.adopt(next, { probation: undefined });

@@ -1,9 +1,10 @@
 /**
  * The progress of each slot in an update, derived from its tasks: those with the service's current
  * revision are the update's attempts. So a new leader continues where the previous one stopped. A
- * slot counts towards the parallelism until its attempt runs or has failed.
+ * slot counts towards the parallelism until its attempt is ready or has failed.
  */
 import { type Task, TaskState } from '#proto/gen/swarm';
+import { isUnready, readyTimeoutMsOf, runsReady } from '#proto/model/ready';
 import { type EffectiveUpdateConfig, stopGraceMs } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
@@ -63,13 +64,15 @@ export function progressOf(draft: Draft, slot: Slot, config: EffectiveUpdateConf
     if (isNew) return { kind: 'pending', old: dirty.filter(isActive) };
     return afterEnd(draft, attempts, config);
   }
-  const runs = observedState(best) === TaskState.RUNNING;
+  const runs = runsReady(best);
   const extra = clean.filter((task) => task !== best);
   extra.push(...(runs ? dirty : stopsBefore(draft, slot, best, dirty)));
   if (extra.length > 0) return { kind: 'finish', extra };
   // The delay counts from the first end, or a task that keeps crashing would hold up the update.
   if (attempts.some(hasEnded)) return afterEnd(draft, attempts, config);
   if (runs) return afterStart(draft, best, config);
+  // The update may have to replace other replicas before one that it has not made can be ready.
+  if (isUnready(best) && !attempts.includes(best)) return { kind: 'done' };
   return whileStarting(draft, best, slot, dirty.length > 0);
 }
 
@@ -83,18 +86,24 @@ export function preferred(tasks: readonly Task[]): Task | undefined {
 }
 
 /**
- * When an attempt that does not run yet counts as failed. The deadline allows for the predecessor's
+ * When an attempt that is not ready yet counts as failed. The deadline allows for the predecessor's
  * drain and grace period, for a new leader that lacks the latest task states, and for other services
  * that this one waited for.
  */
 export function progressDeadlineMs({ info, service }: Draft, task: Task, slot: Slot): number {
+  const informedMs = info.leadsSinceMs + reportWaitMs;
+  const unreadyMs = info.runTimes.unreadySinceMs(task);
+  if (unreadyMs !== undefined) {
+    const heardMs = reportedAtMs(task) >= info.leadsSinceMs ? 0 : informedMs;
+    return Math.max(unreadyMs + readyTimeoutMsOf(service.spec), heardMs);
+  }
   const told = slot.tasks.filter((other) => other.id !== task.id && !isActive(other));
   const graceMs = Math.max(0, ...told.map(({ spec }) => stopGraceMs(spec)));
   const drainMs = Math.max(0, ...told.map((other) => drainMsOf(other, service)));
   const waitMs = updateProgressDeadlineMs + drainMs + Math.max(0, graceMs - stopWaitMs);
   const releasedMs = msOfTimestamp(service.dependenciesMet?.at);
   const sinceMs = Math.max(enteredAtMs(slot, task, info.nowMs), releasedMs);
-  return Math.max(sinceMs + waitMs, info.leadsSinceMs + reportWaitMs);
+  return Math.max(sinceMs + waitMs, informedMs);
 }
 
 function whileStarting(draft: Draft, task: Task, slot: Slot, replaces: boolean): Progress {

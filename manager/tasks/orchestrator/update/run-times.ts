@@ -1,12 +1,14 @@
 /**
  * Records when tasks started to run, and for how long. A status has only the time of its present
  * state, so the leader notes the start when it happens. After a change of the leader some of these
- * times are unknown, which `failure.ts` allows for.
+ * times are unknown, which `failure.ts` allows for. A task with a ready check counts as running
+ * only while it is ready.
  */
 
 import type { Commit, ReadTx } from '#manager/state/store/types';
 import { type Task, TaskState, type TaskStatus } from '#proto/gen/swarm';
 import type { Timeline } from '#proto/model/clocks/timeline';
+import { hasReadyCheck, isUnready, runsReady } from '#proto/model/ready';
 import { observedState } from '#proto/model/task-state';
 import { msOfDuration, msOfTimestamp } from '#proto/model/time';
 import { hasEnded, reportedAtMs } from '../task.ts';
@@ -15,6 +17,8 @@ export class RunTimes {
   readonly #timeline: Timeline;
   /** The first status RUNNING of each task, by id. Removed together with the task. */
   readonly #starts = new Map<string, TaskStatus | 'never'>();
+  /** The status with which each unready task became so, by id. */
+  readonly #unready = new Map<string, TaskStatus>();
 
   constructor(timeline: Timeline) {
     this.#timeline = timeline;
@@ -23,6 +27,7 @@ export class RunTimes {
   /** Forgets what was noted before. */
   load(view: ReadTx): void {
     this.#starts.clear();
+    this.#unready.clear();
     for (const task of view.task.where('state', String(TaskState.RUNNING))) this.#noteStart(task);
   }
 
@@ -30,6 +35,7 @@ export class RunTimes {
     for (const change of commit.changes) {
       if (change.table !== 'task') continue;
       const { kind, object: task, previous } = change;
+      if (kind === 'remove' || !isUnready(task)) this.#unready.delete(task.id);
       if (kind === 'remove') this.#starts.delete(task.id);
       else if (observedState(task) === TaskState.RUNNING) this.#noteStart(task);
       else if (hasEnded(task) && previous !== undefined && !hasEnded(previous)) {
@@ -40,10 +46,17 @@ export class RunTimes {
 
   /** Undefined unless the task is running. */
   runningSinceMs(task: Task): number | undefined {
-    if (observedState(task) !== TaskState.RUNNING) return undefined;
+    if (!runsReady(task)) return undefined;
     const start = this.#starts.get(task.id);
     if (typeof start === 'object') return this.#startMs(start);
     return reportedAtMs(task) - (measuredMs(task.status) ?? 0);
+  }
+
+  /** Undefined unless the task is unready. A new leader counts from the last report. */
+  unreadySinceMs(task: Task): number | undefined {
+    if (!isUnready(task)) return undefined;
+    const first = this.#unready.get(task.id);
+    return first === undefined ? reportedAtMs(task) : this.#startMs(first);
   }
 
   /**
@@ -52,6 +65,9 @@ export class RunTimes {
    */
   ranMs(task: Task): number | undefined {
     const start = this.#starts.get(task.id);
+    if (start !== undefined && hasReadyCheck(task.spec)) {
+      return start === 'never' ? 0 : Math.max(0, reportedAtMs(task) - this.#startMs(start));
+    }
     const measured = measuredMs(task.status);
     if (measured !== undefined || start === undefined) return measured;
     if (start === 'never') return 0;
@@ -60,8 +76,12 @@ export class RunTimes {
     return onNodeMs >= 0 ? onNodeMs : Math.max(0, reportedAtMs(task) - this.#startMs(start));
   }
 
-  #noteStart({ id, status }: Task): void {
-    if (status !== undefined && !this.#starts.has(id)) this.#starts.set(id, status);
+  #noteStart(task: Task): void {
+    const { id, spec, status } = task;
+    const firsts = isUnready(task) ? this.#unready : this.#starts;
+    if (status === undefined || firsts.has(id)) return;
+    // The node's measurement includes the time in which the task was not ready.
+    firsts.set(id, hasReadyCheck(spec) ? { ...status, ranFor: undefined } : status);
   }
 
   #startMs(start: TaskStatus): number {

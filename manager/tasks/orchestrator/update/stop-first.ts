@@ -15,6 +15,7 @@ import { hasEnded } from '../task.ts';
 import { stopsFirst } from './config.ts';
 import { isDirty } from './dirty.ts';
 import { isPaused } from './status.ts';
+import { mustStay } from './unready.ts';
 
 /** The outdated task that runs on while the slot's next one is prepared, if the order is stop-first. */
 export function taskToReplace(
@@ -59,6 +60,7 @@ export function stopsBefore(
   // A replica must not leave its data because its node has begun to refuse tasks.
   const isBound = nodeBoundSources(old.spec).length > 0;
   if (isBound && refusalOf(draft.info.nodeOf(old.nodeId)) !== undefined) return [];
+  if (mustStay(draft, slot)) return [];
   const mayStop = isPrepared(draft, slot, next) || needsAddressOf(next, old);
   return mayStop ? dirty : dirty.filter((task) => task !== old);
 }

@@ -27,6 +27,7 @@ import {
   waitingPatch,
 } from './status.ts';
 import { taskToReplace } from './stop-first.ts';
+import { awaitedReplica, lacksReadyTask, spareReplicas } from './unready.ts';
 
 /**
  * Pauses or rolls back an update with too many failures. This must be the first part of a plan.
@@ -131,12 +132,21 @@ function startPending(
     else continue;
     busy++;
   }
-  for (const { key, progress } of states) {
+  const isUnready = ({ key }: SlotState): boolean => lacksReadyTask(draft, draft.slotAt(key));
+  const ready = states.filter((state) => !isUnready(state));
+  let spare = spareReplicas(draft) - ready.filter((it) => it.progress.kind === 'starting').length;
+  // Unready replicas go first: they have nothing to lose, and the update may mend them.
+  for (const state of [...states.filter(isUnready), ...ready]) {
+    const { key, progress } = state;
     if (busy >= slotsMax) return;
     if (progress.kind !== 'pending' || awaitedDrain(draft, key) !== '') continue;
     if (!startFirst && blockingNode(draft, key) !== '') continue;
     const isPrimary = progress.old.some(({ id }) => id === draft.service.primary?.taskId);
-    if (isPrimary && !areOthersProven(draft, states, key, monitorMs)) continue;
+    if (!isUnready(state)) {
+      if (isPrimary && !areOthersProven(draft, states, key, monitorMs)) continue;
+      if (spare <= 0) return;
+      spare--;
+    }
     // After an interrupted update a slot may have two old tasks, of which only one is needed.
     const stays = startFirst ? preferred(progress.old) : taskToReplace(draft, key, []);
     const retired = progress.old.filter((task) => task !== stays);
@@ -182,7 +192,7 @@ function delayOf(draft: Draft, states: readonly SlotState[]): string {
   }
   for (const { key } of states.filter(isPending))
     reason ||= awaitedDrain(draft, key) || blockingNode(draft, key);
-  return reason;
+  return reason || (spareReplicas(draft) > 0 ? '' : awaitedReplica(draft));
 }
 
 /** Completes the update after its monitor period. Returns what it waits for, if that is unusual. */

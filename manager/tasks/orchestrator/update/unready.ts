@@ -1,0 +1,48 @@
+/** Keeps planned work from stopping a ready replica while others are not ready. */
+import { type Task, UpdateConfigFailureAction } from '#proto/gen/swarm';
+import { isDown } from '#proto/model/node/basics';
+import { primaryIdOf } from '#proto/model/primary';
+import { hasReadyCheck, runsReady } from '#proto/model/ready';
+import type { Draft } from '../draft.ts';
+import { activeTasks, type Slot } from '../slot.ts';
+import { updateConfig } from './config.ts';
+
+/**
+ * Whether the slot has a ready check, and should have a ready task but has none. The primary always
+ * counts as ready: its turn comes last, so the others must not wait for it.
+ */
+export function lacksReadyTask({ service, info }: Draft, slot: Slot): boolean {
+  const tasks = activeTasks(slot);
+  const isChecked = ({ spec }: Task): boolean =>
+    hasReadyCheck(spec) || hasReadyCheck(service.spec?.task);
+  const counts = (task: Task): boolean =>
+    (runsReady(task) || task.id === primaryIdOf(service)) && !isDown(info.nodeOf(task.nodeId));
+  return tasks.some(isChecked) && !tasks.some(counts);
+}
+
+/** The slots without a ready task; none if the service has no ready check. */
+export function unreadySlots(draft: Draft): Slot[] {
+  if (!hasReadyCheck(draft.service.spec?.task)) return [];
+  return draft.slots().filter((slot) => lacksReadyTask(draft, slot));
+}
+
+/** How many ready replicas an update may stop now. It does not wait for failures that it tolerates. */
+export function spareReplicas(draft: Draft): number {
+  if (!hasReadyCheck(draft.service.spec?.task)) return Infinity;
+  const { parallelism, failureAction, maxFailureRatio } = updateConfig(draft.service);
+  if (parallelism === 0 || failureAction === UpdateConfigFailureAction.CONTINUE) return Infinity;
+  const tolerated = Math.floor(maxFailureRatio * draft.slots().length);
+  return parallelism + tolerated - unreadySlots(draft).length;
+}
+
+/** Another replica may have become unready while the slot's new task was prepared. */
+export function mustStay(draft: Draft, slot: Slot): boolean {
+  return spareReplicas(draft) <= 0 && !lacksReadyTask(draft, slot);
+}
+
+/** Completes "waiting for". Empty if all replicas are ready. */
+export function awaitedReplica(draft: Draft): string {
+  const [task] = unreadySlots(draft).flatMap(activeTasks);
+  if (task === undefined) return '';
+  return `task ${task.id}${task.status?.err ? `: ${task.status.err}` : ' to run'}`;
+}
