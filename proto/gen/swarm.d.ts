@@ -3190,6 +3190,8 @@ export interface ListServiceStatusesResponseServiceStatus {
   readonly completedTasks: number;
   /** The desired tasks of a replicated service that have exited with 0 and are not restarted. */
   readonly finishedTasks: number;
+  /** The running tasks that do not pass their ready check. */
+  readonly unreadyTasks: number;
 }
 export declare const ListServiceStatusesResponseServiceStatus: MessageType<ListServiceStatusesResponseServiceStatus>;
 export declare function createListServiceStatusesResponseServiceStatus(init?: Partial<ListServiceStatusesResponseServiceStatus>): ListServiceStatusesResponseServiceStatus;

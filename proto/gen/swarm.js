@@ -8507,7 +8507,7 @@ export function readListServiceStatusesResponse(r, end) {
 export const ListServiceStatusesResponse = messageType('docker.swarmkit.v1.ListServiceStatusesResponse', createListServiceStatusesResponse, writeListServiceStatusesResponse, readListServiceStatusesResponse);
 
 export function createListServiceStatusesResponseServiceStatus(init) {
-  return { serviceId: '', desiredTasks: 0, runningTasks: 0, completedTasks: 0, finishedTasks: 0, ...init };
+  return { serviceId: '', desiredTasks: 0, runningTasks: 0, completedTasks: 0, finishedTasks: 0, unreadyTasks: 0, ...init };
 }
 export function writeListServiceStatusesResponseServiceStatus(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
@@ -8515,6 +8515,7 @@ export function writeListServiceStatusesResponseServiceStatus(m, w) {
   if (m.runningTasks !== 0) writeUint64(w.uint32(24), m.runningTasks);
   if (m.completedTasks !== 0) writeUint64(w.uint32(32), m.completedTasks);
   if (m.finishedTasks !== 0) writeUint64(w.uint32(8000), m.finishedTasks);
+  if (m.unreadyTasks !== 0) writeUint64(w.uint32(8008), m.unreadyTasks);
   return w;
 }
 export function readListServiceStatusesResponseServiceStatus(r, end) {
@@ -8540,6 +8541,10 @@ export function readListServiceStatusesResponseServiceStatus(r, end) {
       }
       case 1000: {
         m.finishedTasks = readUint64(r);
+        break;
+      }
+      case 1001: {
+        m.unreadyTasks = readUint64(r);
         break;
       }
       default:
