@@ -124,3 +124,17 @@ test('one-off: unattended → it starts only while the node has a leader, and en
     await node.until('ended', () => hasEnded(node));
     assert.equal(await runs(node), false);
   }));
+
+test('one-off: unattended, and the daemon restarts → the deadline counts from the first start', () =>
+  onNode(async (node) => {
+    await node.complete([asUnattended(oneOff())]);
+    await node.until('running', () => node.stateOf('x') === TaskState.RUNNING);
+    node.isCurrent = false;
+    await node.clock.advanceAsync(unattendedMsMax - 30_000);
+    await node.crash();
+    await pass(node, 1_000);
+    assert.equal(await runs(node), true);
+    await node.clock.advanceAsync(30_000);
+    await pass(node, 1_000);
+    assert.equal(await runs(node), false);
+  }));

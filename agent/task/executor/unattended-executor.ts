@@ -34,9 +34,17 @@ export class UnattendedExecutor extends ContainerExecutor {
     signal: AbortSignal,
   ): Promise<WatchOutcome> {
     const late: WatchOutcome = { kind: 'unhealthy', detail: 'it has not ended in time' };
+    const leftMs = unattendedMsMax - (await this.#ageMs(task));
     return firstOf(signal, (both) => [
       super.watch(task, starting, both),
-      sleep(this.#deps.clock, unattendedMsMax, both).then(() => late),
+      sleep(this.#deps.clock, Math.max(0, leftMs), both).then(() => late),
     ]);
+  }
+
+  /** The runtime records the start, so a restart of the daemon does not renew the deadline. */
+  async #ageMs(task: Task): Promise<number> {
+    const { runtime, clock } = this.#deps;
+    const { startedAt } = (await runtime.containers.inspect(this.containerId(task))) ?? {};
+    return startedAt === undefined ? 0 : Math.max(0, clock.now() - Date.parse(startedAt));
   }
 }
