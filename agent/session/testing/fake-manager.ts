@@ -20,6 +20,7 @@ export class FakeManager {
   readonly sessionIds: string[] = [];
   /** The starting tasks that the latest registration named. */
   startingTaskIds: readonly string[] | undefined;
+  startedTaskIds: readonly string[] | undefined;
   heartbeats = 0;
   /** Planned stops that heartbeats announced. */
   readonly stops: PlannedStop[] = [];
@@ -42,8 +43,9 @@ export class FakeManager {
 
   client(): DispatcherClient {
     return {
-      session: ({ description, sessionId, startingTaskIds }, options) => {
+      session: ({ description, sessionId, startingTaskIds, startedTaskIds }, options) => {
         this.startingTaskIds = startingTaskIds;
+        this.startedTaskIds = startedTaskIds;
         this.descriptions.push(description?.hostname ?? '');
         this.sessionIds.push(sessionId);
         return add(this.sessions, new FakeStream<SessionMessage>(options?.signal));

@@ -79,6 +79,7 @@ export interface DispatcherDeps extends MachinesDeps {
     nodeId: string,
     running: ReadonlySet<string> | undefined,
     starting: ReadonlySet<string>,
+    started: ReadonlySet<string>,
   ) => boolean;
 }
 
@@ -317,7 +318,9 @@ export class Dispatcher {
     const address = addressOf(peer, this.#nodeId, this.#deps.advertiseAddr);
     const running = runningTasksOf(request, store.view.node.get(nodeId));
     const starting = new Set(request.startingTaskIds);
-    const settle = (tx: WriteTx): boolean => settleLostTasks(tx, nodeId, running, starting);
+    const started = new Set(request.startedTaskIds);
+    const settle = (tx: WriteTx): boolean =>
+      settleLostTasks(tx, nodeId, running, starting, started);
     addCount(this.#registering, nodeId, 1);
     try {
       const isKnown = this.#handover.arrives(nodeId);

@@ -206,19 +206,21 @@ describe('dispatcher: a registration', () => {
     const store = createTestStore(clock);
     await store.update((tx) => tx.create('node', Node.create({ id: 'w1' })));
     const told: unknown[] = [];
-    const settleLostTasks: DispatcherDeps['settleLostTasks'] = (_tx, _id, running, starting) => {
-      told.push([running, starting]);
+    const settleLostTasks: DispatcherDeps['settleLostTasks'] = (_tx, _id, ...tasks) => {
+      told.push(tasks);
       return false;
     };
     const deps = { store, clock, random: seededRandom(1), ...alone, settleLostTasks };
     const { session } = new Dispatcher({ nodeId: 'm1' }, deps).handlers;
     assert.ok(session);
-    await first(session({ ...hello, startingTaskIds: ['t'] }, context('w1')));
+    await first(
+      session({ ...hello, startingTaskIds: ['t'], startedTaskIds: ['u'] }, context('w1')),
+    );
     await store.update((tx) => setShutDown(tx, 'w1', clock.now()));
     await first(session(hello, context('w1')));
     assert.deepEqual(told, [
-      [undefined, new Set(['t'])],
-      [new Set(), new Set()],
+      [undefined, new Set(['t']), new Set(['u'])],
+      [new Set(), new Set(), new Set()],
     ]);
   });
 });

@@ -50,9 +50,10 @@ async function regain(
   cluster: TestCluster,
   running?: readonly string[],
   starting?: readonly string[],
+  started?: readonly string[],
 ): Promise<Task[]> {
   cluster.silent.delete('n1');
-  await cluster.returnNode('n1', running && new Set(running), new Set(starting));
+  await cluster.returnNode('n1', running && new Set(running), new Set(starting), new Set(started));
   cluster.behave = () => 'healthy';
   await cluster.run(30_000, 500);
   await cluster.stop();
@@ -123,18 +124,30 @@ describe('a node returns', () => {
     ['another node has its replacement', { replicas: 1 }, false],
     ['it belongs to a job', { spec: job, task: pinned }, false],
   ] as const) {
-    test(`a task is starting, and ${name} → ${isResumed ? 'resumed' : 'not resumed'}`, async () => {
+    /** Loses n1 before the leader has heard that the task has started. */
+    const loseEarly = async (): Promise<[TestCluster, string[]]> => {
       const cluster = new TestCluster();
       cluster.behave = () => 'slow';
       await cluster.addNodes('n1');
+      cluster.silent.add('n1');
       await cluster.createService('db', change);
       await cluster.run(1_000);
       await cluster.addNodes('n2');
-      const [first] = ids(cluster.tasks('db'));
+      const own = ids(cluster.tasks('db'));
       await lose(cluster);
-      const running = await regain(cluster, [], [must(first, 'the service has a task')]);
+      return [cluster, own];
+    };
+
+    test(`a task is starting, and ${name} → ${isResumed ? 'resumed' : 'not resumed'}`, async () => {
+      const [cluster, own] = await loseEarly();
+      const running = await regain(cluster, [], own);
       assert.equal(running.length, 1);
-      assert.equal(running[0]?.id === first, isResumed);
+      assert.equal(running[0]?.id === own[0], isResumed);
+    });
+
+    test(`a task has started, the runtime is away, and ${name} → resumed`, async () => {
+      const [cluster, own] = await loseEarly();
+      assert.deepEqual(ids(await regain(cluster, undefined, own, own)), own);
     });
   }
 

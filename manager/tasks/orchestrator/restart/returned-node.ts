@@ -30,12 +30,14 @@ const noSpec = TaskSpec.create();
 /**
  * Resumes or gives up the lost tasks of the node. Handles as many as fit into one transaction and
  * returns whether more are left. The containers of the tasks in `starting` may start at any moment.
+ * Those in `started` ran when the node last saw them, which counts if it cannot say what runs now.
  */
 export function settleLostTasks(
   tx: WriteTx,
   nodeId: string,
   running: RunningTasks,
   starting: ReadonlySet<string> = new Set(),
+  started: ReadonlySet<string> = new Set(),
 ): boolean {
   const lost = tx.task.where('node', nodeId).filter((task) => task.isLost);
   const written: Task[] = [];
@@ -43,7 +45,8 @@ export function settleLostTasks(
     // An older task of the same slot may have been resumed, which settles this one, too.
     const task = tx.task.get(id);
     if (task?.isLost !== true) continue;
-    const changed = planLostTask(tx, task, running, starting.has(id));
+    const runs = running?.has(id) ?? (started.has(id) || observedState(task) >= TaskState.STARTING);
+    const changed = planLostTask(tx, task, runs, starting.has(id));
     const isFirst = written.length === 0;
     written.push(...changed);
     if (!isFirst && tasksThatFit(written).length < written.length) return true;
@@ -56,17 +59,11 @@ export function settleLostTasks(
  * Returns the tasks to write. The replacements of a resumed task are removed, so that they count
  * neither as restarts nor as attempts of an update.
  */
-function planLostTask(
-  view: ReadTx,
-  task: Task,
-  running: RunningTasks,
-  isStarting: boolean,
-): Task[] {
+function planLostTask(view: ReadTx, task: Task, runs: boolean, isStarting: boolean): Task[] {
   const settled = { ...task, isLost: false };
   const service = view.service.get(task.serviceId);
   if (service === undefined || !isWanted(view, service, task)) return [settled];
   const later = laterTasks(view, service, task);
-  const runs = running?.has(task.id) ?? observedState(task) >= TaskState.STARTING;
   if (!runs && !(isStarting && mayStillStart(service, later))) return [settled];
   if (later.some((other) => hasTakenOver(view, service, task, other))) return [settled];
   return [

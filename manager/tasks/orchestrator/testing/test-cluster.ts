@@ -167,14 +167,17 @@ export class TestCluster {
     id: string,
     running?: RunningTasks,
     starting?: ReadonlySet<string>,
+    started?: ReadonlySet<string>,
   ): Promise<void> {
     let hasMore = await this.store.update((tx) => {
       const node = must(tx.node.get(id), 'the node exists');
       tx.update('node', { ...node, status: NodeStatus.create({ state: NodeStatusState.READY }) });
-      return settleLostTasks(tx, id, running, starting);
+      return settleLostTasks(tx, id, running, starting, started);
     });
     while (hasMore) {
-      hasMore = await this.store.update((tx) => settleLostTasks(tx, id, running, starting));
+      hasMore = await this.store.update((tx) =>
+        settleLostTasks(tx, id, running, starting, started),
+      );
     }
   }
 
