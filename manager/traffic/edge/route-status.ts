@@ -178,6 +178,7 @@ function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProble
           backends.length > 0
             ? causeOf(routeProblemId(service.id, key))
             : `no task is ready: ${whyNotReady(view, tasks, route, desiredBackends)}`,
+          formerPortProblem(view, tasks, backends, route),
           ofNodes.byRoute.get(key) ?? '',
         ];
     return {
@@ -197,6 +198,20 @@ function withCanaries(service: Service, replicas: number): number {
   const percent = service.release?.percent ?? 0;
   if (!isSideBySide(service) || percent === 0 || percent === 100) return replicas;
   return replicas + canaryCount({ percent, holdMs: undefined }, replicas);
+}
+
+/** Outdated tasks keep their port, so a route with a wrong new port works until they are gone. */
+function formerPortProblem(
+  view: ReadTx,
+  tasks: readonly Task[],
+  backends: readonly Task[],
+  route: ServiceRoute,
+): string {
+  const hasPort = (task: Task): boolean => portFor(task, route.key) === route.port;
+  const [former] = backends;
+  if (former === undefined || backends.some(hasPort)) return '';
+  const why = whyNotReady(view, tasks.filter(hasPort), route, backends.length);
+  return `no task is ready on port ${route.port}, so requests still go to port ${portFor(former, route.key)}: ${why}`;
 }
 
 function whyNotReady(
