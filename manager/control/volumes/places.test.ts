@@ -52,6 +52,17 @@ async function report(
 
 describe('node rm', () => {
   story(
+    'the volume is abandoned, and no other node fits yet → does not ask again',
+    async (cluster) => {
+      for (const { id } of cluster.store.view.node.all()) await cluster.connect(id, false);
+      await cluster.run();
+      await abandon(cluster);
+      await cluster.run();
+      assert.match(await remove(cluster, 'a'), /service db, which continues without it$/);
+    },
+  );
+
+  story(
     'a replica needs a volume → names it; the replica starts once it is abandoned',
     async (cluster) => {
       await assert.rejects(abandon(cluster), /no task waits for it/);

@@ -8,7 +8,7 @@ import { posix } from 'node:path';
 import { printable } from '#lib/text/printable';
 import type { Heirs } from '#manager/state/places/heirs';
 import { nextTaskOf, type ServiceVolume, serviceVolumes } from '#manager/state/places/inventory';
-import { isSlot } from '#manager/state/places/records';
+import { isSlot, tasksOf } from '#manager/state/places/records';
 import type { ReadTx } from '#manager/state/store/types';
 import { isPending } from '#manager/tasks/scheduler/mirror';
 import { recoveryOf, recoveryText } from '#manager/tasks/scheduler/volumes/recovery';
@@ -114,7 +114,11 @@ function fateOf(
     return `which continues with it on node ${hostnameOf(heir)} (${heir.id})${condition}`;
   }
   const labels = service.spec?.annotations?.labels;
-  if (!isSlot(record) || mayLeaveVolumes(nextTaskOf(service, record), labels)) {
+  // An abandoned volume stays in the record until the waiting task finds another node.
+  const isAbandoned = tasksOf(view, record, service.id).some(
+    (task) => isPending(task) && task.localVolumes?.mayLeave === true,
+  );
+  if (!isSlot(record) || isAbandoned || mayLeaveVolumes(nextTaskOf(service, record), labels)) {
     return 'which continues without it';
   }
   const hasBackup = trackedOn(view, nodeId, name)?.lastBackup !== undefined;
