@@ -3,6 +3,7 @@
  * the start time and the boot id.
  */
 
+import { readdirSync } from 'node:fs';
 import { access, constants, readFile, readlink } from 'node:fs/promises';
 import type { Disk } from './disk/disk.ts';
 import { writeDurable } from './disk/durable.ts';
@@ -36,8 +37,17 @@ export function parseStartTicks(stat: string): number {
 export interface ProcessActivity {
   /** The processor time of all its threads. */
   readonly cpuTicks: number;
-  /** Whether its main thread runs, or waits for a processor or a disk. */
+  /** Whether one of its threads runs, or waits for a processor or a disk. */
   readonly isBusy: boolean;
+}
+
+function threadsOf(pid: number): string[] {
+  try {
+    return readdirSync(`/proc/${pid}/task`);
+  } catch (error) {
+    if (hasCode(error, 'ENOENT', 'ESRCH')) return [];
+    throw error;
+  }
 }
 
 /** Returns undefined if the process has ended. */
@@ -45,7 +55,9 @@ export function activityOf(pid: number): ProcessActivity | undefined {
   const stat = readKernelFile(`/proc/${pid}/stat`);
   if (parseStartTicks(stat) === 0) return undefined;
   const fields = fieldsOf(stat);
-  const isBusy = fields[0] === 'R' || fields[0] === 'D';
+  const isBusy = threadsOf(pid)
+    .map((id) => fieldsOf(readKernelFile(`/proc/${pid}/task/${id}/stat`))[0])
+    .some((state) => state === 'R' || state === 'D');
   return { cpuTicks: Number(fields[11]) + Number(fields[12]), isBusy };
 }
 

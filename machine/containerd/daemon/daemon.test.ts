@@ -283,3 +283,21 @@ it('running and answering → process checked every period, pinged rarely', asyn
     await rm(folder, { recursive: true, force: true });
   }
 });
+
+it(
+  'stopped by a signal → killed, and a condition for a while after the restart',
+  onLinux,
+  async (t) => {
+    const { daemon, old, events, refusals, superviseForAMinute } = await runningContainerd(t, [2]);
+    const { socket } = daemon.paths;
+    old.kill('SIGSTOP');
+    await files.rename(socket, `${socket}.away`);
+    for (let minute = 0; minute < 3 && events.length === 0; minute++) await superviseForAMinute();
+    assert.deepEqual([events, refusals()], [['start'], [false]]);
+    await files.rename(`${socket}.away`, socket);
+    await superviseForAMinute();
+    assert.deepEqual(refusals(), [false]);
+    await superviseForAMinute();
+    assert.deepEqual(refusals(), []);
+  },
+);

@@ -16,8 +16,8 @@ import type { Logger } from '#lib/log';
 import { poll } from '#lib/poll';
 import { DetachedProgram, startDetached } from '#lib/process/detached';
 import { programAt } from '#lib/process/programs';
-import type { Environment } from '#lib/process/start';
-import { isProgramReplaced } from '#lib/process-identity';
+import { type Environment, signalProcess } from '#lib/process/start';
+import { activityOf, isProgramReplaced } from '#lib/process-identity';
 import type { Random } from '#lib/random';
 import { Wakeup } from '#lib/signal';
 import type { NodeCondition } from '#proto/gen/swarm';
@@ -26,6 +26,7 @@ import { Connection } from '../../containerd-client/connection.ts';
 import type { Shim } from '../shims/find-shims.ts';
 import { type DaemonPaths, daemonPaths, renderDaemonConfig } from './config.ts';
 import { answersGreeting } from './greeting.ts';
+import { hangCondition, hangShownMs, pingDeadlineMs, prolonged, type Silence } from './hang.ts';
 import { withIgzip } from './igzip.ts';
 import { downgradeCondition, installedVersion, wouldEndContainers } from './installed.ts';
 
@@ -37,9 +38,6 @@ const readyLookMsMax = 200;
 const healthPeriodMs = 2_000;
 /** The time between pings, which need a new connection each. Failed ones are repeated sooner. */
 const answerPeriodMs = 20_000;
-const healthDeadlineMs = 10_000;
-/** A live containerd that has not answered for this long hangs and is replaced. */
-const hangMsMax = 60_000;
 const restartFirstMs = 100;
 const restartMsMax = 10_000;
 const stopWait = { limitMs: 15_000, pauseMs: 20 };
@@ -78,6 +76,9 @@ export class PrivateContainerd {
   #logFile: string;
   /** Set while the installed containerd must not start. */
   #downgrade: NodeCondition | undefined;
+  #silence: Silence | undefined;
+  /** When a containerd was last found to hang, on the monotonic clock. */
+  #hungAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: PrivateContainerdOptions, deps: PrivateContainerdDeps) {
     this.#options = options;
@@ -103,7 +104,7 @@ export class PrivateContainerd {
         this.#deps.logger.info('containerd is already running', { pid });
         if (await this.#becomesReady(signal)) return;
         // Replace it, or every start would fail until an operator kills it.
-        this.#deps.logger.error('containerd hangs and is replaced', { pid });
+        this.#reportHang();
       }
       await this.#terminate();
     }
@@ -167,18 +168,17 @@ export class PrivateContainerd {
       try {
         const isAnswerRecent = clock.monotonic() - answeredAt < answerPeriodMs;
         if (isAnswerRecent && (await this.#process.isRunning())) continue;
-        if (await answersGreeting(this.paths.socket, healthDeadlineMs)) {
+        const sentMs = clock.monotonic();
+        if (await answersGreeting(this.paths.socket, pingDeadlineMs)) {
           answeredAt = clock.monotonic();
           backoff.reset();
+          this.#noteAnswer();
           await this.#followUpgrade(signal);
           await this.#limitLog();
           continue;
         }
-        if (await this.#process.isRunning()) {
-          if (clock.monotonic() - answeredAt < hangMsMax) continue;
-          logger.error('containerd hangs and is replaced', { pid: this.pid });
-          await this.#terminate();
-        }
+        if ((await this.#process.isRunning()) && !(await this.#endIfHung(sentMs))) continue;
+        this.#silence = undefined;
         await sleep(clock, backoff.nextMs(), signal);
         if (this.#isStopped) continue;
         logger.warn('containerd is gone and is started again', { pid: this.pid });
@@ -190,6 +190,34 @@ export class PrivateContainerd {
         }
       }
     }
+  }
+
+  #noteAnswer(): void {
+    const { clock, conditions } = this.#deps;
+    this.#silence = undefined;
+    if (clock.monotonic() - this.#hungAtMs >= hangShownMs)
+      conditions?.set(hangCondition.type, undefined);
+  }
+
+  #reportHang(): void {
+    const { clock, conditions, logger } = this.#deps;
+    logger.error('containerd hangs and is replaced', { pid: this.pid });
+    this.#hungAtMs = clock.monotonic();
+    conditions?.set(hangCondition.type, hangCondition);
+  }
+
+  /** Call this after a ping has failed. Returns whether it has ended containerd. */
+  async #endIfHung(sentMs: number): Promise<boolean> {
+    const { pid } = this;
+    if (pid === undefined) return false;
+    const [activity, endedMs] = [activityOf(pid), this.#deps.clock.monotonic()];
+    this.#silence = activity && prolonged(this.#silence, { ...activity, sentMs, endedMs });
+    if (!this.#silence?.isHang) return false;
+    this.#reportHang();
+    // It would not react to SIGTERM.
+    signalProcess(pid, 'SIGKILL');
+    await this.#terminate();
+    return true;
   }
 
   async #followUpgrade(signal: AbortSignal): Promise<void> {
