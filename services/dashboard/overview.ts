@@ -110,6 +110,11 @@ export interface ManagersStatus {
   /** A node id; empty while the cluster has no leader. */
   readonly Leader: string;
   readonly Unreachable: readonly string[];
+  /** Absent if the swarm has no floating address. `Holders` are node ids. */
+  readonly Floating?: {
+    readonly Addresses: readonly string[];
+    readonly Holders: readonly string[];
+  };
   /** Why the rows may be outdated; empty if the leader answers. */
   readonly Problem: string;
 }

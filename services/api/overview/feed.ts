@@ -11,6 +11,7 @@ import {
   NodeRole,
   RaftMemberStatusReachability as Reachability,
 } from '#proto/gen/swarm';
+import { floatingOf } from '#proto/model/edge/floating';
 import type { ManagersStatus, OverviewMessage } from '#services/dashboard/overview';
 import type { Swarm } from '../backend.ts';
 import { Backlog } from './backlog.ts';
@@ -42,7 +43,11 @@ async function managersStatus({ swarm, clock }: FeedDeps): Promise<ManagersStatu
     const lost = nodes.filter(
       (node) => node.managerStatus?.reachability === Reachability.UNREACHABLE,
     );
+    const floating = floatingOf(swarm.localStore().view);
     return {
+      ...(floating && {
+        Floating: { Addresses: floating.addresses, Holders: floating.holders.map(({ id }) => id) },
+      }),
       Leader: nodes.find((node) => node.managerStatus?.leader)?.id ?? '',
       Unreachable: lost.map(({ id }) => id),
       Problem: '',

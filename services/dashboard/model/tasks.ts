@@ -34,11 +34,16 @@ export function stateText(task: TaskRow, phase: Phase): string {
   return phase === 'lost' || phase === 'stopping' ? phase : task.State;
 }
 
+export function isPrimary(cluster: Cluster, task: TaskRow): boolean {
+  const primaryId = cluster.rows.service.get(task.ServiceID)?.PrimaryID;
+  return task.ID === primaryId && isUp(phaseOf(cluster, task));
+}
+
 /** Marks the primary, and says which side of a release a task is on while both sides run. */
 export function sideText(cluster: Cluster, task: TaskRow): string | undefined {
-  const { Release: release, PrimaryID } = cluster.rows.service.get(task.ServiceID) ?? {};
+  const release = cluster.rows.service.get(task.ServiceID)?.Release;
   if (!isUp(phaseOf(cluster, task))) return undefined;
-  if (task.ID === PrimaryID) return 'running, primary';
+  if (isPrimary(cluster, task)) return 'running, primary';
   if (release?.State === 'holding') return task.Outdated ? 'running, stable' : 'running, canary';
   return release?.KeepsOldTasks && task.Outdated ? 'running, standby' : undefined;
 }

@@ -17,6 +17,7 @@ const eventsMax = 1_000;
 const pastSeconds = 3_600;
 const types = [
   'node',
+  'role',
   'stack',
   'service',
   'network',

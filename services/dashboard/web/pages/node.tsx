@@ -21,6 +21,15 @@ export function roleText({ managers }: Cluster, { ID, Role }: NodeRow): string {
   return managers.Leader === ID ? 'leader' : Role;
 }
 
+/** Undefined unless the node holds the floating address. */
+export function holderText(
+  { managers: { Floating } }: Cluster,
+  { ID }: NodeRow,
+): string | undefined {
+  if (!Floating?.Holders.includes(ID)) return undefined;
+  return `holds ${Floating.Addresses.join(', ') || 'the address in DNS'}`;
+}
+
 export function sizeText({ Cpus, Memory }: NodeRow): string {
   return `${counted(Cpus, 'CPU')} · ${bytesText(Memory)}`;
 }
@@ -105,7 +114,7 @@ export function NodePage({ id }: { readonly id: string }): VNode {
       <ProblemCards problems={cluster.problems.ofNode(id)} />
       <Facts
         of={{
-          Role: roleText(cluster, node),
+          Role: [roleText(cluster, node), holderText(cluster, node)].filter(Boolean).join(', '),
           Availability: node.Availability,
           Address: node.Address,
           Size: sizeText(node),

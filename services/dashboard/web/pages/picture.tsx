@@ -5,10 +5,12 @@ import { type Cluster, slotOf } from '../../model/cluster.ts';
 import { nodeHealth } from '../../model/health.ts';
 import {
   isPresent,
+  isPrimary,
   isUp,
   moveText,
   type Phase,
   phaseOf,
+  sideText,
   sortTasks,
   stateText,
   taskName,
@@ -20,7 +22,7 @@ import { href } from '../data/route.ts';
 import { Empty } from '../parts/layout.tsx';
 import { NodeUse } from '../parts/node-use.tsx';
 import { Badge } from '../parts/status.tsx';
-import { roleText, sizeText } from './node.tsx';
+import { holderText, roleText, sizeText } from './node.tsx';
 import { type Card, NodeMap } from './node-map.tsx';
 
 /** Up to this many nodes, tasks have labels. */
@@ -52,7 +54,7 @@ function noteOf(cluster: Cluster, task: TaskRow, phase: Phase): string {
 function taskMark(cluster: Cluster, task: TaskRow, isSquare: boolean): VNode {
   const phase = phaseOf(cluster, task);
   const name = taskName(cluster, task);
-  const title = `${name}: ${stateText(task, phase)}\n${task.Error ?? task.Image}`;
+  const title = `${name}: ${sideText(cluster, task) ?? stateText(task, phase)}\n${task.Error ?? task.Image}`;
   const service = cluster.nameOf('service', task.ServiceID);
   return (
     <a
@@ -68,6 +70,7 @@ function taskMark(cluster: Cluster, task: TaskRow, isSquare: boolean): VNode {
             <span class="clip">{service}</span>
             {task.Slot > 0 && `.${task.Slot}`}
           </span>
+          {isPrimary(cluster, task) && <span class="role">primary</span>}
           <small class="clip">{noteOf(cluster, task, phase)}</small>
         </>
       )}
@@ -83,7 +86,7 @@ function captionOf(node: NodeRow): string {
 interface CardProps extends Card {
   readonly cluster: Cluster;
   readonly isDense: boolean;
-  /** Changes with the node's badge and with the leader. */
+  /** Changes with the node's badge and with its roles. */
   readonly state: string;
 }
 
@@ -97,6 +100,7 @@ class NodeCard extends Component<CardProps> {
 
   override render({ cluster, node, tasks, isDense }: CardProps): VNode {
     const health = node && nodeHealth(cluster, node);
+    const holding = node && holderText(cluster, node);
     const isSquare = isDense || tasks.length > labelledTasksPerNodeMax;
     return (
       <article
@@ -113,7 +117,9 @@ class NodeCard extends Component<CardProps> {
             <b>No node yet</b>
           )}
           {node && (!isDense || (node.Role === 'manager' && health?.label === 'Ready')) && (
-            <span class="detail">{roleText(cluster, node)}</span>
+            <span class={cluster.managers.Leader === node.ID ? 'role' : 'detail'}>
+              {roleText(cluster, node)}
+            </span>
           )}
           {health && (!isDense || health.label !== 'Ready') && <Badge {...health} />}
         </header>
@@ -123,6 +129,11 @@ class NodeCard extends Component<CardProps> {
           </p>
         )}
         {!isDense && node?.State === 'ready' && <NodeUse id={node.ID} />}
+        {holding && (
+          <p class="role clip" title={`${node?.Name} ${holding}`}>
+            {holding}
+          </p>
+        )}
         <div class={isSquare ? 'squares' : 'tasks'}>
           {sortTasks(cluster, tasks.slice(0, squaresPerNodeMax)).map((task) =>
             taskMark(cluster, task, isSquare),
@@ -175,7 +186,9 @@ export function Picture({ query }: { readonly query: string }): VNode {
   const rank = ({ node }: Card): number =>
     node?.Role === 'manager' ? 0 : isDense && node?.State !== 'ready' ? 1 : 2;
   const stateOf = ({ node }: Card): string =>
-    JSON.stringify(node && [nodeHealth(cluster, node), roleText(cluster, node)]);
+    JSON.stringify(
+      node && [nodeHealth(cluster, node), roleText(cluster, node), holderText(cluster, node)],
+    );
   return (
     <>
       <div class="row spread">
