@@ -6006,8 +6006,6 @@ export interface RoleChange {
   readonly counts: Readonly<Record<string, number>>;
   /** Only for the address: the nodes whose claim to hold it is known already. */
   readonly claimantIds: readonly string[];
-  /** Only for the leader: the term of Raft in which it took over. */
-  readonly term: number;
 }
 export declare const RoleChange: MessageType<RoleChange>;
 export declare function createRoleChange(init?: Partial<RoleChange>): RoleChange;

@@ -16919,7 +16919,7 @@ export function readRoleOwner(r, end) {
 export const RoleOwner = messageType('docker.swarmkit.v1.RoleOwner', createRoleOwner, writeRoleOwner, readRoleOwner);
 
 export function createRoleChange(init) {
-  return { role: '', serviceId: '', from: undefined, to: undefined, reason: '', message: '', counts: emptyMap, claimantIds: emptyList, term: 0, ...init };
+  return { role: '', serviceId: '', from: undefined, to: undefined, reason: '', message: '', counts: emptyMap, claimantIds: emptyList, ...init };
 }
 export function writeRoleChange(m, w) {
   if (m.role !== '') w.uint32(10).string(m.role);
@@ -16934,7 +16934,6 @@ export function writeRoleChange(m, w) {
     w.ldelim();
   }
   if (m.claimantIds !== emptyList) for (const v of m.claimantIds) w.uint32(66).string(v);
-  if (m.term !== 0) writeUint64(w.uint32(72), m.term);
   return w;
 }
 export function readRoleChange(r, end) {
@@ -16981,10 +16980,6 @@ export function readRoleChange(r, end) {
       }
       case 8: {
         m.claimantIds = withElement(m.claimantIds, r.string());
-        break;
-      }
-      case 9: {
-        m.term = readUint64(r);
         break;
       }
       default:

@@ -4,6 +4,7 @@ import { isLeavingEdge } from '#proto/model/edge/edge-settings';
 import { type Floating, floatingReportOf } from '#proto/model/edge/floating';
 import type { RoleReason } from '#proto/model/events/role-changes';
 import { isDown } from '#proto/model/node/basics';
+import { faultsOf } from '#proto/model/node/fitness';
 
 /** Includes the last claim of a node that is lost, so that its return does not look like a move. */
 export function claimantIdsOf(floating: Floating): string[] {
@@ -26,7 +27,10 @@ export function whyAddressLeft(floating: Floating, formerId: string): RoleReason
   const former = floating.nodes.find(({ id }) => id === formerId);
   if (former === undefined || isLeavingEdge(former)) return 'leaving';
   if (isDown(former)) return 'node-down';
+  const [fault] = faultsOf(former);
+  if (fault !== undefined) return fault;
   const report = floatingReportOf(former, floating);
   if (report?.isUnfit || report?.canHold === false) return 'unfit';
+  if (former.fitness?.standsAside) return 'vrrp-blocked';
   return report?.isHolding ? 'unreachable' : 'released';
 }

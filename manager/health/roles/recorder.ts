@@ -3,10 +3,10 @@
  * all roles. A change of a primary is recorded by the transaction that makes it.
  */
 import type { LeaderLoopDeps, Planner } from '#manager/state/loop/leader-loop';
+import type { RaftStatus } from '#manager/state/raft/types';
 import type { Commit, WriteTx } from '#manager/state/store/types';
 import { addressMoves, floatingOf } from '#proto/model/edge/floating';
 import {
-  type RoleReason,
   recordRoleMove,
   roleChanges,
   roleEvent,
@@ -18,12 +18,8 @@ import { claimantIdsOf, newHolderId, whyAddressLeft } from './address.ts';
 const reportLagMs = 3_000;
 
 /** How this manager has become the leader. */
-export interface RoleRecorderOptions {
+export interface RoleRecorderOptions extends Pick<RaftStatus, 'leadCause' | 'formerLeader'> {
   readonly nodeId: string;
-  readonly term: number;
-  readonly reason: RoleReason;
-  /** Unknown to a manager that has just started. */
-  readonly formerId: string | undefined;
 }
 
 export class RoleRecorder implements Planner {
@@ -67,14 +63,13 @@ export class RoleRecorder implements Planner {
   }
 
   #recordLeader(tx: WriteTx): void {
-    const { nodeId, term, reason, formerId = nodeId } = this.#options;
+    const { nodeId, leadCause: reason = 'election', formerLeader } = this.#options;
     const last = roleChanges.get(tx, 'leader');
     // The first manager of a swarm leads before it has reported its name.
-    if (last?.term === term || !tx.node.get(nodeId)?.description) return;
+    if (last?.to?.nodeId === nodeId || !tx.node.get(nodeId)?.description) return;
     // Raft knows better than the record, which a leader of version 0.5.0 does not write.
-    const from = formerId === nodeId ? last?.to : roleOwner(tx, formerId);
-    if (from?.nodeId === nodeId) return;
-    recordRoleMove(tx, { role: 'leader', from, to: roleOwner(tx, nodeId), reason, term });
+    const from = formerLeader === undefined ? last?.to : roleOwner(tx, formerLeader);
+    recordRoleMove(tx, { role: 'leader', from, to: roleOwner(tx, nodeId), reason });
   }
 
   #recordAddress(tx: WriteTx): void {

@@ -13,6 +13,7 @@ import {
 } from '#proto/gen/swarm';
 import { stackOf } from '../access/roles.ts';
 import { deepEqual } from '../equal.ts';
+import { allFaults } from '../node/fitness.ts';
 import { type ResourceWriter, StoredKind } from '../stored/stored-kind.ts';
 
 /** The key is `leader`, `address`, or the id of a service. */
@@ -24,7 +25,13 @@ const reasonTexts = {
   handover: 'handed over, as a manager does before it stops or is demoted',
   'disk-stalled': 'has a disk that does not answer',
   'node-down': 'is down',
-  unreachable: 'does not answer the new holder',
+  unreachable: 'is silent, or its VRRP packets are lost',
+  'closed-ports': 'has a firewall that closes port 80 or 443',
+  'restricted-ports': 'has a firewall that admits only some clients',
+  'cut-off': 'has lost its tunnels to most nodes',
+  'misses-primary': 'does not reach a primary',
+  'broken-link': 'does not reach all nodes',
+  'vrrp-blocked': 'receives no VRRP packets',
   unfit: 'cannot serve the routes',
   leaving: 'is leaving the edge, as a node does before a reboot',
   released: 'released the address',
@@ -38,11 +45,19 @@ export type RoleReason = keyof typeof reasonTexts;
 /** The reasons for which each role can move. */
 export const reasonsByRole: Readonly<Record<string, readonly RoleReason[]>> = {
   leader: ['election', 'handover', 'disk-stalled'],
-  address: ['node-down', 'unreachable', 'unfit', 'leaving', 'released'],
+  address: [
+    'node-down',
+    'unreachable',
+    'unfit',
+    'leaving',
+    'released',
+    'vrrp-blocked',
+    ...allFaults,
+  ],
   primary: ['node-down', 'check-failed', 'no-answer', 'stopped'],
 };
 
-export interface RoleMove extends Partial<Pick<RoleChange, 'serviceId' | 'claimantIds' | 'term'>> {
+export interface RoleMove extends Partial<Pick<RoleChange, 'serviceId' | 'claimantIds'>> {
   readonly role: 'leader' | 'address' | 'primary';
   readonly from: RoleOwner | undefined;
   readonly to: RoleOwner;
