@@ -93,3 +93,19 @@ test('within: timeout → undefined, even if the promise rejects later', async (
   work.reject(new Error('late'));
   await assert.rejects(work.promise, /late/);
 });
+
+for (const [answerMs, expected] of [
+  [999, 'answer'],
+  [1_000, undefined],
+] as const) {
+  test(`within: a stall beyond the limit of 1 s, and an answer ${answerMs} ms later → ${expected}`, async () => {
+    const clock = new FakeClock();
+    const answer = deferred<string>();
+    const waiting = within(clock, 1_000, answer.promise);
+    clock.stall(30_000);
+    await clock.advanceAsync(answerMs);
+    answer.resolve('answer');
+    assert.equal(await waiting, expected);
+    assert.equal(clock.pendingCount, 0);
+  });
+}

@@ -106,14 +106,27 @@ export function pause(clock: Clock, delayMs: number, signal: AbortSignal): Promi
   return sleep(clock, delayMs, signal).catch(() => undefined);
 }
 
-/** Settles as `promise` does, or resolves to undefined after `limitMs`. */
+/** A timer that is later than this shows that the process did not run. */
+const stallMsMin = 100;
+
+/**
+ * Settles as `promise` does, or resolves to undefined after `limitMs`. After a stall, Node.js fires
+ * timers before it reads the answers that have arrived. So a late timer extends the wait once, by its
+ * delay and at most by `limitMs`.
+ */
 export async function within<T>(
   clock: Clock,
   limitMs: number,
   promise: Promise<T>,
 ): Promise<T | undefined> {
   const timeout = deferred<undefined>();
-  const timer = clock.schedule(limitMs, () => timeout.resolve(undefined));
+  const expire = (): void => timeout.resolve(undefined);
+  const dueMs = clock.monotonic() + limitMs;
+  let timer = clock.schedule(limitMs, () => {
+    const lateMs = clock.monotonic() - dueMs;
+    if (lateMs < stallMsMin) expire();
+    else timer = clock.schedule(Math.min(lateMs, limitMs), expire);
+  });
   try {
     return await Promise.race([promise, timeout.promise]);
   } finally {

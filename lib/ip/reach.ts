@@ -1,6 +1,7 @@
 /** Tries a TCP connection and sends nothing. */
 
 import { connect } from 'node:net';
+import { systemClock, within } from '#lib/clock';
 import { messageOf } from '#lib/errors';
 
 export interface Unreached {
@@ -10,25 +11,21 @@ export interface Unreached {
 }
 
 /** Resolves to undefined if the connection was accepted. Never rejects. */
-export function tryConnection(
+export async function tryConnection(
   host: string,
   port: number,
   deadlineMs: number,
 ): Promise<Unreached | undefined> {
-  return new Promise((resolve) => {
-    const socket = connect({ host, port, timeout: deadlineMs });
-    const end = (problem: Unreached | undefined): void => {
-      socket.destroy();
-      resolve(problem);
-    };
-    socket.once('connect', () => end(undefined));
-    socket.once('timeout', () =>
-      end({ reason: `no answer in ${deadlineMs / 1_000} s`, isRefused: false }),
-    );
+  const socket = connect({ host, port });
+  const answered = new Promise<Unreached | 'accepted'>((resolve) => {
+    socket.once('connect', () => resolve('accepted'));
     socket.once('error', (error: NodeJS.ErrnoException) => {
       const first = error instanceof AggregateError ? error.errors[0] : error;
-      const reason = messageOf(first);
-      end({ reason, isRefused: error.code === 'ECONNREFUSED' });
+      resolve({ reason: messageOf(first), isRefused: error.code === 'ECONNREFUSED' });
     });
   });
+  const answer = await within(systemClock, deadlineMs, answered);
+  socket.destroy();
+  if (answer === 'accepted') return undefined;
+  return answer ?? { reason: `no answer in ${deadlineMs / 1_000} s`, isRefused: false };
 }

@@ -43,6 +43,11 @@ export class FakeClock implements Clock {
     this.#epochMs += byMs;
   }
 
+  /** Moves time forward as for a process that does not run. The next advance fires the timers late. */
+  stall(durationMs: number): void {
+    this.#elapsedMs += durationMs;
+  }
+
   /** The number of timers that have not fired. */
   get pendingCount(): number {
     return this.#pending.length;
@@ -58,7 +63,7 @@ export class FakeClock implements Clock {
   advance(durationMs: number): void {
     const end = this.#elapsedMs + durationMs;
     for (let next = this.#next(); next !== undefined && next.at <= end; next = this.#next()) {
-      this.#elapsedMs = next.at;
+      this.#elapsedMs = Math.max(this.#elapsedMs, next.at);
       this.#remove(next);
       next.callback();
     }
@@ -70,7 +75,7 @@ export class FakeClock implements Clock {
     const end = this.#elapsedMs + durationMs;
     await settle();
     for (let next = this.#next(); next !== undefined && next.at <= end; next = this.#next()) {
-      this.#elapsedMs = next.at;
+      this.#elapsedMs = Math.max(this.#elapsedMs, next.at);
       this.#remove(next);
       next.callback();
       await settle();
