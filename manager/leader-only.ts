@@ -5,13 +5,14 @@
 import { ShoalError } from '#lib/errors';
 import type { Method, Service } from '#lib/rpc/service';
 import type { CallContext, Handlers } from '#lib/rpc/types';
+import { asLeaderLost } from '#proto/model/reasons/refusals';
 
 /** Creates the error for a call that only the leader can handle. */
 export function notLeader(leaderAddress: string | undefined): ShoalError {
   if (leaderAddress === undefined) {
     const message =
       'the swarm has no leader now: too few managers are online, or an election is under way';
-    return new ShoalError('unavailable', message);
+    return asLeaderLost(new ShoalError('unavailable', message));
   }
   const message = `this manager does not lead the swarm: ask the leader at ${leaderAddress}`;
   return new ShoalError('unavailable', message, { details: { leader: leaderAddress } });

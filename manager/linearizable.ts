@@ -3,10 +3,11 @@
  * still leads. Otherwise a leader that is cut off could return stale data until it steps down.
  */
 import type { Clock } from '#lib/clock';
-import { ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError } from '#lib/errors';
 import type { Service } from '#lib/rpc/service';
 import type { CallContext, Handlers } from '#lib/rpc/types';
 import { withEither } from '#lib/signal';
+import { asLeaderLost } from '#proto/model/reasons/refusals';
 
 /** A confirmation takes a round trip. Without a majority the leader steps down in two elections. */
 export const confirmDeadlineMs = 3_000;
@@ -23,6 +24,8 @@ export async function confirmLeadership(
   const timer = clock.schedule(confirmDeadlineMs, () => late.abort(notConfirmed()));
   try {
     await withEither([signal, late.signal], readIndex);
+  } catch (error) {
+    throw isShoalError(error, 'unavailable') ? asLeaderLost(error) : error;
   } finally {
     timer.cancel();
   }

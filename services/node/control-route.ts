@@ -6,10 +6,11 @@
  */
 import { type Clock, sleep } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
-import { callKnownLeader } from '#lib/rpc/leader-client';
+import { callKnownLeader, hadNoEffect } from '#lib/rpc/leader-client';
 import type { CallOptions, Client, Handlers, Peer } from '#lib/rpc/types';
 import type { RaftStatus } from '#manager/state/raft/types';
 import { ControlService } from '#proto/gen/swarm';
+import { asLeaderLost } from '#proto/model/reasons/refusals';
 import type { ClusterCallOptions } from '#services/api/backend';
 import {
   explainNoLeader,
@@ -70,7 +71,7 @@ async function awaitLeader(deps: ControlRouteDeps): Promise<RaftStatus> {
       const message = problem
         ? `this manager reaches no leader: ${problem}`
         : explainNoLeader(status, nowMs, deps.hostnameOf);
-      throw new ShoalError('unavailable', message);
+      throw asLeaderLost(new ShoalError('unavailable', message));
     }
     await sleep(clock, electionPollMs);
   }
@@ -108,6 +109,13 @@ function watchLeader(deps: ControlRouteDeps, raftId: number, abort: AbortControl
   };
 }
 
+/** Whether a call that began in `term` has failed because of the leader, not of its content. */
+function isLeaderLoss(error: ShoalError, term: number, status: RaftStatus): boolean {
+  if (error.code === 'unknown' || hadNoEffect(error)) return true;
+  const isGone = status.term !== term || !hasLeader(status) || error.details.sent !== undefined;
+  return error.code === 'unavailable' && isGone;
+}
+
 function callControl(
   deps: ControlRouteDeps,
   name: MethodName,
@@ -116,6 +124,7 @@ function callControl(
 ): Promise<unknown> {
   const stale = (options as ClusterCallOptions).onStale;
   const method = ControlService.methods[name];
+  const { term } = deps.status();
   return callKnownLeader(deps.clock, method, async () => {
     if (stale !== undefined && method.isReadOnly === true && !hasLeader(deps.status())) {
       stale(staleNote(deps.status(), deps.clock.monotonic()));
@@ -125,6 +134,9 @@ function callControl(
     return status.isLeader
       ? () => callLocal(deps, name, request, options)
       : () => callRemote(deps, status, name, request, options);
+  }).catch((error: unknown) => {
+    const isLost = isShoalError(error) && isLeaderLoss(error, term, deps.status());
+    throw isLost ? asLeaderLost(error) : error;
   });
 }
 

@@ -10,7 +10,7 @@ import type { Handover } from '../routes/handover.ts';
 import { networkIdOrName, withReferenceIds } from '../service/reference-ids.ts';
 import { dataReferences, withDataIds } from '../service/references.ts';
 import { keepLiveReplicas } from '../service/replicas.ts';
-import { sendService } from '../service/send.ts';
+import { createService, hasBecome, sendService } from '../service/send.ts';
 import { announce } from '../stack/announce.ts';
 import { attempt } from '../stack/attempt.ts';
 import { withNetworkIds } from '../stack/networks.ts';
@@ -18,6 +18,7 @@ import { pruneServices } from '../stack/prune.ts';
 import type { Deployed } from '../stack/service-deployer.ts';
 import type { StackSource } from '../stack/source.ts';
 import { deployServices } from '../stack/steps.ts';
+import { writeOnce } from '../wait/elections.ts';
 import type { WaitFlags } from '../wait/wait.ts';
 import type { PlanFlags, PlannedService, ReturningService, RollbackPlan } from './rollback-plan.ts';
 
@@ -42,11 +43,15 @@ async function returnService(
     keepProtections: flags.keepProtections,
     replaceMissing: flags.replaceMissing,
   };
+  const client = context.client();
   const answer = await attempt(`roll back service ${spec.Name}`, () =>
-    context.client().post<RollbackJson>(path`/shoal/v1/services/${id}/rollback`, { query }),
+    writeOnce<Partial<RollbackJson>>(
+      () => client.post(path`/shoal/v1/services/${id}/rollback`, { query }),
+      async () => ((await hasBecome(client, service, spec)) ? {} : undefined),
+    ),
   );
   if (answer.Unchanged === true) return { id, spec, unchanged: service };
-  const Changes = flags.dryRun === true ? answer.Changes : [];
+  const Changes = flags.dryRun === true ? (answer.Changes ?? []) : [];
   const head = `Returning service ${spec.Name} to revision ${change.revision}`;
   announce(context, { Action: 'update', Kind: 'service', Name: spec.Name, Changes }, head);
   for (const warning of answer.Warnings ?? []) context.print(`  warning: ${warning}\n`);
@@ -86,7 +91,7 @@ async function restoreService(
   const body = handover.firstSpec(await withPresentIds(client, returning, flags));
   const headers = (await flags.loginHeaders?.(body.TaskTemplate.ContainerSpec.Image)) ?? {};
   if (service === undefined) {
-    const { ID } = await client.post<{ ID: string }>('/services/create', { body, headers });
+    const { ID } = await createService(client, body, headers);
     announce(context, { Action: 'create', Kind: 'service', Name: spec.Name });
     return { id: ID, spec };
   }

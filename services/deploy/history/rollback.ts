@@ -28,6 +28,7 @@ import { findStack } from '../stack/objects.ts';
 import type { Deployed } from '../stack/service-deployer.ts';
 import { withSummary } from '../stack/summary.ts';
 import { notePaused, waitForStack } from '../stack/wait.ts';
+import { patient } from '../wait/elections.ts';
 import { isConnectionLoss, repeatable } from '../wait/lost-daemon.ts';
 import { originOf } from './deployments.ts';
 import { type Past, requirePast } from './past.ts';
@@ -217,11 +218,12 @@ export async function returnStack(
 }
 
 export async function rollback(
-  plain: DeployContext,
+  caller: DeployContext,
   stack: string,
   flags: RollbackFlags,
 ): Promise<void> {
   checkVersionName(flags);
+  const plain = patient(caller, flags);
   const past = await requirePast(plain, stack);
   await repeatable(plain, () =>
     withSummary(plain, flags, (context) => returnStack(context, stack, past, flags)),

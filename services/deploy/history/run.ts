@@ -8,6 +8,7 @@ import type { DeploymentJson } from '#services/api-types/deployments';
 import { type Answer, Api, type CallOptions, path } from '#services/client/api';
 import { type DeploymentMark, markHeader, markText } from '#services/service-spec/deployment-mark';
 import type { DeployContext } from '../context.ts';
+import { writeOnce } from '../wait/elections.ts';
 import type { WaitFlags } from '../wait/wait.ts';
 import { nextNumber } from './deployments.ts';
 import { type Past, readRecords } from './past.ts';
@@ -81,7 +82,9 @@ export class Run extends Api {
       Message: intent.message,
       Changes: intent.changes.slice(0, deploymentLimits.changes),
     };
-    await context.client().post(path`/shoal/v1/stacks/${intent.stack}/deployments`, { body });
+    // A stored record may be that of another client, so a second attempt must be refused then.
+    const target = path`/shoal/v1/stacks/${intent.stack}/deployments`;
+    await writeOnce(() => context.client().post(target, { body }));
     return run;
   }
 
@@ -93,15 +96,21 @@ export class Run extends Api {
     return this.#context.client().open(method, target, { ...options, headers });
   }
 
-  /** Throws only if another deployment has taken over: services matter more than their record. */
+  /** Fails only if another deployment has taken over: services matter more than their record. */
   async report(State: DeploymentJson['State'], error?: unknown): Promise<void> {
     if (!this.#hasRecord) return;
     const body = { State, Error: error === undefined ? '' : errorText(error) };
     const target = path`/shoal/v1/stacks/${this.#intent.stack}/deployments/${String(this.number)}`;
+    const client = this.#context.client();
+    const findResult = async (): Promise<DeploymentJson | undefined> => {
+      const { Deployments = [] } = (await readRecords(client, this.#intent.stack)) ?? {};
+      return Deployments.find((one) => one.Number === this.number && one.State === State);
+    };
     try {
-      await this.#context.client().post(target, { body });
+      const send = (): Promise<unknown> => client.post(target, { body });
+      await writeOnce(send, State === 'running' ? undefined : findResult);
     } catch (cause) {
-      if (isRefusedAs(cause, 'out-of-sequence')) throw cause;
+      if (cause instanceof Exit || isRefusedAs(cause, 'out-of-sequence')) throw cause;
       if (State === 'succeeded' || State === 'detached') {
         this.#context.note(
           `warning: the history may list deployment ${this.number} as interrupted, because its result was not stored: ${visible(errorText(cause))}\n`,

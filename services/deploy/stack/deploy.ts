@@ -21,6 +21,7 @@ import { Review } from '../plan/review.ts';
 import { named } from '../plan/types.ts';
 import { noteAddresses } from '../routes/addresses.ts';
 import { readPolicy } from '../service/policy.ts';
+import { patient } from '../wait/elections.ts';
 import { isConnectionLoss, repeatable } from '../wait/lost-daemon.ts';
 import { refuseAmbiguousNames } from './data.ts';
 import { awaitRemovals } from './networks.ts';
@@ -193,12 +194,13 @@ async function deploy(context: DeployContext, draft: Draft, review: Review): Pro
 }
 
 export async function deployStack(
-  plain: DeployContext,
+  caller: DeployContext,
   stack: string,
   source: StackSource,
   given: DeployFlags,
 ): Promise<void> {
   checkVersionName(given);
+  const plain = patient(caller, given);
   const { rollbackOnFailure = source.loaded.options.rollback_on_failure ?? false } = given;
   const flags = { ...given, rollbackOnFailure };
   if (rollbackOnFailure && flags.detach === true) {

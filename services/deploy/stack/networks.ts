@@ -8,6 +8,7 @@ import { nodeNetworks } from '#services/compose/specs/references';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import type { DeployContext } from '../context.ts';
 import { networkIdOrName } from '../service/reference-ids.ts';
+import { writeOnce } from '../wait/elections.ts';
 import { announce } from './announce.ts';
 import { otherStackOf } from './objects.ts';
 import { attemptOn, type Refuse } from './refusals.ts';
@@ -111,7 +112,10 @@ export async function deployNetwork(
   if (network !== undefined) noteDifferences(context, network, body);
   if (ids.has(body.Name)) return;
   const { Id, Warning } = await attemptOn(refuse, 'create', { kind: 'network', spec: body }, () =>
-    context.client().post<{ Id: string; Warning?: string }>('/networks/create', { body }),
+    writeOnce<{ Id: string; Warning?: string }>(
+      () => context.client().post('/networks/create', { body }),
+      async () => (await findNetworks(context)).get(body.Name),
+    ),
   );
   announce(context, { Action: 'create', Kind: 'network', Name: body.Name });
   if (Warning) context.note(`${body.Name}: ${Warning}\n`);

@@ -8,6 +8,7 @@ import { path } from '#services/client/api';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import type { DeployContext } from '../context.ts';
 import { dataReferences, routeSecretNames } from '../service/references.ts';
+import { writeOnce } from '../wait/elections.ts';
 import { announce } from './announce.ts';
 import { attempt } from './attempt.ts';
 import { inRemovalOrder, type StackObject, type StackObjects } from './objects.ts';
@@ -48,13 +49,21 @@ function secretsOfRoutes(spec: ServiceSpecJson): string[] {
   return routeSecretNames(spec).map((name) => `secret ${name}`);
 }
 
+async function remove(context: DeployContext, target: string): Promise<void> {
+  const client = context.client();
+  await writeOnce<unknown>(
+    () => client.delete(target),
+    async () => ((await client.find(target)) === undefined ? 'removed' : undefined),
+  );
+}
+
 export async function pruneServices(
   context: DeployContext,
   all: readonly StackObject[],
 ): Promise<void> {
   for (const { id, name } of all.filter(({ kind }) => kind === 'service')) {
     announce(context, { Action: 'remove', Kind: 'service', Name: name });
-    await attempt(`remove service ${name}`, () => context.client().delete(path`/services/${id}`));
+    await attempt(`remove service ${name}`, () => remove(context, path`/services/${id}`));
   }
 }
 
@@ -85,7 +94,7 @@ async function pruneOthers(
     }
     announce(context, { Action: 'remove', Kind: kind, Name: name });
     try {
-      await context.client().delete(path`/${`${kind}s`}/${id}`);
+      await remove(context, path`/${`${kind}s`}/${id}`);
     } catch (error) {
       context.note(`${kind} ${name} stays: ${messageOf(error)}. Deploy again to remove it.\n`);
     }

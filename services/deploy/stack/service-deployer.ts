@@ -6,7 +6,6 @@ import { normalImageName } from '#proto/model/revision/lists';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import { path } from '#services/client/api';
 import { fullName } from '#services/compose/specs/scope';
 import { isDataVersion, serviceChanges } from '#services/service-spec/changes';
 import { isSameService } from '#services/service-spec/compare';
@@ -22,7 +21,7 @@ import { type KnownImages, needsNoImageYet, pinImage } from '../service/pin-imag
 import { withReferenceIds } from '../service/reference-ids.ts';
 import { renewLogin } from '../service/renew-login.ts';
 import { keepLiveReplicas } from '../service/replicas.ts';
-import { showWarnings, withAllAddresses } from '../service/send.ts';
+import { createService, showWarnings, updateService } from '../service/send.ts';
 import type { WaitFlags } from '../wait/wait.ts';
 import { announce } from './announce.ts';
 import { DryRunClient } from './dry-run.ts';
@@ -43,8 +42,6 @@ export interface DeployFlags extends WaitFlags, ReviewFlags, VersionName {
   readonly rollbackOnFailure?: boolean;
   readonly withRegistryAuth?: boolean;
 }
-
-type Answer = { readonly ID?: string; readonly Warnings?: readonly string[] | null };
 
 export interface Deployed {
   readonly id: string;
@@ -146,10 +143,10 @@ export async function deployService(
   const pinned = await withImage(context, deployment, complete, before, headers);
   const body = withoutRejectedBuild(named, deployment, pinned);
   if (before === undefined) {
-    const answer = await client.post<Answer>('/services/create', { body, headers });
+    const answer = await createService(client, body, headers);
     announce(context, { Action: 'create', Kind: 'service', Name: spec.Name });
     showWarnings(named, answer);
-    return { id: answer.ID ?? spec.Name, spec };
+    return { id: answer.ID, spec };
   }
   refuseFileWithoutFallback(before.Spec, body);
   const { ForceUpdate } = before.Spec.TaskTemplate;
@@ -167,9 +164,7 @@ export async function deployService(
     }
     return { id: before.ID, spec, unchanged: before };
   }
-  const query = { version: String(before.Version.Index), registryAuthFrom: 'spec' };
-  const options = { query, body: withAllAddresses(before.Spec, body), headers };
-  const answer = await client.post<Answer>(path`/services/${before.ID}/update`, options);
+  const answer = await updateService(client, before, body, { registryAuthFrom: 'spec' }, headers);
   const networkNames = new Map([...networkIds].map(([name, id]) => [id, name]));
   const changes = dryRun === true ? serviceChanges(before.Spec, body, networkNames) : [];
   // The id that new data has in a dry run is not the one that it will get.

@@ -6,6 +6,7 @@ import type { DeployContext } from '../context.ts';
 import type { Finding } from '../plan/types.ts';
 import { routesText } from '../routes/addresses.ts';
 import type { Handover } from '../routes/handover.ts';
+import { writeOnce } from '../wait/elections.ts';
 import { deployData } from './data.ts';
 import { planVolumes } from './dry-run.ts';
 import { requireExternals } from './externals.ts';
@@ -48,7 +49,9 @@ async function deployObjects(
   }
   for (const kind of ['secret', 'config'] as const) {
     for (const spec of specs[`${kind}s`]) {
-      const done = deployData(context, refuse, { kind, spec }, flags.dryRun === true);
+      const done = writeOnce(() =>
+        deployData(context, refuse, { kind, spec }, flags.dryRun === true),
+      );
       await step(
         `${kind} ${spec.Name}`,
         done.then((found) => void findings.push(...found)),

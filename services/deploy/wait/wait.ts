@@ -11,6 +11,7 @@ import { durationText } from '#lib/text/units';
 import { visible } from '#lib/text/visible';
 import type { DeployContext } from '../context.ts';
 import { Dependencies } from './dependencies.ts';
+import { patient } from './elections.ts';
 import { Inquiry } from './inquiry.ts';
 import { liveLineOf } from './live-lines.ts';
 import { Observer } from './observe.ts';
@@ -268,7 +269,7 @@ export async function waitFor(
   flags: WaitFlags,
 ): Promise<void> {
   if (flags.detach === true) return;
-  const wait = new Wait(context, targets, flags);
+  const wait = new Wait(patient(context, flags), targets, flags);
   if (await withInterrupt(context, (signal) => wait.run(signal))) return;
   const names = targets.map(({ name }) => name).join(' ');
   context.note(

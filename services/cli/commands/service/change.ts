@@ -19,9 +19,9 @@ import { withReferenceIds } from '#services/deploy/service/reference-ids';
 import { renewLogin } from '#services/deploy/service/renew-login';
 import {
   continuesRollback,
+  createService,
   sendService,
   showWarnings,
-  type Warnings,
 } from '#services/deploy/service/send';
 import { checkJob, isJob, rolloutOf } from '#services/deploy/wait/convergence';
 import { type Target, type WaitFlags, waitFor } from '#services/deploy/wait/wait';
@@ -82,9 +82,7 @@ async function create(
   const headers = await loginHeaders(context, spec, flags);
   const pin = { headers, skipFlag, mayBeMissing: needsNoImageYet(spec, flags.detach) };
   const body = flags.resolveImage === false ? spec : await pinImage(context, spec, pin);
-  const answer = await context
-    .client()
-    .post<{ ID: string } & Warnings>('/services/create', { body, headers });
+  const answer = await createService(context.client(), body, headers);
   showWarnings(context, answer);
   context.print(`${answer.ID}\n`);
   await waitFor(context, [{ id: answer.ID, name: body.Name || answer.ID }], flags);
