@@ -15,18 +15,21 @@ import { waitForDrain } from './draining.ts';
 const routePorts = { 'example.com': 80 };
 const task = Task.create({ status: TaskStatus.create({ state: TaskState.RUNNING }), routePorts });
 
-function gatewayWith(drainMs: number): NetworkTable {
+function gatewayWith(drainMs: number, taskIds = ['t']): NetworkTable {
   const state = EndpointState.ENDPOINT_READY;
   return NetworkTable.create({
     gateway: true,
     services: [TableService.create({ serviceId: 'web', routes: [TableRoute.create()], drainMs })],
-    endpoints: [TableEndpoint.create({ taskId: 't', serviceId: 'web', routePorts, state })],
+    endpoints: taskIds.map((taskId) =>
+      TableEndpoint.create({ taskId, serviceId: 'web', routePorts, state }),
+    ),
   });
 }
 
 for (const [situation, all, isConnected, waitMs] of [
   ['its drain time is long', [gatewayWith(60_000)], true, 60_000],
   ['its drain time is short', [gatewayWith(1_000)], true, 10_000],
+  ['its replacement serves', [gatewayWith(1_000, ['t', 'u'])], true, 60_000],
   ['the tables are lost', [], false, 10_000],
 ] as const) {
   test(`drain: a task has only a route, and ${situation} → waits ${waitMs} ms for the leader`, async () => {

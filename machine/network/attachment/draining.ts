@@ -3,7 +3,7 @@
 import type { Clock } from '#lib/clock';
 import { EndpointState, type NetworkTable } from '#proto/gen/shoal';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { requestsDrainMs } from '#proto/model/edge/drain';
+import { replacedDrainMs, replaces, requestsDrainMs } from '#proto/model/edge/drain';
 import { isMesh } from '#proto/model/network';
 import { findEndpoint, findService } from '#proto/model/table-rows';
 import { type TableSource, waitForTables } from '../table-source.ts';
@@ -24,11 +24,11 @@ export type StoppingTask = Pick<Task, 'status' | 'endpoint' | 'routePorts'>;
 
 /**
  * Resolves when no node sends new connections to the task any more: at once if none did, and after
- * `drainMs`, or the longer time of its routes, in any case. During a change of the leader it keeps
- * waiting, because other nodes may not know yet. `task` is the managers' view. It counts where this
- * node's tables may be older than those of other nodes, or were lost.
+ * `drainMs`, or the longer time of its routes or of a replaced task, in any case. During a change of
+ * the leader it keeps waiting, because other nodes may not know yet. `task` is the managers' view. It
+ * counts where this node's tables may be older than those of other nodes, or were lost.
  */
-export function waitForDrain(
+export async function waitForDrain(
   deps: DrainDeps,
   taskId: string,
   signal: AbortSignal,
@@ -47,7 +47,16 @@ export function waitForDrain(
     return !mustWait || tables.isDrained(taskId);
   };
   const limitMs = isRouted ? Math.max(drainMs, requestsMsOf(tables.tables(), taskId)) : drainMs;
-  return waitForTables(deps, limitMs, isDone, signal);
+  await waitForTables(deps, limitMs, isDone, signal);
+  if (limitMs >= replacedDrainMs || isDone() || !isReplaced(tables.tables(), taskId)) return;
+  await waitForTables(deps, replacedDrainMs - limitMs, isDone, signal);
+}
+
+function isReplaced(tables: readonly NetworkTable[], taskId: string): boolean {
+  return tables.some((table) => {
+    const old = findEndpoint(table, taskId);
+    return old !== undefined && table.endpoints.some((next) => replaces(next, old));
+  });
 }
 
 /**

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { NodeStatusState, TaskState } from '#proto/gen/swarm';
+import { replacedDrainMs } from '#proto/model/edge/drain';
 import { drainDeadlineMs } from './limits.ts';
 import { openAgent, withCluster } from './testing/small-cluster.ts';
+import type { FakeAgent, TablesBench } from './testing/tables-bench.ts';
 
 const { RUNNING, SHUTDOWN } = TaskState;
 
@@ -100,4 +102,60 @@ describe('network tables: drain', () => {
       assert.equal(agents[0]?.drained.has('t9'), true);
     });
   });
+});
+
+/** Replaces t1 start-first, while the daemon of n2 does not run. Returns the agent of n1. */
+async function replaceTask(bench: TablesBench): Promise<FakeAgent> {
+  const agent = await openAgent(bench, 'n1');
+  await bench.setTask('t1', { state: RUNNING });
+  await bench.addTask('next', 'web', 'n1', '10.0.1.9');
+  await bench.setTask('next', { state: RUNNING });
+  await bench.setTask('t1', { desired: SHUTDOWN });
+  await agent.applyAll();
+  return agent;
+}
+
+describe('network tables: the drain of a replaced task', () => {
+  it('a daemon stalls, goes down and outlasts a leader → the task serves until that node knows', async () => {
+    await withCluster(async (bench) => {
+      bench.areMachinesUp = true;
+      const first = await replaceTask(bench);
+      await bench.clock.advanceAsync(15_000);
+      await bench.setNodeState('n2', NodeStatusState.DOWN);
+      await bench.clock.advanceAsync(15_000);
+      assert.equal(first.drained.has('t1'), false);
+      await bench.newLeader();
+      await first.open();
+      await first.applyAll();
+      await bench.clock.advanceAsync(15_000);
+      assert.equal(first.drained.has('t1'), false);
+      await bench.setNodeState('n2', NodeStatusState.READY);
+      await (await openAgent(bench, 'n2')).applyAll();
+      assert.equal(first.drained.has('t1'), true);
+    });
+  });
+
+  it('a node never applies the table → drained at the longer deadline', async () => {
+    await withCluster(async (bench) => {
+      const first = await replaceTask(bench);
+      await bench.clock.advanceAsync(replacedDrainMs - 1);
+      assert.equal(first.drained.has('t1'), false);
+      await bench.clock.advanceAsync(1);
+      assert.equal(first.drained.has('t1'), true);
+    });
+  });
+
+  for (const [situation, isUp, downMs] of [
+    ['a machine is off', false, 0],
+    ['a daemon has been down for long', true, replacedDrainMs],
+  ] as const) {
+    it(`${situation} → the task does not wait for it`, async () => {
+      await withCluster(async (bench) => {
+        bench.areMachinesUp = isUp;
+        await bench.setNodeState('n2', NodeStatusState.DOWN);
+        await bench.clock.advanceAsync(downMs);
+        assert.equal((await replaceTask(bench)).drained.has('t1'), true);
+      });
+    });
+  }
 });

@@ -5,21 +5,32 @@
  */
 
 import { SetMap } from '#lib/collections';
+import { replacedDrainMs } from '#proto/model/edge/drain';
 import type { DrainChange } from './tables.ts';
 
 interface Drain {
   readonly nodeId: string;
   /** The version that all nodes of a network must have applied, by network id. */
   readonly requiredVersions: Map<string, number>;
+  /** Whether its replacement served when the drain began. */
+  readonly isReplaced: boolean;
   /** Until when it waits for the nodes to apply these versions. */
   readonly dueAtMs: number;
   /** Until when it waits for requests in flight. */
   requestsDueAtMs: number;
 }
 
+export interface DrainTerms {
+  /** Limits the wait for requests in flight; 0 for a task without routes. */
+  readonly requestsMs: number;
+  readonly isReplaced: boolean;
+}
+
 export interface DrainProgress {
   /** Whether every node of a network has applied a version. */
   isAppliedByAll(networkId: string, version: number): boolean;
+  /** Whether a stalled node of a network lacks a version. */
+  isMissedByStalled(networkId: string, version: number): boolean;
   /** Whether the task still answers a request of an edge. */
   isBusy(taskId: string): boolean;
 }
@@ -36,11 +47,12 @@ export class Drains {
     this.#deadlineMs = deadlineMs;
   }
 
-  /**
-   * Starts or ends a drain. `nowMs` is monotonic time. `requestsMs` limits the wait for requests in
-   * flight, and is 0 for a task without routes.
-   */
-  update({ taskId, nodeId, networkId, version }: DrainChange, nowMs: number, requestsMs = 0): void {
+  /** Starts or ends a drain. `nowMs` is monotonic time. */
+  update(
+    { taskId, nodeId, networkId, version }: DrainChange,
+    nowMs: number,
+    { requestsMs, isReplaced }: DrainTerms,
+  ): void {
     const known = this.#drains.get(taskId);
     if (version === undefined) {
       known?.requiredVersions.delete(networkId);
@@ -50,7 +62,8 @@ export class Drains {
     const drain = known ?? {
       nodeId,
       requiredVersions: new Map<string, number>(),
-      dueAtMs: nowMs + this.#deadlineMs,
+      isReplaced,
+      dueAtMs: nowMs + (isReplaced ? replacedDrainMs : this.#deadlineMs),
       requestsDueAtMs: nowMs,
     };
     drain.requestsDueAtMs = Math.max(drain.requestsDueAtMs, nowMs + requestsMs);
@@ -66,7 +79,10 @@ export class Drains {
   }
 
   /** Finds the drains that have completed since the last call, and returns their backends' nodes. */
-  complete({ isAppliedByAll, isBusy }: DrainProgress, nowMs: number): Set<string> {
+  complete(
+    { isAppliedByAll, isMissedByStalled, isBusy }: DrainProgress,
+    nowMs: number,
+  ): Set<string> {
     // The oldest drains come first, so one answer usually holds for all others of the network.
     const lacking = new Map<string, number>();
     const applied = new Map<string, number>();
@@ -80,9 +96,13 @@ export class Drains {
       lacking.set(networkId, version);
       return false;
     };
+    const isKnown = ({ requiredVersions, isReplaced }: Drain): boolean =>
+      [...requiredVersions].every(
+        (one) => isApplied(one) && !(isReplaced && isMissedByStalled(...one)),
+      );
     const nodes = new Set<string>();
     for (const [taskId, drain] of this.#waiting) {
-      if (drain.dueAtMs > nowMs && ![...drain.requiredVersions].every(isApplied)) continue;
+      if (drain.dueAtMs > nowMs && !isKnown(drain)) continue;
       if (drain.requestsDueAtMs > nowMs && isBusy(taskId)) continue;
       this.#waiting.delete(taskId);
       this.#done.add(drain.nodeId, taskId);

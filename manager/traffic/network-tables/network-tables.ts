@@ -10,8 +10,9 @@ import { ReconcileLoop } from '#lib/reconcile-loop';
 import { answerEach } from '#lib/rpc/repeated-call';
 import { StreamWaiter } from '#lib/rpc/stream-waiter';
 import type { CallContext, Handlers } from '#lib/rpc/types';
+import type { MachineProbe } from '#manager/nodes/dispatcher/machine-answers';
 import { LeaderLoop, type LeaderLoopDeps } from '#manager/state/loop/leader-loop';
-import type { Commit } from '#manager/state/store/types';
+import { type Commit, slotKey } from '#manager/state/store/types';
 import {
   type NetworkTable,
   type NetworkTablesService,
@@ -23,13 +24,13 @@ import {
   type WatchTablesRequest,
 } from '#proto/gen/shoal';
 import { NodeStatusState } from '#proto/gen/swarm';
-import { requestsDrainMs } from '#proto/model/edge/drain';
+import { replaces, requestsDrainMs } from '#proto/model/edge/drain';
 import { deepEqual } from '#proto/model/equal';
 import { isDown } from '#proto/model/node/basics';
 import { lacksOf } from '#proto/model/node/conditions';
 import { isKernelCode } from '#proto/model/reasons/kernel-features';
 import { legacyLack } from '#proto/model/reasons/legacy';
-import { type DrainProgress, Drains } from './drains.ts';
+import { type DrainProgress, Drains, type DrainTerms } from './drains.ts';
 import { inheritanceOf } from './inheritance.ts';
 import {
   drainDeadlineMs,
@@ -42,6 +43,7 @@ import { NodeReports } from './node-reports.ts';
 import { PrimaryKeeper } from './primary/keeper.ts';
 import { reportedStates } from './primary/results.ts';
 import { SendQueue } from './send-queue.ts';
+import { StalledNodes } from './stalled-nodes.ts';
 import type { Table } from './table.ts';
 import { type DrainChange, Tables } from './tables.ts';
 import { type AgentOf, Verifications } from './verifications.ts';
@@ -52,7 +54,7 @@ const idleMs = 60_000;
 
 const reportResponse = ReportTablesResponse.create({ acceptsVersionsOnly: true });
 
-export interface NetworkTablesDeps extends LeaderLoopDeps {
+export interface NetworkTablesDeps extends LeaderLoopDeps, MachineProbe {
   /** The Raft term. Increases with every new leader. */
   readonly epoch: number;
   readonly agentOf: AgentOf;
@@ -67,6 +69,7 @@ export class NetworkTables {
   readonly #reports = new NodeReports();
   readonly #tables: Tables;
   readonly #drains = new Drains(drainDeadlineMs);
+  readonly #stalled: StalledNodes;
   readonly #watchers = new Map<string, Watcher>();
   readonly #sendQueue: SendQueue<Watcher>;
   /** Nodes that have opened a stream since the last refresh. */
@@ -83,6 +86,7 @@ export class NetworkTables {
 
   constructor(deps: NetworkTablesDeps) {
     this.#deps = deps;
+    this.#stalled = new StalledNodes({ ...deps, onEnd: () => this.#loop.wake() });
     this.#sendQueue = new SendQueue(deps.clock);
     this.#tables = new Tables(deps.store, this.#reports, deps.epoch);
     this.#verifications = new Verifications({
@@ -118,6 +122,7 @@ export class NetworkTables {
     for (const [id, inherited] of gateway ? inheritanceOf(store.view, gateway) : []) {
       this.#reports.inherit(store.view, id, inherited);
     }
+    for (const node of store.view.node.all()) this.#stalled.examine(node);
     this.#unwatch = store.watch((commit) => this.#follow(commit));
     this.#tables.markAllStale();
     this.#refresh();
@@ -127,6 +132,7 @@ export class NetworkTables {
 
   async stop(): Promise<void> {
     this.#unwatch();
+    this.#stalled.stop();
     const reason = new ShoalError('unavailable', 'this manager no longer leads: find the leader');
     for (const watcher of this.#watchers.values()) watcher.stream.end(reason);
     this.#watchers.clear();
@@ -149,7 +155,10 @@ export class NetworkTables {
     for (const change of commit.changes) {
       if (change.table !== 'node') continue;
       const { id } = change.object;
-      if (isDown(change.object) && !isDown(change.previous)) this.#dropPrimaryChecks(id);
+      if (isDown(change.object) && !isDown(change.previous)) {
+        this.#dropPrimaryChecks(id);
+        this.#stalled.examine(change.object);
+      }
       if (change.kind !== 'remove') continue;
       this.#reports.forget(id);
       const reason = new ShoalError('not_found', `node ${id} was removed from the swarm`);
@@ -198,7 +207,7 @@ export class NetworkTables {
     const nowMs = this.#deps.clock.monotonic();
     const { changed, drains, hosts } = this.#tables.refresh();
     this.#opened.clear();
-    for (const change of drains) this.#drains.update(change, nowMs, this.#requestsMsOf(change));
+    for (const change of drains) this.#drains.update(change, nowMs, this.#termsOf(change));
     for (const [networkId, nodeIds] of changed) this.#announce(networkId, nodeIds);
     const joinsDueMs = this.#announceJoins(nowMs);
     // The tasks wait until all nodes of their networks have applied this.
@@ -245,16 +254,31 @@ export class NetworkTables {
     for (const id of nodeIds) this.#watchers.get(id)?.hurry();
   }
 
-  #requestsMsOf({ networkId, taskId }: DrainChange): number {
-    const table = this.#tables.get(networkId);
-    const endpoint = table?.endpoints.get(taskId);
-    return endpoint ? requestsDrainMs(endpoint, table?.services.get(endpoint.serviceId)) : 0;
+  #termsOf({ networkId, taskId, version }: DrainChange): DrainTerms {
+    const table = version === undefined ? undefined : this.#tables.get(networkId);
+    const old = table?.endpoints.get(taskId);
+    if (table === undefined || old === undefined) return { requestsMs: 0, isReplaced: false };
+    const { task } = this.#deps.store.view;
+    const { serviceId, slot, nodeId } = old;
+    const mates =
+      slot === 0 ? task.where('node', nodeId) : task.where('slot', slotKey(serviceId, slot));
+    const rows = mates.flatMap(({ id }) => table.endpoints.get(id) ?? []);
+    return {
+      requestsMs: requestsDrainMs(old, table.services.get(serviceId)),
+      isReplaced: rows.some((next) => replaces(next, old)),
+    };
   }
 
   #drainProgress(): DrainProgress {
     let busy: ReadonlySet<string> | undefined;
     return {
       isAppliedByAll: (networkId, version) => this.#isAppliedByAll(networkId, version),
+      isMissedByStalled: (networkId, version) =>
+        this.#stalled.ids.some(
+          (id) =>
+            this.#tables.get(networkId)?.nodes.has(id) &&
+            (this.#reports.of(id).applied[networkId] ?? 0) < version,
+        ),
       isBusy: (taskId) => {
         busy ??= this.#reports.busyTasks((nodeId) => this.#isUp(nodeId));
         return busy.has(taskId);

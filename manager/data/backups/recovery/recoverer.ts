@@ -13,6 +13,7 @@ import type { Repositories } from '#lib/restic/types';
 import { shortened } from '#lib/text/printable';
 import { isReady } from '#manager/data/volumes/nodes';
 import { limitText } from '#manager/data/volumes/wording';
+import { machineAnswers } from '#manager/nodes/dispatcher/machine-answers';
 import type { RandomLoopDeps } from '#manager/state/loop/leader-loop';
 import { serviceVolumes } from '#manager/state/places/inventory';
 import type { Change } from '#manager/state/store/types';
@@ -40,8 +41,6 @@ const lookMs = 5_000;
 /** Nodes report silent peers every 20 s. A report that is missing for longer is a sign of life. */
 const reportMs = 60_000;
 const retry = { firstMs: 60_000, capMs: 30 * 60_000 };
-/** The port of managers, which firewalls often leave open. A refusal is an answer, too. */
-const probedPort = 2377;
 const noteCharsMax = 500;
 
 export interface RecovererDeps extends RandomLoopDeps {
@@ -116,12 +115,6 @@ export class Recoverer extends ReconcileLoop {
     return ids.size === 0 ? never : clock.now() + lookMs;
   }
 
-  async #answersLeader({ status }: Node): Promise<boolean> {
-    if (!status?.addr) return false;
-    const host = status.addr.includes(':') ? `[${status.addr}]` : status.addr;
-    return (await this.#deps.isMachineUp?.(`${host}:${probedPort}`)) === true;
-  }
-
   async #attend(node: Node, signal: AbortSignal): Promise<void> {
     const { store, clock } = this.#deps;
     const groups = recoveryGroups(store.view, node.id);
@@ -136,7 +129,7 @@ export class Recoverer extends ReconcileLoop {
     const witness = witnessOfLife(store.view, node);
     if (witness === undefined) watch.agreedMs = atMs;
     const isWitnessed = witness !== undefined && atMs - watch.agreedMs >= reportMs;
-    const isAlive = isWitnessed || (await this.#answersLeader(node));
+    const isAlive = isWitnessed || (await machineAnswers(this.#deps, node));
     if (isAlive || swarmObstacle(store.view) !== undefined) watch.waitsSinceMs = atMs;
     const silentSince = isAlive ? undefined : (stored?.silentSince ?? timestampOfMs(clock.now()));
     const outage = NodeOutage.create({ ...stored, nodeId: node.id, silentSince });

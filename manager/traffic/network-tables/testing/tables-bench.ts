@@ -58,6 +58,8 @@ export class TablesBench {
   readonly store = createTestStore(this.clock);
   /** The nodes that take calls, by id. */
   readonly agents = new Map<string, VerifyingAgent>();
+  /** Whether the machines of nodes that are down answer. */
+  areMachinesUp = false;
   log: Logger = nullLogger;
   #tables: NetworkTables | undefined;
   #epoch = 1;
@@ -71,7 +73,11 @@ export class TablesBench {
   lead(own?: NetworkTable): void {
     const { store, clock } = this;
     const deps = { store, clock, log: this.log, epoch: this.#epoch++, ownGatewayTable: () => own };
-    this.#tables = new NetworkTables({ ...deps, agentOf: (id) => this.agents.get(id) });
+    this.#tables = new NetworkTables({
+      ...deps,
+      isMachineUp: async () => this.areMachinesUp,
+      agentOf: (id) => this.agents.get(id),
+    });
     this.#tables.start();
   }
 
