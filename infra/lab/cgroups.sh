@@ -1,11 +1,8 @@
 # shellcheck shell=bash
 # One cgroup per host, LAB_CGROUP/HOST, in every hierarchy of the machine (cgroup v1, v2 or both).
 # All hosts have the same CPU weight, as if each were a separate machine. Within a host, the
-# daemon's cgroup `system` has more weight than a container.
+# daemon's cgroup `system` weighs as much as `shoal`, which has all containers, as under systemd.
 
-# The daemon has the weight of eight containers, enough for heartbeats on time without starving
-# them.
-SYSTEM_WEIGHT_FACTOR=8
 V1_SHARES_DEFAULT=1024
 V1_SHARES_MAX=262144
 V2_WEIGHT_DEFAULT=100
@@ -72,7 +69,6 @@ cgroup_create_host() {
   while read -r root; do
     mkdir -p "$root$LAB_CGROUP/$1/system"
     cgroup_delegate "$root$LAB_CGROUP/$1"
-    cgroup_weigh "$root$LAB_CGROUP/$1/system" "$SYSTEM_WEIGHT_FACTOR"
   done < <(cgroup_joined)
 }
 

@@ -46,7 +46,7 @@ daemon_choose_flags() {
   DAEMON_FLAGS=(
     --data-root "$dir/data" --exec-root /run/shoal --pidfile "$dir/shoald.pid"
     -H "unix://$(host_socket "$1")" --swarm-default-advertise-addr "$(host_address "$1")"
-    --cgroup-parent "$LAB_CGROUP/$1" --log-level info)
+    --cgroup-parent "$LAB_CGROUP/$1/shoal" --log-level info)
   [[ ! -e $dir/etc/shoal.json ]] || DAEMON_FLAGS+=(--config-file "$dir/etc/shoal.json")
   [[ -z ${SHOAL_LAB_RUNTIME:-} ]] || DAEMON_FLAGS+=(--default-runtime "$SHOAL_LAB_RUNTIME")
   local -a extra

@@ -9,12 +9,15 @@ import {
   readIdentity,
   writeIdentity,
 } from '../process-identity.ts';
+import { sharePriority } from './priority.ts';
 import type { Executable } from './programs.ts';
 import { type Launch, signalProcess, startProgram } from './start.ts';
 
 export interface DetachedLaunch extends Pick<Launch, 'cwd' | 'env'> {
   /** The descriptor of a file for both outputs. */
   readonly log?: number;
+  /** Withholds the daemon's CPU priority from the program and its children. */
+  readonly isOrdinary?: boolean;
   /** Called if the program ends while this process runs. */
   readonly onExit?: () => void;
 }
@@ -33,6 +36,7 @@ export const startDetached: StartDetached = async (program, args, launch = {}) =
     ...{ lifetime: 'own session', memory: 'protected' },
     ...{ cwd, env, stdio: ['ignore', log, log] },
   });
+  if (launch.isOrdinary !== true) sharePriority(child.process.pid);
   child.process.unref();
   if (onExit !== undefined) child.process.once('exit', onExit);
   return child.started();

@@ -96,6 +96,7 @@ export const programs = {
   chmod: base('coreutils', "disable Docker's purge script"),
   chown: base('coreutils', 'set the owners of volumes and checkouts'),
   chroot: base('coreutils', 'confine copies of volumes'),
+  chrt: base('util-linux', "keep other programs from inheriting the daemon's priority"),
   comm: base('coreutils', 'find the changed files of a volume'),
   cp: base('coreutils', 'fill volumes from images'),
   cut: base('coreutils', 'find the changed files of a volume'),

@@ -10,6 +10,7 @@ import { systemDisk } from '#lib/disk/system-disk';
 import { explain, isShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { stderrLogger } from '#lib/log';
+import { raiseOwnPriority } from '#lib/process/priority';
 import { systemRandom } from '#lib/random';
 import { readVersion } from '#lib/version';
 import { recordDaemon, resolverFiles } from '#machine/network/resolver/process/files';
@@ -76,6 +77,9 @@ async function run(commandLine: Values, { flags, path, values, notes }: Settings
   });
   await claimPidfile(flags.pidfile, process.pid);
   await claimDataRoot(flags.dataRoot, readVersion(), log);
+  await raiseOwnPriority().catch((error: unknown) => {
+    log.info('the daemon keeps an ordinary CPU priority', { reason: explain(error) });
+  });
   const system = { clock: systemClock, random: systemRandom, disk: systemDisk, disks: systemDisks };
   let stopping = false;
   const exit = (): void => process.exit(0);

@@ -7,6 +7,7 @@ import { type ChildProcess, type SendHandle, spawn } from 'node:child_process';
 import { must } from '#lib/assert';
 import type { Clock } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
+import { sharePriority } from '#lib/process/priority';
 import { deferred, ignoreRejection } from '#lib/signal';
 import type { NameServer } from '../directory/name-server.ts';
 import { errorLine } from '../sockets/open.ts';
@@ -49,6 +50,7 @@ export class Successor {
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       cwd: '/',
     });
+    sharePriority(this.#child.pid);
     let errors = '';
     const fail = (reason: string): void => {
       for (const answer of Object.values(this.#answers)) answer.reject(cannotStart(reason));
