@@ -80,6 +80,7 @@ function setUp(first: RaftStatus, problem?: string) {
 }
 
 const create = CreateServiceRequest.create();
+const details = { refusal: 'leader-lost' };
 const list = ListNodesRequest.create();
 
 describe('control route', () => {
@@ -118,7 +119,11 @@ describe('control route', () => {
     const lost = status({ noLeaderSinceMs: 0, members });
     const { control, clock } = setUp(lost);
     const answer = control.createService(create);
-    const refused = assert.rejects(answer, { code: 'unavailable', message: /1 of 3 managers/ });
+    const refused = assert.rejects(answer, {
+      code: 'unavailable',
+      message: /1 of 3 managers/,
+      details,
+    });
     await clock.advanceAsync(quorumLossMs + 100);
     await refused;
     const again = {
@@ -148,6 +153,7 @@ describe('control route', () => {
     answers.set('h2:2377', () => new Promise(() => undefined));
     const refused = assert.rejects(control.createService(create), {
       code: 'unknown',
+      details,
       message: /1 of 3 managers.*may or may not/,
     });
     const members = [member(1, true), member(2, false), member(3, false)];

@@ -59,9 +59,14 @@ test('drain: any times → ends when both waits are over, and a timer is due by 
   fc.assert(
     fc.property(time, time, time, time, (deadlineMs, requestsMs, appliedMs, idleMs) => {
       const drains = new Drains(deadlineMs);
-      drains.update({ taskId: 't', nodeId: 'n', networkId: 'gw', version: 1 }, 0, requestsMs);
+      const terms = { requestsMs, isReplaced: false };
+      drains.update({ taskId: 't', nodeId: 'n', networkId: 'gw', version: 1 }, 0, terms);
       let nowMs = 0;
-      const progress = { isAppliedByAll: () => nowMs >= appliedMs, isBusy: () => nowMs < idleMs };
+      const progress = {
+        isAppliedByAll: () => nowMs >= appliedMs,
+        isMissedByStalled: () => true,
+        isBusy: () => nowMs < idleMs,
+      };
       while (drains.complete(progress, nowMs).size === 0) {
         const reports = [appliedMs, idleMs].filter((atMs) => atMs > nowMs);
         nowMs = Math.min(drains.nextDueMs(nowMs), ...reports);

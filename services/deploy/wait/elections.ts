@@ -6,7 +6,7 @@ import { type Answer, Api, ApiError, type CallOptions, hasStatus } from '#servic
 import type { DeployContext } from '../context.ts';
 
 /** Overloaded managers may need several elections. After this time, the majority is gone. */
-export const leaderlessMsMax = 60_000;
+const leaderlessMsMax = 60_000;
 const pauseMs = 500;
 /** Each attempt takes another lost leader. */
 const attemptsMax = 5;
@@ -20,8 +20,8 @@ function isInDoubt(error: unknown): boolean {
 /** Repeats reads, and the writes that had no effect, until the swarm has a leader again. */
 class PatientClient extends Api {
   readonly #context: DeployContext;
-  /** 0 after Ctrl-C. */
-  #limitMs: number;
+  readonly #limitMs: number;
+  #isInterrupted = false;
   /** All calls share one wait, so that the clean-up after a failure does not wait again. */
   #leaderlessSinceMs: number | undefined;
 
@@ -39,7 +39,7 @@ class PatientClient extends Api {
       for (;;) {
         await context.sleep(pauseMs, interrupted);
         if (interrupted.aborted) {
-          this.#limitMs = 0;
+          this.#isInterrupted = true;
           throw new Exit(interruptedCode);
         }
         const answer = await this.#try(method, target, options);
@@ -58,6 +58,7 @@ class PatientClient extends Api {
     } catch (error) {
       if (!(error instanceof ApiError && isRefusedAs(error, 'leader-lost'))) throw error;
       if (method !== 'GET' && isInDoubt(error)) throw error;
+      if (this.#isInterrupted) throw new Exit(interruptedCode);
       if (this.#leaderlessSinceMs === undefined) {
         this.#leaderlessSinceMs = context.nowMs();
         context.note(`Waiting for a leader: ${visible(error.message)}\n`);

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
 import { describe, test } from 'node:test';
 import { sentenceOf } from '#proto/model/reasons/sentences';
 import { lostExitCode } from '#proto/model/runtimes';
 import { settings } from '#proto/model/settings/table';
 import type { Context } from '#services/cli/context';
-import { Api, ApiError } from '#services/client/api';
+import { type Api, ApiError } from '#services/client/api';
 import type { Client } from '#services/client/client';
 import { stalledMsMax, type Target, type WaitFlags, waitFor } from './wait.ts';
 
@@ -86,7 +87,11 @@ async function wait(
 ): Promise<Outcome> {
   let [nowMs, err] = [0, ''];
   const opened: string[] = [];
-  const open: Client['open'] = async (_method, path) => {
+  const open: Api['open'] = async (_method, path, options) => {
+    if (/^\/(nodes|tasks|services\/[^/]+)$/.test(path)) {
+      const json = JSON.stringify(await get(path, options?.query));
+      return Object.assign(Readable.from([Buffer.from(json)]), { headers: {} });
+    }
     opened.push(`${nowMs / 1000} ${path}`);
     throw new ApiError(404, 'not found');
   };
@@ -102,7 +107,7 @@ async function wait(
     return service.tasks.map(taskJson).filter((_, index) => shown(index));
   };
   const context: Partial<Context> = {
-    client: () => ({ get, open, list: Api.prototype.list }) as Client,
+    client: () => ({ open }) as Client,
     note: (text) => {
       err += text;
     },
@@ -465,4 +470,14 @@ test('wait: a migration that is not restarted → converged only once it has com
   const success = await endingAs({ ...running, State: 'complete', DesiredState: 'shutdown' });
   assert.match(success.err, /converged/);
   assert.ok(success.seconds >= 90);
+});
+
+test('wait: the swarm has no leader for a while → says so, and goes on', async () => {
+  const cluster: Cluster = (seconds) => {
+    if (seconds < 30) throw new ApiError(503, 'no majority', undefined, 'leader-lost');
+    return { web: { tasks: [{ ID: 'a' }] } };
+  };
+  const { errors, err } = await wait(cluster, [{ name: 'web' }]);
+  assert.deepEqual(errors, []);
+  assert.match(err, /^Waiting for a leader: no majority\n/);
 });
