@@ -264,6 +264,8 @@ export class PrivateContainerd {
         env,
         log: log.fd,
         onExit,
+        // It unpacks layers, and containers would inherit the priority.
+        isOrdinary: true,
       });
       this.#hasChild = true;
       return pid;
