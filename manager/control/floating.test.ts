@@ -2,18 +2,24 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { seededRandom } from '#lib/random';
+import { adviceOf } from '#manager/health/problems/advice';
 import { judgeFloating } from '#manager/health/problems/floating';
+import { changeNode } from '#manager/health/problems/testing/watch';
 import { doubtMs } from '#manager/traffic/edge/floating/decide';
 import { AddressMover } from '#manager/traffic/edge/floating/mover';
 import {
   Annotations,
   CreateServiceRequest,
+  EndpointSpec,
   FloatingReport,
   NodeDescription,
+  NodeFitness,
   NodeRole,
   NodeStatus,
   NodeStatusState,
-  type Task,
+  PortConfig,
+  PortConfigPublishMode,
+  Task,
   TaskState,
   TaskStatus,
   UpdateClusterRequest,
@@ -154,6 +160,38 @@ test('floating address: a lost daemon or machine → one holder and no symptom; 
   await swarm.report('2', { canHold: false, problem: 'another LAN', isOutside: true });
   await swarm.report('3', { canHold: false, problem: 'no keepalived' });
   assert.deepEqual(swarm.symptoms(), ['address-unheld node/1', 'address-node address/holder']);
+});
+
+test('floating address: a firewall closes the ports of a node, or VRRP → a symptom of that node', async () => {
+  const swarm = await Swarm.with();
+  await swarm.report('1', { isHolding: true });
+  for (const [fields, expected] of [
+    [{ faults: ['closed-ports'], ports: [80, 443] }, /^address-firewall m2 .* closes port 80 and 443$/],
+    [{ standsAside: true }, /^address-split m2 VRRP .* m1 does not reach m2/],
+    [{ faults: ['cut-off'] }, /^$/],
+  ] as const) {
+    await changeNode(swarm.store, '2', { fitness: NodeFitness.create(fields) });
+    const found = judgeFloating(swarm.store.view).flatMap(({ problem }) => problem ?? []);
+    assert.match(found.map((one) => `${one.kind} ${one.objectName} ${one.cause}`).join(), expected);
+  }
+});
+
+test('floating address: a host port → advice, until each possible holder has a task', async () => {
+  const swarm = await Swarm.with();
+  const publishMode = PortConfigPublishMode.HOST;
+  const ports = [PortConfig.create({ targetPort: 53, publishedPort: 53, publishMode })];
+  const spec = { ...serviceSpec('dns'), endpoint: EndpointSpec.create({ ports }) };
+  const { service } = await swarm.fixture.control.createService(CreateServiceRequest.create({ spec }), context);
+  for (const [id, expected] of [
+    ['1', /port 53 .* no task on m2, m3:.* global mode, or .* the mesh/],
+    ['2', /no task on m3:/],
+    ['3', /^$/],
+  ] as const) {
+    const task = { id, nodeId: id, serviceId: service?.id ?? '', desiredState: TaskState.RUNNING };
+    await swarm.store.update((tx) => tx.create('task', Task.create(task)));
+    const found = adviceOf(swarm.store.view, []).filter(({ kind }) => kind === 'address-host-port');
+    assert.match(found.map(({ cause, remedy }) => `${cause} ${remedy}`).join(), expected);
+  }
 });
 
 test('address job: the holder is unknown, unfit or down → it runs only if another node is better', async () => {

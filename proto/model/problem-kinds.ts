@@ -68,10 +68,11 @@ export const problemKinds = {
     "respond to a node's probe",
   proxy: 'a node does not serve its routes',
   'address-unheld': 'no node holds the [floating address](floating-address.md)',
-  'address-split': 'several nodes hold the floating address, because VRRP is blocked',
+  'address-split':
+    'VRRP is blocked, so several nodes hold the floating address, or one has had to stand aside',
   'address-node': 'a node cannot hold the floating address, for example without keepalived',
-  'address-host-port':
-    'a port with `mode: host` is not served on every node that can hold the floating address',
+  'address-firewall':
+    "a node's firewall closes port 80 or 443, so it is the last choice for the floating address",
   'address-job': 'the job that moves the floating address is missing, or has failed twice in a row',
   'protection-lags':
     'for 10 s, a node has not confirmed a [new or narrower protection](route-options.md#nodes-that-lag)',
@@ -104,6 +105,8 @@ export const adviceKinds = {
   'node-retired': 'a worker is drained and down',
   'reboot-required': 'a node needs a reboot after an update',
   'address-clash': 'a machine uses other [addresses of the swarm](networks.md#addresses)',
+  'address-host-port':
+    'a port with `mode: host` is not served on every node that can hold the floating address',
   'address-job-image': 'the job that moves the floating address is not a global job',
   'result-unknown': 'a job has ended, but its runtime has lost the exit code',
   'not-signed':

@@ -32,6 +32,7 @@ import { settings } from '#proto/model/settings/table';
 import { isGlobal } from '#proto/model/spec-defaults';
 import { isDrained } from '#proto/model/volumes/drain';
 import { splitRemedy } from '#proto/model/volumes/split';
+import { hostPortGaps } from './host-ports.ts';
 import { isAway, isRetired, type Voter } from './nodes.ts';
 import { ofNode, ofService, type ProblemObject, problemOf, theSwarm } from './symptom.ts';
 
@@ -167,6 +168,19 @@ function aboutAddressJob(view: ReadTx): Problem[] {
   return [advice('address-job-image', ofService(service), cause, help)];
 }
 
+function aboutHostPorts(view: ReadTx): Problem[] {
+  return hostPortGaps(view).map(({ service, ports, nodes }) => {
+    const cause =
+      `has port ${ports.join(', ')} with mode: host, but no task on ${listed(nodes.map(hostnameOf).sort())}: ` +
+      'the floating address refuses that port while it is there';
+    const everywhere = isGlobal(service)
+      ? 'Let it run on all these nodes'
+      : 'Run it in global mode';
+    const help = hint(`${everywhere}, or publish the port through the mesh with mode: ingress`);
+    return advice('address-host-port', ofService(service), cause, help);
+  });
+}
+
 function aboutClashes(view: ReadTx): Problem[] {
   return nodeClashes(view, otherClaims(view)).map(({ node, claim, cause, remedy }) => ({
     ...advice(clashKind, ofNode(node), cause, hint(remedy)),
@@ -194,6 +208,7 @@ export function adviceOf(
     ...aboutPipelines(view),
     ...aboutManagers(view, voters),
     ...aboutNeededNodes(view, neededNodeIds),
+    ...aboutHostPorts(view),
     ...aboutAlerts(view),
     ...[aboutNode, aboutDrain, aboutHealthLabel].flatMap((about) => view.node.all().flatMap(about)),
     ...aboutClashes(view),

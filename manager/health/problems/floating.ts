@@ -12,6 +12,8 @@ import {
 } from '#proto/model/edge/floating';
 import { heartbeatSettingMs } from '#proto/model/heartbeat';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
+import { faultsOf } from '#proto/model/node/fitness';
+import { diskFaultOf } from './conditions.ts';
 import {
   ids,
   ofNode,
@@ -30,6 +32,11 @@ const jobId = 'address/job';
 const reasonsMax = 3;
 /** A lost holder's last report counts until its node is down, which an election may delay. */
 const split = { heartbeats: 4, moreMs: 30_000 };
+const allowVrrp = hint('Allow that protocol in all firewalls. On these nodes, run', 'doctor');
+
+function namesOf(nodes: readonly Node[]): string {
+  return nodes.map(hostnameOf).sort().join(', ');
+}
 
 function nameOf({ addresses }: Floating): string {
   return addresses.join(', ') || 'the address in DNS';
@@ -46,7 +53,26 @@ function judgeNode(floating: Floating, node: Node): Symptom[] {
       severity: WARNING,
       cause: `cannot hold ${nameOf(floating)}: ${report.problem}`,
       hints: [hint('Mend that, or leave the node out with "shoal swarm update --edge-constraint"')],
-      rootId: floating.holders.length === 0 ? holderId : undefined,
+      rootId: floating.holders.length === 0 ? holderId : diskFaultOf(node),
+    }),
+  ];
+}
+
+function judgeFirewall(floating: Floating, node: Node): Symptom[] {
+  const faults = faultsOf(node);
+  const isClosed = faults.includes('closed-ports');
+  if (!isClosed && !faults.includes('restricted-ports')) return [];
+  if (!floatingReportOf(node, floating)?.canHold) return [];
+  const id = `address/firewall/${node.id}`;
+  if (node.status?.state !== NodeStatusState.READY) return [undecided(id)];
+  const { ports = [], chain = '' } = node.fitness ?? {};
+  const effect = `${isClosed ? 'closes' : 'admits only some clients to'} port ${ports.join(' and ')}`;
+  return [
+    symptom(id, ofNode(node), {
+      kind: 'address-firewall',
+      severity: isClosed && floating.holders.includes(node) ? CRITICAL : WARNING,
+      cause: `is the last choice for ${nameOf(floating)}: its firewall chain ${chain} ${effect}`,
+      hints: [hint('Open the ports. For the rule, run on that node', 'doctor')],
     }),
   ];
 }
@@ -113,23 +139,43 @@ function holderVerdict(view: ReadTx, floating: Floating): Verdict | undefined {
   const { holders, job } = floating;
   if (holders.length === 0 || (job !== '' && holders.some(isDown))) return unheldVerdict(floating);
   if (holders.length === 1) return undefined;
-  const names = holders.map(hostnameOf).sort().join(', ');
   return {
     kind: 'address-split',
     severity: CRITICAL,
-    cause: `${names} each hold ${nameOf(floating)}: VRRP (IP protocol 112) does not pass between them`,
-    hints: [hint('Allow that protocol in all firewalls. On these nodes, run', 'doctor')],
+    cause: `${namesOf(holders)} each hold ${nameOf(floating)}: VRRP (IP protocol 112) does not pass between them`,
+    hints: [allowVrrp],
+    suspects: holders.map(({ id }) => id),
     patienceMs: split.heartbeats * heartbeatSettingMs(view.cluster.all()[0]?.spec) + split.moreMs,
   };
+}
+
+/** Nodes that stand aside have ended a split, but its cause remains. So both are one problem. */
+function judgeHolders(view: ReadTx, floating: Floating): Symptom[] {
+  const verdict = holderVerdict(view, floating);
+  if (verdict !== undefined) return [symptom(holderId, theSwarm, verdict)];
+  const aside = floating.nodes.filter((node) => node.fitness?.standsAside && !isDown(node));
+  const [first, second] = aside;
+  if (first === undefined) return [];
+  const [names, holders] = [aside, floating.holders].map(namesOf);
+  return [
+    symptom(holderId, second === undefined ? ofNode(first) : theSwarm, {
+      kind: 'address-split',
+      severity: WARNING,
+      cause: `VRRP (IP protocol 112) from the holder ${holders} does not reach ${names}, which cannot take over ${nameOf(floating)} by itself`,
+      hints: [allowVrrp],
+      suspects: aside.map(({ id }) => id),
+    }),
+  ];
 }
 
 export function judgeFloating(view: ReadTx): Symptom[] {
   const floating = floatingOf(view);
   if (floating === undefined) return [];
-  const [ofHolder, ofJob] = [holderVerdict(view, floating), jobVerdict(view, floating)];
+  const ofJob = jobVerdict(view, floating);
   return [
-    ...(ofHolder === undefined ? [] : [symptom(holderId, theSwarm, ofHolder)]),
+    ...judgeHolders(view, floating),
     ...(ofJob === undefined ? [] : [symptom(jobId, theSwarm, ofJob)]),
     ...floating.nodes.flatMap((node) => judgeNode(floating, node)),
+    ...floating.nodes.flatMap((node) => judgeFirewall(floating, node)),
   ];
 }

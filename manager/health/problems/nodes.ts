@@ -2,11 +2,11 @@
 
 import { unlessInvalid } from '#lib/errors';
 import { certificateInfo, type Validity } from '#lib/tls/certificate';
-import { reportsSilence, witnessOfLife } from '#manager/data/backups/recovery/witnesses';
 import { type Hint, hint } from '#manager/health/explain/finding';
 import { restartMsOf } from '#manager/nodes/dispatcher/node-writes';
 import { originOf } from '#manager/sources/takeover/origins';
 import type { ReadTx } from '#manager/state/store/types';
+import { listed } from '#manager/traffic/edge/publication';
 import { type Node, NodeRole, NodeStatusState, ProblemSeverity } from '#proto/gen/swarm';
 import { lacksAsManager } from '#proto/model/levels/managers';
 import { supports } from '#proto/model/levels/nodes';
@@ -40,7 +40,6 @@ const { WARNING, CRITICAL } = ProblemSeverity;
 export interface Voter {
   readonly nodeId: string;
   readonly reachable: boolean;
-  readonly isLeader?: boolean;
 }
 
 export interface NodeFacts {
@@ -108,23 +107,20 @@ function lossHint(view: ReadTx, node: Node): Hint {
     : hint(`${check}. There, run`, 'doctor');
 }
 
-/** For a node that is down: its machine answers the probes of another node, but not the leader's. */
-function cutLinkOf({ view, voters }: NodeFacts, node: Node): Partial<Verdict> | undefined {
-  const leader = view.node.get(voters.find(({ isLeader }) => isLeader)?.nodeId ?? '');
-  if (leader === undefined || !reportsSilence(leader, node)) return undefined;
-  const witness = witnessOfLife(view, node);
-  if (witness === undefined) return undefined;
-  const [name, leaderName, witnessName] = [node, leader, witness].map(hostnameOf);
+/** A node that is down has silent peers only while its machine answers another node. */
+function cutLinkOf(view: ReadTx, node: Node): Partial<Verdict> | undefined {
+  const peers = node.fitness?.silentPeerIds.flatMap((id) => view.node.get(id) ?? []) ?? [];
+  if (peers.length === 0) return undefined;
+  const link = `the link between ${hostnameOf(node)} and ${listed(peers.map(hostnameOf))}`;
   return {
     kind: 'link-cut',
-    cause: `the link between ${name} and the leader ${leaderName} is cut, so ${name} counts as down, although ${witnessName} reaches it`,
+    cause: `${link} is cut, so ${hostnameOf(node)} counts as down, although other nodes reach it`,
     hints: [hint('Check the firewalls and the network. On both nodes, run', 'doctor')],
-    impairs: [node.id, leader.id],
+    impairs: [node, ...peers].map(({ id }) => id),
   };
 }
 
-function lossOf(facts: NodeFacts, node: Node, isUnreachable: boolean): Verdict | undefined {
-  const { view } = facts;
+function lossOf(view: ReadTx, node: Node, isUnreachable: boolean): Verdict | undefined {
   const hints = [lossHint(view, node)];
   const common = { severity: WARNING, hints, patienceMs: patienceWith(node) };
   if (node.status?.state === NodeStatusState.DOWN) {
@@ -135,7 +131,7 @@ function lossOf(facts: NodeFacts, node: Node, isUnreachable: boolean): Verdict |
       cause: `is down${message && `: ${message}`}`,
     };
     const isPlanned = isRebooting(node) || node.status.shutdownAt !== undefined;
-    return isPlanned ? down : { ...down, impairs: [node.id], ...cutLinkOf(facts, node) };
+    return isPlanned ? down : { ...down, impairs: [node.id], ...cutLinkOf(view, node) };
   }
   if (restartMsOf(node) !== undefined) {
     return { ...common, kind: 'node-down', cause: `is away: ${node.status?.message}` };
@@ -173,7 +169,7 @@ function unsteadyVerdict({ count, calmMs }: Unsteadiness, loss: Verdict | undefi
 function judgePresence(facts: NodeFacts, node: Node, isUnreachable: boolean): Symptom[] {
   if (isRetired(node)) return [];
   const id = ids.node(node.id);
-  const loss = lossOf(facts, node, isUnreachable);
+  const loss = lossOf(facts.view, node, isUnreachable);
   const unsteadiness = facts.unsteadinessOf(node, problemRecords.get(facts.view, id)?.calmMs ?? 0);
   const verdict =
     unsteadiness === undefined

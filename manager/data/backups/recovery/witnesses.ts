@@ -21,15 +21,13 @@ function probersOf(view: ReadTx, lost: Node): readonly Node[] {
   return view.node.all().filter(({ id }) => nodeIds.has(id));
 }
 
-export function reportsSilence(node: Node, lost: Node): boolean {
-  return conditionsOf(node, () => false).some(
-    (one) => one.code === 'silent-tunnel' && silentAmong([lost], one).length > 0,
-  );
-}
-
 /** A node that probes the machine, and has not reported that it is silent. */
 export function witnessOfLife(view: ReadTx, lost: Node): Node | undefined {
+  const reportsSilence = (node: Node): boolean =>
+    conditionsOf(node, () => false).some(
+      (one) => one.code === 'silent-tunnel' && silentAmong([lost], one).length > 0,
+    );
   return probersOf(view, lost).find(
-    (node) => isReady(node) && followsTables(node) && !reportsSilence(node, lost),
+    (node) => isReady(node) && followsTables(node) && !reportsSilence(node),
   );
 }
