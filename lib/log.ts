@@ -3,8 +3,12 @@
  * rare events in the life of the process; debug = the rest. The message is a short phrase; the
  * facts are in the fields.
  */
+import { write, writeFileSync } from 'node:fs';
+import { promisify } from 'node:util';
 import { type DestinationStream, pino } from 'pino';
+import { systemClock } from './clock.ts';
 import { withoutSecrets } from './log-fields.ts';
+import { LogQueue } from './log-queue.ts';
 
 export type LogLevel = 'error' | 'warn' | 'info' | 'debug';
 export type LogFields = Readonly<Record<string, unknown>>;
@@ -38,17 +42,24 @@ export function streamLogger(level: LogLevel, destination: DestinationStream): L
   return wrap(pino({ level, base: null }, destination));
 }
 
-/** Lines that wait for standard error, for example on a full disk. Further ones are dropped. */
-const unwrittenBytesMax = 1024 * 1024;
+const stderr = 2;
 
-/** Writes to standard error, synchronously, so that a crash loses no line. */
+/** Writes to standard error in the background. An exit, also after a bug, writes what is left. */
 export function stderrLogger(level: LogLevel): Logger {
-  const destination = pino.destination({ dest: 2, sync: true, maxLength: unwrittenBytesMax });
-  // A log that cannot be written must not end the process, and there is nowhere to report it.
-  destination.on('error', nothing);
-  // A dropped line does not retry the waiting ones, but an empty one does.
-  destination.on('drop', () => destination.write(''));
-  return streamLogger(level, destination);
+  const queue = new LogQueue({
+    clock: systemClock,
+    write: async (bytes) => (await promisify(write)(stderr, bytes)).bytesWritten,
+    onDropped: (lines) => log.warn('lines were dropped, because the log took none', { lines }),
+  });
+  const log: Logger = streamLogger(level, queue);
+  process.once('exit', () => {
+    try {
+      writeFileSync(stderr, queue.take());
+    } catch {
+      // There is nowhere to report this.
+    }
+  });
+  return log;
 }
 
 const nothing = (): void => {};

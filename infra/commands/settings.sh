@@ -6,6 +6,6 @@
 # loss of throughput.
 NODE_MEMORY_FLAG=--max-semi-space-size=4
 MALLOC_ARENAS=2
-# Disk and TLS work share these threads; with the default of four, slow fsyncs delay everything
-# else.
-NODE_THREADS=8
+# Files and name lookups share these threads. A disk that hangs holds one for each writer, and must
+# leave some for the network and the proxy. See lib/disk/limit-writes.ts.
+NODE_THREADS=32
