@@ -24,7 +24,10 @@ export interface Disks {
   space(directory: string): Promise<DiskSpace>;
   /** Asks the kernel without writing. */
   isReadOnly(directory: string): Promise<boolean>;
-  /** Writes a byte, which also finds quotas and file systems that the kernel has given up. */
+  /**
+   * Writes a byte, which also finds quotas and file systems that the kernel has given up. It waits
+   * for the device, because the kernel's cache would hide one that hangs.
+   */
   tryWrite(directory: string): Promise<DiskProblem | undefined>;
 }
 
@@ -53,7 +56,7 @@ export const systemDisks: Disks = {
 
   async tryWrite(directory) {
     try {
-      const file = await open(directory, unnamedFileFlags, 0o600);
+      const file = await open(directory, unnamedFileFlags | constants.O_DSYNC, 0o600);
       await file.write('\n').finally(() => file.close());
       return undefined;
     } catch (error) {

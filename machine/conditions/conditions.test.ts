@@ -89,15 +89,30 @@ test('disk watch: a look that fails → the last known state stays', async (t) =
   assert.equal(await after({ failure: new Error('EMFILE') }), 'disk full: /data');
 });
 
-test('disk watch: a disk hangs → callers go on, and the watch continues when it answers', async (t) => {
+test('disk watch: a disk hangs → callers go on, and it is stalled until it answers', async (t) => {
   const { disk, after } = await watched(t);
   const answer = deferred<void>();
   disk.delay = answer.promise;
   const room = disk.watch.makeRoom();
-  assert.equal(await after({ freeBytes: 0 }, 60_000), '');
+  assert.equal(await after({ freeBytes: 0 }, 15_000), '', 'it may only be busy');
   await room;
+  assert.equal(await after({}, 15_000), 'disk stalled: /data');
+  assert.equal(disk.watch.problem?.refusesTasks, true);
   answer.resolve();
   assert.equal(await after({}, 2 * watchPeriodMs), 'disk full: /data');
+});
+
+test('disk watch: a stalled disk answers, but late each time → it stays stalled', async (t) => {
+  const { after } = await watched(t);
+  let answer = deferred<void>();
+  await after({ delay: answer.promise }, 30_000);
+  for (let round = 0; round < 3; round++) {
+    answer.resolve();
+    answer = deferred<void>();
+    assert.equal(await after({ delay: answer.promise }, 12_000), 'disk stalled: /data');
+  }
+  answer.resolve();
+  assert.equal(await after({}, 2 * watchPeriodMs), '');
 });
 
 test('disk watch: removals on a full disk → the reserve is spent as needed, and filled later', async (t) => {

@@ -4,7 +4,7 @@ import type { DiskSpace } from '#lib/disk/space';
 import type { NodeCondition } from '#proto/gen/swarm';
 import { type ConditionType, nodeCondition } from '#proto/model/node/conditions';
 
-export type DiskState = DiskProblem | 'no-inodes' | Filling;
+export type DiskState = DiskProblem | 'no-inodes' | 'stalled' | Filling;
 /** In these states the disk still takes writes. */
 type Filling = 'filling' | 'few-inodes';
 
@@ -80,6 +80,11 @@ const words: Readonly<Record<DiskState, Words>> = {
     type: 'disk-read-only',
     summary: 'disk read-only',
     remedy: 'look for errors in the kernel log, and mount it writable',
+  },
+  stalled: {
+    type: 'disk-stalled',
+    summary: 'disk stalled',
+    remedy: 'look for errors in the kernel log, and check the storage behind it',
   },
   failing: {
     type: 'disk-failing',

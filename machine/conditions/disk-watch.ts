@@ -1,6 +1,6 @@
 /**
  * Watches the disks that the daemon writes to, and keeps a condition for each one that is filling,
- * full, read-only or failing. It also makes room for removals on a full disk.
+ * full, read-only, failing or stalled. It also makes room for removals on a full disk.
  */
 import { join } from 'node:path';
 import { type Clock, within } from '#lib/clock';
@@ -21,11 +21,16 @@ import type { NodeConditions } from './node-conditions.ts';
 import { pieceBytes, piecesMax, type Reserve } from './reserve.ts';
 
 /** A round without a write costs two system calls for each disk. */
-export const watchPeriodMs = 3_000;
-/** Only a write shows a quota. It may wake a sleeping disk, so it is rare while all is well. */
-export const writePeriodMs = 60_000;
+export const watchPeriodMs = 4_000;
+/** Only a write shows a quota or a stall. It is as rare as an alert within two minutes allows. */
+export const writePeriodMs = 27_000;
 /** A disk that hangs, such as a lost network share, must not hold up the callers for longer. */
 const answerMsMax = 5_000;
+/**
+ * The disk is stalled after so many further rounds without an answer: about 20 s in all, which a busy
+ * disk does not need for one byte. Rounds do not pass while the whole machine stands still.
+ */
+const stalledRounds = 4;
 /** Folders of the data directory that operators put on disks of their own. */
 const mountPoints = ['containerd', 'container-logs', 'volumes'];
 /** The reserve is filled only if it takes at most a quarter of the free space. */
@@ -62,11 +67,15 @@ export class DiskWatch extends ReconcileLoop {
   #writeDueMs = 0;
   #isReserveFull = false;
   #isHanging = false;
+  #hangingRounds = 0;
+  /** The directory that the running action waits for. */
+  #awaited: string;
 
   constructor(options: DiskWatchOptions, deps: DiskWatchDeps) {
     super({ ...deps, timing: 'rough', round: () => this.#round() });
     this.#options = options;
     this.#deps = deps;
+    this.#awaited = options.dataRoot;
   }
 
   /** Resolves when the state of the disks is known, and there is room to start containerd. */
@@ -116,6 +125,7 @@ export class DiskWatch extends ReconcileLoop {
 
   async #round(): Promise<number> {
     const { clock } = this.#deps;
+    if (this.#isHanging && ++this.#hangingRounds === stalledRounds) this.#setStalled();
     const mayWrite = this.problem !== undefined || clock.monotonic() >= this.#writeDueMs;
     await this.#attempt('the disks were not checked', () => this.#look(mayWrite));
     if (!this.#isReserveFull) {
@@ -124,7 +134,14 @@ export class DiskWatch extends ReconcileLoop {
     return clock.now() + watchPeriodMs;
   }
 
-  /** Logs a failure. The last known state stays after a failure, and while a disk hangs. */
+  /** Needs neither the disk nor the thread pool. */
+  #setStalled(): void {
+    const directory = this.#awaited;
+    this.#states.set(directory, 'stalled');
+    this.#deps.conditions.set(`disk ${directory}`, diskCondition('stalled', directory));
+  }
+
+  /** Logs a failure, after which the last known state stays. */
   async #attempt(failure: string, action: () => Promise<void>): Promise<void> {
     if (this.#isHanging) return;
     const done = this.#mutex.run('', action).then(
@@ -137,6 +154,7 @@ export class DiskWatch extends ReconcileLoop {
     if ((await within(this.#deps.clock, answerMsMax, done)) === true) return;
     this.#deps.log.warn(failure, { reason: 'a disk does not answer' });
     this.#isHanging = true;
+    this.#hangingRounds = 0;
     void done.then(() => {
       this.#isHanging = false;
     });
@@ -149,8 +167,13 @@ export class DiskWatch extends ReconcileLoop {
     const states = new Map<string, DiskState | undefined>();
     const isListed = !mayWrite && before.has(this.#options.dataRoot);
     for (const directory of isListed ? before.keys() : await this.#directories()) {
-      states.set(directory, await this.#stateOf(directory, mayWrite));
+      this.#awaited = directory;
+      const state = await this.#stateOf(directory, mayWrite);
+      // Only a prompt answer ends a stall, so that a very slow disk does not come and go.
+      const isStalled = this.#isHanging && before.get(directory) === 'stalled';
+      states.set(directory, isStalled ? 'stalled' : state);
     }
+    this.#awaited = this.#options.dataRoot;
     this.#states = states;
     for (const directory of new Set([...before.keys(), ...states.keys()])) {
       const state = states.get(directory);
@@ -176,6 +199,7 @@ export class DiskWatch extends ReconcileLoop {
     const { dataRoot, execRoot } = this.#options;
     const byDevice = new Map<number, string>();
     for (const path of [dataRoot, ...mountPoints.map((name) => join(dataRoot, name)), execRoot]) {
+      this.#awaited = path;
       const device = await this.#deps.disks.device(path);
       if (device !== undefined && !byDevice.has(device)) byDevice.set(device, path);
     }
