@@ -3,6 +3,7 @@
  * they change, and passes on a description that differs from the last one.
  */
 
+import { within } from '#lib/clock';
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { NodeConditions } from '#machine/conditions/node-conditions';
@@ -15,6 +16,8 @@ import { VolumeReport, type VolumeReportDeps } from './volume-report.ts';
 
 /** How often the description is checked; a new hostname or CPU is not urgent. */
 const describePeriodMs = 20_000;
+/** A disk that hangs must not hold up the description that reports it. */
+const readMsMax = 2_000;
 
 export interface DescriberDeps extends Omit<VolumeReportDeps, 'onChange'> {
   readonly random: Random;
@@ -35,6 +38,8 @@ export class Describer extends ReconcileLoop {
   readonly #deps: DescriberDeps;
   readonly #volumes: VolumeReport;
   #current: NodeDescription;
+  /** The read under way, which may outlast its round. */
+  #reading: Promise<number> | undefined;
 
   constructor(deps: DescriberDeps) {
     const subscribe = (wake: () => void): (() => void) =>
@@ -103,10 +108,20 @@ export class Describer extends ReconcileLoop {
     if (runtimes?.known !== before) this.wake();
   }
 
+  /** Returns when the volumes must be read again. */
+  async #read(): Promise<number> {
+    await Promise.all([this.#deps.prepare?.(), this.#readMachine()]);
+    return this.#volumes.refresh();
+  }
+
   async #round(): Promise<number> {
     void this.#lookForRuntimes();
-    await Promise.all([this.#deps.prepare?.(), this.#readMachine()]);
-    const volumesDueAtMs = await this.#volumes.refresh();
+    const { clock } = this.#deps;
+    this.#reading ??= this.#read().finally(() => {
+      this.#reading = undefined;
+    });
+    const volumesDueAtMs =
+      (await within(clock, readMsMax, this.#reading)) ?? clock.now() + readMsMax;
     const before = this.#current;
     const description = this.#describe();
     // Each description costs a write on all managers. A passed check is news only if they wait for it.
@@ -116,6 +131,6 @@ export class Describer extends ReconcileLoop {
       this.#current = description;
       this.#deps.onChange(description);
     }
-    return Math.min(this.#deps.clock.now() + describePeriodMs, volumesDueAtMs);
+    return Math.min(clock.now() + describePeriodMs, volumesDueAtMs);
   }
 }

@@ -185,7 +185,7 @@ export class VolumeReport {
 
   async #read(): Promise<void> {
     const { volumes, clock, log } = this.#deps;
-    this.#operationIds = this.#listOperations();
+    const operationIds = this.#listOperations();
     try {
       const all = await volumes.list();
       this.#current = reportedVolumes([...all, ...this.#ofPlugins(all)], await volumes.removals());
@@ -193,6 +193,11 @@ export class VolumeReport {
       log.error('the managers do not get the list of volumes', { err: explain(error) });
       this.#current = { ...this.#current, hasUnlistedVolumes: true };
       this.#dueAtMs = Math.min(this.#dueAtMs, clock.monotonic() + retryMs);
+    }
+    // A description may leave during a slow read. Its operations must not be newer than its volumes.
+    this.#operationIds = operationIds;
+    if (!deepEqual(this.#listOperations(), operationIds)) {
+      this.#dueAtMs = Math.min(this.#dueAtMs, clock.monotonic() + volumeReportPeriodMs);
     }
   }
 }

@@ -26,7 +26,8 @@ class Bench {
   readonly clock = new FakeClock();
   readonly manager = new FakeTables();
   readonly connected: string[] = [];
-  readonly disk = new MemoryDisk();
+  diskDelay = Promise.resolve();
+  readonly disk = new MemoryDisk({ delay: () => this.diskDelay });
   leader: string | undefined = 'm1:2377';
   version = 0;
   readonly check = deferred<void>();
@@ -100,6 +101,33 @@ test('node tables: a session → opens the stream, notifies listeners, sends a r
     assert.ok(tables.isConnected);
     assert.deepEqual(manager.requests[0]?.lacks, ['nothing']);
     assert.deepEqual(manager.reports[0]?.gatewayAddresses, { t1: '10.255.0.2' });
+  }));
+
+test('node tables: the disk hangs → changes take effect, and a protection is confirmed once saved', () =>
+  withBench(async (bench) => {
+    const { manager, tables, clock } = bench;
+    const confirmed = (): number | undefined => manager.reports.at(-1)?.applied.n1;
+    await bench.until('opened', () => manager.streams.length === 1);
+    const thaw = deferred<void>();
+    bench.diskDelay = thaw.promise;
+    try {
+      manager.pushTables({ ...table, gateway: true });
+      await bench.until('heard', () => tables.isConnected);
+      const routeOptions = createRouteOptions({ allow: ['10.0.0.0/8'] });
+      const services = [createTableService({ serviceId: 's1', routeOptions })];
+      manager.pushTables({ ...table, gateway: true, version: 2, services });
+      await settle();
+      assert.equal(tables.table('n1')?.version, 2, 'only the first message waits');
+      bench.version = 2;
+      tables.reportChanged();
+      await clock.advanceAsync(10_000);
+      assert.equal(confirmed(), 1);
+    } finally {
+      thaw.resolve();
+    }
+    await bench.until('confirmed', () => confirmed() === 2);
+    const saved = await loadTables(bench.disk.mount(), '/data/network/tables.json', nullLogger);
+    assert.equal(saved.get('n1')?.version, 2);
   }));
 
 test('node tables: another stream → tells the manager the known tables', () =>

@@ -5,7 +5,7 @@
  */
 
 import { join } from 'node:path';
-import { type Clock, pause } from '#lib/clock';
+import { type Clock, pause, within } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
@@ -33,6 +33,8 @@ import { UnhealthyTasks } from './unhealthy-tasks.ts';
 const reportDelayMs = 50;
 /** The journal is synced, or the tables are saved, this long after a change. */
 const saveDelayMs = 2_000;
+/** After this wait for the journal, messages take effect without it until the disk answers. */
+const journalWaitMsMax = 3_000;
 /** Short, because the leader answers a report from memory. */
 const reportDeadlineMs = 5_000;
 /** An idle loop is woken when there is work; this only limits the effect of a lost wake-up. */
@@ -78,6 +80,10 @@ export class NodeTables implements TableSource {
   readonly #journal: TablesJournal;
   /** Only the first failure in a row is logged. */
   #isJournalFailing = false;
+  /** A `stalled` journal gets no messages. It then has a `gap` until the tables are saved. */
+  #journalState: 'whole' | 'stalled' | 'gap' = 'whole';
+  /** The tables before a protection that is not on disk. No later version is confirmed. */
+  #confirmable: Tables | undefined;
   readonly #listeners = new Set<(networkIds: readonly string[]) => void>();
   readonly #watching: ReconcileLoop;
   readonly #reporting: ReconcileLoop;
@@ -227,7 +233,7 @@ export class NodeTables implements TableSource {
       const request = { ...this.#deps.describe(), known: [...this.#tables.keys()], digests };
       for await (const received of client.watch(request, { signal })) {
         const message = withoutPatches(this.#tables, received);
-        await this.#writeJournal(message);
+        await this.#record(message);
         this.#apply(message);
         if (this.#reports !== undefined) continue;
         this.#reports = new ReportSender(client);
@@ -246,6 +252,28 @@ export class NodeTables implements TableSource {
         this.#notify([]);
       }
     }
+  }
+
+  /** Names and routes must follow the managers even while the disk hangs. */
+  async #record(message: TablesMessage): Promise<void> {
+    const isInTime =
+      this.#journalState !== 'stalled' &&
+      (await within(
+        this.#deps.clock,
+        journalWaitMsMax,
+        this.#writeJournal(message).then(() => true),
+      ));
+    if (!isInTime) {
+      this.#journalState = 'stalled';
+      this.#requireSave();
+    }
+    if (this.#journalState !== 'whole' && hasProtections(message))
+      this.#confirmable ??= this.#tables;
+  }
+
+  #confirmed(networkId: string, applied: number): number {
+    if (this.#confirmable === undefined || !this.#tables.get(networkId)?.gateway) return applied;
+    return Math.min(applied, this.#confirmable.get(networkId)?.version ?? 0);
   }
 
   /** Only logs a failure: a full disk must not keep the node from following its managers. */
@@ -317,7 +345,7 @@ export class NodeTables implements TableSource {
     const report = this.#deps.report();
     const { applied, gatewayAddresses, silentNodes, verifications, busyTasks = [] } = report;
     const request = createReportTablesRequest({
-      applied: Object.fromEntries(applied),
+      applied: Object.fromEntries([...applied].map(([id, at]) => [id, this.#confirmed(id, at)])),
       gatewayAddresses: Object.fromEntries(gatewayAddresses),
       silentNodes,
       verifications: Object.fromEntries(verifications),
@@ -338,11 +366,16 @@ export class NodeTables implements TableSource {
   async #saveNow(): Promise<void> {
     await this.#journal.rotate();
     this.#journalSize = 0;
+    if (this.#journalState === 'stalled') this.#journalState = 'gap';
     // Read after the rotation, so that the tables include every rotated message.
     const tables = this.#tables;
     await saveTables(this.#deps.disk, this.#path, tables);
     await this.#journal.removeRotated();
     this.#saved = tables;
+    if (this.#journalState !== 'gap') return;
+    this.#journalState = 'whole';
+    this.#confirmable = undefined;
+    this.reportChanged();
   }
 
   async #save(signal: AbortSignal): Promise<number> {

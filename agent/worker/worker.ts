@@ -2,7 +2,7 @@
  * The tasks of this node. Each assigned task is saved on disk and has its own runner. Tasks
  * continue without managers; assignments only add, change and remove them.
  */
-import type { Timer } from '#lib/clock';
+import { type Timer, within } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { NodeTask } from '#machine/network/table-source';
 import type { AssignmentsMessage, Config, Secret, Task, TaskStatus } from '#proto/gen/swarm';
@@ -31,6 +31,8 @@ export const managersWaitMs = 20_000;
 
 /** How soon a failed write of the tasks and their secrets is repeated. */
 export const saveRetryMs = 2_000;
+/** A disk that hangs must not hold up later assignments, which may stop a task. */
+const saveWaitMsMax = 5_000;
 
 type OwnRunnerDeps =
   | 'executor'
@@ -82,8 +84,8 @@ export class Worker {
   }
 
   /**
-   * Applies one message of the assignments stream. Resolves when it is durable or the disk has
-   * refused it: a failed write is repeated later, and must not cost the node its session.
+   * Applies one message of the assignments stream. Resolves when it is durable, or the disk refuses
+   * it or hangs: a failed write is repeated later, and must not cost the node its session.
    */
   async apply(message: AssignmentsMessage): Promise<void> {
     await this.#deps.marker.set();
@@ -109,8 +111,9 @@ export class Worker {
       const isRemoval = change.action === AssignmentChangeAssignmentAction.REMOVE;
       saved.push(isRemoval ? this.#remove(task.id) : this.#assign(task));
     }
-    await Promise.all([...saved, this.#deps.dependencies.save()]);
-    this.#retryIfOutdated();
+    saved.push(this.#deps.dependencies.save());
+    const saving = Promise.all(saved).then(() => this.#retryIfOutdated());
+    await within(this.#deps.clock, saveWaitMsMax, saving);
     if (isComplete) this.#isComplete = true;
   }
 
