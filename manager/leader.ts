@@ -10,6 +10,7 @@ import type { BackUpState, Repositories } from '#lib/restic/types';
 import { createClient } from '#lib/rpc/client';
 import type { Client } from '#lib/rpc/types';
 import { AgentService } from '#proto/gen/shoal';
+import type { Problem } from '#proto/gen/swarm';
 import { type UpdateServiceRequest, WeightedPeer } from '#proto/gen/swarm';
 import { systemActor } from '#proto/model/events/actor';
 import { planOneOffTask } from './control/one-off.ts';
@@ -22,6 +23,7 @@ import type { OperationDeps } from './data/volumes/types.ts';
 import { Alerter } from './health/alerts/alerter.ts';
 import { ProblemKeeper } from './health/problems/keeper.ts';
 import type { Voter } from './health/problems/nodes.ts';
+import { stalledWrites } from './health/problems/stalled-writes.ts';
 import { confirmLeadership } from './linearizable.ts';
 import { RootRotation } from './nodes/ca/rotation/root-rotation.ts';
 import { UnseenNodes } from './nodes/ca/unseen-nodes.ts';
@@ -110,7 +112,9 @@ function alerterOf(nodeId: string, deps: LeaderDeps): Alerter | undefined {
   const { alertNetwork: network, raft, clock } = deps;
   const confirm = (signal: AbortSignal): Promise<void> =>
     confirmLeadership((either) => raft.readIndex(either), clock, signal);
-  return network && new Alerter({ ...deps, nodeId, network, confirm });
+  const unstoredProblems = (): Problem[] =>
+    stalledWrites(deps.store.view, raft.status(), clock.now());
+  return network && new Alerter({ ...deps, nodeId, network, confirm, unstoredProblems });
 }
 
 /** Calls about volumes have connections of their own, so that copies delay no heartbeat. */

@@ -152,6 +152,7 @@ export class Manager {
       edge: () => this.#serving?.edge,
       servicesRelyingOn: (nodeId) => this.#serving?.spares.servicesRelyingOn(nodeId),
       alerter: () => this.#serving?.alerter,
+      writeProgress: () => this.raft.status(),
       backups: () => this.#serving?.backups,
       volumeOperations: () => this.#serving?.volumeOperations,
       newUnlockKey: () => newUnlockKey(random),

@@ -2,6 +2,7 @@
 
 import { groupBy, sum } from '#lib/collections';
 import { adviceOf } from '#manager/health/problems/advice';
+import { stalledWrites } from '#manager/health/problems/stalled-writes';
 import type { ReadTx } from '#manager/state/store/types';
 import { GetStatusResponse, NodeStatusState, type StackCounts } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
@@ -42,7 +43,9 @@ export function statusHandlers(
     }),
     getStatus: async ({ onlyProblems }) => {
       const { view } = deps.store;
-      const problems = openProblems(view);
+      const progress = deps.writeProgress?.();
+      const stalled = progress ? stalledWrites(view, progress, deps.clock.now()) : [];
+      const problems = [...stalled, ...openProblems(view)];
       if (onlyProblems) return GetStatusResponse.create({ problems });
       const voters = deps.membership().members.filter(({ learner }) => learner !== true);
       const nodes = view.node.all();

@@ -10,6 +10,7 @@ import type { Client, Handlers } from '#lib/rpc/types';
 import type { BackupKeeper } from '#manager/data/backups/keeper';
 import type { VolumeOperations } from '#manager/data/volumes/operations';
 import type { Alerter } from '#manager/health/alerts/alerter';
+import type { WriteProgress } from '#manager/health/problems/stalled-writes';
 import type { ReadTx, Store } from '#manager/state/store/types';
 import type { EdgeObservations } from '#manager/traffic/edge/route-status';
 import type { AgentService } from '#proto/gen/shoal';
@@ -78,6 +79,7 @@ export interface ControlDeps {
   readonly servicesRelyingOn?: (nodeId: string) => ReadonlySet<string> | undefined;
   /** Sends alerts; undefined while this manager does not lead. */
   readonly alerter?: () => Pick<Alerter, 'test'> | undefined;
+  readonly writeProgress?: () => WriteProgress;
   /** Calls the agent of a node. */
   readonly agentOf?: (
     nodeId: string,

@@ -4,6 +4,7 @@ import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { ProblemKeeper } from '#manager/health/problems/keeper';
+import { stalledWrites, type WriteProgress } from '#manager/health/problems/stalled-writes';
 import { TestCluster } from '#manager/tasks/orchestrator/testing/test-cluster';
 import {
   Annotations,
@@ -29,6 +30,7 @@ import { FakeAlertNetwork } from './testing/fake-network.ts';
 class Swarm extends TestCluster {
   readonly network = new FakeAlertNetwork();
   hasMajority = true;
+  writes: WriteProgress = { commit: 0, members: [] };
   #loops: readonly (Alerter | ProblemKeeper)[] = [];
 
   static async start(t: TestContext): Promise<Swarm> {
@@ -73,7 +75,10 @@ class Swarm extends TestCluster {
     const deps = { store, clock, random, network, edge, confirm, log: nullLogger, nodeId: 'n1' };
     this.#loops = [
       new ProblemKeeper({ ...deps, agentOf: () => undefined, voters: () => [] }),
-      new Alerter(deps),
+      new Alerter({
+        ...deps,
+        unstoredProblems: () => stalledWrites(store.view, this.writes, clock.now()),
+      }),
     ];
     for (const loop of this.#loops) loop.start();
   }
@@ -171,6 +176,25 @@ test('alerter: status 429, a hanging receiver, a new leader → one id until it 
   const mended = await swarm.pass(120);
   assert.deepEqual([mended.ids, [...new Set(hanging.ids)]], [ids, ids]);
   assert.deepEqual(swarm.causes(), ['is down']);
+});
+
+test('alerter: the disk of one of two managers hangs → a message about it that needs no write', async (t) => {
+  const swarm = await Swarm.start(t);
+  await swarm.addNodes('n2');
+  const member = { raftId: 1, address: '', learner: false, reachable: true };
+  const members = [
+    { ...member, nodeId: 'n1', matchIndex: 8 },
+    { ...member, nodeId: 'n2', matchIndex: 7 },
+  ];
+  swarm.writes = { commit: 7, members, commitWaitMs: 5_000 };
+  assert.deepEqual((await swarm.pass(60)).titles, []);
+  const commit = t.mock.fn();
+  swarm.store.watch(commit);
+  swarm.writes = { commit: 7, members, commitWaitMs: 20_000 };
+  assert.match((await swarm.pass(120)).titles.join('|'), /^CRITICAL: node n2[^|]*$/);
+  assert.equal(commit.mock.callCount(), 0);
+  swarm.writes = { commit: 8, members };
+  assert.match((await swarm.pass(60)).titles.join('|'), /^ENDED: node n2[^|]*$/);
 });
 
 test('alerter: no majority → no heartbeat; a heartbeat that keeps failing → an alert', async (t) => {

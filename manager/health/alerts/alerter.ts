@@ -1,10 +1,9 @@
 /**
- * The leader's two loops for alerts: one for messages, one for heartbeats. Each waits only for its
+ * The leader's loops for alerts, which send messages and heartbeats. Each waits only for its
  * own URL. A message is stored before it is sent, so a new leader repeats it with the same id.
  */
 import { backoffMs } from '#lib/backoff';
 import { newId } from '#lib/ids';
-import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { wakeOn } from '#manager/state/loop/leader-loop';
 import type { Change } from '#manager/state/store/types';
@@ -21,16 +20,16 @@ import { secretNamed } from '#proto/model/edge/secret-certificate';
 import { openProblems, problemRecords } from '#proto/model/problems';
 import { settings } from '#proto/model/settings/table';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
-import { attempt, type CourierDeps, type Failure, record } from './courier.ts';
+import { attempt, type Failure, record } from './courier.ts';
 import { decide, type Memory } from './decide.ts';
+import { UnstoredAlerts, type UnstoredDeps } from './unstored.ts';
 
 export const heartbeatMs = 60_000;
 const retry = { firstMs: 5_000, capMs: 60_000 };
 /** Mutes and reminders follow the wall clock, which may be set. */
 const restMsMax = 600_000;
 
-export interface AlerterDeps extends CourierDeps {
-  readonly random: Random;
+export interface AlerterDeps extends UnstoredDeps {
   /** Rejects unless a majority confirms that this manager leads. */
   readonly confirm: (signal: AbortSignal) => Promise<void>;
 }
@@ -53,7 +52,7 @@ function isNews({ table, object }: Change): boolean {
 
 export class Alerter {
   readonly #deps: AlerterDeps;
-  readonly #loops: Readonly<Record<Destination, ReconcileLoop>>;
+  readonly #loops: Readonly<Record<Destination | 'unstored', ReconcileLoop>>;
   readonly #paces: Partial<Record<Destination, Pace>> = {};
   #memory: Memory | undefined;
 
@@ -72,7 +71,9 @@ export class Alerter {
         },
         subscribe: wakeOn(store, matters),
       });
+    const unstored = new UnstoredAlerts(deps);
     this.#loops = {
+      unstored: loop((signal) => unstored.round(signal), isSetting),
       receiver: loop(
         (signal) => this.#announce(signal),
         (change) => isSetting(change) || isNews(change),
