@@ -13,6 +13,12 @@ export function hasFallback(spec: ServiceSpec | undefined): boolean {
   return routesOf(spec).some(isFallback);
 }
 
+/** Whether both specs name one same route. */
+export function keepsRoute(spec: ServiceSpec, before: ServiceSpec | undefined): boolean {
+  const keys = new Set(namedRoutesOf(before).map(({ key }) => key));
+  return namedRoutesOf(spec).some(({ key }) => keys.has(key));
+}
+
 /** Says which protections the routes lose with the new spec. Empty if they lose none. */
 export function lostProtectionWarnings(
   spec: ServiceSpec | undefined,

@@ -16,7 +16,7 @@ import {
   Version,
 } from '#proto/gen/swarm';
 import { hasRole } from '#proto/model/access/roles';
-import { lostProtectionWarnings } from '#proto/model/edge/named-routes';
+import { keepsRoute, lostProtectionWarnings } from '#proto/model/edge/named-routes';
 import { openProblems } from '#proto/model/problems';
 import { withPlainSettings } from '#proto/model/settings/spelling';
 import { serviceModeOf } from '#proto/model/spec-defaults';
@@ -134,14 +134,14 @@ async function warningsOf(
   before?: Service,
 ): Promise<readonly string[]> {
   const { backend, pinWarnings } = deps;
-  // The plan of a deployment names split data itself.
+  // The plan of a deployment names split data itself, and what a remaining route loses.
   const isPlanned = request.header(markHeader) !== '' || request.params.run !== undefined;
   const view = isPlanned ? undefined : localView(backend.swarm);
   return [
     ...serviceWarnings(spec),
     ...secretWarnings(deps, spec, before?.spec),
     ...(view ? splitWarnings(view.node.all(), spec) : []),
-    ...lostProtectionWarnings(spec, before?.spec),
+    ...(isPlanned && keepsRoute(spec, before?.spec) ? [] : lostProtectionWarnings(spec, before?.spec)),
     ...protectionWarnings(spec, backend),
     ...droppedKeptWarnings(spec, before?.spec),
     ...(await pluginWarnings(spec, () => listNodes(backend.swarm.control(), request))),

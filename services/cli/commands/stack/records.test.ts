@@ -213,6 +213,27 @@ describe('deployments', () => {
     assert.doesNotMatch(err, /loses a protection/);
   });
 
+  test('it drops a protection → the daemon warns only if the plan has not', async () => {
+    const file = (labels: string): string =>
+      `a: {image: "a:1", scale: 0, deploy: {labels: {shoal.route: ${labels}}}}`;
+    const guarded = file('a.test, shoal.route.allow: 192.0.2.0/24');
+    await harness.backend.store.update((tx) => {
+      for (const node of tx.node.all()) tx.update('node', { ...node, description: undefined });
+    });
+    for (const [flags, count] of [
+      ['--dry-run', 1],
+      ['-d', 1],
+      ['--yes', 2],
+    ] as const) {
+      await deploy(guarded);
+      const { err } = await deploy(file('a.test'), flags);
+      assert.equal(err.match(/route a.test loses a protection/g)?.length, count, err);
+      assert.doesNotMatch(err, /no longer protected/);
+    }
+    await deploy(guarded);
+    assert.match((await deploy(file('b.test'))).err, /no longer protected by shoal.route.allow/);
+  });
+
   test('a rollback to a commit → returns to its deployment', async () => {
     for (const tag of [1, 2, 3]) await deploy(idle('a', tag), `-d --commit abcdef${tag}00`);
     await run('stack rollback -d --to abc s', {}, 1);
