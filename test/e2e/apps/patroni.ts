@@ -28,7 +28,7 @@ export class Patroni {
   }
 
   patronictl(line: string): Promise<string> {
-    return this.#lab.cli(`service exec ${this.#stack}_db.1 -- with-member patronictl ${line}`);
+    return this.#lab.cli(`service exec ${this.#stack}_db.1 -- patronictl ${line}`);
   }
 
   /** Waits until all members run, and both replicas follow the primary. */

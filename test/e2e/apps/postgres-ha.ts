@@ -23,7 +23,7 @@ export class HaLab extends AppsLab {
   }
 
   async startShop(): Promise<void> {
-    await this.startWith('shop', 'postgres-ha');
+    await this.startWith('shop', 'postgres-17');
     await this.cli('node update --availability active m1');
     await this.floating.add();
     await this.createBackupTarget();

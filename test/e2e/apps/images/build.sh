@@ -18,8 +18,6 @@ INPUTS=("$HERE/build.sh" "$ROOT/infra/images/archive.sh" "$RECIPE")
 source "$ROOT/infra/packages.sh"
 # shellcheck source=../../../../infra/images/archive.sh
 source "$ROOT/infra/images/archive.sh"
-# shellcheck source=postgres/recipe.sh
-source "$RECIPE/recipe.sh"
 IMAGE_OWNERS=()
 
 # add_user NAME ID [DIRECTORY...]: adds a user with its group, and directories that it owns.
@@ -60,6 +58,10 @@ build() (
   mv "$work/image.tar" "$1"
   rm -rf --one-file-system -- "$work"
 )
+
+# A recipe can replace the functions above.
+# shellcheck source=postgres/recipe.sh
+source "$RECIPE/recipe.sh"
 
 sum=$(find "${INPUTS[@]}" -type f -print0 | LC_ALL=C sort -z | xargs -0 cat | sha256sum)
 archive=$CACHE/$1-${sum:0:12}.tar

@@ -1,29 +1,35 @@
-# The settings that all members share. `with-member` adds each one's name and the passwords.
-scope: shop
+# The settings that all members share. settings.py adds names, passwords and the user's parameters.
+scope: postgres
+log:
+  deduplicate_heartbeat_logs: true
 restapi:
   listen: 0.0.0.0:8008
-# Do not use `etcd3` with Patroni 3.0.2: there, a primary that was cut off overwrites the lock of
-# its successor when it returns, and the successor's writes are lost.
-etcd:
+etcd3:
   hosts: [etcd-1:2379, etcd-2:2379, etcd-3:2379]
+  # The names never change. Asking for them after a failure would use up the time for retries.
+  use_proxies: true
+watchdog:
+  mode: "off"
 
-# This part applies to a new database. Change `dcs` later with `patronictl edit-config`.
+# This applies to a new database. `patronictl edit-config` changes `dcs` later.
 bootstrap:
-  initdb: [encoding: UTF8, data-checksums]
+  initdb: [encoding: UTF8, locale: en_US.utf8, data-checksums]
   post_init: create-database
   dcs:
     # A lost primary is replaced after `ttl` seconds. Patroni supports no less.
     ttl: 20
     loop_wait: 2
     retry_timeout: 9
+    primary_start_timeout: 20
+    # Without etcd, the primary stays as long as it reaches both replicas.
+    failsafe_mode: true
     # A commit waits until a second member has it, and only that member can become the primary.
     synchronous_mode: true
     synchronous_mode_strict: true
     postgresql:
       use_pg_rewind: true
-      parameters:
-        # Patroni drops the slot of a lost member. It catches up if it has missed less than this.
-        wal_keep_size: 2GB
+      # The slot of a lost member would fill the disks of the others.
+      use_slots: false
 
 postgresql:
   listen: 0.0.0.0:5432
@@ -31,6 +37,7 @@ postgresql:
   pgpass: /tmp/pgpass
   use_unix_socket: true
   use_unix_socket_repl: true
+  bin_name: { pg_basebackup: atomic-basebackup, pg_rewind: atomic-rewind }
   basebackup: { checkpoint: fast }
   pg_hba:
     - local all all trust
@@ -39,6 +46,9 @@ postgresql:
     - host replication all all scram-sha-256
   parameters:
     unix_socket_directories: /tmp
+    jit: "off"
+    # A member that has missed more than this copies all data again.
+    wal_keep_size: 2GB
     # Commits wait this long for a lost replica, and then the other one takes its place.
     wal_sender_timeout: 5s
     wal_receiver_timeout: 5s

@@ -1,0 +1,35 @@
+"""Runs the member's server as a child process."""
+
+import os
+import signal
+import subprocess
+import sys
+import threading
+import time
+from collections.abc import Iterator
+from contextlib import suppress
+
+TICK_S = 1
+
+
+def supervise(command: list[str], stop_delay_s: float = 0) -> Iterator[None]:
+    """Yields once a second while the program runs, and exits when it does."""
+    child = subprocess.Popen(command)
+
+    def stop(*_: object) -> None:
+        threading.Timer(stop_delay_s, child.terminate).start()
+
+    signal.signal(signal.SIGTERM, stop)
+    while (code := child.poll()) is None:
+        yield
+        time.sleep(TICK_S)
+    sys.exit(0 if code == -signal.SIGTERM else code)
+
+
+def kill_server() -> None:
+    """Kills the other processes of the container, except its init.
+
+    A process that waits for the disk stays until the disk answers, but runs no more of its code.
+    """
+    with suppress(ProcessLookupError):
+        os.kill(-1, signal.SIGKILL)

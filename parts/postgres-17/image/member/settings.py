@@ -1,0 +1,92 @@
+"""Writes Patroni's settings for this member."""
+
+import json
+import os
+import re
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+import yaml
+from peers import NAME, read_key, replace_key
+
+# Patroni takes these only from etcd.
+SHARED = {
+    "max_connections",
+    "max_locks_per_transaction",
+    "max_prepared_transactions",
+    "max_replication_slots",
+    "max_wal_senders",
+    "max_worker_processes",
+    "track_commit_timestamp",
+    "wal_keep_size",
+    "wal_level",
+}
+# Failovers depend on these.
+RESERVED = {
+    "cluster_name",
+    "hot_standby",
+    "listen_addresses",
+    "port",
+    "synchronous_standby_names",
+    "unix_socket_directories",
+    "update_process_title",
+    "wal_log_hints",
+}
+
+
+def admin_password() -> str:
+    return Path("/run/secrets/admin-password").read_text().rstrip("\r\n")
+
+
+def user_parameters() -> dict[str, str]:
+    """Exits if one is invalid, which stops an update. Patroni would leave it out and go on."""
+    parameters = {}
+    for line in map(str.strip, os.environ.get("POSTGRES_PARAMETERS", "").splitlines()):
+        if match := re.fullmatch(r"([\w.]+)\s*=\s*('?)(.*)\2", line):
+            parameters[match[1].lower()] = match[3]
+        elif line and not line.startswith("#"):
+            sys.exit(f'POSTGRES_PARAMETERS: "{line}" must have the form NAME = VALUE')
+    if reserved := RESERVED & parameters.keys():
+        sys.exit(f"POSTGRES_PARAMETERS: {min(reserved)} cannot be changed")
+    flags = [f"--{name}={value}" for name, value in parameters.items()]
+    check = ["postgres", "-C", "port", "-D", "/tmp", "--config-file=/dev/null", *flags]
+    if subprocess.run(check, stdout=subprocess.DEVNULL).returncode != 0:
+        sys.exit("POSTGRES_PARAMETERS: PostgreSQL refuses a parameter")
+    return parameters
+
+
+def share(parameters: dict[str, str]) -> None:
+    """Stores the parameters in etcd, unless the database is new."""
+    while True:
+        try:
+            stored = read_key("config")
+            if not stored:
+                return
+            config = json.loads(stored)
+            config.setdefault("postgresql", {})["parameters"] = parameters
+            if config == json.loads(stored) or replace_key("config", stored, json.dumps(config)):
+                return
+        except ConnectionError:
+            print("waiting for etcd", flush=True)
+            time.sleep(2)
+
+
+def write_settings() -> str:
+    """Returns the path of the file."""
+    config = yaml.safe_load(Path(__file__).with_name("patroni.yml").read_text())
+    login = {"username": "postgres", "password": admin_password()}
+    config["name"] = NAME
+    config["restapi"].update(connect_address=f"{NAME}:8008", authentication=login)
+    server = config["postgresql"]
+    server["connect_address"] = f"{NAME}:5432"
+    server["authentication"] = {"superuser": login, "replication": login}
+    server["parameters"].update(user_parameters())
+    shared = {name: value for name, value in server["parameters"].items() if name in SHARED}
+    config["bootstrap"]["dcs"]["postgresql"]["parameters"] = shared
+    share(shared)
+    path = Path(os.environ["PATRONICTL_CONFIG_FILE"])
+    path.touch(0o600)
+    path.write_text(yaml.safe_dump(config))
+    return str(path)
