@@ -10,9 +10,9 @@ x-image: &image
 
 x-member: &member
   <<: *image
-  stop_grace_period: 40s
-  # With the grace period, this restarts a member that hangs within two minutes. A member that
-  # starts does not answer until etcd has a majority.
+  stop_grace_period: 1m
+  # This restarts a member that hangs within two minutes. A member that starts does not answer
+  # until etcd has a majority.
   healthcheck: { interval: 10s, timeout: 10s, retries: 3, start_period: 5m, start_interval: 1s }
   deploy:
     replicas: 3

@@ -16,4 +16,4 @@ COPY --chmod=755 member/ /opt/member/
 ENV PATH=/usr/lib/postgresql/17/bin:$PATH PG_MAJOR=17 LANG=en_US.utf8 POSTGRES_USER=app \
     PATRONICTL_CONFIG_FILE=/tmp/patroni.yml
 USER postgres
-ENTRYPOINT ["tini", "--"]
+ENTRYPOINT ["tini", "-s", "--"]

@@ -1,6 +1,5 @@
 """Runs the member's server as a child process."""
 
-import os
 import signal
 import subprocess
 import sys
@@ -8,6 +7,8 @@ import threading
 import time
 from collections.abc import Iterator
 from contextlib import suppress
+
+import psutil
 
 TICK_S = 1
 
@@ -27,9 +28,12 @@ def supervise(command: list[str], stop_delay_s: float = 0) -> Iterator[None]:
 
 
 def kill_server() -> None:
-    """Kills the other processes of the container, except its init.
+    """Kills the other processes below the init, which has adopted PostgreSQL.
 
     A process that waits for the disk stays until the disk answers, but runs no more of its code.
     """
-    with suppress(ProcessLookupError):
-        os.kill(-1, signal.SIGKILL)
+    own = psutil.Process()
+    for process in own.parent().children(recursive=True):
+        if process != own:
+            with suppress(psutil.NoSuchProcess):
+                process.kill()
