@@ -7,7 +7,7 @@ import { test } from 'node:test';
 /** Each release compares these tags with those that their publishers still build. */
 const maintained = [
   'balabit/syslog-ng:4.11.0',
-  'debian:12-slim',
+  'debian:13-slim',
   'mariadb:11.4',
   'node:22-slim',
   'postgres:17',
@@ -17,13 +17,16 @@ const maintained = [
 ];
 
 /** The examples build these themselves. */
-const own = /^(scratch$|(shop|postgres-ha|greet):)/;
+const own = /^(scratch$|(shop|shoal-postgres|greet):)/;
 
 test('examples: the public images → exactly those that a release checks', () => {
-  const folder = join(import.meta.dirname, '../../examples');
-  const images = readdirSync(folder, { recursive: true, encoding: 'utf8' })
+  const images = ['examples', 'parts']
+    .map((name) => join(import.meta.dirname, '../..', name))
+    .flatMap((folder) =>
+      readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((path) => join(folder, path)),
+    )
     .filter((path) => /(\.yml|Dockerfile)$/.test(path) && !path.includes('node_modules'))
-    .flatMap((path) => readFileSync(join(folder, path), 'utf8').split('\n'))
+    .flatMap((path) => readFileSync(path, 'utf8').split('\n'))
     .flatMap((line) => /^(?:image:|FROM) (\S+)/.exec(line.trim())?.[1] ?? [])
     .filter((image) => !own.test(image));
   assert.deepEqual([...new Set(images)].sort(), maintained);

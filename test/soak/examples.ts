@@ -15,7 +15,7 @@ import { buyer, reader } from './visitors.ts';
 
 export const images = [
   'postgres',
-  'postgres-ha',
+  'postgres-17',
   'shop',
   'mariadb',
   'wordpress',
@@ -31,7 +31,8 @@ const haShop = `ha.${domain}`;
 const stacks = ['shop', 'blog', 'galera', 'monitoring', 'ha', 'news'] as const;
 const passwords = [
   'shop_db-password',
-  'shop_admin-password',
+  'ha_db-password',
+  'ha_admin-password',
   'blog_db-password',
   'galera_password',
 ] as const;

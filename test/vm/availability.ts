@@ -65,7 +65,7 @@ function quickVerifier(): string {
 
 async function prepare({ lab }: Story): Promise<void> {
   await onAll(lab, `${enableUfw()}${admitVrrp()}`);
-  for (const name of ['shop', 'postgres-ha']) {
+  for (const name of ['shop', 'postgres-17']) {
     await Promise.all(managers.map((host) => lab.loadApp(host, name)));
   }
   const file = join(lab.directory, 'password');
