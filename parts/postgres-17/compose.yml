@@ -33,7 +33,7 @@ services:
     labels:
       shoal.primary-http: :8008/primary
       shoal.health-http: :8008/liveness
-      #shoal.ready-http: :8009/ready
+      shoal.ready-http: :8009/ready
 
   etcd:
     <<: *member
@@ -44,7 +44,7 @@ services:
       - etcd:/data
     labels:
       shoal.health-http: :2379/livez
-      #shoal.ready-http: :2379/readyz
+      shoal.ready-http: :2379/readyz
 
   # Holds the nightly dump. A backup of a member's volume would freeze that member.
   dump:

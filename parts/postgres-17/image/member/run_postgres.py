@@ -73,7 +73,7 @@ def main() -> None:
     disk, position, is_stuck = DiskWatch(), Unchanged(), threading.Event()
     serve({"/disk": disk.state, "/ready": is_ready})
     threading.Thread(target=await_stuck, args=(disk, is_stuck), daemon=True).start()
-    for _ in supervise(["patroni", write_settings()]):
+    for _ in supervise(["/opt/member/run_patroni.py", write_settings()]):
         if should_step_down(disk.state(), position):
             kill_server()
             # If this fails, the lock expires.

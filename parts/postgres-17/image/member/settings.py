@@ -9,7 +9,7 @@ import time
 from pathlib import Path
 
 import yaml
-from peers import NAME, read_key, replace_key
+from peers import ETCD_MEMBERS, NAME, ask, read_key, replace_key
 
 # Patroni takes these only from etcd.
 SHARED = {
@@ -52,9 +52,21 @@ def user_parameters() -> dict[str, str]:
         sys.exit(f"POSTGRES_PARAMETERS: {min(reserved)} cannot be changed")
     flags = [f"--{name}={value}" for name, value in parameters.items()]
     check = ["postgres", "-C", "port", "-D", "/tmp", "--config-file=/dev/null", *flags]
-    if subprocess.run(check, stdout=subprocess.DEVNULL).returncode != 0:
-        sys.exit("POSTGRES_PARAMETERS: PostgreSQL refuses a parameter")
+    result = subprocess.run(check, capture_output=True, text=True)
+    if result.returncode != 0:
+        sys.exit(f"POSTGRES_PARAMETERS: {result.stderr.strip()}")
     return parameters
+
+
+def await_etcd() -> None:
+    """A new etcd claims to be 3.0 until all members have run. Patroni would keep to that API."""
+    print("waiting for etcd", flush=True)
+    while True:
+        answers = [ask(host, 2379, "/version") for host in ETCD_MEMBERS]
+        versions = {answer["etcdcluster"] for answer in answers if answer}
+        if versions and versions.isdisjoint({"3.0.0", "not_decided"}):
+            return
+        time.sleep(1)
 
 
 def share(parameters: dict[str, str]) -> None:
@@ -69,7 +81,6 @@ def share(parameters: dict[str, str]) -> None:
             if config == json.loads(stored) or replace_key("config", stored, json.dumps(config)):
                 return
         except ConnectionError:
-            print("waiting for etcd", flush=True)
             time.sleep(2)
 
 
@@ -85,6 +96,7 @@ def write_settings() -> str:
     server["parameters"].update(user_parameters())
     shared = {name: value for name, value in server["parameters"].items() if name in SHARED}
     config["bootstrap"]["dcs"]["postgresql"]["parameters"] = shared
+    await_etcd()
     share(shared)
     path = Path(os.environ["PATRONICTL_CONFIG_FILE"])
     path.touch(0o600)
