@@ -6,8 +6,6 @@ restapi:
   listen: 0.0.0.0:8008
 etcd3:
   hosts: [etcd-1:2379, etcd-2:2379, etcd-3:2379]
-  # The names never change. Asking for them after a failure would use up the time for retries.
-  use_proxies: true
 watchdog:
   mode: "off"
 
