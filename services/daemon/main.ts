@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 import { resolve } from 'node:path';
 import { systemClock } from '#lib/clock';
+import { limitWrites } from '#lib/disk/limit-writes';
 import { systemDisks } from '#lib/disk/space';
 /**
  * The entry point of shoald: reads the options, creates the real clock, random source and disk, and
@@ -80,7 +81,8 @@ async function run(commandLine: Values, { flags, path, values, notes }: Settings
   await raiseOwnPriority().catch((error: unknown) => {
     log.info('the daemon keeps an ordinary CPU priority', { reason: explain(error) });
   });
-  const system = { clock: systemClock, random: systemRandom, disk: systemDisk, disks: systemDisks };
+  const disk = limitWrites(systemDisk, flags.dataRoot);
+  const system = { clock: systemClock, random: systemRandom, disk, disks: systemDisks };
   let stopping = false;
   const exit = (): void => process.exit(0);
   let afterStop = exit;
