@@ -117,7 +117,7 @@ export function eventsCommand(context: Context): Command {
     .listOption('-f, --filter <filter>', 'Show only matches (type, service, stack, by, ...)')
     .option('--since <string>', 'Show events since a timestamp or relative time (10m)')
     .option('--until <string>', 'Stop at a timestamp or relative time (10m)')
-    .option('-a, --all', 'Also show task and cluster events, and who caused each event')
+    .option('-a, --all', 'Also show task, role and cluster events, and who caused each')
     .option('--after <cursor>', 'Continue after the event with this cursor, or after "oldest"')
     .option('--archive', 'Show past events of the swarm and all nodes from NATS, and end')
     .option('--audit', 'Show who did what, from the oldest kept record')
