@@ -94,6 +94,7 @@ export class Agent {
       ...deps,
       proxy: deps.machine.edgeProxy,
       tables: this.tables,
+      recentRow: () => this.tables.recentGatewayRow(options.nodeId),
       isLeader: (managerId) => this.#hasSessionWith(managerId),
     });
     this.#floating = new FloatingLoop(options.nodeId, {
@@ -432,7 +433,10 @@ export class Agent {
         underlayMtu: this.#abilities?.underlayMtuBytes ?? 0,
         lacks: this.warnings,
       }),
-      report: () => this.edge.confirm(this.#parts?.networks.report()),
+      report: () => ({
+        ...this.edge.confirm(this.#parts?.networks.report()),
+        hearsVrrp: this.#floating.hearsVrrp,
+      }),
       verify: async () => this.networks?.verifyForManager(),
     });
   }

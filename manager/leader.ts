@@ -58,6 +58,7 @@ import { Orders } from './traffic/certificates/orders.ts';
 import { LeaderEdge } from './traffic/edge/edge.ts';
 import { AddressMover } from './traffic/edge/floating/mover.ts';
 import { ProtectionKeeper } from './traffic/edge/protections/keeper.ts';
+import { FitnessKeeper } from './traffic/fitness/keeper.ts';
 import { NetworkTables, type NetworkTablesDeps } from './traffic/network-tables/network-tables.ts';
 import { revisionOfTask } from './traffic/network-tables/task-revision.ts';
 
@@ -89,6 +90,19 @@ export interface LeaderDeps
   readonly backUpState?: BackUpState | undefined;
   /** `UpdateService` of the control API, in the name of the store's actor. */
   updateServiceIn(store: Store, request: UpdateServiceRequest): Promise<unknown>;
+}
+
+function actingAsPart(deps: LeaderDeps, part: string): LeaderDeps {
+  return { ...deps, store: actingAs(deps.store, systemActor(part)) };
+}
+
+/** In the order in which a task passes them, so that their transactions share a log entry. */
+function taskLoopsOf(deps: LeaderDeps): Loop[] {
+  return [
+    new Orchestrator(actingAsPart(deps, 'orchestrator')),
+    new Allocator({}, actingAsPart(deps, 'allocator')),
+    new Scheduler(actingAsPart(deps, 'scheduler')),
+  ];
 }
 
 function followerOf({ tagDigests, ...deps }: LeaderDeps): Loop[] {
@@ -155,10 +169,7 @@ export class Leader {
 
   constructor(nodeId: string, deps: LeaderDeps) {
     this.#deps = deps;
-    const as = (part: string): LeaderDeps => ({
-      ...deps,
-      store: actingAs(deps.store, systemActor(part)),
-    });
+    const as = (part: string): LeaderDeps => actingAsPart(deps, part);
     this.dispatcher = new Dispatcher(
       { nodeId, bootId: deps.bootId },
       { ...as('dispatcher'), managers: () => this.#managers(), settleLostTasks },
@@ -176,7 +187,9 @@ export class Leader {
       epoch: deps.raft.status().term,
       agentOf,
       onGateway: (table) => protections.follow(table),
+      onSight: () => fitness.wake(),
     });
+    const fitness = new FitnessKeeper({ ...as('fitness'), sights: this.networkTables });
     this.attachments = new Attachments(as('attachments'));
     this.edge = new LeaderEdge({
       ...deps,
@@ -202,10 +215,8 @@ export class Leader {
       this.logBroker,
       this.edge,
       protections,
-      // In the order in which a task passes them, so that their transactions share a log entry.
-      new Orchestrator(as('orchestrator')),
-      new Allocator({}, as('allocator')),
-      new Scheduler(as('scheduler')),
+      fitness,
+      ...taskLoopsOf(deps),
       new JobSchedules(as('cron')),
       new Autoscaler({ ...as('autoscaler'), agentOf, fetch, traffic: this.edge }),
       new Judge({ ...as('judge'), fetch, traffic: this.edge }),

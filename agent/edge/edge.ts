@@ -8,7 +8,7 @@ import type { NodeConditions } from '#machine/conditions/node-conditions';
 import type { EdgeProxy } from '#machine/edge/types';
 import type { EdgeNetworks, EdgePaths } from '#machine/network/edge/paths';
 import type { NetworkReport, TableSource } from '#machine/network/table-source';
-import type { EdgeReport, EdgeUpdate } from '#proto/gen/shoal';
+import type { EdgeReport, EdgeUpdate, TableNode } from '#proto/gen/shoal';
 import type { EdgeSupport } from '#proto/gen/swarm';
 import { routeProblemsMax } from '#proto/model/edge/report-limits';
 import { type EdgeKeys, noKeys } from './keys.ts';
@@ -23,6 +23,8 @@ export interface NodeEdgeDeps extends SavedKeysDeps {
   readonly proxy: EdgeProxy;
   readonly tables: Pick<TableSource, 'tables' | 'onChange' | 'isConnected' | 'reportChanged'>;
   readonly conditions?: Pick<NodeConditions, 'set' | 'expect'>;
+  /** The node's row in the gateway table; undefined if no leader has confirmed it for long. */
+  recentRow?(): TableNode | undefined;
   /** Whether the node has its session with this manager. */
   isLeader(managerId: string): boolean;
 }
@@ -64,6 +66,7 @@ export class NodeEdge implements EdgeFigures {
       ...this.#deps,
       networks,
       keys: () => this.#saved.keys,
+      failsHealth: () => this.#deps.recentRow?.()?.failsHealth === true,
       onOutcome: (outcome, keys) => this.#report(outcome, keys, networks.takenPorts),
       onTraffic: (entries) => this.#call?.addTraffic(entries),
       onConfirmed: () => this.#deps.tables.reportChanged(),
@@ -109,7 +112,8 @@ export class NodeEdge implements EdgeFigures {
 
   /** See `ProxyLoop.confirm`. */
   confirm(report: NetworkReport = nothingToReport): NetworkReport {
-    return this.#loop?.confirm(report) ?? { ...report, applied: new Map() };
+    const confirmed = this.#loop?.confirm(report) ?? { ...report, applied: new Map() };
+    return { ...confirmed, isEdgeUnfit: this.isUnfit };
   }
 
   /** Call when the session began, ended or moved: a former leader must change nothing any more. */
@@ -171,6 +175,7 @@ export class NodeEdge implements EdgeFigures {
 
   #report(outcome: Outcome, keys: EdgeKeys | undefined, takenPorts: readonly string[]): void {
     this.#deps.conditions?.set(conditionKey, conditionOf(outcome));
+    this.#deps.tables.reportChanged();
     const origin = keys && this.#origins.get(keys);
     const faults = this.#loop?.faults.slice(0, routeProblemsMax) ?? [];
     origin?.call.report({

@@ -23,13 +23,16 @@ const isolatedMs = 5_000;
 /** A proxy that has crashed runs again within this time. */
 const unfitMs = 3_000;
 
+/** Longer than an election. Without a leader, nobody would call the node back if the holder died. */
+const asideMs = 15_000;
+
 const never = Number.NEGATIVE_INFINITY;
 
 export interface FloatingLoopDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly floating: FloatingHost;
-  readonly tables: Pick<TableSource, 'tables' | 'onChange' | 'isConnected'>;
+  readonly tables: Pick<TableSource, 'tables' | 'onChange' | 'isConnected' | 'reportChanged'>;
   readonly edge: Pick<NodeEdge, 'isDismissed' | 'isUnfit'>;
   isSilent(nodeId: string): boolean;
   onReport(): void;
@@ -49,10 +52,12 @@ export class FloatingLoop extends ReconcileLoop {
   #failure: { readonly message: string; readonly atMs: number } | undefined;
   /** Whether the machine is known to have no floating address. */
   #isCleared = false;
-  /** These three are times of the monotonic clock. */
+  /** These four are times of the monotonic clock. */
   readonly #beganAtMs: number;
   #fitAtMs: number;
   #isolatedAtMs = never;
+  #connectedAtMs: number;
+  #hearsVrrp = false;
 
   constructor(nodeId: string, deps: FloatingLoopDeps) {
     super({ ...deps, round: () => this.#round(), subscribe: (wake) => this.#subscribe(wake) });
@@ -60,11 +65,17 @@ export class FloatingLoop extends ReconcileLoop {
     this.#deps = deps;
     this.#beganAtMs = deps.clock.monotonic();
     this.#fitAtMs = this.#beganAtMs;
+    this.#connectedAtMs = this.#beganAtMs;
   }
 
   /** Undefined if the swarm has no floating address for this node. */
   get report(): FloatingReport | undefined {
     return this.#report;
+  }
+
+  /** Whether the node stands aside, and could take part again. */
+  get hearsVrrp(): boolean {
+    return this.#hearsVrrp;
   }
 
   /** Call this before the first session: the peers drop a node that reports nothing. */
@@ -105,7 +116,15 @@ export class FloatingLoop extends ReconcileLoop {
     if (isAlone && !tables.isConnected) this.#isolatedAtMs = nowMs;
     if (!edge.isUnfit) this.#fitAtMs = nowMs;
     const isIsolated = nowMs - this.#isolatedAtMs < isolatedMs;
-    const plan = planFloating({ ...facts, nodeId, table, row, isIsolated });
+    if (tables.isConnected) this.#connectedAtMs = nowMs;
+    const standsAside = row.standsAside && nowMs - this.#connectedAtMs < asideMs;
+    const plan = planFloating({
+      ...facts,
+      nodeId,
+      table,
+      row: { ...row, standsAside },
+      isIsolated,
+    });
     const report = { ...plan.report, isUnfit: nowMs - this.#fitAtMs >= unfitMs };
     const mayAct = facts.isActive || tables.isConnected || nowMs - this.#beganAtMs >= freshTableMs;
     return mayAct || plan.desired.vrrp === undefined ? { ...plan, report } : { report };
@@ -140,6 +159,15 @@ export class FloatingLoop extends ReconcileLoop {
     this.#deps.onReport();
   }
 
+  async #listen(): Promise<void> {
+    const { floating, tables } = this.#deps;
+    const row = this.#row();
+    const hears = row?.standsAside === true && (await floating.hearsVrrp(row.source, row.routerId));
+    if (hears === this.#hearsVrrp) return;
+    this.#hearsVrrp = hears;
+    tables.reportChanged();
+  }
+
   /** Whatever fails here, the node must keep running its tasks. */
   async #round(): Promise<number> {
     const { clock, log } = this.#deps;
@@ -148,6 +176,7 @@ export class FloatingLoop extends ReconcileLoop {
       if (desired !== undefined) await this.#apply(desired);
       const failed = this.#failure && { canHold: false, problem: this.#failure.message };
       this.#setReport(report && { ...report, ...failed });
+      await this.#listen();
     } catch (error) {
       log.warn('cannot read the addresses of this machine', { reason: explain(error) });
     }

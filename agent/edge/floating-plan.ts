@@ -7,11 +7,15 @@ import type { Address } from '#machine/network/kernel/objects';
 import type { NetworkTable, TableFloating, TableNode } from '#proto/gen/shoal';
 import { createFloatingReport, type FloatingReport } from '#proto/gen/swarm';
 import { vrrpNodesMax } from '#proto/model/edge/floating';
+import { leavingHandicap } from '#proto/model/node/fitness';
+import { findNode } from '#proto/model/table-rows';
 import { hasRoutes } from './plan.ts';
 
 /** All fit nodes have the same, so the addresses never move back. A high one takes over sooner. */
 const fitPriority = 250;
-const costs = { leaving: 40, incomplete: 20, isolated: 10 };
+const costs = { leaving: leavingHandicap, incomplete: 20, isolated: 10 };
+/** Less than any cost. */
+const preference = 4;
 
 export interface FloatingSituation extends FloatingFacts {
   readonly nodeId: string;
@@ -61,7 +65,7 @@ function neighbourOf(address: string, { own, row }: FloatingSituation): Address 
 
 function planLan(situation: FloatingSituation): FloatingPlan {
   const { nodeId, table, row, own, held, hasKeepalived, isIsolated } = situation;
-  const { addresses, routerId, isLeaving } = row;
+  const { addresses, routerId, isLeaving, handicap } = row;
   const aside = (fields: Partial<FloatingReport>): FloatingPlan => ({
     desired: noAddresses,
     report: createFloatingReport({ addresses, ...fields }),
@@ -85,16 +89,19 @@ function planLan(situation: FloatingSituation): FloatingPlan {
   if (!members.some((node) => node.nodeId === nodeId)) {
     return aside({ source, problem: `only ${vrrpNodesMax} nodes take part`, isOutside: true });
   }
+  if (row.standsAside) return aside({ source, problem, canHold: true });
   const peers = members
     .flatMap(({ floating }) => floating?.source ?? [])
     .filter((it) => it !== source);
   const priority =
-    fitPriority -
+    fitPriority +
+    (row.isPreferred ? preference : 0) -
+    handicap -
     (isLeaving ? costs.leaving : 0) -
     (distant === '' ? 0 : costs.incomplete) -
     (isIsolated ? costs.isolated : 0);
-  // A node that is leaving fails the check on purpose, but is better than one without a proxy.
-  const check = isLeaving ? 'answers' : 'passes';
+  // Such a node fails the check on purpose, but is better than one without a proxy.
+  const check = isLeaving || findNode(table, nodeId)?.failsHealth ? 'answers' : 'passes';
   const isHolding = held.some((one) => hostOf(one) === addresses[0]);
   return {
     desired: {

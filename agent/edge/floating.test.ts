@@ -87,7 +87,12 @@ test('floating: a boot without a leader → it waits, then takes part until it i
   const [clock, floating] = [new FakeClock(), new ModelFloating()];
   floating.own = [{ device: 'eth0', address: '192.0.2.1/24' }];
   const saved = [tableOf([1, 2])];
-  const tables = { tables: () => saved, onChange: () => () => undefined, isConnected: false };
+  const tables = {
+    tables: () => saved,
+    onChange: () => () => undefined,
+    isConnected: false,
+    reportChanged: () => undefined,
+  };
   const edge = { isDismissed: false, isUnfit: false };
   const deps = { clock, log: nullLogger, floating, tables, edge };
   const loop = new FloatingLoop('n1', {

@@ -3,6 +3,7 @@
 import { groupBy } from '#lib/collections';
 import { backendWeightMax, type EdgeBackend, type EdgeRoute } from '#machine/edge/types';
 import type { EdgeNetworks } from '#machine/network/edge/paths';
+import { fittestOf } from '#machine/network/rows/backends';
 import {
   type BackendFault,
   EndpointState,
@@ -125,7 +126,8 @@ function backendsOf(
   const failing = targets.filter(({ endpoint, port }) => faulty.has(`${endpoint.taskId} ${port}`));
   const inState = (...states: EndpointState[]): TableEndpoint[] =>
     targets.map(({ endpoint }) => endpoint).filter(({ state }) => states.includes(state));
-  const ready = without(failing, answering(inState(ENDPOINT_READY), silentNodes));
+  const sound = without(failing, answering(inState(ENDPOINT_READY), silentNodes));
+  const ready = new Set(fittestOf([...sound]));
   const canaries = inState(ENDPOINT_READY, ENDPOINT_STANDBY).filter(({ isCanary }) => isCanary);
   const previews = answering(release === undefined ? [] : canaries, silentNodes);
   const canary = [...ready].filter(({ isCanary }) => isCanary).length;

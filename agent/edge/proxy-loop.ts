@@ -37,6 +37,8 @@ export interface ProxyLoopDeps {
   readonly networks: EdgeNetworks;
   /** Undefined while they are unknown. */
   keys(): EdgeKeys | undefined;
+  /** Whether the leader knows a fitter node, to which balancers should send the clients. */
+  failsHealth(): boolean;
   /** The proxy has applied `keys` or refused them. */
   onOutcome(outcome: Outcome, keys: EdgeKeys | undefined): void;
   onTraffic(entries: readonly EdgeTraffic[]): void;
@@ -188,7 +190,7 @@ export class ProxyLoop extends ReconcileLoop {
     this.#isCleared = false;
     this.#applyAtMs = clock.monotonic() + repairPeriodMs;
     const { isServing: _, ...rest } = keys;
-    const isLeaving = keys.isLeaving || this.#reach.isCutOff;
+    const isLeaving = keys.isLeaving || this.#reach.isCutOff || this.#deps.failsHealth();
     const desired = { ...rest, isLeaving, routes: plan.routes };
     return { plan, failure: undefined, omissions: await proxy.apply(desired) };
   }

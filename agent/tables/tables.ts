@@ -16,13 +16,14 @@ import type { NetworkReport, TableSource } from '#machine/network/table-source';
 import type {
   NetworkTable,
   NetworkTablesService,
+  TableNode,
   TablesMessage,
   WatchTablesRequest,
 } from '#proto/gen/shoal';
 import { createReportTablesRequest, EndpointState } from '#proto/gen/shoal';
 import { isProtected } from '#proto/model/edge/options';
 import { digestsOf } from '#proto/model/table-digests';
-import { findEndpoint, rowsOfChange, rowsOfTable } from '#proto/model/table-rows';
+import { findEndpoint, findNode, rowsOfChange, rowsOfTable } from '#proto/model/table-rows';
 import { applyMessage, replay, type Tables, withoutPatches } from './apply.ts';
 import { TablesJournal } from './journal.ts';
 import { ReportSender } from './report-sender.ts';
@@ -184,6 +185,11 @@ export class NodeTables implements TableSource {
     return [...this.#tables.values()].find(({ gateway }) => gateway);
   }
 
+  recentGatewayRow(nodeId: string): TableNode | undefined {
+    const table = this.recentGatewayTable();
+    return table && findNode(table, nodeId);
+  }
+
   /**
    * Says whether a task of this node is healthy if the managers may be wrong about it. Call it with
    * true when the task is healthy again or gone.
@@ -342,16 +348,14 @@ export class NodeTables implements TableSource {
     const { clock } = this.#deps;
     await pause(clock, reportDelayMs, signal);
     if (this.#reports === undefined || signal.aborted) return clock.now() + idlePeriodMs;
-    const report = this.#deps.report();
-    const { applied, gatewayAddresses, silentNodes, verifications, busyTasks = [] } = report;
+    const { applied, gatewayAddresses, verifications, ...rest } = this.#deps.report();
     const request = createReportTablesRequest({
+      ...rest,
       applied: Object.fromEntries([...applied].map(([id, at]) => [id, this.#confirmed(id, at)])),
       gatewayAddresses: Object.fromEntries(gatewayAddresses),
-      silentNodes,
       verifications: Object.fromEntries(verifications),
       verified: this.#verified,
       unhealthyTasks: this.#unhealthy.ids,
-      busyTasks,
       primaryChecks: Object.fromEntries(this.#primaryChecks),
     });
     await this.#reports.send(request, { signal, deadlineMs: reportDeadlineMs });

@@ -14,6 +14,7 @@ const socketTypes = { tcp: 1 | 0x8_0800, udp: 2 | 0x8_0800 } as const;
 const rawSocket = { type: 3 | 0x8_0800, protocol: 255 } as const;
 /** The kernel delivers so many packets in a few milliseconds. */
 const packetsPerTurnMax = 128;
+const receivedBytesMax = 256;
 const socketLevel = 1;
 const option = { reuseAddress: 2, peerCredentials: 17 } as const;
 const unixPathBytesMax = 107;
@@ -121,6 +122,37 @@ export async function sendPackets(
     }
   } finally {
     for (const fd of sockets.values()) closeSync(fd);
+  }
+}
+
+/**
+ * The first packets of an IP protocol that pass the firewall to a local address during `wait`. They
+ * lack their IP headers, and long ones are cut off.
+ */
+export async function receivePackets(
+  address: string,
+  protocol: number,
+  wait: () => Promise<void>,
+): Promise<Buffer[]> {
+  const purpose = `listen for IP protocol ${protocol} on ${address}`;
+  const bytes = addressBytes(address);
+  if (bytes === undefined) throw new SystemError(purpose, constants.errno.EAFNOSUPPORT);
+  const name = socketName(bytes, 0);
+  const fd = call(purpose, 'socket', name.readUInt16LE(), rawSocket.type, protocol);
+  try {
+    call(purpose, 'bind', fd, name, name.length);
+    await wait();
+    const packets: Buffer[] = [];
+    while (packets.length < packetsPerTurnMax) {
+      const data = Buffer.alloc(receivedBytesMax);
+      const size = tryCall('recv', fd, data, data.length, 0);
+      if (size < 0) break;
+      // The kernel removes only the header of IPv6.
+      packets.push(data.subarray(bytes.length === 4 ? 4 * (data.readUInt8() & 0xf) : 0, size));
+    }
+    return packets;
+  } finally {
+    closeSync(fd);
   }
 }
 

@@ -6,8 +6,10 @@
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import type { NetworkInterfaceInfo } from 'node:os';
 import { join } from 'node:path';
+import { sleep } from '#lib/clock';
 import { unlessMissing } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
+import { receivePackets } from '#lib/linux/sockets';
 import { findPackageManager } from '#lib/process/install';
 import { deepEqual } from '#proto/model/equal';
 import type { Kernel } from '../network/kernel/kernel.ts';
@@ -15,6 +17,10 @@ import type { Address } from '../network/kernel/objects.ts';
 import { addressLine } from './config.ts';
 import { findKeepalived, Keepalived, type KeepalivedDeps } from './keepalived.ts';
 import type { FloatingDesired, FloatingFacts, FloatingHost } from './types.ts';
+
+const vrrpProtocol = 112;
+/** A holder sends two packets in this time. */
+const listenMs = 1_000;
 
 type Interfaces = NodeJS.Dict<NetworkInterfaceInfo[]>;
 
@@ -91,6 +97,12 @@ export class SystemFloatingHost implements FloatingHost {
       if (vrrp !== undefined) await this.#keepalived.run(addresses, vrrp);
       else await this.#change('replace-address', without(addresses, this.#present()));
     });
+  }
+
+  async hearsVrrp(source: string, routerId: number): Promise<boolean> {
+    const wait = (): Promise<void> => sleep(this.#deps.clock, listenMs);
+    const packets = await receivePackets(source, vrrpProtocol, wait);
+    return packets.some((packet) => packet[1] === routerId);
   }
 
   #present(): Address[] {

@@ -38,4 +38,6 @@ export interface FloatingHost {
   read(): Promise<FloatingFacts>;
   /** Idempotent, and cheap without a change. Rejects with a message that names the cause. */
   apply(desired: FloatingDesired): Promise<void>;
+  /** Listens for a moment. Resolves to whether a holder's packet has reached the address `source`. */
+  hearsVrrp(source: string, routerId: number): Promise<boolean>;
 }

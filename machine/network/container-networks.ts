@@ -18,6 +18,7 @@ import type {
 import { bareAttachment, type TaskAttachment } from './attachment/task-attachment.ts';
 import { attachLinks, connectLink, type LinksDeps } from './attachment/task-links.ts';
 import { EdgePaths } from './edge/paths.ts';
+import { PortWatch } from './edge/port-watch.ts';
 import { NetworkExecutor } from './executor.ts';
 import { type Attachment, NodeNetwork } from './gateway/node-network.ts';
 import type { PortRequest } from './host-ports.ts';
@@ -50,6 +51,7 @@ export class ContainerNetworks {
   readonly #mesh: NodeMesh;
   readonly #isolated: IsolatedNamespaces;
   readonly #probes: NodeProbes;
+  readonly #ports: PortWatch;
   readonly #tableLoop: TableLoop;
   readonly #repairs: RepairSchedule;
   /** Makes the gateway's namespace follow the address blocks; undefined until the start. */
@@ -81,7 +83,10 @@ export class ContainerNetworks {
     this.#changeMonitor = new ChangeMonitor(options, {
       ...deps,
       isInUse: (namespace) => this.#isInUse(namespace),
-      onNodeEvent: deps.dockerFirewall?.notice,
+      onNodeEvent: (event) => {
+        deps.dockerFirewall?.notice(event);
+        this.#ports.notice(event);
+      },
       check: () => this.#verifier.check().finally(() => this.#afterCheck()),
     });
     this.#gateway = new NodeNetwork(options, {
@@ -101,13 +106,16 @@ export class ContainerNetworks {
     this.#links = { kernel: deps.kernel, overlays: this.#overlays, lans: this.#lans };
     this.#mesh = new NodeMesh(options, { ...shared, network: this.#gateway });
     this.#isolated = new IsolatedNamespaces(options, executor);
+    const onChange = (): void => deps.tables.reportChanged();
     this.#probes = new NodeProbes(options, {
       ...deps,
       onSilentChange: () => this.#tableLoop.silentNodesChanged(),
-      onPathsChange: () => deps.tables.reportChanged(),
+      onPathsChange: onChange,
+      onAnsweringChange: onChange,
     });
     const parts = { mesh: this.#mesh, gateway: this.#gateway, wireguard: this.#wireguard };
     this.edge = new EdgePaths(options.nodeId, { ...shared, ...parts });
+    this.#ports = new PortWatch(options.nodeId, { ...deps, edge: this.edge, onChange });
     const followers = { edge: this.edge, overlays: this.#overlays, probes: this.#probes };
     this.#tableLoop = new TableLoop({ ...deps, ...parts, ...followers });
     this.#verifier = new Verifier(
@@ -155,6 +163,7 @@ export class ContainerNetworks {
     this.#tableLoop.start();
     this.#verifier.start();
     this.#changeMonitor.start();
+    this.#ports.start();
     this.#deps.dockerFirewall?.start(() => this.#tableLoop.wake());
   }
 
@@ -162,7 +171,7 @@ export class ContainerNetworks {
     this.#stopWatching();
     this.#changeMonitor.stop();
     this.#probes.stop();
-    await Promise.all([this.#tableLoop.stop(), this.#verifier.stop()]);
+    await Promise.all([this.#tableLoop.stop(), this.#verifier.stop(), this.#ports.stop()]);
     await Promise.all([this.#wireguard.stop(), this.#deps.dockerFirewall?.stop()]);
     this.edge.stop();
     await this.#routing?.remove();
@@ -388,6 +397,8 @@ export class ContainerNetworks {
           .map(({ networking, address }) => [networking.taskId, address.v4]),
       ),
       silentNodes: [...this.#probes.silent].sort(),
+      answeringNodes: this.#probes.answering,
+      edgePorts: this.#ports.ports,
       verifications: this.#verifier.findings,
     };
   }

@@ -1,7 +1,7 @@
 /** What a swarm gives to the networks of a machine: its tables, which are immutable, and its tasks. */
 
 import type { Clock } from '#lib/clock';
-import type { NetworkTable } from '#proto/gen/shoal';
+import type { NetworkTable, ReportTablesRequest } from '#proto/gen/shoal';
 import type { Task, TaskStatus } from '#proto/gen/swarm';
 import type { HealthReport } from '../runtime/health-report.ts';
 
@@ -44,7 +44,10 @@ export const noTables: TableSource = {
 };
 
 /** What the managers need to know about the networks of a machine. */
-export interface NetworkReport {
+export interface NetworkReport
+  extends Partial<
+    Pick<ReportTablesRequest, 'answeringNodes' | 'edgePorts' | 'isEdgeUnfit' | 'hearsVrrp'>
+  > {
   /** The version that the kernel has of each table. */
   readonly applied: ReadonlyMap<string, number>;
   /** By task id. */

@@ -17,6 +17,10 @@ export class ModelFloating implements FloatingHost {
     return { own: this.own, held, hasKeepalived: true, isActive: addresses.length > 0 };
   }
 
+  async hearsVrrp(): Promise<boolean> {
+    return false;
+  }
+
   async apply(desired: FloatingDesired): Promise<void> {
     this.applied = desired;
   }

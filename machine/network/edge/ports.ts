@@ -8,10 +8,10 @@ import { edgePortInUse, type Lack } from '#proto/model/reasons/lacks';
 import type { HostPorts, PortRequest } from '../host-ports.ts';
 import { isEdge } from './peers.ts';
 
-const edgePorts: readonly number[] = [80, 443];
+export const edgePorts: readonly number[] = [80, 443];
 const advice = 'or exclude this node with "shoal swarm update --edge-constraint"';
 
-function isServing(gateway: NetworkTable | undefined, nodeId: string): boolean {
+export function isServing(gateway: NetworkTable | undefined, nodeId: string): boolean {
   if (gateway === undefined) return false;
   return gateway.services.some(({ routes }) => routes.length > 0) && isEdge(gateway, nodeId);
 }

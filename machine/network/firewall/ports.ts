@@ -3,6 +3,7 @@
  * Calls a port closed or open only if that is certain. Pure.
  */
 import { type Ip, ipBlockHas, parseIp, parseIpOrBlock } from '#lib/ip/ip-block';
+import { hostLink } from '../names.ts';
 import { type FirewallRule, type FirewallTable, matches } from './verdict.ts';
 
 export interface NodePort {
@@ -26,6 +27,11 @@ const jumpsMax = 32;
 type Match = 'yes' | 'no' | 'maybe';
 
 interface Packet extends NodePort, Arrival {}
+
+/** False for the interfaces that programs create for containers: other machines do not reach them. */
+export function isOuterLink(name: string): boolean {
+  return name !== hostLink && !/^(?:lo|docker|br-|veth|virbr|cni|flannel|shoal)/.test(name);
+}
 
 /** The first chain that drops the packets, with the name of its table. */
 export function closingChain(
@@ -105,7 +111,7 @@ class Walk {
       const end = isJump ? this.verdictOf(verdict.target, depth + 1) : verdict.kind;
       if (match === 'maybe') {
         // Dropping some packets, for example of blocked senders, does not close the port.
-        this.mayAccept ||= end !== 'drop';
+        this.mayAccept ||= end === 'accept' || (end === undefined && verdict.kind === 'goto');
         this.mayDrop ||= end === 'drop' || verdict.kind === 'goto';
         continue;
       }

@@ -17,7 +17,7 @@ import { ownAddress } from '../addresses/address-pool.ts';
 import type { Rule } from '../kernel/objects.ts';
 import { hostAddress, resetRules, uplink, uplinkAddress, uplinkAddress6 } from '../names.ts';
 import { peersOf, splitOf, tunnelLink, tunnelState } from '../overlay/desired.ts';
-import { inKeyOrder, readyByService } from '../rows/backends.ts';
+import { fittestOf, inKeyOrder, readyByService } from '../rows/backends.ts';
 import { balanceTarget, chainOf } from '../sandbox/balancer.ts';
 import type { DesiredSandbox } from '../sandbox/desired.ts';
 import {
@@ -225,7 +225,9 @@ function publishedPorts(table: NetworkTable, nodeId: string, ready: Ready, famil
     const split = splitOf(service, endpoints, nodeId);
     for (const port of ports) {
       const protocol = protocolOf(port);
-      const backends = backendsOf(endpoints, port, family);
+      const ofFit = backendsOf(fittestOf(endpoints), port, family);
+      // The fit tasks may all lack this port or this family.
+      const backends = ofFit.size > 0 ? ofFit : backendsOf(endpoints, port, family);
       // Without backends the packet reaches the sandbox itself, which refuses it.
       if (protocol === undefined || backends.size === 0) continue;
       const key = `${protocol}_${port.published}`;

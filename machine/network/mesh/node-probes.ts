@@ -10,6 +10,7 @@ import { nodeCondition } from '#proto/model/node/conditions';
 import { type Lack, moreNodes } from '#proto/model/reasons/lacks';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import { ByNodes } from './by-nodes.ts';
+import { DownNodes } from './down-nodes.ts';
 import { PathProber, type PathTarget, pathTargets } from './path-prober.ts';
 import { describeSilentNodes, type OpenProbe, ProbeTargets, TunnelProber } from './prober.ts';
 import { Silences, type SilencesDeps, type SilencesOptions } from './silences.ts';
@@ -33,6 +34,8 @@ export interface NodeProbesDeps extends SilencesDeps {
   onSilentChange(): void;
   /** Called when `pathWarnings` has changed. */
   onPathsChange(): void;
+  /** Called when `answering` has grown. */
+  onAnsweringChange?(): void;
 }
 
 export class NodeProbes {
@@ -41,6 +44,7 @@ export class NodeProbes {
   readonly #tunnels: TunnelProber;
   readonly #silences: Silences;
   readonly #targets: ProbeTargets;
+  readonly #down = new DownNodes();
   readonly #paths: PathProber;
   readonly #pathTargets = new ByNodes<ReadonlyMap<string, PathTarget>>();
 
@@ -49,7 +53,14 @@ export class NodeProbes {
     const { clock, openProbe: open } = deps;
     this.#nodeId = nodeId;
     this.#deps = deps;
-    this.#tunnels = new TunnelProber({ clock, open, onChange: () => this.#silentChanged() });
+    this.#tunnels = new TunnelProber({
+      clock,
+      open,
+      onChange: () => this.#silentChanged(),
+      onAnswer: (id) => {
+        if (this.#down.answered(id)) deps.onAnsweringChange?.();
+      },
+    });
     this.#silences = new Silences(options, deps);
     this.#targets = new ProbeTargets(nodeId);
     this.#paths = new PathProber({ clock, open, onChange: () => this.#pathsChanged() });
@@ -76,6 +87,7 @@ export class NodeProbes {
 
   #silentChanged(): void {
     this.#silences.follow(this.silent);
+    this.#down.forget((id) => this.silent.has(id));
     this.#deps.onSilentChange();
   }
 
@@ -94,8 +106,12 @@ export class NodeProbes {
   /** Probes the nodes that the tables name, and no others. */
   setTables(tables: readonly NetworkTable[]): void {
     const targets = this.#targets.next(tables);
-    if (targets !== undefined) this.#tunnels.setTargets(targets);
+    if (targets !== undefined) {
+      this.#tunnels.setTargets(targets);
+      this.#down.forget((id) => !targets.has(id));
+    }
     const { nodes = [], mtu } = tables.find(({ gateway }) => gateway) ?? {};
+    this.#down.follow(nodes);
     this.#paths.setTargets(
       this.#pathTargets.get(nodes, mtu, () => pathTargets(tables, this.#nodeId)),
     );
@@ -104,6 +120,11 @@ export class NodeProbes {
   /** Ids of the nodes that do not answer now. */
   get silent(): ReadonlySet<string> {
     return this.#tunnels.silent;
+  }
+
+  /** Ids of the nodes that answer, although the leader counts them as down. */
+  get answering(): readonly string[] {
+    return this.#down.answering;
   }
 
   /** Paths to other nodes that lose large packets. */

@@ -17,6 +17,8 @@ import { Verdicts } from './verdicts.ts';
 export const probePeriodMs = 1_000;
 /** Unanswered probes in a row that make a node silent. Single packets get lost anyway. */
 export const missesMax = 3;
+/** While a silence begins, each round sends several probes, so that mere packet loss ends it. */
+const doubt = { fromMisses: missesMax - 1, toMisses: 8, probes: 4 };
 /** A round with more probes is spread over the period, so that it does not block the daemon. */
 const probesPerStep = 10;
 
@@ -44,6 +46,7 @@ export interface ProberDeps {
   readonly open: OpenProbe;
   /** Called when other nodes are silent than before. */
   onChange(): void;
+  onAnswer?(nodeId: string): void;
 }
 
 /** The nodes that have containers on a network of this one. Follows the tables by their changes. */
@@ -173,6 +176,7 @@ export class TunnelProber {
     target.misses = 0;
     this.verdicts.reached(nodeId);
     if (this.#silent.has(nodeId)) this.#updateSilent();
+    this.#deps.onAnswer?.(nodeId);
   }
 
   #step(): void {
@@ -192,7 +196,8 @@ export class TunnelProber {
         target.socket = this.#open(nodeId, target.address);
       }
       target.hasAnswered = false;
-      target.socket.ask();
+      const isInDoubt = target.misses >= doubt.fromMisses && target.misses <= doubt.toMisses;
+      for (let left = isInDoubt ? doubt.probes : 1; left > 0; left--) target.socket.ask();
     }
     if (this.#due.length === 0) this.#updateSilent();
     this.#scheduleStep();

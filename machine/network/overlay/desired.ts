@@ -17,7 +17,7 @@ import {
   linkName,
   resetRules,
 } from '../names.ts';
-import { inKeyOrder, readyByService, withoutGone } from '../rows/backends.ts';
+import { fittestOf, inKeyOrder, readyByService, withoutGone } from '../rows/backends.ts';
 import { balanceTarget, chainOf, type Split } from '../sandbox/balancer.ts';
 import type { DesiredSandbox } from '../sandbox/desired.ts';
 import {
@@ -270,7 +270,7 @@ function balancersOf(
   ready: ReadonlyMap<string, readonly TableEndpoint[]>,
   nodeId: string,
 ): readonly Balancer[] {
-  const endpoints = ready.get(service.serviceId) ?? [];
+  const endpoints = fittestOf(ready.get(service.serviceId) ?? []);
   const addresses = endpoints.flatMap((endpoint) => endpoint.addresses);
   const split = splitOf(service, endpoints, nodeId);
   return service.virtualIps.map((vip): Balancer => {

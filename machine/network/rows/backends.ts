@@ -11,7 +11,13 @@ export function isServing({ state, serviceId }: TableEndpoint): boolean {
   return state === EndpointState.ENDPOINT_READY && serviceId !== '';
 }
 
-/** The endpoints that get new connections, by service. */
+/** Leaves out the tasks on less fit nodes, unless there are no others. */
+export function fittestOf(endpoints: readonly TableEndpoint[]): readonly TableEndpoint[] {
+  const fit = endpoints.filter(({ isAvoided }) => !isAvoided);
+  return fit.length > 0 ? fit : endpoints;
+}
+
+/** The endpoints that can take new connections, by service. Pass them through `fittestOf`. */
 export function readyByService(
   endpoints: readonly TableEndpoint[],
   silentNodes: ReadonlySet<string>,

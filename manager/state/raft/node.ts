@@ -7,6 +7,7 @@ import { assert, must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { probes } from '#lib/metrics/probes';
 import { abortable, type Deferred, deferred, ignoreRejection } from '#lib/signal';
+import type { HandoverCause } from './consensus/types.ts';
 import { Driver } from './driver/driver.ts';
 import { MemberChanges } from './driver/member-changes.ts';
 import { recoverNode, walDirectory } from './driver/recovery.ts';
@@ -48,6 +49,7 @@ interface Running {
 /** A requested transfer of leadership that has not finished. */
 interface Transfer {
   readonly transferee: number;
+  readonly cause: HandoverCause | undefined;
   ticks: number;
   readonly done: Deferred<void>;
 }
@@ -185,8 +187,8 @@ export class RaftNode implements Raft {
     await this.#mustLead().changes.remove(raftId);
   }
 
-  async transferLeadership(to?: number): Promise<void> {
-    await this.#transfer(this.#mustLead().driver, to);
+  async transferLeadership(to?: number, cause?: HandoverCause): Promise<void> {
+    await this.#transfer(this.#mustLead().driver, to, cause);
   }
 
   rewriteDisk(): Promise<void> {
@@ -234,7 +236,7 @@ export class RaftNode implements Raft {
     });
   }
 
-  async #transfer(driver: Driver, to: number | undefined): Promise<void> {
+  async #transfer(driver: Driver, to: number | undefined, cause?: HandoverCause): Promise<void> {
     const transferee = to ?? driver.bestTransferee();
     if (transferee === driver.raftId) return;
     if (transferee === undefined || !driver.core.configuration.voters.includes(transferee)) {
@@ -247,11 +249,12 @@ export class RaftNode implements Raft {
     }
     const transfer = {
       transferee,
+      cause,
       ticks: transferTries * driver.handoverTicks,
       done: deferred<void>(),
     };
     this.#transfers.add(transfer);
-    driver.core.transferTo(transferee);
+    driver.core.transferTo(transferee, cause);
     driver.wake();
     try {
       await abortable(transfer.done.promise, this.#stopped.signal);
@@ -291,7 +294,7 @@ export class RaftNode implements Raft {
     }
     // The core aborts a transfer after one election timeout. Try again: the transferee may only
     // have been busy.
-    if (driver.core.successor === 0) driver.core.transferTo(transfer.transferee);
+    if (driver.core.successor === 0) driver.core.transferTo(transfer.transferee, transfer.cause);
   }
 
   #scrub(running: Running): void {

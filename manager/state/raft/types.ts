@@ -10,7 +10,7 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { Client } from '#lib/rpc/types';
 import type { RaftPeerService } from '#proto/gen/shoal';
-import type { LeadCause, Position, RoleName } from './consensus/types.ts';
+import type { HandoverCause, LeadCause, Position, RoleName } from './consensus/types.ts';
 
 export type { LeadCause, Position };
 
@@ -168,7 +168,7 @@ export interface Raft {
    * once this node no longer leads. Rejects with `deadline_exceeded` if the other member did not
    * take over.
    */
-  transferLeadership(to?: number): Promise<void>;
+  transferLeadership(to?: number, cause?: HandoverCause): Promise<void>;
   /**
    * Rewrites everything on this node's disk, sealed with the current key. Once it resolves, nothing
    * written before the call is left, so older keys are no longer needed. Rejects with `unavailable`

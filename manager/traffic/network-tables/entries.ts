@@ -48,6 +48,7 @@ import {
   vniOf,
 } from '#proto/model/network';
 import { isDown } from '#proto/model/node/basics';
+import { isAvoided } from '#proto/model/node/fitness';
 import { isPassedOver, primaryIdOf } from '#proto/model/primary';
 import { isCanary, isStandby, openRelease, tableReleaseOf } from '#proto/model/release/release';
 import { taskName } from '#proto/model/task-name';
@@ -113,6 +114,7 @@ export function endpointOf(
       : stateOf(view, task, service, reports),
     isGivenUp: fate === 'given up' || (isDown(node) && service?.primary?.unheardId === taskId),
     role: roleOf(task, service),
+    isAvoided: isAvoided(node) && primaryIdOf(service) !== taskId,
     isCanary: service !== undefined && isCanary(service, task),
     started: observed >= TaskState.STARTING,
     slot: task.slot,
@@ -261,6 +263,8 @@ export function nodeOf(
     wireguardKey: gateway || isEncrypted(network.spec) ? reports.of(nodeId).wireguardKey : '',
     gatewaySubnet: gateway ? node.gatewaySubnet : '',
     isEdge: gateway && hasProxy(node) && servesRoutes(node, view.cluster.all()[0]),
+    isDown: gateway && isDown(node),
+    failsHealth: gateway && node.fitness?.failsHealth === true,
     floating: gateway ? floatingRowOf(node, view.cluster.all()[0]) : undefined,
   });
 }

@@ -4,6 +4,7 @@
  * for the new leader.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { sleep } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
@@ -43,6 +44,7 @@ import { NodeReports } from './node-reports.ts';
 import { PrimaryKeeper } from './primary/keeper.ts';
 import { reportedStates } from './primary/results.ts';
 import { SendQueue } from './send-queue.ts';
+import { type Sight, type Sights, sightIn } from './sight.ts';
 import { StalledNodes } from './stalled-nodes.ts';
 import type { Table } from './table.ts';
 import { type DrainChange, Tables } from './tables.ts';
@@ -62,9 +64,11 @@ export interface NetworkTablesDeps extends LeaderLoopDeps, MachineProbe {
   readonly ownGatewayTable?: (() => NetworkTable | undefined) | undefined;
   /** Called with each new version of the gateway table. */
   readonly onGateway?: (table: Table) => void;
+  /** Called when a node has reported another `Sight`. */
+  readonly onSight?: () => void;
 }
 
-export class NetworkTables {
+export class NetworkTables implements Sights {
   readonly #deps: NetworkTablesDeps;
   readonly #reports = new NodeReports();
   readonly #tables: Tables;
@@ -148,6 +152,22 @@ export class NetworkTables {
   /** The version of the gateway table that the node's kernel and proxy have; 0 if unknown. */
   gatewayVersionOf(nodeId: string): number {
     return this.#reports.of(nodeId).applied[this.#tables.gatewayTableId ?? ''] ?? 0;
+  }
+
+  sightOf(nodeId: string): Sight | undefined {
+    const watcher = this.#watchers.get(nodeId);
+    return watcher?.stream.isEnded || !this.#isUp(nodeId) ? undefined : watcher?.sight;
+  }
+
+  probes(nodeId: string, peerId: string): boolean {
+    return this.#tables.ofNode(nodeId).some((id) => this.#tables.get(id)?.isProbed(peerId));
+  }
+
+  #takeSight(nodeId: string, request: ReportTablesRequest): void {
+    const [watcher, sight] = [this.#watchers.get(nodeId), sightIn(request)];
+    if (watcher === undefined || isDeepStrictEqual(sight, watcher.sight)) return;
+    watcher.sight = sight;
+    this.#deps.onSight?.();
   }
 
   #follow(commit: Commit): void {
@@ -389,7 +409,7 @@ export class NetworkTables {
     const nodeId = this.#callerOf(context);
     const { applied, gatewayAddresses, verifications, silentNodes, unhealthyTasks } = request;
     const parts = [applied, gatewayAddresses, verifications, silentNodes, unhealthyTasks];
-    const counts = [...parts, request.busyTasks, request.primaryChecks].map(
+    const counts = [...parts, request.busyTasks, request.answeringNodes, request.primaryChecks].map(
       (part) => Object.keys(part).length,
     );
     if (Math.max(...counts) > reportEntriesMax) {
@@ -400,7 +420,10 @@ export class NetworkTables {
     const { moved, health } = this.#reports.report(store.view, nodeId, request, clock.now());
     this.#tables.markGatewayTasks(moved);
     this.#tables.markTasks(health);
-    if (!request.versionsOnly) this.#takePrimaryChecks(nodeId, request);
+    if (!request.versionsOnly) {
+      this.#takePrimaryChecks(nodeId, request);
+      this.#takeSight(nodeId, request);
+    }
     if (this.#tables.isStale || this.#drains.isWaiting) this.#loop.wake();
     return reportResponse;
   }

@@ -97,6 +97,11 @@ export class Table {
     return (this.#perService.get(serviceId) ?? 0) > 0;
   }
 
+  /** Whether the nodes that have this table probe that node; see `ProbeTargets`. */
+  isProbed(nodeId: string): boolean {
+    return !this.#head.lan && (this.#perNode.get(nodeId) ?? 0) > 0;
+  }
+
   /** The whole table as a message. The object is shared by all streams. */
   toMessage(): NetworkTable {
     this.#message ??= NetworkTable.create({

@@ -15,6 +15,7 @@ import { servicesThatWait } from '#proto/model/edge/waits';
 import { deepEqual } from '#proto/model/equal';
 import { attachmentsOf } from '#proto/model/network';
 import { isDown } from '#proto/model/node/basics';
+import { isAvoided } from '#proto/model/node/fitness';
 import { nodeKey } from '#proto/model/table-rows';
 import { isDraining } from './change-log.ts';
 import { followsTables, hasGateway6, hasTable, isGateway, networksOfTask } from './entries.ts';
@@ -293,6 +294,7 @@ export class Tables {
     const isSame =
       previous !== undefined &&
       isDown(previous) === isDown(node) &&
+      isAvoided(previous) === isAvoided(node) &&
       followsTables(previous) === followsTables(node) &&
       previous.number === node.number &&
       // The hostnames of containers may contain the hostname of their node.

@@ -15,6 +15,7 @@ import {
 import { rowsOfChange, rowsOfTable } from '#proto/model/table-rows';
 import { messageCostMs, messagePace, rowsPerMessageMax, tableRowsPerMessageMax } from './limits.ts';
 import type { CheckState } from './primary/results.ts';
+import type { Sight } from './sight.ts';
 import type { Table } from './table.ts';
 
 export class Watcher {
@@ -22,6 +23,8 @@ export class Watcher {
   readonly stream: StreamWaiter;
   /** The node's last results, by task id. They count only while this stream lasts. */
   primaryChecks: ReadonlyMap<string, CheckState> = new Map();
+  /** From the node's last report on this stream. */
+  sight: Sight | undefined;
   readonly #pacer: Pacer;
   readonly #changed = new Set<string>();
   readonly #sent = new Map<string, number>();

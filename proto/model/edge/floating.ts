@@ -12,6 +12,7 @@ import {
 import { deepEqual } from '../equal.ts';
 import { supports } from '../levels/nodes.ts';
 import { versionBefore } from '../levels/table.ts';
+import { leavingHandicap } from '../node/fitness.ts';
 import { forStored, readStored } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
 import { type ResourceView, StoredKind } from '../stored/stored-kind.ts';
@@ -110,6 +111,15 @@ export function floatingOf(view: FloatingView): Floating | undefined {
   // A candidate would have taken over, so a node holds them without its daemon.
   const versionOf = ({ meta }: Node): number => meta?.version?.index ?? 0;
   return { ...common, holders: claims.sort((a, b) => versionOf(b) - versionOf(a)).slice(0, 1) };
+}
+
+/** More than all others together. */
+const failedProxyHandicap = 1_000;
+
+/** The node with the lowest rank should hold the addresses. `handicap` is that of its faults. */
+export function addressRankOf(node: Node, handicap: number): number {
+  const ofProxy = node.description?.floating?.isUnfit ? failedProxyHandicap : 0;
+  return handicap + ofProxy + (isLeavingEdge(node) ? leavingHandicap : 0);
 }
 
 /** Why the node cannot hold the addresses. */

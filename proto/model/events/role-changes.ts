@@ -44,7 +44,7 @@ export type RoleReason = keyof typeof reasonTexts;
 
 /** The reasons for which each role can move. */
 export const reasonsByRole: Readonly<Record<string, readonly RoleReason[]>> = {
-  leader: ['election', 'handover', 'disk-stalled'],
+  leader: ['election', 'handover', 'disk-stalled', 'broken-link'],
   address: [
     'node-down',
     'unreachable',

@@ -20,6 +20,7 @@ import { probeNode } from '#machine/containerd/probe';
 import { maskPassword } from '#machine/images/registry-client/transport/proxy';
 import { hostNetworksOf } from '#machine/network/addresses/host-networks';
 import { readFirewalls } from '#machine/network/firewall/firewall';
+import { isOuterLink } from '#machine/network/firewall/ports';
 import { openKernel } from '#machine/network/kernel/open';
 import { hostLink } from '#machine/network/names';
 import { probeNetwork } from '#machine/network/probe/probe';
@@ -36,8 +37,6 @@ import { type Reach, reach } from './reach.ts';
 import { type Traces, tracesOf } from './traces.ts';
 import { readTunnelPeers } from './tunnel-peers.ts';
 
-/** Interfaces that programs create for containers: other machines do not reach them. */
-const inner = /^(?:lo|docker|br-|veth|virbr|cni|flannel|shoal)/;
 const dockerPidFile = '/run/docker.pid';
 
 /** The network programs are in sbin, which `su` does not put on the PATH. */
@@ -50,7 +49,7 @@ async function readLinks(): Promise<readonly Link[]> {
     const addresses = (infos ?? [])
       .map(({ address }) => address)
       .filter((address) => !/^(?:fe80:|169\.254\.)/.test(address));
-    const isOuter = !inner.test(name) && name !== hostLink && addresses.length > 0;
+    const isOuter = isOuterLink(name) && addresses.length > 0;
     return isOuter ? [{ name, addresses }] : [];
   });
   return Promise.all(

@@ -98,7 +98,7 @@ function gatewayOf({ kernel }: SimHost): SandboxState {
 function probedHost(from: SimHost, address: string): SimHost | undefined {
   const end = tunnelEndOf(gatewayOf(from), address);
   const to = from.deps.hosts().find((host) => host.address === end);
-  if (to === undefined) return undefined;
+  if (to === undefined || from.hasLostTunnels || to.hasLostTunnels) return undefined;
   const { addresses, tunnels } = gatewayOf(to);
   const hasAddress = [...addresses.values()].some((each) => each.address === `${address}/32`);
   const hasWayBack = [...tunnels.values()].some((entry) => entry.address === from.address);

@@ -48,6 +48,8 @@ export class SimHost {
   daemon: SimDaemon | undefined;
   /** Whether a firewall drops the answers to its probes. */
   isTunnelBlocked = false;
+  /** Whether a firewall drops all packets of its tunnels, in both directions. */
+  hasLostTunnels = false;
   /** When a daemon was last started. */
   daemonStartedMs = 0;
   /** For the managers that start from now on. */

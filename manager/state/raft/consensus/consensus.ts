@@ -18,6 +18,7 @@ import {
   type Effect,
   type Entry,
   EntryType,
+  type HandoverCause,
   type Heartbeat,
   type LeadCause,
   type Message,
@@ -200,8 +201,8 @@ export class Consensus {
   }
 
   /** Hands over for up to an election timeout. Returns false unless this leads and `to` votes. */
-  transferTo(to: number): boolean {
-    return this.#leading?.transferTo(to) ?? false;
+  transferTo(to: number, cause?: HandoverCause): boolean {
+    return this.#leading?.transferTo(to, cause) ?? false;
   }
 
   /** Asks for pre-votes now, if this member may. */

@@ -117,8 +117,11 @@ export interface VoteRefusal extends Envelope<'vote-refusal'> {
   readonly committed: Position | undefined;
 }
 
-/** Why a leader hands over: it was asked to, or its disk is far behind those of a majority. */
-export type HandoverCause = 'handover' | 'disk-stalled';
+/**
+ * Why a leader hands over: it was asked to, its disk is far behind those of a majority, or the
+ * successor reaches a node that it does not.
+ */
+export type HandoverCause = 'handover' | 'disk-stalled' | 'broken-link';
 export type LeadCause = 'election' | HandoverCause;
 
 export interface CampaignNow extends Envelope<'campaign-now'> {

@@ -12,6 +12,7 @@ import {
   type Message as WireMessage,
   type Snapshot as WireSnapshot,
 } from '#proto/gen/raft';
+import type { HandoverCause } from './types.ts';
 import {
   type Change,
   type Configuration,
@@ -26,7 +27,10 @@ import {
 /** In the order of their stored numbers. */
 const changeKinds = ['make-voter', 'remove', 'update', 'make-learner'] as const;
 const transferMark = new TextEncoder().encode('CampaignTransfer');
-const stallMark = new TextEncoder().encode('DiskStalled');
+const causeMarks = new Map<HandoverCause, Uint8Array>([
+  ['disk-stalled', new TextEncoder().encode('DiskStalled')],
+  ['broken-link', new TextEncoder().encode('BrokenLink')],
+]);
 const none: readonly never[] = [];
 
 /** The data of an entry of the type `change`. */
@@ -166,7 +170,7 @@ function fill(wire: Draft, message: Message): Type {
       wire.context = encodeHint(message.committed);
       return message.isPreVote ? Type.MsgPreVoteResp : Type.MsgVoteResp;
     case 'campaign-now':
-      if (message.cause === 'disk-stalled') wire.context = stallMark;
+      wire.context = causeMarks.get(message.cause) ?? wire.context;
       return Type.MsgTimeoutNow;
     case 'read-request':
       wire.entries = [{ type: EntryType.data, term: 0, index: 0, data: message.name }];
@@ -215,7 +219,8 @@ export function decodeMessage(wire: WireMessage): Message | undefined {
       return { kind: 'vote-refusal', from, to, term, isPreVote, committed: decodeHint(context) };
     }
     case Type.MsgTimeoutNow: {
-      const cause = Buffer.compare(context, stallMark) === 0 ? 'disk-stalled' : 'handover';
+      const marked = [...causeMarks].find(([, mark]) => Buffer.compare(context, mark) === 0);
+      const cause = marked?.[0] ?? 'handover';
       return { kind: 'campaign-now', from, to, term, cause };
     }
     case Type.MsgReadIndex:

@@ -2,8 +2,7 @@
 import { withoutIpv4Mapping } from '#lib/ip/ip-address';
 import type { ReadTx } from '#manager/state/store/types';
 import { type AddressMove, type Node, type Task, TaskState } from '#proto/gen/swarm';
-import { isLeavingEdge } from '#proto/model/edge/edge-settings';
-import { type Floating, floatingReportOf } from '#proto/model/edge/floating';
+import { addressRankOf, type Floating, floatingReportOf } from '#proto/model/edge/floating';
 import { deepEqual } from '#proto/model/equal';
 import { hostnameOf, isDown, isLost } from '#proto/model/node/basics';
 import { unattendedMsMax } from '#proto/model/one-off';
@@ -41,7 +40,7 @@ export function failed(move: AddressMove, error: string): AddressMove {
 
 /** Lower is better. */
 function rankOf(node: Node): number {
-  return (node.description?.floating?.isUnfit ? 2 : 0) + (isLeavingEdge(node) ? 1 : 0);
+  return addressRankOf(node, node.fitness?.handicap ?? 0);
 }
 
 /** The last target stays while no node is better, also while its daemon or the leader restarts. */

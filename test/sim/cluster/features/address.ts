@@ -85,7 +85,11 @@ class Provider {
     const isSound =
       formers.length === 1 &&
       formers.every(
-        (node) => !isDown(node) && !isLeavingEdge(node) && !node.description?.floating?.isUnfit,
+        (node) =>
+          !isDown(node) &&
+          !isLeavingEdge(node) &&
+          !node.description?.floating?.isUnfit &&
+          !node.fitness?.handicap,
       ) &&
       (formers[0]?.meta?.createdVersion ?? 0) < (last.meta?.createdVersion ?? 0);
     const isReaddressed =

@@ -1,0 +1,93 @@
+/** Decides what the nodes' faults mean for the floating address. Pure. */
+import type { ReadTx } from '#manager/state/store/types';
+import type { Node, NodeFitness } from '#proto/gen/swarm';
+import { isLeavingEdge } from '#proto/model/edge/edge-settings';
+import {
+  addressRankOf,
+  type Floating,
+  floatingOf,
+  floatingReportOf,
+} from '#proto/model/edge/floating';
+import { heartbeatSettingMs } from '#proto/model/heartbeat';
+import { supports } from '#proto/model/levels/nodes';
+import { isDown } from '#proto/model/node/basics';
+import type { Sights } from '../network-tables/sight.ts';
+import { lookMs, type Streaks } from './streaks.ts';
+
+/** A holder that has died seems to hold the address until it counts as down. */
+const split = { heartbeats: 4, moreLooks: 3 };
+
+export interface AddressFacts {
+  readonly view: ReadTx;
+  readonly sights: Sights;
+  readonly streaks: Streaks;
+  /** The handicap of the node's worst lasting fault. */
+  costOf(node: Node): number;
+}
+
+export type AddressPart = Pick<NodeFitness, 'handicap' | 'isPreferred' | 'standsAside'>;
+
+function holds(node: Node): boolean {
+  return node.description?.floating?.isHolding === true;
+}
+
+/** Lower is better. */
+function rankOf(node: Node, { costOf }: AddressFacts): number {
+  return addressRankOf(node, costOf(node));
+}
+
+/**
+ * The holder that must yield, if several have held the address for a while. Of equals, it is the
+ * one whose object has changed first, which is usually the former holder that nobody hears.
+ */
+function surplusHolderOf({ holders }: Floating, facts: AddressFacts): Node | undefined {
+  if (holders.length < 2 || holders.some(({ fitness }) => fitness?.standsAside)) return undefined;
+  const periodMs = heartbeatSettingMs(facts.view.cluster.all()[0]?.spec);
+  const looks = facts.streaks.count(`split ${holders.map(({ id }) => id).sort()}`);
+  if (looks < (split.heartbeats * periodMs) / lookMs + split.moreLooks) return undefined;
+  const versionOf = ({ meta }: Node): number => meta?.version?.index ?? 0;
+  return holders
+    .filter((node) => supports(node, 'fitness'))
+    .sort((a, b) => rankOf(b, facts) - rankOf(a, facts) || versionOf(a) - versionOf(b))[0];
+}
+
+/** A node stands aside only while one that is at least as fit takes part. */
+function asideOf(floating: Floating, able: readonly Node[], facts: AddressFacts): readonly Node[] {
+  const surplus = surplusHolderOf(floating, facts);
+  const isDeaf = ({ id, fitness }: Node): boolean =>
+    fitness?.standsAside === true && !facts.sights.sightOf(id)?.hearsVrrp;
+  const aside = floating.nodes.filter((node) => node === surplus || isDeaf(node));
+  const others = able.filter((node) => !aside.includes(node));
+  return aside.filter((node) => others.some((it) => rankOf(it, facts) <= rankOf(node, facts)));
+}
+
+/**
+ * A less fit node may not apply its handicap: it may not reach the leader, or run an older version.
+ * So one fit node outbids it. If all did, the first to hear of it would displace a fit holder.
+ */
+function preferredOf(fittest: readonly Node[]): Node | undefined {
+  const able = fittest.filter((node) => supports(node, 'fitness') && !isLeavingEdge(node));
+  return able.find(({ fitness }) => fitness?.isPreferred) ?? fittest.find(holds) ?? able[0];
+}
+
+/** By node id, for the nodes that should serve routes. */
+export function addressParts(facts: AddressFacts): ReadonlyMap<string, AddressPart> {
+  const { view, costOf } = facts;
+  const floating = floatingOf(view);
+  if (floating === undefined) return new Map();
+  const members = floating.nodes.filter((node) => floatingReportOf(node, floating)?.canHold);
+  const able = members.filter((node) => !isDown(node) && !node.description?.floating?.isUnfit);
+  const costMin = Math.min(...able.map(costOf));
+  const isLessFit = (node: Node): boolean => costOf(node) > costMin;
+  const isOnLan = floating.job === '';
+  const aside = isOnLan ? asideOf(floating, able, facts) : [];
+  const fittest = able.filter((node) => !isLessFit(node) && !aside.includes(node));
+  const mayHoldWrongly = (node: Node): boolean => isLessFit(node) && (holds(node) || isDown(node));
+  const preferred = isOnLan && members.some(mayHoldWrongly) ? preferredOf(fittest) : undefined;
+  const partOf = (node: Node): AddressPart => ({
+    handicap: isLessFit(node) ? costOf(node) : 0,
+    isPreferred: node === preferred,
+    standsAside: aside.includes(node),
+  });
+  return new Map(floating.nodes.map((node) => [node.id, partOf(node)]));
+}
