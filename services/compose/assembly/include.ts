@@ -63,7 +63,10 @@ function includedDocuments(item: Node, count: FileCount): Node[] {
   const envFiles = env_file ?? (exists(item, usual) ? [usual] : []);
   const source = withVariables(item.source, item, envFiles, count);
   return files.flatMap((name) =>
-    documentsOf(readNamedFile(item, name, count), sourceIn(source, resolvePath(name), directory)),
+    documentsOf(readNamedFile(item, name, count), {
+      ...sourceIn(source, resolvePath(name), directory),
+      isPart: !path.includes(name),
+    }),
   );
 }
 

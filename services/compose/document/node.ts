@@ -17,6 +17,8 @@ export interface Source extends Findings {
   readonly readFile: (path: string) => Uint8Array;
   /** Returns the file that `include: [shoal:NAME]` means. Throws if there is no such part. */
   readonly findPart?: (name: string) => string;
+  /** Whether the file is that of such a part. */
+  readonly isPart?: boolean;
   /** Shared by all files of the project. */
   readonly budget: Budget;
 }

@@ -207,7 +207,7 @@ export async function deployStack(
     plain.note('warning: --detach does not wait, so tasks that fail cause no rollback\n');
   }
   const draft = await draftOf(plain, stack, source, flags);
-  const work = planImages(plain, stack, source, flags);
+  const work = await planImages(plain, stack, source, flags);
   await awaitRemovals(plain, draft.specs);
   if (flags.dryRun === true) {
     return showPlan(plain, { ...draft, ownImages: await work.finish() }, new Review(plain, flags));

@@ -4,6 +4,7 @@
  */
 
 import { normalImageName } from '#proto/model/revision/lists';
+import type { ServiceJson } from '#services/api-types/cluster';
 import type { DistributionJson } from '#services/api-types/node';
 import { ApiError, hasStatus, unlessRefused } from '#services/client/api';
 import {
@@ -18,6 +19,8 @@ import { distributionPath } from '#services/service-spec/pinned-image';
 import type { DeployContext } from '../context.ts';
 import { announce } from './announce.ts';
 import { attempt } from './attempt.ts';
+import { stackFilter } from './objects.ts';
+import { partServices, settledServices } from './parts.ts';
 import type { StackSource } from './source.ts';
 
 /** By normal name. The value is undefined while the image is not built or looked up. */
@@ -31,6 +34,7 @@ export interface ImageWork {
 
 interface BuildFlags {
   readonly build?: boolean;
+  readonly rebuildParts?: boolean;
   readonly dryRun?: boolean;
 }
 
@@ -119,9 +123,19 @@ async function showBuilds(
   context.note('A dry run builds nothing. Services whose image changes are updated, too.\n');
 }
 
-/** Services that name an `image` besides their `build` take it as any other service does. */
-function finding(context: DeployContext, stack: string, loaded: Loaded): ImageWork {
-  const services = Object.entries(loaded.project.services).filter(([, { build }]) => build);
+/**
+ * Services that name an `image` besides their `build` take it as any other service does, unless
+ * they belong to a part.
+ */
+function finding(
+  context: DeployContext,
+  stack: string,
+  loaded: Loaded,
+  settled: readonly string[],
+): ImageWork {
+  const services = Object.entries(loaded.project.services).filter(
+    ([name, { build }]) => build && !settled.includes(name),
+  );
   if (services.length > 0) {
     const names = services.map(([name]) => name).join(', ');
     const keys = (['build', 'platform', 'pull_policy'] as const).filter((key) =>
@@ -132,7 +146,7 @@ function finding(context: DeployContext, stack: string, loaded: Loaded): ImageWo
     );
   }
   const wanted = services
-    .filter(([, service]) => hasOnlyBuild(service))
+    .filter(([, service]) => hasOnlyBuild(service) || service.build?.source.isPart)
     .map(([name, service]) => [name, imageNameOf(stack, name, service) ?? ''] as const);
   const finish = async (): Promise<OwnImages> => {
     const images = new Map<string, DistributionJson | undefined>();
@@ -157,17 +171,43 @@ function finding(context: DeployContext, stack: string, loaded: Loaded): ImageWo
   return { pending: new Map(wanted.map(([, image]) => [image, undefined])), finish };
 }
 
+/** The services that need no image, because they keep theirs. */
+async function findSettled(
+  context: DeployContext,
+  stack: string,
+  { project }: Loaded,
+): Promise<string[]> {
+  if (partServices(project).length === 0) return [];
+  const running = await context.client().list<ServiceJson>('/services', [stackFilter(stack)]);
+  return settledServices(stack, project, running);
+}
+
+/** The cache and the node's base image would keep the packages of the first build. */
+function afresh(build: PlannedBuild): PlannedBuild {
+  return { ...build, settings: { ...build.settings, usesCache: false, pulls: true } };
+}
+
 /** Prints warnings about the builds, and throws if the files describe them wrongly. */
-export function planImages(
+export async function planImages(
   context: DeployContext,
   stack: string,
   source: StackSource,
   flags: BuildFlags,
-): ImageWork {
-  if (flags.build !== true) return finding(context, stack, source.loaded);
-  const { builds, warnings } = planBuilds(stack, source.loaded);
+): Promise<ImageWork> {
+  const { loaded } = source;
+  const renewed = flags.rebuildParts === true ? partServices(loaded.project) : [];
+  if (flags.rebuildParts === true && (flags.build !== true || renewed.length === 0)) {
+    throw new Error('--rebuild-parts needs --build, and files that include a part');
+  }
+  const settled = await findSettled(context, stack, loaded);
+  if (flags.build !== true) return finding(context, stack, loaded, settled);
+  const { builds: all, warnings } = planBuilds(stack, loaded);
+  const builds = all.flatMap((build) => {
+    if (build.services.some((name) => renewed.includes(name))) return afresh(build);
+    return build.services.every((name) => settled.includes(name)) ? [] : build;
+  });
   for (const warning of warnings) context.note(`${warning}\n`);
-  if (builds.length === 0) context.note('--build has no effect: no service has a build\n');
+  if (all.length === 0) context.note('--build has no effect: no service has a build\n');
   const names = builds.flatMap(({ tags }) => tags.map(normalImageName));
   const pending = new Map(names.map((name) => [name, undefined]));
   return {

@@ -27,11 +27,13 @@ import { announce } from './announce.ts';
 import { DryRunClient } from './dry-run.ts';
 import { withNetworkIds } from './networks.ts';
 import type { OwnImages } from './own-images.ts';
+import { settledServices } from './parts.ts';
 import { inFileTerms } from './refusals.ts';
 import type { StackSource } from './source.ts';
 
 export interface DeployFlags extends WaitFlags, ReviewFlags, VersionName {
   readonly build?: boolean;
+  readonly rebuildParts?: boolean;
   readonly prune?: boolean;
   /** The names of secrets that `prune` leaves, although the files lack them. */
   readonly keptSecrets?: readonly string[];
@@ -80,11 +82,15 @@ export interface DeployerOptions {
 
 async function withImage(
   context: DeployContext,
-  { flags, images, ownImages }: DeployerOptions,
+  { stack, source, flags, images, ownImages }: DeployerOptions,
   spec: ServiceSpecJson,
   service: ServiceJson | undefined,
   headers: Record<string, string>,
 ): Promise<ServiceSpecJson> {
+  if (service !== undefined && flags.rebuildParts !== true) {
+    const isSettled = settledServices(stack, source.loaded.project, [service]).length > 0;
+    if (isSettled) return withImageOf(spec, service.Spec);
+  }
   const before = service?.Spec;
   const isKnown = before?.Labels?.[imageLabel] === spec.Labels?.[imageLabel];
   const name = normalImageName(spec.TaskTemplate.ContainerSpec.Image);

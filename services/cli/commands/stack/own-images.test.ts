@@ -23,7 +23,7 @@ const inRegistry = digestOf('registry');
 describe('stack deploy with builds', () => {
   let harness: Harness;
   let folder = '';
-  /** The argument V of each build. The image depends on nothing else. */
+  /** The argument V of each build. The image depends on nothing else, except that of a part. */
   let built: string[] = [];
 
   beforeEach(async () => {
@@ -37,7 +37,7 @@ describe('stack deploy with builds', () => {
     const remote = { mediaType: '', digest: inRegistry, sizeBytes: 1, platforms: [] };
     backend.registries = { ...backend.registries, resolve: async () => remote };
     backend.builds.build = async ({ args, tags }) => {
-      const version = args.get('V') ?? '';
+      const version = args.get('V') ?? `part ${built.length}`;
       built.push(version);
       if (version === 'broken') throw new ShoalError('invalid_argument', 'the step failed');
       const facts = { digest: '', configDigest: digestOf(`id ${version}`) };
@@ -76,6 +76,31 @@ describe('stack deploy with builds', () => {
     assert.doesNotMatch((await deploy('1', '--build')).out, /Updating/);
     await deploy('2', '--build', '--resolve-image=never');
     assert.deepEqual(await images(), pinned(digestOf('2')));
+  });
+
+  test('a part → built once, and its services keep that image until --rebuild-parts', async () => {
+    const secrets = 'secrets: {db-password: &s !override {environment: V}, admin-password: *s}';
+    // The harness has a manager that knows no checks.
+    const members = 'db: &m {labels: !reset null}, etcd: *m';
+    const write = (services: string): Promise<void> =>
+      writeFile(
+        join(folder, 'compose.yml'),
+        `include: [shoal:postgres-17]\nservices: {${members}, ${services}}\n${secrets}`,
+      );
+    const ofBuilds = (...numbers: number[]): string[] =>
+      numbers.map((number) => `shoal-postgres:17@${digestOf(`part ${number}`)}`).sort();
+    await write('dump: {profiles: [dump], volumes: !reset null}');
+    assert.match((await deploy('1')).err, /shoal-postgres:17, which no node has: add --build/);
+    for (const flags of [['--build'], ['--build'], []]) {
+      const { code, err } = await deploy('1', ...flags);
+      assert.deepEqual([code, built.length, await images()], [0, 1, ofBuilds(0, 0)], err);
+    }
+    await write('dump: {volumes: !reset null}');
+    await deploy('1', '--build');
+    assert.deepEqual(await images(), ofBuilds(0, 0, 1));
+    assert.match((await deploy('1', '--rebuild-parts')).err, /needs --build/);
+    await deploy('1', '--build', '--rebuild-parts');
+    assert.deepEqual(await images(), ofBuilds(2, 2, 2));
   });
 
   test('a build fails → the swarm stays as it was', async () => {

@@ -102,6 +102,7 @@ function addComposeCommands(stack: ShoalCommand, context: Context): void {
     .addOption(formatOption('With --dry-run: how to print the plan'))
     .option('--prune', 'Remove services and other objects that the files no longer contain')
     .option('-q, --quiet', 'Do not show progress')
+    .option('--rebuild-parts', 'With --build: also give running services of parts a new image')
     .option(
       '--resolve-image <string>',
       'Ask the registry for the digests of images: "always", "changed" or "never"',
