@@ -8,9 +8,14 @@ import { FloatingAddress } from './floating-address.ts';
 import { AppsLab, exampleFile } from './lab.ts';
 import { Patroni } from './patroni.ts';
 
-/** The commands under a heading of the example's page. */
+/** The lab has the images already, and hostnames of its own. */
+function forLab(script: string): string {
+  return script.replaceAll(' --build', '').replaceAll('.example.com', '.test');
+}
+
+/** The commands under a heading of the guide to PostgreSQL. */
 export function stepsOf(heading: string): string[] {
-  return scriptsOf('../../examples/postgres-ha/README.md', heading);
+  return scriptsOf('postgres.md', heading).map(forLab);
 }
 
 export class HaLab extends AppsLab {
@@ -23,13 +28,20 @@ export class HaLab extends AppsLab {
   }
 
   async startShop(): Promise<void> {
-    await this.startWith('shop', 'postgres-17');
+    await this.startSwarm('shop', 'postgres-17');
+    await this.deployShop(dirname(exampleFile('postgres-ha')));
+  }
+
+  async startSwarm(...images: readonly string[]): Promise<void> {
+    await this.startWith(...images);
     await this.cli('node update --availability active m1');
     await this.floating.add();
     await this.createBackupTarget();
-    const [deploy = ''] = stepsOf('Deploy');
-    const steps = deploy.replace(' --build', '').replace('.example.com', '.test');
-    await mustType(this, 'm1', `cd ${dirname(exampleFile('postgres-ha'))}\n${steps}`);
+  }
+
+  async deployShop(folder: string): Promise<void> {
+    const [deploy = ''] = scriptsOf('../../examples/postgres-ha/README.md', 'Deploy');
+    await mustType(this, 'm1', `cd ${folder}\n${forLab(deploy)}`);
     await this.customers.start(await this.floating.site('shop.test'));
     await this.database.awaitMembers();
   }

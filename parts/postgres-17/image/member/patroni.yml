@@ -1,7 +1,5 @@
 # The settings that all members share. settings.py adds names, passwords and the user's parameters.
 scope: postgres
-log:
-  deduplicate_heartbeat_logs: true
 restapi:
   listen: 0.0.0.0:8008
 etcd3:

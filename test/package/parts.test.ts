@@ -1,0 +1,38 @@
+/** What the part `postgres-17` promises, as far as that needs no lab. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { parse } from 'yaml';
+
+const part = join(import.meta.dirname, '../../parts/postgres-17');
+const skip = spawnSync('python3', ['--version']).error !== undefined && 'python3 is missing';
+
+test('postgres-17: its services → as released, because a change would restart databases', () => {
+  const content = JSON.stringify(parse(readFileSync(join(part, 'compose.yml'), 'utf8')));
+  assert.equal(createHash('sha256').update(content).digest('hex').slice(0, 16), 'baedc7dd0a7cf2ee');
+});
+
+test('postgres-17: a member gives up its role or data → only if others do better', { skip }, () => {
+  const script = `
+from rules import *
+hung, full, quick, mended = Disk(20, 0, 0), Disk(0, 20, 0), Disk(0, 0, 60), Disk(0, 0, 5)
+assert cannot_write(hung, 20) and cannot_write(full, 0)
+assert not cannot_write(hung, 5), 'slow'
+assert not cannot_write(quick, 60), 'idle'
+assert do_better([quick, quick], 15)
+for other in (hung, full, mended, None):
+    assert not do_better([quick, other], 15), other
+assert has_successor('a', {'leader': 'a', 'sync_standby': 'b'})
+for sync in ({}, {'leader': 'a', 'sync_standby': None}, {'leader': 'b', 'sync_standby': 'a'}):
+    assert not has_successor('a', sync), sync
+assert is_left_behind('a', [('b', 'sync')])
+for senders in ([], [('b', 'async')], [('a', 'async'), ('b', 'sync')]):
+    assert not is_left_behind('a', senders), senders
+`;
+  const cwd = join(part, 'image/member');
+  const { status, stderr } = spawnSync('python3', ['-B', '-c', script], { cwd, encoding: 'utf8' });
+  assert.equal(status, 0, stderr);
+});
