@@ -52,6 +52,19 @@ async function report(
 
 describe('node rm', () => {
   story(
+    'the volume is abandoned, and its task is about to start → does not ask again',
+    async (cluster) => {
+      await cluster.connect('a', false);
+      await cluster.run();
+      for (const host of cluster.hosts.values()) host.isConnected = false;
+      await abandon(cluster);
+      await cluster.run();
+      assert.notEqual(cluster.wanted()[0]?.nodeId, '');
+      assert.match(await remove(cluster, 'a'), /service db, which continues without it$/);
+    },
+  );
+
+  story(
     'the volume is abandoned, and no other node fits yet → does not ask again',
     async (cluster) => {
       for (const { id } of cluster.store.view.node.all()) await cluster.connect(id, false);

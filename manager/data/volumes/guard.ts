@@ -18,6 +18,7 @@ import { hostnameOf, isLost } from '#proto/model/node/basics';
 import { isOneOff } from '#proto/model/one-off';
 import { settings } from '#proto/model/settings/table';
 import { taskName } from '#proto/model/task-name';
+import { isWanted } from '#proto/model/task-state';
 import { mayLeaveVolumes } from '#proto/model/volumes/away';
 import { isOnNode, isReplica } from '#proto/model/volumes/drain';
 import { keeperOf } from '#proto/model/volumes/kept';
@@ -101,6 +102,12 @@ function cut(warnings: readonly string[], rest: (more: number) => string): strin
   return [...warnings.toSorted().slice(0, warningsMax), ...(more > 0 ? [rest(more)] : [])];
 }
 
+/** An abandoned volume stays in its replica's record until the task has started on another node. */
+function leaves(task: Task, nodeId: string): boolean {
+  const { mayLeave = false, note = '' } = task.localVolumes ?? {};
+  return isWanted(task) && task.nodeId !== nodeId && (mayLeave || note !== '');
+}
+
 function fateOf(
   view: ReadTx,
   volume: NeededVolume,
@@ -114,10 +121,7 @@ function fateOf(
     return `which continues with it on node ${hostnameOf(heir)} (${heir.id})${condition}`;
   }
   const labels = service.spec?.annotations?.labels;
-  // An abandoned volume stays in the record until the waiting task finds another node.
-  const isAbandoned = tasksOf(view, record, service.id).some(
-    (task) => isPending(task) && task.localVolumes?.mayLeave === true,
-  );
+  const isAbandoned = tasksOf(view, record, service.id).some((task) => leaves(task, nodeId));
   if (!isSlot(record) || isAbandoned || mayLeaveVolumes(nextTaskOf(service, record), labels)) {
     return 'which continues without it';
   }
