@@ -189,6 +189,6 @@ function refuseWithoutRoom(view: ReadTx, service: Service): void {
   throw refusal(
     service,
     `its last step runs ${needed} tasks, and with at most ${max} on each node the swarm has room ` +
-      `for ${room}; raise --replicas-max-per-node, add nodes, or use --release none`,
+      `for ${room}; add nodes, or use --release none`,
   );
 }

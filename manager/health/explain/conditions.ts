@@ -8,17 +8,22 @@ import type { Filter } from '#manager/tasks/scheduler/filters/filter';
 import { aliveFilter } from '#manager/tasks/scheduler/filters/ready';
 import { hostPortsOf, type NodeInfo } from '#manager/tasks/scheduler/node-info';
 import { type FilterName, filterMakers } from '#manager/tasks/scheduler/pipeline';
-import { Placement, type Task, TaskSpec } from '#proto/gen/swarm';
+import { Annotations, type Node, NodeSpec, Placement, type Task, TaskSpec } from '#proto/gen/swarm';
 import { stackLabel } from '#proto/model/access/roles';
 import {
   actualValue,
   type Constraint,
   constraintMistake,
   parseConstraint,
+  unmetConstraint,
 } from '#proto/model/constraint';
 import { refusalOf } from '#proto/model/node/conditions';
+import { isRebooting } from '#proto/model/node/reboot';
 import { normalizeArchitecture } from '#proto/model/platform';
+import { hasPrimaryCheck } from '#proto/model/primary';
 import { runtimeOf } from '#proto/model/runtimes';
+import { isRunning, isWanted } from '#proto/model/task-state';
+import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import { type Hint, hint, nodeName, type Scope, updateHint } from './finding.ts';
 import type { Condition } from './refusals.ts';
 import { resourceConditions } from './resources.ts';
@@ -69,6 +74,8 @@ export function conditionsOf(scope: Scope, task: Task): readonly Condition[] {
 function availability(scope: Scope, _task: Task, filter: Filter): Words[] {
   const hints = (info: NodeInfo): Hint[] => {
     const name = nodeName(scope, info.node);
+    if (isUp(info) && isRebooting(info.node))
+      return [hint(`Wait until "shoal node reboot" has finished with ${name}`)];
     return isUp(info)
       ? [hint(`Let ${name} take tasks`, 'node', 'update', '--availability', 'active', name)]
       : [hint(`Bring ${name} back: it is ${filter.lacks(info)}; check the machine and its shoald`)];
@@ -94,11 +101,14 @@ function constraint(scope: Scope, task: Task, text: string): Words {
   );
   const mistake = rival === undefined ? constraintMistake(parsed) : `it contradicts ${rival}`;
   const drop = `Drop the constraint${mistake === undefined ? '' : ` (${mistake})`}`;
-  const relabel = (name: string): Hint => {
+  const relabel = (node: Node): Hint[] => {
+    if (label === undefined || rival !== undefined) return [];
+    if (wouldEvict(scope, node, label, parsed.equal ? parsed.value : '')) return [];
+    const name = nodeName(scope, node);
     const flags = parsed.equal
       ? ['--label-add', `${label}=${parsed.value}`]
-      : ['--label-rm', `${label}`];
-    return hint(`Change the labels of ${name}`, 'node', 'update', ...flags, name);
+      : ['--label-rm', label];
+    return [hint(`Change the labels of ${name}`, 'node', 'update', ...flags, name)];
   };
   return {
     filter: constraintFilter({ ...task, spec: TaskSpec.create({ placement }) }),
@@ -109,11 +119,18 @@ function constraint(scope: Scope, task: Task, text: string): Words {
     },
     // Other services may rely on the value that a node has.
     nearness: ({ node }) => Number(actualValue(parsed.key, node) === ''),
-    hints: ({ node }) => [
-      ...(label === undefined || rival !== undefined ? [] : [relabel(nodeName(scope, node))]),
-      updateHint(scope, drop, '--constraint-rm', text),
-    ],
+    hints: ({ node }) => [...relabel(node), updateHint(scope, drop, '--constraint-rm', text)],
   };
+}
+
+/** Whether a task of another service would have to leave the node if the label had this value. */
+function wouldEvict({ view, service }: Scope, node: Node, label: string, value: string): boolean {
+  const labels = { ...node.spec?.annotations?.labels, [label]: value };
+  const spec = NodeSpec.create({ ...node.spec, annotations: Annotations.create({ labels }) });
+  return view.task
+    .where('node', node.id)
+    .filter((task) => isWanted(task) && task.serviceId !== service.id)
+    .some((task) => unmetConstraint(task.spec?.placement?.constraints ?? [], { ...node, spec }));
 }
 
 /** People write two values for one key and mean "or". Only subnets can overlap. */
@@ -170,10 +187,9 @@ function holderText(holder: Task | undefined, task: Task): string {
 
 function maxReplicas(scope: Scope, task: Task): Words[] {
   const max = task.spec?.placement?.maxReplicas ?? 0;
-  const raise = (info: NodeInfo): Hint => {
-    const more = String(info.activeOf(task.serviceId) + 1);
-    return updateHint(scope, 'Allow more replicas per node', '--replicas-max-per-node', more);
-  };
+  // Volumes would tie two members of a database to one machine for good.
+  const isMember = hasPrimaryCheck(task.spec) || nodeBoundSources(task.spec).length > 0;
+  const raise = hint('If more replicas may fail with one machine, raise --replicas-max-per-node');
   return [
     {
       reason: `allows ${max} ${max === 1 ? 'replica' : 'replicas'} per node`,
@@ -181,7 +197,7 @@ function maxReplicas(scope: Scope, task: Task): Words[] {
       nearness: (info) => Number(runsPredecessor(info, task)),
       hints: (info) => [
         ...(runsPredecessor(info, task) ? [stopFirstHint(scope)] : []),
-        raise(info),
+        ...(isMember ? [] : [raise]),
       ],
     },
   ];
@@ -192,6 +208,13 @@ function runsPredecessor(info: NodeInfo, { serviceId, slot }: Task): boolean {
   return [...info.tasks()].some((other) => other.serviceId === serviceId && other.slot === slot);
 }
 
-function stopFirstHint(scope: Scope): Hint {
-  return updateHint(scope, 'Stop the old task first', '--update-order', 'stop-first');
+/** It has a command only if another replica serves in the meantime. */
+export function stopFirstHint(
+  scope: Scope,
+  flags: readonly string[] = ['--update-order', 'stop-first'],
+): Hint {
+  const tasks = scope.view.task.where('service', scope.service.id);
+  return tasks.filter(isWanted).filter(isRunning).length === 1
+    ? hint(`If the service may be down during each update, update it with ${flags.join(' ')}`)
+    : updateHint(scope, 'Stop each old task first, so updates run with fewer replicas', ...flags);
 }

@@ -88,7 +88,7 @@ function adviceHint(scope: Scope, { spec, status }: Task, code: ReasonCode): Hin
 export function explainEnd(scope: Scope, task: Task): Finding {
   const { condition, maxAttempts } = restartPolicyOf(task.spec);
   const state = observedState(task);
-  const again = updateHint(scope, 'Start all tasks again', '--force');
+  const again = updateHint(scope, 'Start all tasks again, including those that run', '--force');
   if (state === TaskState.COMPLETE && condition !== RestartPolicyRestartCondition.ANY) {
     const reason = 'exited with code 0, which the restart policy does not restart';
     return { kind: 'ended', needsAction: false, reason, hints: [again] };

@@ -33,6 +33,7 @@ import { explainPending } from './placement.ts';
 const GiB = 2 ** 30;
 
 interface Wants {
+  readonly slot?: number;
   readonly gib?: number;
   readonly cpus?: number;
   readonly port?: number;
@@ -43,6 +44,7 @@ interface Wants {
 /** A node with 2 CPUs and 4 GiB, which may run one task. */
 interface Host {
   readonly zone?: string;
+  readonly labels?: Readonly<Record<string, string>>;
   readonly isDrained?: boolean;
   readonly runs?: Wants;
   readonly owner?: string;
@@ -58,6 +60,7 @@ function taskOf(serviceId: string, nodeId: string, wants: Wants): Task {
     id: `task-${nodeId}`,
     serviceId,
     nodeId,
+    slot: wants.slot ?? 0,
     serviceAnnotations: Annotations.create({ name: serviceId }),
     desiredState: TaskState.RUNNING,
     status: TaskStatus.create({ state: nodeId === '' ? TaskState.PENDING : TaskState.RUNNING }),
@@ -69,12 +72,15 @@ function taskOf(serviceId: string, nodeId: string, wants: Wants): Task {
   });
 }
 
-function nodeOf(id: string, { zone = '', isDrained }: Host): Node {
+function nodeOf(id: string, { zone = '', isDrained, labels }: Host): Node {
   const resources = Resources.create({ memoryBytes: 4 * GiB, nanoCpus: 2e9 });
   const availability = isDrained ? NodeSpecAvailability.DRAIN : NodeSpecAvailability.ACTIVE;
   return Node.create({
     id,
-    spec: NodeSpec.create({ availability, annotations: Annotations.create({ labels: { zone } }) }),
+    spec: NodeSpec.create({
+      availability,
+      annotations: Annotations.create({ labels: { ...labels, zone } }),
+    }),
     status: NodeStatus.create({ state: NodeStatusState.READY }),
     description: NodeDescription.create({ hostname: id, resources }),
   });
@@ -118,7 +124,6 @@ function afterCommand(command: string, hosts: Host[], wants: Wants): [Host[], Wa
     ],
     '--reserve-cpu': [hosts, { ...wants, cpus: Number(value) }],
     '--reserve-memory': [hosts, { ...wants, gib: Number.parseInt(value, 10) / 1024 }],
-    '--replicas-max-per-node': [hosts, { ...wants, maxReplicas: Number(value) }],
   };
   return effects[flag ?? ''];
 }
@@ -168,9 +173,45 @@ test('placement: a node fails several conditions → all are shown, with what th
   assert.match(hints?.[0]?.text ?? '', /No single change is enough: n0 .* 4 conditions/);
 });
 
-test('placement: the task that it replaces has the port → proposes stop-first', async () => {
-  const [finding] = await explain([{ owner: 'web', runs: { port: 80 } }], { port: 80 });
-  assert.deepEqual(commandsOf(finding), ['shoal service update --update-order stop-first web']);
+const addNode = 'shoal node add --help';
+
+test('placement: the task that it replaces has the port → stop-first, if another replica serves', async () => {
+  const host = { owner: 'web', runs: { port: 80 } };
+  const [ofTwo] = await explain([host, host], { port: 80 });
+  assert.equal(commandsOf(ofTwo)[0], 'shoal service update --update-order stop-first web');
+  const [ofOne] = await explain([host], { port: 80 });
+  assert.deepEqual(commandsOf(ofOne), [addNode]);
+  assert.match(ofOne.hints?.[0]?.text ?? '', /may be down during each update.* stop-first$/);
+});
+
+test('placement: a third replica has lost its node → no command changes the two that run', async () => {
+  for (const wants of [{ maxReplicas: 1 }, { gib: 3 }, { cpus: 1.5 }]) {
+    const hosts = [1, 2].map((slot) => ({ owner: 'web', runs: { ...wants, slot } }));
+    const commands = commandsOf((await explain(hosts, wants))[0]);
+    assert.deepEqual(
+      commands.filter((one) => !one.startsWith('shoal node ps')),
+      [addNode],
+    );
+  }
+});
+
+test('placement: a new label would drive out another service → does not propose it', async () => {
+  const inZone = (end: string): Wants => ({ constraints: [`node.labels.zone${end}`] });
+  for (const [needed, wanted, isProposed] of [
+    ['==a', '==b', false],
+    ['==a', '!=a', false],
+    ['!=b', '==b', false],
+    ['!=c', '==b', true],
+  ] as const) {
+    const [finding] = await explain([{ zone: 'a', runs: inZone(needed) }], inZone(wanted));
+    assert.equal(commandsOf(finding).join().includes('--label-'), isProposed, needed + wanted);
+  }
+});
+
+test('placement: a node is drained for its reboot → does not propose to end the drain', async () => {
+  const labels = { 'shoal.reboot': 'active:0b0e7a52-5c1f-4d0e-9a3b-6f1d2c3e4a5b' };
+  const [finding] = await explain([{ isDrained: true, labels }], {});
+  assert.deepEqual(commandsOf(finding), []);
 });
 
 test('placement: many nodes → counts all and lists the closest', async () => {

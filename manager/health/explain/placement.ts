@@ -13,12 +13,13 @@ import { rulesIn } from '#proto/model/images/signatures';
 import { occupies } from '#proto/model/node/occupancy';
 import { isBlockedByOldTask } from '#proto/model/reasons/task';
 import { openRelease } from '#proto/model/release/release';
-import { conditionsOf } from './conditions.ts';
-import { type Finding, hint, type Scope, sliceSize, updateHint } from './finding.ts';
+import { conditionsOf, stopFirstHint } from './conditions.ts';
+import { type Finding, hint, type Scope, sliceSize } from './finding.ts';
 import { judgeNodes, type Verdict } from './refusals.ts';
 import { explainVolume } from './volume.ts';
 
 const capacityConditions = ['resources', 'host-port', 'max-replicas'];
+const addNode = hint('Add a node that meets the conditions, as shown by', 'node', 'add', '--help');
 
 export interface Explained {
   readonly finding: Finding;
@@ -48,7 +49,7 @@ function withOrderHint(scope: Scope, tasks: readonly Task[], finding: Finding): 
     ...['--update-order', 'stop-first'],
     ...(isRollback(service) ? ['--rollback-order', 'stop-first'] : []),
   ];
-  const remedy = updateHint(scope, 'Stop the old task first, which frees its room', ...flags);
+  const remedy = stopFirstHint(scope, flags);
   return { ...finding, hints: [remedy, ...(finding.hints ?? [])] };
 }
 
@@ -101,7 +102,7 @@ function explainGroup(
   const isFull = refusals.some(
     ({ condition, onlyCount }) => onlyCount > 0 && capacityConditions.includes(condition),
   );
-  const more = isFull && !isBound ? [hint('Add a node that meets the conditions')] : [];
+  const more = isFull && !isBound ? [addNode] : [];
   return { kind: 'placement', needsAction: true, reason, refusals, hints: [...hints, ...more] };
 }
 

@@ -4,6 +4,7 @@ import { resourceFilter } from '#manager/tasks/scheduler/filters/resource';
 import { genericAmounts, type NodeInfo, reservationsOf } from '#manager/tasks/scheduler/node-info';
 import { ResourceRequirements, Resources, type Task, TaskSpec } from '#proto/gen/swarm';
 import { memoryBytesMin } from '#proto/model/limits';
+import { isRunning } from '#proto/model/task-state';
 import { type Hint, hint, nodeName, type Scope, updateHint } from './finding.ts';
 import type { Condition } from './refusals.ts';
 
@@ -85,8 +86,16 @@ function hintsFor(scope: Scope, info: NodeInfo, measure: Measure, wanted: number
   const name = nodeName(scope, info.node);
   const flags = measure.flags(freeOn(info, measure));
   const couldFit = totalOn(info, measure) >= wanted;
+  // The update would also take the reservation from the replicas that run with it.
+  const isInUse = scope.view.task
+    .where('service', scope.service.id)
+    .filter(isRunning)
+    .some((task) => measure.amountOf(reservationsOf(task) ?? Resources.create()) >= wanted);
+  const lower = isInUse
+    ? hint(`If all replicas need no more, update the service with ${flags.join(' ')}`)
+    : updateHint(scope, `If the task needs no more, reserve what ${name} has left`, ...flags);
   return [
-    ...(flags.length === 0 ? [] : [updateHint(scope, `Reserve what ${name} has left`, ...flags)]),
+    ...(flags.length === 0 ? [] : [lower]),
     couldFit
       ? hint(`Make room on ${name}; this lists its tasks`, 'node', 'ps', name)
       : hint(`Give ${name} at least ${measure.text(wanted)} ${measure.unit}`),

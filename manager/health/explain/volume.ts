@@ -53,7 +53,7 @@ export function explainVolume(
   }
   const without = [
     hint('Start without the data of the volume', 'volume', 'abandon', name, '--from', hostname),
-    updateHint(scope, 'Do so whenever its node cannot run the task', ...flags),
+    updateHint(scope, 'Only for a cache: do so whenever its node cannot run the task', ...flags),
   ];
   return { ...finding, hints: [...hints, ...withData, ...without] };
 }

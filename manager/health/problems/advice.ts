@@ -8,7 +8,7 @@ import { serviceVolumes } from '#manager/state/places/inventory';
 import type { ReadTx } from '#manager/state/store/types';
 import { hasUnknownResult } from '#manager/tasks/orchestrator/depends-on/conditions';
 import { listed } from '#manager/traffic/edge/publication';
-import { type Node, type Problem, ProblemSeverity } from '#proto/gen/swarm';
+import { type Node, type Problem, ProblemSeverity, type Service } from '#proto/gen/swarm';
 import { gapOf } from '#proto/model/access/pipeline-gaps';
 import { rulesOf } from '#proto/model/access/trust';
 import { secretNameOf, swarmLabels } from '#proto/model/alerts/records';
@@ -82,11 +82,23 @@ function aboutDrain(node: Node): Problem[] {
 }
 
 function aboutHealthLabel(node: Node): Problem[] {
-  if (!isLeavingEdge(node) || isDrained(node)) return [];
+  if (!isLeavingEdge(node) || isDrained(node) || isAway(node)) return [];
   const object = ofNode(node);
   const words = ['node', 'update', '--label-rm', settings.edgeHealth.name, object.objectName];
   const cause = 'has a label that keeps balancers and the floating address away';
   return [advice('node-avoided', object, cause, hint('After maintenance, remove it', ...words))];
+}
+
+function backupHint({ spec }: Service, nodeCount: number): Hint {
+  if (hasPrimaryCheck(spec?.task))
+    return hint(
+      'Back up a dump instead, because a backup that freezes the primary can cause a failover',
+    );
+  const text = `Give the volume the label ${settings.backupSchedule.name}`;
+  if (nodeCount === 1) return hint(text);
+  return hint(
+    `${text}. If the replicas form a cluster, back up a dump instead, because a backup freezes them`,
+  );
 }
 
 function aboutVolumes(view: ReadTx): Problem[] {
@@ -101,11 +113,7 @@ function aboutVolumes(view: ReadTx): Problem[] {
       others.length === 0
         ? `volume ${first} has`
         : `volume ${first} and ${others.length} more have`;
-    const help = hint(
-      hasPrimaryCheck(service.spec?.task)
-        ? 'Back up a dump instead, because a backup that freezes the primary can cause a failover'
-        : `Give the volume the label ${settings.backupSchedule.name}`,
-    );
+    const help = backupHint(service, new Set(volumes.map(({ nodeId }) => nodeId)).size);
     return advice('no-backup', ofService(service), `${names} no scheduled backup`, help);
   });
 }
@@ -114,7 +122,7 @@ function aboutSplitData(view: ReadTx): Problem[] {
   return view.service.all().flatMap((service) => {
     const split = splitOf(view, service);
     if (split === undefined) return [];
-    const help = hint(`Keep the files on one node only; ${splitRemedy(split.mount)}`);
+    const help = hint(`Give all replicas the same files; ${splitRemedy(split.mount)}`);
     return advice('split-data', ofService(service), split.cause, help);
   });
 }

@@ -21,7 +21,7 @@ export function commonData(nodes: readonly Node[], spec: ServiceSpec | undefined
 
 export function splitRemedy({ target }: Mount): string {
   return (
-    `the label ${togetherLabel} keeps the replicas on one node (not for a database), and ` +
+    `the label ${togetherLabel} keeps the replicas on one node (they then stop with it; not for a database), and ` +
     `${settings.volumesShared.name}=${target} says that this is a cache or a shared file system`
   );
 }

@@ -43,7 +43,7 @@ function placementFinding(now: Comparison, spec: ServiceSpecJson, mount: DataMou
   // Under a new name, replicas that happen to share a node are spread.
   const parts = old?.Name !== Name && new Set(nodesRunning(now, old)).size < spread;
   if (spread > 1 && (parts || !isSpreadAlready)) {
-    const together = `add ${settings.volumesTogether.name}: "true" to deploy.labels`;
+    const together = `add ${settings.volumesTogether.name}: "true" to deploy.labels; they then all stop if their node fails`;
     return [
       {
         Kind: 'data-split',
@@ -62,7 +62,8 @@ function placementFinding(now: Comparison, spec: ServiceSpecJson, mount: DataMou
       Name,
       Text: `service ${Name} can start on several nodes, and each has its own ${data}`,
       Remedy:
-        'Use a named volume, or add node.hostname==NAME to deploy.placement.constraints. ' +
+        'Use a named volume, or add node.hostname==NAME to deploy.placement.constraints; the ' +
+        'service then stops if its node fails. ' +
         exemption(mount),
     },
   ];

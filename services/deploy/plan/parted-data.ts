@@ -74,7 +74,8 @@ export function partedData(now: Comparison): Finding[] {
           Name,
           Text: `services ${other.spec.Name} and ${Name} may run on different nodes, and each node has its own ${mount.data}`,
           Remedy:
-            'Give both the same node.hostname==NAME in deploy.placement.constraints. ' +
+            'Give both the same node.hostname==NAME in deploy.placement.constraints; they then ' +
+            'stop if that node fails. ' +
             exemption(mount),
         },
       ];
