@@ -150,7 +150,6 @@ export class Manager {
       previewMoves,
       agentOf: (nodeId) => this.agentOf(nodeId),
       edge: () => this.#serving?.edge,
-      servicesRelyingOn: (nodeId) => this.#serving?.spares.servicesRelyingOn(nodeId),
       alerter: () => this.#serving?.alerter,
       writeProgress: () => this.raft.status(),
       backups: () => this.#serving?.backups,

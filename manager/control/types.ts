@@ -75,15 +75,13 @@ export interface ControlDeps {
   readonly volumeOperations?: () => Pick<VolumeOperations, 'statusOf'> | undefined;
   /** The leader's access to backup targets; undefined while this manager does not lead. */
   readonly backups?: () => BackupKeeper | undefined;
-  /** The ids of the services whose image only this node has; undefined if that is not known. */
-  readonly servicesRelyingOn?: (nodeId: string) => ReadonlySet<string> | undefined;
   /** Sends alerts; undefined while this manager does not lead. */
   readonly alerter?: () => Pick<Alerter, 'test'> | undefined;
   readonly writeProgress?: () => WriteProgress;
   /** Calls the agent of a node. */
   readonly agentOf?: (
     nodeId: string,
-  ) => Pick<Client<typeof AgentService>, 'checkTaskPorts' | 'findPrograms'>;
+  ) => Pick<Client<typeof AgentService>, 'checkTaskPorts' | 'findImage' | 'findPrograms'>;
   /** Without it, no image that needs a signature is admitted. */
   readonly verifier?: Verifier<string> | undefined;
   /** Reaches the issuers of logins. */

@@ -67,6 +67,8 @@ export interface LossEffectJson {
   readonly Object: { readonly Type: string; readonly Name: string };
   /** What `pauses` returns without a command. */
   readonly Outcome: 'continues' | 'pauses' | 'stops';
+  /** It is not known whether it stops. `Outcome` is then `stops`, which older clients understand. */
+  readonly Unknown?: true;
   readonly Detail: string;
   readonly ServiceID?: string;
   readonly Stack?: string;
@@ -76,7 +78,7 @@ export interface LossEffectJson {
 
 /** The JSON of `/shoal/v1/status/without/{node}`. */
 export interface ForecastJson {
-  /** Whether nothing would stop. */
+  /** Whether nothing would stop, and nothing is unknown. */
   readonly Survives: boolean;
   readonly Nodes: readonly {
     readonly ID: string;

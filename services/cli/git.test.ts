@@ -27,6 +27,7 @@ test('stack follow: as an admin, and a manager has only git → a warning for ea
     store: backend.store,
     agentOf: () => ({
       checkTaskPorts: () => assert.fail(),
+      findImage: () => assert.fail(),
       findPrograms: async ({ programs }) => ({ missing: programs.filter((one) => one !== 'git') }),
     }),
   });

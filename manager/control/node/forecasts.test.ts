@@ -2,7 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import { ShoalError } from '#lib/errors';
+import { changeNode } from '#manager/health/problems/testing/watch';
+import { setDown, setNodeState } from '#manager/nodes/dispatcher/node-writes';
 import { makeNode } from '#manager/tasks/scheduler/testing/objects';
+import { NodeImage } from '#proto/gen/shoal';
 import {
   AddressMove,
   Annotations,
@@ -11,16 +15,23 @@ import {
   Endpoint,
   FloatingReport,
   NodeDescription,
+  NodeFitness,
+  NodeStatusState,
   Placement,
+  PrimaryStatus,
+  Problem,
+  ProblemSeverity,
   Service,
   Task,
   TaskSpec,
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { stackLabel } from '#proto/model/access/roles';
 import { addressMoveKey, addressMoves } from '#proto/model/edge/floating';
 import { routePortsOf } from '#proto/model/edge/routes';
 import { ownLevel } from '#proto/model/levels/table';
+import { problemRecords } from '#proto/model/problems';
 import { type Labels, settings } from '#proto/model/settings/table';
 import {
   addCluster,
@@ -34,10 +45,30 @@ const address = '192.0.2.7';
 const onLan = { [settings.edgeAddress.name]: address };
 const byJob = { ...onLan, [settings.edgeAddressJob.name]: 'mover' };
 
-/** Three nodes. n1 holds the address, and the only copy of the image of `built`. */
+/** What n1, n2 and n3 answer about the image of the service with this name. Others are pulled. */
+const imageAnswers: Readonly<Record<string, readonly string[]>> = {
+  built: ['imported', 'absent', 'absent'],
+  copied: ['imported', 'absent', 'imported'],
+  pushed: ['imported', 'pulled', 'absent'],
+  doubtful: ['imported', 'silent', 'absent'],
+  removed: ['absent', 'absent', 'absent'],
+};
+
+async function findImage(nodeId: string, reference: string): Promise<NodeImage> {
+  const answer = imageAnswers[reference.split(':')[1] ?? '']?.[Number(nodeId[1]) - 1];
+  if (answer === 'silent') throw new ShoalError('deadline_exceeded', 'no answer');
+  const digest = answer === 'absent' ? '' : 'sha256:1';
+  return NodeImage.create({ digest, isImported: answer === 'imported' });
+}
+
+/** Three nodes. n1 holds the address. */
 async function swarm(managers: number, labels: Labels = {}): Promise<Fixture> {
   const fixture = createFixture({
-    servicesRelyingOn: (id) => new Set(id === 'n1' ? ['built'] : []),
+    agentOf: (id) => ({
+      checkTaskPorts: () => assert.fail(),
+      findPrograms: () => assert.fail(),
+      findImage: ({ reference }) => findImage(id, reference),
+    }),
   });
   const cluster = await addCluster(fixture.store);
   await fixture.store.update((tx) => {
@@ -75,7 +106,10 @@ async function run(
   { isPinned = false, labels = {} as Labels } = {},
 ): Promise<void> {
   const placement = Placement.create({ constraints: isPinned ? [`node.id==${nodeId}`] : [] });
-  const task = TaskSpec.create({ ...serviceSpec(id).task, placement });
+  const task = TaskSpec.create({
+    container: ContainerSpec.create({ image: `app:${id}` }),
+    placement,
+  });
   const spec = serviceSpec(id, {
     annotations: Annotations.create({ name: id, labels }),
     task,
@@ -109,7 +143,14 @@ async function without(
   const effect = must(forecasts[0], 'there is a forecast').effects.find(
     ({ objectName }) => objectName === name,
   );
-  return effect && `${['continues', 'pauses', 'stops'][effect.outcome]}: ${effect.detail}`;
+  return (
+    effect && `${['continues', 'pauses', 'stops', 'unknown'][effect.outcome]}: ${effect.detail}`
+  );
+}
+
+async function adviceOf({ control }: Fixture): Promise<string | undefined> {
+  const status = await control.getStatus({ onlyProblems: false }, context);
+  return status.advice.find(({ kind }) => kind === 'node-needed')?.cause;
 }
 
 test('forecast: the holder of the address → it moves, but a job needs the quorum and a node', async () => {
@@ -149,7 +190,7 @@ test('forecast: the only edge node, login service or copy of an image → stops;
   assert.equal(await without(fixture, 'n3', 'routes'), 'stops: no other node serves them');
   assert.match(
     `${await without(fixture, 'n1', 'wiki')}`,
-    /^stops: .*id\.example\.com\/check stops$/,
+    /^stops: .*id\.example\.com\/check, which stops$/,
   );
   assert.equal(await without(fixture, 'n1', 'built'), 'stops: only n1 has its image');
   assert.match(`${await without(fixture, 'n1', 'pulled')}`, /^pauses: 1 starts on n[23]$/);
@@ -159,10 +200,7 @@ test('forecast: the only edge node, login service or copy of an image → stops;
 test('advice: a needed node → named after ten minutes, or after --without any', async () => {
   const fixture = await swarm(1);
   const { control, clock } = fixture;
-  const advice = async (): Promise<string | undefined> => {
-    const status = await control.getStatus({ onlyProblems: false }, context);
-    return status.advice.find(({ kind }) => kind === 'node-needed')?.cause;
-  };
+  const advice = (): Promise<string | undefined> => adviceOf(fixture);
   await run(fixture, 'web', 'n2');
   assert.equal(await advice(), undefined);
   await run(fixture, 'db', 'n2', { isPinned: true });
@@ -175,26 +213,117 @@ test('advice: a needed node → named after ten minutes, or after --without any'
 });
 
 for (const [members, expected] of [
-  [['n1', 'n2', 'n3'], /^pauses: needs a new primary; keeps 2 of 3/],
-  [['n1', 'n2'], /^pauses: needs a new primary; keeps 1 of 2/],
-  [['n1', 'n1', 'n2'], /^stops: a minority .*keeps 1 of 3/],
+  [['n1 primary', 'n2', 'n3'], /^pauses: needs a new primary; keeps 2 of 3/],
+  [['n1 primary', 'n2'], /^pauses: needs a new primary; keeps 1 of 2/],
+  [['n1 primary', 'n1', 'n2 unready'], /^stops: a minority .*keeps 1 of 3/],
+  [['n1', 'n2', 'n3'], /^unknown: has no primary now/],
+  [['n1 primary', 'n2 unready', 'n3 unready'], /^unknown: the ready check fails in 2 /],
+  [['n1', 'n2 primary', 'n3 unready'], /^unknown: the ready check fails in 1 /],
+  [['n1 unready', 'n2 primary', 'n3'], /^continues/],
+  [['n1', 'n2 primary', 'n2', 'n3', 'n3 unready'], /^continues/],
 ] as const) {
-  test(`forecast: a database has members on ${members} → needs half of them for a primary`, async () => {
+  test(`forecast: a database has the members ${members} → ${expected.source}`, async () => {
     const fixture = await swarm(3);
-    const labels = { 'shoal.primary-http': ':80/primary' };
+    const labels = { 'shoal.primary-http': ':80/primary', 'shoal.ready-http': ':80/ready' };
     const task = TaskSpec.create({
       container: ContainerSpec.create({ image: 'db', labels }),
       placement: Placement.create({ constraints: ['node.id==n1'] }),
     });
     const spec = serviceSpec('db', { task, replicated: { replicas: members.length } });
-    const status = TaskStatus.create({ state: TaskState.RUNNING });
-    const running = { serviceId: 'db', spec: task, status, desiredState: TaskState.RUNNING };
+    const running = { serviceId: 'db', spec: task, desiredState: TaskState.RUNNING };
+    const at = members.findIndex((member) => member.endsWith('primary'));
+    const primary = PrimaryStatus.create({ taskId: `db${at}`, isVacant: at < 0 });
     await fixture.store.update((tx) => {
-      tx.create('service', Service.create({ id: 'db', spec, endpoint: Endpoint.create() }));
-      for (const [index, nodeId] of members.entries()) {
-        tx.create('task', Task.create({ ...running, id: `db${index}`, slot: index + 1, nodeId }));
+      tx.create(
+        'service',
+        Service.create({ id: 'db', spec, primary, endpoint: Endpoint.create() }),
+      );
+      for (const [index, member] of members.entries()) {
+        const [nodeId = '', role] = member.split(' ');
+        const err = role === 'unready' ? 'not ready' : '';
+        const status = TaskStatus.create({ state: TaskState.RUNNING, err });
+        tx.create(
+          'task',
+          Task.create({ ...running, id: `db${index}`, slot: index + 1, nodeId, status }),
+        );
       }
     });
     assert.match((await without(fixture, 'n1', 'db')) ?? '', expected);
   });
 }
+
+test('forecast: an image without a digest → asks the nodes, and is unknown without their answer', async () => {
+  for (const [name, expected] of [
+    ['built', /^stops: .*only n1 has its image$/],
+    ['copied', /^pauses/],
+    ['pushed', /^pauses/],
+    ['doubtful', /^unknown: .*its image may be missing: n2 does not answer/],
+    ['removed', /^unknown: .*no node has its image/],
+  ] as const) {
+    const fixture = await swarm(3, { ...onLan, [settings.edgeAddressJob.name]: name });
+    await run(fixture, name, 'n1');
+    for (const subject of [name, address])
+      assert.match(`${await without(fixture, 'n1', subject)}`, expected);
+  }
+});
+
+test('forecast: a service has a problem now → unknown if that is critical and not about backups', async () => {
+  const { CRITICAL, WARNING } = ProblemSeverity;
+  for (const [severity, objectType, kind, expected] of [
+    [CRITICAL, 'route', 'route-hangs', /^unknown: has the critical problem route-hangs now/],
+    [WARNING, 'service', 'crash-loop', /^pauses/],
+    [CRITICAL, 'volume', 'backup', /^pauses/],
+  ] as const) {
+    const fixture = await swarm(3);
+    await run(fixture, 'web', 'n1');
+    const problem = Problem.create({ id: 'p', serviceId: 'web', severity, objectType, kind });
+    await fixture.store.update((tx) => problemRecords.put(tx, 'p', problem));
+    assert.match(`${await without(fixture, 'n1', 'web')}`, expected);
+  }
+});
+
+test('forecast: a service stops → those that depend on it are unknown, also through others', async () => {
+  const fixture = await swarm(3);
+  const after = (names: string): Labels => ({ [settings.dependsOn.name]: names });
+  await run(fixture, 'db', 'n1', { isPinned: true });
+  await run(fixture, 'cache', 'n1');
+  await run(fixture, 'api', 'n2', { labels: after('db,web') });
+  await run(fixture, 'web', 'n2', { labels: after('api') });
+  await run(fixture, 'guest', 'n2', { labels: { ...after('api'), [stackLabel]: 'other' } });
+  await run(fixture, 'blog', 'n2', { labels: after('cache,db:healthy:optional') });
+  for (const name of ['api', 'web'])
+    assert.equal(await without(fixture, 'n1', name), 'unknown: depends on db, which stops');
+  assert.match(`${await without(fixture, 'n1', 'guest')}`, /on a service outside its stack,/);
+  assert.equal(await without(fixture, 'n1', 'blog'), undefined);
+});
+
+test('forecast: standbys have faults → names only the fit ones, and is unknown without any', async () => {
+  const fixture = await swarm(3, onLan);
+  await run(fixture, 'web', 'n2', { labels: { 'shoal.route': 'a.example.com:80' } });
+  const fitness = NodeFitness.create({ faults: ['closed-ports'] });
+  await changeNode(fixture.store, 'n2', { fitness });
+  assert.equal(await without(fixture, 'n1', address), 'pauses: moves to n3');
+  await changeNode(fixture.store, 'n3', { fitness });
+  for (const subject of [address, 'routes'])
+    assert.match(`${await without(fixture, 'n1', subject)}`, /^unknown: .*n2 \(its firewall/);
+});
+
+test('advice: only one node has an image → checked again after a minute', async () => {
+  const fixture = await swarm(3);
+  await run(fixture, 'built', 'n1');
+  assert.equal(await adviceOf(fixture), 'has a single point of failure in n1');
+  await fixture.store.update((tx) => tx.remove('task', 'built'));
+  fixture.clock.advance(60_000);
+  assert.equal(await adviceOf(fixture), undefined);
+});
+
+test('advice: --without any while a node is down → the advice is the same after its return', async () => {
+  const fixture = await swarm(1);
+  const { control, store } = fixture;
+  await run(fixture, 'db', 'n2', { isPinned: true });
+  await control.getForecast({ node: '' }, context);
+  await store.update((tx) => setDown(tx, 'n2'));
+  await control.getForecast({ node: '' }, context);
+  await store.update((tx) => setNodeState(tx, 'n2', NodeStatusState.READY, ''));
+  assert.equal(await adviceOf(fixture), 'has a single point of failure in n2');
+});

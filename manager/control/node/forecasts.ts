@@ -6,8 +6,10 @@ import { Limiter } from '#lib/limiter';
 import { nextTurn } from '#lib/slices';
 import { findNode } from '#manager/data/volumes/nodes';
 import { forecastOf } from '#manager/health/forecast/forecast';
-import type { Loss } from '#manager/health/forecast/loss';
+import { ImageSurvey } from '#manager/health/forecast/images';
+import type { Loss, Verdict } from '#manager/health/forecast/loss';
 import { isAway } from '#manager/health/problems/nodes';
+import type { ReadTx } from '#manager/state/store/types';
 import {
   CreateOneOffTaskRequest,
   type Forecast,
@@ -21,13 +23,29 @@ import type { ControlDeps } from '../types.ts';
 /** Each forecast reads all nodes, services and tasks. This many take a few seconds. */
 const objectsReadMax = 500_000;
 const adviceMs = 10 * 60_000;
+/** A new image soon gets a spare copy, so advice about an image expires early. */
+const imageAdviceMs = 60_000;
 /** In a large swarm, `shoal status` shows the earlier advice instead of waiting. */
 const adviceWaitMs = 200;
 
+function stops({ outcome }: Verdict): boolean {
+  return outcome === LossEffectOutcome.STOPS;
+}
+
 /** The loss of the quorum has advice and problems of its own. */
 function needsAdvice({ effects }: Forecast): boolean {
-  const stopped = effects.filter(({ outcome }) => outcome === LossEffectOutcome.STOPS);
+  const stopped = effects.filter(stops);
   return stopped.length > 0 && stopped.every(({ objectType }) => objectType !== 'managers');
+}
+
+/** Advice from the time of an outage would outlast it. */
+function isWhole(view: ReadTx): boolean {
+  return !view.node.all().some((node) => isAway(node));
+}
+
+interface Computed {
+  readonly forecasts: Forecast[];
+  readonly lacksImage: boolean;
 }
 
 export class Forecasts {
@@ -36,7 +54,7 @@ export class Forecasts {
   readonly #turns = new Limiter(1);
   #neededIds: readonly string[] = [];
   /** On the monotonic clock. */
-  #advisedMs = Number.NEGATIVE_INFINITY;
+  #adviceEndMs = Number.NEGATIVE_INFINITY;
 
   constructor(deps: ControlDeps) {
     this.#deps = deps;
@@ -44,7 +62,7 @@ export class Forecasts {
 
   async of(name: string, signal: AbortSignal): Promise<Forecast[]> {
     const node = findNode(this.#deps.store.view, name);
-    if (!isDown(node)) return this.#compute([node], signal);
+    if (!isDown(node)) return (await this.#compute([node], signal)).forecasts;
     const message = `node ${hostnameOf(node)} is down already: "shoal status" shows what is missing`;
     throw new ShoalError('failed_precondition', message);
   }
@@ -53,14 +71,17 @@ export class Forecasts {
     const { store, clock } = this.#deps;
     const { node, service, task } = store.view;
     const nodes = node.all().filter((one) => !isDown(one));
-    this.#advisedMs = clock.monotonic();
+    const advises = isWhole(store.view);
+    if (advises) this.#adviceEndMs = clock.monotonic() + adviceMs;
     if (nodes.length * (node.size + service.size + task.size) > objectsReadMax) {
       this.#neededIds = [];
       const message = `a swarm of ${node.size} nodes and ${task.size} tasks is too large to try each node: name one`;
       throw new ShoalError('failed_precondition', message);
     }
     nodes.sort((a, b) => (hostnameOf(a) < hostnameOf(b) ? -1 : 1));
-    const forecasts = await this.#compute(nodes, signal);
+    const { forecasts, lacksImage } = await this.#compute(nodes, signal);
+    if (!advises) return forecasts;
+    if (lacksImage) this.#adviceEndMs = clock.monotonic() + imageAdviceMs;
     this.#neededIds = forecasts.filter(needsAdvice).map(({ nodeId }) => nodeId);
     return forecasts;
   }
@@ -69,31 +90,33 @@ export class Forecasts {
   async neededNodeIds(): Promise<readonly string[]> {
     const { store, clock } = this.#deps;
     const { node, service } = store.view;
-    // What is found during an outage would outlast it.
-    const isWhole = !node.all().some((one) => isAway(one));
-    if (node.size < 2 || service.size === 0 || !isWhole) return [];
-    if (clock.monotonic() - this.#advisedMs >= adviceMs) {
+    if (node.size < 2 || service.size === 0 || !isWhole(store.view)) return [];
+    if (clock.monotonic() >= this.#adviceEndMs) {
       // The list of problems must not fail with the advice. `--without any` shows the error.
       await within(clock, adviceWaitMs, Promise.allSettled([this.ofAll()]));
     }
     return this.#neededIds;
   }
 
-  async #compute(nodes: readonly Node[], signal?: AbortSignal): Promise<Forecast[]> {
-    const { store, clock, membership, servicesRelyingOn } = this.#deps;
+  async #compute(nodes: readonly Node[], signal?: AbortSignal): Promise<Computed> {
+    const { store, clock, membership, agentOf } = this.#deps;
     const voters = membership().members.filter(({ learner }) => learner !== true);
     const nowMs = clock.now();
     const planRun: Loss['planRun'] = (view, serviceId) =>
       planOneOffTask(view, CreateOneOffTaskRequest.create({ serviceId }), 'run', nowMs);
     const facts = { view: store.view, voters, nowMs, planRun };
+    const images = new ImageSurvey({ view: store.view, clock, agentOf: (id) => agentOf?.(id) });
     const forecasts: Forecast[] = [];
+    let lacksImage = false;
     for (const node of nodes) {
       await this.#turns.run(async () => {
         await nextTurn();
         signal?.throwIfAborted();
-        forecasts.push(forecastOf({ ...facts, node, withoutImage: servicesRelyingOn?.(node.id) }));
+        const imageGaps = await images.gapsWithout(node);
+        lacksImage ||= [...imageGaps.values()].some(stops);
+        forecasts.push(forecastOf({ ...facts, node, imageGaps }));
       }, signal);
     }
-    return forecasts;
+    return { forecasts, lacksImage };
   }
 }

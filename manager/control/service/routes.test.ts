@@ -74,6 +74,7 @@ class Swarm {
   openPorts: readonly number[] | undefined;
   readonly fixture: Fixture = createFixture({
     agentOf: () => ({
+      findImage: () => assert.fail(),
       findPrograms: async () => ({ missing: [] }),
       checkTaskPorts: async ({ ports }) => {
         const open = this.openPorts;

@@ -1,6 +1,6 @@
 /** What the parts of a forecast know, and what they say. */
 import type { ReadTx } from '#manager/state/store/types';
-import type { LossEffect, Node, Task } from '#proto/gen/swarm';
+import { type LossEffect, LossEffectOutcome, type Node, type Task } from '#proto/gen/swarm';
 
 export interface Loss {
   /** A committed state, in which the node is not down yet. */
@@ -8,14 +8,34 @@ export interface Loss {
   readonly node: Node;
   /** The members of the Raft group that have a vote. */
   readonly voters: readonly { readonly nodeId: string; readonly reachable: boolean }[];
-  /** The ids of the services whose image only this node has. */
-  readonly withoutImage?: ReadonlySet<string> | undefined;
+  /** By the id of a service that has no running task on another node, and may lack an image there. */
+  readonly imageGaps: ReadonlyMap<string, Verdict>;
   readonly nowMs: number;
   /** Makes the task of `service run`, or throws why there is none. */
   planRun(view: ReadTx, serviceId: string): Task;
 }
 
 export type Verdict = Pick<LossEffect, 'outcome' | 'detail'>;
+
+const { CONTINUES, PAUSES, UNKNOWN, STOPS } = LossEffectOutcome;
+
+/** Higher is worse. */
+export function rankOf({ outcome }: Verdict): number {
+  return [CONTINUES, PAUSES, UNKNOWN, STOPS].indexOf(outcome);
+}
+
+export function isWorse(a: Verdict, b: Verdict): boolean {
+  return rankOf(a) > rankOf(b);
+}
+
+/** The first of the worst. */
+export function worstOf(first: Verdict, ...others: readonly (Verdict | undefined)[]): Verdict {
+  return others.reduce<Verdict>((worst, one) => (one && isWorse(one, worst) ? one : worst), first);
+}
+
+export function unknown(detail: string): Verdict {
+  return { outcome: UNKNOWN, detail };
+}
 
 export function votersLeft({ voters, node }: Loss): number {
   return voters.filter(({ nodeId, reachable }) => reachable && nodeId !== node.id).length;

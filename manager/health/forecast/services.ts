@@ -1,11 +1,21 @@
 /** Judges a service by the tasks that it has after a rehearsal. Pure. */
+import { groupBy } from '#lib/collections';
 import { humanDuration } from '#lib/text/human-duration';
 import { limitText } from '#manager/data/volumes/wording';
+import type { ReadTx } from '#manager/state/store/types';
 import { awaitedVolume, isFolder } from '#manager/tasks/scheduler/volumes/volume-plan';
 import { listed } from '#manager/traffic/edge/publication';
-import { LossEffectOutcome, type Service, type Task } from '#proto/gen/swarm';
+import {
+  LossEffectOutcome,
+  type Problem,
+  ProblemSeverity,
+  type Service,
+  type Task,
+} from '#proto/gen/swarm';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
 import { hasPrimaryCheck, primaryIdOf } from '#proto/model/primary';
+import { isOfKind, openProblems } from '#proto/model/problems';
+import { isUnready } from '#proto/model/ready';
 import { isStandby } from '#proto/model/release/release';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { isRunning, isWanted } from '#proto/model/task-state';
@@ -13,7 +23,7 @@ import { msOfTimestamp } from '#proto/model/time';
 import { isOnNode } from '#proto/model/volumes/drain';
 import { trackedOn } from '#proto/model/volumes/tracked';
 import { mountedNames } from '#proto/model/volumes/users';
-import { keepsQuorum, type Loss, type Verdict } from './loss.ts';
+import { keepsQuorum, type Loss, unknown, type Verdict, worstOf } from './loss.ts';
 import type { Recovery } from './rehearsal.ts';
 
 const { CONTINUES, PAUSES, STOPS } = LossEffectOutcome;
@@ -23,10 +33,19 @@ export interface Aftermath extends Loss {
   /** The service's tasks after the rehearsal. */
   readonly tasks: readonly Task[];
   readonly recoveries: ReadonlyMap<string, Recovery>;
+  readonly critical: ReadonlyMap<string, readonly Problem[]>;
 }
 
 export interface ServiceVerdict extends Verdict {
   readonly replicas: number;
+}
+
+/** By the id of the service. Problems of backups and certificates say nothing about its tasks. */
+export function criticalProblems(view: ReadTx): Aftermath['critical'] {
+  const critical = openProblems(view)
+    .filter(({ severity }) => severity === ProblemSeverity.CRITICAL)
+    .filter((one) => one.objectType !== 'volume' && !isOfKind(one, 'certificate'));
+  return groupBy(critical, ({ serviceId }) => serviceId);
 }
 
 /** A replica has two tasks during an update or a move. */
@@ -35,11 +54,11 @@ function countReplicas(tasks: readonly Task[]): number {
 }
 
 /** The tasks that run on another node, or can start there. */
-function placedTasks({ view, node, service, tasks, withoutImage }: Aftermath): Task[] {
-  const placed = tasks
+function placedTasks({ view, node, service, tasks, imageGaps }: Aftermath): Task[] {
+  if (imageGaps.get(service.id)?.outcome === STOPS) return [];
+  return tasks
     .filter((task) => isWanted(task) && isOnNode(task) && !isStandby(service, task))
     .filter(({ nodeId }) => nodeId !== node.id && !isDown(view.node.get(nodeId)));
-  return withoutImage?.has(service.id) && !placed.some(isRunning) ? [] : placed;
 }
 
 function backupText({ view, node, nowMs }: Loss, name: string): string {
@@ -49,14 +68,15 @@ function backupText({ view, node, nowMs }: Loss, name: string): string {
 }
 
 function whyMissing(aftermath: Aftermath): string {
-  const { view, node, service, tasks, recoveries, withoutImage } = aftermath;
+  const { view, node, service, tasks, recoveries, imageGaps } = aftermath;
   const host = hostnameOf(node);
   if (!keepsQuorum(aftermath)) return 'no task is replaced without a quorum';
   const unplaced = tasks.filter((task) => isWanted(task) && !isOnNode(task));
   const waiting = unplaced.find(({ id }) => view.task.get(id) === undefined) ?? unplaced[0];
   if (waiting === undefined) {
     if (serviceModeOf(service.spec).startsWith('global')) return 'a global task does not move';
-    if (withoutImage?.has(service.id)) return `only ${host} has its image`;
+    const gap = imageGaps.get(service.id);
+    if (gap?.outcome === STOPS) return gap.detail;
     return 'its restart policy replaces no task';
   }
   const volume = awaitedVolume(waiting);
@@ -97,9 +117,24 @@ function judgePrimary(
   if (share < 0.5) return { outcome: STOPS, detail: 'a minority usually elects no primary' };
   const primary = view.task.get(primaryIdOf(service) ?? '');
   if (primary !== undefined && primary.nodeId !== node.id) return undefined;
-  return keepsQuorum(aftermath)
-    ? { outcome: PAUSES, detail: 'needs a new primary' }
-    : { outcome: STOPS, detail: 'its address cannot follow a new primary' };
+  if (!keepsQuorum(aftermath))
+    return { outcome: STOPS, detail: 'its address cannot follow a new primary' };
+  if (primary === undefined) return unknown('has no primary now');
+  return { outcome: PAUSES, detail: 'needs a new primary' };
+}
+
+/** Shoal does not know how many members the program needs, so it relies only on a majority. */
+function judgeReadiness(running: readonly Task[], wanted: number): Verdict | undefined {
+  const ready = countReplicas(running.filter((task) => !isUnready(task)));
+  const left = countReplicas(running);
+  if (ready === left || ready > wanted / 2) return undefined;
+  return unknown(`the ready check fails in ${left - ready} of the remaining replicas`);
+}
+
+/** A service that does not work now may not work after a failover either. */
+function judgePresent({ service, critical }: Aftermath): Verdict | undefined {
+  const [problem] = critical.get(service.id) ?? [];
+  return problem && unknown(`has the critical problem ${problem.kind} now`);
 }
 
 export function judgeReplicas(aftermath: Aftermath): ServiceVerdict {
@@ -110,15 +145,20 @@ export function judgeReplicas(aftermath: Aftermath): ServiceVerdict {
   const wanted = countReplicas(view.task.where('service', service.id).filter(isWanted));
   const running = countReplicas(placed.filter(isRunning));
   const starting = placed.filter((task) => !isRunning(task));
-  const primary = judgePrimary(aftermath, running, replicas / wanted);
+  const { outcome, detail } = worstOf(
+    { outcome: running > 0 ? CONTINUES : PAUSES, detail: '' },
+    judgePrimary(aftermath, running, replicas / wanted),
+    judgePresent(aftermath),
+    judgeReadiness(placed.filter(isRunning), wanted),
+    aftermath.imageGaps.get(service.id),
+  );
   const parts = [
-    primary?.detail,
+    detail,
     running > 0 && `keeps ${running} of ${wanted} replicas`,
     starting.length > 0 && startText(aftermath, starting),
     dataText(aftermath, starting),
     replicas < wanted && whyMissing(aftermath),
   ];
-  const outcome = primary?.outcome ?? (running > 0 ? CONTINUES : PAUSES);
   return { outcome, detail: parts.filter(Boolean).join('; '), replicas };
 }
 
@@ -134,6 +174,8 @@ export function judgeNextRun(aftermath: Aftermath): ServiceVerdict | undefined {
   if (replicas === 0 || tasks.some((task) => awaitedVolume(task)?.nodeId === aftermath.node.id)) {
     return { outcome: STOPS, detail: `its next run waits: ${whyMissing(aftermath)}`, replicas };
   }
+  const gap = aftermath.imageGaps.get(service.id);
+  if (gap !== undefined) return { ...gap, replicas };
   const detail = dataText(aftermath, placed);
   return detail === undefined ? undefined : { outcome: PAUSES, detail, replicas };
 }

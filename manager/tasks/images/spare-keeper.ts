@@ -22,6 +22,7 @@ import {
   chooseTarget,
   copiesMin,
   imageUsesOf,
+  isInRegistry,
   isSuitable,
 } from './spare-plan.ts';
 
@@ -78,15 +79,6 @@ export class SpareKeeper extends ReconcileLoop {
       subscribe: () => deps.store.watch(({ changes }) => this.#follow(changes)),
     });
     this.#deps = deps;
-  }
-
-  /** The ids of the services with an image that only this node had at the last check. */
-  servicesRelyingOn(nodeId: string): ReadonlySet<string> {
-    const alone = [...this.#tracked.values()].filter(
-      ({ dueAtMs, holderIds }) =>
-        dueAtMs !== never && holderIds.length === 1 && holderIds[0] === nodeId,
-    );
-    return new Set(alone.flatMap(({ services }) => services.map(({ id }) => id)));
   }
 
   #follow(changes: readonly Change[]): void {
@@ -170,8 +162,7 @@ export class SpareKeeper extends ReconcileLoop {
         for (const [index, { id }] of asked.entries()) {
           const image = images[index];
           if (image === undefined) continue;
-          // An image from Docker has the digest of its registry only as an alias.
-          if (!image.isImported || image.digest !== digestOf(tracked.reference)) return 'registry';
+          if (isInRegistry(image, tracked.reference)) return 'registry';
           tracked.holderIds = [...tracked.holderIds, id];
           tracked.image = image;
         }

@@ -38,6 +38,12 @@ export function answersAboutImages(node: Node): boolean {
   return node.status?.state === NodeStatusState.READY && supports(node, 'imageCopies');
 }
 
+/** An image from Docker counts as imported, and has the digest of its registry only as an alias. */
+export function isInRegistry({ isImported, digest }: NodeImage, reference: string): boolean {
+  const [, pinned = digest] = reference.split('@');
+  return !isImported || digest !== pinned;
+}
+
 function mayRun(node: Node, services: readonly Service[]): boolean {
   return services.some(({ spec }) => {
     const constraints = spec?.task?.placement?.constraints ?? [];

@@ -1,10 +1,11 @@
 /** The JSON of the swarm's problems. */
-import type {
-  FloatingStatus,
-  Forecast,
-  GetStatusResponse,
-  LossEffect,
-  Problem,
+import {
+  type FloatingStatus,
+  type Forecast,
+  type GetStatusResponse,
+  type LossEffect,
+  LossEffectOutcome,
+  type Problem,
 } from '#proto/gen/swarm';
 import { problemFields } from '#proto/model/problems';
 import type {
@@ -61,6 +62,7 @@ function effectJson(effect: LossEffect): LossEffectJson {
   return {
     Object: { Type: objectType, Name: objectName },
     Outcome: outcomes[outcome] ?? 'stops',
+    ...(outcome === LossEffectOutcome.UNKNOWN ? { Unknown: true } : {}),
     Detail: detail,
     ...(serviceId ? { ServiceID: serviceId, Replicas: replicas } : {}),
     ...(stack ? { Stack: stack } : {}),

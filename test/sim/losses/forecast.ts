@@ -41,7 +41,7 @@ import {
 } from './steps.ts';
 
 const { CONTINUES, PAUSES, STOPS } = LossEffectOutcome;
-const words = ['continues', 'pauses', 'stops'];
+const words = ['continues', 'pauses', 'stops', 'unknown'];
 /** For an election, the leader's patience with the node, and the start of a task. */
 const settleMs = 30_000;
 

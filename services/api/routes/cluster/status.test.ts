@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
-import { Node, Problem, ProblemSeverity } from '#proto/gen/swarm';
+import { LossEffect, LossEffectOutcome, Node, Problem, ProblemSeverity } from '#proto/gen/swarm';
 import { problemRecords } from '#proto/model/problems';
 import { timestampOfMs } from '#proto/model/time';
 import type { ForecastJson, StatusJson } from '#services/api-types/status';
@@ -127,6 +127,20 @@ describe('status', () => {
     }
     assert.match((await run('status --without any shpo')).err, /nothing found in stack: shpo/);
     assert.match((await run('status --without nobody')).err, /node nobody not found/);
+  });
+
+  test('--without, and an outcome is unknown → exit code 1; older clients read it as a stop', async (t) => {
+    const { swarm } = site.api.backend;
+    const outcome = LossEffectOutcome.UNKNOWN;
+    const effects = [LossEffect.create({ objectName: 'db', outcome, detail: 'has no primary' })];
+    const forecasts = [{ nodeId: 'n1', hostname: 'n1', effects }];
+    const control = { ...swarm.control(), getForecast: async () => ({ forecasts }) };
+    t.mock.method(swarm, 'control', () => control);
+    const { code, out } = await run('status --without any');
+    assert.equal(code, 1);
+    assert.match(out, /^Without n1, something may stop\.\n +db +unknown +has no primary/);
+    const json = await run('status --without any --format json');
+    assert.match(json.out, /"Survives":false.*"Outcome":"stops","Unknown":true/);
   });
 
   test('--without under an older leader → says to upgrade', async (t) => {

@@ -3,15 +3,32 @@ import { visible } from '#lib/text/visible';
 import type { ForecastJson, LossEffectJson } from '#services/api-types/status';
 import type { Style } from '#services/terminal/streams';
 
-const labels = { continues: 'continues', pauses: 'pauses', stops: 'STOPS' } as const;
-const tones = { continues: 'good', pauses: 'doubtful', stops: 'bad' } as const;
+const labels = {
+  continues: 'continues',
+  pauses: 'pauses',
+  unknown: 'unknown',
+  stops: 'STOPS',
+} as const;
+const tones = { continues: 'good', pauses: 'doubtful', unknown: 'bad', stops: 'bad' } as const;
 const labelWidth = 'continues  '.length;
 const limits =
-  'This knows neither real memory use, nor DNS, nor what a service needs from others, nor which nodes have an image without a digest.';
+  'This knows neither real memory use, nor DNS, nor what a service needs from others beyond depends_on.';
+
+function outcomeOf({ Outcome, Unknown }: LossEffectJson): keyof typeof labels {
+  return Unknown ? 'unknown' : Outcome;
+}
+
+function summaryOf(effects: readonly LossEffectJson[], style: Style): string {
+  const outcomes = effects.map(outcomeOf);
+  if (outcomes.includes('stops')) return style.paint('bad', 'something stops');
+  if (outcomes.includes('unknown')) return style.paint('bad', 'something may stop');
+  return style.paint('good', 'nothing stops for good');
+}
 
 function effectLines(effect: LossEffectJson, nameWidth: number, style: Style): string[] {
   const name = `  ${visible(effect.Object.Name).padEnd(nameWidth)}  `;
-  const label = style.paint(tones[effect.Outcome], labels[effect.Outcome].padEnd(labelWidth));
+  const outcome = outcomeOf(effect);
+  const label = style.paint(tones[outcome], labels[outcome].padEnd(labelWidth));
   const margin = ' '.repeat(name.length + labelWidth);
   const [first, ...rest] = style.wrap(visible(effect.Detail), margin.length);
   return [`${name}${label}${first}`, ...rest.map((line) => margin + line)];
@@ -22,11 +39,8 @@ export function renderForecast({ Nodes }: ForecastJson, showsAll: boolean, style
   const blocks = Nodes.map(({ Name, Effects }) => {
     const shown = Effects.filter(({ Outcome }) => showsAll || Outcome !== 'continues');
     const width = Math.max(...shown.map((effect) => visible(effect.Object.Name).length));
-    const verdict = Effects.some(({ Outcome }) => Outcome === 'stops')
-      ? style.paint('bad', 'something stops')
-      : style.paint('good', 'nothing stops for good');
     return [
-      `Without ${visible(Name)}, ${verdict}.`,
+      `Without ${visible(Name)}, ${summaryOf(Effects, style)}.`,
       ...shown.flatMap((effect) => effectLines(effect, width, style)),
     ];
   });

@@ -20,14 +20,16 @@ export function Forecast({ nodeId }: { readonly nodeId: string }): VNode {
         rows={effects.map((effect) => ({ ...effect, ID: effect.ServiceID ?? effect.Object.Type }))}
         columns={{
           Name: (effect) => effect.Object.Name,
-          Outcome: ({ Outcome }) => <Badge label={Outcome} tone={tones[Outcome]} />,
+          Outcome: ({ Outcome, Unknown }) => (
+            <Badge label={Unknown ? 'unknown' : Outcome} tone={tones[Outcome]} />
+          ),
           Detail: ({ Detail }) => Detail,
         }}
         empty={<Empty>{value ? 'Nothing would change.' : (error ?? 'Loading…')}</Empty>}
       />
       <p class="muted">
-        This knows neither real memory use, nor DNS, nor what a service needs from others, nor which
-        nodes have an image without a digest.
+        This knows neither real memory use, nor DNS, nor what a service needs from others beyond
+        depends_on.
       </p>
     </>
   );
