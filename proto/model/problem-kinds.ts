@@ -34,6 +34,7 @@ export const problemKinds = {
     'a replica waits for the node that has its volumes, or for the volumes to be copied',
   'ports-closed':
     'the tasks have listened only on unpublished ports for 2 minutes, or on no port for 10 minutes',
+  'not-ready': 'for a minute, a task has not passed its [ready check](services.md#ready-checks)',
   'no-primary': 'for a minute, no task has passed the [primary check](services.md#the-primary)',
   'several-primaries': 'more than one task passes the primary check',
   'job-failed': 'a run of a job has failed, and no later one has succeeded',

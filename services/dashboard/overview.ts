@@ -83,6 +83,8 @@ export interface TaskRow {
   readonly Outdated?: true;
   /** It has exited with 0, and its restart policy asks for no other task. */
   readonly Finished?: true;
+  /** It runs, but does not pass its ready check. */
+  readonly Unready?: true;
 }
 
 export interface NetworkRow extends StackedRow {

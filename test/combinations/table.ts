@@ -47,7 +47,7 @@ export const table = {
   port: ['none', 'ingress', 'host', 'any host port'],
   route: ['none', 'route'],
   release: ['none', 'timed', 'manual', 'blue-green'],
-  health: ['none', 'command', 'http'],
+  health: ['none', 'command', 'http', 'ready command', 'ready http'],
   dependency: ['none', 'healthy', 'completed', 'restart'],
   placement: ['none', 'one per node', 'workers', 'manager'],
   reservation: ['none', 'small', 'most of a node'],
@@ -171,6 +171,7 @@ function labelsOf(combination: Combination, setting: Setting): Record<string, st
     labels['shoal.release.check'] = 'health';
     labels['shoal.release.keep'] = '1s';
   }
+  if (combination.health === 'ready http') labels['shoal.ready-timeout'] = '1m';
   if (dependency !== 'none') {
     const condition = dependency === 'restart' ? 'healthy:restart' : dependency;
     labels['shoal.depends-on'] = `${baseOf(setting)}:${condition}`;
@@ -180,6 +181,8 @@ function labelsOf(combination: Combination, setting: Setting): Record<string, st
 
 function healthOf({ health }: Combination): Partial<ContainerSpec> {
   if (health === 'none') return {};
+  if (health === 'ready command') return { labels: { 'shoal.ready-cmd': 'true' } };
+  if (health === 'ready http') return { labels: { 'shoal.ready-http': ':80/' } };
   const test = health === 'command' ? ['CMD', 'true'] : [];
   const times = { startInterval: durationOfMs(quickMs), startPeriod: durationOfMs(60_000) };
   return {

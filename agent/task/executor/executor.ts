@@ -40,7 +40,6 @@ import type { VolumeGate } from '#machine/volumes/gate';
 import type { ContainerSpec, NodeDescription, PortConfig, Task } from '#proto/gen/swarm';
 import { MountType, TaskState } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
-import { checkOf } from '#proto/model/checks';
 import { isRouted } from '#proto/model/edge/routes';
 import { removedLogMs } from '#proto/model/logging/removed-log';
 import { hasPrimaryCheck } from '#proto/model/primary';
@@ -58,13 +57,12 @@ import type {
   StartObserver,
   WatchOutcome,
 } from '../types.ts';
+import { followChecks } from './checks.ts';
 import { containerIdOf, containerRequest, hostnameOf } from './container-request.ts';
 import { viewOf } from './container-view.ts';
 import { ImagePuller, type ImagePullerDeps } from './image-puller.ts';
 import { type ListeningDeps, untilListening } from './listening.ts';
 import { hostPortRequests, portConfigs, shareHostPort } from './ports.ts';
-import { followPrimaryCheck } from './primary-check.ts';
-import { followReadyCheck } from './ready-check.ts';
 import { isSameRegistry, parseRegistryAuth } from './registry-auth.ts';
 import { aliasEntries, networkingOf } from './task-networking.ts';
 
@@ -271,7 +269,8 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const broken = this.#deps.taskFiles
       .whenBroken(id, both)
       ?.then((detail): WatchOutcome => ({ kind: 'unhealthy', detail }));
-    const asked = starting ? [] : this.#followChecks(task, ready, both);
+    const observers = { ready, onPrimaryCheck: this.#deps.onPrimaryCheck };
+    const asked = starting ? [] : followChecks(task, this.#probeDeps(id), observers, both);
     if (!isProbed && !broken && asked.length === 0 && !this.#unadopted.has(id)) return ended;
     const probed = isProbed ? this.#probe(id, check, starting, both) : undefined;
     const adopted = this.#keepAdopting(task, both);
@@ -282,18 +281,6 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       // The abort also ends the other waits, whose results do not matter.
       await Promise.allSettled([ended, probed, broken, ...asked, adopted]);
     }
-  }
-
-  #followChecks(
-    task: Task,
-    observer: ReadyObserver | undefined,
-    signal: AbortSignal,
-  ): Promise<never>[] {
-    const [primary, ready] = [checkOf('primary', task.spec), checkOf('ready', task.spec)];
-    const deps = this.#probeDeps(containerIdOf(task.id));
-    const onResult = (passes?: boolean): void => this.#deps.onPrimaryCheck(task.id, passes);
-    const asked = primary ? [followPrimaryCheck(primary, deps, onResult, signal)] : [];
-    return ready && observer ? [...asked, followReadyCheck(ready, deps, observer, signal)] : asked;
   }
 
   /** Resolves when the container becomes unhealthy or, with `starting`, ready. */

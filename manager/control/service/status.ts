@@ -14,6 +14,7 @@ import {
 import { compareCreation } from '#proto/model/clocks/creation-order';
 import { hasFinishedWork } from '#proto/model/finished-work';
 import { isDown } from '#proto/model/node/basics';
+import { isUnready } from '#proto/model/ready';
 import { openRelease } from '#proto/model/release/release';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
@@ -35,6 +36,7 @@ export function statusOf(
     runningTasks: runningCount(view, service, counted),
     completedTasks: completedCount(service, counted),
     finishedTasks: finishedCount(service, counted),
+    unreadyTasks: counted.filter((task) => isUnready(task) && isRunning(view, task)).length,
   });
 }
 

@@ -149,7 +149,9 @@ function summaryOf(service: Service, counts: Counts, slots: number): string {
     return `${completedTasks} of ${countTasks(total)} completed, ${runningTasks} running${next}`;
   }
   if (!isGlobal(service) && counts.desiredTasks === 0) return 'scaled to 0 replicas';
-  return `${runningTasks} of ${countTasks(isGlobal(service) ? slots : counts.desiredTasks)} running`;
+  const unready = counts.unreadyTasks > 0 ? `, ${counts.unreadyTasks} not ready` : '';
+  const wanted = countTasks(isGlobal(service) ? slots : counts.desiredTasks);
+  return `${runningTasks} of ${wanted} running${unready}`;
 }
 
 function countTasks(count: number): string {

@@ -38,6 +38,7 @@ export interface Finding {
     | 'failing'
     | 'ended'
     | 'starting'
+    | 'unready'
     | 'port'
     | 'update'
     | 'release'

@@ -4,13 +4,15 @@ import type { ReadTx } from '#manager/state/store/types';
 import { shouldRestart } from '#manager/tasks/orchestrator/restart/policy';
 import type { Slot } from '#manager/tasks/orchestrator/slot';
 import { createdAtMs, hasEnded, isActive, reportedAtMs } from '#manager/tasks/orchestrator/task';
+import { isUnderWay } from '#manager/tasks/orchestrator/update/status';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { isLost } from '#proto/model/node/basics';
+import { isUnready } from '#proto/model/ready';
 import { isDependency, reasonOf } from '#proto/model/reasons/task';
 import { isJob } from '#proto/model/revision/iteration';
 import { observedState } from '#proto/model/task-state';
 import { explainEnd, explainFailure, failedAttempts, isFinishedRun, lifeMsOf } from './failures.ts';
-import { type Finding, hint, type Scope } from './finding.ts';
+import { type Finding, hint, type Scope, serviceName } from './finding.ts';
 
 /** A task in a crash loop runs some of the time. It counts as recovered after at least this long. */
 export const recoveredAfterMs = 60_000;
@@ -34,7 +36,9 @@ export function explainTask(scope: Scope, task: Task, slot: Slot): Finding | und
   if (state === TaskState.READY && isDependency(reasonOf(task)?.code))
     return dependency(scope, task);
   const mustGo = isOver || (task.nodeId !== '' && isLost(scope.view.node.get(task.nodeId)));
-  if (state === TaskState.RUNNING && !mustGo) return afterCrashes(scope, task, slot);
+  if (state === TaskState.RUNNING && !mustGo) {
+    return afterCrashes(scope, task, slot) ?? unready(scope, task);
+  }
   const [failed] = failedAttempts(task, slot);
   if (failed !== undefined) {
     const isLoop = recentCrashes(task, slot).length >= loopCrashesMin;
@@ -48,6 +52,14 @@ export function explainTask(scope: Scope, task: Task, slot: Slot): Finding | und
   const isHeldUp = !mustGo && state === TaskState.PREPARING && err !== '';
   const needsAction = isHeldUp && scope.nowMs - createdAtMs(task, scope.nowMs) > retriesMsMax;
   return { kind: 'starting', needsAction, reason: err === '' ? step : `${step}: ${err}` };
+}
+
+function unready(scope: Scope, task: Task): Finding | undefined {
+  if (!isUnready(task)) return undefined;
+  const help = 'The task keeps running. Read what it says, and test the ready check';
+  const hints = [hint(help, 'service', 'logs', '--tail', '20', serviceName(scope))];
+  const reason = task.status?.err ?? '';
+  return { kind: 'unready', needsAction: !isUnderWay(scope.service), reason, hints };
 }
 
 /** Whether the replica has finished a run, and only the restart delay holds back the next one. */

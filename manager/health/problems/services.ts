@@ -51,6 +51,7 @@ import {
   type Verdict,
 } from './symptom.ts';
 import { isInherited } from './track.ts';
+import { judgeUnready, unreadyProblemId } from './unready.ts';
 
 const { WARNING, CRITICAL } = ProblemSeverity;
 
@@ -244,9 +245,11 @@ function judgeStart(scope: ServiceFacts, ofTasks: readonly Explained[]): Symptom
 function judgeTasks(scope: ServiceFacts, findings: readonly Explained[]): Symptom[] {
   const { service } = scope;
   const id = ids.tasks(service.id);
-  const ofTasks = findings.filter(
-    ({ finding, tasks }) => tasks.length > 0 || (finding.kind === 'nodes' && finding.needsAction),
-  );
+  const ofTasks = findings
+    .filter(({ finding }) => finding.kind !== 'unready')
+    .filter(
+      ({ finding, tasks }) => tasks.length > 0 || (finding.kind === 'nodes' && finding.needsAction),
+    );
   const troubles = ofTasks.filter((one) => isTrouble(scope, one));
   const [worst] = troubles;
   if (worst === undefined) return judgeStart(scope, ofTasks);
@@ -295,7 +298,10 @@ function judgeRollout(scope: ServiceFacts, findings: readonly Explained[]): Symp
   const verdict = found && rolloutVerdict(scope, found.finding);
   const object = ofService(service);
   const commitId = ids.commit(object.stack ?? '');
-  const root = problemRecords.get(scope.view, commitId) && { rootId: commitId };
+  const rootId = [commitId, unreadyProblemId(service.id)].find((it) =>
+    problemRecords.get(scope.view, it),
+  );
+  const root = rootId && { rootId };
   if (verdict !== undefined) return [symptom(id, object, { ...verdict, ...root })];
   return isUpdateOpen(service) ? [undecided(id)] : [];
 }
@@ -314,6 +320,13 @@ function judgeFollowing({ service }: Scope, findings: readonly Explained[]): Sym
 export async function judgeService(scope: ServiceFacts): Promise<Symptom[]> {
   if (scope.service.isHeld || scope.service.pendingDelete) return [];
   const findings = await findingsOf(scope);
-  const judges = [judgeTasks, judgePrimary, judgeRollout, judgeFollowing, judgeSchedule];
+  const judges = [
+    judgeTasks,
+    judgeUnready,
+    judgePrimary,
+    judgeRollout,
+    judgeFollowing,
+    judgeSchedule,
+  ];
   return judges.flatMap((judge) => judge(scope, findings));
 }

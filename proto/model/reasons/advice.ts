@@ -1,4 +1,4 @@
-/** Says what to do about a task that has ended, for waiting commands and for `service explain`. */
+/** Says what to do about a task that has failed, for waiting commands and for `service explain`. */
 import type { ReasonCode } from './sentences.ts';
 
 /** A command that exits with code 0 sooner has not done any work. */
@@ -11,6 +11,7 @@ export const cleanExitAdvice =
 const failureAdvice: Readonly<Partial<Record<ReasonCode, string>>> = {
   unhealthy:
     'check the command or address of the health check; a slow start needs a longer start period',
+  'not-ready': 'test the ready check; a task that needs more time needs a longer --ready-timeout',
   'out-of-memory': 'raise the memory limit of the service',
   'image-away':
     'if the image was built in the swarm, deploy again when its node is back; ' +

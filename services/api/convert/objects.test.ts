@@ -172,7 +172,8 @@ describe('service', () => {
       desiredTasks: 3,
       runningTasks: 2,
       completedTasks: 1,
-      finishedTasks: 0,
+      unreadyTasks: 0,
+finishedTasks: 0,
     };
     const shownPort = {
       Protocol: 'tcp',

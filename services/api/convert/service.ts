@@ -107,6 +107,7 @@ export function serviceJson(service: Service, status?: ServiceStatus, problem?: 
         DesiredTasks: status.desiredTasks,
         CompletedTasks: status.completedTasks,
         ...ifSet('FinishedTasks', status.finishedTasks || undefined),
+        ...ifSet('UnreadyTasks', status.unreadyTasks || undefined),
       },
     }),
     ...ifSet('Problem', problem && problemJson(problem)),

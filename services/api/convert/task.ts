@@ -1,6 +1,7 @@
 /** Tasks as the API shows them. */
 import { type Service, type Task, TaskSpec, TaskState } from '#proto/gen/swarm';
 import { primaryIdOf } from '#proto/model/primary';
+import { isUnready } from '#proto/model/ready';
 import type { Reason } from '#proto/model/reasons/sentences';
 import { reasonOf, statusFor } from '#proto/model/reasons/task';
 import { observedState, taskStateText } from '#proto/model/task-state';
@@ -94,5 +95,6 @@ export function taskJson(task: Task, service?: Service) {
     // Docker's API does not have these fields.
     ...ifSet('ReleaseRole', releaseRoleOf(service, task)),
     ...(primaryIdOf(service) === task.id ? { Primary: true } : {}),
+    ...(isUnready(task) ? { Unready: true } : {}),
   };
 }

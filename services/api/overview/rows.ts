@@ -22,6 +22,7 @@ import { followStatusOf } from '#proto/model/images/follow';
 import { attachmentsOf, driverOf, isEncrypted, isPredefined } from '#proto/model/network';
 import { conditionsOf, isSilence, lacksOf } from '#proto/model/node/conditions';
 import { primaryIdOf } from '#proto/model/primary';
+import { isUnready } from '#proto/model/ready';
 import { messagesOf } from '#proto/model/reasons/lacks';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { matchesSpec } from '#proto/model/revision/revision';
@@ -165,6 +166,7 @@ function taskRow(task: Task, view: ReadTx, sees: StackFilter): TaskRow | undefin
     ...(volumes.length === 0 ? {} : { Volumes: volumes }),
     ...(isCurrent(view, task, service) ? {} : { Outdated: true }),
     ...(hasFinishedWork(task) ? { Finished: true } : {}),
+    ...(isUnready(task) ? { Unready: true } : {}),
   };
 }
 

@@ -92,7 +92,13 @@ const resources = keep('NanoCPUs', 'MemoryBytes');
 
 export const service = {
   ...keep('ID', 'UpdatedAt', 'RunsInDocker'),
-  ServiceStatus: keep('RunningTasks', 'DesiredTasks', 'CompletedTasks', 'FinishedTasks'),
+  ServiceStatus: keep(
+    'RunningTasks',
+    'DesiredTasks',
+    'CompletedTasks',
+    'FinishedTasks',
+    'UnreadyTasks',
+  ),
   UpdateStatus: { ...keep('State', 'StartedAt'), Message: 'text' },
   ReleaseStatus: 'isSet',
   AutoscaleStatus: 'isSet',

@@ -168,13 +168,13 @@ class ReplicaWatch {
     const awaited: ReplicaJson[] = [];
     const hopeless: ReplicaJson[] = [];
     for (const replica of replicas) {
-      const { Name, TaskID, State, Problem } = replica;
+      const { Name, TaskID, State, Problem, ReadyTimeoutMs: patienceMs = stalledMsMax } = replica;
       if (State === 'running') {
         if (ageMs(this.#runningSinceMs, TaskID) < runningMsMin) awaited.push(replica);
         continue;
       }
       const isStuck = Problem !== undefined || !['preparing', 'starting'].includes(State);
-      const isHopeless = isStuck && ageMs(this.#problemSinceMs, Name) >= stalledMsMax;
+      const isHopeless = isStuck && ageMs(this.#problemSinceMs, Name) >= patienceMs;
       (isHopeless ? hopeless : awaited).push(replica);
     }
     return { awaited, hopeless };

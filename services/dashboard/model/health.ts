@@ -16,6 +16,7 @@ interface Counts {
   readonly running: number;
   readonly outdated: number;
   readonly starting: number;
+  readonly unready: number;
   readonly completed: number;
   /** The error of a task that has failed or cannot start; empty if there is none. */
   readonly error: string;
@@ -57,6 +58,7 @@ function countsOf(cluster: Cluster, service: ServiceRow, all: readonly TaskRow[]
   const up = new Set<number | string>();
   const current = new Set<number | string>();
   let starting = 0;
+  let unready = 0;
   const nodes = new Set<string>();
   const completed = new Set<number | string>();
   let error = '';
@@ -66,6 +68,7 @@ function countsOf(cluster: Cluster, service: ServiceRow, all: readonly TaskRow[]
     if (isUp(phase)) up.add(slot);
     if (phase === 'running') current.add(slot);
     if (phase === 'starting') starting++;
+    if (isUp(phase) && task.Unready) unready++;
     const isFailure = phase === 'failed' && isPresent(cluster, task);
     if (isFailure) error = task.Error ?? task.State;
     else if (phase === 'starting') error ||= task.Error ?? '';
@@ -77,6 +80,7 @@ function countsOf(cluster: Cluster, service: ServiceRow, all: readonly TaskRow[]
     desired,
     running: up.size,
     outdated: up.size - current.size,
+    unready,
     starting,
     completed: completed.size,
     error,
@@ -102,6 +106,7 @@ function serviceState(service: ServiceRow, counts: Counts, problems: ProblemList
   const rollout = rollouts.get(service.UpdateState);
   if (rollout !== undefined) return rollout;
   if (desired === 0) return { label: 'No tasks', tone: 'idle' };
+  if (counts.unready > 0) return { label: 'Not ready', tone: 'busy' };
   if (running + completed >= desired) return problems.sound(running > 0 ? 'Running' : 'Complete');
   return { label: error === '' && starting > 0 ? 'Starting' : 'Lacks tasks', tone: 'busy' };
 }

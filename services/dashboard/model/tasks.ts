@@ -29,6 +29,7 @@ export function isUp(phase: Phase): boolean {
 }
 
 export function stateText(task: TaskRow, phase: Phase): string {
+  if (isUp(phase) && task.Unready) return 'running, not ready';
   if (phase === 'outdated') return 'running, old version';
   if (phase === 'starting' && task.State === 'ready') return 'waiting to start';
   return phase === 'lost' || phase === 'stopping' ? phase : task.State;

@@ -1,6 +1,6 @@
 /**
- * Decides whether a service has converged, by the docker client's rule. A task counts if it runs
- * and should run; here also if it has completed and is not restarted. Of several tasks in one slot,
+ * Decides whether a service has converged, by the docker client's rule. A task counts if it runs,
+ * is ready and should run; here also if it has completed and is not restarted. Of several tasks in one slot,
  * or on one node of a global service, the one with the earliest desired state counts, then the one
  * with the earliest state; of those that have ended, the newest. Pure.
  */
@@ -181,7 +181,7 @@ export function checkConvergence(
 ): Convergence {
   const isUp = ({ NodeID = '' }: TaskJson): boolean => NodeID === '' || !downNodes.has(NodeID);
   const counts = (task: TaskJson): boolean =>
-    runs(task) || (mayComplete(service) && isCompleted(task));
+    (runs(task) && !task.Unready) || (mayComplete(service) && isCompleted(task));
   const { Replicated, Global } = service.Spec.Mode ?? {};
   if (Global !== undefined) {
     const perNode = newestBy(

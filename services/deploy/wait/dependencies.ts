@@ -65,6 +65,8 @@ async function observeUnmet(
   // The daemon also takes a name for the beginning of an id.
   if (seen.service.Spec.Name.toLowerCase() !== name.toLowerCase()) return undefined;
   if (condition === 'healthy' && awaitsPrimary(seen.service, seen.tasks)) return seen;
-  const runs = seen.tasks.some(({ Status }) => ['running', 'complete'].includes(Status.State));
+  const runs = seen.tasks
+    .filter(({ Unready }) => !Unready || condition !== 'healthy')
+    .some(({ Status }) => ['running', 'complete'].includes(Status.State));
   return runs && condition !== 'completed' ? undefined : seen;
 }

@@ -91,7 +91,8 @@ export class Inquiry {
         task.ServiceID === place.service.ID
           ? place.service
           : await this.#get<ServiceJson>(path`/services/${task.ServiceID ?? ''}`, logMsMax);
-      if (isFailure(service, task)) await this.#reportFailure({ ...place, service }, task);
+      if (isFailure(service, task) || task.Unready)
+        await this.#reportFailure({ ...place, service }, task);
     };
     this.#start(read());
   }

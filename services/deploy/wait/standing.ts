@@ -96,7 +96,7 @@ function isHindered(task: TaskJson): boolean {
 function reasonOf(tasks: readonly TaskJson[]): string {
   const waiting = tasks
     .filter((task) => isReleased(task) || task.DesiredState === 'ready')
-    .filter(({ Status }) => Status.State !== 'running' && Status.State !== 'complete')
+    .filter(({ Status, Unready }) => Unready || !['running', 'complete'].includes(Status.State))
     .sort((a, b) => (a.CreatedAt < b.CreatedAt ? 1 : -1))
     .map((task) => task.Status.Err || (isReleased(task) ? task.Status.Message : '') || '');
   return waiting.find((reason) => reason !== '') ?? '';

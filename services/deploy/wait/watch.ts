@@ -17,6 +17,7 @@ import {
   standingOf,
   unknownResultOf,
 } from './standing.ts';
+import { UnreadyWatch } from './unready.ts';
 import type { Goal, Verdict } from './verdict.ts';
 
 const monitorDefaultMs = 5_000;
@@ -30,6 +31,18 @@ function warningsOf(tasks: readonly TaskJson[]): string[] {
   return [...new Set(running.flatMap(({ Status }) => Status.Err || []))];
 }
 
+function isUpdating({ UpdateStatus }: ServiceJson): boolean {
+  return ['updating', 'rollback_started'].includes(UpdateStatus?.State ?? '');
+}
+
+/** An unready task keeps running, so only a command ends this state. */
+function pausedProblem({ service, tasks }: Observation, message: string): Problem {
+  const problem = problemIn(service, message);
+  const isUnready = tasks.some(({ ID, Unready }) => Unready && ID === problem.taskId);
+  if (!isUnready || service.UpdateStatus?.State !== 'paused') return problem;
+  return { ...problem, advice: `"shoal service rollback ${service.Spec.Name}" undoes the update` };
+}
+
 function monitorMsOf({ Spec }: ServiceJson): number {
   return (Spec.UpdateConfig?.Monitor ?? 0) / nsPerMs || monitorDefaultMs;
 }
@@ -39,6 +52,7 @@ export class Watch {
   /** Whether to go on although the restarts of a replica look hopeless. */
   readonly #isPatient: boolean;
   readonly #failures = new Failures();
+  readonly #unready = new UnreadyWatch();
   readonly #release: ReleaseWatch;
   #isPaused: boolean;
   #template: ServiceJson['Spec']['TaskTemplate'] | undefined;
@@ -71,15 +85,20 @@ export class Watch {
     const news = this.#failures.add(seen);
     const { line, held } = standing;
     this.#isPaused &&= rolloutOf(service).kind === 'failed';
+    const unready = this.#unready.judge(seen, nowMs);
+    // The managers decide whether an unready task fails their update.
+    const late = isUpdating(service) || standing.isComplete ? undefined : unready.problem;
     const failure =
       this.#rolloutProblem(seen, news) ??
       this.#deadEnd(standing, nowMs) ??
-      (this.#isPatient ? undefined : news.cannotStart);
+      (this.#isPatient ? undefined : (news.cannotStart ?? late));
     if (failure !== undefined) return { kind: 'failed', line, problem: failure };
     if (this.#isStable(seen, standing, nowMs)) return this.#arrive(seen, line);
-    const moves = standing.count > this.#countMax || (standing.isBusy && !this.#failures.hasLoop);
+    const isBusy = standing.isBusy || unready.isAwaited;
+    const moves = standing.count > this.#countMax || (isBusy && !this.#failures.hasLoop);
     this.#countMax = Math.max(this.#countMax, standing.count);
-    return { kind: 'waiting', line, problem: news.loop ?? standing.obstacle, moves, held };
+    const problem = news.loop ?? standing.obstacle ?? unready.problem;
+    return { kind: 'waiting', line, problem, moves, held };
   }
 
   #standingOf(seen: Observation): Standing {
@@ -144,7 +163,7 @@ export class Watch {
     const rollout = rolloutOf(service);
     if (rollout.kind === 'failed') {
       const fails = failure !== undefined || !this.#isPaused;
-      return fails ? problemIn(service, rollout.message) : undefined;
+      return fails ? pausedProblem(seen, rollout.message) : undefined;
     }
     if (rollout.kind === 'rolled back' && this.#goal.isRollback !== true) {
       return rollbackProblem(seen, rollout.message);
@@ -173,17 +192,15 @@ export class Watch {
     const live = wanted.filter((task) => !hasEnded(task));
     // If the update went on while its tasks still fail, it would stop more of the old ones.
     const isReady = this.#isPaused
-      ? standing.deadEnd === undefined && live.every(({ Status }) => Status.State === 'running')
+      ? standing.deadEnd === undefined &&
+        live.every(({ Status, Unready }) => Status.State === 'running' && !Unready)
       : standing.isComplete;
     const ids = live.map(({ ID }) => ID).join();
     const sinceMs = this.#stable?.ids === ids ? this.#stable.sinceMs : nowMs;
     this.#stable = isReady ? { ids, sinceMs } : undefined;
     // The managers end an update only when the nodes have confirmed that its tasks still run.
-    const isOpen = ['updating', 'rollback_started'].includes(
-      seen.service.UpdateStatus?.State ?? '',
-    );
     const isOwn = this.#goal.isDependency !== true && !this.#ignoresRelease(seen.service);
-    if (isOpen && isOwn) return false;
+    if (isUpdating(seen.service) && isOwn) return false;
     return isReady && nowMs - sinceMs >= this.#holdMs(seen);
   }
 

@@ -175,6 +175,25 @@ test('an update → the primary changes once', async (t) => {
   await clientsReach(2);
 });
 
+test('a wrong password fails the ready check → the update stops at the first replica', async () => {
+  const password = join(shared, 'password');
+  writeFileSync(password, 'right');
+  await shoal('secret create password', password);
+  await shoal(
+    `service create --name pool ${spread} --no-resolve-image --secret password ` +
+      '--stop-grace-period 0s --update-monitor 1s --rollback-monitor 1s --ready-cmd',
+    'grep -q right /run/secrets/password || { echo login refused; exit 1; }',
+    ...['busybox', 'sleep', '3600'],
+  );
+  await shoal('service update -d --ready-timeout 10s pool');
+  writeFileSync(password, 'wrong');
+  await assert.rejects(shoal('secret update password', password), /still not ready.*login refused/);
+  assert.match(await shoal('service ls'), /pool .* 3\/3 \(1 not ready\)/);
+  await shoal('service rollback pool');
+  assert.doesNotMatch(await shoal('service ls'), /not ready/);
+  await shoal('service rm pool');
+});
+
 test('node reboot, also with replicas that cannot move → the primary changes once', async (t) => {
   await shoal(`service create --name peers ${spread} --stop-grace-period 0s whoami:1`);
   const leader = await lab.leader('m1');

@@ -8,10 +8,14 @@ import { commit, enter } from '#manager/tasks/scheduler/volumes/testing/moves';
 import {
   Annotations,
   Backup,
+  ContainerSpec,
   NodeDescription,
+  NodeSpec,
   NodeSpecAvailability,
   NodeVolume,
+  TaskSpec,
   TaskState,
+  TaskStatus,
   TrackedVolume,
   type VolumeOperation,
   VolumeOperationPhase,
@@ -61,6 +65,30 @@ function open(cluster: DataCluster): readonly VolumeOperation[] {
 function leaving({ store: { view }, clock }: DataCluster) {
   return [...leavingVolumes(view, must(view.node.get('a'), 'the node exists'), clock.now())];
 }
+
+test('another replica fails its ready check → the move waits until it passes', async (t) => {
+  const members = { replicas: 2, sources: ['db-{{.Task.Slot}}'] };
+  const cluster = await drained(t, members, { 'shoal.volumes.drain': 'keep' });
+  await cluster.store.update((tx) => {
+    const node = must(tx.node.get('a'), 'the node exists');
+    const spec = NodeSpec.create({
+      ...node.spec,
+      annotations: Annotations.create({ labels: moves }),
+    });
+    const refusals = ['not ready', ''].map((err) => {
+      for (const task of tx.task.all()) {
+        const container = ContainerSpec.create({
+          ...task.spec?.container,
+          labels: { 'shoal.ready-cmd': 'is' },
+        });
+        const status = TaskStatus.create({ ...task.status, err: task.nodeId === 'a' ? '' : err });
+        tx.update('task', { ...task, status, spec: TaskSpec.create({ ...task.spec, container }) });
+      }
+      return [...leavingVolumes(tx, { ...node, spec }, 0)].map(({ refusal = 'none' }) => refusal);
+    });
+    assert.match(refusals.join(), /^the move waits until task \S+ is ready,none$/);
+  });
+});
 
 test('a plain drain stops the task and moves nothing', async (t) => {
   const cluster = await drained(t, {}, {});

@@ -7,6 +7,7 @@ import {
   wakeOn,
 } from '#manager/state/loop/leader-loop';
 import type { Change, WriteTx } from '#manager/state/store/types';
+import { hasReadyCheck } from '#proto/model/ready';
 import { isDrained } from '#proto/model/volumes/drain';
 import { beginMove } from '../begin.ts';
 import { isReady } from '../nodes.ts';
@@ -28,7 +29,8 @@ export class Drainer extends ReconcileLoop {
 
   /** Room that ended tasks have freed is found by the next periodic round. */
   #matters(change: Change): boolean {
-    if (this.#drained.length > 0) return change.table !== 'task';
+    if (this.#drained.length > 0)
+      return change.table !== 'task' || hasReadyCheck(change.object.spec);
     return change.table === 'node' && isDrained(change.object);
   }
 

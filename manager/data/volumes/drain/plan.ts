@@ -7,11 +7,15 @@ import type { ReadTx } from '#manager/state/store/types';
 import { Destinations, imageTasks } from '#manager/tasks/scheduler/volumes/destination';
 import {
   type Node,
+  type Task,
   type VolumeOperation,
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
 import { requireOfManagers } from '#proto/model/levels/managers';
+import { hasReadyCheck, runsReady } from '#proto/model/ready';
+import { taskName } from '#proto/model/task-name';
+import { isWanted } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
 import { asksForMoves, drainMoves, isDrained } from '#proto/model/volumes/drain';
 import { VolumeHolds } from '#proto/model/volumes/holds';
@@ -102,6 +106,18 @@ function retryTimeOf(failures: readonly VolumeOperation[]): number {
   return last === undefined ? Number.NEGATIVE_INFINITY : msOfTimestamp(last.endedAt) + retryMs;
 }
 
+/** A move stops its tasks, so a ready one waits while another replica of its service is not ready. */
+function unreadyPeerOf(view: ReadTx, users: readonly Task[]): string | undefined {
+  for (const user of users.filter((task) => hasReadyCheck(task.spec) && runsReady(task))) {
+    const peer = view.task
+      .where('service', user.serviceId)
+      .filter((task) => isWanted(task) && users.every(({ id }) => id !== task.id))
+      .find((task) => !runsReady(task));
+    if (peer !== undefined) return `the move waits until task ${taskName(peer)} is ready`;
+  }
+  return undefined;
+}
+
 function nextMove(
   view: ReadTx,
   node: Node,
@@ -109,6 +125,8 @@ function nextMove(
   destinations: Destinations,
 ): Pick<LeavingVolume, 'next' | 'refusal'> {
   const fromNodeId = node.id;
+  const refusal = unreadyPeerOf(view, volumeUsers(view, fromNodeId, names));
+  if (refusal !== undefined) return { refusal };
   try {
     requireOfManagers(view, 'volumeOperations', 'volumes cannot move');
     requireAble(view, fromNodeId, ['rsync'], 'volumes cannot move');

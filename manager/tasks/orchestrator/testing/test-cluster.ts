@@ -31,6 +31,7 @@ import {
   TaskStatus,
 } from '#proto/gen/swarm';
 import { occupies } from '#proto/model/node/occupancy';
+import { hasReadyCheck } from '#proto/model/ready';
 import { newJobStatus, updatedJobStatus } from '#proto/model/schedule/status';
 import { observedState } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
@@ -42,9 +43,16 @@ import { checkCommit } from './invariants.ts';
 
 /**
  * The agent's next report of a task, if it does what the managers want. A `slow` one is started, but
- * not healthy yet.
+ * not healthy yet. An `unready` one fails its ready check, if it has one.
  */
-export type Behaviour = 'healthy' | 'slow' | 'fails' | 'rejects' | 'completes' | 'stuck';
+export type Behaviour =
+  | 'healthy'
+  | 'slow'
+  | 'unready'
+  | 'fails'
+  | 'rejects'
+  | 'completes'
+  | 'stuck';
 
 export interface ServiceChange {
   readonly replicas?: number;
@@ -321,14 +329,18 @@ export class TestCluster {
       this.#report(tx, task, TaskState.REJECTED, 'no such image');
       return;
     }
+    const unready = hasReadyCheck(task.spec) ? 'not ready' : '';
     if (state === TaskState.RUNNING) {
+      if (unready && behaviour === 'healthy') this.#report(tx, task, state);
+      if (behaviour === 'unready') this.#report(tx, task, state, unready);
       if (behaviour === 'fails') this.#report(tx, task, TaskState.FAILED, 'exit code 1');
       if (behaviour === 'completes') this.#report(tx, task, TaskState.COMPLETE);
       return;
     }
     if (behaviour === 'slow' && state === TaskState.STARTING) return;
     const next = onTheWay[onTheWay.indexOf(state) + 1];
-    if (next !== undefined && next <= task.desiredState) this.#report(tx, task, next);
+    if (next === undefined || next > task.desiredState) return;
+    this.#report(tx, task, next, next === TaskState.RUNNING ? unready : '');
   }
 
   #report(tx: WriteTx, task: Task, state: TaskState, err = ''): void {

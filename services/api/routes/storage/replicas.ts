@@ -8,6 +8,7 @@ import {
   TaskState,
   type VolumeOperation,
 } from '#proto/gen/swarm';
+import { isUnready, readyTimeoutMsOf } from '#proto/model/ready';
 import { reasonOf } from '#proto/model/reasons/task';
 import type { ResourceView } from '#proto/model/stored/stored-kind';
 import { hasFailed, isActive, observedState, taskStateText } from '#proto/model/task-state';
@@ -37,13 +38,21 @@ function createdMs({ meta }: Task): number {
  * `tasks` are those of one replica since the operation began, `current` is the one to run, and
  * `stopped` the one that the operation has stopped.
  */
-export function replicaJson(name: string, current: Task, tasks: readonly Task[], stopped?: Task) {
+export function replicaJson(
+  service: Service,
+  name: string,
+  current: Task,
+  tasks: readonly Task[],
+  stopped?: Task,
+) {
   const failed = tasks.findLast(hasFailed);
-  const state = observedState(current);
+  const state = isUnready(current) ? TaskState.STARTING : observedState(current);
   return {
     Name: name,
     TaskID: current.id,
     State: taskStateText(state),
+    // Set while it counts as starting because of its ready check.
+    ...ifSet('ReadyTimeoutMs', isUnready(current) ? readyTimeoutMsOf(service.spec) : undefined),
     // Why the task waits, or why it or the one before it has failed.
     ...ifSet(
       'Problem',
@@ -75,7 +84,9 @@ function replicasOf(
       // A replica that is scaled away has nothing to start, and one that is not restarted has failed.
       const shown = current ?? recent.slice(-1).find(hasFailed);
       const stopped = own.find(({ stoppedFor }) => stoppedFor === operation.id);
-      return shown === undefined ? [] : [replicaJson(`${name}.${replica}`, shown, recent, stopped)];
+      return shown === undefined
+        ? []
+        : [replicaJson(service, `${name}.${replica}`, shown, recent, stopped)];
     });
 }
 

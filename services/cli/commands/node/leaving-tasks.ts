@@ -1,8 +1,10 @@
 /** Follows the replicas that leave a drained node, until their replacements run. */
 import { groupBy } from '#lib/collections';
-import type { TaskJson } from '#services/api-types/cluster';
+import { readStored } from '#proto/model/settings/read';
+import { settings } from '#proto/model/settings/table';
+import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { DrainJson, LeavingTaskJson, ReplicaJson } from '#services/api-types/storage';
-import { filtersParameter, unlessRefused } from '#services/client/api';
+import { filtersParameter, path, unlessRefused } from '#services/client/api';
 import { hasFailed } from '#services/deploy/wait/convergence';
 import { stalledMsMax } from '#services/deploy/wait/wait';
 import type { Context } from '../../context.ts';
@@ -80,7 +82,10 @@ export class LeavingTasks {
       const replicas: ReplicaJson[] = [];
       for (const [serviceId, own] of byService) {
         const tasks = await tasksOf(follower, serviceId);
-        replicas.push(...own.flatMap((task) => replacementsOf(task, tasks, nodeId)));
+        const readyMs = tasks.some(({ Unready }) => Unready)
+          ? await readyTimeoutOf(follower, serviceId)
+          : 0;
+        replicas.push(...own.flatMap((task) => replacementsOf(task, tasks, nodeId, readyMs)));
       }
       return replicas;
     });
@@ -97,11 +102,20 @@ async function tasksOf(follower: Follower, serviceId: string): Promise<TaskJson[
   return (await unlessRefused(follower.read<TaskJson[]>('/tasks', { filters }), 404)) ?? [];
 }
 
+async function readyTimeoutOf(follower: Follower, serviceId: string): Promise<number> {
+  const service = await unlessRefused(
+    follower.read<ServiceJson>(path`/services/${serviceId}`),
+    404,
+  );
+  return readStored(service?.Spec.Labels, settings.readyTimeout);
+}
+
 /** None if the replica was scaled away. During a release it has a task on each side. */
 function replacementsOf(
   { Name, Slot }: LeavingTaskJson,
   tasks: readonly TaskJson[],
   nodeId: string,
+  readyMs: number,
 ): ReplicaJson[] {
   const all = tasks
     .filter((task) => task.Slot === Slot && task.DesiredState !== 'remove')
@@ -109,8 +123,18 @@ function replacementsOf(
   const own = all.filter(({ NodeID }) => NodeID !== nodeId);
   const wanted = own.filter(({ DesiredState }) => DesiredState !== 'shutdown');
   const failed = all.slice(-2).findLast((task) => task.NodeID !== nodeId && hasFailed(task));
-  return (wanted.length > 0 ? wanted : own.slice(-1).filter(hasFailed)).map(({ ID, Status }) => {
-    const Problem = Status.State === 'running' ? '' : Status.Err || failed?.Status.Err;
-    return { Name, TaskID: ID, State: Status.State, ...(Problem ? { Problem } : {}) };
-  });
+  return (wanted.length > 0 ? wanted : own.slice(-1).filter(hasFailed)).map(
+    ({ ID, Status, Unready }) => {
+      if (Unready)
+        return {
+          Name,
+          TaskID: ID,
+          State: 'starting',
+          Problem: Status.Err ?? '',
+          ReadyTimeoutMs: readyMs,
+        };
+      const Problem = Status.State === 'running' ? '' : Status.Err || failed?.Status.Err;
+      return { Name, TaskID: ID, State: Status.State, ...(Problem ? { Problem } : {}) };
+    },
+  );
 }

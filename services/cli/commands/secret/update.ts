@@ -186,6 +186,11 @@ async function updateServices(
       await waitFor(context, [targetOf(service, body)], flags);
     }
   } catch (error) {
+    const changed = services
+      .slice(0, services.length - waiting.length)
+      .map(({ Spec }) => Spec.Name);
+    // The error is about the last one, and a rollback of only that would leave the others behind.
+    if (changed.length > 1) context.note(`Updated before: ${changed.slice(0, -1).join(', ')}\n`);
     if (waiting.length > 0) context.note(`Not updated: ${waiting.join(', ')}\n`);
     throw error;
   }

@@ -1,4 +1,4 @@
-/** `--primary-http` and `--primary-cmd`, through the real API and the control handlers. */
+/** The flags of primary checks and ready checks, through the real API and the control handlers. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { Node, NodeDescription, NodeRole } from '#proto/gen/swarm';
@@ -27,6 +27,17 @@ describe('primary checks', () => {
     await run(`${create} --name db nginx`);
   });
   after(() => api.stop());
+
+  test('a ready check → one form replaces the other, and bad values are refused', async () => {
+    await run(`${update} --ready-http :80/a --ready-timeout 1h db`);
+    await run(`${update} --ready-cmd true db`);
+    assert.match(await run('service inspect --pretty db'), /Ready check:\s+Command:\s+true/);
+    const second = '--container-label-add shoal.ready-http=:80';
+    assert.match(await run(`${update} ${second} db`, 1), /one ready check/);
+    assert.match(await run(`${update} --ready-timeout 0s db`, 1), /from 1s to 168h/);
+    await run(`${update} --ready-cmd= db`);
+    assert.doesNotMatch(await run('service inspect --pretty db'), /Ready check/);
+  });
 
   test('HTTP, a command and none → each replaces the other', async () => {
     const shown = async (flag: string): Promise<string> => {

@@ -38,7 +38,8 @@ function replicasOf(service: ServiceJson): string {
   const range = auto === undefined ? '' : ` (auto ${auto.Min}-${auto.Max})`;
   const finished = ServiceStatus?.FinishedTasks ?? 0;
   const completed = finished === 0 ? '' : ` (${finished}/${wanted} completed)`;
-  return `${RunningTasks}/${wanted}${completed}${range}${limit}${releaseNote(service)}`;
+  const unready = ServiceStatus?.UnreadyTasks ? ` (${ServiceStatus.UnreadyTasks} not ready)` : '';
+  return `${RunningTasks}/${wanted}${unready}${completed}${range}${limit}${releaseNote(service)}`;
 }
 
 function releaseNote({ ReleaseStatus: release }: ServiceJson): string {

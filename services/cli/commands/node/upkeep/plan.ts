@@ -250,17 +250,21 @@ export function planReboot(
   return { turns, problems };
 }
 
-/** The number of running tasks of each service and whether it has a primary, by its id. */
+/** The number of ready tasks of each service and whether it has a primary, by its id. */
 export type Counts = ReadonlyMap<string, { readonly tasks: number; readonly hasPrimary: boolean }>;
 
 /** Stands for an unknown count: the service must have all that it should. */
 export const fullCount = { tasks: Number.POSITIVE_INFINITY, hasPrimary: true } as const;
 
+export function readyCount(status: ServiceJson['ServiceStatus']): number {
+  return (status?.RunningTasks ?? 0) - (status?.UnreadyTasks ?? 0);
+}
+
 export function runningCounts(services: readonly ServiceJson[]): Counts {
   return new Map(
     services.map(({ ID, ServiceStatus, PrimaryStatus }) => [
       ID,
-      { tasks: ServiceStatus?.RunningTasks ?? 0, hasPrimary: PrimaryStatus?.TaskID !== undefined },
+      { tasks: readyCount(ServiceStatus), hasPrimary: PrimaryStatus?.TaskID !== undefined },
     ]),
   );
 }
@@ -272,8 +276,11 @@ export function shortages(services: readonly ServiceJson[], before?: Counts): st
     const { RunningTasks = 0, DesiredTasks = 0, FinishedTasks = 0 } = ServiceStatus ?? {};
     const earlier = before === undefined ? fullCount : before.get(service.ID);
     if (isJob(service) || earlier === undefined) return [];
-    if (RunningTasks < Math.min(DesiredTasks - FinishedTasks, earlier.tasks)) {
-      return `service ${Spec.Name} runs ${RunningTasks} of ${DesiredTasks} tasks`;
+    if (readyCount(ServiceStatus) < Math.min(DesiredTasks - FinishedTasks, earlier.tasks)) {
+      const unready = ServiceStatus?.UnreadyTasks
+        ? `, ${ServiceStatus.UnreadyTasks} not ready`
+        : '';
+      return `service ${Spec.Name} runs ${RunningTasks} of ${DesiredTasks} tasks${unready}`;
     }
     const isVacant = PrimaryStatus !== undefined && !PrimaryStatus.TaskID && DesiredTasks > 0;
     return isVacant && earlier.hasPrimary ? `service ${Spec.Name} has no primary` : [];

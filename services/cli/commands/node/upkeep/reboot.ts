@@ -37,6 +37,7 @@ import {
 import {
   canSpareReplica,
   drainedProblem,
+  indispensable,
   lastingLosses,
   leftBehind,
   runs,
@@ -136,6 +137,7 @@ class Reboot {
 
   async #takeTurn({ node, facts }: Member, batch: string): Promise<void> {
     const upkeep = this.#upkeep;
+    if (!isOpen(node)) await this.#awaitOtherReplicas(node);
     const before = await this.#countsToRegain(node);
     const mark = await this.#open(node, facts.bootId);
     if (facts.bootId === mark.bootId) {
@@ -153,6 +155,15 @@ class Reboot {
     }
     await awaitReturn(upkeep, node, { formerBootId: mark.bootId });
     await this.#restore(node, mark, before, { kind: 'done', batch, atMs: upkeep.nowMs() });
+  }
+
+  async #awaitOtherReplicas(node: NodeJson): Promise<void> {
+    if (this.#options.stopsTasks) return;
+    const { swarm } = this.#upkeep;
+    await until(this.#upkeep, node, 'the replicas on other nodes', async () => {
+      const lacks = indispensable(await swarm.tasksOn(node), await swarm.services()).join(', ');
+      return lacks === '' ? undefined : `${lacks}; --stop-tasks does not wait`;
+    });
   }
 
   /** After an interruption, the counts from before the drain are unknown. */
@@ -192,6 +203,7 @@ class Reboot {
       (await swarm.mustHandOver(node)) ? 'it is still here: see "shoal status"' : undefined,
     );
     await until(upkeep, node, 'the work on its volumes', work);
+    await this.#awaitOtherReplicas(node);
     await requireMajority(upkeep, node);
     if (isEmpty && mark.availability === 'drain') return;
     // Without this label, the drain stops the tasks that are left.

@@ -6,7 +6,7 @@ import { settings } from '#proto/model/settings/table';
 import { isDataPath } from '#proto/model/volumes/data-mounts';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { isGlobal, isJob } from '#services/deploy/wait/convergence';
-import { isOpen, nameOf } from './plan.ts';
+import { isOpen, nameOf, readyCount } from './plan.ts';
 
 export function runs({ Status }: TaskJson): boolean {
   return Status.State === 'starting' || Status.State === 'running';
@@ -51,6 +51,22 @@ export function canSpareReplica({ Spec }: ServiceJson, tasks: readonly TaskJson[
   const hasRoom = wanted.some((task) => task.NodeID && !running.includes(task));
   const keepsMajority = running.length - 1 > (Spec.Mode?.Replicated?.Replicas ?? 1) / 2;
   return Spec.TaskTemplate.Placement?.MaxReplicas === 1 && !hasRoom && keepsMajority;
+}
+
+/** Describes each service with a ready check that has a ready task here, and lacks one elsewhere. */
+export function indispensable(
+  tasks: readonly TaskJson[],
+  services: readonly ServiceJson[],
+): string[] {
+  return servicesOf(tasks, services).flatMap(({ ID, Spec, ServiceStatus }) => {
+    const labels = Spec.TaskTemplate?.ContainerSpec?.Labels ?? {};
+    if (!(settings.readyHttp.name in labels || settings.readyCmd.name in labels)) return [];
+    const own = tasks.filter((task) => task.ServiceID === ID && runs(task));
+    const unready = own.filter(({ Status, Unready }) => Unready || Status.State !== 'running');
+    const [ready, wanted] = [readyCount(ServiceStatus), ServiceStatus?.DesiredTasks ?? 0];
+    if (unready.length === own.length || ready + unready.length >= wanted) return [];
+    return `service ${Spec.Name} has ${ready} of ${wanted} tasks ready`;
+  });
 }
 
 /** The node would be drained again after its reboot, so the tasks that it still runs would not return. */

@@ -205,6 +205,30 @@ test('a node has a primary → it reboots last, and is the last manager of an up
   assert.equal(model.restarted.join(' '), 'm3 m1 w1 w2 m2 m3 m1 m2 w1 w2');
 });
 
+test('reboot: a replica is not ready → only its own node may reboot', async () => {
+  for (const Unready of [false, true]) {
+    const model = five();
+    model.host('m2').hasDatabase = true;
+    const upkeep = model.upkeep();
+    const TaskTemplate = { ContainerSpec: { Image: 'db', Labels: { 'shoal.ready-cmd': 'true' } } };
+    const ServiceStatus = { DesiredTasks: 3, RunningTasks: 3, UnreadyTasks: 1, CompletedTasks: 0 };
+    const swarm: typeof upkeep.swarm = {
+      ...upkeep.swarm,
+      services: async () =>
+        (await upkeep.swarm.services()).map((it) => ({
+          ...it,
+          Spec: { ...it.Spec, TaskTemplate },
+          ServiceStatus,
+        })),
+      tasksOn: async (node) => (await upkeep.swarm.tasksOn(node)).map((it) => ({ ...it, Unready })),
+    };
+    const nodes = model.nodes().filter(({ ID }) => ID === 'm2');
+    const errors = await errorsOf(rebootNodes({ ...upkeep, swarm }, nodes, usual));
+    assert.match(errors, Unready ? /^$/ : /db-m2 has 2 of 3 tasks ready/);
+    assert.deepEqual(model.restarted, Unready ? ['m2'] : []);
+  }
+});
+
 test('reboot: the tasks return, but no primary → the command stops', async () => {
   assert.match(await reboot(withPrimary(600_000)), /service db-m2 has no primary/);
 });
