@@ -55,6 +55,7 @@ const tableCodes: readonly FindingCode[] = [
   'other-family',
   'silent-tunnel',
   'silent-wireguard',
+  'lossy-tunnel',
   'small-mtu',
 ];
 

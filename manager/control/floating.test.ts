@@ -166,7 +166,10 @@ test('floating address: a firewall closes the ports of a node, or VRRP → a sym
   const swarm = await Swarm.with();
   await swarm.report('1', { isHolding: true });
   for (const [fields, expected] of [
-    [{ faults: ['closed-ports'], ports: [80, 443] }, /^address-firewall m2 .* closes port 80 and 443$/],
+    [
+      { faults: ['closed-ports'], ports: [80, 443] },
+      /^address-firewall m2 .* closes port 80 and 443$/,
+    ],
     [{ standsAside: true }, /^address-split m2 VRRP .* m1 does not reach m2/],
     [{ faults: ['cut-off'] }, /^$/],
   ] as const) {
@@ -181,7 +184,10 @@ test('floating address: a host port → advice, until each possible holder has a
   const publishMode = PortConfigPublishMode.HOST;
   const ports = [PortConfig.create({ targetPort: 53, publishedPort: 53, publishMode })];
   const spec = { ...serviceSpec('dns'), endpoint: EndpointSpec.create({ ports }) };
-  const { service } = await swarm.fixture.control.createService(CreateServiceRequest.create({ spec }), context);
+  const { service } = await swarm.fixture.control.createService(
+    CreateServiceRequest.create({ spec }),
+    context,
+  );
   for (const [id, expected] of [
     ['1', /port 53 .* no task on m2, m3:.* global mode, or .* the mesh/],
     ['2', /no task on m3:/],

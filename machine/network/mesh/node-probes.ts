@@ -6,8 +6,8 @@
 import { within } from '#lib/clock';
 import type { NetworkTable, TableNode } from '#proto/gen/shoal';
 import type { NodeFinding } from '#proto/gen/swarm';
-import { nodeCondition } from '#proto/model/node/conditions';
-import { type Lack, moreNodes } from '#proto/model/reasons/lacks';
+import { nodeCondition, unchecked } from '#proto/model/node/conditions';
+import { type Lack, lossyTunnel, moreNodes } from '#proto/model/reasons/lacks';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import { ByNodes } from './by-nodes.ts';
 import { DownNodes } from './down-nodes.ts';
@@ -137,9 +137,13 @@ export class NodeProbes {
     return shortened(this.#paths.warningsFor(overlay), (count) => moreNodes(count).message);
   }
 
-  /** The silent nodes, for users. `gateway` is the table of the gateway network. */
+  /** The nodes that are silent or lose packets. `gateway` is the table of the gateway network. */
   warnings(gateway: NetworkTable | undefined): readonly Lack[] {
-    return shortened(describeSilentNodes(this.silent, gateway), moreNodes);
+    const lossy = gateway?.nodes.filter(({ nodeId }) => this.#tunnels.loss.isLossy(nodeId)) ?? [];
+    return [
+      ...shortened(describeSilentNodes(this.silent, gateway), moreNodes),
+      ...shortened(lossy.map(lossyTunnel), moreNodes),
+    ];
   }
 
   unchecked(peers: readonly TableNode[]): readonly NodeFinding[] {
@@ -147,6 +151,7 @@ export class NodeProbes {
       peers.filter(({ nodeId }) => verdicts.isAwaited(nodeId));
     return [
       ...uncheckedPeers('silent-tunnel', awaitedBy(this.#tunnels.verdicts)),
+      ...(this.#tunnels.loss.hasMeasured ? [] : [unchecked('lossy-tunnel')]),
       ...uncheckedPeers(conditionType, awaitedBy(this.#paths.verdicts)),
     ];
   }

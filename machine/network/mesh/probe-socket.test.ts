@@ -21,3 +21,19 @@ test('probe socket: probes before and after it is connected → answered', async
   }
   assert.doesNotThrow(() => probe.ask(), 'a closed socket sends nothing');
 });
+
+test('probe socket: the daemon is busy until the next probe → the answer is marked as late', async (t) => {
+  let answered = deferred<boolean | undefined>();
+  const probe = openProbe(address, (isLate) => answered.resolve(isLate));
+  t.after(() => probe.close());
+  probe.ask();
+  assert.equal(await answered.promise, false);
+  // A busy kernel may send its refusal only after the second probe.
+  for (let tries = 0; tries < 100; tries++) {
+    answered = deferred();
+    probe.ask();
+    probe.ask();
+    if (await answered.promise) return;
+  }
+  assert.fail('no answer was late');
+});

@@ -15,8 +15,9 @@ export const openProbe: OpenProbe = (address, onAnswer, source) => {
   let isClosed = false;
   let bound: Socket | undefined;
   // Other errors count as no answer: the next probe is sent anyway.
-  const onError = (error: Error | null): void => {
-    if (!isClosed && (error as NodeJS.ErrnoException | null)?.code === 'ECONNREFUSED') onAnswer();
+  const onError = (error: Error | null, isLate = false): void => {
+    if (!isClosed && (error as NodeJS.ErrnoException | null)?.code === 'ECONNREFUSED')
+      onAnswer(isLate);
   };
   const open = (): Socket => {
     const made = createSocket('udp4');
@@ -33,7 +34,8 @@ export const openProbe: OpenProbe = (address, onAnswer, source) => {
   };
   let socket = open();
   const send = (): void => {
-    socket.send(Buffer.alloc(requestedBytes - headerBytes), onError);
+    // A refusal that nobody has read yet fails the next send.
+    socket.send(Buffer.alloc(requestedBytes - headerBytes), (error) => onError(error, true));
   };
   const connect = (): void => {
     state = 'connecting';

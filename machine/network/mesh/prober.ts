@@ -12,6 +12,7 @@ import { type Lack, silentTunnel } from '#proto/model/reasons/lacks';
 import { ownAddress } from '../addresses/address-pool.ts';
 import { EndpointGroups } from '../rows/groups.ts';
 import { ByNodes } from './by-nodes.ts';
+import { PacketLoss } from './packet-loss.ts';
 import { Verdicts } from './verdicts.ts';
 
 export const probePeriodMs = 1_000;
@@ -24,9 +25,14 @@ const probesPerStep = 10;
 
 /**
  * Opens a socket for probes to the address, and from `source` if that is given. `onAnswer` is called
- * for each answer until `close`.
+ * for each answer until `close`. A late one had arrived before the last probe, but the daemon was
+ * too busy to read it.
  */
-export type OpenProbe = (address: string, onAnswer: () => void, source?: string) => ProbeSocket;
+export type OpenProbe = (
+  address: string,
+  onAnswer: (isLate?: boolean) => void,
+  source?: string,
+) => ProbeSocket;
 
 export interface ProbeSocket {
   /** Sends a probe. `packetBytes` is the size with headers; by default the packet is small. */
@@ -117,6 +123,7 @@ export function describeSilentNodes(
 
 export class TunnelProber {
   readonly verdicts: Verdicts;
+  readonly loss: PacketLoss;
   readonly #deps: ProberDeps;
   readonly #targets = new Map<string, Target>();
   #silent: ReadonlySet<string> = new Set();
@@ -131,6 +138,7 @@ export class TunnelProber {
   constructor(deps: ProberDeps) {
     this.#deps = deps;
     this.verdicts = new Verdicts(deps.clock);
+    this.loss = new PacketLoss(deps.clock);
   }
 
   start(): void {
@@ -154,6 +162,7 @@ export class TunnelProber {
       if (addresses.get(nodeId) === target.address) continue;
       target.socket.close();
       this.#targets.delete(nodeId);
+      this.loss.forget(nodeId);
       if (this.#silent.has(nodeId)) this.verdicts.suspended(nodeId);
     }
     for (const [nodeId, address] of addresses) {
@@ -166,12 +175,13 @@ export class TunnelProber {
   }
 
   #open(nodeId: string, address: string): ProbeSocket {
-    return this.#deps.open(address, () => this.#answered(nodeId));
+    return this.#deps.open(address, (isLate) => this.#answered(nodeId, isLate));
   }
 
-  #answered(nodeId: string): void {
+  #answered(nodeId: string, isLate = false): void {
     const target = this.#targets.get(nodeId);
     if (target === undefined) return;
+    if (target.misses > (isLate ? 1 : 0)) this.loss.noteGap(nodeId);
     target.hasAnswered = true;
     target.misses = 0;
     this.verdicts.reached(nodeId);

@@ -141,7 +141,9 @@ async function warningsOf(
     ...serviceWarnings(spec),
     ...secretWarnings(deps, spec, before?.spec),
     ...(view ? splitWarnings(view.node.all(), spec) : []),
-    ...(isPlanned && keepsRoute(spec, before?.spec) ? [] : lostProtectionWarnings(spec, before?.spec)),
+    ...(isPlanned && keepsRoute(spec, before?.spec)
+      ? []
+      : lostProtectionWarnings(spec, before?.spec)),
     ...protectionWarnings(spec, backend),
     ...droppedKeptWarnings(spec, before?.spec),
     ...(await pluginWarnings(spec, () => listNodes(backend.swarm.control(), request))),
