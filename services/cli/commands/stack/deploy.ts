@@ -14,6 +14,7 @@ import { confineBuild, refuseMounts } from './files/confine.ts';
 import { readFollowed } from './followed.ts';
 import { commitOf } from './git-commit.ts';
 import { deployContext } from './progress.ts';
+import { patient } from '#services/deploy/wait/elections';
 
 export type DeployCommandFlags = DeployFlags & ComposeFlags & FormatFlags;
 
@@ -51,7 +52,7 @@ export async function deploy(
   if (!['always', 'changed', 'never'].includes(flags.resolveImage)) {
     throw new Error(`Invalid option ${flags.resolveImage} for flag --resolve-image`);
   }
-  const [followed] = context.checkout ? [] : await readFollowed(context, stack);
+  const [followed] = context.checkout ? [] : await readFollowed(patient(context, flags), stack);
   if (followed !== undefined) {
     context.note(
       `Stack ${stack} follows a repository, whose next commit replaces what you deploy.\n`,

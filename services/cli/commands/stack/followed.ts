@@ -3,12 +3,13 @@ import type { FollowedStackJson, FollowedStacksJson } from '#services/api-types/
 import { unlessUnsupported } from '#services/client/api';
 import { shellText } from '#services/dashboard/model/text';
 import type { Context } from '../../context.ts';
+import type { DeployContext } from '#services/deploy/context';
 
 export const listPath = '/shoal/v1/followed-stacks';
 
 /** Empty if the daemon or the leader is too old, or a proxy does not pass the call. */
 export async function readFollowed(
-  context: Context,
+  context: DeployContext,
   stack?: string,
 ): Promise<readonly FollowedStackJson[]> {
   const call = context.client().get<FollowedStacksJson>(listPath, { stack });

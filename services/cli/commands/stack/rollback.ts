@@ -7,6 +7,7 @@ import type { Context } from '../../context.ts';
 import { waitTimeoutOption } from '../wait-option.ts';
 import { readFollowed } from './followed.ts';
 import { addPlanOptions, deployContext } from './progress.ts';
+import { patient } from '#services/deploy/wait/elections';
 
 export function addRollbackCommand(stack: ShoalCommand, context: Context): void {
   addPlanOptions(stack.command('rollback'))
@@ -30,7 +31,7 @@ export function addRollbackCommand(stack: ShoalCommand, context: Context): void 
       const loginHeaders = flags.withRegistryAuth
         ? (image: string) => registryHeaders(context, image)
         : undefined;
-      if ((await readFollowed(context, name)).length > 0) {
+      if ((await readFollowed(patient(context, flags), name)).length > 0) {
         const advice = 'Also run "git revert" there, or its next commit brings back what you undo';
         context.note(`Stack ${name} follows a repository. ${advice}.\n`);
       }
