@@ -24,6 +24,7 @@ import { Alerter } from './health/alerts/alerter.ts';
 import { ProblemKeeper } from './health/problems/keeper.ts';
 import type { Voter } from './health/problems/nodes.ts';
 import { stalledWrites } from './health/problems/stalled-writes.ts';
+import { RoleRecorder } from './health/roles/recorder.ts';
 import { confirmLeadership } from './linearizable.ts';
 import { RootRotation } from './nodes/ca/rotation/root-rotation.ts';
 import { UnseenNodes } from './nodes/ca/unseen-nodes.ts';
@@ -224,6 +225,7 @@ export class Leader {
       this.spares,
       new LeaderLoop(new Rebalancer(deps), as('rebalancer')),
       new LeaderLoop(new AddressMover({ ...deps, planOneOffTask }), as('address')),
+      new LeaderLoop(new RoleRecorder({ ...deps.raft.status(), nodeId }, deps), as('roles')),
       new RoleManager(as('roles')),
       new RootRotation(as('ca')),
       new UnseenNodes(as('ca')),
