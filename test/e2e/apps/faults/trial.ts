@@ -15,11 +15,18 @@ const steadyVisits = 30;
 const calmMs = 11 * 60_000;
 const writeTimeoutMs = 2_000;
 
+interface RoleMove {
+  readonly Action: 'leader' | 'address' | 'primary';
+  readonly Actor: { readonly Attributes: Readonly<Record<string, string>> };
+}
+
 export interface Outcome {
   /** The machine, or both ends of the link. */
   readonly faulty: readonly string[];
   /** All alerts, up to the one that announces the end. */
   readonly alerts: readonly Alert[];
+  /** The events of the roles that have moved. */
+  readonly moves: readonly RoleMove[];
   readonly seconds: {
     /** These two count the seconds with a failed request, also after the repair. */
     readonly pages: number;
@@ -67,6 +74,12 @@ async function gatherRoles(lab: HaLab, { link }: Fault): Promise<[string, string
   return [host, peer, witness];
 }
 
+async function movesSince(lab: HaLab, fromMs: number): Promise<RoleMove[]> {
+  const period = `--since ${fromMs / 1000} --until 0s`;
+  const lines = await lab.cli(`events ${period} --filter type=role --format json`);
+  return lines.match(/.+/g)?.map((line): RoleMove => JSON.parse(line)) ?? [];
+}
+
 function awaitWrite(lab: HaLab, host: string): Promise<unknown> {
   return waitFor('a write to the swarm', deadlineMs, async () => {
     const config = { Name: `trial-${process.hrtime.bigint()}`, Data: btoa('text') };
@@ -103,5 +116,6 @@ export async function runTrial(lab: HaLab, receiver: Receiver, fault: Fault): Pr
   const pages = failedSeconds(lab.customers.pages, fromMs);
   const orders = failedSeconds(lab.customers.orders, fromMs);
   const faulty = fault.link ? [host, peer] : [host];
-  return { faulty, alerts: alerts(), seconds: { pages, orders, write, alert } };
+  const moves = await movesSince(lab, fromMs);
+  return { faulty, moves, alerts: alerts(), seconds: { pages, orders, write, alert } };
 }
