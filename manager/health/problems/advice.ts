@@ -10,6 +10,7 @@ import { hasUnknownResult } from '#manager/tasks/orchestrator/depends-on/conditi
 import { listed } from '#manager/traffic/edge/publication';
 import { type Node, type Problem, ProblemSeverity, type Service } from '#proto/gen/swarm';
 import { gapOf } from '#proto/model/access/pipeline-gaps';
+import { stackOf } from '#proto/model/access/roles';
 import { rulesOf } from '#proto/model/access/trust';
 import { secretNameOf, swarmLabels } from '#proto/model/alerts/records';
 import { isLeavingEdge } from '#proto/model/edge/edge-settings';
@@ -26,6 +27,7 @@ import { nodeClashes, otherClaims } from '#proto/model/node/claims';
 import { clashKind } from '#proto/model/node/clashes';
 import { hasPrimaryCheck } from '#proto/model/primary';
 import type { AdviceKind } from '#proto/model/problem-kinds';
+import { hasReadyCheck } from '#proto/model/ready';
 import { isJob } from '#proto/model/revision/iteration';
 import { lostExitCode } from '#proto/model/runtimes';
 import { settings } from '#proto/model/settings/table';
@@ -107,7 +109,14 @@ function aboutVolumes(view: ReadTx): Problem[] {
   const bare = serviceVolumes(view).filter(
     (one) => !covered.has(placeKey(one)) && !one.mount.readonly,
   );
-  return [...groupBy(bare, ({ service }) => service)].map(([service, volumes]) => {
+  const savedStacks = new Set(scheduled.map(({ service }) => stackOf(service.spec?.annotations)));
+  return [...groupBy(bare, ({ service }) => service)].flatMap(([service, volumes]) => {
+    // The members of a replicated database are backed up through a dump in their stack.
+    const stack = stackOf(service.spec?.annotations);
+    const isReplicated = new Set(volumes.map(({ nodeId }) => nodeId)).size > 1;
+    if (isReplicated && hasReadyCheck(service.spec?.task) && stack && savedStacks.has(stack)) {
+      return [];
+    }
     const [first, ...others] = new Set(volumes.map(({ name }) => name));
     const names =
       others.length === 0
