@@ -215,7 +215,7 @@ export class ExitWatcher {
       exitedAt: isoTime(known?.exitedAt) ?? new Date(clock.now()).toISOString(),
       oomKilled: kills > 0 || this.#oomSeen.has(id),
     };
-    await this.#records.markExit(id, exit);
+    await this.#records.markExit(id, exit, clock);
     if (isShimLost) this.#deps.logger.warn('a container was killed because its shim died', { id });
     return exit;
   }
@@ -224,7 +224,7 @@ export class ExitWatcher {
   async settle(id: string): Promise<void> {
     this.#deps.logs.processEnded(id);
     try {
-      if (!this.#records.hasUnsavedExit(id)) await this.deleteTask(id);
+      if (!(await this.#records.hasUnsavedExit(id))) await this.deleteTask(id);
     } finally {
       // Clients that follow the log wait for this.
       await this.#deps.logs.finish(id);

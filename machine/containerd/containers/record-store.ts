@@ -3,6 +3,7 @@
  * the records, so it caches what containerd answered last. A running task changes only through this
  * process or by its exit, so it is cached while its exit is awaited.
  */
+import { type Clock, within } from '#lib/clock';
 import { diskProblemOf } from '#lib/disk/problem';
 import { isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
@@ -22,6 +23,9 @@ import { type ContainerRecord, exitLabel, parseRecord } from './record.ts';
 export function isDeadShimError(error: unknown): boolean {
   return isShoalError(error) && /ttrpc: closed/.test(error.message);
 }
+
+/** A disk that hangs must not hide the end of a container for longer. */
+const exitWriteMsMax = 5_000;
 
 export type ObservedTask = Pick<Process, 'status' | 'pid'>;
 
@@ -57,6 +61,7 @@ export class RecordStore {
   readonly #tasks = new Map<string, { known?: ObservedTask }>();
   /** Exits that the disk has refused. Their tasks stay in containerd, where a restart finds them. */
   readonly #unsavedExits = new Map<string, ExitStatus>();
+  readonly #exitWrites = new Map<string, Promise<unknown>>();
   /** Containers whose records cannot be read. Lists leave them out; other reads throw the error. */
   readonly #damaged = new Map<string, { error: ShoalError; container: Container | undefined }>();
 
@@ -160,14 +165,17 @@ export class RecordStore {
     if (label === exitLabel) this.#unsavedExits.delete(id);
   }
 
-  /** Records the exit, if need be only in memory: the container has ended on a full disk, too. */
-  async markExit(id: string, exit: ExitStatus): Promise<void> {
+  /** Records the exit, if need be only in memory: containers also end on a full or stalled disk. */
+  async markExit(id: string, exit: ExitStatus, clock: Clock): Promise<void> {
     try {
-      await this.mark(id, exitLabel, JSON.stringify(exit));
+      const saved = this.mark(id, exitLabel, JSON.stringify(exit)).then(() => true);
+      const forget = (): boolean => this.#exitWrites.delete(id);
+      this.#exitWrites.set(id, saved.then(forget, forget));
+      if (await within(clock, exitWriteMsMax, saved)) return;
     } catch (error) {
       if (diskProblemOf(error) === undefined) throw error;
-      this.#unsavedExits.set(id, exit);
     }
+    this.#unsavedExits.set(id, exit);
   }
 
   /** Whether the process is known to have ended, and its exit is about to be recorded. */
@@ -175,7 +183,9 @@ export class RecordStore {
     return this.#tasks.get(id)?.known?.status === Status.STOPPED;
   }
 
-  hasUnsavedExit(id: string): boolean {
+  /** Waits for the outcome of a late write. */
+  async hasUnsavedExit(id: string): Promise<boolean> {
+    await this.#exitWrites.get(id);
     return this.#unsavedExits.has(id);
   }
 

@@ -214,6 +214,24 @@ test('exit while containerd is down, which then forgets the task → exit code f
     assert.equal(exitedAt, '1970-01-01T00:00:01.000Z');
   }));
 
+test('exit while the disk hangs → it is reported, and the task is deleted once it is saved', () =>
+  withFixture(async ({ exits, containerd, run }) => {
+    const [end, thaw] = [deferred<void>(), deferred<void>()];
+    containerd.running = end.promise;
+    await run('x\n');
+    const { containers } = containerd.clients;
+    const { update } = containers;
+    containers.update = (change) => thaw.promise.then(() => update(change));
+    containerd.refusals.push(new ShoalError('not_found', 'no task'));
+    end.resolve();
+    assert.equal((await exits.wait('c', never)).code, 0);
+    await settle();
+    assert.equal(containerd.refusals.length, 1);
+    thaw.resolve();
+    await exits.settled('c');
+    assert.equal(containerd.refusals.length, 0);
+  }));
+
 test('exit that neither containerd nor a shim remembers → exit code unknown', () =>
   withFixture(async ({ exits, containerd, run }) => {
     containerd.waitError = new ShoalError('not_found', 'no task');
