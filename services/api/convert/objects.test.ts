@@ -173,7 +173,7 @@ describe('service', () => {
       runningTasks: 2,
       completedTasks: 1,
       unreadyTasks: 0,
-finishedTasks: 0,
+      finishedTasks: 0,
     };
     const shownPort = {
       Protocol: 'tcp',

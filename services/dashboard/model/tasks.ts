@@ -44,7 +44,8 @@ export function isPrimary(cluster: Cluster, task: TaskRow): boolean {
 export function sideText(cluster: Cluster, task: TaskRow): string | undefined {
   const release = cluster.rows.service.get(task.ServiceID)?.Release;
   if (!isUp(phaseOf(cluster, task))) return undefined;
-  if (isPrimary(cluster, task)) return 'running, primary';
+  if (isPrimary(cluster, task)) return task.Unready ? 'primary, not ready' : 'running, primary';
+  if (task.Unready) return undefined;
   if (release?.State === 'holding') return task.Outdated ? 'running, stable' : 'running, canary';
   return release?.KeepsOldTasks && task.Outdated ? 'running, standby' : undefined;
 }

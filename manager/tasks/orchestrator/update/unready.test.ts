@@ -38,8 +38,14 @@ function update(
   return cluster.updateService('db', { image, spec });
 }
 
-function reaches(cluster: TestCluster, state: UpdateStatusUpdateState): Promise<number> {
-  return cluster.runUntil(() => cluster.service('db').updateStatus?.state === state, 120_000);
+/** Resolves to the time that this took. */
+async function reaches(cluster: TestCluster, state: UpdateStatusUpdateState): Promise<number> {
+  let passedMs = 0;
+  for (; cluster.service('db').updateStatus?.state !== state; passedMs += 500) {
+    assert.ok(passedMs < 120_000, cluster.service('db').updateStatus?.message);
+    await cluster.run(500, 500);
+  }
+  return passedMs;
 }
 
 function keeps(cluster: TestCluster, ...tasks: readonly Task[]): boolean {

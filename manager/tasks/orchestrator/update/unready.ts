@@ -4,8 +4,9 @@ import { isDown } from '#proto/model/node/basics';
 import { primaryIdOf } from '#proto/model/primary';
 import { hasReadyCheck, runsReady } from '#proto/model/ready';
 import type { Draft } from '../draft.ts';
-import { activeTasks, type Slot } from '../slot.ts';
+import { activeTasks, isPreparing, type Slot } from '../slot.ts';
 import { updateConfig } from './config.ts';
+import { isBlockedByOldTask } from '#proto/model/reasons/task';
 
 /**
  * Whether the slot has a ready check, and should have a ready task but has none. The primary always
@@ -38,6 +39,12 @@ export function spareReplicas(draft: Draft): number {
 /** Another replica may have become unready while the slot's new task was prepared. */
 export function mustStay(draft: Draft, slot: Slot): boolean {
   return spareReplicas(draft) <= 0 && !lacksReadyTask(draft, slot);
+}
+
+/** Whether the slot's new task cannot start because its old one must stay. */
+export function isHeldUp(draft: Draft, slot: Slot): boolean {
+  const waits = (task: Task): boolean => isPreparing(slot, task) || isBlockedByOldTask(task);
+  return mustStay(draft, slot) && activeTasks(slot).some(waits);
 }
 
 /** Completes "waiting for". Empty if all replicas are ready. */

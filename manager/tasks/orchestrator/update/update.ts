@@ -27,7 +27,7 @@ import {
   waitingPatch,
 } from './status.ts';
 import { taskToReplace } from './stop-first.ts';
-import { awaitedReplica, lacksReadyTask, spareReplicas } from './unready.ts';
+import { awaitedReplica, isHeldUp, lacksReadyTask, spareReplicas } from './unready.ts';
 
 /**
  * Pauses or rolls back an update with too many failures. This must be the first part of a plan.
@@ -126,11 +126,12 @@ function startPending(
   const slotsMax = parallelism === 0 ? Number.POSITIVE_INFINITY : parallelism;
   const startFirst = order === UpdateConfigUpdateOrder.START_FIRST;
   let busy = 0;
-  for (const { progress } of states) {
+  for (const { key, progress } of states) {
     if (progress.kind === 'starting') draft.wakeAt(progress.deadlineMs);
     else if (progress.kind === 'settling') draft.wakeAt(progress.untilMs);
     else continue;
-    busy++;
+    // A slot that waits for unready replicas must not keep the update from replacing them.
+    if (!isHeldUp(draft, draft.slotAt(key))) busy++;
   }
   const isUnready = ({ key }: SlotState): boolean => lacksReadyTask(draft, draft.slotAt(key));
   const ready = states.filter((state) => !isUnready(state));
