@@ -2,7 +2,7 @@
  * Copies images from other nodes. A copy is a pull with a node as its source, so it takes only the
  * missing layers and verifies each. It is stored by digest and gets no tag that could become stale.
  */
-import type { Clock } from '#lib/clock';
+import { type Clock, sleep } from '#lib/clock';
 import { hasCode, isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
@@ -18,6 +18,7 @@ const copiesMax = 2;
 const sourcesMax = 3;
 /** Each report of a task is a write to the cluster's state. */
 const progressPeriodMs = 2_000;
+const searchPauseMs = 1_000;
 
 export interface ImageCopierDeps {
   readonly clock: Clock;
@@ -44,15 +45,25 @@ export class ImageCopier {
     this.#deps = deps;
   }
 
-  /** Undefined if no node has the image, or if the leader is too old or does not answer. */
+  /**
+   * Undefined if no node has the image, or if the leader is too old or does not answer. Asks again
+   * for up to `waitMs` while a node is silent but not down.
+   */
   async locate(
     { reference, taskId, signal, onDoubt }: Copy,
     avoidedNodeIds: readonly string[] = [],
+    waitMs = 0,
   ): Promise<ImageLocation | undefined> {
-    const { managers, platform, log } = this.#deps;
+    const { managers, platform, log, clock } = this.#deps;
+    const endMs = clock.monotonic() + waitMs;
     try {
-      const request = { taskId: taskId(), reference, platform, avoidedNodeIds };
-      const location = await managers.locate(request, signal);
+      const ask = (): Promise<ImageLocation> =>
+        managers.locate({ taskId: taskId(), reference, platform, avoidedNodeIds }, signal);
+      let location = await ask();
+      while (location.isIncomplete && clock.monotonic() < endMs) {
+        await sleep(clock, searchPauseMs, signal);
+        location = await ask();
+      }
       if (location.image !== undefined) return location;
       for (const warning of location.warnings) onDoubt?.(warning);
       return undefined;

@@ -15,6 +15,8 @@ import type { Copy, ImageCopier } from './image-copier.ts';
 export const headStartMs = 250;
 /** How much longer a registry may stay silent once another node is known to have the image. */
 export const patienceMs = 3_000;
+/** Within this time, a node that is busy or looks for a new leader answers again, or is down. */
+export const silentNodeWaitMs = 30_000;
 
 export interface MissingImageDeps {
   readonly clock: Clock;
@@ -40,7 +42,8 @@ export async function fetchMissingImage(
   if (idPattern.test(reference)) return pull(signal);
   let search: Promise<ImageLocation | undefined> | undefined;
   const locate = (): Promise<ImageLocation | undefined> => {
-    search ??= copier.locate(wanted);
+    // Only the doubts of the last search belong into the error.
+    search = copier.locate({ ...wanted, onDoubt: () => {} });
     return search;
   };
   const answered = deferred<'answered'>();
@@ -60,7 +63,7 @@ export async function fetchMissingImage(
     return await pulling;
   } catch (error) {
     if (signal.aborted || !isShoalError(error) || error.code === 'invalid_argument') throw error;
-    const location = await locate();
+    const location = (await search) ?? (await copier.locate(wanted, [], silentNodeWaitMs));
     const takesAnyNode = isPinned(wanted) || acceptsWorkerTag(reference, error);
     if (location === undefined || !(location.isTrusted || takesAnyNode)) throw error;
     return copier.copy(wanted, location);

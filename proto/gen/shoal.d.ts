@@ -804,6 +804,8 @@ export interface ImageLocation {
   readonly warnings: readonly string[];
   /** Only from `Resolve` for a tag: every node that is not down has answered that it lacks the tag. */
   readonly isAbsent: boolean;
+  /** Only from `Locate`: no node has offered the image, but one that is not down has not answered. */
+  readonly isIncomplete: boolean;
 }
 export declare const ImageLocation: MessageType<ImageLocation>;
 export declare function createImageLocation(init?: Partial<ImageLocation>): ImageLocation;

@@ -2368,7 +2368,7 @@ export function readUnusedImages(r, end) {
 export const UnusedImages = messageType('shoal.v1.UnusedImages', createUnusedImages, writeUnusedImages, readUnusedImages);
 
 export function createImageLocation(init) {
-  return { image: undefined, nodeId: '', hostname: '', isTrusted: false, managerId: '', managerAddress: '', warnings: emptyList, isAbsent: false, ...init };
+  return { image: undefined, nodeId: '', hostname: '', isTrusted: false, managerId: '', managerAddress: '', warnings: emptyList, isAbsent: false, isIncomplete: false, ...init };
 }
 export function writeImageLocation(m, w) {
   if (m.image !== undefined) writeNodeImage(m.image, w.uint32(10).fork()).ldelim();
@@ -2379,6 +2379,7 @@ export function writeImageLocation(m, w) {
   if (m.managerAddress !== '') w.uint32(50).string(m.managerAddress);
   if (m.warnings !== emptyList) for (const v of m.warnings) w.uint32(58).string(v);
   if (m.isAbsent !== false) w.uint32(64).bool(m.isAbsent);
+  if (m.isIncomplete !== false) w.uint32(72).bool(m.isIncomplete);
   return w;
 }
 export function readImageLocation(r, end) {
@@ -2416,6 +2417,10 @@ export function readImageLocation(r, end) {
       }
       case 8: {
         m.isAbsent = r.bool();
+        break;
+      }
+      case 9: {
+        m.isIncomplete = r.bool();
         break;
       }
       default:

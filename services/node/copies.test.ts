@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { headStartMs, patienceMs } from '#agent/images/missing-image';
+import { headStartMs, patienceMs, silentNodeWaitMs } from '#agent/images/missing-image';
 import { ShoalError } from '#lib/errors';
 import { deferred } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
@@ -59,6 +59,24 @@ test('copy: no node offers a digest → the leader names those that are down or 
   (await world.addNode('m2')).find = () => Promise.reject(new ShoalError('unavailable', 'away'));
   const [warning = ''] = await warnings();
   assert.equal(warning, 'nodes m2, w2 did not answer, and may have the image');
+});
+
+test('copy: the only holder is silent, as after an election → the task waits, but not forever', async () => {
+  for (const isPinned of [true, false]) {
+    const world = new ImageWorld();
+    const holder = await world.addNode('m1');
+    const root = holder.seed('app:1', layer);
+    holder.seed(`app@${root}`, layer);
+    const find = holder.find.bind(holder);
+    holder.find = async (...args) => {
+      if (world.clock.monotonic() > 1.5 * silentNodeWaitMs) return find(...args);
+      throw new ShoalError('unavailable', 'no session');
+    };
+    const reference = isPinned ? `app@${root}` : 'app:1';
+    await assert.rejects(world.fetch(reference, silentNodeWaitMs), { code: 'not_found' });
+    await world.fetch(reference, silentNodeWaitMs);
+    assert.equal(world.layer, layer);
+  }
 });
 
 test('copy: the source dies at any chunk → another node sends the rest', async () => {

@@ -143,13 +143,14 @@ export class ImageDirectory {
       if (holders[0] !== undefined) return this.#locationOf(holders[0]);
       away.push(...silent);
     }
-    return ImageLocation.create({ warnings: awayWarnings(away) });
+    const isIncomplete = away.some((node) => nodes.includes(node));
+    return ImageLocation.create({ warnings: awayWarnings(away), isIncomplete });
   }
 
   async #findTag(query: FindImageRequest, avoided: readonly string[]): Promise<ImageLocation> {
-    const { holders } = await this.#surveyTag(query);
+    const { holders, silent } = await this.#surveyTag(query);
     const chosen = chooseTag(holders);
-    if (chosen === undefined) return ImageLocation.create();
+    if (chosen === undefined) return ImageLocation.create({ isIncomplete: silent.length > 0 });
     const [source = chosen] = holders
       .filter(({ image }) => image.digest === chosen.image.digest)
       .sort((a, b) => sourceRank(a.node, avoided) - sourceRank(b.node, avoided));

@@ -5,6 +5,7 @@ import { deployStack } from '#services/deploy/stack/deploy';
 import { checkStackName } from '#services/deploy/stack/objects';
 import type { DeployFlags } from '#services/deploy/stack/service-deployer';
 import type { StackSource } from '#services/deploy/stack/source';
+import { patient } from '#services/deploy/wait/elections';
 import type { Context } from '../../context.ts';
 import type { FormatFlags } from '../../output/format-option.ts';
 import { sendBuild } from '../build/send.ts';
@@ -14,7 +15,6 @@ import { confineBuild, refuseMounts } from './files/confine.ts';
 import { readFollowed } from './followed.ts';
 import { commitOf } from './git-commit.ts';
 import { deployContext } from './progress.ts';
-import { patient } from '#services/deploy/wait/elections';
 
 export type DeployCommandFlags = DeployFlags & ComposeFlags & FormatFlags;
 

@@ -2,8 +2,8 @@
 import type { FollowedStackJson, FollowedStacksJson } from '#services/api-types/git';
 import { unlessUnsupported } from '#services/client/api';
 import { shellText } from '#services/dashboard/model/text';
-import type { Context } from '../../context.ts';
 import type { DeployContext } from '#services/deploy/context';
+import type { Context } from '../../context.ts';
 
 export const listPath = '/shoal/v1/followed-stacks';
 

@@ -2,12 +2,12 @@
 import { registryHeaders } from '#services/client/registry-auth';
 import { rollback } from '#services/deploy/history/rollback';
 import type { RollbackFlags } from '#services/deploy/history/rollback-steps';
+import { patient } from '#services/deploy/wait/elections';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { waitTimeoutOption } from '../wait-option.ts';
 import { readFollowed } from './followed.ts';
 import { addPlanOptions, deployContext } from './progress.ts';
-import { patient } from '#services/deploy/wait/elections';
 
 export function addRollbackCommand(stack: ShoalCommand, context: Context): void {
   addPlanOptions(stack.command('rollback'))

@@ -46,7 +46,9 @@ function roleChanges(): Promise<string> {
 }
 
 async function runningContainers(): Promise<string[]> {
-  const lists = await Promise.all(lab.hosts.map((host) => lab.mustDocker(host, 'ps', '--format', '{{.Names}}')));
+  const lists = await Promise.all(
+    lab.hosts.map((host) => lab.mustDocker(host, 'ps', '--format', '{{.Names}}')),
+  );
   return lists.flatMap((list) => list.trim().split('\n'));
 }
 
@@ -54,7 +56,10 @@ describe('the shop on three busy machines', () => {
   before(async () => {
     await lab.startShop();
     await mkdir(buildContext);
-    await writeFile(join(buildContext, 'Dockerfile'), `FROM busybox\nRUN mkdir /data && ${write}\n`);
+    await writeFile(
+      join(buildContext, 'Dockerfile'),
+      `FROM busybox\nRUN mkdir /data && ${write}\n`,
+    );
   });
   after(() => lab.down());
 
