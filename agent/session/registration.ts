@@ -135,6 +135,7 @@ export class Registration {
   /** Registers the node, or sends its new description within the existing session. */
   async #openSession(
     tasks: Omit<SessionRequest, 'description' | 'sessionId'> = {
+      running: undefined,
       startingTaskIds: [],
       startedTaskIds: [],
     },

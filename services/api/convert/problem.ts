@@ -55,7 +55,7 @@ export function statusJson(status: GetStatusResponse): StatusJson {
   };
 }
 
-const outcomes = ['continues', 'pauses', 'stops'] as const;
+const outcomes: readonly LossEffectJson['Outcome'][] = ['continues', 'pauses', 'stops'];
 
 function effectJson(effect: LossEffect): LossEffectJson {
   const { objectType, objectName, outcome, detail, serviceId, stack, replicas } = effect;
