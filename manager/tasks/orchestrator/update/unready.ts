@@ -3,10 +3,10 @@ import { type Task, UpdateConfigFailureAction } from '#proto/gen/swarm';
 import { isDown } from '#proto/model/node/basics';
 import { primaryIdOf } from '#proto/model/primary';
 import { hasReadyCheck, runsReady } from '#proto/model/ready';
+import { isBlockedByOldTask } from '#proto/model/reasons/task';
 import type { Draft } from '../draft.ts';
 import { activeTasks, isPreparing, type Slot } from '../slot.ts';
 import { updateConfig } from './config.ts';
-import { isBlockedByOldTask } from '#proto/model/reasons/task';
 
 /**
  * Whether the slot has a ready check, and should have a ready task but has none. The primary always

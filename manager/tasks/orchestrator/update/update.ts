@@ -193,7 +193,10 @@ function delayOf(draft: Draft, states: readonly SlotState[]): string {
   }
   for (const { key } of states.filter(isPending))
     reason ||= awaitedDrain(draft, key) || blockingNode(draft, key);
-  return reason || (spareReplicas(draft) > 0 ? '' : awaitedReplica(draft));
+  const isMoving = states.some(
+    ({ key, progress }) => progress.kind === 'starting' && !isHeldUp(draft, draft.slotAt(key)),
+  );
+  return reason || (isMoving || spareReplicas(draft) > 0 ? '' : awaitedReplica(draft));
 }
 
 /** Completes the update after its monitor period. Returns what it waits for, if that is unusual. */
