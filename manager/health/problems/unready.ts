@@ -32,7 +32,7 @@ export function judgeUnready({ view, service }: Scope, findings: readonly Explai
       severity: hasReady ? ProblemSeverity.WARNING : ProblemSeverity.CRITICAL,
       cause: `${taskWords(view, first)}${more}: ${first.status?.err}`,
       hints: found[0]?.finding.hints,
-      suspects: tasks.map(({ nodeId }) => nodeId),
+      suspects: [...tasks, service.primary].flatMap((one) => one?.nodeId ?? []),
       patienceMs: isPlanned ? Number.POSITIVE_INFINITY : unreadyMs,
     }),
   ];

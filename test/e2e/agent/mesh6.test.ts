@@ -40,7 +40,10 @@ const gatewayId = 'gategategategategategateg';
 const deadlineMs = 15_000;
 
 const tables = new SharedTables();
-const alive: OpenProbe = (_address, onAnswer) => ({ ask: onAnswer, close: () => undefined });
+const alive: OpenProbe = (_address, onAnswer) => ({
+  ask: () => onAnswer(),
+  close: () => undefined,
+});
 const hosts = [
   new Host(1, tables, alive),
   new Host(2, tables, alive),

@@ -38,7 +38,10 @@ export const gatewayId = 'gategategategategategateg';
 
 export const tables = new SharedTables();
 /** A prober without sockets, for which every node answers. */
-const alive: OpenProbe = (_address, onAnswer) => ({ ask: onAnswer, close: () => undefined });
+const alive: OpenProbe = (_address, onAnswer) => ({
+  ask: () => onAnswer(),
+  close: () => undefined,
+});
 
 export const hosts = [
   new Host(1, tables, probeFrom(`${prefix}-h1`)),

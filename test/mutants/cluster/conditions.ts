@@ -5,9 +5,9 @@ const common = { by: 'cluster', needs: ['blocked tunnel'] } as const;
 
 export const mutants: readonly Mutant[] = [
   {
-    ...{ ...common, path: 'manager/health/problems/conditions.ts' },
+    ...{ ...common, path: 'manager/health/problems/paths.ts' },
     name: 'a new daemon ends the conditions that it has not checked yet',
-    search: '...unconfirmed.map((one) => undecided(conditionIdOf(node.id, one))),',
-    replace: '',
+    search: '[...lacksOf(node.description), ...unconfirmed]',
+    replace: 'lacksOf(node.description)',
   },
 ];
