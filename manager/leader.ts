@@ -106,6 +106,11 @@ function taskLoopsOf(deps: LeaderDeps): Loop[] {
   ];
 }
 
+function membershipLoopsOf(deps: LeaderDeps): Loop[] {
+  const ca = actingAsPart(deps, 'ca');
+  return [new RoleManager(actingAsPart(deps, 'roles')), new RootRotation(ca), new UnseenNodes(ca)];
+}
+
 function followerOf({ tagDigests, ...deps }: LeaderDeps): Loop[] {
   if (tagDigests === undefined) return [];
   const store = actingAs(deps.store, followActor);
@@ -188,6 +193,8 @@ export class Leader {
       epoch: deps.raft.status().term,
       agentOf,
       onGateway: (table) => protections.follow(table),
+      nodeId,
+      isLate: (id) => this.dispatcher.isLate(id),
       onSight: () => fitness.wake(),
     });
     const fitness = new FitnessKeeper({ ...as('fitness'), sights: this.networkTables });
@@ -226,9 +233,7 @@ export class Leader {
       new LeaderLoop(new Rebalancer(deps), as('rebalancer')),
       new LeaderLoop(new AddressMover({ ...deps, planOneOffTask }), as('address')),
       new LeaderLoop(new RoleRecorder({ ...deps.raft.status(), nodeId }, deps), as('roles')),
-      new RoleManager(as('roles')),
-      new RootRotation(as('ca')),
-      new UnseenNodes(as('ca')),
+      ...membershipLoopsOf(deps),
       new LeaderLoop(new CertificateKeeper(deps), as('certificates')),
       new Orders({ ...as('certificates'), challenges: this.edge, network: deps.acmeNetwork }),
       createHistorySweeper(as('history')),

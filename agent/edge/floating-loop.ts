@@ -171,6 +171,7 @@ export class FloatingLoop extends ReconcileLoop {
   /** Whatever fails here, the node must keep running its tasks. */
   async #round(): Promise<number> {
     const { clock, log } = this.#deps;
+    const startMs = clock.monotonic();
     try {
       const { desired, report } = await this.#plan();
       if (desired !== undefined) await this.#apply(desired);
@@ -181,6 +182,8 @@ export class FloatingLoop extends ReconcileLoop {
       log.warn('cannot read the addresses of this machine', { reason: explain(error) });
     }
     const isOff = this.#isCleared && this.#report === undefined && this.#row() === undefined;
-    return clock.now() + (isOff ? idleMs : lookMs);
+    // A node that stands aside listens without a pause, because doctor looks for its socket.
+    const spentMs = this.#row()?.standsAside ? clock.monotonic() - startMs : 0;
+    return clock.now() + (isOff ? idleMs : lookMs - spentMs);
   }
 }

@@ -7,6 +7,7 @@ import { ModelFloating } from '#machine/floating/testing/model-floating';
 import { noAddresses } from '#machine/floating/types';
 import { NetworkTable, TableFloating, TableNode } from '#proto/gen/shoal';
 import { vrrpNodesMax } from '#proto/model/edge/floating';
+import { handicapOf } from '#proto/model/node/fitness';
 import { FloatingLoop } from './floating-loop.ts';
 import { type FloatingPlan, type FloatingSituation, planFloating } from './floating-plan.ts';
 
@@ -114,4 +115,40 @@ test('floating: a boot without a leader → it waits, then takes part until it i
   assert.equal(await isAppliedAfter(2_000), true, 'an unknown table is not an empty one');
   edge.isDismissed = true;
   assert.equal(await isAppliedAfter(2_000), false);
+});
+
+test("floating: the leader's verdicts → closed ports come last, even after a node that leaves", () => {
+  const priorities = [
+    { isPreferred: true },
+    {},
+    { handicap: handicapOf(['broken-link']) },
+    { isLeaving: true },
+    { handicap: handicapOf(['closed-ports']) },
+  ].map((change) => Number(planOf({ row: { ...rowOf(1), ...change } }).desired.vrrp?.priority));
+  assert.deepEqual(priorities, [254, 250, 245, 210, 190]);
+});
+
+test('floating: a node stands aside, and the leader is lost → it takes part again', async (t) => {
+  const [clock, floating] = [new FakeClock(), new ModelFloating()];
+  floating.own = [{ device: 'eth0', address: '192.0.2.1/24' }];
+  const nodes = [TableNode.create({ nodeId: 'n1', floating: { ...rowOf(1), standsAside: true } })];
+  const saved = [NetworkTable.create({ gateway: true, nodes })];
+  const ignore = (): void => undefined;
+  const tables = {
+    tables: () => saved,
+    onChange: () => ignore,
+    isConnected: true,
+    reportChanged: ignore,
+  };
+  const edge = { isDismissed: false, isUnfit: false };
+  const deps = { clock, log: nullLogger, floating, tables, edge };
+  const loop = new FloatingLoop('n1', { ...deps, isSilent: () => false, onReport: ignore });
+  loop.start();
+  t.after(() => loop.stop());
+  await clock.advanceAsync(30_000);
+  tables.isConnected = false;
+  await clock.advanceAsync(10_000);
+  assert.equal(floating.applied, noAddresses);
+  await clock.advanceAsync(10_000);
+  assert.equal(floating.applied.vrrp?.priority, 250);
 });

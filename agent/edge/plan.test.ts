@@ -193,3 +193,12 @@ test('edge plan: a host without a certificate → stays with the fallback, if th
   assert.deepEqual(hostsOf('a', 'b'), ['a', 'b']);
   assert.deepEqual(hostsOf('a', 'b', '*:443'), ['a', '*:443']);
 });
+
+test('edge plan: a task on a less fit node → it gets requests only if no other task is in reach', () => {
+  const usedOf = (other: Partial<TableEndpoint>): boolean[] | undefined =>
+    planOf([{ isAvoided: true }, other]).routes[0]?.backends.map(({ weight }) => weight > 0);
+  assert.deepEqual(usedOf({}), [false, true]);
+  assert.deepEqual(usedOf({ isAvoided: true }), [true, true]);
+  assert.deepEqual(usedOf({ nodeId: 'silent' }), [true, false]);
+  assert.deepEqual(usedOf({ state: ENDPOINT_DRAINING }), [true, false]);
+});

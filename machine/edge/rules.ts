@@ -178,7 +178,7 @@ function ownAnswers(): string[] {
   const proof = `path,bytes(${challengePath.length}),map(challenges.map)`;
   const isChallenge = `{ path_beg ${challengePath} } { ${proof} -m found }`;
   const tooLarge = answer(431, `The headers of the request exceed ${headersKiBMax} KiB.`);
-  const unfit = answer(503, 'This node is going out of service or reaches no task.');
+  const unfit = answer(503, 'This node is going out of service, or others serve better.');
   return [
     `${tooLarge} if { req.hdrs,length gt ${headersKiBMax * 1024} }`,
     `${unfit} if { path ${healthPath} } ${isLeaving}`,

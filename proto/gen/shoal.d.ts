@@ -1300,8 +1300,8 @@ export interface TableNode {
   readonly isEdge: boolean;
   /** On the gateway network, if the swarm has floating addresses and the node should serve routes. */
   readonly floating: TableFloating | undefined;
-  /** On the gateway network: the leader counts the node as down, and asks who still reaches it. */
-  readonly isDown: boolean;
+  /** On the gateway network: the node is silent for the leader, which asks who still reaches it. */
+  readonly isDoubted: boolean;
   /** On the gateway network: see `NodeFitness`. */
   readonly failsHealth: boolean;
 }
@@ -1517,7 +1517,7 @@ export interface ReportTablesRequest {
   readonly busyTasks: readonly string[];
   /** Whether each task passes its primary check, by task id. A task without a current result is absent. */
   readonly primaryChecks: Readonly<Record<string, boolean>>;
-  /** Nodes with `is_down` that have answered through the tunnel since they got that mark, and still do. */
+  /** Nodes with `is_doubted` that have answered probes since they got that mark, and still do. */
   readonly answeringNodes: readonly string[];
   /** Absent if the node serves no routes, or has not read its firewall. */
   readonly edgePorts: EdgePorts | undefined;

@@ -3842,7 +3842,7 @@ export function readTableChange(r, end) {
 export const TableChange = messageType('shoal.v1.TableChange', createTableChange, writeTableChange, readTableChange);
 
 export function createTableNode(init) {
-  return { nodeId: '', hostname: '', address: '', number: 0, wireguardKey: '', gatewaySubnet: '', isEdge: false, floating: undefined, isDown: false, failsHealth: false, ...init };
+  return { nodeId: '', hostname: '', address: '', number: 0, wireguardKey: '', gatewaySubnet: '', isEdge: false, floating: undefined, isDoubted: false, failsHealth: false, ...init };
 }
 export function writeTableNode(m, w) {
   if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
@@ -3853,7 +3853,7 @@ export function writeTableNode(m, w) {
   if (m.gatewaySubnet !== '') w.uint32(50).string(m.gatewaySubnet);
   if (m.isEdge !== false) w.uint32(56).bool(m.isEdge);
   if (m.floating !== undefined) writeTableFloating(m.floating, w.uint32(66).fork()).ldelim();
-  if (m.isDown !== false) w.uint32(72).bool(m.isDown);
+  if (m.isDoubted !== false) w.uint32(72).bool(m.isDoubted);
   if (m.failsHealth !== false) w.uint32(80).bool(m.failsHealth);
   return w;
 }
@@ -3895,7 +3895,7 @@ export function readTableNode(r, end) {
         break;
       }
       case 9: {
-        m.isDown = r.bool();
+        m.isDoubted = r.bool();
         break;
       }
       case 10: {

@@ -163,6 +163,7 @@ function protocolNames({ protocol }: Packet): readonly string[] {
 const otherProtocol = /^(?:icmp|icmpv6|igmp|sctp|dccp|udplite|esp|ah|comp) /;
 
 const sourceCondition = new RegExp(`^(ip6?) saddr ${value}`);
+const exceptedLinks = /^iif(?:name)? != ("[^"]*"|\{[^}]*\})(?: |$)/;
 const opposite: Readonly<Record<Match, Match>> = { yes: 'no', no: 'yes', maybe: 'maybe' };
 
 function matchSource([, header, not, wanted = '']: RegExpExecArray, packet: Packet): Match {
@@ -199,6 +200,13 @@ function matchConditions(conditions: string, packet: Packet): Match {
     if (source !== null) {
       match = both(match, matchSource(source, packet));
       rest = rest.slice(source[0].length);
+      continue;
+    }
+    const excepted = exceptedLinks.exec(rest);
+    if (excepted !== null) {
+      const patterns = elementsOf(excepted[1]?.replaceAll('"', '') ?? '');
+      match = both(match, opposite[matchLink(patterns, packet.link)]);
+      rest = rest.slice(excepted[0].length);
       continue;
     }
     const header = /^(tcp|udp) (?=dport )/.exec(rest);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { nullLogger } from '#lib/log';
+import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { NetworkTable, TableEndpoint, TableNode } from '#proto/gen/shoal';
 import { peerReturnMs } from '#proto/model/node/conditions';
@@ -67,5 +68,25 @@ it('probes: a new daemon, or a silent node loses its tasks → no verdict until 
   assert.deepEqual(awaited(), ['b']);
   clock.advance(peerReturnMs);
   assert.deepEqual(awaited(), []);
+  prober.stop();
+});
+
+it('probes: 20% of the packets are lost each way for an hour → no silence lasts four seconds', () => {
+  const [clock, random] = [new FakeClock(), seededRandom(1)];
+  const prober = new TunnelProber({
+    clock,
+    open: (_address, onAnswer) => ({
+      ask: () => random.fraction() < 0.8 * 0.8 && onAnswer(),
+      close: () => {},
+    }),
+    onChange: () => {},
+  });
+  prober.setTargets(new Map([['b', '10.240.1.1']]));
+  prober.start();
+  for (let second = 0, silentFor = 0; second < 3_600; second++) {
+    clock.advance(probePeriodMs);
+    silentFor = prober.silent.has('b') ? silentFor + 1 : 0;
+    assert.ok(silentFor < 4);
+  }
   prober.stop();
 });

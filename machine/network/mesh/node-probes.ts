@@ -10,7 +10,7 @@ import { nodeCondition, unchecked } from '#proto/model/node/conditions';
 import { type Lack, lossyTunnel, moreNodes } from '#proto/model/reasons/lacks';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import { ByNodes } from './by-nodes.ts';
-import { DownNodes } from './down-nodes.ts';
+import { DoubtedNodes } from './doubted-nodes.ts';
 import { PathProber, type PathTarget, pathTargets } from './path-prober.ts';
 import { describeSilentNodes, type OpenProbe, ProbeTargets, TunnelProber } from './prober.ts';
 import { Silences, type SilencesDeps, type SilencesOptions } from './silences.ts';
@@ -44,7 +44,7 @@ export class NodeProbes {
   readonly #tunnels: TunnelProber;
   readonly #silences: Silences;
   readonly #targets: ProbeTargets;
-  readonly #down = new DownNodes();
+  readonly #doubted = new DoubtedNodes();
   readonly #paths: PathProber;
   readonly #pathTargets = new ByNodes<ReadonlyMap<string, PathTarget>>();
 
@@ -58,7 +58,7 @@ export class NodeProbes {
       open,
       onChange: () => this.#silentChanged(),
       onAnswer: (id) => {
-        if (this.#down.answered(id)) deps.onAnsweringChange?.();
+        if (this.#doubted.answered(id)) deps.onAnsweringChange?.();
       },
     });
     this.#silences = new Silences(options, deps);
@@ -87,7 +87,7 @@ export class NodeProbes {
 
   #silentChanged(): void {
     this.#silences.follow(this.silent);
-    this.#down.forget((id) => this.silent.has(id));
+    this.#doubted.forget((id) => this.silent.has(id));
     this.#deps.onSilentChange();
   }
 
@@ -108,10 +108,10 @@ export class NodeProbes {
     const targets = this.#targets.next(tables);
     if (targets !== undefined) {
       this.#tunnels.setTargets(targets);
-      this.#down.forget((id) => !targets.has(id));
+      this.#doubted.forget((id) => !targets.has(id));
     }
     const { nodes = [], mtu } = tables.find(({ gateway }) => gateway) ?? {};
-    this.#down.follow(nodes);
+    this.#doubted.follow(nodes);
     this.#paths.setTargets(
       this.#pathTargets.get(nodes, mtu, () => pathTargets(tables, this.#nodeId)),
     );
@@ -122,9 +122,9 @@ export class NodeProbes {
     return this.#tunnels.silent;
   }
 
-  /** Ids of the nodes that answer, although the leader counts them as down. */
+  /** Ids of the nodes that answer, although the leader does not reach them. */
   get answering(): readonly string[] {
-    return this.#down.answering;
+    return this.#doubted.answering;
   }
 
   /** Paths to other nodes that lose large packets. */

@@ -19,7 +19,7 @@ export const probePeriodMs = 1_000;
 /** Unanswered probes in a row that make a node silent. Single packets get lost anyway. */
 export const missesMax = 3;
 /** While a silence begins, each round sends several probes, so that mere packet loss ends it. */
-const doubt = { fromMisses: missesMax - 1, toMisses: 8, probes: 4 };
+const doubt = { fromMisses: missesMax - 1, toMisses: 8, extraProbes: 3, extraPerStepMax: 6 };
 /** A round with more probes is spread over the period, so that it does not block the daemon. */
 const probesPerStep = 10;
 
@@ -195,6 +195,7 @@ export class TunnelProber {
       this.#due = [...this.#targets.keys()];
       this.#stepMs = probePeriodMs / Math.max(1, Math.ceil(this.#due.length / probesPerStep));
     }
+    let spare = doubt.extraPerStepMax;
     for (const nodeId of this.#due.splice(0, probesPerStep)) {
       const target = this.#targets.get(nodeId);
       if (target === undefined) continue;
@@ -207,7 +208,9 @@ export class TunnelProber {
       }
       target.hasAnswered = false;
       const isInDoubt = target.misses >= doubt.fromMisses && target.misses <= doubt.toMisses;
-      for (let left = isInDoubt ? doubt.probes : 1; left > 0; left--) target.socket.ask();
+      const extra = isInDoubt ? Math.min(spare, doubt.extraProbes) : 0;
+      spare -= extra;
+      for (let sent = 0; sent <= extra; sent++) target.socket.ask();
     }
     if (this.#due.length === 0) this.#updateSilent();
     this.#scheduleStep();

@@ -218,6 +218,11 @@ export class Dispatcher {
     if (concernsAll) for (const session of this.#sessions.values()) session.messageStream.wake();
   }
 
+  /** Whether the node has missed heartbeats. It may not count as down yet. */
+  isLate(nodeId: string): boolean {
+    return this.#liveness.isLate(nodeId, this.#deps.clock.monotonic());
+  }
+
   /** Makes every session send its list of managers again if that changed. */
   managersChanged(): void {
     for (const session of this.#sessions.values()) session.messageStream.wake();

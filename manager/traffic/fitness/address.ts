@@ -42,6 +42,7 @@ function rankOf(node: Node, { costOf }: AddressFacts): number {
  */
 function surplusHolderOf({ holders }: Floating, facts: AddressFacts): Node | undefined {
   if (holders.length < 2 || holders.some(({ fitness }) => fitness?.standsAside)) return undefined;
+  if (holders.some(({ id }) => facts.sights.sightOf(id) === undefined)) return undefined;
   const periodMs = heartbeatSettingMs(facts.view.cluster.all()[0]?.spec);
   const looks = facts.streaks.count(`split ${holders.map(({ id }) => id).sort()}`);
   if (looks < (split.heartbeats * periodMs) / lookMs + split.moreLooks) return undefined;
@@ -72,7 +73,7 @@ function preferredOf(fittest: readonly Node[]): Node | undefined {
 
 /** By node id, for the nodes that should serve routes. */
 export function addressParts(facts: AddressFacts): ReadonlyMap<string, AddressPart> {
-  const { view, costOf } = facts;
+  const { view, sights, costOf } = facts;
   const floating = floatingOf(view);
   if (floating === undefined) return new Map();
   const members = floating.nodes.filter((node) => floatingReportOf(node, floating)?.canHold);
@@ -82,7 +83,8 @@ export function addressParts(facts: AddressFacts): ReadonlyMap<string, AddressPa
   const isOnLan = floating.job === '';
   const aside = isOnLan ? asideOf(floating, able, facts) : [];
   const fittest = able.filter((node) => !isLessFit(node) && !aside.includes(node));
-  const mayHoldWrongly = (node: Node): boolean => isLessFit(node) && (holds(node) || isDown(node));
+  const mayHoldWrongly = (node: Node): boolean =>
+    isLessFit(node) && (holds(node) || sights.sightOf(node.id) === undefined);
   const preferred = isOnLan && members.some(mayHoldWrongly) ? preferredOf(fittest) : undefined;
   const partOf = (node: Node): AddressPart => ({
     handicap: isLessFit(node) ? costOf(node) : 0,

@@ -2,7 +2,6 @@
 import type { ReadTx } from '#manager/state/store/types';
 import type { EdgePorts } from '#proto/gen/shoal';
 import type { Node } from '#proto/gen/swarm';
-import { isDown } from '#proto/model/node/basics';
 import { hasStalledDisk } from '#proto/model/node/conditions';
 import { allFaults, type Fault, faultsOf } from '#proto/model/node/fitness';
 import { isServing } from '#proto/model/release/transitions';
@@ -89,8 +88,8 @@ export function compareNodes(view: ReadTx, sights: Sights): ReadonlyMap<string, 
     fault === 'disk-stalled'
       ? hasStalledDisk(node.description?.conditions)
       : ofLinks.get(node.id)?.faults.includes(fault) === true;
-  const up = links.living.filter((node) => !isDown(node));
-  const unshared = allFaults.filter((fault) => up.some((node) => !has(node, fault)));
+  const heard = nodes.filter(({ id }) => sights.sightOf(id) !== undefined);
+  const unshared = allFaults.filter((fault) => heard.some((node) => !has(node, fault)));
   const findings = new Map<string, Finding>();
   for (const node of nodes) {
     const faults = [...portFaultsOf(node), ...unshared.filter((fault) => has(node, fault))];

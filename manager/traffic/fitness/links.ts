@@ -1,11 +1,10 @@
 /** Combines the nodes' probes into the state of the links between the living nodes. Pure. */
 import { getOrCreate, SetMap } from '#lib/collections';
 import type { Node } from '#proto/gen/swarm';
-import { isDown } from '#proto/model/node/basics';
 import type { Sights } from '../network-tables/sight.ts';
 
 export class Links {
-  /** The nodes that report, and those that are down but answer one of them. */
+  /** The nodes that report, and those that do not but answer one of them. */
   readonly living: readonly Node[];
   readonly #sights: Sights;
   readonly #broken = new SetMap<string, string>();
@@ -16,9 +15,7 @@ export class Links {
     const answering = new Set(
       nodes.flatMap(({ id }) => [...(sights.sightOf(id)?.answeringNodes ?? [])]),
     );
-    this.living = nodes.filter((node) =>
-      isDown(node) ? answering.has(node.id) : sights.sightOf(node.id) !== undefined,
-    );
+    this.living = nodes.filter(({ id }) => sights.sightOf(id) !== undefined || answering.has(id));
     const ids = new Set(this.living.map(({ id }) => id));
     for (const id of ids) {
       for (const peerId of sights.sightOf(id)?.silentNodes ?? []) {

@@ -1,7 +1,6 @@
-/** Decides whether another manager should lead, because it reaches a node that the leader does not. Pure. */
+/** Finds a manager that should lead, because it reaches a node that the leader does not. Pure. */
 import type { MemberStatus, RaftStatus } from '#manager/state/raft/types';
 import type { ReadTx } from '#manager/state/store/types';
-import { isDown } from '#proto/model/node/basics';
 import { hasStalledDisk } from '#proto/model/node/conditions';
 import type { Sights } from '../network-tables/sight.ts';
 
@@ -16,7 +15,7 @@ export function successorOf(
 ): MemberStatus | undefined {
   const ownId = members.find((member) => member.raftId === raftId)?.nodeId ?? '';
   const lost = (view.node.get(ownId)?.fitness?.silentPeerIds ?? []).filter(
-    (id) => isDown(view.node.get(id)) && sights.sightOf(ownId)?.silentNodes.has(id),
+    (id) => sights.sightOf(id) === undefined && sights.sightOf(ownId)?.silentNodes.has(id),
   );
   if (lost.length === 0) return undefined;
   return members.find(({ nodeId, learner, reachable, matchIndex = 0 }) => {

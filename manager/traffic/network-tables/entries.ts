@@ -263,7 +263,7 @@ export function nodeOf(
     wireguardKey: gateway || isEncrypted(network.spec) ? reports.of(nodeId).wireguardKey : '',
     gatewaySubnet: gateway ? node.gatewaySubnet : '',
     isEdge: gateway && hasProxy(node) && servesRoutes(node, view.cluster.all()[0]),
-    isDown: gateway && isDown(node),
+    isDoubted: gateway && reports.doubted.includes(nodeId),
     failsHealth: gateway && node.fitness?.failsHealth === true,
     floating: gateway ? floatingRowOf(node, view.cluster.all()[0]) : undefined,
   });

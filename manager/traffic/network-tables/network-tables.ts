@@ -64,6 +64,10 @@ export interface NetworkTablesDeps extends LeaderLoopDeps, MachineProbe {
   readonly ownGatewayTable?: (() => NetworkTable | undefined) | undefined;
   /** Called with each new version of the gateway table. */
   readonly onGateway?: (table: Table) => void;
+  /** This manager's own node. */
+  readonly nodeId?: string;
+  /** Whether the node's heartbeats are overdue. */
+  readonly isLate?: (nodeId: string) => boolean;
   /** Called when a node has reported another `Sight`. */
   readonly onSight?: () => void;
 }
@@ -155,6 +159,8 @@ export class NetworkTables implements Sights {
   }
 
   sightOf(nodeId: string): Sight | undefined {
+    // A stream over a broken link stays open for a while, with a report from before the fault.
+    if (this.#reports.doubted.includes(nodeId) && this.#deps.isLate?.(nodeId)) return undefined;
     const watcher = this.#watchers.get(nodeId);
     return watcher?.stream.isEnded || !this.#isUp(nodeId) ? undefined : watcher?.sight;
   }
@@ -168,6 +174,8 @@ export class NetworkTables implements Sights {
     if (watcher === undefined || isDeepStrictEqual(sight, watcher.sight)) return;
     watcher.sight = sight;
     this.#deps.onSight?.();
+    if (nodeId !== this.#deps.nodeId) return;
+    for (const id of this.#reports.setDoubted(request.silentNodes)) this.#tables.markNode(id);
   }
 
   #follow(commit: Commit): void {

@@ -41,13 +41,29 @@ const noReport: NodeReport = {
   reportedAtMs: 0,
 };
 
+/** Each node reports which of them it reaches, so a leader without tunnels must not name all. */
+const doubtedMax = 32;
+
 export class NodeReports {
+  #doubted: readonly string[] = [];
   readonly #nodes = new Map<string, NodeReport>();
   /** Node ids by WireGuard key. The first node that reports a key owns it. */
   readonly #keyHolders = new Map<string, string>();
 
   of(nodeId: string): NodeReport {
     return this.#nodes.get(nodeId) ?? noReport;
+  }
+
+  /** The nodes that are silent for the leader's own node. */
+  get doubted(): readonly string[] {
+    return this.#doubted;
+  }
+
+  /** Returns the nodes for which that has changed. */
+  setDoubted(nodeIds: readonly string[]): readonly string[] {
+    const before = this.#doubted;
+    this.#doubted = nodeIds.slice(0, doubtedMax);
+    return difference(new Set(before), new Set(this.#doubted));
   }
 
   /** Call before the first node connects. The values hold until the node reports its own. */

@@ -13,7 +13,7 @@ export interface Sight {
 }
 
 export interface Sights {
-  /** Undefined unless the node is up and has reported on its present stream of tables. */
+  /** Undefined unless the leader hears the node, and has a report of its present stream. */
   sightOf(nodeId: string): Sight | undefined;
   /** Whether the node probes the peer, because that has a task in one of its networks. */
   probes(nodeId: string, peerId: string): boolean;

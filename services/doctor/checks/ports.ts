@@ -36,7 +36,8 @@ function nodesAt(addresses: readonly string[], usual: Arrival): Visitor[] {
   });
 }
 
-function otherDataPaths({ machine: { links, tunnelPeers = [] } }: EntranceFacts): string[] {
+function otherDataPaths({ machine }: Pick<EntranceFacts, 'machine'>): string[] {
+  const { links, tunnelPeers = [] } = machine;
   const own = links.flatMap(({ addresses }) => addresses);
   return tunnelPeers.filter((address) => !own.includes(address));
 }
@@ -129,8 +130,11 @@ export function checkVrrp({ machine }: Pick<Facts, 'machine'>): Finding[] {
   const { firewallTables: tables, edge, links } = machine;
   const link = links.length === 1 ? links[0]?.name : undefined;
   const vrrp: NodePort = { protocol: 'vrrp', port: 0 };
+  // A node that stands aside runs no keepalived. With one link, its tunnels have the same peers.
+  const guessed = link === undefined ? [] : otherDataPaths({ machine });
+  const known = edge.vrrpPeers?.length ? edge.vrrpPeers : guessed;
   return (edge.vrrpFamilies ?? []).flatMap((family) => {
-    const peers = (edge.vrrpPeers ?? []).filter((peer) => parseIp(peer)?.family === family);
+    const peers = known.filter((peer) => parseIp(peer)?.family === family);
     return keptOut(tables, vrrp, nodesAt(peers, { family, link })).map(([chain, sources]) => {
       const manager = managerOf(chain, tables);
       const message =

@@ -127,13 +127,16 @@ function cutNetworks(): void {
     });
   });
 
-  test("firewalls drop VRRP → a problem names the protocol, and doctor's command mends it", async () => {
+  test("firewalls drop VRRP → one holder is left, a problem names the protocol, and doctor's command mends it", async () => {
     const chain = 'chain in { type filter hook input priority 0; meta l4proto 112 drop; }';
     for (const host of lab.hosts)
       await lab.mustExec(host, 'nft', `table inet blocked { ${chain}; }`);
     await waitFor('the problem', deadlineMs, async () =>
-      /m1, m2, m3 each hold .*IP protocol 112/.test((await lab.shoal('m1', 'status')).stdout),
+      /IP protocol 112.* holder m\d does not reach m\d, m\d/.test(
+        (await lab.shoal('m1', 'status')).stdout,
+      ),
     );
+    assert.equal((await lab.hostsWith()).length, 1);
     for (const host of lab.hosts) {
       const { stdout } = await lab.exec(
         host,

@@ -1,15 +1,15 @@
 /**
- * Finds the nodes that the leader counts as down, although they answer this one. Only answers after
- * the leader's verdict count, because a busy node may be late to notice that a peer has died.
+ * Finds the nodes that the leader does not reach, although they answer this one. Only answers after
+ * the leader's mark count, because a busy node may be late to notice that a peer has died.
  */
 import type { TableNode } from '#proto/gen/shoal';
 
 /** The first answer may have waited in its socket while the daemon got no processor time. */
 const answersMin = 2;
 
-export class DownNodes {
+export class DoubtedNodes {
   #nodes: readonly TableNode[] = [];
-  /** By the id of a node that is down: its answers since then, or since it was last silent. */
+  /** By the id of a marked node: its answers since the mark, or since it was last silent. */
   #answers = new Map<string, number>();
 
   get answering(): readonly string[] {
@@ -19,7 +19,7 @@ export class DownNodes {
   follow(nodes: readonly TableNode[]): void {
     if (nodes === this.#nodes) return;
     this.#nodes = nodes;
-    const ids = nodes.filter(({ isDown }) => isDown).map(({ nodeId }) => nodeId);
+    const ids = nodes.filter(({ isDoubted }) => isDoubted).map(({ nodeId }) => nodeId);
     this.#answers = new Map(ids.map((id) => [id, this.#answers.get(id) ?? 0]));
   }
 

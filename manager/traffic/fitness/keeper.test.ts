@@ -1,0 +1,126 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { EdgePorts } from '#proto/gen/shoal';
+import { NetworkAttachment, Service, Task, TaskState, TaskStatus } from '#proto/gen/swarm';
+import { nodeCondition } from '#proto/model/node/conditions';
+import { Scene } from './testing/scene.ts';
+
+const stalled = { conditions: [nodeCondition({ type: 'disk-stalled' })] };
+
+test("fitness: the primary's node loses its tunnels → only that node is less fit, and still leads", async (t) => {
+  const scene = await Scene.start(t, 'abc', 'a');
+  // The probes of one link fail first.
+  scene.cut('ab');
+  assert.deepEqual(await scene.after(2), {});
+  scene.cut('ab', 'ac');
+  assert.deepEqual(await scene.after(6), { a: 'cut-off' });
+  assert.deepEqual([scene.having('handicap'), scene.having('failsHealth')], ['a', 'a']);
+  assert.deepEqual(scene.successors, []);
+});
+
+test("fitness: the leader loses only the primary's node → the third node holds and leads", async (t) => {
+  const scene = await Scene.start(t, 'abc', 'b');
+  scene.cut('ab');
+  await scene.setDown('b');
+  scene.report('c', { answeringNodes: ['b'] });
+  assert.deepEqual(await scene.after(10), { a: 'misses-primary', b: 'broken-link' });
+  assert.deepEqual([scene.having('isPreferred'), scene.having('failsHealth')], ['c', 'a']);
+  assert.deepEqual(scene.successors, ['c']);
+});
+
+test("fitness: the primary's node dies, and a busy node does not notice → all stay fit", async (t) => {
+  const scene = await Scene.start(t, 'abc', 'b');
+  scene.report('a', { silentNodes: ['b'] });
+  assert.deepEqual(await scene.after(10), {});
+  await scene.setDown('b');
+  assert.deepEqual(await scene.after(10), {});
+  assert.deepEqual(scene.successors, []);
+});
+
+test('fitness: all nodes share their faults → none is less fit', async (t) => {
+  const scene = await Scene.start(t, 'abc', 'b');
+  scene.cut('ab', 'ac', 'bc');
+  for (const id of 'abc') {
+    await scene.describe(id, stalled);
+    scene.report(id, { edgePorts: EdgePorts.create({ restricted: [80, 443] }) });
+  }
+  assert.deepEqual(await scene.after(10), {});
+  scene.report('c', { edgePorts: EdgePorts.create({ closed: [443], restricted: [80] }) });
+  assert.deepEqual(await scene.after(6), { c: 'closed-ports' });
+  scene.cut();
+  await scene.setDown('c');
+  assert.deepEqual(await scene.after(40), { c: 'closed-ports' });
+});
+
+test('fitness: a fault comes and goes, also in an election → one verdict, until it stays away', async (t) => {
+  const scene = await Scene.start(t);
+  for (let round = 0; round < 3; round++) {
+    await scene.describe('b', stalled);
+    assert.deepEqual(await scene.after(6), { b: 'disk-stalled' });
+    await scene.describe('b', { conditions: [] });
+    if (round === 1) await scene.elect();
+    assert.deepEqual(await scene.after(20), { b: 'disk-stalled' });
+  }
+  await scene.after(15);
+  assert.equal(scene.store.view.node.get('b')?.fitness, undefined);
+});
+
+test('fitness: the node without tunnels runs the only database → the clients stay with it', async (t) => {
+  const scene = await Scene.start(t);
+  const running = {
+    desiredState: TaskState.RUNNING,
+    status: TaskStatus.create({ state: TaskState.RUNNING }),
+  };
+  await scene.store.update((tx) => {
+    tx.create('service', Service.create({ id: 'db' }));
+    const networks = [NetworkAttachment.create()];
+    tx.create(
+      'task',
+      Task.create({ id: 'db.1', serviceId: 'db', nodeId: 'a', networks, ...running }),
+    );
+  });
+  scene.cut('ab', 'ac');
+  assert.deepEqual(await scene.after(10), {});
+});
+
+test('fitness: two holders → the former stands aside until it hears VRRP, or is the last', async (t) => {
+  for (const isMended of [true, false]) {
+    const scene = await Scene.start(t);
+    await scene.setHolding('b', true);
+    await scene.after(4);
+    assert.equal(scene.having('standsAside'), '');
+    await scene.after(6);
+    await scene.setHolding('a', false);
+    await scene.after(90);
+    assert.equal(scene.having('standsAside'), 'a');
+    if (isMended) scene.report('a', { hearsVrrp: true });
+    else for (const id of 'bc') await scene.setDown(id);
+    await scene.after(2);
+    assert.equal(scene.having('standsAside'), '');
+  }
+});
+
+test('fitness: any lasting faults → a node is left for the clients, and the verdict stays', async (t) => {
+  const ids = [...'abcd'];
+  const links = fc.subarray(['ab', 'ac', 'ad', 'bc', 'bd', 'cd']);
+  const some = fc.subarray(ids);
+  const property = fc.asyncProperty(links, some, some, async (broken, hung, closed) => {
+    const scene = await Scene.start(t, 'abcd', 'b');
+    scene.cut(...broken);
+    for (const id of hung) await scene.describe(id, stalled);
+    for (const id of ids)
+      scene.report(id, {
+        edgePorts: EdgePorts.create({ closed: closed.includes(id) ? [80] : [] }),
+      });
+    const concerned = [...broken, ...hung, ...closed].join();
+    for (const id of Object.keys(await scene.after(8))) assert.ok(concerned.includes(id));
+    assert.notEqual(scene.having('handicap'), 'abcd');
+    assert.notEqual(scene.having('failsHealth'), 'abcd');
+    const stored = scene.store.view.node.all();
+    await scene.elect();
+    await scene.after(35);
+    assert.deepEqual(scene.store.view.node.all(), stored);
+  });
+  await fc.assert(property, { seed: 1, numRuns: 40 });
+});
