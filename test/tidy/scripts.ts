@@ -11,7 +11,7 @@ const exceptions = new Set([
   'machine/builds/dockerfile/settings.ts',
   'machine/containers/health.ts',
   'machine/volumes/work/before.ts',
-  'proto/model/primary.ts',
+  'proto/model/checks.ts',
   'services/api/convert/run/image-changes.ts',
   'services/dashboard/web/service/terminal-session.ts',
 ]);

@@ -4,7 +4,7 @@ import type { Node, Task } from '#proto/gen/swarm';
 import { servesRoutes } from '#proto/model/edge/edge-settings';
 import { isDown } from '#proto/model/node/basics';
 import { isServing } from '#proto/model/release/transitions';
-import { yieldsToOthers } from '../network-tables/unready-tasks.ts';
+import { yieldsToOthers } from '#proto/model/serving';
 
 export function isReady(view: ReadTx, task: Task): boolean {
   if (!isServing(task) || isDown(view.node.get(task.nodeId))) return false;

@@ -51,6 +51,7 @@ import { isDown } from '#proto/model/node/basics';
 import { isAvoided } from '#proto/model/node/fitness';
 import { isPassedOver, primaryIdOf } from '#proto/model/primary';
 import { isCanary, isStandby, openRelease, tableReleaseOf } from '#proto/model/release/release';
+import { yieldsToOthers } from '#proto/model/serving';
 import { taskName } from '#proto/model/task-name';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import { expandNames, templateContextOf } from '#proto/model/template';
@@ -59,7 +60,6 @@ import type { NodeReports } from './node-reports.ts';
 import { mayServe } from './primary/choose.ts';
 import { tableOptionsOf, tablePortsOf } from './route-options.ts';
 import { revisionOfTask } from './task-revision.ts';
-import { yieldsToOthers } from './unready-tasks.ts';
 
 /** Length of a container's short id. */
 const shortIdLength = 12;

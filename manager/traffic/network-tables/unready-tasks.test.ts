@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { EndpointState } from '#proto/gen/shoal';
 import { ContainerSpec, PrimaryStatus, TaskSpec, TaskState, TaskStatus } from '#proto/gen/swarm';
+import { yieldsToOthers } from '#proto/model/serving';
 import { openAgent, withCluster } from './testing/small-cluster.ts';
 import type { TablesBench } from './testing/tables-bench.ts';
-import { yieldsToOthers } from './unready-tasks.ts';
 
 const container = ContainerSpec.create({ labels: { 'shoal.ready-http': ':80' } });
 
