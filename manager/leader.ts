@@ -164,7 +164,6 @@ export class Leader {
   readonly listeners: Listeners;
   readonly logBroker: LogBroker;
   readonly edge: LeaderEdge;
-  readonly spares: SpareKeeper;
   readonly volumeOperations: VolumeOperations;
   readonly backups: BackupKeeper | undefined;
   readonly alerter: Alerter | undefined;
@@ -210,7 +209,6 @@ export class Leader {
     });
     this.listeners = new Listeners({ ...deps, onListen: (id) => this.edge.nodeListens(id) });
     this.logBroker = new LogBroker(deps);
-    this.spares = new SpareKeeper({ ...deps, agentOf });
     this.backups = backupKeeperOf(as('backups'));
     const volumeDeps = volumeDepsOf(as('volumes'), this.backups);
     this.volumeOperations = new VolumeOperations(volumeDeps);
@@ -229,7 +227,7 @@ export class Leader {
       new Autoscaler({ ...as('autoscaler'), agentOf, fetch, traffic: this.edge }),
       new Judge({ ...as('judge'), fetch, traffic: this.edge }),
       ...followerOf(deps),
-      this.spares,
+      new SpareKeeper({ ...deps, agentOf }),
       new LeaderLoop(new Rebalancer(deps), as('rebalancer')),
       new LeaderLoop(new AddressMover({ ...deps, planOneOffTask }), as('address')),
       new LeaderLoop(new RoleRecorder({ ...deps.raft.status(), nodeId }, deps), as('roles')),
