@@ -9,6 +9,14 @@ const by = 'raft';
 const elections: readonly Mutant[] = [
   {
     by,
+    tests: `${core}/disks`,
+    name: 'a leader whose disk hangs stays the leader',
+    path: `${core}/leader.ts`,
+    search: "this.transferTo(to, 'disk-stalled');",
+    replace: '',
+  },
+  {
+    by,
     tests: 'manager/state/raft/node-disk',
     name: 'the vote is not stored',
     path: `${driver}/log-writer.ts`,

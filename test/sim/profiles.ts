@@ -21,7 +21,9 @@ export interface SimulationProfile {
 }
 
 const groupMustSee = [
+  'all disks slow',
   'bits flipped',
+  'hung leaders',
   'leaders',
   'members added',
   'members removed',

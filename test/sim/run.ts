@@ -3,6 +3,7 @@
  * group must recover in time without having lost a write.
  */
 import type { Disk } from '#lib/disk/disk';
+import { tryDisks } from './group/disk-trials.ts';
 import { Nemesis, revive } from './group/nemesis.ts';
 import { Operator } from './group/operator.ts';
 import { RaftGroup } from './group/raft-group.ts';
@@ -89,6 +90,7 @@ class Run {
     this.#operator.transferOneIn = 0;
     for (const member of this.#group.all) {
       member.machine.diskSlowness = 1;
+      member.machine.diskHangsUntilMs = 0;
       // A restart clears the injected disk faults.
       if (member.mayFail && member.condition !== 'absent') member.kill('power');
       revive(member);
@@ -101,6 +103,9 @@ class Run {
     }
     // Anything that was never synced to disk is missing now.
     await this.#settle('the last power cut');
+    if (world.violation === undefined && world.random.integer(2) === 0) {
+      await tryDisks(this.#group, clients);
+    }
     await this.#writeOnce(clients);
     this.#operator.stop();
     clients.check();

@@ -38,6 +38,8 @@ export class HostDisk {
   trouble: DiskTrouble | undefined;
   /** Each operation takes up to this much longer. */
   slowMs = 0;
+  /** Changes wait while this is set. */
+  thaw: Promise<void> | undefined;
 
   constructor(deps: HostDiskDeps) {
     this.#deps = deps;
@@ -53,6 +55,7 @@ export class HostDisk {
     device: async (directory) => (this.#isInMemory(directory) ? 2 : 1),
     isReadOnly: async (directory) => this.#troubleAt(directory)?.kind === 'read-only',
     tryWrite: async (directory) => {
+      if (this.thaw !== undefined) await this.#delay('write', directory);
       const trouble = this.#troubleAt(directory);
       return trouble?.kind === 'full' && trouble.freeBytes > 0 ? undefined : trouble?.kind;
     },
@@ -102,8 +105,9 @@ export class HostDisk {
     if (process === undefined) return;
     const mostMs = random.integer(slowOneIn) === 0 ? latencyMs.slow : latencyMs.usual;
     // What is opened, listed and read is usually in the kernel's cache.
-    const isSlow = this.slowMs > 0 && operation !== 'open' && !this.#isInMemory(path);
-    await process.sleep(random.fraction() * (mostMs + (isSlow ? this.slowMs : 0)));
+    const needsDevice = operation !== 'open' && !this.#isInMemory(path);
+    if (needsDevice && this.thaw !== undefined) await this.thaw;
+    await process.sleep(random.fraction() * (mostMs + (needsDevice ? this.slowMs : 0)));
     this.#deps.onEffect(operation, path);
   }
 }

@@ -98,6 +98,7 @@ export class Nemesis {
       { name: 'broken connection', strike: (target) => this.#breakConnection(target) },
       { name: 'frozen process', strike: (target) => this.#freeze(target) },
       { name: 'slow disk', strike: (target) => this.#slowDisk(target) },
+      { name: 'hung disk', strike: (target) => this.#hangDisk(target) },
       { name: 'disk error', strike: (target) => this.#diskError(target) },
       { name: 'full disk', strike: (target) => this.#fullDisk(target) },
       { name: 'bit rot', strike: (target) => this.#rot(target) },
@@ -211,6 +212,10 @@ export class Nemesis {
     this.#later(linkFaultMsMax, () => {
       target.machine.diskSlowness = 1;
     });
+  }
+
+  #hangDisk({ machine }: Member): void {
+    machine.diskHangsUntilMs = this.#world.nowMs + this.#random.fraction() * absenceMsMax;
   }
 
   #diskError(target: Member): void {

@@ -28,6 +28,10 @@ export class Machine {
   process: SimProcess | undefined;
   /** Multiplies the time of each disk operation. */
   diskSlowness = 1;
+  /** Added to the time of each write. */
+  extraWriteMs = 0;
+  /** No disk operation that begins before this time ends before it. */
+  diskHangsUntilMs = 0;
   /** Called for each disk operation of the current process when the operation takes effect. */
   onDisk: ((operation: DiskOperation) => void) | undefined;
 
@@ -88,12 +92,14 @@ export class Machine {
   }
 
   async #diskDelay(operation: DiskOperation): Promise<void> {
-    const { random } = this.#deps;
+    const { random, scheduler } = this.#deps;
     const mostMs = random.integer(slowOneIn) === 0 ? diskMs.slow : diskMs.usual;
     const { process } = this;
     // Without a process, only the simulator itself uses the disk.
     if (process === undefined) return;
-    await process.sleep(random.fraction() * mostMs * this.diskSlowness);
+    const extraMs = operation === 'write' ? this.extraWriteMs : 0;
+    const waitMs = Math.max(extraMs, this.diskHangsUntilMs - scheduler.nowMs);
+    await process.sleep(waitMs + random.fraction() * mostMs * this.diskSlowness);
     this.onDisk?.(operation);
   }
 }

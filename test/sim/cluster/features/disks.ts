@@ -37,7 +37,7 @@ const errorTexts = { ENOSPC: 'no space left on device', EROFS: 'read-only file s
 const startRule = 'a daemon starts on a disk that takes no writes';
 /** An agent repeats a failed start within 15 s, and the attempt takes time. */
 const startRetryMsMax = 17_000;
-/** A node looks at its disks every 3 s. */
+/** A node looks at its disks every 4 s. */
 const noticeMsMax = 5_000;
 /** It may have to register again to report the result. */
 const reportMsMax = 12_000;

@@ -5,7 +5,7 @@ import type { SimCluster } from '../cluster.ts';
 import type { SimHost } from '../host.ts';
 import type { DiskTrouble } from '../host-disk.ts';
 
-/** Shorter than the 3 s between two looks of the node, and longer than the leader's patience. */
+/** Shorter than the 4 s between two looks of the node, and longer than the leader's patience. */
 const troublesMs = [50, 400, 2_000, 8_000, 20_000, 40_000];
 /** With a little space, work fails halfway. */
 const freeBytesChoices = [0, 0, 0, 2_000, 100_000];

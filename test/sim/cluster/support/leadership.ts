@@ -3,7 +3,7 @@ import type { SimCluster } from '../cluster.ts';
 import type { SimHost } from '../host.ts';
 
 /** These faults may delay a leader's writes without ending its term. */
-const delayingFaults = ['slow link', 'slow disk', 'full disk', 'read-only disk'];
+const delayingFaults = ['slow link', 'slow disk', 'hung disk', 'full disk', 'read-only disk'];
 
 export class Leadership {
   readonly #cluster: SimCluster;
