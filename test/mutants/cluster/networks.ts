@@ -131,10 +131,17 @@ const bugs: readonly Omit<Mutant, 'by'>[] = [
   },
   {
     name: 'primaries: a returning former one displaces a slow one',
-    needs: ['primaries'],
+    needs: ['primaries', 'former primary'],
     path: 'manager/traffic/network-tables/primary/choose.ts',
     search: 'Math.min(primary.ageMs, claimant.ageMs) >= silenceMs',
     replace: '!claimant.wasRival',
+  },
+  {
+    name: 'primaries: a promoted member waits for a hung one',
+    needs: ['primaries'],
+    path: 'manager/traffic/network-tables/primary/choose.ts',
+    search: 'wasStandby || ageMs >= settledMs',
+    replace: 'false',
   },
   {
     name: 'primaries: a former one keeps its clients',

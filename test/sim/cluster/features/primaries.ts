@@ -1,7 +1,8 @@
 /**
  * A database whose members elect a primary. Each node sends its clients to at most one member, and
  * never to one that has not claimed the role. An undisputed primary keeps the address through every
- * change of the leader and restart of a daemon.
+ * change of the leader and restart of a daemon. A slow primary loses it to a promoted member, but
+ * not to one that has claimed the role since its start.
  */
 import type { Random } from '#lib/random';
 import type { FakeProgram } from '#machine/runtime/testing/fake-container';
@@ -18,6 +19,7 @@ import {
   RemoveNetworkRequest,
   type Service,
 } from '#proto/gen/swarm';
+import { isDown } from '#proto/model/node/basics';
 import { durationOfMs } from '#proto/model/time';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
@@ -41,6 +43,12 @@ const check = 'is-primary';
 const electionMs = 2_000;
 /** By then, an answer has reached the leader, or the stream that carried it has ended. */
 const reportedMs = 10_000;
+/** Just below the timeout of a check. */
+const slowMs = 9_000;
+/** The database demotes a member that has started in the wrong role after this time. */
+const demotionMs = 12_000;
+/** A result lapses, or a promotion reaches the store, within this time. */
+const promptMs = 4_000;
 
 /** Tasks are named by their ids. */
 class Database {
@@ -51,13 +59,23 @@ class Database {
   /** What each member has last told its node. */
   readonly answers = new Map<string, boolean>();
   readonly claimants = new Set<string>();
+  /** Its checks take long while it claims the role. */
+  slow: string | undefined;
+  /** Whether the next member starts as a former primary does. */
+  expectsFormer = false;
+  /** It has claimed the role since its start. */
+  former: string | undefined;
+  /** Since when each member has given its present answer. */
+  readonly #answeredAtMs = new Map<string, number>();
   #ledAtMs = 0;
 
   constructor(cluster: SimCluster) {
     this.#cluster = cluster;
     cluster.publish(name, (request) => this.#program(taskIdOf(request)));
     cluster.on('container', (_host, { kind }, request) => {
-      if (kind === 'start' && taskIdOf(request) === this.primary) this.primary = undefined;
+      if (kind !== 'start') return;
+      this.#answeredAtMs.delete(taskIdOf(request));
+      if (taskIdOf(request) === this.primary) this.primary = undefined;
     });
   }
 
@@ -65,10 +83,17 @@ class Database {
     return {
       exec: (command) => {
         if (!command.includes(check)) return { code: 0, output: '' };
-        const claims = id === this.primary || id === this.rival;
+        if (this.expectsFormer && !this.answers.has(id)) this.former ??= id;
+        const claims = [this.primary, this.rival, this.former].includes(id);
+        if (claims !== this.answers.get(id) || !this.#answeredAtMs.has(id))
+          this.#answeredAtMs.set(id, this.#cluster.nowMs);
         this.answers.set(id, claims);
         if (claims) this.claimants.add(id);
-        return { code: claims ? 0 : 1, output: '' };
+        return {
+          code: claims ? 0 : 1,
+          output: '',
+          afterMs: claims && id === this.slow ? slowMs : 0,
+        };
       },
     };
   }
@@ -79,6 +104,12 @@ class Database {
       .filter(({ host, container }) => !isSick(host, container.id))
       .map(({ taskId }) => taskId)
       .filter((id) => isServing(cluster.view.task.get(id)));
+  }
+
+  /** Whether the member has given only this answer for that long. */
+  hasAnswered(id: string, claims: boolean, forMs: number): boolean {
+    const { nowMs } = this.#cluster;
+    return this.answers.get(id) === claims && nowMs - (this.#answeredAtMs.get(id) ?? nowMs) > forMs;
   }
 
   anyMember(random: Random): string | undefined {
@@ -129,6 +160,22 @@ class Judge {
     if (isOther) this.#cluster.count('changes of a primary');
     if ((isOther || primary?.isVacant) && this.isUndisputed(before))
       this.#cluster.fail('an undisputed primary keeps the address', JSON.stringify(primary));
+    const { former } = this.#database;
+    if (former === undefined || !this.#isTruePrimary(before)) return;
+    if (primary?.rivalIds.includes(former)) this.#cluster.count('returns of a former primary');
+    if (isOther && primary?.taskId === former)
+      this.#cluster.fail('a former primary does not displace the true one', former);
+  }
+
+  /** Whether the stored primary is the elected one, has not failed a check, and its node is up. */
+  #isTruePrimary({ primary }: Service): boolean {
+    const database = this.#database;
+    if (primary?.isVacant !== false || primary.taskId !== database.primary) return false;
+    return (
+      database.members.includes(primary.taskId) &&
+      database.hasAnswered(primary.taskId, true, reportedMs) &&
+      !isDown(this.#cluster.view.node.get(primary.nodeId))
+    );
   }
 
   check(service: Service): void {
@@ -209,6 +256,43 @@ async function killLeader(cluster: SimCluster, judge: Judge): Promise<void> {
   leader.start();
 }
 
+/** Replaces a replica by a member that starts as a primary, while the true one is slow. */
+async function returnFormer(cluster: SimCluster, database: Database): Promise<void> {
+  const victim = runningContainers(cluster, name).find(({ taskId }) => taskId !== database.primary);
+  if (victim === undefined || database.slow !== undefined) return;
+  if (!database.hasAnswered(database.primary ?? '', true, reportedMs)) return;
+  database.slow = database.primary;
+  database.expectsFormer = true;
+  void cluster.fault('container crash', [victim.host], 0, { detail: ' (returns as a primary)' });
+  victim.host.runtime.end(victim.container.id, 1);
+  await cluster.sleep(demotionMs);
+  database.slow = undefined;
+  database.former = undefined;
+  database.expectsFormer = false;
+}
+
+/** After all faults, the primary hangs, and a replica is promoted before the check has timed out. */
+async function hangPrimary(cluster: SimCluster, database: Database): Promise<void> {
+  const { leader, nowMs } = cluster;
+  const hung = database.primary;
+  await cluster.sleep(reportedMs);
+  database.slow = hung;
+  await cluster.sleep(promptMs);
+  const heir = database.members.find((id) =>
+    database.hasAnswered(id, false, cluster.nowMs - nowMs),
+  );
+  database.primary = heir ?? database.primary;
+  cluster.tell(`${name}: ${hung} hangs, and ${database.primary} becomes the primary`);
+  await cluster.sleep(promptMs);
+  database.slow = undefined;
+  const isQuiet = cluster.faultsSince(nowMs).length === 0 && cluster.leader === leader;
+  if (!isQuiet || heir === undefined || !database.members.includes(heir)) return;
+  cluster.count('promotions beside a hung primary');
+  const stored = findService(cluster, name)?.primary;
+  if (stored?.taskId !== heir)
+    cluster.fail('a promoted member replaces a hung primary', JSON.stringify(stored));
+}
+
 function start(cluster: SimCluster): Behaviour {
   const database = new Database(cluster);
   const judge = new Judge(cluster, database);
@@ -222,6 +306,17 @@ function start(cluster: SimCluster): Behaviour {
     await cluster.sleep(pick(random, [2_000, 8_000]));
     database.rival = undefined;
   };
+  let hang: 'due' | 'begun' | 'over' = 'due';
+  /** Waits until the nodes have reconnected, because a promotion is prompt only then. */
+  const untilHung = (): string | undefined => {
+    if (hang === 'due' && cluster.faultsSince(cluster.nowMs - reportedMs).length === 0) {
+      hang = 'begun';
+      void hangPrimary(cluster, database).then(() => {
+        hang = 'over';
+      });
+    }
+    return hang === 'over' ? undefined : `the primary of ${name} has yet to hang`;
+  };
   return {
     setUp: (random) => deployDatabase(cluster, random),
     operations: {
@@ -230,6 +325,7 @@ function start(cluster: SimCluster): Behaviour {
       'second claim': { everyMs: 30_000, run: claimTwice },
     },
     faults: {
+      'former primary': { everyMs: 4_000, run: () => returnFormer(cluster, database) },
       'lost leader beside a primary': { everyMs: 2_000, run: () => killLeader(cluster, judge) },
     },
     check: () => {
@@ -243,7 +339,7 @@ function start(cluster: SimCluster): Behaviour {
       if (service === undefined || database.members.length === 0) return undefined;
       if (isUpdating(service)) return `${name} is being updated`;
       const { taskId, isVacant, rivalIds } = service.primary ?? {};
-      if (taskId === database.primary && !isVacant && rivalIds?.length === 0) return undefined;
+      if (taskId === database.primary && !isVacant && rivalIds?.length === 0) return untilHung();
       return `${name} has elected ${database.primary}, not ${JSON.stringify(service.primary)}`;
     },
     tearDown: () => tearDown(cluster),
@@ -253,6 +349,11 @@ function start(cluster: SimCluster): Behaviour {
 
 export const feature: Feature = {
   workloadWeight: 1,
-  mustBeSeen: ['changes of a primary', 'changes of the leader beside a primary'],
+  mustBeSeen: [
+    'changes of a primary',
+    'changes of the leader beside a primary',
+    'returns of a former primary',
+    'promotions beside a hung primary',
+  ],
   start,
 };
