@@ -31,6 +31,7 @@ import {
   TaskStatus,
 } from '#proto/gen/swarm';
 import { hostCertificates } from '#proto/model/edge/certificates';
+import { recordRoleMove, roleOwner } from '#proto/model/events/role-changes';
 import { timestampOfMs } from '#proto/model/time';
 import { Harness } from '#services/api/testing/harness';
 import { makeNode, makeTask } from '#services/api/testing/objects';
@@ -42,6 +43,7 @@ import { edgeFamilies } from './families/edge.ts';
 import { managerFamilies } from './families/manager.ts';
 import { problemFamilies } from './families/problems.ts';
 import { processFamilies } from './families/process.ts';
+import { roleFamilies } from './families/roles.ts';
 import { storageFamilies } from './families/storage.ts';
 import { taskFamilies } from './families/tasks.ts';
 import { total } from './testing/scraped.ts';
@@ -171,6 +173,15 @@ describe('metrics', () => {
     assert.equal(total(text, 'shoal_node_ready', '"w2"'), 0);
     assert.equal(total(text, 'shoal_cluster_cpu_reserved_cores'), 0.5);
     assert.equal(total(text, 'shoal_raft_peer_lag_entries', '"m2"'), 6);
+  });
+
+  it('a change of the leader → counted by its reason, and the other reasons are 0', async () => {
+    await world.store.update((tx) => {
+      const [from, to] = [roleOwner(tx, 'm2'), roleOwner(tx, 'm1')];
+      recordRoleMove(tx, { role: 'leader', from, to, reason: 'handover' });
+    });
+    assert.equal(await read('shoal_role_changes_total', '"leader"', '"handover"'), 1);
+    assert.equal(await read('shoal_role_changes_total', '"leader"', '"election"'), 0);
   });
 
   it('a label with a quote and a line break → escaped', async () => {
@@ -323,6 +334,7 @@ describe('metrics', () => {
       edgeFamilies,
       managerFamilies,
       processFamilies,
+      roleFamilies,
       storageFamilies,
       taskFamilies,
     ].flat())
