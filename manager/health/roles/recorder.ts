@@ -90,7 +90,7 @@ export class RoleRecorder implements Planner {
       return;
     }
     const reason = whyAddressLeft(floating, last?.to?.nodeId ?? '');
-    const waitMs = movedAtMs + reportLagMs - clock.monotonic();
+    const waitMs = Math.ceil(movedAtMs + reportLagMs - clock.monotonic());
     if (reason === 'unreachable' && waitMs > 0) {
       this.#movedAtMs = movedAtMs;
       this.dueAtMs = clock.now() + waitMs;

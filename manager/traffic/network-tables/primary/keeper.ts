@@ -100,8 +100,9 @@ export class PrimaryKeeper implements Planner {
     });
   }
 
+  /** Rounds up, because a wait for a tiny remainder would end without any time having passed. */
   #leftMs({ atMs, results }: SeenResults): number {
-    return atMs + validForMs(results) - this.#deps.clock.monotonic();
+    return Math.ceil(atMs + Math.ceil(validForMs(results)) - this.#deps.clock.monotonic());
   }
 
   #mark(service: Service | undefined): void {
