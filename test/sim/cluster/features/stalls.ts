@@ -61,13 +61,12 @@ async function takesWrites(cluster: SimCluster, random: Random): Promise<boolean
   return cluster.nowMs < endMs;
 }
 
-async function hang(cluster: SimCluster, random: Random): Promise<void> {
+async function hang(cluster: SimCluster, random: Random, durationMs: number): Promise<void> {
   const { leader, hosts } = cluster;
   if (leader === undefined || hosts.some(({ disk }) => disk.thaw !== undefined)) return;
   const host = pick(random, [leader, pick(random, hosts)]);
   const voters = leader.daemon?.manager?.raft.status().members.filter((one) => !one.learner) ?? [];
   const isSpare = voters.length > 2 || host.daemon?.manager === undefined;
-  const durationMs = pick(random, [writeMsMax, writeMsMax, reportMsMax]);
   const isQuiet = watchQuiet(cluster);
   const over = cluster.fault('hung disk', [host], durationMs, { isFixed: true });
   host.disk.thaw = over.then(() => {
@@ -114,10 +113,14 @@ export const feature: Feature = {
   start: (cluster) => ({
     // Later faults seldom come alone, so some runs begin with this one.
     setUp: async (random) => {
-      if (managersOf(cluster).length >= 3 && random.integer(2) === 0) await hang(cluster, random);
+      if (managersOf(cluster).length < 3 || random.integer(2) !== 0) return;
+      await hang(cluster, random, reportMsMax);
     },
     faults: {
-      'hung disk': { everyMs: 20_000, run: (random) => hang(cluster, random) },
+      'hung disk': {
+        everyMs: 20_000,
+        run: (random) => hang(cluster, random, pick(random, [writeMsMax, writeMsMax, reportMsMax])),
+      },
       'slow disks everywhere': { everyMs: 90_000, run: (random) => slowAll(cluster, random) },
     },
     tearDown: async () => {
