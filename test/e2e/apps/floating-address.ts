@@ -6,7 +6,7 @@ import type { Ask } from '../edge/client.ts';
 import { waitFor } from '../support/wait.ts';
 import { type AppsLab, deadlineMs } from './lab.ts';
 
-const address = '10.77.0.100';
+export const floatingAddress = '10.77.0.100';
 
 export class FloatingAddress {
   readonly #lab: AppsLab;
@@ -16,8 +16,8 @@ export class FloatingAddress {
   }
 
   async add(): Promise<void> {
-    await this.#lab.cli('swarm update --edge-address', address);
-    await this.#lab.openGates('floating-gate', [`${address}:443`]);
+    await this.#lab.cli('swarm update --edge-address', floatingAddress);
+    await this.#lab.openGates('floating-gate', [`${floatingAddress}:443`]);
   }
 
   async remove(): Promise<void> {
@@ -26,7 +26,7 @@ export class FloatingAddress {
 
   /** A request that reaches a route through the address. */
   async site(host: string): Promise<Ask> {
-    const gate = join(this.#lab.directory, `${address}:443`);
+    const gate = join(this.#lab.directory, `${floatingAddress}:443`);
     return { gate, host, ca: await this.#lab.cli('route ca') };
   }
 
@@ -34,7 +34,7 @@ export class FloatingAddress {
   async holders(): Promise<string[]> {
     const lab = this.#lab;
     const lists = await Promise.all(lab.hosts.map((host) => lab.mustExec(host, 'ip', 'address')));
-    return lab.hosts.filter((_, at) => lists[at]?.includes(`${address}/`));
+    return lab.hosts.filter((_, at) => lists[at]?.includes(`${floatingAddress}/`));
   }
 
   /** Waits until one host has the address, and `status` says so and that all others can take over. */

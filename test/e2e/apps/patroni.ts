@@ -21,9 +21,9 @@ export class Patroni {
   }
 
   /** Asks the primary as the superuser. */
-  async query(sql: string): Promise<string[]> {
+  async query(sql: string, database = 'shop'): Promise<string[]> {
     const { task } = await this.primary();
-    const rows = await this.#lab.cli(`service exec ${task} -- psql -h /tmp -d shop -qAtc`, sql);
+    const rows = await this.#lab.cli(`service exec ${task} -- psql -h /tmp -d ${database} -qAtc`, sql);
     return rows.trim().split('\n');
   }
 
@@ -38,7 +38,7 @@ export class Patroni {
     }
     const sql = `select sync_state from pg_stat_replication where state = 'streaming' order by 1`;
     await waitFor('two replicas', deadlineMs, async () => {
-      assert.deepEqual(await this.query(sql), ['async', 'sync']);
+      assert.deepEqual(await this.query(sql, 'postgres'), ['async', 'sync']);
       return true;
     });
   }

@@ -15,9 +15,9 @@ export type Actions = Readonly<Record<string, () => Promise<unknown>>>;
 
 /** A reader can safely repeat these commands until the swarm has caught up. */
 const repeatable =
-  /^(shoal (\w+ )?(ls|ps|status|services|history|logs|explain|volume rm)\b|curl(?!.* -d ) )/s;
+  /^(shoal (\w+ )?(ls|ps|status|events|services|history|logs|explain|volume rm)\b|curl(?!.* -d ) )/s;
 /** A command must fail if its output has such a line, and must succeed otherwise. */
-const failure = /^Error: /m;
+const failure = /^Error: |^\d+ problems?\. /m;
 
 /** Shoal asks its questions only in a terminal. This command makes one, and types `y` into it. */
 function confirmed(command: string): string {

@@ -37,7 +37,7 @@ export interface Outcome {
   };
 }
 
-async function movePrimary(lab: HaLab, host: string): Promise<void> {
+export async function movePrimary(lab: HaLab, host: string): Promise<void> {
   const isThere = async (): Promise<boolean> => (await lab.database.primary()).host === host;
   if (await isThere()) return;
   const candidate = `db-${await lab.slotOn(host, 'shop_db')}`;

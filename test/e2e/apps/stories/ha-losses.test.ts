@@ -6,6 +6,8 @@ import assert from 'node:assert/strict';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import { type Fault, partition, powerCut } from '../faults/table.ts';
 import { awaitCalm } from '../faults/trial.ts';
+import { waitFor } from '../../support/wait.ts';
+import { deadlineMs } from '../lab.ts';
 import { HaLab } from '../postgres-ha.ts';
 
 const failovers = 30;
@@ -21,12 +23,16 @@ function lose(t: TestContext, host: string, fault: Fault): Promise<number> {
   });
 }
 
+function awaitSafety(): Promise<string> {
+  return waitFor('nothing would stop', deadlineMs, () => lab.cli('status --without any'));
+}
+
 describe('the shop on three machines', () => {
   before(() => lab.startShop());
   after(() => lab.down());
 
   test('status --without any → nothing would stop', async (t) => {
-    t.diagnostic(await lab.cli('status --without any'));
+    t.diagnostic(await awaitSafety());
   });
 
   test('each machine with a replica is lost → the primary stays', async (t) => {
@@ -54,6 +60,6 @@ describe('the shop on three machines', () => {
   test('afterwards → one holder, no problem, and nothing would stop', async () => {
     await lab.floating.awaitHolder();
     await awaitCalm(lab);
-    await lab.cli('status --without any');
+    await awaitSafety();
   });
 });

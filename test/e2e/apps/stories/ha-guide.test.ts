@@ -1,0 +1,53 @@
+/** Follows the guide to high availability on three managers, up to the return of the lost one. */
+import { appendFileSync, cpSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { Reader } from '../../manual/reader.ts';
+import { waitFor } from '../../support/wait.ts';
+import { Receiver } from '../clients/receiver.ts';
+import { movePrimary } from '../faults/trial.ts';
+import { floatingAddress } from '../floating-address.ts';
+import { deadlineMs } from '../lab.ts';
+import { HaLab } from '../postgres-ha.ts';
+import { root } from '../stand-ins/upkeep.ts';
+
+const lab = new HaLab();
+const reader = new Reader(lab);
+
+before(async () => {
+  await lab.start();
+  await lab.loadStandIns('shop', 'postgres-17');
+  cpSync(join(root, 'examples'), join(reader.home, 'shoal', 'examples'), { recursive: true });
+  appendFileSync(lab.path('m2', 'etc', 'hosts'), `${floatingAddress} shop.example.com\n`);
+  reader.values.set('192.0.2.100', floatingAddress);
+  // The hosts cannot download packages.
+  reader.values.set('deploy --build -c', 'deploy -c');
+});
+after(() => lab.down());
+
+async function giveRolesToFirst(): Promise<void> {
+  await waitFor('m1 leads', deadlineMs, async () => {
+    const leader = await lab.leader('m1');
+    if (leader !== 'm1') for (const command of ['stop', 'start']) await lab.lab(command, leader);
+    return leader === 'm1';
+  });
+  await movePrimary(lab, 'm1');
+  await lab.floating.moveTo('m1');
+}
+
+async function failOver(): Promise<void> {
+  await lab.lab('power-off', 'm1');
+  const query = 'service exec shop_db -- timeout 5 with-login psql -c';
+  await waitFor('a new primary', deadlineMs, () => lab.mustShoal('m2', query, 'select 1'));
+}
+
+test('its file and commands → the output that it shows', async () => {
+  const page = readFileSync(join(root, 'docs', 'guides', 'high-availability.md'), 'utf8');
+  await reader.follow(page.slice(0, page.indexOf('## A machine that half works')), {
+    'Set up [alerts]': () => new Receiver(lab).start(),
+    'create a backup target': () => lab.createBackupTarget(),
+    '`m1` has the primary': giveRolesToFirst,
+    'Switch `m1` off': failOver,
+    'Switch `m1` on again': () => lab.lab('power-on', 'm1'),
+  });
+});
