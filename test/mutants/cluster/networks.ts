@@ -119,7 +119,7 @@ const bugs: readonly Omit<Mutant, 'by'>[] = [
     name: 'primaries: replicas get connections',
     needs: ['primaries'],
     path: 'manager/traffic/network-tables/entries.ts',
-    search: '!isReady || isPassedOver(service, task)',
+    search: '!isReady || yieldsToOthers(view, task)',
     replace: '!isReady',
   },
   {
