@@ -19,7 +19,7 @@ const task = Task.create({
 function verdictAfter(minutes: number, fields: Partial<Service> = {}): Verdict {
   const TaskTemplate = { ContainerSpec: { Image: 'db' } };
   const Spec = { Name: 'db', Labels: { 'shoal.ready-timeout': '1h' }, TaskTemplate };
-  const service = { ...serviceJson(Service.create(fields)), Spec } as ServiceJson;
+  const service = { ...serviceJson(Service.create(fields)), Spec } as unknown as ServiceJson;
   const seen = { service, tasks: [taskJson(task)], allTasks: [taskJson(task)], nodes: [] };
   const watch = new Watch({}, false);
   watch.judge(seen, 0);

@@ -23,7 +23,10 @@ export class Patroni {
   /** Asks the primary as the superuser. */
   async query(sql: string, database = 'shop'): Promise<string[]> {
     const { task } = await this.primary();
-    const rows = await this.#lab.cli(`service exec ${task} -- psql -h /tmp -d ${database} -qAtc`, sql);
+    const rows = await this.#lab.cli(
+      `service exec ${task} -- psql -h /tmp -d ${database} -qAtc`,
+      sql,
+    );
     return rows.trim().split('\n');
   }
 

@@ -4,9 +4,9 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, type TestContext, test } from 'node:test';
+import { waitFor } from '../../support/wait.ts';
 import { type Fault, partition, powerCut } from '../faults/table.ts';
 import { awaitCalm } from '../faults/trial.ts';
-import { waitFor } from '../../support/wait.ts';
 import { deadlineMs } from '../lab.ts';
 import { HaLab } from '../postgres-ha.ts';
 
