@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
+import { deferred } from '#lib/signal';
 import { TaskState } from '#proto/gen/swarm';
 import { decodeFile, type TaskChange } from './task-record.ts';
 import { type Node, onNode, taskOf } from './testing/node.ts';
@@ -79,4 +80,33 @@ test('worker: the task file cannot be written → starts, takes assignments, and
 
 function isAssign({ kind }: TaskChange): boolean {
   return kind === 'assign';
+}
+
+for (const [step, expected] of [
+  ['create', 'waiting for the node: disk stalled: /data'],
+  ['start', ''],
+] as const) {
+  test(`worker: the disk hangs in the step ${step} → the task ${expected ? 'may move' : 'stays, because it may run'}`, (t) =>
+    onNode(async (node) => {
+      const thaw = deferred<void>();
+      const hanging = t.mock.method(node.runtime.fake.containers, step);
+      hanging.mock.mockImplementationOnce(async (): Promise<never> => {
+        node.disk.delay = thaw.promise;
+        await thaw.promise;
+        throw new ShoalError('unavailable', 'no answer');
+      });
+      await node.crash();
+      await node.disk.watch.start();
+      try {
+        await node.complete([taskOf('a')]);
+        await node.until('stalled', () => node.disk.watch.problem !== undefined);
+        await node.clock.advanceAsync(10_000);
+        assert.equal(node.reports.at(-1)?.status.err, expected);
+        thaw.resolve();
+        await runs(node, 'a');
+      } finally {
+        thaw.resolve();
+        await node.disk.watch.stop();
+      }
+    }));
 }

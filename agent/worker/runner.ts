@@ -28,6 +28,7 @@ import { nextStep } from '../task/next-step.ts';
 import { isAwaited, isTemporary, patienceMs } from '../task/temporary.ts';
 import type { StartObserver, TaskExecutor, WatchOutcome } from '../task/types.ts';
 import { containerStatusOf } from './container-status.ts';
+import { reportingStalls } from './stalls.ts';
 
 /** The first retry comes quickly, because the usual cause is a daemon that restarts. */
 const retryFirstMs = 200;
@@ -297,14 +298,16 @@ export class Runner {
         this.#completeRestart();
         this.#addAnonymousPaths();
         break;
-      case 'prepare':
+      case 'prepare': {
         this.#imageNote = '';
-        await executor.prepare(task, signal, (message) => {
+        const preparing = executor.prepare(task, signal, (message) => {
           this.#imageNote = `; ${message}`;
           this.#report(this.#status.state, message);
         });
+        await reportingStalls(preparing, this.#deps, (why) => this.#explainDelay(why));
         this.#container = { kind: 'unknown' };
         break;
+      }
       case 'start': {
         if (this.#container.kind === 'lost') this.#beginRestart();
         this.#hasStarted = true;
