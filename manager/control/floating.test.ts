@@ -26,6 +26,7 @@ import {
 } from '#proto/gen/swarm';
 import { floatingOf, floatingRowOf } from '#proto/model/edge/floating';
 import { obstacleFor } from '#proto/model/levels/obstacles';
+import { floatingStatusOf } from './floating.ts';
 import { planOneOffTask } from './one-off.ts';
 import { addCluster, addNode, context, createFixture, serviceSpec } from './testing/fixture.ts';
 
@@ -176,6 +177,19 @@ test('floating address: a firewall closes the ports of a node, or VRRP → a sym
     await changeNode(swarm.store, '2', { fitness: NodeFitness.create(fields) });
     const found = judgeFloating(swarm.store.view).flatMap(({ problem }) => problem ?? []);
     assert.match(found.map((one) => `${one.kind} ${one.objectName} ${one.cause}`).join(), expected);
+  }
+});
+
+test('floating address: a standby has a fault → the status says so, unless clients would not notice', async () => {
+  const swarm = await Swarm.with();
+  for (const [fields, expected] of [
+    [{ faults: ['closed-ports'] }, 'its firewall closes port 80 or 443'],
+    [{ standsAside: true }, 'VRRP does not reach it'],
+    [{ faults: ['broken-link'] }, ''],
+  ] as const) {
+    await changeNode(swarm.store, '2', { fitness: NodeFitness.create(fields) });
+    const reasons = floatingStatusOf(swarm.store.view)?.nodes.map(({ unfitness }) => unfitness);
+    assert.deepEqual(reasons, ['', expected, '']);
   }
 });
 

@@ -13,6 +13,7 @@ import { releaseOf } from '#proto/model/levels/table';
 import { gatewayRangeOf } from '#proto/model/mesh/gateway-range';
 import { addressesOfNode } from '#proto/model/node/addresses';
 import { hostnameOf } from '#proto/model/node/basics';
+import { isLastResort, unfitnessOf } from '#proto/model/node/fitness';
 
 const what = 'the swarm cannot have a floating address';
 
@@ -66,6 +67,7 @@ export function floatingStatusOf(view: ReadTx): FloatingStatus | undefined {
     hostname: hostnameOf(node),
     isHolder: holders.includes(node),
     exclusion: candidates.includes(node) ? '' : exclusionOf(node, floating),
+    unfitness: isLastResort(node) ? (unfitnessOf(node) ?? '') : '',
   }));
   nodes.sort((a, b) => (a.hostname < b.hostname ? -1 : 1));
   return { addresses, job, routerId, nodes };

@@ -671,6 +671,8 @@ export interface FloatingNode {
   readonly isHolder: boolean;
   /** Why it could not take the addresses over; empty if it could. */
   readonly exclusion: string;
+  /** Why clients could not rely on it, although it is not excluded; empty if they could. */
+  readonly unfitness: string;
 }
 export declare const FloatingNode: MessageType<FloatingNode>;
 export declare function createFloatingNode(init?: Partial<FloatingNode>): FloatingNode;

@@ -1061,13 +1061,14 @@ export function readFloatingStatus(r, end) {
 export const FloatingStatus = messageType('docker.swarmkit.v1.FloatingStatus', createFloatingStatus, writeFloatingStatus, readFloatingStatus);
 
 export function createFloatingNode(init) {
-  return { nodeId: '', hostname: '', isHolder: false, exclusion: '', ...init };
+  return { nodeId: '', hostname: '', isHolder: false, exclusion: '', unfitness: '', ...init };
 }
 export function writeFloatingNode(m, w) {
   if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
   if (m.hostname !== '') w.uint32(18).string(m.hostname);
   if (m.isHolder !== false) w.uint32(24).bool(m.isHolder);
   if (m.exclusion !== '') w.uint32(34).string(m.exclusion);
+  if (m.unfitness !== '') w.uint32(42).string(m.unfitness);
   return w;
 }
 export function readFloatingNode(r, end) {
@@ -1089,6 +1090,10 @@ export function readFloatingNode(r, end) {
       }
       case 4: {
         m.exclusion = r.string();
+        break;
+      }
+      case 5: {
+        m.unfitness = r.string();
         break;
       }
       default:

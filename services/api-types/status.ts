@@ -31,6 +31,8 @@ export interface EdgeAddressJson {
     readonly Holds: boolean;
     /** Why it could not take the addresses over. */
     readonly Excluded?: string;
+    /** Why clients could not rely on it, such as closed ports. */
+    readonly Unfit?: string;
   }[];
 }
 

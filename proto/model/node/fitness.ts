@@ -49,6 +49,11 @@ export function isAvoided(node: Node): boolean {
   return faultsOf(node).some((fault) => rows[fault].harmsTasks);
 }
 
+/** Whether the node would fail the clients of the floating address, or not take it by itself. */
+export function isLastResort(node: Node): boolean {
+  return handicapOf(faultsOf(node)) > leavingHandicap || node.fitness?.standsAside === true;
+}
+
 /** Why other nodes should rather hold the floating address, as a clause; undefined if it is fit. */
 export function unfitnessOf(node: Node | undefined): string | undefined {
   const [worst] = faultsOf(node);

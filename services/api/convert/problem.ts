@@ -22,11 +22,12 @@ function addressJson({ addresses, job, routerId, nodes }: FloatingStatus): EdgeA
   return {
     Addresses: addresses,
     ...(job === '' ? { RouterID: routerId } : { Job: job }),
-    Nodes: nodes.map(({ nodeId, hostname, isHolder, exclusion }) => ({
+    Nodes: nodes.map(({ nodeId, hostname, isHolder, exclusion, unfitness }) => ({
       ID: nodeId,
       Hostname: hostname,
       Holds: isHolder,
       ...(exclusion === '' ? {} : { Excluded: exclusion }),
+      ...(unfitness === '' ? {} : { Unfit: unfitness }),
     })),
   };
 }

@@ -2,6 +2,10 @@
 import { printable } from '#lib/text/printable';
 import type { EdgeAddressJson } from '#services/api-types/status';
 
+function obstacleOf({ Excluded, Unfit }: EdgeAddressJson['Nodes'][number]): string | undefined {
+  return Excluded ?? Unfit;
+}
+
 /** `max` limits the nodes of each list. */
 export function addressLines(address: EdgeAddressJson | undefined, max: number): string[] {
   if (address === undefined) return [];
@@ -17,13 +21,11 @@ export function addressLines(address: EdgeAddressJson | undefined, max: number):
   };
   const holders = Nodes.filter(({ Holds }) => Holds);
   const others = Nodes.filter(({ Holds }) => !Holds);
-  const spares = others.filter(({ Excluded }) => Excluded === undefined);
-  const excluded = others.filter(({ Excluded }) => Excluded !== undefined).slice(0, max);
+  const spares = others.filter((node) => obstacleOf(node) === undefined);
+  const excluded = others.filter((node) => obstacleOf(node) !== undefined).slice(0, max);
   const means = Job === undefined ? '' : ` by job ${Job}`;
   return [
     `Address ${Addresses.join(', ') || 'in DNS'} is on ${names(holders)}; ${names(spares)} can take over${means}.`,
-    ...excluded.map(
-      ({ Hostname, Excluded = '' }) => `  ${Hostname} cannot: ${printable(Excluded)}`,
-    ),
+    ...excluded.map((node) => `  ${node.Hostname} cannot: ${printable(obstacleOf(node) ?? '')}`),
   ];
 }
