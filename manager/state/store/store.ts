@@ -56,6 +56,12 @@ export function scratchCopy({ node }: ReadTx, nowMs: number): WriteTx {
   return new Transaction({ version: 0, tables: node.tables }, Number.MAX_SAFE_INTEGER, nowMs, '');
 }
 
+/** The key for a cache of what follows from the view's content. Every write gives another key. */
+export function contentKeyOf({ node }: ReadTx): object {
+  assert(node instanceof TableReader, 'the view is one of a store');
+  return node.tables;
+}
+
 export class MemoryStore implements Store {
   readonly proposals: Proposals;
   readonly #options: StoreOptions;

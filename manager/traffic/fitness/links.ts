@@ -34,7 +34,11 @@ export class Links {
   /** One broken link is not enough, because it does not tell which end is at fault. */
   hasLostMost(nodeId: string): boolean {
     const broken = this.#broken.get(nodeId).size;
-    return broken > 1 && broken > this.#workingOf(nodeId);
+    // Stops early, because two nodes without tunnels give every other node two broken links.
+    let working = 0;
+    const makesEnough = ({ id }: Node): boolean =>
+      id !== nodeId && this.#works(nodeId, id) && ++working >= broken;
+    return broken > 1 && !this.living.some(makesEnough);
   }
 
   /** Whether the node has lost most of its links, and a node at their other end does better. */

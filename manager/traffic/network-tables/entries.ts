@@ -7,6 +7,7 @@ import { unlessInvalid } from '#lib/errors';
 import { withoutIpv4Mapping } from '#lib/ip/ip-address';
 import { parseIp } from '#lib/ip/ip-block';
 import type { ReadTx } from '#manager/state/store/types';
+import { yieldsToOthers } from '#manager/tasks/orchestrator/serving';
 import {
   EndpointRole,
   EndpointState,
@@ -51,7 +52,6 @@ import { isDown } from '#proto/model/node/basics';
 import { isAvoided } from '#proto/model/node/fitness';
 import { isPassedOver, primaryIdOf } from '#proto/model/primary';
 import { isCanary, isStandby, openRelease, tableReleaseOf } from '#proto/model/release/release';
-import { yieldsToOthers } from '#proto/model/serving';
 import { taskName } from '#proto/model/task-name';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import { expandNames, templateContextOf } from '#proto/model/template';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import { yieldsToOthers } from '#manager/tasks/orchestrator/serving';
 import { EndpointState } from '#proto/gen/shoal';
 import { ContainerSpec, PrimaryStatus, TaskSpec, TaskState, TaskStatus } from '#proto/gen/swarm';
-import { yieldsToOthers } from '#proto/model/serving';
 import { openAgent, withCluster } from './testing/small-cluster.ts';
 import type { TablesBench } from './testing/tables-bench.ts';
 
@@ -44,5 +44,16 @@ test('unready task: it is the primary → it serves beside a ready one', () =>
       const primary = PrimaryStatus.create({ taskId: 't1' });
       for (const service of tx.service.all()) tx.update('service', { ...service, primary });
       assert.equal(yieldsToOthers(tx, must(tx.task.get('t1'), 'the cluster has it')), false);
+    });
+  }));
+
+test('unready tasks: each asks for a ready one → their service is searched once', (t) =>
+  withCluster(async (bench) => {
+    for (const id of ['t1', 't2']) await report(bench, id, false);
+    await bench.store.update((tx) => {
+      const tasks = tx.task.all().map((task) => tx.update('task', { ...task, slot: 7 }));
+      const where = t.mock.method(tx.task, 'where');
+      for (const task of tasks) assert.equal(yieldsToOthers(tx, task), false);
+      assert.equal(where.mock.callCount(), 1);
     });
   }));

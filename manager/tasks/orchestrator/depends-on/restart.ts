@@ -13,7 +13,7 @@ import { activeTasks, type SlotKey } from '../slot.ts';
 import { createdAtMs } from '../task.ts';
 import { updateConfig } from '../update/config.ts';
 import { isPaused, isUnderWay } from '../update/status.ts';
-import { mustStay } from '../update/unready.ts';
+import { lacksReadyTask, spareReplicas } from '../update/unready.ts';
 
 /** How soon to look whether the restarted tasks run and the next ones can follow. */
 const lookAgainMs = 1_000;
@@ -39,7 +39,8 @@ export function restartAfterUpdates(draft: Draft, keys: readonly SlotKey[]): voi
   const tasksMax = parallelism === 0 ? outdated.length : parallelism - starting.length;
   const replicas = outdated.filter(({ task }) => task.id !== service.primary?.taskId);
   const due = replicas.length + starting.length > 0 ? replicas : outdated;
-  const allowed = due.filter(({ key }) => !mustStay(draft, draft.slotAt(key)));
+  const hasSpare = spareReplicas(draft) > 0;
+  const allowed = due.filter(({ key }) => hasSpare || lacksReadyTask(draft, draft.slotAt(key)));
   for (const { key, task } of allowed.slice(0, Math.max(0, tasksMax))) {
     replaceTasks(draft, key, [task]);
   }

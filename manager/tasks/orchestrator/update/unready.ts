@@ -44,7 +44,7 @@ export function mustStay(draft: Draft, slot: Slot): boolean {
 /** Whether the slot's new task cannot start because its old one must stay. */
 export function isHeldUp(draft: Draft, slot: Slot): boolean {
   const waits = (task: Task): boolean => isPreparing(slot, task) || isBlockedByOldTask(task);
-  return mustStay(draft, slot) && activeTasks(slot).some(waits);
+  return activeTasks(slot).some(waits) && mustStay(draft, slot);
 }
 
 /** Completes "waiting for". Empty if all replicas are ready. */

@@ -1,0 +1,38 @@
+/**
+ * A task that fails its ready check gets connections only while its service has no ready task. So a
+ * check that fails everywhere, perhaps because it is wrong, does not take the service down.
+ */
+import { getOrCreate } from '#lib/collections';
+import { contentKeyOf } from '#manager/state/store/store';
+import type { ReadTx } from '#manager/state/store/types';
+import type { Service, Task } from '#proto/gen/swarm';
+import { isDown } from '#proto/model/node/basics';
+import { isPassedOver, primaryIdOf } from '#proto/model/primary';
+import { isUnready } from '#proto/model/ready';
+import { isStandby } from '#proto/model/release/release';
+import { isServing } from '#proto/model/release/transitions';
+
+/** By service id. Each unready task asks, and the search reads all tasks of its service. */
+const known = new WeakMap<object, Map<string, boolean>>();
+
+export function hasReadyTask(view: ReadTx, service: Service): boolean {
+  const key = contentKeyOf(view);
+  const results = known.get(key) ?? new Map<string, boolean>();
+  known.set(key, results);
+  return getOrCreate(results, service.id, () => findsReadyTask(view, service));
+}
+
+function findsReadyTask(view: ReadTx, service: Service): boolean {
+  return view.task.where('service', service.id).some((task) => {
+    if (!isServing(task) || isUnready(task) || isDown(view.node.get(task.nodeId))) return false;
+    return !isStandby(service, task) && !isPassedOver(service, task);
+  });
+}
+
+/** Whether the running task leaves its service's connections to the primary or to ready tasks. */
+export function yieldsToOthers(view: ReadTx, task: Task): boolean {
+  const service = view.service.get(task.serviceId);
+  if (isPassedOver(service, task)) return true;
+  if (service === undefined || primaryIdOf(service) === task.id) return false;
+  return isUnready(task) && hasReadyTask(view, service);
+}
