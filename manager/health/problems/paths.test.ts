@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import fc from 'fast-check';
 import { registerNode, setDown } from '#manager/nodes/dispatcher/node-writes';
+import { startMembers } from '#manager/tasks/orchestrator/testing/primary';
+import { startReadyMembers } from '#manager/tasks/orchestrator/testing/ready';
 import type { TestCluster } from '#manager/tasks/orchestrator/testing/test-cluster';
 import { AlertLedger, NodeDescription, NodeFitness } from '#proto/gen/swarm';
 import { alertLedgers, ledgerKey } from '#proto/model/alerts/records';
@@ -162,5 +164,29 @@ for (const disk of ['disk-full', 'disk-read-only', 'disk-stalled'] as const) {
     await pass(cluster, 25);
     const roots = list().filter((line) => !line.startsWith('<'));
     assert.deepEqual([roots, list().length], [[`critical ${disk} n3`], 5]);
+  });
+}
+
+const stalled = { conditions: [nodeCondition({ type: 'disk-stalled', refusesTasks: true })] };
+
+test("roots: a member's disk hangs, and no primary is elected → that follows from the disk", async (t) => {
+  const [cluster, { list }] = await three(t);
+  await startMembers(cluster);
+  await describe(cluster, 'n3', stalled);
+  await pass(cluster, 75);
+  assert.deepEqual(list(), ['critical disk-stalled n3', '< critical no-primary db']);
+});
+
+for (const [host, expected] of [
+  ['n3', '< warning not-ready db'],
+  ['n1', 'warning not-ready db'],
+] as const) {
+  test(`roots: the disk of n3 hangs, and a task on ${host} is not ready → ${expected}`, async (t) => {
+    const [cluster, { list }] = await three(t);
+    await startReadyMembers(cluster);
+    await describe(cluster, 'n3', stalled);
+    cluster.behave = ({ nodeId }) => (nodeId === host ? 'unready' : 'healthy');
+    await pass(cluster, 75);
+    assert.deepEqual(list(), ['critical disk-stalled n3', expected]);
   });
 }

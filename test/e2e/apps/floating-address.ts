@@ -41,7 +41,7 @@ export class FloatingAddress {
   awaitHolder(): Promise<string> {
     return waitFor('one holder of the address', deadlineMs, async () => {
       const { EdgeAddress } = await this.#lab.get<StatusJson>('m1', '/shoal/v1/status');
-      const able = EdgeAddress?.Nodes.filter(({ Excluded }) => !Excluded) ?? [];
+      const able = EdgeAddress?.Nodes.filter(({ Excluded, Unfit }) => !Excluded && !Unfit) ?? [];
       assert.equal(able.length, this.#lab.hosts.length, JSON.stringify(EdgeAddress));
       const named = able.filter(({ Holds }) => Holds).map(({ Hostname }) => Hostname);
       assert.equal(named.length, 1, JSON.stringify(EdgeAddress));

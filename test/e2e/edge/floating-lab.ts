@@ -34,7 +34,7 @@ export class FloatingLab extends EdgeLab {
     return waitFor('one holder', deadlineMs, async () => {
       const { Nodes = [], Job, Addresses = [] } = (await this.swarmStatus()).EdgeAddress ?? {};
       const holders = Nodes.filter(({ Holds }) => Holds).map(({ Hostname }) => Hostname);
-      if (holders.length !== 1 || Nodes.some(({ Excluded }) => Excluded)) {
+      if (holders.length !== 1 || Nodes.some(({ Excluded, Unfit }) => Excluded || Unfit)) {
         throw new Error(JSON.stringify(Nodes));
       }
       const expected = Job === undefined ? holders : this.hosts;

@@ -66,7 +66,7 @@ export const mutants: readonly Mutant[] = [
     name: 'start-first retires the old task when the new one is only starting',
     needs: ['services'],
     path: `${orchestrator}/update/progress.ts`,
-    search: 'const runs = observedState(best) === TaskState.RUNNING;',
+    search: 'const runs = runsReady(best);',
     replace: 'const runs = observedState(best) >= TaskState.STARTING;',
   },
   {

@@ -305,7 +305,7 @@ async function blockedTunnel(): Promise<void> {
   const rule = 'chain in { type filter hook input priority -10; udp dport 4789 drop; }';
   await lab.mustExec('m3', 'nft', `table inet blocked { ${rule}; }`);
   try {
-    const silent = { kind: 'network', object: 'm3', cause: /do not reach/ };
+    const silent = { kind: 'network', object: 'm3', cause: /VXLAN \(UDP port 4789\)/ };
     const problem = await waitFor('the tunnel is listed', longMs, () => find(silent));
     await awaitAlert('Begun', problem);
     assert.equal(await healthOf('m3'), '503');

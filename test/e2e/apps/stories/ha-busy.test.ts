@@ -1,5 +1,5 @@
 /**
- * The example `postgres-ha` on machines whose processors and disks are all busy. The load lasts ten
+ * The example `postgres-ha` on machines whose CPUs and disks are all busy. The load lasts ten
  * minutes, or `SHOAL_BUSY_SECONDS`.
  */
 import assert from 'node:assert/strict';
@@ -12,7 +12,7 @@ import { HaLab } from '../postgres-ha.ts';
 const lab = new HaLab();
 const busyMs = 1_000 * Number(process.env.SHOAL_BUSY_SECONDS ?? 600);
 assert.ok(busyMs > 0, 'SHOAL_BUSY_SECONDS must be a positive number');
-/** A build gets only a small share of a processor. */
+/** A build gets only a small share of a CPU. */
 const timeoutMs = 15 * 60_000;
 const buildContext = join(lab.directory, 'build');
 
@@ -63,7 +63,7 @@ describe('the shop on three busy machines', () => {
   });
   after(() => lab.down());
 
-  test('tasks, builds and backups use all processors and disks → no role moves, and no container stops', async (t) => {
+  test('tasks, builds and backups use all CPUs and disks → no role moves, and no container stops', async (t) => {
     const [roles, containers] = [await roleChanges(), await runningContainers()];
     for (const role of [/^leader:/m, /^address:/m, /^primary:/m]) assert.match(roles, role);
     const promotions = await lab.withCustomers(t, async () => {
