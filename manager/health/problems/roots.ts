@@ -42,18 +42,22 @@ export function withFaultsAsRoots(
   nowMs: number,
 ): Symptom[] {
   const failing = new Set(symptoms.flatMap(({ problem }) => problem?.id ?? []));
+  const lasting = new Set(symptoms.map(({ id }) => id));
   const faults = faultsByNode(symptoms);
   const rootOf = (problem: Problem, suspects: readonly string[]): Problem | undefined => {
     const listed = problemRecords.get(view, problem.id);
-    const former = listed && problemRecords.get(view, listed.rootId);
+    const root = listed && problemRecords.get(view, listed.rootId);
+    const former = root?.objectType === 'node' ? root : undefined;
     // The tasks may have left the faulty node since.
-    if (former?.objectType === 'node') return former;
+    if (former !== undefined && lasting.has(former.id)) return former;
     // A fault does not explain what began long before it.
-    if (listed?.rootId === '' && listed.calmMs === 0 && !isYoung(listed, nowMs)) return undefined;
+    const isOld = listed?.calmMs === 0 && !isYoung(listed, nowMs);
+    if (isOld && (former !== undefined || listed.rootId === '')) return former;
     const found = suspects
       .flatMap((id) => faults.get(id) ?? [])
       .filter((fault) => mayExplain(view, fault, problem, nowMs));
-    return found.find(isCritical) ?? found[0];
+    // A root that is about to end comes last, because its end would delay the symptom's alert.
+    return found.find(isCritical) ?? found[0] ?? former;
   };
   return symptoms.map((one) => {
     const { problem, suspects } = one;
