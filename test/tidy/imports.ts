@@ -220,10 +220,10 @@ const managerGroups: Readonly<Record<string, Layers>> = {
     ['allocator', 'attachments', 'autoscale', 'cron', 'one-off', 'orchestrator', 'scheduler'],
     ['images', 'releases'],
   ],
-  traffic: [['certificates', 'edge', 'network-tables']],
+  traffic: [['certificates', 'edge', 'network-tables'], ['fitness']],
   data: [['volumes'], ['backups']],
   sources: [['git', 'image-tags', 'takeover']],
-  health: [['alerts', 'explain', 'forecast'], ['problems']],
+  health: [['alerts', 'explain', 'forecast', 'roles'], ['problems']],
 };
 
 const managerLayers: Layers = [
