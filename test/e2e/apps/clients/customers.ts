@@ -17,9 +17,11 @@ export class Customers {
   readonly pages: Visit[] = [];
   readonly orders: Visit[] = [];
   #timer: NodeJS.Timeout | undefined;
+  #isPaused = false;
 
   start(site: Ask, periodMs = 330): Promise<void> {
     this.#timer = setInterval(() => {
+      if (this.#isPaused) return;
       const order = `order-${process.hrtime.bigint()}`;
       void visit(site).then((page) => this.pages.push(page));
       void visit({ ...site, path: '/orders', body: order }).then((one) =>
@@ -31,6 +33,13 @@ export class Customers {
 
   stop(): void {
     clearInterval(this.#timer);
+  }
+
+  async pauseDuring(work: () => Promise<unknown>): Promise<void> {
+    this.#isPaused = true;
+    await work().finally(() => {
+      this.#isPaused = false;
+    });
   }
 
   acknowledged(): string[] {

@@ -61,14 +61,24 @@ export function awaitCalm(lab: HaLab, receiver?: Receiver): Promise<unknown> {
   });
 }
 
-/** Gives the other roles to the leader. Returns it first, and then the two other hosts. */
+/**
+ * Gives all roles to a new leader, and returns it before the two other hosts. The former leader
+ * remembers the failed requests of earlier trials, and would list their repetition as a problem.
+ */
 async function gatherRoles(lab: HaLab, { link }: Fault): Promise<[string, string, string]> {
+  const former = await lab.leader('m1');
+  for (const command of ['stop', 'start']) await lab.lab(command, former);
+  await lab.floating.awaitHolder();
   await lab.database.awaitMembers();
   await lab.cli('service rebalance shop_web');
   const host = await lab.leader('m1');
   const [peer = '', witness = ''] = lab.hosts.filter((other) => other !== host);
-  await movePrimary(lab, link?.primary === 'peer' ? peer : host);
-  await lab.floating.moveTo(host);
+  await lab.customers.pauseDuring(() =>
+    Promise.all([
+      movePrimary(lab, link?.primary === 'peer' ? peer : host),
+      lab.floating.moveTo(host),
+    ]),
+  );
   await lab.customers.awaitService();
   assert.deepEqual([await lab.leader('m1'), await lab.floating.awaitHolder()], [host, host]);
   return [host, peer, witness];
