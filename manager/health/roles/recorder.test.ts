@@ -122,7 +122,17 @@ test('roles: a second holder comes and goes → the events lead back to the firs
   await swarm.report('b', true);
   await swarm.pass(5_000);
   await swarm.report('b', false);
+  await swarm.pass(5_000);
   assert.deepEqual(swarm.events, ['address a b unreachable', 'address b a released']);
+});
+
+test('roles: two holders yield to a third → no event leads back to the first', async () => {
+  const swarm = await Swarm.start();
+  await swarm.report('b', true);
+  await swarm.pass(5_000);
+  await swarm.report('b', false, READY, ['broken-link']);
+  await swarm.report('c', true);
+  assert.deepEqual(swarm.events, ['address a b unreachable', 'address b c broken-link']);
 });
 
 test("roles: only the holder's daemon is down → no event", async () => {

@@ -91,7 +91,9 @@ export class RoleRecorder implements Planner {
     }
     const reason = whyAddressLeft(floating, last?.to?.nodeId ?? '');
     const waitMs = Math.ceil(movedAtMs + reportLagMs - clock.monotonic());
-    if (reason === 'unreachable' && waitMs > 0) {
+    // Of two holders that yield to a third, one reports later, but has gained nothing.
+    const isLeftOver = last?.claimantIds.includes(holderId);
+    if ((reason === 'unreachable' || isLeftOver) && waitMs > 0) {
       this.#movedAtMs = movedAtMs;
       this.dueAtMs = clock.now() + waitMs;
       return;
