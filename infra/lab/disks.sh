@@ -104,6 +104,7 @@ disk_try_copy() {
 # stopped for the copy and killed after it, because the end of a container syncs the disk.
 disk_cut_power() {
   cgroup_signal_all "$LAB_CGROUP/$1" STOP
+  in_switch ip link set "p-$1" down
   wait_until "$DISK_COPY_SECONDS" disk_try_copy "$1" || {
     host_power_off "$1"
     die "$1 is off but has lost no writes: its disk was still busy after $DISK_COPY_SECONDS s"
