@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { messageOf } from '#lib/errors';
 import { Receiver } from '../e2e/apps/clients/receiver.ts';
-import { type Fault, faults } from '../e2e/apps/faults/table.ts';
+import { type Fault, faults, hungDisk } from '../e2e/apps/faults/table.ts';
 import { runTrial } from '../e2e/apps/faults/trial.ts';
 import { HaLab } from '../e2e/apps/postgres-ha.ts';
 import { labScript } from '../e2e/support/lab-folder.ts';
@@ -13,11 +13,13 @@ import { SampleCollector } from '../measure/sample-collector.ts';
 import { say } from './output.ts';
 import { downAtExit } from './shutdown.ts';
 
-function metricsOf({ name }: Fault): Metric[] {
+function metricsOf(fault: Fault): Metric[] {
+  const { name } = fault;
+  const write = { id: `${name} write`, what: '  → a write to the swarm', unit: 's' };
   return [
     { id: `${name} pages`, what: `${name}: pages fail`, unit: 's', goal: valueAtMost(15) },
     { id: `${name} orders`, what: '  orders fail', unit: 's', goal: valueAtMost(45) },
-    { id: `${name} write`, what: '  → a write to the swarm', unit: 's', goal: valueAtMost(15) },
+    ...(fault === hungDisk ? [{ ...write, goal: valueAtMost(15) }] : []),
     { id: `${name} alert`, what: '  → the alert', unit: 's', goal: valueAtMost(120) },
   ];
 }

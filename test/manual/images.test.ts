@@ -13,6 +13,7 @@ const maintained = [
   'postgres:17',
   'prom/node-exporter:v1.12.1',
   'prom/prometheus:v3.13.2',
+  'redis:7.2',
   'wordpress:7-apache',
 ];
 

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
 import { describe, test } from 'node:test';
 import type { ReleaseJson } from '#services/api-types/edge';
 import type { Context } from '#services/cli/context';
-import { Api } from '#services/client/api';
+import type { Api } from '#services/client/api';
 import type { Client } from '#services/client/client';
 import { stalledMsMax, type Target, type WaitFlags, waitFor } from './wait.ts';
 
@@ -47,13 +48,17 @@ async function wait(
   flags: WaitFlags = {},
 ): Promise<{ readonly error: string; readonly seconds: number; readonly err: string }> {
   let [nowMs, err] = [0, ''];
-  const get = async (path: string, { filters = '' } = {}): Promise<unknown> => {
+  const get = (path: string, filters: string): unknown => {
     if (path === '/nodes') return [];
     const moment = at(nowMs / 1000);
     return path === '/tasks' ? tasksAt(moment, filters.includes('up-to-date')) : serviceAt(moment);
   };
+  const open: Api['open'] = async (_method, path, options) => {
+    const body = JSON.stringify(get(path, `${options?.query?.filters}`));
+    return Object.assign(Readable.from([Buffer.from(body)]), { headers: {} });
+  };
   const context: Partial<Context> = {
-    client: () => ({ get, list: Api.prototype.list }) as Client,
+    client: () => ({ open }) as Client,
     note: (text) => {
       err += text;
     },

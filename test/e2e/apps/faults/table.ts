@@ -79,9 +79,10 @@ async function hangContainerd(lab: AppsLab, host: string): Promise<Repair> {
 
 export const powerCut = byCommand('power cut', 'power-cut', 'power-on');
 export const partition = byCommand('partition', 'partition', 'heal');
+export const hungDisk = byCommand('hung disk', 'hang-disk', 'resume-disk');
 
 export const faults: readonly Fault[] = [
-  byCommand('hung disk', 'hang-disk', 'resume-disk'),
+  hungDisk,
   atSwitchPort('blocked tunnels', 'udp dport 4789'),
   powerCut,
   {
