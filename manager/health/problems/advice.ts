@@ -103,18 +103,23 @@ function backupHint({ spec }: Service, nodeCount: number): Hint {
   );
 }
 
+/** The same for the services of one stack that run one image. */
+function programOf({ id, spec }: Service): string {
+  const [image] = spec?.task?.container?.image.split('@') ?? [];
+  return `${stackOf(spec?.annotations) || id} ${image}`;
+}
+
 function aboutVolumes(view: ReadTx): Problem[] {
   const scheduled = configuredVolumes(view).filter(({ policy }) => policy?.times !== undefined);
   const covered = new Set(scheduled.map(placeKey));
   const bare = serviceVolumes(view).filter(
     (one) => !covered.has(placeKey(one)) && !one.mount.readonly,
   );
-  const savedStacks = new Set(scheduled.map(({ service }) => stackOf(service.spec?.annotations)));
+  const dumped = new Set(scheduled.map(({ service }) => programOf(service)));
   return [...groupBy(bare, ({ service }) => service)].flatMap(([service, volumes]) => {
-    // The members of a replicated database are backed up through a dump in their stack.
-    const stack = stackOf(service.spec?.annotations);
+    // The members of a replicated database are backed up through a service that dumps it.
     const isReplicated = new Set(volumes.map(({ nodeId }) => nodeId)).size > 1;
-    if (isReplicated && hasReadyCheck(service.spec?.task) && stack && savedStacks.has(stack)) {
+    if (isReplicated && hasReadyCheck(service.spec?.task) && dumped.has(programOf(service))) {
       return [];
     }
     const [first, ...others] = new Set(volumes.map(({ name }) => name));

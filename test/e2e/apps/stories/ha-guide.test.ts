@@ -1,5 +1,5 @@
 /** Follows the guide to high availability on three managers, up to the return of the lost one. */
-import { appendFileSync, cpSync, readFileSync } from 'node:fs';
+import { appendFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { Reader } from '../../manual/reader.ts';
@@ -14,14 +14,25 @@ import { root } from '../stand-ins/upkeep.ts';
 const lab = new HaLab();
 const reader = new Reader(lab);
 
+/** The hosts cannot download packages, so this base image has those of the part installed. */
+async function provideDebian(): Promise<void> {
+  await lab.loadStandIns('postgres-17');
+  const context = join(lab.directory, 'debian');
+  const added = '/etc/postgresql-common /opt/member /usr/local/bin/* /data';
+  const undo = `RUN userdel postgres && rm -r ${added} /etc/apt/sources.list*`;
+  mkdirSync(context);
+  writeFileSync(join(context, 'Dockerfile'), `FROM shoal-postgres:17\nUSER root\n${undo}\n`);
+  await lab.cli('build --tag debian:13-slim', context);
+  await lab.cli('image rm shoal-postgres:17');
+}
+
 before(async () => {
   await lab.start();
-  await lab.loadStandIns('shop', 'postgres-17');
+  await lab.loadStandIns('node');
+  await provideDebian();
   cpSync(join(root, 'examples'), join(reader.home, 'shoal', 'examples'), { recursive: true });
   appendFileSync(lab.path('m2', 'etc', 'hosts'), `${floatingAddress} shop.example.com\n`);
   reader.values.set('192.0.2.100', floatingAddress);
-  // The hosts cannot download packages.
-  reader.values.set('deploy --build -c', 'deploy -c');
 });
 after(() => lab.down());
 
