@@ -12,6 +12,7 @@ import { deepEqual } from '#proto/model/equal';
 import { findNode } from '#proto/model/table-rows';
 import type { NodeEdge } from './edge.ts';
 import { planFloating, vrrpNodesOf } from './floating-plan.ts';
+import { hasRoutes } from './plan.ts';
 
 const lookMs = 1_000;
 const idleMs = 10 * 60_000;
@@ -22,7 +23,8 @@ const freshTableMs = 10_000;
 const isolatedMs = 5_000;
 /** A proxy that has crashed runs again within this time. */
 const unfitMs = 3_000;
-
+/** The first route starts all proxies. The address must not follow the one that is ready first. */
+const proxyStartMs = 10_000;
 /** Longer than an election. Without a leader, nobody would call the node back if the holder died. */
 const asideMs = 15_000;
 
@@ -52,10 +54,11 @@ export class FloatingLoop extends ReconcileLoop {
   #failure: { readonly message: string; readonly atMs: number } | undefined;
   /** Whether the machine is known to have no floating address. */
   #isCleared = false;
-  /** These four are times of the monotonic clock. */
+  /** These five are times of the monotonic clock. */
   readonly #beganAtMs: number;
   #fitAtMs: number;
   #isolatedAtMs = never;
+  #routelessAtMs = never;
   #connectedAtMs: number;
   #hearsVrrp = false;
 
@@ -118,12 +121,14 @@ export class FloatingLoop extends ReconcileLoop {
     const isIsolated = nowMs - this.#isolatedAtMs < isolatedMs;
     if (tables.isConnected) this.#connectedAtMs = nowMs;
     const standsAside = row.standsAside && nowMs - this.#connectedAtMs < asideMs;
+    if (!hasRoutes(table)) this.#routelessAtMs = nowMs;
     const plan = planFloating({
       ...facts,
       nodeId,
       table,
       row: { ...row, standsAside },
       isIsolated,
+      expectsProxy: nowMs - this.#routelessAtMs >= proxyStartMs,
     });
     const report = { ...plan.report, isUnfit: nowMs - this.#fitAtMs >= unfitMs };
     const mayAct = facts.isActive || tables.isConnected || nowMs - this.#beganAtMs >= freshTableMs;

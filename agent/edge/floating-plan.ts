@@ -9,7 +9,6 @@ import { createFloatingReport, type FloatingReport } from '#proto/gen/swarm';
 import { vrrpNodesMax } from '#proto/model/edge/floating';
 import { leavingHandicap } from '#proto/model/node/fitness';
 import { findNode } from '#proto/model/table-rows';
-import { hasRoutes } from './plan.ts';
 
 /** All fit nodes have the same, so the addresses never move back. A high one takes over sooner. */
 const fitPriority = 250;
@@ -23,6 +22,8 @@ export interface FloatingSituation extends FloatingFacts {
   readonly row: TableFloating;
   /** Whether the node is cut off, or was a moment ago. It then yields to the other side's holder. */
   readonly isIsolated: boolean;
+  /** Whether the swarm has routes, and the proxy has had the time to start for the first one. */
+  readonly expectsProxy: boolean;
 }
 
 export interface FloatingPlan {
@@ -108,7 +109,7 @@ function planLan(situation: FloatingSituation): FloatingPlan {
       addresses: addresses.flatMap((one, at) =>
         neighbours[at] ? on(neighbours[at].device, one) : [],
       ),
-      vrrp: { routerId, source, peers, priority, check: hasRoutes(table) ? check : 'none' },
+      vrrp: { routerId, source, peers, priority, check: situation.expectsProxy ? check : 'none' },
     },
     report: createFloatingReport({ addresses, source, problem, canHold: true, isHolding }),
   };

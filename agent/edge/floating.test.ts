@@ -5,7 +5,7 @@ import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { ModelFloating } from '#machine/floating/testing/model-floating';
 import { noAddresses } from '#machine/floating/types';
-import { NetworkTable, TableFloating, TableNode } from '#proto/gen/shoal';
+import { NetworkTable, TableFloating, TableNode, TableRoute, TableService } from '#proto/gen/shoal';
 import { vrrpNodesMax } from '#proto/model/edge/floating';
 import { handicapOf } from '#proto/model/node/fitness';
 import { FloatingLoop } from './floating-loop.ts';
@@ -33,7 +33,7 @@ function planOf(change: Partial<FloatingSituation>, number = 1): FloatingPlan {
   ];
   return planFloating({
     ...{ nodeId: `n${number}`, table: tableOf([1, 2, 3]), row: rowOf(number), own, held: [] },
-    ...{ hasKeepalived: true, isActive: true, isIsolated: false, ...change },
+    ...{ hasKeepalived: true, isActive: true, isIsolated: false, expectsProxy: true, ...change },
   });
 }
 
@@ -151,4 +151,30 @@ test('floating: a node stands aside, and the leader is lost → it takes part ag
   assert.equal(floating.applied, noAddresses);
   await clock.advanceAsync(10_000);
   assert.equal(floating.applied.vrrp?.priority, 250);
+});
+
+test('floating: the first route → the check begins once the proxy has had time to start', async (t) => {
+  const [clock, floating] = [new FakeClock(), new ModelFloating()];
+  floating.own = [{ device: 'eth0', address: '192.0.2.1/24' }];
+  let table = tableOf([1]);
+  const ignore = (): void => undefined;
+  const tables = {
+    tables: () => [table],
+    onChange: () => ignore,
+    isConnected: true,
+    reportChanged: ignore,
+  };
+  const edge = { isDismissed: false, isUnfit: false };
+  const deps = { clock, log: nullLogger, floating, tables, edge };
+  const loop = new FloatingLoop('n1', { ...deps, isSilent: () => false, onReport: ignore });
+  loop.start();
+  t.after(() => loop.stop());
+  await clock.advanceAsync(30_000);
+  table = { ...table, services: [TableService.create({ routes: [TableRoute.create()] })] };
+  const checks = [];
+  for (let look = 0; look < 2; look++) {
+    await clock.advanceAsync(6_000);
+    checks.push(floating.applied?.vrrp?.check);
+  }
+  assert.deepEqual(checks, ['none', 'passes']);
 });
