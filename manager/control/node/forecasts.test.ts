@@ -327,3 +327,15 @@ test('advice: --without any while a node is down → the advice is the same afte
   await store.update((tx) => setNodeState(tx, 'n2', NodeStatusState.READY, ''));
   assert.equal(await adviceOf(fixture), 'has a single point of failure in n2');
 });
+
+test('advice: given during a problem → checked again when that has ended', async () => {
+  const fixture = await swarm(3);
+  await run(fixture, 'db', 'n2', { isPinned: true });
+  await fixture.store.update((tx) => problemRecords.put(tx, 'p', Problem.create({ id: 'p' })));
+  assert.equal(await adviceOf(fixture), 'has a single point of failure in n2');
+  await fixture.store.update((tx) => {
+    tx.remove('task', 'db');
+    problemRecords.put(tx, 'p', undefined);
+  });
+  assert.equal(await adviceOf(fixture), undefined);
+});

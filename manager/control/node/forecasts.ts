@@ -17,6 +17,7 @@ import {
   type Node,
 } from '#proto/gen/swarm';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
+import { openProblems } from '#proto/model/problems';
 import { planOneOffTask } from '../one-off.ts';
 import type { ControlDeps } from '../types.ts';
 
@@ -43,6 +44,12 @@ function isWhole(view: ReadTx): boolean {
   return !view.node.all().some((node) => isAway(node));
 }
 
+function problemIdsOf(view: ReadTx): string {
+  return openProblems(view)
+    .map(({ id }) => id)
+    .join();
+}
+
 interface Computed {
   readonly forecasts: Forecast[];
   readonly lacksImage: boolean;
@@ -53,6 +60,8 @@ export class Forecasts {
   /** Viewers may ask, and must not keep the leader from its work. */
   readonly #turns = new Limiter(1);
   #neededIds: readonly string[] = [];
+  /** The problems at the time of the advice. */
+  #problemIds = '';
   /** On the monotonic clock. */
   #adviceEndMs = Number.NEGATIVE_INFINITY;
 
@@ -72,7 +81,10 @@ export class Forecasts {
     const { node, service, task } = store.view;
     const nodes = node.all().filter((one) => !isDown(one));
     const advises = isWhole(store.view);
-    if (advises) this.#adviceEndMs = clock.monotonic() + adviceMs;
+    if (advises) {
+      this.#adviceEndMs = clock.monotonic() + adviceMs;
+      this.#problemIds = problemIdsOf(store.view);
+    }
     if (nodes.length * (node.size + service.size + task.size) > objectsReadMax) {
       this.#neededIds = [];
       const message = `a swarm of ${node.size} nodes and ${task.size} tasks is too large to try each node: name one`;
@@ -91,7 +103,9 @@ export class Forecasts {
     const { store, clock } = this.#deps;
     const { node, service } = store.view;
     if (node.size < 2 || service.size === 0 || !isWhole(store.view)) return [];
-    if (clock.monotonic() >= this.#adviceEndMs) {
+    // The other nodes are needed while the replicas of one that has returned are still starting.
+    const mayBeOver = this.#neededIds.length > 0 && problemIdsOf(store.view) !== this.#problemIds;
+    if (mayBeOver || clock.monotonic() >= this.#adviceEndMs) {
       // The list of problems must not fail with the advice. `--without any` shows the error.
       await within(clock, adviceWaitMs, Promise.allSettled([this.ofAll()]));
     }
