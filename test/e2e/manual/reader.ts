@@ -83,7 +83,7 @@ export class Reader {
     const { command, output } = step;
     await waitFor('the output of the page', repeatable.test(command) ? 60_000 : 0, async () => {
       const { code, printed } = await this.#enter(step);
-      const isAsShown = isShownOutput(output, printed, await this.#availableNodes());
+      const isAsShown = isShownOutput(output, printed, await this.#availableNodes(step));
       if (isAsShown && failure.test(output) === (code !== 0)) return true;
       throw new Error(`${command}\nexited with ${code}:\n${printed}\nThe page shows:\n${output}`);
     });
@@ -111,8 +111,8 @@ export class Reader {
     return [...this.values].reduce((done, [shown, real]) => done.replaceAll(real, shown), text);
   }
 
-  async #availableNodes(): Promise<string[]> {
-    const nodes = await this.#lab.nodes('m1');
+  async #availableNodes({ host }: CommandStep): Promise<string[]> {
+    const nodes = await this.#lab.nodes(host?.startsWith('m') ? host : 'm1');
     return nodes
       .filter(({ Status, Spec }) => Status.State === 'ready' && Spec.Availability === 'active')
       .map(({ Description }) => Description.Hostname);

@@ -52,9 +52,16 @@ async function failOver(): Promise<void> {
   await waitFor('a new primary', deadlineMs, () => lab.mustShoal('m2', query, 'select 1'));
 }
 
+/** The machines and slots that get the roles are a matter of chance. */
+function withAnyWinners(page: string): string {
+  return page
+    .replace(/^m\d (is the leader|holds the floating address): m1 .*/gm, '… $1: m1 …')
+    .replace(/shop_db\.\d( \(primary\))?/g, 'shop_db.…');
+}
+
 test('its file and commands → the output that it shows', async () => {
   const page = readFileSync(join(root, 'docs', 'guides', 'high-availability.md'), 'utf8');
-  await reader.follow(page.slice(0, page.indexOf('## A machine that half works')), {
+  await reader.follow(withAnyWinners(page.slice(0, page.indexOf('## A machine that half works'))), {
     'Set up [alerts]': () => new Receiver(lab).start(),
     'create a backup target': () => lab.createBackupTarget(),
     '`m1` has the primary': giveRolesToFirst,
