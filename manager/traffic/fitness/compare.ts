@@ -2,7 +2,7 @@
 import type { ReadTx } from '#manager/state/store/types';
 import type { EdgePorts } from '#proto/gen/shoal';
 import type { Node } from '#proto/gen/swarm';
-import { hasStalledDisk } from '#proto/model/node/conditions';
+import { hasStalledDisk, lacksOf } from '#proto/model/node/conditions';
 import { allFaults, type Fault, faultsOf } from '#proto/model/node/fitness';
 import { isServing } from '#proto/model/release/transitions';
 import { isOnGateway } from '../network-tables/entries.ts';
@@ -78,16 +78,25 @@ function portJudge(nodes: readonly Node[], sights: Sights): (node: Node) => read
   };
 }
 
+/**
+ * Such a node also loses VRRP packets, so the address would keep moving to and from it. One lossy
+ * path does not tell which end is at fault.
+ */
+function losesPackets({ description }: Node): boolean {
+  return lacksOf(description).filter(({ code }) => code === 'lossy-tunnel').length > 1;
+}
+
 /** By node id. Nodes without a fault are absent. */
 export function compareNodes(view: ReadTx, sights: Sights): ReadonlyMap<string, Finding> {
   const nodes = view.node.all();
   const links = new Links(nodes, sights);
   const ofLinks = linkFindings(view, links);
   const portFaultsOf = portJudge(nodes, sights);
-  const has = (node: Node, fault: Fault): boolean =>
-    fault === 'disk-stalled'
-      ? hasStalledDisk(node.description?.conditions)
-      : ofLinks.get(node.id)?.faults.includes(fault) === true;
+  const has = (node: Node, fault: Fault): boolean => {
+    if (fault === 'disk-stalled') return hasStalledDisk(node.description?.conditions);
+    if (fault === 'packet-loss') return losesPackets(node);
+    return ofLinks.get(node.id)?.faults.includes(fault) === true;
+  };
   const heard = nodes.filter(({ id }) => sights.sightOf(id) !== undefined);
   const unshared = allFaults.filter((fault) => heard.some((node) => !has(node, fault)));
   const findings = new Map<string, Finding>();

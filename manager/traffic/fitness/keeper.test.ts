@@ -66,6 +66,20 @@ test('fitness: a fault comes and goes, also in an election → one verdict, unti
   assert.equal(scene.store.view.node.get('b')?.fitness, undefined);
 });
 
+test('fitness: a node loses packets → it is the last choice for the address, unless all do', async (t) => {
+  const scene = await Scene.start(t);
+  const lose = (id: string, ...peerIds: string[]): Promise<unknown> =>
+    scene.describe(id, {
+      lacks: peerIds,
+      lackCodes: peerIds.map((peerId) => ({ code: 'lossy-tunnel', subject: '', peerId })),
+    });
+  await Promise.all([lose('a', 'b', 'c'), lose('b', 'a'), lose('c', 'a')]);
+  assert.deepEqual(await scene.after(6), { a: 'packet-loss' });
+  assert.deepEqual([scene.having('handicap'), scene.having('failsHealth')], ['a', '']);
+  await Promise.all([lose('b', 'a', 'c'), lose('c', 'a', 'b')]);
+  assert.deepEqual(await scene.after(35), {});
+});
+
 test('fitness: the node without tunnels runs the only database → the clients stay with it', async (t) => {
   const scene = await Scene.start(t);
   const running = {

@@ -30,6 +30,7 @@ const reasonTexts = {
   'restricted-ports': 'has a firewall that admits only some clients',
   'cut-off': 'has lost its tunnels to most nodes',
   'misses-primary': 'does not reach a primary',
+  'packet-loss': 'loses packets',
   'broken-link': 'does not reach all nodes',
   'vrrp-blocked': 'receives no VRRP packets',
   unfit: 'cannot serve the routes',

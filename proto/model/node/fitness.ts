@@ -26,6 +26,7 @@ const rows = {
     harmsTasks: false,
     text: 'its firewall admits only some clients to port 80 or 443',
   },
+  'packet-loss': { handicap: 6, harmsTasks: false, text: 'it loses packets' },
   'broken-link': { handicap: 5, harmsTasks: false, text: 'it does not reach all nodes' },
 } as const satisfies Record<string, FaultRow>;
 
