@@ -6,6 +6,8 @@ import { setImmediate } from 'node:timers';
 
 /** Work that needs more turns of the event loop without any time passing will never end. */
 const turnsMax = 20_000;
+/** The same holds for timers that are due at once, again and again. */
+const eventsPerMsMax = 50_000;
 
 /**
  * Node.js settles all promises between two immediates, also within one turn of its event loop. So
@@ -92,6 +94,7 @@ export class Scheduler {
   #immediates = 0;
   #order = 0;
   #nowMs = 0;
+  #eventsInMs = 0;
   /** Number of events that have run. */
   eventCount = 0;
   /** Called after each event, when all promises have settled. */
@@ -171,6 +174,8 @@ export class Scheduler {
       heap.pop();
       const { run } = next;
       if (run === undefined) continue;
+      this.#eventsInMs = Math.floor(next.at) > this.#nowMs ? 0 : this.#eventsInMs + 1;
+      if (this.#eventsInMs === eventsPerMsMax) throw new Error('a timer fires for ever');
       this.#nowMs = next.at;
       this.eventCount++;
       run();
