@@ -25,5 +25,5 @@ const bugs: readonly Omit<Mutant, 'by' | 'needs'>[] = [
 export const mutants: readonly Mutant[] = bugs.map((bug) => ({
   ...bug,
   by: 'cluster',
-  needs: ['fitness', 'address'],
+  needs: ['fitness'],
 }));

@@ -45,6 +45,8 @@ export interface Feature {
    * Most runs have the `setUp` and the actions of only one or two workloads.
    */
   readonly workloadWeight?: number;
+  /** Other workloads that each run with this one has, too. */
+  readonly companions?: readonly string[];
   /** Runs before the first daemon starts. */
   start(cluster: SimCluster): Behaviour;
 }

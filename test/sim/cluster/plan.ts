@@ -86,7 +86,11 @@ export function workloadsOf(
   focused: readonly string[],
 ): string[] {
   const given = focused.filter((name) => features.get(name)?.workloadWeight !== undefined);
-  if (given.length > 0) return given;
+  const chosen = given.length > 0 ? given : drawWorkloads(seed, features);
+  return chosen.flatMap((name) => [name, ...(features.get(name)?.companions ?? [])]);
+}
+
+function drawWorkloads(seed: number, features: Features): string[] {
   const ranks = [...features].flatMap(([name, { workloadWeight }]) => {
     if (workloadWeight === undefined) return [];
     return { name, rank: exponential(streamOf(seed, `workload ${name}`), 1 / workloadWeight) };

@@ -128,9 +128,11 @@ function checkProgress(cluster: SimCluster, { lessFit, avoided, areAllUp }: Expe
 
 async function watch(cluster: SimCluster, trial: Trial): Promise<void> {
   const { nowMs: fromMs, leader } = cluster;
+  const holder = holderOf(cluster);
   const faultCount = cluster.faults.length;
   let settled: string | undefined;
-  for (; cluster.nowMs - fromMs < reactionMs + watchedMs; await cluster.sleep(lookMs)) {
+  for (let forMs = lookMs; forMs < reactionMs + watchedMs; forMs += lookMs) {
+    await cluster.sleep(lookMs);
     if (cluster.faults.length > faultCount || nodeChangesSince(cluster, fromMs).length > 0) return;
     for (const host of memberHosts(cluster).filter((it) => !trial.lessFit.includes(it))) {
       const [fault] = faultsOf(nodeOf(cluster, host));
@@ -138,14 +140,19 @@ async function watch(cluster: SimCluster, trial: Trial): Promise<void> {
     }
     if (trial.keepsLeader && cluster.leader !== leader)
       cluster.fail('a leader that hears all nodes stays', `${leader?.name}`);
-    if (cluster.nowMs - fromMs < reactionMs) continue;
+    if (forMs < reactionMs) continue;
     checkProgress(cluster, trial);
+    if (holder && !trial.lessFit.includes(holder) && holderOf(cluster) !== holder)
+      cluster.fail('the address stays on a fit node', holder.name);
+    if (holder && holderOf(cluster) === undefined)
+      cluster.fail('a fit node takes the address', `${holder.name} had it`);
     const roles = `${cluster.leader?.name} leads and ${holderOf(cluster)?.name} holds`;
     settled ??= roles;
     if (roles !== settled) cluster.fail('roles do not flap', `${settled}, then ${roles}`);
   }
   cluster.count('lasting faults of links');
   if (cluster.leader !== leader) cluster.count('handovers for a broken link');
+  if (holderOf(cluster) !== holder) cluster.count('addresses that left a less fit node');
 }
 
 /** The primary's host, once nothing has happened for a while and all nodes run both services. */
@@ -175,16 +182,18 @@ function start(cluster: SimCluster): Behaviour {
   cluster.publish(db, (request) => ({
     exec: () => ({ code: taskIdOf(request) === primaryId ? 0 : 1, output: '' }),
   }));
+  const elect = (random: Random): undefined => {
+    const members = runningContainers(cluster, db)
+      .map(({ taskId }) => taskId)
+      .filter((id) => isServing(cluster.view.task.get(id)));
+    if (members.length > 0 && !members.includes(primaryId ?? '')) primaryId = pick(random, members);
+  };
   const run = async (random: Random): Promise<void> => {
     if (hasBegun) return;
     hasBegun = true;
     for (let forMs = 0; forMs < quietWaitMsMax; forMs += lookMs) {
       await cluster.sleep(lookMs);
-      const members = runningContainers(cluster, db)
-        .map(({ taskId }) => taskId)
-        .filter((id) => isServing(cluster.view.task.get(id)));
-      if (members.length > 0 && !members.includes(primaryId ?? ''))
-        primaryId = pick(random, members);
+      elect(random);
       const primary = quietPrimary(cluster);
       if (primary === undefined) continue;
       const trial = begin(cluster, random, primary);
@@ -210,15 +219,20 @@ function start(cluster: SimCluster): Behaviour {
       );
     },
     faults: { 'lasting link fault': { everyMs: 3_000, isAlways: true, run } },
+    // The database needs a primary after the trial, too, and in a run without one.
+    unsettled: () => elect(cluster.world.random),
     tearDown: () => removeAll(cluster, prefix),
     leftover: () => servicesNamed(cluster, prefix)[0] && `a service ${prefix}-* exists`,
   };
 }
 
 export const feature: Feature = {
-  mustBeSeen: ['lasting faults of links'],
-  drivenBy: ['address'],
-  // Its runs are long.
-  workloadWeight: 0.5,
+  mustBeSeen: [
+    'lasting faults of links',
+    'handovers for a broken link',
+    'addresses that left a less fit node',
+  ],
+  workloadWeight: 1,
+  companions: ['address'],
   start,
 };

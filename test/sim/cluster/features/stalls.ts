@@ -84,7 +84,9 @@ async function hang(cluster: SimCluster, random: Random, durationMs: number): Pr
   if (isQuiet() && status?.state !== NodeStatusState.READY) {
     cluster.fail('a node whose disk hangs stays up', host.name);
   }
-  if (isSpare && durationMs === reportMsMax && !hasStalledDisk(description?.conditions)) {
+  if (!isSpare || durationMs < reportMsMax) return;
+  cluster.count('hung disks that had to be reported');
+  if (!hasStalledDisk(description?.conditions)) {
     cluster.fail('a node says that its disk hangs', host.name);
   }
 }
@@ -97,7 +99,9 @@ async function slowAll(cluster: SimCluster, random: Random): Promise<void> {
   for (const { disk } of managers) disk.slowMs = slowMs;
   await cluster.fault('slow disk', managers, 20_000, { detail: ` (up to ${slowMs} ms a write)` });
   for (const { disk } of managers) disk.slowMs = 0;
-  if (leader !== undefined && cluster.leader !== leader && isQuiet()) {
+  if (leader === undefined || !isQuiet()) return;
+  cluster.count('equally slow disks as the only fault');
+  if (cluster.leader !== leader) {
     cluster.fail('equally slow disks move no lead', `${leader.name} no longer leads`);
   }
 }
@@ -109,12 +113,17 @@ function ownConfigIds({ view }: SimCluster): string[] {
 }
 
 export const feature: Feature = {
-  mustBeSeen: ['fault: hung disk', 'hung leaders replaced'],
+  mustBeSeen: [
+    'hung leaders replaced',
+    'hung disks that had to be reported',
+    'equally slow disks as the only fault',
+  ],
   start: (cluster) => ({
-    // Later faults seldom come alone, so some runs begin with this one.
+    // Later faults seldom come alone, so some runs begin with one of these.
     setUp: async (random) => {
-      if (managersOf(cluster).length < 3 || random.integer(2) !== 0) return;
-      await hang(cluster, random, reportMsMax);
+      if (managersOf(cluster).length < 3) return;
+      if (random.integer(2) === 0) await hang(cluster, random, reportMsMax);
+      else if (random.integer(2) === 0) await slowAll(cluster, random);
     },
     faults: {
       'hung disk': {
