@@ -126,6 +126,20 @@ function checkProgress(cluster: SimCluster, { lessFit, avoided, areAllUp }: Expe
   }
 }
 
+function checkHolder(cluster: SimCluster, { lessFit }: Expectation, former?: SimHost): void {
+  const holder = holderOf(cluster);
+  if (former === undefined || holder === former) return;
+  if (!lessFit.includes(former)) cluster.fail('the address stays on a fit node', former.name);
+  if (holder === undefined) cluster.fail('a fit node takes the address', `${former.name} had it`);
+}
+
+function checkOthers(cluster: SimCluster, { lessFit }: Expectation): void {
+  for (const host of memberHosts(cluster).filter((it) => !lessFit.includes(it))) {
+    const [fault] = faultsOf(nodeOf(cluster, host));
+    if (fault) cluster.fail('a fault of others leaves a node fit', `${host.name}: ${fault}`);
+  }
+}
+
 async function watch(cluster: SimCluster, trial: Trial): Promise<void> {
   const { nowMs: fromMs, leader } = cluster;
   const holder = holderOf(cluster);
@@ -134,18 +148,12 @@ async function watch(cluster: SimCluster, trial: Trial): Promise<void> {
   for (let forMs = lookMs; forMs < reactionMs + watchedMs; forMs += lookMs) {
     await cluster.sleep(lookMs);
     if (cluster.faults.length > faultCount || nodeChangesSince(cluster, fromMs).length > 0) return;
-    for (const host of memberHosts(cluster).filter((it) => !trial.lessFit.includes(it))) {
-      const [fault] = faultsOf(nodeOf(cluster, host));
-      if (fault) cluster.fail('a fault of others leaves a node fit', `${host.name}: ${fault}`);
-    }
+    checkOthers(cluster, trial);
     if (trial.keepsLeader && cluster.leader !== leader)
       cluster.fail('a leader that hears all nodes stays', `${leader?.name}`);
     if (forMs < reactionMs) continue;
     checkProgress(cluster, trial);
-    if (holder && !trial.lessFit.includes(holder) && holderOf(cluster) !== holder)
-      cluster.fail('the address stays on a fit node', holder.name);
-    if (holder && holderOf(cluster) === undefined)
-      cluster.fail('a fit node takes the address', `${holder.name} had it`);
+    checkHolder(cluster, trial, holder);
     const roles = `${cluster.leader?.name} leads and ${holderOf(cluster)?.name} holds`;
     settled ??= roles;
     if (roles !== settled) cluster.fail('roles do not flap', `${settled}, then ${roles}`);
