@@ -3,12 +3,13 @@
  * connections, the address and the lead must go to the nodes that work, and then stay there.
  */
 import type { Random } from '#lib/random';
-import { EndpointSpec, type Node, NodeRole, PortConfig } from '#proto/gen/swarm';
+import { EndpointSpec, HealthConfig, type Node, NodeRole, PortConfig } from '#proto/gen/swarm';
 import { floatingOf } from '#proto/model/edge/floating';
 import { defaultHeartbeatMs, heartbeatSettingMs } from '#proto/model/heartbeat';
 import { isDown } from '#proto/model/node/basics';
 import { faultsOf } from '#proto/model/node/fitness';
 import { primaryIdOf } from '#proto/model/primary';
+import { durationOfMs } from '#proto/model/time';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';
@@ -27,6 +28,7 @@ import {
 } from '../support/services.ts';
 
 const [prefix, web, db] = ['linked', 'linked-web', 'linked-db'];
+const check = 'is-primary';
 /** Earlier faults count for 30 s after their end. */
 const quietMs = 40_000;
 const quietWaitMsMax = 150_000;
@@ -188,7 +190,10 @@ function start(cluster: SimCluster): Behaviour {
   let hasBegun = false;
   cluster.publish(web, () => ({}));
   cluster.publish(db, (request) => ({
-    exec: () => ({ code: taskIdOf(request) === primaryId ? 0 : 1, output: '' }),
+    exec: (command) => ({
+      code: command.includes(check) && taskIdOf(request) !== primaryId ? 1 : 0,
+      output: '',
+    }),
   }));
   const elect = (random: Random): undefined => {
     const members = runningContainers(cluster, db)
@@ -214,7 +219,10 @@ function start(cluster: SimCluster): Behaviour {
       const service = {
         endpoint: EndpointSpec.create({ ports: [PortConfig.create({ targetPort: 80 })] }),
       };
-      const container = { labels: { 'shoal.primary-cmd': 'is-primary' } };
+      // Other features make containers hang, and only a health check replaces such a primary.
+      const interval = durationOfMs(3_000);
+      const healthcheck = HealthConfig.create({ test: ['CMD', 'ok'], interval, timeout: interval });
+      const container = { healthcheck, labels: { 'shoal.primary-cmd': check } };
       await deploy(
         cluster,
         random,
