@@ -124,3 +124,9 @@ export async function readIdentity(
   if (typeof pid !== 'number' || typeof startTicks !== 'number') return undefined;
   return { pid, startTicks, bootId: String(bootId) };
 }
+
+/** Whether the process is in a PID namespace below this one, and is not the init process there. */
+export function isNestedChild(pid: number): boolean {
+  const status = readKernelFile(`/proc/${pid}/status`);
+  return Number(/^NSpid:\s+\d+(?:\t(\d+))+$/m.exec(status)?.[1]) > 1;
+}

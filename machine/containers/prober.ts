@@ -13,10 +13,14 @@ import { type HttpProbeDeps, probeHttp } from './http-probe.ts';
 
 /** The part of a check's output that goes into the status: one line that fits into a table. */
 const detailLengthMax = 200;
+/** 128 + SIGKILL. */
+const killedCode = 137;
 
 export interface ProbeResult extends ExecResult {
   /** No command has run, so the code only says whether the check has passed. */
   readonly isHttp?: true;
+  /** The command was killed at its timeout. */
+  readonly isLate?: true;
 }
 
 export interface ProbeDeps extends HttpProbeDeps {
@@ -86,15 +90,18 @@ export async function tryProbe(
   const kind = 'port' in probe ? ({ isHttp: true } as const) : {};
   try {
     if ('port' in probe) return { ...(await probeHttp(probe, timeoutMs, deps, signal)), ...kind };
-    return await deps.exec(probe, timeoutMs);
+    const endMs = deps.clock.monotonic() + timeoutMs;
+    const result = await deps.exec(probe, timeoutMs);
+    const isLate = result.code === killedCode && deps.clock.monotonic() >= endMs;
+    return isLate ? { ...result, isLate } : result;
   } catch (error) {
     if (!isShoalError(error) || unreachableCodes.has(error.code)) throw error;
     return { code: -1, output: error.message, ...kind };
   }
 }
 
-export function detailOf({ code, output, isHttp }: ProbeResult, kind = 'health'): string {
+export function detailOf({ code, output, isHttp, isLate }: ProbeResult, kind = 'health'): string {
   const line = output.trim().split('\n')[0]?.slice(0, detailLengthMax) ?? '';
-  const end = isHttp ? 'failed' : `ended with ${code}`;
+  const end = isHttp ? 'failed' : `ended with ${code}${isLate ? ' at its timeout' : ''}`;
   return `its ${kind} check ${end}${line === '' ? '' : `: ${line}`}`;
 }

@@ -8,6 +8,8 @@ import { mkdir, open, rm, stat, truncate } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { within } from '#lib/clock';
 import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
+import { signalProcess } from '#lib/process/start';
+import { isNestedChild } from '#lib/process-identity';
 import { ignoreRejection } from '#lib/signal';
 import { sigkill } from '#proto/model/kernel/signals';
 import { callOptions } from '../../containerd-client/connection.ts';
@@ -89,8 +91,8 @@ export class ExecRunner {
       // If the start fails, no code awaits this promise.
       const ended = ignoreRejection(tasks.wait(ids));
       const starting = tasks.start(ids, { deadlineMs: execStartDeadlineMs });
-      await this.#translateErrors(id, starting, true);
-      return await this.#awaitEnd(id, execId, ended, timeoutMs);
+      const { pid } = await this.#translateErrors(id, starting, true);
+      return await this.#awaitEnd(id, execId, pid, ended, timeoutMs);
     } finally {
       // The output is complete only after this call, which fails if the container has ended.
       await tasks.deleteProcess(ids, callOptions).catch((error) => {
@@ -102,12 +104,16 @@ export class ExecRunner {
   async #awaitEnd(
     id: string,
     execId: string,
+    pid: number,
     ended: Promise<{ readonly exitStatus: number }>,
     timeoutMs: number,
   ): Promise<number> {
     const { clock, connection } = this.#deps;
     const inTime = await within(clock, timeoutMs, ended);
     if (inTime !== undefined) return inTime.exitStatus;
+    // Kills the command's children, too, or a check that hangs would leave more with each run. A
+    // runtime with a sandbox may report the sandbox's own process, which must stay.
+    if (isNestedChild(pid)) signalProcess(-pid, 'SIGKILL');
     const kill = { containerId: id, execId, signal: sigkill, all: false };
     await unlessMissing(connection.clients.tasks.kill(kill, callOptions));
     const killed = await within(clock, killWaitMs, ended);

@@ -242,8 +242,9 @@ describe('a container', reason === undefined ? {} : { skip: reason }, () => {
     assert.deepEqual(shown.output.trim().split('\n').sort(), ['1', 'e']);
     const much = await containers.exec(id, ['sh', '-c', 'yes | head -c 5000000'], 10_000);
     assert.equal(much.output.length, 4096);
-    const late = await containers.exec(id, ['sh', '-c', 'echo started; sleep 1000'], 300);
+    const late = await containers.exec(id, ['sh', '-c', 'echo started; sleep 1234; :'], 300);
     assert.deepEqual(late, { code: 137, output: 'started\n' });
+    assert.doesNotMatch((await containers.exec(id, ['ps'], 60_000)).output, /sleep 1234/);
     const missing = containers.exec(id, ['no-such-program'], 1_000);
     await assert.rejects(missing, withCode('failed_precondition'));
     await containers.remove(id);
