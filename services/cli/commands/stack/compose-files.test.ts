@@ -34,8 +34,8 @@ describe('the files of a stack', () => {
     assert.doesNotMatch(err, /Xy7|kQ2/);
   });
 
-  async function including(item: string): Promise<Outcome> {
-    await writeFile(join(folder, 'c.yml'), `name: blog\ninclude: [${item}]`);
+  async function including(item: string, rest = ''): Promise<Outcome> {
+    await writeFile(join(folder, 'c.yml'), `name: blog\ninclude: [${item}]\n${rest}`);
     return shoal(['stack', 'config', '-c', join(folder, 'c.yml')]);
   }
 
@@ -45,6 +45,12 @@ describe('the files of a stack', () => {
       assert.match(out, /^ {2}etcd:$/m);
       assert.equal(err, '');
     }
+  });
+
+  test("another image or count for a part's service → a warning for each", async () => {
+    const own = 'services: {db: {image: a, deploy: {replicas: 3}}, etcd: {deploy: {replicas: 1}}}';
+    const { err } = await including('shoal:postgres-17', own);
+    assert.match(err, /^.*db\.image .*rename it\n.*etcd\.deploy\.replicas .*needs 3 .*\n$/);
   });
 
   test('include of an unknown part → the line, and the parts that exist', async () => {
