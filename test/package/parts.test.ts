@@ -10,6 +10,12 @@ import { parse } from 'yaml';
 const part = join(import.meta.dirname, '../../parts/postgres-17');
 const skip = spawnSync('python3', ['--version']).error !== undefined && 'python3 is missing';
 
+function mustPass(script: string): void {
+  const cwd = join(part, 'image/member');
+  const { status, stderr } = spawnSync('python3', ['-B', '-c', script], { cwd, encoding: 'utf8' });
+  assert.equal(status, 0, stderr);
+}
+
 test('postgres-17: its services → as released, because a change would restart databases', () => {
   const content = JSON.stringify(parse(readFileSync(join(part, 'compose.yml'), 'utf8')));
   assert.equal(createHash('sha256').update(content).digest('hex').slice(0, 16), 'baedc7dd0a7cf2ee');
@@ -32,7 +38,15 @@ assert is_left_behind('a', [('b', 'sync')])
 for senders in ([], [('b', 'async')], [('a', 'async'), ('b', 'sync')]):
     assert not is_left_behind('a', senders), senders
 `;
-  const cwd = join(part, 'image/member');
-  const { status, stderr } = spawnSync('python3', ['-B', '-c', script], { cwd, encoding: 'utf8' });
-  assert.equal(status, 0, stderr);
+  mustPass(script);
 });
+
+test('postgres-17: a parameter with quotes or a comment → its value alone', { skip }, () =>
+  mustPass(`
+from parameters import parameter_in
+assert parameter_in("Work_Mem = 8MB  # more") == ("work_mem", "8MB")
+assert parameter_in("a='it''s #1' # note") == ("a", "it's #1")
+assert parameter_in("a = ''") == ("a", "")
+assert parameter_in("a = 'open") is None
+`),
+);

@@ -2,13 +2,13 @@
 
 import json
 import os
-import re
 import subprocess
 import sys
 import time
 from pathlib import Path
 
 import yaml
+from parameters import parameter_in
 from peers import ETCD_MEMBERS, NAME, ask, read_key, replace_key
 
 # Patroni takes these only from etcd.
@@ -44,8 +44,8 @@ def user_parameters() -> dict[str, str]:
     """Exits if one is invalid, which stops an update. Patroni would leave it out and go on."""
     parameters = {}
     for line in map(str.strip, os.environ.get("POSTGRES_PARAMETERS", "").splitlines()):
-        if match := re.fullmatch(r"([\w.]+)\s*=\s*('?)(.*)\2", line):
-            parameters[match[1].lower()] = match[3]
+        if parameter := parameter_in(line):
+            parameters.update([parameter])
         elif line and not line.startswith("#"):
             sys.exit(f'POSTGRES_PARAMETERS: "{line}" must have the form NAME = VALUE')
     if reserved := RESERVED & parameters.keys():
