@@ -128,6 +128,20 @@ test('paths: only the leader misses a node that is down → the link is named, u
   assert.deepEqual([list()[0], begun.length], ['warning node-down n3', 2]);
 });
 
+test('paths: a node that loses packets is lost again and again → one root at all times', async (t) => {
+  const [cluster, { list }] = await three(t);
+  for (let round = 0; round < 5; round++) {
+    await report(cluster, 'n3', ['n1', 'n2'], 'lossy-tunnel');
+    await pass(cluster, 15, 1_000);
+    await cluster.store.update((tx) => setDown(tx, 'n3'));
+    for (let seconds = 0; seconds < 7; seconds++) {
+      await pass(cluster, 1, 1_000);
+      assert.ok(list().filter((line) => !line.startsWith('<')).length <= 1, list().join());
+    }
+  }
+  assert.deepEqual(list(), ['warning packet-loss n3', '< warning node-down n3']);
+});
+
 async function crashLoop(cluster: TestCluster): Promise<void> {
   for (let count = 0; count < 3; count++) {
     await crash(cluster, 'task: non-zero exit (1)');

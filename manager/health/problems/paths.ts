@@ -139,10 +139,12 @@ function judgeFailing(scope: Scope, reports: readonly Report[]): Symptom[] {
 /** A path that has failed shortly before one of its ends was lost follows from that loss. */
 function judgeUnknown(scope: Scope, report: Report): Symptom[] {
   const absent = absentEnd(report);
+  // An unsteady node may follow from the path. In a cycle, all followers would lose their root.
+  const rootOfLoss = absent && problemRecords.get(scope.view, ids.node(absent.id))?.rootId;
   return report.ends.flatMap(({ id }) => {
     const problem = listedOf(scope, id);
     if (problem === undefined) return [];
-    return absent !== undefined && isYoung(problem, scope.nowMs)
+    return absent !== undefined && problem.id !== rootOfLoss && isYoung(problem, scope.nowMs)
       ? following(problem, ids.node(absent.id))
       : undecided(problem.id);
   });
