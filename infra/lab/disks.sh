@@ -2,8 +2,8 @@
 # Gives a host a disk of its own: an ext4 file system in the file HOST/disk.img, mounted at
 # HOST/data. Such a disk can fill up or hang, and it loses unsynced writes in a power cut.
 
-# A copy is repeated while the kernel still writes to the disk, which it does in short bursts.
-DISK_COPY_SECONDS=60
+# The kernel releases a disk in the background, after its last mount has ended.
+DISK_RELEASE_SECONDS=60
 
 disk_file() { printf '%s/disk.img' "$(host_dir "$1")"; }
 disk_exists() { [[ -e $(disk_file "$1") ]]; }
@@ -81,36 +81,24 @@ disk_fail() {
   echo 'lab fail-disk' >"/sys/fs/ext4/${device##*/}/trigger_fs_error"
 }
 
-# Prints the numbers of finished and running writes of the loop device.
-disk_writes() {
-  local device finished running
-  device=$(disk_device "$1")
-  read -r _ _ _ _ finished _ <"/sys/block/${device##*/}/stat"
-  read -r _ running <"/sys/block/${device##*/}/inflight"
-  printf '%s %s' "$finished" "$running"
+# Makes ext4 drop all that it has not written: EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH.
+disk_shut_down() {
+  require_disk "$1"
+  perl -e 'open(my $root, "<", shift) or die "$!\n"; my $flags = pack("L", 2);
+    ioctl($root, 0x8004587d, $flags) or die "$!\n"' "$(host_dir "$1")/data" ||
+    die "the disk of $1 could not be shut down"
 }
 
-# Copies what has reached the disk. Fails if the kernel wrote meanwhile, because the copy would then
-# show a state that the disk never had.
-disk_try_copy() {
-  local before
-  before=$(disk_writes "$1")
-  cp --sparse=always "$(disk_file "$1")" "$(disk_file "$1").cut" ||
-    die "the disk of $1 could not be copied"
-  [[ $before == *' 0' && $before == "$(disk_writes "$1")" ]]
-}
+disk_is_released() { [[ -z $(losetup --associated "$(disk_file "$1")") ]]; }
 
 # Turns the host off and leaves on its disk only what the kernel had written. The processes are
-# stopped for the copy and killed after it, because the end of a container syncs the disk.
+# stopped first and killed last, because the end of a container syncs the disk.
 disk_cut_power() {
   cgroup_signal_all "$LAB_CGROUP/$1" STOP
-  in_switch ip link set "p-$1" down
-  wait_until "$DISK_COPY_SECONDS" disk_try_copy "$1" || {
-    host_power_off "$1"
-    die "$1 is off but has lost no writes: its disk was still busy after $DISK_COPY_SECONDS s"
-  }
+  disk_shut_down "$1"
   host_power_off "$1"
   disk_unmount "$1"
-  mv "$(disk_file "$1").cut" "$(disk_file "$1")"
+  wait_until "$DISK_RELEASE_SECONDS" disk_is_released "$1" ||
+    die "a process outside of $1 still uses its disk after $DISK_RELEASE_SECONDS s"
   disk_mount "$1"
 }
