@@ -167,15 +167,13 @@ for (const [seconds, isFollower] of [
   });
 }
 
-test('roots: one of two faults ends → its follower goes to the other, and is never without a root', async (t) => {
+test('roots: a fault ends while another lasts → its follower is never without a root', async (t) => {
   const [cluster, { list }] = await three(t);
   await cluster.createService('web', { replicas: 3 });
   await pass(cluster, 10);
-  const conditions = [nodeCondition({ type: 'disk-stalled', refusesTasks: false })];
-  for (const id of nodes) await describe(cluster, id, { conditions });
   await report(cluster, 'n3', ['n1', 'n2']);
   await crashLoop(cluster);
-  for (const id of ['n1', 'n2']) await describe(cluster, id, {});
+  await report(cluster, 'n3', ['n1', 'n2'], 'lossy-tunnel');
   for (let seconds = 0; seconds < 15; seconds++) {
     await pass(cluster, 1, 1_000);
     assert.ok(list().includes('< warning crash-loop web'), list().join());
