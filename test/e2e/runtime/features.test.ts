@@ -244,7 +244,9 @@ describe('a container', reason === undefined ? {} : { skip: reason }, () => {
     assert.equal(much.output.length, 4096);
     const late = await containers.exec(id, ['sh', '-c', 'echo started; sleep 1234; :'], 300);
     assert.deepEqual(late, { code: 137, output: 'started\n' });
-    assert.doesNotMatch((await containers.exec(id, ['ps'], 60_000)).output, /sleep 1234/);
+    const left = await containers.exec(id, ['sh', '-c', 'cat /proc/[0-9]*/cmdline'], 60_000);
+    assert.match(left.output, /sleep/);
+    assert.doesNotMatch(left.output, /1234/);
     const missing = containers.exec(id, ['no-such-program'], 1_000);
     await assert.rejects(missing, withCode('failed_precondition'));
     await containers.remove(id);
