@@ -22,7 +22,10 @@ const spin = 'for cpu in $(seq $(nproc)); do while :; do :; done & done';
 
 async function startLoad(): Promise<void> {
   const create = 'service create --mode global --no-resolve-image --init --update-monitor 0s';
-  const volume = '--mount src=noise,dst=/data,volume-label=shoal.backup.schedule=@yearly';
+  // On such a machine, the copy would outlast the longest freeze.
+  const backup =
+    'volume-label=shoal.backup.schedule=@yearly,volume-label=shoal.backup.quiesce=none';
+  const volume = `--mount src=noise,dst=/data,${backup}`;
   await lab.cli(`${create} --name writers ${volume} busybox sh -c`, `while ${write}; do :; done`);
   await lab.cli(`${create} --name spinners busybox sh -c`, `${spin}; wait`);
 }

@@ -122,7 +122,8 @@ export const feature: Feature = {
     // Later faults seldom come alone, so some runs begin with one of these.
     setUp: async (random) => {
       if (managersOf(cluster).length < 3) return;
-      if (random.integer(2) === 0) await hang(cluster, random, reportMsMax);
+      const hangs = random.integer(2) === 0;
+      if (hangs) await hang(cluster, random, reportMsMax);
       else if (random.integer(2) === 0) await slowAll(cluster, random);
     },
     faults: {
