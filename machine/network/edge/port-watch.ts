@@ -1,7 +1,7 @@
 /** Finds out whether the node's own firewall keeps clients from the ports of the edge. */
 import { isIPv6 } from 'node:net';
 import { pause } from '#lib/clock';
-import { explain, ShoalError } from '#lib/errors';
+import { explain, hasCode, ShoalError } from '#lib/errors';
 import { parseSubnet } from '#lib/ip/ip-address';
 import { neverRejecting } from '#lib/process/command';
 import { ReconcileLoop } from '#lib/reconcile-loop';
@@ -100,7 +100,11 @@ export class PortWatch extends ReconcileLoop {
   async #read({ address, isOnLan }: Entrance): Promise<EdgePorts> {
     const { run, readProcNet, kernel } = this.#deps;
     // Without privileges, as in a user namespace, the list of the legacy tables is unreadable.
-    const read: typeof readProcNet = (name) => readProcNet(name).catch(() => undefined);
+    const read: typeof readProcNet = (name) =>
+      readProcNet(name).catch((error: unknown) => {
+        if (hasCode(error, 'EACCES', 'EPERM')) return undefined;
+        throw error;
+      });
     const { tables, problems } = await readFirewalls(neverRejecting(run), read);
     if (problems[0] !== undefined) throw new ShoalError('unavailable', problems[0].message);
     const own = (await kernel.read(undefined))?.addresses ?? [];
