@@ -25,7 +25,10 @@ const isolatedMs = 5_000;
 const unfitMs = 3_000;
 /** The first route starts all proxies. The address must not follow the one that is ready first. */
 const proxyStartMs = 10_000;
-/** Longer than an election. Without a leader, nobody would call the node back if the holder died. */
+/**
+ * A node that stands aside takes part again after this time without a leader, because the holder
+ * may fail meanwhile. The time is longer than an election.
+ */
 const asideMs = 15_000;
 
 const never = Number.NEGATIVE_INFINITY;

@@ -34,7 +34,7 @@ export const openProbe: OpenProbe = (address, onAnswer, source) => {
   };
   let socket = open();
   const send = (): void => {
-    // A refusal that nobody has read yet fails the next send.
+    // An unread refusal makes the next send fail.
     socket.send(Buffer.alloc(requestedBytes - headerBytes), (error) => onError(error, true));
   };
   const connect = (): void => {

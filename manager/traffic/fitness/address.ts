@@ -38,7 +38,7 @@ function rankOf(node: Node, { costOf }: AddressFacts): number {
 
 /**
  * The holder that must yield, if several have held the address for a while. Of equals, it is the
- * one whose object has changed first, which is usually the former holder that nobody hears.
+ * one whose object has changed first, usually the former holder, whose VRRP packets are lost.
  */
 function surplusHolderOf({ holders }: Floating, facts: AddressFacts): Node | undefined {
   if (holders.length < 2 || holders.some(({ fitness }) => fitness?.standsAside)) return undefined;

@@ -43,7 +43,7 @@ export function createService(
   headers: Record<string, string>,
 ): Promise<Created> {
   const create = (): Promise<Created> => client.post('/services/create', { body, headers });
-  // The leader chooses a missing name, so nobody could tell whether the service exists.
+  // Without a name, the client cannot look the service up, so it must not repeat the request.
   if (!body.Name) return create();
   return writeOnce(create, async () => {
     const found = await client.find<ServiceJson>(path`/services/${body.Name}`);

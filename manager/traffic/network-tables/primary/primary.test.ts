@@ -123,7 +123,7 @@ test('primary: a task passes from its start while the primary is slow → it wai
     assert.equal(change(), 't1 t2 check-failed');
   }));
 
-test('primary: a standby restarts slowly after a reboot, and passes → that is no promotion', () =>
+test('primary: a standby restarts slowly after a reboot, and passes → it was not promoted', () =>
   withMembers(async ({ bench, say, rows, changeLeader }) => {
     await say(2, false, 11);
     await bench.report('n2', { primaryChecks: { t2: false }, unhealthyTasks: ['t2'] });
