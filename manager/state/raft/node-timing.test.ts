@@ -19,6 +19,10 @@ async function formed(size: number, seed: number, latencyMs = 0): Promise<Formed
   return { cluster, leader: name, term: node.status().term };
 }
 
+function followersOf(cluster: TestCluster, leader: string): string[] {
+  return [...cluster.nodes.keys()].filter((name) => name !== leader);
+}
+
 const groups = [
   [3, 1],
   [3, 2],
@@ -43,7 +47,7 @@ describe('raft node: timing', () => {
     });
   }
 
-  it('leader paused for 800 ms, cut off for 300 ms, or all paused → no election', async () => {
+  it('leader or followers paused for 4 s, leader cut off for 300 ms, or all paused → no election', async () => {
     for (const [size, seed] of groups) {
       const { cluster, leader, term } = await formed(size, seed);
       const assertStable = async (fault: string): Promise<void> => {
@@ -51,8 +55,10 @@ describe('raft node: timing', () => {
         for (const { node } of cluster.up()) assert.equal(node.status().term, term, fault);
         assert.equal(cluster.leader()?.name, leader, fault);
       };
-      await cluster.pause([leader], 800);
+      await cluster.pause([leader], 4_000);
       await assertStable('leader paused');
+      await cluster.pause(followersOf(cluster, leader), 4_000);
+      await assertStable('followers paused');
       await cluster.pause([...cluster.nodes.keys()], 5_000);
       await assertStable('all paused');
       cluster.isolate(leader);
@@ -62,6 +68,44 @@ describe('raft node: timing', () => {
       await cluster.stopAll();
     }
   });
+
+  it('leader hangs although its machine answers → another leads within 6 s', async () => {
+    for (const [size, seed] of groups) {
+      const { cluster, leader, term } = await formed(size, seed);
+      await cluster.pause([leader], 6_000);
+      const terms = followersOf(cluster, leader).map(
+        (name) => cluster.get(name).node.status().term,
+      );
+      assert.deepEqual(new Set(terms), new Set([term + 1]));
+      await cluster.stopAll();
+    }
+  });
+
+  it('a paused leader loses its machine → another leads within a second', async () => {
+    const { cluster, leader, term } = await formed(3, 1);
+    cluster.get(leader).paused = [];
+    await cluster.run(1_500);
+    cluster.isolate(leader);
+    const isReplaced = (): boolean => cluster.up().some(({ node }) => node.status().term > term);
+    await cluster.until(isReplaced, 'another member leads', 1_000);
+    await cluster.stopAll();
+  });
+
+  for (const [fault, limitMs] of [
+    ['crash', 2_500],
+    ['isolate', 2_500],
+    ['pause', 7_500],
+  ] as const) {
+    it(`${fault} all followers → the leader steps down within ${limitMs} ms`, async () => {
+      const { cluster, leader } = await formed(3, 1);
+      for (const name of followersOf(cluster, leader)) {
+        if (fault === 'pause') cluster.get(name).paused = [];
+        else cluster[fault](name);
+      }
+      await cluster.until(() => cluster.leader() === undefined, 'no member leads', limitMs);
+      await cluster.stopAll();
+    });
+  }
 
   it('proposals during a write → they gather; a commit without the leader releases them', async () => {
     const { cluster, leader } = await formed(3, 1);

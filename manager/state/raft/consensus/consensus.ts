@@ -123,6 +123,11 @@ export class Consensus {
     return this.#leading?.successor ?? 0;
   }
 
+  /** The voters that have missed a heartbeat of this leader. */
+  get lateVoters(): readonly number[] {
+    return this.#leading?.lateVoters ?? [];
+  }
+
   /** Why this member last stood for election. */
   get leadCause(): LeadCause {
     return this.#leadCause;
@@ -215,6 +220,12 @@ export class Consensus {
     if (this.#role.kind === 'follower') this.#follow(0, 'leader-lost');
   }
 
+  /** There is evidence that a silent member is only busy: it gets another election timeout. */
+  excuse(id: number): void {
+    if (this.#role.kind === 'leader') this.#role.feedOf(id)?.excuse();
+    else if (id === this.leader) this.#waitedTicks = 0;
+  }
+
   /** Messages to that member were dropped. */
   unreachable(id: number): void {
     this.#leading?.feedOf(id)?.unreachable();
@@ -296,9 +307,7 @@ export class Consensus {
       }
       return isPreVote;
     }
-    if (message.kind === 'vote-request' && message.ballot !== 'transfer' && this.#hasLiveLeader) {
-      return false;
-    }
+    if (message.kind === 'vote-request' && this.#defendsLeader(message)) return false;
     if (isPreVote || (message.kind === 'vote-grant' && message.isPreVote)) return true;
     this.#term = message.term;
     this.#vote = 0;
@@ -306,7 +315,9 @@ export class Consensus {
     return true;
   }
 
-  get #hasLiveLeader(): boolean {
+  /** A leader that asks for votes itself has stepped down. */
+  #defendsLeader({ ballot, from }: VoteRequest): boolean {
+    if (ballot === 'transfer' || from === this.leader) return false;
     if (this.#role.kind === 'leader') return true;
     return this.leader !== 0 && this.#waitedTicks < this.settings.electionTicks;
   }

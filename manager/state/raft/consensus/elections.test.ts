@@ -23,6 +23,16 @@ describe('consensus elections', () => {
     assert.deepEqual(roles, ['pre-candidate', 'candidate', 'leader']);
   });
 
+  it('leader steps down and campaigns → its followers vote at once', () => {
+    const group = Group.led(3);
+    group.cutOff(1);
+    group.tick(2 * electionTicks, 1);
+    group.cutOff();
+    group.core(1).campaign();
+    group.settle();
+    assert.deepEqual(group.roles, ['leader 3', 'follower 3', 'follower 3']);
+  });
+
   it('only voter → leads when its vote is on disk', () => {
     const group = new Group([[]]);
     group.at(1).isDiskHeld = true;

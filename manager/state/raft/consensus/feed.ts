@@ -43,6 +43,7 @@ export class Feed implements Peer {
   /** Nothing has moved since the last regular heartbeat, so a message may be lost. */
   #isStalled = false;
   #silentTicks = 0;
+  #excusedTicks = 0;
 
   constructor(id: number, office: Office, cursor: number) {
     this.id = id;
@@ -62,13 +63,27 @@ export class Feed implements Peer {
     return this.#silentTicks < this.#office.settings.electionTicks;
   }
 
+  /** The next heartbeat is due, and the last one has no answer. */
+  get isLate(): boolean {
+    return this.#silentTicks >= 2 * this.#office.settings.heartbeatTicks;
+  }
+
+  get countsForQuorum(): boolean {
+    return this.isHeard || this.#excusedTicks > 0;
+  }
+
   get isKeepingUp(): boolean {
     return this.isHeard && this.#match > 0 && this.#doubt === undefined;
   }
 
   tick(isHeartbeatDue: boolean): void {
     this.#silentTicks++;
+    if (this.#excusedTicks > 0) this.#excusedTicks--;
     if (isHeartbeatDue) this.#isStalled = true;
+  }
+
+  excuse(): void {
+    this.#excusedTicks = this.#office.settings.electionTicks;
   }
 
   /** Reads cause many heartbeats, but a question is repeated only once per regular one. */

@@ -70,6 +70,10 @@ export class Leader {
     return this.#transfer?.to ?? 0;
   }
 
+  get lateVoters(): readonly number[] {
+    return this.#configuration.voters.filter((id) => this.feedOf(id)?.isLate);
+  }
+
   get ticksToDeadline(): number {
     const { electionTicks, heartbeatTicks } = this.#office.settings;
     const toCheck = electionTicks - (this.#ticks % electionTicks);
@@ -90,7 +94,7 @@ export class Leader {
     return must(this.feedOf(id), 'every other voter has a feed');
   }
 
-  /** Returns false if no majority has answered for an election timeout. */
+  /** Returns false if no majority has answered or been excused for an election timeout. */
   tick(): boolean {
     const { electionTicks, heartbeatTicks } = this.#office.settings;
     const isBeat = ++this.#ticks % heartbeatTicks === 0;
@@ -103,7 +107,7 @@ export class Leader {
     if (this.lag.tick(this.#office.log)) this.#leaveStalledDisk();
     if (this.#ticks % electionTicks !== 0) return true;
     const heard = this.#configuration.voters.filter(
-      (id) => this.#isSelf(id) || this.#feedOfVoter(id).isHeard,
+      (id) => this.#isSelf(id) || this.#feedOfVoter(id).countsForQuorum,
     );
     return heard.length >= majorityOf(this.#configuration);
   }

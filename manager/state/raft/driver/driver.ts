@@ -27,10 +27,12 @@ import { EarlyElection } from './early-election.ts';
 import { Inbox } from './inbox.ts';
 import { LeadershipState } from './leadership.ts';
 import { LogWriter } from './log-writer.ts';
+import { NextStep } from './next-step.ts';
 import { Proposals } from './proposals.ts';
 import { Reads } from './reads.ts';
 import { type RecoveredNode, walDirectory } from './recovery.ts';
 import { settingsOf, tickMsDefault } from './settings.ts';
+import { Silences } from './silences.ts';
 import { Ticker } from './ticker.ts';
 
 const snapshotEntriesDefault = 10_000;
@@ -66,6 +68,7 @@ export class Driver {
   readonly #logWriter: LogWriter;
   readonly #installer: SnapshotInstaller;
   readonly #earlyElection: EarlyElection;
+  readonly #silences: Silences;
   readonly #ticker: Ticker;
   readonly #inbox = new Inbox(() => this.wake());
   readonly #wal: Wal;
@@ -97,11 +100,16 @@ export class Driver {
     this.#membership = membership;
     this.core = new Consensus(settingsOf(identity.raftId, options), stored, random);
     const wake = (): void => this.wake();
-    const addressOf = (raftId: number): string | undefined => this.addressOf(raftId);
-    const ping = (raftId: number): void => this.transport.ping(raftId);
     const { tickMs = tickMsDefault } = options;
     this.tickMs = tickMs;
-    this.#earlyElection = new EarlyElection(this.core, tickMs, deps, { addressOf, ping, wake });
+    this.#earlyElection = new EarlyElection(this.core, new NextStep(clock, wake));
+    this.#silences = new Silences(this.core, tickMs, deps, {
+      addressOf: (raftId) => this.addressOf(raftId),
+      ping: (raftId) => this.transport.ping(raftId),
+      excuse: (raftId) => this.#excuse(raftId),
+      onLost: (raftId) => this.#earlyElection.lost(raftId),
+      wake,
+    });
     this.#ticker = new Ticker(tickMs, deps, { wake, onLate: owner.onLate });
     this.proposals = new Proposals(owner.notLeaderError);
     this.reads = new Reads(identity.raftId, random);
@@ -213,7 +221,8 @@ export class Driver {
     for (const raftId of batch.unreachable) this.core.unreachable(raftId);
     for (const raftId of batch.lost) this.#earlyElection.lost(raftId);
     for (let tick = 0; tick < due; tick++) this.#tick();
-    this.#earlyElection.feed(batch.messages);
+    this.#silences.feed(batch.messages);
+    this.#earlyElection.feed();
     if (this.#isDegraded) return;
     if (this.proposals.hasQueued && !this.#isBatchUnderWay()) {
       // A proposal was computed from the leader's state, so drop it if this node no longer leads.
@@ -237,6 +246,13 @@ export class Driver {
     this.transport.tick();
     this.reads.tick();
     this.#owner.onTick();
+  }
+
+  #excuse(raftId: number): boolean {
+    if (!this.transport.isReachable(raftId)) return false;
+    this.transport.excuse(raftId);
+    this.core.excuse(raftId);
+    return true;
   }
 
   #campaignIfAlone(): void {
@@ -414,6 +430,7 @@ export class Driver {
     this.#isHalted = true;
     this.#ticker.stop();
     this.#earlyElection.stop();
+    this.#silences.stop();
     await this.transport.stop();
     await this.#logWriter.stop();
     await this.#snapshotter.stop();

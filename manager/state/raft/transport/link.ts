@@ -135,6 +135,10 @@ export class Link {
     this.#accepted?.ping();
   }
 
+  excuse(): void {
+    for (const stream of [this.#dialled, this.#accepted]) if (stream?.isConfirmed) stream.heard();
+  }
+
   tick(): void {
     this.#hasReported = false;
     this.#dialled?.tick();

@@ -132,6 +132,11 @@ export class Transport {
     this.#links.get(raftId)?.ping();
   }
 
+  /** Keeps the stream to a silent member open for another 2 s. */
+  excuse(raftId: number): void {
+    this.#links.get(raftId)?.excuse();
+  }
+
   isReachable(raftId: number): boolean {
     return raftId === this.#self.raftId || this.#links.get(raftId)?.isReachable === true;
   }

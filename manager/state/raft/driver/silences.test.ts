@@ -6,8 +6,8 @@ import { FakeClock } from '#lib/testing/fake-clock';
 import { Consensus } from '../consensus/consensus.ts';
 import { storedWith } from '../consensus/testing/group.ts';
 import { type Message, noBytes } from '../consensus/types.ts';
-import { EarlyElection } from './early-election.ts';
 import { settingsOf } from './settings.ts';
+import { Silences } from './silences.ts';
 
 const envelope = { from: 1, to: 2, term: 1 };
 const heartbeat: Message = { kind: 'heartbeat', ...envelope, commit: 0, context: noBytes };
@@ -29,23 +29,25 @@ async function leaderAfterSilence(
     return name === 'tcp' ? `0: 0:0 ${remote}:949 01 ${waitingBytes}:0 00:0 0\n` : undefined;
   };
   const deps = { clock, readTcpTable, isMachineUp: async () => false };
-  const election: EarlyElection = new EarlyElection(core, 100, deps, {
+  const silences: Silences = new Silences(core, 100, deps, {
     addressOf: () => '10.0.0.1:2377',
     ping: () => {
       if (!isAcknowledged) waitingBytes++;
     },
-    wake: () => election.feed([]),
+    excuse: () => true,
+    onLost: () => core.forgetLeader(),
+    wake: () => silences.feed([]),
   });
   const hear = (): void => {
     core.receive(heartbeat);
-    election.feed([heartbeat]);
+    silences.feed([heartbeat]);
   };
   hear();
   for (let step = 0; step < 10; step++) await clock.advanceAsync(100);
   return core.leader;
 }
 
-describe('early election: a silent leader takes no new connection', () => {
+describe('silences: a silent leader takes no new connection', () => {
   it('ping is not acknowledged → the leader is given up', async () => {
     assert.equal(await leaderAfterSilence(false), 0);
   });
