@@ -9,7 +9,7 @@ import { checkVersionName } from '#proto/model/revision/deployment';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, path } from '#services/client/api';
-import { editedLabel } from '#services/service-spec/stack-labels';
+import { editedLabel, stackLabel } from '#services/service-spec/stack-labels';
 import { versionText } from '#services/service-spec/version-text';
 import type { DeployContext } from '../context.ts';
 import { observe } from '../plan/observe.ts';
@@ -19,12 +19,11 @@ import { Review } from '../plan/review.ts';
 import { type Finding, named } from '../plan/types.ts';
 import { noteAddresses } from '../routes/addresses.ts';
 import { Handover } from '../routes/handover.ts';
-import { warnOfNewerData, warnOfRouteSecrets } from '../service/newer-data.ts';
+import { findReplacement, warnOfNewerData, warnOfRouteSecrets } from '../service/newer-data.ts';
 import { dataReferences } from '../service/references.ts';
 import { continuesRollback, sendService } from '../service/send.ts';
 import { silenced } from '../stack/announce.ts';
 import { DryRunClient } from '../stack/dry-run.ts';
-import { findStack } from '../stack/objects.ts';
 import type { Deployed } from '../stack/service-deployer.ts';
 import { withSummary } from '../stack/summary.ts';
 import { notePaused, waitForStack } from '../stack/wait.ts';
@@ -51,22 +50,26 @@ async function rehearse(context: DeployContext, rollback: Rollback): Promise<Dep
   }
 }
 
-/** Finds the secrets and configs that were updated by hand, and whose earlier data returns. */
+/**
+ * Finds the secrets and configs that were updated by hand, and whose earlier data returns. An
+ * external secret is often a password, which its database does not change back.
+ */
 async function returningData(
   client: Api,
   stack: string,
   wanted: readonly ServiceSpecJson[],
 ): Promise<Finding[]> {
-  const found = await findStack(client, stack);
-  const references = wanted.flatMap(dataReferences);
-  return (['secret', 'config'] as const).flatMap((kind) =>
-    found[`${kind}s`]
-      .filter(({ Spec }) => Spec.Labels?.[editedLabel] !== undefined)
-      .filter(({ ID, Spec }) =>
-        references.some((one) => one.kind === kind && one.name === Spec.Name && one.id !== ID),
-      )
-      .map(({ Spec }) => undoneData(kind, Spec.Name)),
-  );
+  const references = new Map(wanted.flatMap(dataReferences).map((one) => [one.id, one]));
+  const findings: Finding[] = [];
+  for (const reference of references.values()) {
+    const { kind, name } = reference;
+    const replaced = await findReplacement(client, reference);
+    if (replaced === undefined) continue;
+    const labels = replaced.newer.Spec.Labels ?? {};
+    const isOwn = labels[stackLabel] === stack;
+    if (isOwn ? editedLabel in labels : kind === 'secret') findings.push(undoneData(kind, name));
+  }
+  return findings;
 }
 
 /** Throws all that the daemon or the user refuses. */

@@ -6,15 +6,32 @@ import { stackLabel } from '#services/service-spec/stack-labels';
 import type { DeployContext } from '../context.ts';
 import { type DataReference, dataReferences, routeSecretNames } from './references.ts';
 
-/** Undefined unless the reference is to a replaced version, and newer data has its name. */
-async function warningOf(
+interface Replacement {
+  readonly used: DataJson;
+  readonly newer: DataJson;
+}
+
+/**
+ * Undefined unless the reference is to a replaced version, and newer data has its name. Skips objects
+ * that are gone or hidden from the user.
+ */
+export async function findReplacement(
   client: Api,
   { kind, id, name }: DataReference,
+): Promise<Replacement | undefined> {
+  const read = (key: string): Promise<DataJson | undefined> =>
+    unlessRefused(client.get<DataJson>(path`/${`${kind}s`}/${key}`), 403, 404);
+  const used = await read(id);
+  if (used === undefined || used.Spec.Name === name) return undefined;
+  const newer = await read(name);
+  return newer && { used, newer };
+}
+
+function warningOf(
+  { kind, name }: DataReference,
+  { used, newer }: Replacement,
   stack: string | undefined,
-): Promise<string | undefined> {
-  const used = await client.get<DataJson>(path`/${`${kind}s`}/${id}`);
-  if (used.Spec.Name === name) return undefined;
-  const newer = await client.get<DataJson>(path`/${`${kind}s`}/${name}`);
+): string {
   const update = `run "shoal ${kind} update ${name} FILE" with the earlier data`;
   const fact = `the rollback uses ${used.Spec.Name}, but ${kind} ${name} keeps its newer data`;
   if (stack === undefined) return `${fact}, which new services get. To discard it, ${update}`;
@@ -24,7 +41,7 @@ async function warningOf(
   return `${fact}, which the next "stack deploy" applies again. To discard it, ${update}`;
 }
 
-/** `specs` are those that the rollback restores. Skips objects that are gone or hidden from the user. */
+/** `specs` are those that the rollback restores. */
 export async function warnOfNewerData(
   context: DeployContext,
   specs: readonly ServiceSpecJson[],
@@ -35,9 +52,9 @@ export async function warnOfNewerData(
       const key = `${reference.id}/${reference.name}`;
       if (seen.has(key)) continue;
       seen.add(key);
-      const check = warningOf(context.client(), reference, spec.Labels?.[stackLabel]);
-      const warning = await unlessRefused(check, 403, 404);
-      if (warning !== undefined) context.note(`warning: ${warning}.\n`);
+      const replaced = await findReplacement(context.client(), reference);
+      if (replaced === undefined) continue;
+      context.note(`warning: ${warningOf(reference, replaced, spec.Labels?.[stackLabel])}.\n`);
     }
   }
 }

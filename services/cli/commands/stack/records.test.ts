@@ -104,6 +104,17 @@ describe('deployments', () => {
     await deploy(user, '-d --strict', 0, key('later'));
   });
 
+  test('a rollback across the update of an external secret → a finding', async () => {
+    await run('secret create password -', { input: 'old' });
+    const external = 'secrets: {password: {external: true}}';
+    await deploy('a: {image: "a:1", secrets: [password]}', '-d', 0, external);
+    await run('secret update -d password -', { input: 'new' });
+    await deploy('a: {image: "a:2", secrets: [password]}', '-d', 0, external);
+    const { err } = await run('stack rollback -d --strict --to 1 s', {}, 1);
+    assert.match(err, /gave to secret password is replaced/);
+    await run('stack rollback -d --strict s');
+  });
+
   test('an update by hand, or a rollback, would be undone → a finding', async () => {
     const file = (digit: number, more = ''): string =>
       `a: {image: "a@sha256:${String(digit).repeat(64)}", ${more}}`;
