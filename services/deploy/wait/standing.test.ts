@@ -69,8 +69,8 @@ test('standing: all tasks run → complete only when one of them is the primary'
   assert.deepEqual(outcomes, ['it has no primary', 'it has no primary', true]);
 });
 
-test('standing: a rollback has begun → counts updated tasks, because the others still run', () => {
+test('standing: a rollback has begun → counts the tasks that have the earlier spec, and says so', () => {
   const service = jsonOf(rolledBack(Service.create(), { task, reason: 'boom' }, 0));
   const { line } = standingOf({ service, tasks: [], allTasks: [], nodes: [] });
-  assert.equal(line, '0 of 1 tasks updated');
+  assert.equal(line, '0 of 1 tasks rolled back');
 });

@@ -183,12 +183,12 @@ function countText(
   running: number,
   desired: number | undefined,
   old: number,
-  isUpdating: boolean,
+  verb: 'run' | 'updated' | 'rolled back',
 ): string {
   if (old === 0 && desired === undefined) return noTasksText;
-  if (old === 0) return `${running} of ${desired} tasks ${isUpdating ? 'updated' : 'run'}`;
+  if (old === 0) return `${running} of ${desired} tasks ${verb}`;
   const serving = old === 1 ? '1 old task runs' : `${old} old tasks run`;
-  return `${running} of ${desired ?? old} tasks updated, ${serving}`;
+  return `${running} of ${desired ?? old} tasks ${verb}, ${serving}`;
 }
 
 function serviceCounts(seen: Observation, reason: string): Counts {
@@ -206,7 +206,8 @@ function serviceCounts(seen: Observation, reason: string): Counts {
   const state = service.UpdateStatus?.State;
   const isUpdating = (state === 'updating' || state === 'rollback_started') && !converged;
   const oldCount = awaitedByUpdate(service) === '' ? 0 : old.length;
-  const text = countText(running, desired, oldCount, isUpdating);
+  const change = state === 'rollback_started' ? 'rolled back' : 'updated';
+  const text = countText(running, desired, oldCount, isUpdating || oldCount > 0 ? change : 'run');
   // An update replaces an ended task of an earlier spec, and a rollback any ended task.
   const isRestored = converged || state === 'rollback_started';
   const failed = isRestored ? [] : endedSlots(service, allTasks).filter((t) => current.has(t.ID));

@@ -167,6 +167,14 @@ describe('waiting: success', () => {
     assert.deepEqual(errors, []);
   });
 
+  test('a task has started with an empty volume → a warning, but not from later commands', async () => {
+    const Err = 'starts with an empty volume "db": its data stays on node n2';
+    const cluster = (): Record<string, Service> => ({ web: { tasks: [{ ID: 'd', Err }] } });
+    assert.match((await wait(cluster, web)).err, /empty volume/);
+    const unchanged = [{ name: 'web', isUnchanged: true }];
+    assert.doesNotMatch((await wait(cluster, unchanged)).err, /empty volume/);
+  });
+
   test('a service that ran dies while another one starts → no success', async () => {
     const { errors } = await wait(
       (s) => ({

@@ -7,7 +7,7 @@ import { hasEnded, hasFailed, isJob, mayComplete, rolloutOf } from './convergenc
 import { nextRunText } from './display.ts';
 import { Failures, type News } from './failures.ts';
 import type { Observation } from './observe.ts';
-import { updateReasonOf } from './reasons.ts';
+import { codeOf, updateReasonOf } from './reasons.ts';
 import { ReleaseWatch } from './release.ts';
 import {
   type Problem,
@@ -25,9 +25,14 @@ const nsPerMs = 1e6;
 /** The managers may not have acted on a request yet when its tasks are first read. */
 export const deadEndMs = 2_000;
 
-/** The error of a task that runs is a warning, for example that it started with an empty volume. */
-function warningsOf(tasks: readonly TaskJson[]): string[] {
-  const running = tasks.filter(({ Status }) => Status.State === 'running');
+/**
+ * The error of a task that runs is a warning. That it started with an empty volume concerns only the
+ * command that has started it.
+ */
+function warningsOf(tasks: readonly TaskJson[], { isUnchanged }: Goal): string[] {
+  const running = tasks
+    .filter(({ Status }) => Status.State === 'running')
+    .filter((task) => !(isUnchanged && codeOf(task) === 'without-data'));
   return [...new Set(running.flatMap(({ Status }) => Status.Err || []))];
 }
 
@@ -149,7 +154,7 @@ export class Watch {
         ? `Job ${service.ID} completed`
         : `Service ${service.ID} converged`;
       const hadNoRoom = !this.#goal.isUnchanged && updateReasonOf(service).StoppedFirst;
-      const warnings = [...warningsOf(tasks), ...(hadNoRoom ? [stoppedFirstNote] : [])];
+      const warnings = [...warningsOf(tasks, this.#goal), ...(hadNoRoom ? [stoppedFirstNote] : [])];
       return { kind: 'done', line: `${line}\n${end}`, warnings };
     }
     this.#isPaused = false;
