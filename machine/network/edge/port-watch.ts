@@ -68,6 +68,7 @@ export class PortWatch extends ReconcileLoop {
   /** That of the last round. */
   #entrance: Entrance | undefined;
   #ports: EdgePorts | undefined;
+  #hasFailed = false;
 
   constructor(nodeId: string, deps: PortWatchDeps) {
     const subscribe = (wake: () => void): (() => void) =>
@@ -119,9 +120,12 @@ export class PortWatch extends ReconcileLoop {
     let periodMs = idleCheckPeriodMs;
     try {
       this.#ports = this.#entrance && (await this.#read(this.#entrance));
+      this.#hasFailed = false;
       this.#deps.onChange();
     } catch (error) {
-      log.debug('the firewall cannot be read', { reason: explain(error) });
+      const text = 'the firewall cannot be read, so closed ports 80 and 443 go unnoticed';
+      log[this.#hasFailed ? 'debug' : 'warn'](text, { reason: explain(error) });
+      this.#hasFailed = true;
       periodMs = checkPeriodMs;
     }
     await pause(clock, pauseMs, signal);
