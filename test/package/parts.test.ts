@@ -41,6 +41,18 @@ for senders in ([], [('b', 'async')], [('a', 'async'), ('b', 'sync')]):
   mustPass(script);
 });
 
+test('postgres-17: a member is not ready → the reason fits its status', { skip }, () =>
+  mustPass(`
+from rules import why_unready
+replica = {"state": "running", "role": "replica"}
+assert "does not answer" in why_unready({})
+assert '"starting"' in why_unready({"state": "starting"})
+assert "lock" in why_unready({**replica, "role": "primary"})
+assert "no log" in why_unready(replica)
+assert "behind" in why_unready({**replica, "replication_state": "streaming"})
+`),
+);
+
 test('postgres-17: a parameter with quotes or a comment → its value alone', { skip }, () =>
   mustPass(`
 from parameters import parameter_in

@@ -4,7 +4,7 @@ import os
 import re
 import shutil
 import sys
-from contextlib import closing
+from contextlib import closing, suppress
 from pathlib import Path
 
 import psutil
@@ -16,6 +16,8 @@ from settings import admin_password
 DATA = Path("/data/postgres")
 # The next copy from the primary deletes this directory.
 INCOMPLETE = Path("/data/incomplete")
+# The value of POSTGRES_USER with which this member last ran.
+USER = Path("/data/user")
 
 
 def set_aside() -> None:
@@ -37,6 +39,42 @@ def prepare() -> None:
         set_aside()
 
 
+def query_primary(sql: str, *values: str) -> list[tuple]:
+    """Raises psycopg2.Error if no other member is the primary, or if it refuses the login."""
+    primary = psycopg2.connect(
+        host=",".join(OTHERS),
+        target_session_attrs="primary",
+        user="postgres",
+        password=admin_password(),
+        connect_timeout=3,
+        keepalives_idle=3,
+        keepalives_interval=3,
+        tcp_user_timeout=10_000,
+    )
+    with closing(primary), primary.cursor() as cursor:
+        cursor.execute(sql, values)
+        return cursor.fetchall()
+
+
+def check_user() -> None:
+    """Exits if POSTGRES_USER has changed to a name that the database lacks. That stops an update."""
+    name = os.environ["POSTGRES_USER"]
+    former = USER.read_text() if USER.exists() else ""
+    if name == former:
+        return
+    sql = "select from pg_roles, pg_database where rolname = %s and datname = rolname"
+    try:
+        if former and not query_primary(sql, name):
+            sys.exit(
+                f"POSTGRES_USER: there is no user {name} with a database of that name, and the "
+                f"variable creates them only in a new stack: create both, or keep {former}"
+            )
+    except psycopg2.Error:
+        return
+    with suppress(OSError):
+        USER.write_text(name)
+
+
 def replayed_segment() -> str | None:
     """The title of the process that replays the log has it, even before queries are possible."""
     for process in psutil.process_iter(["cmdline"]):
@@ -52,21 +90,10 @@ def missing_segment() -> str | None:
     if segment is None:
         return None
     try:
-        primary = psycopg2.connect(
-            host=",".join(OTHERS),
-            target_session_attrs="primary",
-            user="postgres",
-            password=admin_password(),
-            connect_timeout=3,
-            keepalives_idle=3,
-            keepalives_interval=3,
-            tcp_user_timeout=10_000,
+        senders = query_primary(
+            "select application_name, sync_state from pg_stat_replication"
+            " where state in ('streaming', 'catchup')"
         )
-        with closing(primary), primary.cursor() as cursor:
-            cursor.execute(
-                "select application_name, sync_state from pg_stat_replication"
-                " where state in ('streaming', 'catchup')"
-            )
-            return segment if is_left_behind(NAME, cursor.fetchall()) else None
     except psycopg2.Error:
         return None
+    return segment if is_left_behind(NAME, senders) else None

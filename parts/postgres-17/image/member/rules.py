@@ -28,6 +28,19 @@ def cannot_write(disk: Disk, wal_idle_s: float) -> bool:
     return max(disk.failed_s, min(disk.hung_s, wal_idle_s)) >= PRIMARY_PATIENCE_S
 
 
+def why_unready(status: dict) -> str:
+    """`status` is what Patroni reports of a member that fails its ready check."""
+    if not status:
+        return "Patroni does not answer"
+    if status.get("state") != "running":
+        return f'PostgreSQL is in the state "{status.get("state")}"'
+    if status.get("role") == "primary":
+        return "it does not hold the primary's lock"
+    if status.get("replication_state") != "streaming":
+        return "it receives no log from a primary"
+    return "it is more than 64 MB behind the primary"
+
+
 def has_successor(name: str, sync: dict) -> bool:
     """`sync` is Patroni's record of the members that have all commits."""
     return sync.get("leader") == name and bool(sync.get("sync_standby"))

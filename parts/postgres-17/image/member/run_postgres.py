@@ -7,6 +7,7 @@ container's log may hang with the disk.
 """
 
 import json
+import os
 import sys
 import threading
 import time
@@ -16,11 +17,12 @@ import data
 from disk import DiskWatch
 from peers import NAME, OTHERS, ask, other_disks, read_key, replace_key, serve
 from program import kill_server, supervise
-from rules import PRIMARY_PATIENCE_S, Disk, cannot_write, do_better, has_successor
+from rules import PRIMARY_PATIENCE_S, Disk, cannot_write, do_better, has_successor, why_unready
 from settings import write_settings
 
 STUCK_INTERVAL_S = 15
 STUCK_S = 60
+UNREADY_INTERVAL_S = 15
 
 
 class Unchanged:
@@ -40,6 +42,19 @@ def is_ready() -> bool:
     """Patroni's route passes the primary, and a replica within the lag even if it gets no log."""
     status = ask("127.0.0.1", 8008, "/read-only?lag=64MB", timeout_s=10) or {}
     return status.get("role") == "primary" or status.get("replication_state") == "streaming"
+
+
+def log_unreadiness() -> None:
+    """Shoal shows only the status code of the ready check, so the log has the reason."""
+    logged = None
+    while True:
+        time.sleep(UNREADY_INTERVAL_S)
+        reason = None if is_ready() else why_unready(ask("127.0.0.1", 8008, "/patroni") or {})
+        if reason not in (None, logged):
+            # Unlike print, this takes no lock that the exit would wait for.
+            with suppress(OSError):
+                os.write(2, f"{NAME} is not ready: {reason}\n".encode())
+        logged = reason
 
 
 def await_stuck(disk: DiskWatch, is_stuck: threading.Event) -> None:
@@ -70,9 +85,11 @@ def should_step_down(disk: Disk, position: Unchanged) -> bool:
 
 def main() -> None:
     data.prepare()
+    data.check_user()
     disk, position, is_stuck = DiskWatch(), Unchanged(), threading.Event()
     serve({"/disk": disk.state, "/ready": is_ready})
     threading.Thread(target=await_stuck, args=(disk, is_stuck), daemon=True).start()
+    threading.Thread(target=log_unreadiness, daemon=True).start()
     for _ in supervise(["/opt/member/run_patroni.py", write_settings()]):
         if should_step_down(disk.state(), position):
             kill_server()

@@ -31,6 +31,10 @@ function signal(task: string, name: string, pattern: string): Promise<string> {
   return lab.cli(`service exec ${task} -- bash -c`, `kill -${name} $(${pids})`);
 }
 
+async function memberLogs(): Promise<string> {
+  return (await lab.shoal('m1', 'service', 'logs', 'shop_db')).stderr;
+}
+
 async function spareReplica(): Promise<string> {
   const sql = `select application_name from pg_stat_replication where sync_state = 'async'`;
   return `${await lab.database.query(sql)}`.replace('db-', 'shop_db.');
@@ -49,6 +53,18 @@ describe('the members of PostgreSQL', () => {
     assert.equal(await follow('Run SQL'), 'CREATE EXTENSION\napple\nÉclair\nZebra\n');
   });
 
+  test('POSTGRES_USER changes later → the first replica refuses, and the update is rolled back', async () => {
+    const { code } = await type(
+      lab,
+      'm1',
+      'shoal service update --env-add POSTGRES_USER=new shop_db',
+    );
+    assert.equal(code, 1);
+    await awaitUpdate('shop_db', 'rollback_completed');
+    await lab.database.awaitMembers();
+    assert.match(await memberLogs(), /there is no user new .* or keep shop/);
+  });
+
   test('a wrong admin password → only one replica is replaced, and it comes back', async (t) => {
     await lab.cli('service update --label-add shoal.ready-timeout=60s shop_db');
     const former = await containers();
@@ -60,6 +76,7 @@ describe('the members of PostgreSQL', () => {
     const kept = (await containers()).filter((id) => former.includes(id));
     await lab.cli('service update --label-rm shoal.ready-timeout shop_db');
     assert.deepEqual([changes, kept.length], [0, 2]);
+    assert.match(await memberLogs(), /db-\d is not ready: it receives no log from a primary/);
   });
 
   for (const [at, name] of ['admin', 'db'].entries()) {
@@ -103,10 +120,9 @@ describe('the members of PostgreSQL', () => {
         await lab.database.query('select pg_switch_wal(); checkpoint');
       }
       await signal(replica, 'CONT', 'walreceive[r]');
-      await waitFor('it gives up its data', 2 * deadlineMs, async () => {
-        const { stderr } = await lab.shoal('m1', 'service', 'logs', '--tail=20', 'shop_db');
-        return stderr.includes('cannot catch up');
-      });
+      await waitFor('it gives up its data', 2 * deadlineMs, async () =>
+        (await memberLogs()).includes('cannot catch up'),
+      );
     });
     assert.equal(changes, 0);
   });
