@@ -206,8 +206,9 @@ export class ProblemKeeper extends ReconcileLoop {
     const moment = { monotonicMs, nowMs, leadsForMs: monotonicMs - this.#startedMs };
     const unsteadinessOf: NodeFacts['unsteadinessOf'] = (node, calmMs) =>
       this.#losses.unsteadinessOf(node, calmMs, clock.monotonic());
+    const upMsOf = (nodeId: string): number => this.#losses.upMsOf(nodeId, monotonicMs);
     const ofNodes = await this.#ask(nodes, () => [
-      ...judgeNodes({ view, voters: voters(), nowMs, unsteadinessOf }),
+      ...judgeNodes({ view, voters: voters(), nowMs, unsteadinessOf, upMsOf }),
       ...judgeFloating(view),
       ...judgeDrains(view, nowMs),
     ]);

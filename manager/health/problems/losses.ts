@@ -1,6 +1,7 @@
 /** Remembers when nodes were lost without notice, and tells which ones are unsteady. */
 import type { Change } from '#manager/state/store/types';
 import { type Node, NodeStatusState } from '#proto/gen/swarm';
+import { isDown } from '#proto/model/node/basics';
 import { isRebooting } from '#proto/model/node/reboot';
 import { calmMsAfter, returnsMin, returnsWithinMs } from './symptom.ts';
 
@@ -25,13 +26,16 @@ export class NodeLosses {
   readonly #startedMs: number;
   /** By the id of the node; oldest first. */
   readonly #losses = new Map<string, Loss[]>();
+  /** When each node last came back from being down, also after a planned stop. */
+  readonly #returnedMs = new Map<string, number>();
 
   constructor(startedMs: number) {
     this.#startedMs = startedMs;
   }
 
   note({ kind, object: node, previous }: Extract<Change, { table: 'node' }>, atMs: number): void {
-    if (kind === 'remove') this.#losses.delete(node.id);
+    if (kind === 'remove') for (const map of [this.#losses, this.#returnedMs]) map.delete(node.id);
+    else if (previous && isDown(previous) && !isDown(node)) this.#returnedMs.set(node.id, atMs);
     if (kind !== 'update' || isLost(node) === isLost(previous)) return;
     const losses = this.#losses.get(node.id) ?? [];
     if (isLost(node) && !isRebooting(node)) {
@@ -39,6 +43,11 @@ export class NodeLosses {
       this.#losses.set(node.id, [...recent, { atMs, returnedMs: Number.POSITIVE_INFINITY }]);
     }
     for (const loss of losses) loss.returnedMs = Math.min(loss.returnedMs, atMs);
+  }
+
+  /** Infinite unless this leader has seen the node return. */
+  upMsOf(nodeId: string, nowMs: number): number {
+    return nowMs - (this.#returnedMs.get(nodeId) ?? Number.NEGATIVE_INFINITY);
   }
 
   /** `listedCalmMs` is what the node's open problem needs. Undefined for a steady node. */

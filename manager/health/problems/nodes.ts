@@ -20,7 +20,7 @@ import { rfc3339, timestampOfMs } from '#proto/model/time';
 import { isDrained } from '#proto/model/volumes/drain';
 import { diskFaultOf, judgeConditions } from './conditions.ts';
 import type { Unsteadiness } from './losses.ts';
-import { judgePaths } from './paths.ts';
+import { judgePaths, type PathFacts } from './paths.ts';
 import {
   ids,
   minuteMs,
@@ -42,10 +42,8 @@ export interface Voter {
   readonly reachable: boolean;
 }
 
-export interface NodeFacts {
-  readonly view: ReadTx;
+export interface NodeFacts extends PathFacts {
   readonly voters: readonly Voter[];
-  readonly nowMs: number;
   unsteadinessOf(node: Node, listedCalmMs: number): Unsteadiness | undefined;
 }
 
@@ -266,7 +264,7 @@ export function judgeNodes(facts: NodeFacts): Symptom[] {
     ...presence,
     ...judgeMajority(voters),
     ...judgeConditions(view, present),
-    ...judgePaths(view, present, nowMs),
+    ...judgePaths(facts, present),
     ...present.flatMap((node) => judgeCertificate(node, nowMs)),
     ...present.flatMap((node) => judgePromotion(view, node, voters)),
     ...judgeClashes(view),

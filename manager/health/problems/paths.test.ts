@@ -142,6 +142,31 @@ test('paths: a node that loses packets is lost again and again → one root at a
   assert.deepEqual(list(), ['warning packet-loss n3', '< warning node-down n3']);
 });
 
+test('paths: a node has no tunnels, and another is away for a moment → no healthy node is blamed', async (t) => {
+  const [cluster, { list, begun }] = await three(t);
+  await report(cluster, 'n2', ['n1', 'n3']);
+  await pass(cluster, 60);
+  for (let round = 0; round < 3; round++) {
+    await cluster.store.update((tx) => setDown(tx, 'n3'));
+    await pass(cluster, 5, 1_000);
+    await report(cluster, 'n3', ['n1', 'n2']);
+    await pass(cluster, 20, 1_000);
+    assert.ok(!list().some((line) => /network n[13]/.test(line)), list().join());
+    await report(cluster, 'n3', ['n2']);
+    await pass(cluster, 40, 1_000);
+  }
+  assert.deepEqual([list()[0], begun.length], ['warning network n2', 2]);
+});
+
+test('paths: a node returns without its tunnels → listed within the usual time', async (t) => {
+  const [cluster, { list }] = await three(t);
+  await cluster.store.update((tx) => setDown(tx, 'n3'));
+  await pass(cluster, 5, 1_000);
+  await report(cluster, 'n3', ['n1', 'n2']);
+  await pass(cluster, 52, 1_000);
+  assert.deepEqual(list(), ['warning network n3']);
+});
+
 async function crashLoop(cluster: TestCluster): Promise<void> {
   for (let count = 0; count < 3; count++) {
     await crash(cluster, 'task: non-zero exit (1)');

@@ -29,6 +29,15 @@ import { isYoung } from './track.ts';
  * Until then, reports may be missing, or be about an outage that is over.
  */
 const reportsMs = 45_000;
+/** For this long after a node has returned, reports about its paths are usually about its absence. */
+const staleReportsMs = 30_000;
+
+export interface PathFacts {
+  readonly view: ReadTx;
+  readonly nowMs: number;
+  /** The time since the node was last down. */
+  upMsOf(nodeId: string): number;
+}
 
 interface Report {
   readonly code: PathCode;
@@ -37,9 +46,7 @@ interface Report {
 }
 
 /** One kind of failure is judged at a time. */
-interface Scope {
-  readonly view: ReadTx;
-  readonly nowMs: number;
+interface Scope extends PathFacts {
   readonly code: PathCode;
 }
 
@@ -93,6 +100,11 @@ function causeOf({ view, code }: Scope, node: Node, peers: readonly Node[]): str
     : `does not reach the containers of ${names}: ${tunnel} does not pass`;
 }
 
+/** A short absence does not look like a loss of packets, which takes several gaps. */
+function mayBeStale({ code, upMsOf }: Scope, ends: readonly Node[]): boolean {
+  return code !== 'lossy-tunnel' && ends.some(({ id }) => upMsOf(id) < staleReportsMs);
+}
+
 function symptomOf(scope: Scope, node: Node, peers: readonly Node[]): Symptom {
   const { view, code } = scope;
   const ends = [node, ...peers];
@@ -103,13 +115,16 @@ function symptomOf(scope: Scope, node: Node, peers: readonly Node[]): Symptom {
     : hint(`Check the firewalls and the network. On ${where}, run`, 'doctor');
   // Nodes have watched a loss for some time, and two paths leave no doubt about the node.
   const patienceMs = isLoss && !isLink ? usualPatienceMs : reportsMs;
+  // Neither another problem nor an effect may get a healthy node listed early.
+  const isDoubtful = listedOf(scope, node.id) === undefined && mayBeStale(scope, ends);
+  const isUrgent = !isDoubtful && (isLink ? [node] : ends).some(({ id }) => isKnown(scope, id));
   return symptom(idOf(scope, node.id), ofNode(node), {
     kind: isLoss ? 'packet-loss' : 'network',
     severity: ProblemSeverity.WARNING,
     cause: causeOf(scope, node, peers),
     hints: [help],
-    patienceMs: (isLink ? [node] : ends).some(({ id }) => isKnown(scope, id)) ? 0 : patienceMs,
-    impairs: ends.map(({ id }) => id),
+    patienceMs: isUrgent ? 0 : patienceMs,
+    impairs: isDoubtful ? [] : ends.map(({ id }) => id),
     // A route into the gateway block of either node takes the packets of their tunnel.
     rootId: ends
       .map(({ gatewaySubnet }) => ids.clash(gatewaySubnet))
@@ -150,14 +165,15 @@ function judgeUnknown(scope: Scope, report: Report): Symptom[] {
   });
 }
 
-export function judgePaths(view: ReadTx, nodes: readonly Node[], nowMs: number): Symptom[] {
+export function judgePaths(facts: PathFacts, nodes: readonly Node[]): Symptom[] {
+  const { view, nowMs } = facts;
   const all = nodes
     .flatMap((node) => reportsOf(view, node))
     .filter(({ ends }) => !ends.some((end) => isLongDown(end, nowMs)));
   // A report says something about the path only while both nodes are up.
   const isValid = (one: Report): boolean => one.isConfirmed && absentEnd(one) === undefined;
   return [...groupBy(all, ({ code }) => code)].flatMap(([code, reports]) => {
-    const scope = { view, nowMs, code };
+    const scope = { ...facts, code };
     const unknown = reports.filter((one) => !isValid(one));
     return [
       ...judgeFailing(scope, reports.filter(isValid)),
