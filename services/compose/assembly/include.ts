@@ -19,7 +19,11 @@ import { type FileCount, readNamedFile, sourceIn } from './reading.ts';
 import { documentsOf } from './sections.ts';
 
 /** Merges files that belong together. `chain` has the files that lead here. */
-type Assemble = (documents: readonly Node[], count: FileCount, chain: readonly string[]) => Node;
+export type Assemble = (
+  documents: readonly Node[],
+  count: FileCount,
+  chain: readonly string[],
+) => Node;
 
 const longForm = shape({ path: textOrTexts, project_directory: text, env_file: textOrTexts });
 
@@ -77,20 +81,6 @@ function isSame(section: string, a: Node, b: Node): boolean {
   return !hasPaths || a.source.resolvePath('.') === b.source.resolvePath('.');
 }
 
-/** A part's scripts are in its image, and count on the number of its members. */
-function checkOverride(ofPart: Node, own: Node): void {
-  const image = entryOf(own, 'image');
-  if (image !== undefined) {
-    warnAt(image, "replaces the image of a part's service: if this service is your own, rename it");
-  }
-  const [needed, given] = [ofPart, own].map((service) =>
-    entryOf(entryOf(service, 'deploy') ?? service, 'replicas'),
-  );
-  if (needed && given && given.value !== needed.value) {
-    warnAt(given, `breaks the part, which needs ${needed.value} replicas: remove this line`);
-  }
-}
-
 /**
  * Adds the objects of an included project. If `content` has one of the same name, it is merged over
  * the included one. `own` is the including file itself, which means to do that.
@@ -112,7 +102,6 @@ function joined(content: Node, included: Node, own: Node): Node {
         const place = `${other.source.file}, line ${other.line}`;
         warnAt(node, `is also in the included file ${place}: both are merged, and that one wins`);
       }
-      if (node.source.isPart) checkOverride(node, other);
       charging(other, (budget) => chargeCopy(other, budget));
       objects.set(key, mergeObjects(name, node, other));
     }

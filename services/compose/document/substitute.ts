@@ -30,6 +30,7 @@ export interface Filled {
 }
 
 export const projectNameVariable = 'COMPOSE_PROJECT_NAME';
+const projectNameAdvice = `set it to the stack's name, or add "name: STACK" to your file`;
 
 const head = /\$\{([_a-zA-Z][_a-zA-Z0-9]*)(\}|:?[-?+])/y;
 const bareName = /[_a-zA-Z][_a-zA-Z0-9]*/y;
@@ -146,7 +147,8 @@ class Filler {
     if (isGiven) return value;
     const filled = this.fill(argument, dialect, true);
     if (operator.endsWith('-')) return filled;
-    throw new FillError(`required variable ${name} is missing a value${filled && `: ${filled}`}`);
+    const advice = filled || (name === projectNameVariable ? projectNameAdvice : '');
+    throw new FillError(`required variable ${name} is missing a value${advice && `: ${advice}`}`);
   }
 }
 

@@ -50,7 +50,35 @@ describe('the files of a stack', () => {
   test("another image or count for a part's service → a warning for each", async () => {
     const own = 'services: {db: {image: a, deploy: {replicas: 3}}, etcd: {deploy: {replicas: 1}}}';
     const { err } = await including('shoal:postgres-17', own);
-    assert.match(err, /^.*db\.image .*rename it\n.*etcd\.deploy\.replicas .*needs 3 .*\n$/);
+    assert.match(err, /^.*db\.image .*rename it\n.*etcd\.deploy\.replicas .*breaks the part.*\n$/);
+  });
+
+  test('a second file changes a part → a warning at its line, unless the change is harmless', async () => {
+    await writeFile(join(folder, 'c.yml'), 'name: blog\ninclude: [shoal:postgres-17]');
+    const withDb = async (db: string): Promise<string> => {
+      await writeFile(join(folder, 'o.yml'), `services: {db: {${db}}}`);
+      const files = ['c.yml', 'o.yml'].flatMap((name) => ['-c', join(folder, name)]);
+      return (await shoal(['stack', 'config', ...files])).err;
+    };
+    for (const harmful of [
+      'deploy: {replicas: 5}',
+      'deploy: {update_config: {parallelism: 0}}',
+      'command: [postgres, -c, max_connections=80]',
+      'command: !reset null',
+      'hostname: db',
+      'networks: !override [default]',
+      'healthcheck: {disable: true}',
+    ]) {
+      assert.match(await withDb(harmful), /^.*o\.yml, line 1.* breaks the part.*\n$/, harmful);
+    }
+    const deploy = 'deploy: {replicas: "3", update_config: {order: stop-first, monitor: 1m}}';
+    assert.equal(await withDb(`${deploy}, networks: {default: {aliases: [pg]}}`), '');
+  });
+
+  test('a part, and no name for the stack → the error says how to give one', async () => {
+    await writeFile(join(folder, 'c.yml'), 'include: [shoal:postgres-17]');
+    const { err } = await shoal(['stack', 'config', '-c', join(folder, 'c.yml')]);
+    assert.match(err, /COMPOSE_PROJECT_NAME .*add "name: STACK" to your file/);
   });
 
   test('include of an unknown part → the line, and the parts that exist', async () => {
