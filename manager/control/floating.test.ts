@@ -193,6 +193,18 @@ test('floating address: a standby has a fault → the status says so, unless cli
   }
 });
 
+test('floating address: a new leader has not heard from the holder → it is unknown, not absent', async () => {
+  const swarm = await Swarm.with();
+  for (const [state, expected] of [
+    [UNKNOWN, true],
+    [READY, false],
+    [DOWN, false],
+  ] as const) {
+    for (const id of ['1', '2', '3']) await swarm.report(id, { isHolding: id === '2' }, state);
+    assert.equal(floatingStatusOf(swarm.store.view)?.isHolderUnknown, expected);
+  }
+});
+
 test('floating address: a host port → advice, until each possible holder has a task', async () => {
   const swarm = await Swarm.with();
   const publishMode = PortConfigPublishMode.HOST;

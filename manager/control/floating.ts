@@ -3,7 +3,13 @@ import { ShoalError } from '#lib/errors';
 import { parseSubnet } from '#lib/ip/ip-address';
 import { formatIp } from '#lib/ip/ip-block';
 import type { ReadTx } from '#manager/state/store/types';
-import type { Cluster, ClusterSpec, FloatingStatus, Node } from '#proto/gen/swarm';
+import {
+  type Cluster,
+  type ClusterSpec,
+  type FloatingStatus,
+  type Node,
+  NodeStatusState,
+} from '#proto/gen/swarm';
 import { servesRoutes } from '#proto/model/edge/edge-settings';
 import { exclusionOf, floatingOf, floatingPolicyOf } from '#proto/model/edge/floating';
 import { deepEqual } from '#proto/model/equal';
@@ -70,5 +76,7 @@ export function floatingStatusOf(view: ReadTx): FloatingStatus | undefined {
     unfitness: isLastResort(node) ? (unfitnessOf(node) ?? '') : '',
   }));
   nodes.sort((a, b) => (a.hostname < b.hostname ? -1 : 1));
-  return { addresses, job, routerId, nodes };
+  const isAwaited = ({ status }: Node): boolean => status?.state === NodeStatusState.UNKNOWN;
+  const isHolderUnknown = holders.length === 0 && floating.nodes.some(isAwaited);
+  return { addresses, job, routerId, nodes, isHolderUnknown };
 }

@@ -659,6 +659,8 @@ export interface FloatingStatus {
   readonly routerId: number;
   /** Those that should serve routes. */
   readonly nodes: readonly FloatingNode[];
+  /** No node is known to hold the addresses, but some have not reported to a new leader yet. */
+  readonly isHolderUnknown: boolean;
 }
 export declare const FloatingStatus: MessageType<FloatingStatus>;
 export declare function createFloatingStatus(init?: Partial<FloatingStatus>): FloatingStatus;

@@ -1022,13 +1022,14 @@ export function readGetStatusResponse(r, end) {
 export const GetStatusResponse = messageType('docker.swarmkit.v1.GetStatusResponse', createGetStatusResponse, writeGetStatusResponse, readGetStatusResponse);
 
 export function createFloatingStatus(init) {
-  return { addresses: emptyList, job: '', routerId: 0, nodes: emptyList, ...init };
+  return { addresses: emptyList, job: '', routerId: 0, nodes: emptyList, isHolderUnknown: false, ...init };
 }
 export function writeFloatingStatus(m, w) {
   if (m.addresses !== emptyList) for (const v of m.addresses) w.uint32(10).string(v);
   if (m.job !== '') w.uint32(18).string(m.job);
   if (m.routerId !== 0) w.uint32(24).uint32(m.routerId);
   if (m.nodes !== emptyList) for (const v of m.nodes) writeFloatingNode(v, w.uint32(34).fork()).ldelim();
+  if (m.isHolderUnknown !== false) w.uint32(40).bool(m.isHolderUnknown);
   return w;
 }
 export function readFloatingStatus(r, end) {
@@ -1050,6 +1051,10 @@ export function readFloatingStatus(r, end) {
       }
       case 4: {
         m.nodes = withElement(m.nodes, readFloatingNode(r, readEnd(r)));
+        break;
+      }
+      case 5: {
+        m.isHolderUnknown = r.bool();
         break;
       }
       default:

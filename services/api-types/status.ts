@@ -24,6 +24,8 @@ export interface EdgeAddressJson {
   /** One of these two is set. */
   readonly Job?: string;
   readonly RouterID?: number;
+  /** No node is known to hold them, but some have not reported to a new leader yet. */
+  readonly HolderUnknown?: true;
   /** The nodes that should serve routes. */
   readonly Nodes: readonly {
     readonly ID: string;

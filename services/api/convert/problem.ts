@@ -18,10 +18,17 @@ import type {
 
 export const problemJson: (problem: Problem) => SwarmProblemJson = problemFields;
 
-function addressJson({ addresses, job, routerId, nodes }: FloatingStatus): EdgeAddressJson {
+function addressJson({
+  addresses,
+  job,
+  routerId,
+  nodes,
+  isHolderUnknown,
+}: FloatingStatus): EdgeAddressJson {
   return {
     Addresses: addresses,
     ...(job === '' ? { RouterID: routerId } : { Job: job }),
+    ...(isHolderUnknown && { HolderUnknown: true }),
     Nodes: nodes.map(({ nodeId, hostname, isHolder, exclusion, unfitness }) => ({
       ID: nodeId,
       Hostname: hostname,

@@ -13,3 +13,10 @@ test('address: a standby is unfit → it is not among those that can take over',
     '  m2 cannot: VRRP does not reach it',
   ]);
 });
+
+test('address: the leader has just changed → the address is not said to be on no node', () => {
+  const Nodes = [{ ID: '1', Hostname: 'm1', Holds: false, Excluded: 'it is not ready' }];
+  assert.deepEqual(addressLines({ Addresses: ['192.0.2.100'], Nodes, HolderUnknown: true }, 5), [
+    'Address 192.0.2.100: its holder has not reported to the new leader yet.',
+  ]);
+});

@@ -10,6 +10,9 @@ function obstacleOf({ Excluded, Unfit }: EdgeAddressJson['Nodes'][number]): stri
 export function addressLines(address: EdgeAddressJson | undefined, max: number): string[] {
   if (address === undefined) return [];
   const { Addresses, Job, Nodes } = address;
+  const subject = `Address ${Addresses.join(', ') || 'in DNS'}`;
+  if (address.HolderUnknown)
+    return [`${subject}: its holder has not reported to the new leader yet.`];
   const names = (nodes: EdgeAddressJson['Nodes']): string => {
     const more = nodes.length > max ? ` and ${nodes.length - max} more` : '';
     return (
@@ -25,7 +28,7 @@ export function addressLines(address: EdgeAddressJson | undefined, max: number):
   const excluded = others.filter((node) => obstacleOf(node) !== undefined).slice(0, max);
   const means = Job === undefined ? '' : ` by job ${Job}`;
   return [
-    `Address ${Addresses.join(', ') || 'in DNS'} is on ${names(holders)}; ${names(spares)} can take over${means}.`,
+    `${subject} is on ${names(holders)}; ${names(spares)} can take over${means}.`,
     ...excluded.map((node) => `  ${node.Hostname} cannot: ${printable(obstacleOf(node) ?? '')}`),
   ];
 }
