@@ -14,7 +14,7 @@ import { versionText } from '#services/service-spec/version-text';
 import type { DeployContext } from '../context.ts';
 import { observe } from '../plan/observe.ts';
 import { plan, planHandovers } from '../plan/plan.ts';
-import { undoneData } from '../plan/repairs.ts';
+import { undoneData, undoneRotation } from '../plan/repairs.ts';
 import { Review } from '../plan/review.ts';
 import { type Finding, named } from '../plan/types.ts';
 import { noteAddresses } from '../routes/addresses.ts';
@@ -50,10 +50,7 @@ async function rehearse(context: DeployContext, rollback: Rollback): Promise<Dep
   }
 }
 
-/**
- * Finds the secrets and configs that were updated by hand, and whose earlier data returns. An
- * external secret is often a password, which its database does not change back.
- */
+/** Finds the secrets and configs that were updated by hand, and whose earlier data returns. */
 async function returningData(
   client: Api,
   stack: string,
@@ -67,7 +64,8 @@ async function returningData(
     if (replaced === undefined) continue;
     const labels = replaced.newer.Spec.Labels ?? {};
     const isOwn = labels[stackLabel] === stack;
-    if (isOwn ? editedLabel in labels : kind === 'secret') findings.push(undoneData(kind, name));
+    if (isOwn && editedLabel in labels) findings.push(undoneData(kind, name));
+    if (!isOwn && kind === 'secret') findings.push(undoneRotation(name));
   }
   return findings;
 }

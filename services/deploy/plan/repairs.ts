@@ -84,3 +84,14 @@ export function undoneData(kind: ReferenceKind, Name: string): Finding {
     Remedy: 'To keep it, write it into the file, or declare it as "external: true"',
   };
 }
+
+export function undoneRotation(Name: string): Finding {
+  return {
+    Kind: 'repair-undone',
+    Name,
+    Text:
+      `services get the earlier data of secret ${Name}. If that is a password which you have ` +
+      'changed in a database, their logins will fail',
+    Remedy: 'Deploy the earlier files instead',
+  };
+}

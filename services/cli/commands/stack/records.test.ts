@@ -111,7 +111,7 @@ describe('deployments', () => {
     await run('secret update -d password -', { input: 'new' });
     await deploy('a: {image: "a:2", secrets: [password]}', '-d', 0, external);
     const { err } = await run('stack rollback -d --strict --to 1 s', {}, 1);
-    assert.match(err, /gave to secret password is replaced/);
+    assert.match(err, /earlier data of secret password.* logins will fail/);
     await run('stack rollback -d --strict s');
   });
 
