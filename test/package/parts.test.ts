@@ -59,6 +59,26 @@ from parameters import parameter_in
 assert parameter_in("Work_Mem = 8MB  # more") == ("work_mem", "8MB")
 assert parameter_in("a='it''s #1' # note") == ("a", "it's #1")
 assert parameter_in("a = ''") == ("a", "")
+assert parameter_in("work_mem 8MB") == ("work_mem", "8MB")
 assert parameter_in("a = 'open") is None
+assert parameter_in("work_mem") is None
+`),
+);
+
+test('postgres-17: settings that cannot work → all are named at once', { skip }, () =>
+  mustPass(`
+from parameters import *
+text = """port = 1
+cluster_name = a
+shared_preload_libraries = 'timescaledb, "$libdir/auto_explain.so"'"""
+assert read_parameters(text, {"auto_explain"})[1] == [
+    "cluster_name cannot be changed",
+    "port cannot be changed",
+    "the image has no library timescaledb",
+]
+assert read_parameters("# none\\r\\nwork_mem=1MB", set()) == ({"work_mem": "1MB"}, [])
+assert ignored_variable({"POSTGRES_USER": "a", "POSTGRES_DB": "a"}) is None
+for name in ("POSTGRES_DB", "POSTGRES_PASSWORD"):
+    assert ignored_variable({"POSTGRES_USER": "a", name: "b"}).startswith(name)
 `),
 );

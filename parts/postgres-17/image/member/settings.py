@@ -8,7 +8,7 @@ import time
 from pathlib import Path
 
 import yaml
-from parameters import parameter_in
+from parameters import ignored_variable, read_parameters
 from peers import ETCD_MEMBERS, NAME, ask, read_key, replace_key
 
 # Patroni takes these only from etcd.
@@ -23,17 +23,6 @@ SHARED = {
     "wal_keep_size",
     "wal_level",
 }
-# Failovers depend on these.
-RESERVED = {
-    "cluster_name",
-    "hot_standby",
-    "listen_addresses",
-    "port",
-    "synchronous_standby_names",
-    "unix_socket_directories",
-    "update_process_title",
-    "wal_log_hints",
-}
 
 
 def admin_password() -> str:
@@ -42,14 +31,13 @@ def admin_password() -> str:
 
 def user_parameters() -> dict[str, str]:
     """Exits if one is invalid, which stops an update. Patroni would leave it out and go on."""
-    parameters = {}
-    for line in map(str.strip, os.environ.get("POSTGRES_PARAMETERS", "").splitlines()):
-        if parameter := parameter_in(line):
-            parameters.update([parameter])
-        elif line and not line.startswith("#"):
-            sys.exit(f'POSTGRES_PARAMETERS: "{line}" must have the form NAME = VALUE')
-    if reserved := RESERVED & parameters.keys():
-        sys.exit(f"POSTGRES_PARAMETERS: {min(reserved)} cannot be changed")
+    if error := ignored_variable(os.environ):
+        sys.exit(error)
+    libraries = Path(f"/usr/lib/postgresql/{os.environ['PG_MAJOR']}/lib").glob("*.so")
+    text = os.environ.get("POSTGRES_PARAMETERS", "")
+    parameters, errors = read_parameters(text, {path.stem for path in libraries})
+    if errors:
+        sys.exit(f"POSTGRES_PARAMETERS: {'; '.join(errors)}")
     flags = [f"--{name}={value}" for name, value in parameters.items()]
     check = ["postgres", "-C", "port", "-D", "/tmp", "--config-file=/dev/null", *flags]
     result = subprocess.run(check, capture_output=True, text=True)
