@@ -4,6 +4,20 @@
 # After a release, a change of this file would restart databases at their next deployment, with the
 # image that they already have. Make changes in the image, or in a part with another name.
 
+# Shoal refuses these settings of the image `postgres`, and prints the advice.
+x-unsupported:
+  environment:
+    PGDATA: The data is in the part's own volume
+    POSTGRES_DB: The database has the name of POSTGRES_USER
+    POSTGRES_HOST_AUTH_METHOD: Clients always log in with a password
+    POSTGRES_INITDB_ARGS: A new database has UTF-8, the locale en_US.utf8 and checksums
+    POSTGRES_PASSWORD: The secret db-password has the password
+    POSTGRES_PASSWORD_FILE: The secret db-password has the password
+  volumes:
+    /docker-entrypoint-initdb.d: Run such scripts as a migration
+    /var/lib/postgresql: The data is in the part's own volume
+    /var/lib/postgresql/data: The data is in the part's own volume
+
 x-image: &image
   image: shoal-postgres:17
   build: image

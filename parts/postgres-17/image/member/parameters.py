@@ -1,7 +1,6 @@
-"""Reads the user's settings, and finds what is wrong with them. Pure."""
+"""Reads the user's parameters, and finds what is wrong with them. Pure."""
 
 import re
-from collections.abc import Mapping
 
 LINE = re.compile(r"([\w.]+)(?:\s*=\s*|\s+)(?:'((?:[^']|'')*)'|([^'#]*?))\s*(?:#.*)?")
 # Failovers depend on these.
@@ -40,13 +39,3 @@ def read_parameters(text: str, libraries: set[str]) -> tuple[dict[str, str], lis
         if name and "/" not in name and name not in libraries:
             errors.append(f"the image has no library {name}")
     return parameters, errors
-
-
-def ignored_variable(environment: Mapping[str, str]) -> str | None:
-    """The error for a variable of the image `postgres` that would have no effect here."""
-    user = environment["POSTGRES_USER"]
-    if environment.get("POSTGRES_DB", user) != user:
-        return "POSTGRES_DB: remove it, because the database has the name of POSTGRES_USER"
-    if "POSTGRES_PASSWORD" in environment:
-        return "POSTGRES_PASSWORD: remove it, because the secret db-password has the password"
-    return None

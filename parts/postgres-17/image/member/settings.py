@@ -8,7 +8,7 @@ import time
 from pathlib import Path
 
 import yaml
-from parameters import ignored_variable, read_parameters
+from parameters import read_parameters
 from peers import ETCD_MEMBERS, NAME, ask, read_key, replace_key
 
 # Patroni takes these only from etcd.
@@ -31,8 +31,6 @@ def admin_password() -> str:
 
 def user_parameters() -> dict[str, str]:
     """Exits if one is invalid, which stops an update. Patroni would leave it out and go on."""
-    if error := ignored_variable(os.environ):
-        sys.exit(error)
     libraries = Path(f"/usr/lib/postgresql/{os.environ['PG_MAJOR']}/lib").glob("*.so")
     text = os.environ.get("POSTGRES_PARAMETERS", "")
     parameters, errors = read_parameters(text, {path.stem for path in libraries})

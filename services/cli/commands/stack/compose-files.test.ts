@@ -53,26 +53,33 @@ describe('the files of a stack', () => {
     assert.match(err, /^.*db\.image .*rename it\n.*etcd\.deploy\.replicas .*breaks the part.*\n$/);
   });
 
-  test('a second file changes a part → a warning at its line, unless the change is harmless', async () => {
+  test('a second file changes a part → an error or a warning at its line, unless it is harmless', async () => {
     await writeFile(join(folder, 'c.yml'), 'name: blog\ninclude: [shoal:postgres-17]');
-    const withDb = async (db: string): Promise<string> => {
+    const withDb = async (db: string): Promise<Outcome> => {
       await writeFile(join(folder, 'o.yml'), `services: {db: {${db}}}`);
       const files = ['c.yml', 'o.yml'].flatMap((name) => ['-c', join(folder, name)]);
-      return (await shoal(['stack', 'config', ...files])).err;
+      return shoal(['stack', 'config', ...files]);
     };
-    for (const harmful of [
-      'deploy: {replicas: 5}',
-      'deploy: {update_config: {parallelism: 0}}',
-      'command: [postgres, -c, max_connections=80]',
-      'command: !reset null',
-      'hostname: db',
-      'networks: !override [default]',
-      'healthcheck: {disable: true}',
-    ]) {
-      assert.match(await withDb(harmful), /^.*o\.yml, line 1.* breaks the part.*\n$/, harmful);
+    for (const [change, expected] of [
+      ['deploy: {replicas: 5}', 0],
+      ['deploy: {update_config: {parallelism: 0}}', 0],
+      ['healthcheck: {disable: true}', 0],
+      ['command: [postgres, -c, max_connections=80]', 1],
+      ['command: !reset null', 1],
+      ['hostname: db', 1],
+      ['user: "1000:1000"', 1],
+      ['networks: !override [default]', 1],
+      ['environment: [POSTGRES_PASSWORD=hunter2]', 1],
+      ['volumes: ["./sql:/docker-entrypoint-initdb.d/"]', 1],
+    ] as const) {
+      const { code, err } = await withDb(change);
+      assert.equal(code, expected, change);
+      assert.match(err, /^.*o\.yml, line 1.* the part.*\n$/, change);
+      assert.doesNotMatch(err, /hunter2/);
     }
     const deploy = 'deploy: {replicas: "3", update_config: {order: stop-first, monitor: 1m}}';
-    assert.equal(await withDb(`${deploy}, networks: {default: {aliases: [pg]}}`), '');
+    const rest = 'networks: {default: {aliases: [pg]}}, environment: {TZ: UTC}';
+    assert.equal((await withDb(`${deploy}, ${rest}`)).err, '');
   });
 
   test('a part, and no name for the stack → the error says how to give one', async () => {
