@@ -103,6 +103,15 @@ test('alerts: a follower begins just before its root ends → it has the same ti
   assert.deepEqual(leader.run(1), ['+a']);
 });
 
+test('alerts: requests fail, and their root ends before they are announced → no later than usual', () => {
+  const leader = new Leader();
+  const failing = { severity: ProblemSeverity.CRITICAL, kind: 'route-errors' };
+  assert.deepEqual(leader.run(60_000, [problem('n')]), ['+n']);
+  assert.deepEqual(leader.run(1_000, [problem('n'), problem('a', 'n', failing)]), []);
+  assert.deepEqual(leader.run(collectMs - 1_001, [problem('a', '', failing)]), ['-n']);
+  assert.deepEqual(leader.run(1), ['+a']);
+});
+
 test('alerts: a follower whose root keeps coming and going → its wait begins anew only once', () => {
   const leader = new Leader();
   const critical = { severity: ProblemSeverity.CRITICAL };

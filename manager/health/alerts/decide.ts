@@ -120,6 +120,19 @@ function newsOf(facts: Facts): News {
   };
 }
 
+/** Failing requests must be announced within two minutes, so the loss of a root adds no time. */
+function urgentWaitMs(
+  problem: Problem,
+  before: Memory | undefined,
+  atMs: number,
+): number | undefined {
+  if (!isOfKind(problem, 'route-errors', 'route-hangs')) return undefined;
+  // A new leader marks these as calm unless it sees failures itself, so they need not wait long.
+  if (before === undefined) return gapMs;
+  const wait = before.waits.get(`begin/${problem.id}`);
+  return wait && wait.dueMs - atMs;
+}
+
 function waitsFor(news: News, before: Memory | undefined, atMs: number): Map<string, Wait> {
   const waits = new Map<string, Wait>();
   const add = (key: string, waitMs: number, mayJoin: boolean): void => {
@@ -131,10 +144,8 @@ function waitsFor(news: News, before: Memory | undefined, atMs: number): Map<str
   for (const problem of [...news.begun, ...news.worse]) {
     const { id, rootId } = problem;
     const mayRecover = before === undefined || (rootId === '' && before.followers.has(id));
-    // A new leader marks these as calm unless it sees failures itself, so they need not wait long.
-    const isChecked = before === undefined && isOfKind(problem, 'route-errors', 'route-hangs');
     const usualMs = mayRecover ? recoverMs : collectMs;
-    add(`begin/${id}`, isChecked ? gapMs : usualMs, !mayRecover);
+    add(`begin/${id}`, urgentWaitMs(problem, before, atMs) ?? usualMs, !mayRecover);
   }
   for (const { id } of news.ended) add(`end/${id}`, endMs, true);
   return waits;
