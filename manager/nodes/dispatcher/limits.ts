@@ -17,6 +17,10 @@ export const livenessTickMs = 200;
 export const quietTickMs = 1_000;
 /** Timers are this late on a quiet machine. Any longer delay means that the process did not run. */
 export const tickLateMsMax = 50;
+/** After a stall of the leader this long, the nodes may have given up their sessions. */
+export const longStallMs = 2_000;
+/** They then have this long to register again, also if their time was almost up. */
+export const afterStallMs = 6_000;
 /** Silent periods after which a node is probed, that is, sent a message to acknowledge. */
 export const missesBeforeProbe = 2;
 /**

@@ -51,6 +51,15 @@ describe('liveness', () => {
     assert.deepEqual([...run(liveness, 10_000, 13_000)], []);
   });
 
+  test("stall: it begins just before a node's deadline → the node has time to register, once", () => {
+    const liveness = new Liveness(0);
+    liveness.beat('a', periodMs, 0);
+    run(liveness, 0, 2_900);
+    assert.deepEqual(liveness.tick(30_000).down, []);
+    assert.deepEqual([...run(liveness, 30_000, 35_000)], []);
+    assert.deepEqual([...run(liveness, 60_000, 62_000).keys()], ['a']);
+  });
+
   test('common silence: most of five nodes → three more periods before they are down', () => {
     const liveness = new Liveness(0);
     for (const node of ['a', 'b', 'c', 'd', 'e']) liveness.beat(node, periodMs, 0);

@@ -2,7 +2,7 @@
  * Decides which nodes are down, as a pure function of their heartbeats. Overloaded nodes must not
  * count as dead, and an overloaded leader must not blame its nodes:
  *
- * - Silence counts only while this manager itself runs.
+ * - Silence counts only while this manager itself runs. After a long stall, nodes can register again.
  * - A node whose recent heartbeats were late gets extra time.
  * - A silent node whose machine is known to be up gets up to `daemonWaitMs`.
  * - If most nodes fall silent together, they get `missesMax` more periods.
@@ -10,6 +10,7 @@
  *   leader waits up to `queuedMsMax` while they keep arriving.
  */
 import {
+  afterStallMs,
   crowdShareMin,
   daemonWaitMs,
   delayFactor,
@@ -17,6 +18,7 @@ import {
   delayMsMax,
   heartbeatPeriodMinMs,
   livenessTickMs,
+  longStallMs,
   missesBeforeProbe,
   missesMax,
   queuedMsMax,
@@ -62,6 +64,8 @@ export class Liveness {
   #ranMs = 0;
   /** The time from the last tick to the next one. */
   #pauseMs = livenessTickMs;
+  /** When the last long stall of this process ended. */
+  #resumedMs = Number.NEGATIVE_INFINITY;
   /** Until when a common silence is blamed on this manager. */
   #blameUntilMs: number | undefined;
 
@@ -145,6 +149,7 @@ export class Liveness {
    */
   tick(nowMs: number, answers: (nodeId: string) => boolean = () => false): TickResult {
     this.#ranMs = this.#runningMs(nowMs);
+    if (nowMs - this.#tickMs - this.#pauseMs >= longStallMs) this.#resumedMs = this.#ranMs;
     this.#tickMs = nowMs;
     this.#pauseMs = livenessTickMs;
     const late = this.#lateNodes();
@@ -207,6 +212,8 @@ export class Liveness {
   /** Whether the node's time is up. Extends the deadline if its machine still answers. */
   #isOverdue(entry: Entry, answers: () => boolean): boolean {
     if (entry.deadlineMs > this.#ranMs) return false;
+    // Counts from the deadline at the latest, so that repeated stalls hide no lost node.
+    if (this.#ranMs < Math.min(this.#resumedMs, entry.deadlineMs) + afterStallMs) return false;
     // A node that has returned may lose its session in the crowd and has to queue again.
     if (this.#ranMs < Math.min(this.#queueEndMs, entry.heardMs + queuedMsMax)) return false;
     const isHung = entry.probeMs !== undefined && answers();
