@@ -139,6 +139,28 @@ test('a service that only removes options, and is in no other file → left out'
   assert.deepEqual(Object.keys(servicesOf(files, 'a.yml', 'b.yml')), ['a']);
 });
 
+test('a later file resets the only option of a volume, network or dependency → these stay', () => {
+  const file = (labels: string, aliases: string, condition: string): string =>
+    `services: {a: {image: a, networks: {n: ${aliases}}, depends_on: {b: ${condition}}}, b: {image: b}}
+volumes: {dump: ${labels}}
+networks: {n: ${labels}}`;
+  const reset = file('{labels: !reset {}}', '{aliases: !reset []}', '{condition: !reset null}');
+  for (const first of [
+    file('{labels: {a: b}}', '{aliases: [x]}', '{condition: service_healthy}'),
+    file('null', 'null', '{condition: service_started}'),
+  ]) {
+    const files = { 'a.yml': first, 'b.yml': reset };
+    const { services, volumes, networks } = loadProject(
+      { files },
+      'a.yml',
+      'b.yml',
+      'b.yml',
+    ).project;
+    assert.deepEqual([volumes, networks], [{ dump: {} }, { n: {} }]);
+    assert.deepEqual([services.a?.networks, services.a?.depends_on], [{ n: {} }, { b: {} }]);
+  }
+});
+
 describe('extends', () => {
   test('a chain over two files → own options win, paths are relative to their file', () => {
     const { web } = servicesOf({

@@ -128,12 +128,19 @@ const hosts: Merge = (before, after) =>
     ? mapping({}, joined)(hostsByName(before), hostsByName(after))
     : generic(before, after);
 
+/** For keys such as those of volumes: a later file that resets all options does not remove the key. */
+function declaration(merge: Merge): Merge {
+  return (before, after) => ({ ...merge(before, after), isDeclared: !isRemoved(before) });
+}
+
+const declarations = mapping({}, declaration(generic));
+
 const dependencies = tableFrom(
   (item) => [String(item.value), new Map([['condition', { ...item, value: 'service_started' }]])],
-  mapping(),
+  declarations,
 );
 
-const attachments = tableFrom((item) => [String(item.value), null], mapping());
+const attachments = tableFrom((item) => [String(item.value), null], declarations);
 
 const textOf = (node: Node, key: string): string => String(entryOf(node, key)?.value ?? '');
 
@@ -263,8 +270,8 @@ const network = mapping({
 
 const objects: Readonly<Record<string, Merge>> = {
   services: mergeServices,
-  networks: network,
-  volumes: labelled,
+  networks: declaration(network),
+  volumes: declaration(labelled),
   secrets: labelled,
   configs: labelled,
 };
@@ -279,10 +286,9 @@ export const mergeFiles: Merge = mapping(
   Object.fromEntries(Object.entries(objects).map(([name, merge]) => [name, mapping({}, merge)])),
 );
 
-function isRemoved({ tag, value }: Node): boolean {
-  return (
-    tag === 'reset' || (isMap(value) && value.size > 0 && [...value.values()].every(isRemoved))
-  );
+function isRemoved({ tag, value, isDeclared }: Node): boolean {
+  if (tag === 'reset') return true;
+  return !isDeclared && isMap(value) && value.size > 0 && [...value.values()].every(isRemoved);
 }
 
 /** Removes what `!reset` took away, also mappings that had nothing else. */

@@ -38,6 +38,8 @@ export interface Node {
   /** Whether a scalar is a text for Docker even if it has only digits: in quotes, or filled in. */
   readonly isQuoted?: boolean;
   readonly tag?: Tag;
+  /** Whether the key counts without a value, so that it stays when `!reset` removes its options. */
+  readonly isDeclared?: boolean;
 }
 
 export function errorAt({ source, path, line }: Node, problem: string): ShoalError {
