@@ -66,6 +66,37 @@ test('service logs: the id of a task → its log; neither → refused in Docker�
   assert.deepEqual([none.code, none.err], [1, 'Error: no such task or service: nope\n']);
 });
 
+test('service logs NAME.SLOT → the log of the running task, or of the last one that ran', async () => {
+  const rows = [
+    ['old', 1, 'failed'],
+    ['last', 1, 'failed'],
+    ['next', 1, 'ready'],
+    ['runs', 2, 'running'],
+    ['comes', 2, 'starting'],
+    ['global', 0, 'running'],
+  ] as const;
+  const tasks = rows.map(([ID, Slot, State], second) => ({
+    ...{ ID, Slot, NodeID: 'n1', Status: { State }, DesiredState: 'running' },
+    CreatedAt: `2026-01-01T00:00:0${second}Z`,
+  }));
+  const type = 'application/vnd.docker.raw-stream';
+  const answers = {
+    ...objects,
+    'GET /tasks': { body: tasks },
+    'GET /nodes': { body: [objects['GET /nodes/n1'].body] },
+    ...Object.fromEntries(rows.map(([id]) => [`GET /tasks/${id}/logs`, { type, body: id }])),
+  };
+  const logOf = async (name: string): Promise<string> => {
+    const { out, err } = await shoal(['service', 'logs', '--raw', name], { answers });
+    return out + err;
+  };
+  assert.equal(await logOf('web.1'), 'last');
+  assert.equal(await logOf('web.1.old'), 'old');
+  assert.equal(await logOf('web.2'), 'runs');
+  assert.equal(await logOf('web.host1'), 'global');
+  assert.equal(await logOf('web.3'), 'Error: no such task or service: web.3\n');
+});
+
 test('service logs: a terminal’s output without frames → named line by line', async () => {
   const body = `${details} a b\r\n${details} $ `;
   const logs = { type: 'application/vnd.docker.raw-stream', body };

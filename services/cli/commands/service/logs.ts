@@ -9,6 +9,8 @@ import type { Client } from '#services/client/client';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { addLogFlags, type LogFlags, logQuery, printLogs } from '../logs.ts';
+import { taskHelp } from './inside.ts';
+import { findSlotTask } from './slot-task.ts';
 
 export interface ServiceLogFlags extends LogFlags {
   readonly all?: boolean;
@@ -76,7 +78,10 @@ async function logs(context: Context, wanted: string, flags: ServiceLogFlags): P
   const client = context.client();
   const service = await client.find<ServiceJson>(path`/services/${wanted}`);
   const task =
-    service === undefined ? await client.find<TaskJson>(path`/tasks/${wanted}`) : undefined;
+    service === undefined
+      ? ((await client.find<TaskJson>(path`/tasks/${wanted}`)) ??
+        (await findSlotTask(client, wanted)))
+      : undefined;
   // Managers still know the tasks of a service that was removed a moment ago.
   const url =
     task === undefined
@@ -127,8 +132,8 @@ export function addLogsCommand(service: ShoalCommand, context: Context): void {
   const command = service
     .command('logs')
     .description("Show what a service's tasks, or one task, have logged")
-    .argument('<service|task>')
-    .examples('shoal service logs --follow --tail 20 web')
+    .argument('<service|task>', taskHelp)
+    .examples('shoal service logs --follow --tail 20 web', 'shoal service logs web.2')
     .action((name: string, flags: ServiceLogFlags) => logs(context, name, flags));
   addTaskLogFlags(command);
 }
