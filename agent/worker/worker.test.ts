@@ -297,7 +297,11 @@ test('worker: unhealthy → stopped and FAILED with the output of the check', ()
     const early = node.reports.find(({ status }) => status.message.endsWith('with 1: not yet'));
     assert.deepEqual([early?.status.state, early?.status.err], [TaskState.STARTING, '']);
     const err = node.worker.tasks()[0]?.status.err;
-    assert.equal(err, 'task: unhealthy container: its health check ended with 1: not yet');
+    assert.equal(
+      err,
+      'task: unhealthy container: its health check ended with 1: not yet; ' +
+        'the check never passed, so the start may need a longer start period',
+    );
     assert.deepEqual(await node.runtime.running(), []);
   }));
 
@@ -309,7 +313,7 @@ test('worker: a health check prints terminal escapes → no report has them', ()
     await node.complete([{ ...taskOf('a'), spec: createTaskSpec({ container }) }]);
     await node.until('failed', () => node.stateOf('a') === TaskState.FAILED);
     const { err = '', message = '', reason } = node.worker.tasks()[0]?.status ?? {};
-    for (const text of [err, message]) assert.ok(text.endsWith(': \\u001b[2Jred'), text);
+    for (const text of [err, message]) assert.ok(text.includes(': \\u001b[2Jred'), text);
     assert.equal(reason?.code, 'unhealthy');
   }));
 

@@ -15,6 +15,8 @@ import { type HttpProbeDeps, probeHttp } from './http-probe.ts';
 const detailLengthMax = 200;
 /** 128 + SIGKILL. */
 const killedCode = 137;
+/** Compose lets such a container go on, so its file may lack a start period. */
+const neverPassed = '; the check never passed, so the start may need a longer start period';
 
 export interface ProbeResult extends ExecResult {
   /** No command has run, so the code only says whether the check has passed. */
@@ -69,7 +71,10 @@ export async function probeUntilChange(
     const before = state.status;
     state = afterProbe(state, check, result.code === 0, elapsed());
     deps.onProbe(state, { ...result, startedAt: begunAt, endedAt: timeText(deps.clock) });
-    if (state.status === 'unhealthy') return { kind: 'unhealthy', detail: detailOf(result) };
+    if (state.status === 'unhealthy') {
+      const detail = detailOf(result) + (before === 'starting' ? neverPassed : '');
+      return { kind: 'unhealthy', detail };
+    }
     if (state.status === 'healthy' && before === 'starting') return { kind: 'healthy' };
   }
 }

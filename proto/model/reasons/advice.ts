@@ -6,11 +6,13 @@ export const realRunMsMin = 10_000;
 
 /** For a program that should go on, and exits with code 0. */
 export const cleanExitAdvice =
-  'keep the program in the foreground or, if it should end, use the restart condition on-failure';
+  'keep the program in the foreground or, if it should end, use the restart condition on-failure ' +
+  '("restart: on-failure" in a stack file)';
 
 const failureAdvice: Readonly<Partial<Record<ReasonCode, string>>> = {
   unhealthy:
-    'check the command or address of the health check; a slow start needs a longer start period',
+    'check the command or address of the health check; a slow start needs a longer start period ' +
+    '("start_period: 10m" under healthcheck in a stack file)',
   'not-ready': 'test the ready check; a task that needs more time needs a longer --ready-timeout',
   'out-of-memory': 'raise the memory limit of the service',
   'image-away':
