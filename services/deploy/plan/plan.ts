@@ -1,9 +1,13 @@
 /**
  * The plan of a deployment or a rollback: compares what runs with what is asked for, and names the
- * data, routes and protections that would be lost. Pure. `repairs.ts` adds what the history tells.
+ * data, routes and protections that would be lost, and what would not work as under Compose. Pure.
+ * `repairs.ts` adds what the history tells.
  */
+import { ignoredAddresses } from './fixed-addresses.ts';
 import { leftData, lostBackups } from './left-data.ts';
+import { nameClashes } from './names.ts';
 import { isSameProgram, missingVolumes, sharedData, splitData } from './new-data.ts';
+import { repeatedOneShots } from './one-shots.ts';
 import { partedData } from './parted-data.ts';
 import { handovers, lostRoutes, type Passage, routeGaps } from './routes.ts';
 import {
@@ -50,6 +54,9 @@ const parts = [
   lostBackups,
   lostRoutes,
   routeGaps,
+  nameClashes,
+  ignoredAddresses,
+  repeatedOneShots,
 ];
 
 export function plan(situation: Situation): Finding[] {

@@ -1,20 +1,36 @@
 /** What the plan of a deployment compares, and what it finds. */
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { NodeVolumeJson } from '#services/api-types/node';
-import type { ServiceSpecJson } from '#services/api-types/specs';
+import type { DataSpecJson, ServiceSpecJson } from '#services/api-types/specs';
+import type { Loaded } from '#services/compose/load';
 
 /** The swarm before the deployment, as far as the user may see it. */
 export interface Observed {
   /** The services of the stack. */
   readonly running: readonly ServiceJson[];
-  /** All other services. This and the following are read only if the stack has data. */
+  /** All other services, if the stack has data or may share names with them. */
   readonly foreign: readonly ServiceSpecJson[];
-  /** The tasks of the stack that should run. */
+  /** Absent if the stack shares no network with another service. */
+  readonly shared?: SharedNetworks | undefined;
+  /** The tasks of the stack that should run. This and the following are read only if it has data. */
   readonly tasks: readonly TaskJson[];
   readonly nodes: readonly NodeJson[];
   readonly volumes: readonly NodeVolumeJson[];
   /** Otherwise a volume that is not listed may still exist. */
   readonly knowsAllVolumes: boolean;
+}
+
+export interface SharedNetworks {
+  /** By id, for all networks. */
+  readonly networkNames: ReadonlyMap<string, string>;
+  /** The configs of the services on the shared networks. */
+  readonly configs: readonly DataSpecJson[];
+}
+
+export interface StackFiles {
+  readonly stack: string;
+  readonly loaded: Loaded;
+  readonly configs: readonly DataSpecJson[];
 }
 
 export interface Desired {
@@ -23,6 +39,8 @@ export interface Desired {
   readonly prunes: boolean;
   /** The local volumes that the files expect to exist. */
   readonly externalVolumes: readonly string[];
+  /** Absent in a rollback. */
+  readonly files?: StackFiles;
 }
 
 export interface Situation extends Observed, Desired {
@@ -52,6 +70,9 @@ export interface Finding {
     | 'route-lost'
     | 'route-gap'
     | 'protection-lost'
+    | 'name-clash'
+    | 'address-ignored'
+    | 'one-shot-repeats'
     | 'repair-undone';
   /** The service, volume, route, secret or config. */
   readonly Name: string;

@@ -53,11 +53,12 @@ async function rehearse(
   return undefined;
 }
 
-function desiredBy({ specs, flags, source }: Draft): Desired {
+function desiredBy({ stack, specs, flags, source }: Draft): Desired {
   const externalVolumes = Object.entries(source.loaded.project.volumes)
     .filter(([, { external, driver = 'local' }]) => external === true && driver === 'local')
     .map(([key, { name }]) => name ?? key);
-  return { wanted: specs.services, prunes: flags.prune === true, externalVolumes };
+  const files = { stack, loaded: source.loaded, configs: specs.configs };
+  return { wanted: specs.services, prunes: flags.prune === true, externalVolumes, files };
 }
 
 /** Returns the services in the order that the daemon accepts. With `--dry-run`, shows the steps. */

@@ -1,0 +1,184 @@
+/**
+ * Finds the names that begin to lead into the wrong stack. The resolver gives each task the services of
+ * its own stack first, so equal names alone do no harm: somebody who lacks the name must dial it. Pure.
+ */
+import { getOrCreate } from '#lib/collections';
+import { containerNameLabel, linksLabel } from '#proto/model/compose-names';
+import type { DataSpecJson, ServiceSpecJson } from '#services/api-types/specs';
+import { nodeNetworks } from '#services/compose/specs/references';
+import { stackLabel } from '#services/service-spec/stack-labels';
+import { type Dialled, dialledNames } from './dialled-names.ts';
+import { configNamesOf, placeText, type SettingText, textsOf } from './settings-texts.ts';
+import type { Comparison, Finding } from './types.ts';
+
+interface Dial extends Dialled {
+  readonly setting: SettingText;
+}
+
+interface Member {
+  readonly spec: ServiceSpecJson;
+  /** Empty for a service without a stack. */
+  readonly stack: string;
+  /** By network. */
+  readonly names: ReadonlyMap<string, readonly string[]>;
+  readonly dials: readonly Dial[];
+}
+
+/** The services that have each name, on any network. */
+type Owners = ReadonlyMap<string, readonly Member[]>;
+
+interface Clash {
+  readonly client: Member;
+  readonly dial: Dial;
+  readonly owners: readonly Member[];
+}
+
+/** By the name of each network that has DNS. Stored specs name their networks by id. */
+export function aliasesOf(
+  { TaskTemplate }: ServiceSpecJson,
+  networkNames: ReadonlyMap<string, string>,
+): Map<string, readonly string[]> {
+  const entries = (TaskTemplate.Networks ?? []).map(
+    ({ Target, Aliases }) => [networkNames.get(Target) ?? Target, Aliases ?? []] as const,
+  );
+  return new Map(entries.filter(([network]) => !nodeNetworks.includes(network)));
+}
+
+/** Whether the service is on a network of others, or may dial those that are on its own. */
+export function mayClash(stack: string, spec: ServiceSpecJson): boolean {
+  return (
+    [...aliasesOf(spec, new Map()).keys()].some((network) => !network.startsWith(`${stack}_`)) ||
+    configNamesOf(spec).length > 0 ||
+    textsOf(spec, []).some((setting) => dialledNames(setting).length > 0)
+  );
+}
+
+function memberOf(
+  spec: ServiceSpecJson,
+  networkNames: ReadonlyMap<string, string>,
+  configs: readonly DataSpecJson[],
+): Member {
+  const { Labels = {}, TaskTemplate } = spec;
+  const everywhere = [spec.Name, TaskTemplate.ContainerSpec?.Hostname, Labels[containerNameLabel]];
+  const names = [...aliasesOf(spec, networkNames)].map(([network, aliases]): [string, string[]] => [
+    network,
+    [...everywhere, ...aliases].flatMap((name) => name?.toLowerCase() ?? []),
+  ]);
+  const links = Labels[linksLabel]?.toLowerCase().split(',') ?? [];
+  const hosts = TaskTemplate.ContainerSpec?.Hosts ?? [];
+  const settled = new Set([
+    ...links.map((link) => link.split('=')[0]),
+    ...hosts.flatMap((entry) => entry.toLowerCase().split(/\s+/)),
+  ]);
+  const dials = textsOf(spec, configs)
+    .flatMap((setting) => dialledNames(setting).map((dialled) => ({ ...dialled, setting })))
+    .filter(({ name }) => !settled.has(name));
+  return { spec, stack: Labels[stackLabel] ?? '', names: new Map(names), dials };
+}
+
+function ownersIn(members: readonly Member[]): Owners {
+  const owners = new Map<string, Member[]>();
+  for (const member of members) {
+    for (const name of new Set([...member.names.values()].flat()))
+      getOrCreate(owners, name, () => []).push(member);
+  }
+  return owners;
+}
+
+/** A label is for a proxy, which reads those of all stacks and belongs to none of them. */
+function isForProxy({ setting }: Dial): boolean {
+  return setting.kind === 'label';
+}
+
+function keyIn({ spec, stack }: Member): string {
+  return spec.Name.slice(stack.length + 1);
+}
+
+/**
+ * Whether the client means a service of its own stack: that has or had the name, or the other stack is
+ * a copy in which the same client gets its own. Otherwise it uses a shared service on purpose.
+ */
+function meansOwn({ client, dial, owners }: Clash, all: readonly Member[], ever: Owners): boolean {
+  if (client.stack === '' || isForProxy(dial)) return false;
+  if (owners.some(({ spec }) => spec.Name.toLowerCase() === dial.name)) return false;
+  const isTwin = (other: Member): boolean =>
+    other.stack === owners[0]?.stack &&
+    keyIn(other) === keyIn(client) &&
+    other.dials.some(({ name }) => name === dial.name);
+  return (
+    (ever.get(dial.name) ?? []).some(({ stack }) => stack === client.stack) || all.some(isTwin)
+  );
+}
+
+/** The services that the client gets for the name, unless they are of its own stack. */
+function foreignOwners(client: Member, dial: Dial, byName: Owners): Member[] {
+  const reached = (byName.get(dial.name) ?? []).filter((owner) =>
+    [...client.names.keys()].some((network) => owner.names.get(network)?.includes(dial.name)),
+  );
+  const isOwn = (owner: Member): boolean =>
+    owner === client || (client.stack !== '' && owner.stack === client.stack);
+  return !isForProxy(dial) && reached.some(isOwn) ? [] : reached;
+}
+
+/** The clashes in which the stack takes part, by client and name. */
+function clashesOf(
+  own: readonly Member[],
+  foreign: readonly Member[],
+  ever: Owners,
+): Map<string, Clash> {
+  const all = [...own, ...foreign];
+  const byName = ownersIn(all);
+  const clashes = new Map<string, Clash>();
+  for (const client of all) {
+    for (const dial of client.dials) {
+      const key = `${isForProxy(dial) ? '' : client.spec.Name} ${dial.name}`;
+      const owners = clashes.has(key) ? [] : foreignOwners(client, dial, byName);
+      if (owners.length === 0 || ![client, ...owners].some((one) => own.includes(one))) continue;
+      const clash = { client, dial, owners };
+      const isAmbiguous = new Set(owners.map(({ stack }) => stack)).size > 1;
+      if (isAmbiguous || meansOwn(clash, all, ever)) clashes.set(key, clash);
+    }
+  }
+  return clashes;
+}
+
+function findingOf({ files }: Comparison, { client, dial, owners }: Clash): Finding {
+  const { name, setting, offset } = dial;
+  const place = placeText(files, client.spec, setting, offset);
+  const verb = isForProxy(dial) ? 'has a proxy dial' : 'dials';
+  const names = owners.map(({ spec }) => spec.Name).sort();
+  const networks = [...client.names.keys()]
+    .filter((network) => owners.some((one) => one.stack !== client.stack && one.names.has(network)))
+    .join(', ');
+  const start = `${place} ${verb} "${name}", which on network ${networks} leads to`;
+  const isAmbiguous = new Set(owners.map(({ stack }) => stack)).size > 1;
+  const meant = owners.find(({ stack }) => stack === client.stack)?.spec.Name ?? names[0];
+  return {
+    Kind: 'name-clash',
+    Name: client.spec.Name,
+    Text: isAmbiguous
+      ? `${start} several stacks: ${names.join(', ')}`
+      : `${start} ${names.join(', ')} instead of a service of stack ${client.stack}`,
+    Remedy: isAmbiguous
+      ? `Write the full name there, such as ${meant}, or take the other services off that network`
+      : `Give service ${client.spec.Name} a network with its own "${name}", or write ${meant} if you mean that`,
+  };
+}
+
+/** Only the deployment that causes a clash names it, so a strict one can be repeated. */
+export function nameClashes(now: Comparison): Finding[] {
+  if (now.shared === undefined) return [];
+  const { networkNames, configs: stored } = now.shared;
+  const written = now.files?.configs ?? [];
+  const membersOf = (specs: readonly ServiceSpecJson[], configs: readonly DataSpecJson[]) =>
+    specs.map((spec) => memberOf(spec, networkNames, configs));
+  const foreign = membersOf(now.foreign, stored);
+  // A config that the user may not read counts as unchanged.
+  const before = membersOf(now.before, [...written, ...stored]);
+  const after = membersOf(now.after, [...stored, ...written]);
+  const ever = ownersIn([...before, ...after, ...foreign]);
+  const known = clashesOf(before, foreign, ever);
+  return [...clashesOf(after, foreign, ever)]
+    .filter(([key]) => !known.has(key))
+    .map(([, clash]) => findingOf(now, clash));
+}
