@@ -157,6 +157,7 @@ test('a command that may go on, or a service that says how it restarts → no fi
     'sh -c "echo $$(nc -l)"',
   );
   commands.push('export', 'sh -c "echo a & nginx"', 'sh -c "while true; do echo a; done"');
+  commands.push('sh -c "sleep 1h; rm -r /cache"', './entrypoint.sh migrate serve');
   const policies = ['restart: always', 'restart: "no"', 'deploy: {restart_policy: {delay: 1h}}'];
   policies.push('deploy: {mode: replicated-job}', 'ports: [80]', 'scale: 0', 'entrypoint: cowsay');
   for (const settings of [

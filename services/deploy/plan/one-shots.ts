@@ -20,15 +20,24 @@ const builtIns: readonly string[] = [':', 'cd', 'exit', 'export', 'set'];
 const endingTask = /^(?:\w+:)?(?:migrate|seed|migrations?:run)(?::(?:deploy|latest|run|up))?$/;
 /** The task follows its program, as in `npx prisma db seed`. Later words may be values. */
 const taskWordsMax = 4;
+/** As in `entrypoint.sh migrate serve`. */
+const serving = /^(?:start|serve|server|runserver)$/;
+/** A shorter pause waits for another service; a longer one is the interval of a schedule. */
+const waitSecondsMax = 59;
 
 function ends(words: readonly string[]): boolean {
   const [program = '', ...args] = words[0] === 'exec' ? words.slice(1) : words;
   const name = posix.basename(program);
   if (shells.includes(name) && /^-\w*c$/.test(args[0] ?? '')) return scriptEnds(args[1] ?? '');
   if (endingPrograms.includes(name)) return true;
+  if (args.some((word) => serving.test(word))) return false;
   const start = [name, ...args].slice(0, taskWordsMax);
   const flagAt = start.findIndex((word) => word.startsWith('-'));
   return (flagAt === -1 ? start : start.slice(0, flagAt)).some((word) => endingTask.test(word));
+}
+
+function isWait([program, seconds]: readonly string[]): boolean {
+  return program === 'sleep' && Number(seconds) <= waitSecondsMax;
 }
 
 /** A script that sleeps at its end is restarted on purpose, as a schedule. */
@@ -41,7 +50,7 @@ function scriptEnds(script: string): boolean {
   const isStep = (words: readonly string[]): boolean =>
     builtIns.includes(words[0] ?? '') || ends(words);
   const last = commands.at(-1) ?? [];
-  return isStep(last) && commands.every((words) => words[0] === 'sleep' || isStep(words));
+  return isStep(last) && commands.every((words) => isWait(words) || isStep(words));
 }
 
 function repeats(Spec: ServiceSpecJson): boolean {

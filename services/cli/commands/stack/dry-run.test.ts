@@ -52,6 +52,30 @@ describe('stack deploy against the checks of the daemon', () => {
     }
   });
 
+  test('--strict: a second stack gets a name in the config of a proxy → refused, but only once', async () => {
+    const edge = `services: {nginx: {image: a, configs: [site]}}
+configs: {site: {content: "proxy_pass http://api;"}}`;
+    const shop = `services: {api: {image: a, networks: [default, edge_default]}}
+networks: {edge_default: {external: true}}`;
+    assert.equal((await deploy(edge, '-d', '--strict', 'edge')).code, 0);
+    assert.equal((await deploy(shop, '-d', '--strict', 'shop')).code, 0);
+    const { code, err } = await deploy(shop, '-d', '--strict', 'staging');
+    assert.equal(code, 1);
+    assert.match(err, /config edge_site, .* edge_default leads to .*: shop_api, staging_api/);
+    await deploy(shop, '-d', 'staging');
+    assert.equal((await deploy(shop, '-d', '--strict', 'staging')).code, 0);
+    assert.equal((await deploy(edge, '-d', '--strict', 'edge')).code, 0);
+  });
+
+  test('--strict: a one-shot without restart → refused with its line, but only once', async () => {
+    const file = 'services:\n  seed: {image: a, command: echo seeded}';
+    const { code, err } = await deploy(file, '-d', '--strict', 's');
+    assert.equal(code, 1);
+    assert.match(err, /line 2: services\.seed\.command ends/);
+    await deploy(file, '-d', 's');
+    assert.equal((await deploy(file, '-d', '--strict', 's')).code, 0);
+  });
+
   test('a network exists with another subnet → a warning; with the same one → none', async () => {
     const file = (subnet: string): string =>
       `services: {a: {image: a}}\nnetworks: {default: {ipam: {config: [{subnet: ${subnet}}]}}}`;
