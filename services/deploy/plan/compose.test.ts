@@ -150,7 +150,12 @@ test('a command that ends, without a restart policy → its line, and what to ad
 });
 
 test('a command that may go on, or a service that says how it restarts → no finding', () => {
-  const commands = ['serve --migrate', 'node --role seed', 'sh -c "rails db:migrate && exec puma"'];
+  const commands = [
+    'serve --migrate',
+    'seed',
+    'node --role migrate',
+    'sh -c "rails db:migrate && exec puma"',
+  ];
   commands.push(
     'sh -c "cp -r /a /b; sleep 3600"',
     'sh -c "nginx; echo ended"',

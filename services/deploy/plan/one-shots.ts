@@ -16,8 +16,12 @@ const endingPrograms: readonly string[] = [
 ];
 /** Outside a script, such a word is an argument of the image's entrypoint. */
 const builtIns: readonly string[] = [':', 'cd', 'exit', 'export', 'set'];
-/** As in `manage.py migrate`, `rails db:seed` and `npm run migration:run`. */
-const endingTask = /^(?:\w+:)?(?:migrate|seed|migrations?:run)(?::(?:deploy|latest|run|up))?$/;
+/**
+ * As in `manage.py migrate`, `rails db:seed` and `npm run migration:run`. `seed` alone may be the role
+ * of a cluster's first member.
+ */
+const endingTask =
+  /(?:^| )(?:(?:\w+:)?(?:migrate|migrations?:run)|(?:db[: ]|run )seed)(?::(?:deploy|latest|run|up))?(?: |$)/;
 /** The task follows its program, as in `npx prisma db seed`. Later words may be values. */
 const taskWordsMax = 4;
 /** As in `entrypoint.sh migrate serve`. */
@@ -33,7 +37,7 @@ function ends(words: readonly string[]): boolean {
   if (args.some((word) => serving.test(word))) return false;
   const start = [name, ...args].slice(0, taskWordsMax);
   const flagAt = start.findIndex((word) => word.startsWith('-'));
-  return (flagAt === -1 ? start : start.slice(0, flagAt)).some((word) => endingTask.test(word));
+  return endingTask.test((flagAt === -1 ? start : start.slice(0, flagAt)).join(' '));
 }
 
 function isWait([program, seconds]: readonly string[]): boolean {
