@@ -163,3 +163,22 @@ test('host ports: a range → a free port of it, until none is left', () => {
   const third = { containerId: 'c', name: 'c' };
   assert.throws(() => ports.claim(third, range, [], random), /from 8080 to 8081 .* are in use/);
 });
+
+test('host ports: all addresses of one family → conflict only within that family', () => {
+  const on = (hostIp: string | undefined) => [{ ...tcp(80), ...(hostIp && { hostIp }) }];
+  const ports = new HostPorts();
+  ports.claim(web, on('0.0.0.0'), [], random);
+  for (const hostIp of ['0.0.0.0', '192.0.2.1', undefined]) {
+    assert.throws(() => ports.claim(api, on(hostIp), [], random), /already used by container web/);
+  }
+  ports.claim(api, on('::'), [], random);
+  assert.throws(() => ports.claim(web, on('2001:db8::1'), [], random), /used by container api/);
+  const listener = {
+    protocol: 'tcp',
+    port: 80,
+    host: '127.0.0.1',
+    address: '127.0.0.1:80',
+  } as const;
+  assert.throws(() => new HostPorts().claim(web, on('0.0.0.0'), [listener], random), /a process/);
+  new HostPorts().claim(web, on('::'), [listener], random);
+});

@@ -5,6 +5,7 @@
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { TaskError } from '#proto/model/reasons/task';
+import { everyIpv6, hostsOverlap } from './host-addresses.ts';
 import type { HostListener } from './listeners.ts';
 import { canonicalIp } from './sandbox/state.ts';
 import type { PublishedPort, TransportProtocol } from './types.ts';
@@ -105,10 +106,7 @@ export class HostPorts {
 
 /** Whether one of the claims conflicts. Claims of one port on different addresses do not. */
 function isClaimed(claims: readonly Claim[], key: string, host: string | undefined): boolean {
-  return claims.some(
-    (claim) =>
-      claim.key === key && (claim.host === undefined || host === undefined || claim.host === host),
-  );
+  return claims.some((claim) => claim.key === key && hostsOverlap(claim.host, host));
 }
 
 /** The listeners that conflict with ports on this address, by port and protocol. */
@@ -116,13 +114,12 @@ export function listenersOn(
   listeners: readonly HostListener[],
   hostIp: string | undefined,
 ): ReadonlyMap<string, HostListener> {
+  // A process that listens on `::` usually takes IPv4 connections, too.
   const conflicting = listeners.filter(
-    ({ host }) => hostIp === undefined || host === hostIp || anyHosts.has(host),
+    ({ host }) => host === everyIpv6 || hostsOverlap(host, hostIp),
   );
   return new Map(conflicting.map((each) => [keyOf(each.protocol, each.port), each]));
 }
-
-const anyHosts: ReadonlySet<string> = new Set(['0.0.0.0', '::']);
 
 export function keyOf(protocol: TransportProtocol, port: number): string {
   return `${port}/${protocol}`;

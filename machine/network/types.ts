@@ -12,7 +12,7 @@ export interface PublishedPort {
   readonly protocol: TransportProtocol;
   readonly publishedPort: number;
   readonly targetPort: number;
-  /** The node's address on which the port answers; absent for all. */
+  /** The node's address on which the port answers; absent for all. See `host-addresses.ts`. */
   readonly hostIp?: string;
 }
 

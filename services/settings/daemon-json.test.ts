@@ -193,3 +193,8 @@ test('daemon.json: credential helpers → rules; a path, a URL or no stacks → 
     assert.throws(() => read(value), /must be like/);
   }
 });
+
+test('daemon.json: ip is 0.0.0.0 or :: → both families, or only IPv6, as in Docker', () => {
+  const addresses = ['0.0.0.0', '::'].map((ip) => fromJson({ ip }).defaults.hostIp);
+  assert.deepEqual(addresses, ['', '::']);
+});

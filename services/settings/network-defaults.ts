@@ -127,7 +127,8 @@ function mtuOf(text: string): number | undefined {
 }
 
 function hostIpOf(text: string): string {
-  if (text === '0.0.0.0' || text === '::') return '';
+  // As in Docker, this default opens both families, although a port that names it opens only IPv4.
+  if (text === '0.0.0.0') return '';
   if (parseIp(text) !== undefined) return text;
   throw unusable(`${JSON.stringify(text)} is not an IP address`);
 }

@@ -14,6 +14,7 @@ const freeBlocks = ['172.17.0.0/16', '172.18.0.0/16'] as const;
 /** A node on which an earlier run has left the sandbox, with these containers. */
 async function bench(
   containers: readonly { readonly address: string; readonly link: string }[] = [],
+  hasIpv6 = false,
 ) {
   const blocks: string[] = [...freeBlocks];
   const clock = new FakeClock();
@@ -43,7 +44,7 @@ async function bench(
       ...options,
       nodeId: 'a',
       hasConntrack: false,
-      hasIpv6: false,
+      hasIpv6,
       clusterBlock,
       chooseLocalBlock: async () => blocks.shift(),
     },
@@ -104,4 +105,24 @@ test('network: block for standalone containers → chosen again for the first on
   assert.match(address.v4, /^172\.18\./);
   const routes = freeBlocks.map((block) => linesWith(`route replace ${block} `).length);
   assert.deepEqual(routes, [0, 1]);
+});
+
+test('network: a port on each family that the node has → one port on all addresses', async () => {
+  const published = async (hasIpv6: boolean, ...hostIps: readonly string[]): Promise<unknown[]> => {
+    const { network } = await bench([], hasIpv6);
+    await network.recover();
+    await network.ensureSandbox();
+    const id = 'a'.repeat(64);
+    await network.attach(id);
+    const port = { protocol: 'tcp', publishedPort: 0, targetPort: 80 } as const;
+    const ports = await network.publish(
+      id,
+      'web',
+      hostIps.map((hostIp) => ({ ...port, hostIp })),
+    );
+    return ports.map(({ hostIp }) => hostIp);
+  };
+  assert.deepEqual(await published(true, '0.0.0.0'), ['0.0.0.0']);
+  assert.deepEqual(await published(true, '0.0.0.0', '::'), [undefined]);
+  assert.deepEqual(await published(false, '0.0.0.0'), [undefined]);
 });

@@ -17,6 +17,7 @@ import {
 } from '../addresses/node-addresses.ts';
 import { firstInterface } from '../attachment/interfaces.ts';
 import type { ExecutorDeps } from '../executor.ts';
+import { isWholeFamily, mergeFamilies } from '../host-addresses.ts';
 import { areSatisfied, HostPorts, type PortRequest } from '../host-ports.ts';
 import { listListeners, type ReadProcNet } from '../listeners.ts';
 import { addressPair, containerNamespace, sandboxName, shortId } from '../names.ts';
@@ -316,9 +317,10 @@ export class NodeNetwork {
   async #publish(
     containerId: string,
     name: string,
-    requests: readonly PortRequest[],
+    wanted: readonly PortRequest[],
   ): Promise<readonly PublishedPort[]> {
     const id = shortId(containerId);
+    const requests = mergeFamilies(wanted, this.#options.hasIpv6);
     const endpoint = this.#endpoints.get(id);
     if (endpoint === undefined) {
       throw new ShoalError('failed_precondition', `${name} is not attached to the network`);
@@ -348,7 +350,7 @@ export class NodeNetwork {
 
   /** Refuses ports on addresses that the node does not have: they would never be answered. */
   async #requireOwnAddresses(name: string, requests: readonly PortRequest[]): Promise<void> {
-    const hostIps = requests.flatMap(({ hostIp }) => hostIp ?? []);
+    const hostIps = requests.flatMap(({ hostIp }) => (isWholeFamily(hostIp) ? [] : (hostIp ?? [])));
     if (hostIps.length === 0) return;
     const observed = await observeNode(this.#deps.kernel);
     const own = new Set(observed.addresses.map(({ address }) => address.split('/')[0]));

@@ -16,7 +16,9 @@ test('recover: endpoint of an earlier run → found with its ports and its reach
     address: addressPair(endpoint.address.v4, true),
     ports: [
       { protocol: 'tcp', publishedPort: 8080, targetPort: 80 },
+      { protocol: 'tcp', publishedPort: 8084, targetPort: 80, hostIp: '0.0.0.0' },
       { protocol: 'udp', publishedPort: 81, targetPort: 53, hostIp: '192.0.2.9' },
+      { protocol: 'tcp', publishedPort: 8086, targetPort: 80, hostIp: '::' },
       { protocol: 'tcp', publishedPort: 82, targetPort: 80, hostIp: '2001:db8::9' },
     ],
     device: 'eth2',

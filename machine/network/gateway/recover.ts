@@ -1,6 +1,7 @@
 /** Finds the endpoints of an earlier run by the sandbox's routes and the node's published ports. */
 import { isIPv4 } from 'node:net';
 import { findInterface, firstInterface, prefixLengthIn } from '../attachment/interfaces.ts';
+import { everyIpv4, everyIpv6, mergeFamilies } from '../host-addresses.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { NamespaceName, Snapshot } from '../kernel/objects.ts';
 import {
@@ -31,7 +32,7 @@ export async function findEndpoints(
     read(sandbox, 'ip', sandboxTable),
     ...(hasIpv6 ? ['ip', 'ip6'] : ['ip']).map((each) => read(undefined, each, hostTable)),
   ]);
-  const [ports = [], ports6 = []] = tables.map(portsIn);
+  const [ports, ports6] = [portsIn(tables[0], everyIpv4), portsIn(tables[1], everyIpv6)];
   const isIn = (set: string, address: string): boolean =>
     members?.maps.get(set)?.elements.has(address) === true;
   const insides = new Map<string, Snapshot | undefined>();
@@ -42,15 +43,14 @@ export async function findEndpoints(
     const pair = addressPair(destination, hasIpv6);
     const own = [
       ...ports.filter(({ address }) => address === pair.v4),
-      // Ports without a host address are in both tables: take them from the first only.
-      ...ports6.filter(({ address, port }) => address === pair.v6 && port.hostIp !== undefined),
-    ];
+      ...ports6.filter(({ address }) => address === pair.v6),
+    ].map(({ port }) => port);
     return {
       containerId: id,
       address: pair,
       device: findInterface(inside, id, [destination]) ?? gatewayDeviceOf(inside),
       prefixLength: prefixLengthIn(inside, destination) ?? 32,
-      ports: own.map(({ port }) => port),
+      ports: mergeFamilies(own, hasIpv6),
       isInternal: isIn('closed', destination),
       isBridged: isIn('bridged', destination),
       pid: undefined,
@@ -90,7 +90,10 @@ function gatewayDeviceOf(inside: Snapshot | undefined): string {
 }
 
 /** The node's table maps a port, or an address of the node and a port, to an address and a port. */
-function portsIn(table: NftTable | undefined): { address: unknown; port: PublishedPort }[] {
+function portsIn(
+  table: NftTable | undefined,
+  wholeFamily: string,
+): { address: unknown; port: PublishedPort }[] {
   return (['tcp', 'udp', 'sctp'] as const).flatMap((protocol) =>
     ['ports', 'bound']
       .flatMap((kind) => elementsOf(table?.maps.get(`${protocol}_${kind}`)))
@@ -99,8 +102,8 @@ function portsIn(table: NftTable | undefined): { address: unknown; port: Publish
         const [address, target] = value === undefined || 'goto' in value ? [] : value;
         if (published?.type !== 'port' || target?.type !== 'port') return [];
         const port = { protocol, publishedPort: published.value, targetPort: target.value };
-        const hostIp = host?.type === 'address' ? { hostIp: host.value } : {};
-        return [{ address: address?.value, port: { ...port, ...hostIp } }];
+        const hostIp = host?.type === 'address' ? host.value : wholeFamily;
+        return [{ address: address?.value, port: { ...port, hostIp } }];
       }),
   );
 }

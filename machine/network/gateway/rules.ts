@@ -5,6 +5,7 @@
 import { isIPv6 } from 'node:net';
 import { ownLoopback } from '#lib/ip/own-loopback';
 import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
+import { isWholeFamily } from '../host-addresses.ts';
 import {
   bridgeGroup,
   gatewayAddress,
@@ -244,9 +245,9 @@ function portMaps(
       (port) => port.protocol === protocol,
     )) {
       const target = `${own} . ${targetPort}`;
-      if (hostIp === undefined) unbound.set(`${publishedPort}`, target);
-      else if (family.includes(hostIp))
-        bound.set(`${canonicalIp(hostIp)} . ${publishedPort}`, target);
+      if (hostIp !== undefined && !family.includes(hostIp)) continue;
+      if (hostIp === undefined || isWholeFamily(hostIp)) unbound.set(`${publishedPort}`, target);
+      else bound.set(`${canonicalIp(hostIp)} . ${publishedPort}`, target);
     }
   }
   const type = `inet_service : ${family.type} . inet_service`;

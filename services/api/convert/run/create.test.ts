@@ -121,7 +121,7 @@ describe('container create', () => {
     assert.deepEqual([none.place.kind, none.place.networks], ['none', []]);
   });
 
-  test('ports → as published, one entry for both address families', () => {
+  test('ports → as published, with the address family that they name', () => {
     const PortBindings = {
       '80/tcp': [
         { HostIp: '0.0.0.0', HostPort: '8080' },
@@ -134,10 +134,11 @@ describe('container create', () => {
     const { place, shown } = requestOf({}, { PortBindings });
     assert.deepEqual(shown?.hostConfig.PortBindings, PortBindings);
     assert.deepEqual(place.ports, [
-      { targetPort: 80, protocol: 'tcp', publishedPort: 8080 },
+      { targetPort: 80, protocol: 'tcp', publishedPort: 8080, hostIp: '0.0.0.0' },
+      { targetPort: 80, protocol: 'tcp', publishedPort: 8080, hostIp: '::' },
       { targetPort: 53, protocol: 'udp', publishedPort: 0, hostIp: '127.0.0.1' },
       { targetPort: 54, protocol: 'udp', publishedPort: 54, hostIp: '2001:db8::1' },
-      { targetPort: 81, protocol: 'tcp', publishedPort: 8081 },
+      { targetPort: 81, protocol: 'tcp', publishedPort: 8081, hostIp: '::' },
     ]);
   });
 

@@ -86,9 +86,7 @@ function portBindingOf(raw: unknown, path: string, defaultIp: string) {
     throw invalidJson(binding.path('HostIp'), `"${address}" is not an IP address`);
   }
   // Use the canonical form, in which the node lists its own addresses.
-  const hostIp = ip === undefined ? '' : formatIp(ip);
-  const isEverywhere = ['', '0.0.0.0', '::'].includes(hostIp);
-  return { publishedPort, ...range, ...(isEverywhere ? {} : { hostIp }) };
+  return { publishedPort, ...range, ...(ip && { hostIp: formatIp(ip) }) };
 }
 
 /** `-P`: publishes all exposed ports that are not published yet, each on any free port. */
@@ -118,7 +116,7 @@ function portsOf(host: Reader, defaultIp: string): NetworkSettings['ports'] {
     const each = Array.isArray(bindings) && bindings.length > 0 ? bindings : [{}];
     return each.map((binding) => ({ ...target, ...portBindingOf(binding, at, defaultIp) }));
   });
-  // Clients may send one entry per address family; here one entry covers both.
+  // Clients may send an entry twice.
   const distinct = new Map(ports.map((port) => [JSON.stringify(port), port]));
   return [...distinct.values()];
 }

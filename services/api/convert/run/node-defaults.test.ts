@@ -60,8 +60,8 @@ test('node defaults: an address for ports → on the network bridge, for ports t
   const PortBindings = { '80/tcp': [{ HostPort: '1' }, { HostPort: '2', HostIp: '0.0.0.0' }] };
   const addresses = (NetworkMode: string) =>
     create({ PortBindings, NetworkMode }).place.ports.map(({ hostIp }) => hostIp);
-  assert.deepEqual(addresses('default'), ['127.0.0.1', undefined]);
-  assert.deepEqual(addresses('other'), [undefined, undefined]);
+  assert.deepEqual(addresses('default'), ['127.0.0.1', '0.0.0.0']);
+  assert.deepEqual(addresses('other'), [undefined, '0.0.0.0']);
 });
 
 test('node defaults: a link on a bridge that keeps containers apart → refused', () => {
