@@ -31,7 +31,8 @@ export class Connections {
     const isThere = isDefault
       ? isOnBridge(place)
       : [...place.networks, ...(place.bridges ?? [])].some((each) => each.target === target);
-    if (isThere) {
+    // As in Docker, a container that is down takes the new settings in place of the old ones.
+    if (isThere && record.phase !== 'down') {
       const message = `endpoint with name ${name} already exists in network ${target}`;
       throw new ShoalError('already_exists', message);
     }
@@ -44,7 +45,8 @@ export class Connections {
     if (record.phase === 'up') {
       await this.#reconciler.networking.connect(record, wanted, this.#reconciler.requireNode());
     }
-    await this.#change(id, { networks: [...place.networks, wanted] });
+    const others = place.networks.map((each) => (each.target === target ? wanted : each));
+    await this.#change(id, { networks: isThere ? others : [...others, wanted] });
   }
 
   async disconnect(id: string, target: string): Promise<void> {
@@ -60,7 +62,9 @@ export class Connections {
     const matches = await networking.disconnect(record, target, node);
     const networks = place.networks.filter((wanted) => !matches(wanted.target));
     if (networks.length === place.networks.length) {
-      const message = `container ${name} is not connected to network ${target}`;
+      // Docker has both wordings, and Terraform ignores the error only by its text.
+      const network = record.phase === 'down' ? 'the network' : 'network';
+      const message = `container ${name} is not connected to ${network} ${target}`;
       throw new ShoalError('failed_precondition', message);
     }
     await this.#change(id, { networks });

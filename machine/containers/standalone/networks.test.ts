@@ -73,6 +73,18 @@ describe('swarm networks', () => {
       assert.equal(seen().isInternal, false, 'its outgoing traffic uses the other network');
     }));
 
+  test('connect before the start → replaces the settings; disconnect → the words that Terraform knows', () =>
+    inWorld(async (world) => {
+      const { standalone } = world;
+      const id = await world.create({ place: onNetworks('net', 'internal1') });
+      const wanted = { target: 'net', aliases: ['db'], addresses: [] };
+      await standalone.connect(id, wanted);
+      const [first, ...others] = standalone.find(id)?.place.networks ?? [];
+      assert.deepEqual([first, others.map(({ target }) => target)], [wanted, ['internal1']]);
+      const refused = await refusal(standalone.disconnect(id, 'bridge'));
+      assert.match(refused, /is not connected to the network bridge$/);
+    }));
+
   test('connect and disconnect → at once while it is up, and at each later start', () =>
     inWorld(async (world) => {
       const { standalone } = world;
