@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { Harness } from '../../testing/harness.ts';
+import { Harness, type Loose } from '../../testing/harness.ts';
 import { managerId } from '../../testing/objects.ts';
 
 describe('swarm membership', () => {
@@ -52,5 +52,23 @@ describe('swarm membership', () => {
     } finally {
       await harness.stop();
     }
+  });
+
+  test('init with ForceNewCluster → applies the settings that were sent, and keeps the others', async (t) => {
+    const harness = await Harness.start();
+    t.after(() => harness.stop());
+    const force = async (AutoLockManagers: boolean, Spec: object): Promise<Loose> => {
+      const body = { ForceNewCluster: true, AutoLockManagers, Spec };
+      const { status, text } = await harness.call('POST', '/swarm/init', { body });
+      assert.equal(status, 200, text);
+      return harness.get('/swarm');
+    };
+    const sent = { Labels: { site: 'a' }, Orchestration: { TaskHistoryRetentionLimit: 2 } };
+    const first = await force(true, sent);
+    const { Labels, Orchestration } = first.Spec;
+    assert.deepEqual({ Labels, Orchestration }, sent);
+    assert.match((await harness.get('/swarm/unlockkey')).UnlockKey, /^SWMKEY-1-/);
+    const unnamed = { Labels: null, EncryptionConfig: { AutoLockManagers: false } };
+    assert.deepEqual(await force(false, unnamed), first);
   });
 });

@@ -2,6 +2,7 @@
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { type Cluster, ClusterSpec, KeyRotation, Version } from '#proto/gen/swarm';
+import { deepEqual } from '#proto/model/equal';
 import { allowedBy } from '#proto/model/host-access/policy';
 import { parseUnlockKey, renderUnlockKey } from '#proto/model/unlock-key';
 import { mergeClusterSpec, swarmJson } from '../../convert/cluster.ts';
@@ -24,11 +25,41 @@ function availabilityOf(body: Reader): string {
   );
 }
 
-async function init({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+/**
+ * A swarm that continues with one manager takes the settings that were sent, and keeps the others. It
+ * also keeps its lock: clients send `false` if the user has not named the option.
+ */
+async function applySettings(
+  deps: RouteDeps,
+  request: ApiRequest,
+  sent: unknown,
+  locks: boolean,
+): Promise<void> {
+  const control = deps.backend.swarm.control();
+  const { id, meta, spec: stored = ClusterSpec.create() } = await clusterOf(deps, control, request);
+  const merged = mergeClusterSpec(sent, stored);
+  const labels = { ...stored.annotations?.labels, ...merged.annotations?.labels };
+  const spec = {
+    ...merged,
+    annotations: merged.annotations && { ...merged.annotations, labels },
+    encryptionConfig:
+      locks || merged.encryptionConfig?.autoLockManagers
+        ? { autoLockManagers: true }
+        : stored.encryptionConfig,
+  };
+  // A manager with a full disk must be able to continue alone.
+  if (deepEqual(spec, { ...mergeClusterSpec({}, stored), annotations: stored.annotations })) return;
+  const query = { clusterId: id, clusterVersion: meta?.version, spec, rotation: undefined };
+  await control.updateCluster(query, callOptions(request));
+}
+
+async function init(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const { backend } = deps;
   const body = await readBody(request);
   const spec = body.raw('Spec') ?? {};
   // Refuse an invalid spec before anything is changed.
   mergeClusterSpec(spec, ClusterSpec.create());
+  const wasMember = backend.swarm.membership().nodeId !== '';
   const nodeId = await backend.swarm.init({
     listenAddr: body.text('ListenAddr'),
     advertiseAddr: body.text('AdvertiseAddr'),
@@ -42,6 +73,7 @@ async function init({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
     availability: availabilityOf(body),
     spec,
   });
+  if (wasMember) await applySettings(deps, request, spec, body.flag('AutoLockManagers'));
   return json(nodeId);
 }
 
