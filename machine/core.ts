@@ -73,7 +73,7 @@ export interface MachineCore {
   readonly taskFiles: TaskFiles;
   /** Admits the image of each new container. */
   readonly imageGate: ImageGate;
-  /** The tasks that run their containers here. */
+  /** The tasks that run their containers here, with the status that this node has seen last. */
   tasks(): readonly Task[];
   containerStatus(id: string): MachineContainerStatus;
   /** Stops managing the machine; containers keep running. The caller closes `runtime` last. */
@@ -104,7 +104,8 @@ export async function openMachineCore(
   loaded = standalone;
   const unmounter = new VolumeUnmounter(all);
   unmounter.start();
-  const tasks = (): readonly Task[] => networks.swarm?.tasks().map(({ task }) => task) ?? [];
+  const tasks = (): readonly Task[] =>
+    networks.swarm?.tasks().map(({ task, status }) => ({ ...task, status })) ?? [];
   const holdVolumes = (names: readonly string[]) => volumes.hold(names);
   return {
     ...{ runtime: deps.runtime, edgeProxy: deps.edgeProxy, networks, volumes, standalone, tasks },

@@ -4,6 +4,7 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { RunCommand } from '#lib/process/command';
+import { abortable, deferred } from '#lib/signal';
 import type { ProcessStreams } from '../runtime/process.ts';
 import type { AttachOptions, ContainerInfo, Containers, Runtime } from '../runtime/types.ts';
 import { ContainerFiles, type ContainerFilesDeps } from './container-files.ts';
@@ -99,8 +100,28 @@ export class NodeContainers {
   async wait(id: string, condition: WaitCondition, signal: AbortSignal): Promise<number> {
     const { own, runtime } = this.#deps;
     if (this.isStandalone(id)) return own.wait(id, condition, signal);
-    // The container of a task runs only once, and is removed with the task.
+    if (condition === 'removed') return this.#awaitRemoval(id, signal);
+    // The container of a task runs only once.
     return (await runtime.containers.wait(id, signal)).code;
+  }
+
+  async #awaitRemoval(id: string, signal: AbortSignal): Promise<number> {
+    const removed = deferred<number>();
+    const unwatch = this.#deps.runtime.watch((event) => {
+      if (event.kind === 'remove' && event.id === id) removed.resolve(event.info.exit?.code ?? 0);
+    });
+    try {
+      // It may have gone before the watch began.
+      if ((await this.inspect(id)) === undefined) removed.resolve(0);
+      return await abortable(removed.promise, signal);
+    } finally {
+      unwatch();
+    }
+  }
+
+  /** Removes the container of a task. Its anonymous volumes stay until the task is removed. */
+  removeOfTask(id: string): Promise<void> {
+    return this.#runtime.remove(id);
   }
 
   kill(id: string, signal: string): Promise<void> {

@@ -209,7 +209,7 @@ function hostConfigJson(
     Init: request.init,
     Sysctls: request.sysctls,
     Memory: resources.memoryBytes,
-    MemorySwap: resources.memorySwapBytes,
+    MemorySwap: resources.memorySwapBytes || 2 * resources.memoryBytes,
     MemorySwappiness: resources.swappiness ?? null,
     NanoCpus: resources.nanoCpus,
     PidsLimit: resources.pids === 0 ? null : resources.pids,

@@ -11,7 +11,7 @@ function extraHostsOf(line: string): string[] {
 }
 
 export function taskHostConfigJson(
-  { dnsConfig, hosts, mounts }: ContainerSpec,
+  { dnsConfig, hosts, init, mounts }: ContainerSpec,
   request: Pick<ContainerRequest, 'mounts'>,
 ): JsonObject {
   const volumes = new Map(request.mounts.map(({ target, volume }) => [target, volume]));
@@ -25,6 +25,8 @@ export function taskHostConfigJson(
     DnsSearch: dnsConfig?.search ?? [],
     DnsOptions: dnsConfig?.options ?? [],
     ExtraHosts: hosts.length === 0 ? null : hosts.flatMap(extraHostsOf),
+    // Absent unless the service sets it.
+    Init: init?.value,
     ...(named.length === 0 ? {} : { Mounts: named.map((each) => mount.encode(each)) }),
   };
 }

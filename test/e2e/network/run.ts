@@ -168,7 +168,7 @@ export function dockerRun(): void {
     for (const [work, sentence] of cases) assert.match(await work, sentence);
     assert.equal((await lab.docker('w1', 'run', '--rm', 'busybox', 'nope')).code, 127);
     const task = (await lab.mustDocker('m2', 'ps', '-q')).trim();
-    assert.match(await mustFail('m2', 'rm', '-f', task), /belongs to service web: services make/);
+    assert.match(await mustFail('m2', 'rm', task), /container is running: stop/);
     assert.equal((await w1('ps', '-q')).trim().split('\n').length, 1, 'what failed left nothing');
     await w1('rm', '-f', 'debug');
   });

@@ -15,7 +15,8 @@ import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { readBody } from '../body.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
-import { requireRunning } from './find.ts';
+import { requireContainer, requireRunning } from './find.ts';
+import { awaitStart } from './of-tasks.ts';
 import { connectionAnswer, connectStreams, errorChunk, streamType } from './streams.ts';
 
 const sizes = list(uint32);
@@ -89,7 +90,9 @@ function commandText({ command }: ExecRequest): string {
 
 async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const wanted = execRequestOf(await readBody(request));
-  const container = await requireRunning(deps.backend, request.param('id'));
+  const found = await requireContainer(deps.backend, request.param('id'));
+  await awaitStart(deps, request, found);
+  const container = await requireRunning(deps.backend, found.id);
   const { id: containerId, labels } = container;
   const taskId = labels[taskIdLabel];
   const { nodeId } = deps.backend.swarm.membership();

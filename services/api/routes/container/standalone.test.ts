@@ -160,13 +160,13 @@ describe('standalone containers', () => {
     );
   });
 
-  test('start, remove: container of a task → refused with an alternative', async () => {
+  test('start, remove: container of an unknown task → refused with the reason', async () => {
     for (const [method, path] of [
       ['POST', '/containers/web.1.t1/start'],
       ['DELETE', '/containers/web.1.t1?force=1'],
     ] as const) {
       const answer = await call(method, path);
-      assert.match(answer, /^501 .*web\.1\.t1 belongs to service web: services make and remove/);
+      assert.match(answer, /^501 .*web\.1\.t1 belongs to service web, but this node does not know/);
     }
     assert.deepEqual(standalone.calls, []);
   });

@@ -1,16 +1,17 @@
 /**
- * Creates, starts and removes standalone containers. Services create and remove the
- * containers of tasks; all other routes serve both.
+ * Creates, starts and removes standalone containers. `of-tasks.ts` has what these routes do with the
+ * containers of tasks.
  */
 
 import { ShoalError, unlessMissing } from '#lib/errors';
-import type { StandaloneContainers } from '#machine/containers/containers';
 import type { StandaloneRequest } from '#machine/containers/standalone/types';
 import { ignoredLimits } from '#machine/oci/limits';
 import type { ContainerInfo } from '#machine/runtime/types';
 import { containerFilesAdvice, isContainerFilesPath } from '#machine/volumes/node-paths';
+import type { Task } from '#proto/gen/swarm';
 import { isWasm } from '#proto/model/platform';
 import { lostExitCode } from '#proto/model/runtimes';
+import { taskOf } from '../../access/confine/backend.ts';
 import type { Backend } from '../../backend.ts';
 import { Reader } from '../../convert/reader.ts';
 import { createRequestOf, imageNameOf } from '../../convert/run/create.ts';
@@ -29,27 +30,35 @@ import { removeLink, withLinks } from '../network/links.ts';
 import { isRemoved } from '../prune.ts';
 import { graceParam } from './containers.ts';
 import { requireContainer } from './find.ts';
+import { isOfEndedTask, removeTaskContainer, requireStarted, restartTask } from './of-tasks.ts';
 
-/** Finds a standalone container. Throws if the container belongs to a task. */
-async function requireStandalone(
+interface Found {
+  readonly container: ContainerInfo;
+  /** Undefined for a standalone container. */
+  readonly task?: Task;
+}
+
+/** Throws unless the container is a standalone one, or belongs to a task that this node knows. */
+async function requireManaged(
   { backend }: RouteDeps,
   request: ApiRequest,
   allowsDamage = false,
-): Promise<{ readonly standalone: StandaloneContainers; readonly container: ContainerInfo }> {
+): Promise<Found> {
   const { standalone } = backend.containers;
   const container = await requireContainer(backend, request.param('id'));
-  if (standalone.find(container.id) !== undefined) return { standalone, container };
+  if (standalone.find(container.id) !== undefined) return { container };
   const damage = standalone.damageOf(container.id);
-  if (damage !== undefined && allowsDamage) return { standalone, container };
+  if (damage !== undefined && allowsDamage) return { container };
   if (damage !== undefined) throw new ShoalError('data_loss', damage);
+  const task = taskOf(backend, container);
+  if (task !== undefined) return { container, task };
   const service = container.labels['com.docker.swarm.service.name'] ?? '';
-  const origin =
-    service === '' ? 'was not created with "docker run"' : `belongs to service ${service}`;
-  throw new ShoalError(
-    'unimplemented',
-    `container ${container.name} ${origin}: services make and remove their containers: use ` +
-      '"docker service create", "update" and "rm"',
-  );
+  const why =
+    service === ''
+      ? 'was not created with "docker run", nor by a service'
+      : `belongs to service ${service}, but this node does not know its task: the node removes ` +
+        'it by itself once it has reached a manager';
+  throw new ShoalError('unimplemented', `container ${container.name} ${why}`);
 }
 
 async function findPeers(backend: Backend, body: unknown): Promise<Peers> {
@@ -100,21 +109,28 @@ export async function createContainer(
 }
 
 async function start(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const { standalone, container } = await requireStandalone(deps, request);
-  return empty((await standalone.start(container.id)) ? 204 : 304);
+  const { container, task } = await requireManaged(deps, request);
+  if (task !== undefined) requireStarted(container, task);
+  const isNew =
+    task === undefined && (await deps.backend.containers.standalone.start(container.id));
+  return empty(isNew ? 204 : 304);
 }
 
 async function restart(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const { standalone, container } = await requireStandalone(deps, request);
-  await standalone.restart(container.id, graceParam(request));
-  deps.events.emitContainer('restart', container);
+  const { container, task } = await requireManaged(deps, request);
+  if (task === undefined) {
+    await deps.backend.containers.standalone.restart(container.id, graceParam(request));
+    deps.events.emitContainer('restart', container);
+  } else await restartTask(deps, request, { container, task }, graceParam(request));
   return empty(204);
 }
 
 async function remove(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   if (request.flag('link')) return removeLink(deps, request);
-  const { standalone, container } = await requireStandalone(deps, request, true);
-  await standalone.remove(container.id, request.flag('force'), request.flag('v'));
+  const { container, task } = await requireManaged(deps, request, true);
+  const isForced = request.flag('force');
+  if (task !== undefined) await removeTaskContainer(deps, request, container, isForced);
+  else await deps.backend.containers.standalone.remove(container.id, isForced, request.flag('v'));
   return empty(204);
 }
 
@@ -125,26 +141,27 @@ async function prune(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const [until] = filters.get('until');
   const beforeMs = until === undefined ? clock.now() : parseUntil(until, clock.now());
   const ended = (await backend.containers.list()).filter(
-    ({ id, labels, state, createdAt }) =>
-      standalone.find(id)?.phase === 'down' &&
-      state !== 'running' &&
-      state !== 'paused' &&
-      Date.parse(createdAt) <= beforeMs &&
-      filters.allowsLabels(labels),
+    (container) =>
+      (standalone.find(container.id)?.phase === 'down' || isOfEndedTask(backend, container)) &&
+      container.state !== 'running' &&
+      container.state !== 'paused' &&
+      Date.parse(container.createdAt) <= beforeMs &&
+      filters.allowsLabels(container.labels),
   );
   const ids: string[] = [];
   let SpaceReclaimed = 0;
   for (const { id } of ended) {
     const bytes = await backend.containers.writtenBytes(id, request.signal);
-    if (!(await isRemoved(standalone.remove(id, false, false), 'already_exists'))) continue;
+    const removal = backend.containers.isStandalone(id)
+      ? standalone.remove(id, false, false)
+      : backend.containers.removeOfTask(id);
+    if (!(await isRemoved(removal, 'already_exists'))) continue;
     ids.push(id);
     SpaceReclaimed += bytes;
   }
   emitPrune(deps, 'container', SpaceReclaimed);
   return json({ ContainersDeleted: ids.length === 0 ? null : ids, SpaceReclaimed });
 }
-
-/** False if the container was started or removed in the meantime. */
 
 const of = (action: string): string => `/containers/{id}/${action}`;
 

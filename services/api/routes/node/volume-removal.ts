@@ -17,8 +17,8 @@ export async function readUsers(backend: Backend, name: string): Promise<readonl
 }
 
 /**
- * Users cannot remove the containers of ended tasks, so these hold a volume only while a replica may
- * need it. Otherwise a copy that a replica has left could never be removed.
+ * The containers of ended tasks hold a volume only while a replica may need it. Otherwise they would
+ * keep a user from removing a copy that a replica has left.
  */
 async function readHolders(
   backend: Backend,
