@@ -372,6 +372,22 @@ describe('distribution', () => {
     assert.equal(Descriptor.digest, `sha256:${'a'.repeat(64)}`);
   });
 
+  test('a digest that this node has → the platforms of its index, or of its only manifest', async () => {
+    const { runtime } = harness.backend;
+    const known = `sha256:${'a'.repeat(64)}`;
+    runtime.imageFacts = [makeImage(`docker.io/library/busybox@${known}`)];
+    const part = { digest, size: 1 };
+    const platformsOf = async (document: object): Promise<unknown> => {
+      runtime.content.blobs.set(known, Buffer.from(JSON.stringify(document)));
+      return (await harness.get(`/distribution/busybox@${known}/json`)).Platforms;
+    };
+    const own = { architecture: 'amd64', os: 'linux' };
+    const manifests = [own, ...platforms].map((platform) => ({ ...part, platform }));
+    assert.deepEqual(await platformsOf({ manifests }), [own, ...platforms]);
+    assert.deepEqual(await platformsOf({ config: part, layers: [] }), [own]);
+    runtime.content.blobs.delete(known);
+  });
+
   test('registry does not answer → the local digest; without one an error', async () => {
     const seen: unknown[] = [];
     registriesThat(async (_name, _auth, _signal, isOptional) => {

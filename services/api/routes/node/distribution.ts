@@ -5,9 +5,10 @@
  * `shoal` adds `check`, `service`, `stack` and `keeps`: see `pin-image.ts` of the command line.
  */
 
-import { isShoalError, messageOf, ShoalError, unlessInvalid } from '#lib/errors';
+import { isShoalError, messageOf, ShoalError, unlessInvalid, unlessMissing } from '#lib/errors';
 import { isIdOf } from '#machine/images/match';
 import { decodeCredentials, type RegistryAuth } from '#machine/images/registry-client/credentials';
+import { parseManifest } from '#machine/images/registry-client/manifest';
 import type { ImageInfo } from '#machine/images/types';
 import type { ImageLocation } from '#proto/gen/shoal';
 import { coversStack, stackOf } from '#proto/model/access/roles';
@@ -42,15 +43,24 @@ export function descriptorJson(
 }
 
 /**
- * Lists no platform for a pulled image: its others are unknown here, and listing only one would
- * exclude nodes. WebAssembly is always listed, because only some nodes run it.
+ * Lists no platform if the image may have others, because listing only one would exclude nodes.
+ * WebAssembly is always listed, because only some nodes run it.
  */
-function platformsOf({ architecture, os }: Platform, isImported: boolean): Platform[] {
-  return isImported || isWasm({ architecture, os }) ? [{ architecture, os }] : [];
+function platformsOf({ architecture, os }: Platform, isOnlyOne: boolean): Platform[] {
+  return isOnlyOne || isWasm({ architecture, os }) ? [{ architecture, os }] : [];
 }
 
-function localJson(image: ImageInfo): Answer {
-  return json(descriptorJson(indexType, image.digest, 0, platformsOf(image, false)));
+/** The node keeps the index or manifest that it has pulled, so that tells all platforms. */
+async function localJson({ backend }: RouteDeps, image: ImageInfo): Promise<Answer> {
+  const bytes = await unlessMissing(backend.runtime.content.readDocument(image.digest));
+  const document = bytes && parseManifest(bytes, image.name);
+  const platforms =
+    document?.kind === 'index'
+      ? document.manifests
+          .flatMap(({ platform }) => platform ?? [])
+          .map(({ architecture, os }) => ({ architecture, os }))
+      : platformsOf(image, document !== undefined);
+  return json(descriptorJson(indexType, image.digest, 0, platforms));
 }
 
 /** The login of the query's `service`, if the user may change that and it is for this registry. */
@@ -206,7 +216,7 @@ async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const name = imageReferenceText(reference);
   const local = await findImage(deps.backend, name);
   const hasDigest = local !== undefined && local.digest !== '';
-  if (hasDigest && reference.digest !== undefined) return localJson(local);
+  if (hasDigest && reference.digest !== undefined) return localJson(deps, local);
   try {
     const remote = await resolveDigest(deps, request, name, local !== undefined);
     deps.pinWarnings.set(remote.digest, remote.warning === undefined ? [] : [remote.warning]);
@@ -220,7 +230,7 @@ async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     deps.pinWarnings.set(local.digest, [unconfirmed(name, 'this node', local.digest, error)]);
     const fields = { image: name, digest: local.digest, reason: error.message };
     deps.log.warn('registry does not answer: using the digest of the local image', fields);
-    return localJson(local);
+    return localJson(deps, local);
   }
 }
 
