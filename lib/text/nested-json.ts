@@ -4,6 +4,7 @@
  * an object of hundreds when it is converted.
  */
 import { ShoalError } from '#lib/errors';
+import { markExact } from './exact-json.ts';
 
 /** Ten times the depth of the deepest body in Docker's API. */
 export const jsonDepthMax = 100;
@@ -12,12 +13,15 @@ export interface JsonLimits {
   readonly valuesMax: number;
   /** Of one list or object. Objects with many keys are several times slower per key. */
   readonly entriesMax: number;
+  /** Large integers with this key are not rounded. `exactInteger` reads them. */
+  readonly exactKey?: string;
 }
 
 /** Like `JSON.parse`, but throws `invalid_argument` for a text that is over one of the limits. */
 export function parseNestedJson(text: string, limits: JsonLimits): unknown {
   const excess = excessOf(text, limits);
-  if (excess === undefined) return JSON.parse(text);
+  const { exactKey } = limits;
+  if (excess === undefined) return JSON.parse(exactKey ? markExact(text, exactKey) : text);
   throw new ShoalError('invalid_argument', `the JSON has more than ${excess}`);
 }
 

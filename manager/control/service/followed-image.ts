@@ -1,6 +1,7 @@
 /** Keeps a stack's service on the digest that it has followed, when the same file is deployed again. */
 import { Placement, type Service, type ServiceSpec } from '#proto/gen/swarm';
 import { followPolicyOf, followStatusOf } from '#proto/model/images/follow';
+import { isForced } from '#proto/model/revision/force-count';
 
 /** `stack deploy` writes the image into this label, as the file names it. */
 const imageLineLabel = 'com.docker.stack.image';
@@ -18,7 +19,7 @@ export function withFollowedImage(spec: ServiceSpec, service: Service): ServiceS
     return spec;
   const line = spec.annotations?.labels[imageLineLabel];
   if (line === undefined || line !== service.spec?.annotations?.labels[imageLineLabel]) return spec;
-  if (task.forceUpdate > before.forceUpdate) return spec;
+  if (isForced(before, task)) return spec;
   const status = followStatusOf(service);
   const isOutdated = line.endsWith(`@${sent.digest}`) && sent.digest !== status?.digest;
   if (sent.digest !== '' && !isOutdated && !status?.failedDigests.includes(sent.digest))

@@ -116,6 +116,10 @@ test('schedule: updated → no run, unless it is forced; a new schedule counts f
   const forced = { ...service, jobStatus: updatedJobStatus(service, { ...spec, task }, now) };
   assert.equal(forced.jobStatus?.jobIteration?.index, 1);
   assert(!isBetweenRuns(forced));
+  const higher = { ...service, spec: { ...spec, task: TaskSpec.create({ forceUpdate: 9 }) } };
+  const runAfterFall = (isRollback: boolean): number | undefined =>
+    updatedJobStatus(higher, { ...spec, task }, now, isRollback)?.jobIteration?.index;
+  assert.deepEqual([runAfterFall(false), runAfterFall(true)], [1, 0]);
   const hourly = must(job({ 'shoal.schedule': '0 * * * *' }).spec, 'it has a spec');
   const moved = { ...service, spec: hourly, jobStatus: updatedJobStatus(service, hourly, now) };
   assert.deepEqual(at(moved, now), { kind: 'wait', untilMs: due + 60 * minuteMs });

@@ -3,6 +3,7 @@
  * update. A job with one runs when it is due, or when an update forces it to.
  */
 import { JobSchedule, JobStatus, type Service, type ServiceSpec } from '#proto/gen/swarm';
+import { isForced } from '../revision/force-count.ts';
 import { firstIteration, isJob, nextIteration } from '../revision/iteration.ts';
 import { settings } from '../settings/table.ts';
 import { msOfTimestamp, timestampOfMs } from '../time.ts';
@@ -23,12 +24,13 @@ export function updatedJobStatus(
   service: Service,
   spec: ServiceSpec,
   nowMs: number,
+  isRollback = false,
 ): JobStatus | undefined {
   if (!isJob(spec)) return undefined;
   const { spec: before, jobStatus } = service;
-  const isForced = (before?.task?.forceUpdate ?? 0) < (spec.task?.forceUpdate ?? 0);
+  const runsNow = isForced(before?.task, spec.task, isRollback);
   // Removing a schedule does not start a run.
-  if (!hasSchedule(spec) && (isForced || !hasSchedule(before))) {
+  if (!hasSchedule(spec) && (runsNow || !hasSchedule(before))) {
     return nextIteration(jobStatus, nowMs);
   }
   const isSame = [settings.schedule.name, settings.timezone.name].every(
@@ -40,7 +42,7 @@ export function updatedJobStatus(
     decidedUntil: timestampOfMs(isSame ? decidedUntilMs(service) : nowMs),
     ...(!isSame && { recentSkips: [] }),
   };
-  if (isForced) return { ...nextRun(jobStatus, nowMs), schedule: unfinished(schedule) };
+  if (runsNow) return { ...nextRun(jobStatus, nowMs), schedule: unfinished(schedule) };
   return { ...(jobStatus ?? JobStatus.create()), schedule };
 }
 

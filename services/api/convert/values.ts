@@ -3,7 +3,9 @@
  * for combinations of them (lists, maps, optional values).
  */
 import { isObject } from '#lib/objects';
+import { exactInteger } from '#lib/text/exact-json';
 import type { Duration } from '#proto/gen/google';
+import { forceCountMax, storedForceCount } from '#proto/model/revision/force-count';
 import { durationOfNs, nsOfDuration } from '#proto/model/time';
 import { type Codec, invalidJson, mismatch, pathOf } from './codec.ts';
 
@@ -52,6 +54,17 @@ export const int64 = integer('a whole number', Number.MIN_SAFE_INTEGER, Number.M
 export const uint64 = integer('a whole number', 0, Number.MAX_SAFE_INTEGER);
 export const int32 = integer('a whole number', -(2 ** 31), 2 ** 31 - 1);
 export const uint32 = integer('a whole number', 0, 2 ** 32 - 1);
+
+/** `ForceUpdate` takes all 64 bits. */
+export const forceCount: Codec<number, number> = {
+  ...uint64,
+  decode: (value, path) => {
+    const count = exactInteger(value);
+    if (count === undefined) return uint64.decode(value, path);
+    if (count >= 0n && count <= forceCountMax) return storedForceCount(count);
+    throw invalidJson(path, `want a whole number between 0 and ${forceCountMax}, got ${count}`);
+  },
+};
 
 /** The most decimal digits that a 32-bit float needs. */
 const float32DigitsMax = 9;

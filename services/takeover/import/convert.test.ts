@@ -255,3 +255,10 @@ test("check: a mount below another data-root → named if it has the containers'
     [1, 1, 0, 0],
   );
 });
+
+test("import: Ansible's ForceUpdate → no obstacle, and a number to which clients can add one", () => {
+  const parts = running({ task: { forceUpdate: 17_989_128_890_047_888 } });
+  assertTold(parts);
+  const [imported] = convertState(swarm(parts), []).store.services;
+  assert.equal(imported?.spec?.task?.forceUpdate, 989_128_890_047_888);
+});

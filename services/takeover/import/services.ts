@@ -20,7 +20,7 @@ import { labelFindings } from './labels.ts';
 
 /**
  * Returns the spec as Shoal's API would store it. Docker stores some absent values as zeros, and
- * the next deployment of the same file would count as a change.
+ * the next deployment of the same file would count as a change. A large `ForceUpdate` is shortened.
  */
 function asShoalStores(spec: ServiceSpec | undefined): ServiceSpec | undefined {
   const pullOptions = spec?.task?.container?.pullOptions;

@@ -68,3 +68,9 @@ test('withHomes: a parked service without tasks → a place for each replica', (
     ],
   );
 });
+
+test('restoredSpec: a ForceUpdate of 64 bits → another number that Docker takes', () => {
+  const task = '{"RestartPolicy":{"Condition":"none"},"ForceUpdate":17989128890047888000}';
+  const restored = restoredSpec(`{"TaskTemplate":${task},"Mode":{"Global":{}}}`);
+  assert.match(restored, /"ForceUpdate":128890047888001}/);
+});

@@ -1,7 +1,9 @@
 /** The specs with which Docker keeps a service stopped, and starts it again. Pure. */
+
+import { exactInteger, parseExact, stringifyExact } from '#lib/text/exact-json';
+import { storedForceCount } from '#proto/model/revision/force-count';
 import type { TaskJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson, UpdateConfigJson } from '#services/api-types/specs';
-import { parseExact, stringifyExact } from './exact-json.ts';
 
 const parkedLabel = 'moved-to-shoal';
 /** No node has this id. It also holds when an operator scales the service in Docker. */
@@ -74,7 +76,8 @@ export function restoredSpec(specJson: string): string {
   const spec = parseExact<ServiceSpecJson>(specJson);
   if (spec.Mode?.Global === undefined || restartsAlways(spec)) return specJson;
   // Docker keeps the stopped tasks of a global service, and replaces them only if they are outdated.
-  spec.TaskTemplate.ForceUpdate = (spec.TaskTemplate.ForceUpdate ?? 0) + 1;
+  const count = exactInteger(spec.TaskTemplate.ForceUpdate) ?? 0n;
+  spec.TaskTemplate.ForceUpdate = storedForceCount(count + 1n);
   return stringifyExact(spec);
 }
 

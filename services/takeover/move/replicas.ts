@@ -3,6 +3,7 @@
  * Shoal, and when it returns. Pure.
  */
 
+import { parseExact, stringifyExact } from '#lib/text/exact-json';
 import { shortId } from '#lib/text/human';
 import { isSameTarget } from '#machine/containers/mounts';
 import { fullName, repositoryOf } from '#machine/images/match';
@@ -14,7 +15,6 @@ import type { Finding } from '../finding.ts';
 import { blocks } from '../import/findings.ts';
 import type { Comparison, DockerTasks, Inventory, ShoalTask } from '../node/steps.ts';
 import type { GroupRecord, PlacedReplica } from '../record.ts';
-import { parseExact, stringifyExact } from './exact-json.ts';
 import { homesOf, renumbered, savedSpec } from './homes.ts';
 import { replicasOf } from './parking.ts';
 import { isWanted, runs } from './tasks.ts';

@@ -23,6 +23,7 @@ import { readerOf } from '../reader.ts';
 import { type Field, fieldsOf, record } from '../record.ts';
 import {
   duration,
+  forceCount,
   int64,
   list,
   optional,
@@ -146,7 +147,7 @@ const commonFields = [
   of.field('Placement', 'placement', optional(placement)),
   of.field('Networks', 'networks', list(networkAttachment, networksMax)),
   of.field('LogDriver', 'logDriver', optional(driver)),
-  of.field('ForceUpdate', 'forceUpdate', uint64, 'always'),
+  of.field('ForceUpdate', 'forceUpdate', forceCount, 'always'),
 ] as const;
 
 /** The template in a service. */

@@ -19,6 +19,7 @@ import { chooseRoutePorts } from '#services/service-spec/route-ports';
 import { specJson } from '../../convert/history.ts';
 import { serviceSpec } from '../../convert/spec/service-spec.ts';
 import type { ApiRequest } from '../../http/request.ts';
+import { bodyJsonLimits } from '../../limits.ts';
 import { requiredJson } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
 import { resolveNetwork } from '../network/find.ts';
@@ -64,7 +65,8 @@ export async function readServiceSpec(
   control: Control,
   request: ApiRequest,
 ): Promise<ServiceSpec> {
-  const spec = serviceSpec.decode(await requiredJson(request), '');
+  const body = await requiredJson(request, { ...bodyJsonLimits, exactKey: 'ForceUpdate' });
+  const spec = serviceSpec.decode(body, '');
   if (spec.networks.length === 0 && (spec.task?.networks.length ?? 0) === 0) return spec;
   return {
     ...spec,
