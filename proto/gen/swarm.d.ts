@@ -4161,6 +4161,8 @@ export interface Service {
   readonly creationMark: DeploymentMark | undefined;
   /** Shoal only. Set once a task has passed the service's primary check. */
   readonly primary: PrimaryStatus | undefined;
+  /** Shoal only. Equals `spec_version` if the last update has repeated the spec, and so has kept `previous_spec`. Docker's clients then get `spec` as the previous one. */
+  readonly repeatedSpecVersion: Version | undefined;
 }
 export declare const Service: MessageType<Service>;
 export declare function createService(init?: Partial<Service>): Service;

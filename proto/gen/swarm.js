@@ -11400,7 +11400,7 @@ export function readNodeFitness(r, end) {
 export const NodeFitness = messageType('docker.swarmkit.v1.NodeFitness', createNodeFitness, writeNodeFitness, readNodeFitness);
 
 export function createService(init) {
-  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', earlierRevision: undefined, creationMark: undefined, primary: undefined, ...init };
+  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', earlierRevision: undefined, creationMark: undefined, primary: undefined, repeatedSpecVersion: undefined, ...init };
 }
 export function writeService(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -11429,6 +11429,7 @@ export function writeService(m, w) {
   if (m.earlierRevision !== undefined) writeEarlierRevision(m.earlierRevision, w.uint32(8410).fork()).ldelim();
   if (m.creationMark !== undefined) writeDeploymentMark(m.creationMark, w.uint32(8418).fork()).ldelim();
   if (m.primary !== undefined) writePrimaryStatus(m.primary, w.uint32(8482).fork()).ldelim();
+  if (m.repeatedSpecVersion !== undefined) writeVersion(m.repeatedSpecVersion, w.uint32(8490).fork()).ldelim();
   return w;
 }
 export function readService(r, end) {
@@ -11525,6 +11526,10 @@ export function readService(r, end) {
       }
       case 1060: {
         m.primary = readPrimaryStatus(r, readEnd(r));
+        break;
+      }
+      case 1061: {
+        m.repeatedSpecVersion = readVersion(r, readEnd(r));
         break;
       }
       default:

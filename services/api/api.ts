@@ -21,6 +21,7 @@ import { listeningSockets, plainSocketPath } from './http/unix-table.ts';
 import { apiVersion } from './http/versions.ts';
 import { lazyBuildKit } from './routes/build/buildkit.ts';
 import { buildCallbacks } from './routes/build/callbacks.ts';
+import { afterManagerStart } from './routes/cluster/after-start.ts';
 import type { RouteDeps } from './routes/deps.ts';
 import { OpenDryRuns } from './routes/dry-run/open-runs.ts';
 import { withFullDisk } from './routes/node/full-disk.ts';
@@ -91,7 +92,7 @@ export class ApiServer {
       ostype: 'linux',
       server: `Shoal/${options.version} (linux)`,
     };
-    const router = new Router(withFullDisk(deps.backend.disk, routeTable));
+    const router = new Router(withFullDisk(deps.backend.disk, afterManagerStart(routeTable)));
     this.#http = new HttpServer({ ...deps, headers, router, routeDeps });
     const listeners = options.network?.addresses ?? [];
     this.#networkDeps = { ...deps, headers, router, routeDeps, listeners };

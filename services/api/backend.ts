@@ -132,6 +132,8 @@ export interface TakeoverRequest
 
 export interface Swarm extends TargetRestore {
   membership(): SwarmMembership;
+  /** Whether `control` fails only because the daemon or its manager has not started yet. */
+  isManagerStarting(): boolean;
   /** Returns the node id. Fails with `unavailable` if the node is already in a swarm. */
   init(request: InitRequest): Promise<string>;
   /** Returns warnings about this machine. */

@@ -5,6 +5,9 @@
 import { messageOf } from '#lib/errors';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 
+/** The `User-Agent` of Shoal's own clients. Others get tasks and services in Docker's terms. */
+export const ownUserAgent = 'Shoal-Client';
+
 export class ApiError extends Error {
   override readonly name = 'ApiError';
   readonly status: number;

@@ -5,7 +5,7 @@ import { type Duplex, Readable, type Writable } from 'node:stream';
 import { text as textOf } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { refusedHeader } from '#proto/model/reasons/refusals';
-import { Api, apiError, type CallOptions, pathOf } from './api.ts';
+import { Api, apiError, type CallOptions, ownUserAgent, pathOf } from './api.ts';
 import type { Endpoint } from './contexts.ts';
 import { connectionError, dialerOf } from './dial.ts';
 
@@ -85,7 +85,12 @@ export class Client extends Api {
     const { body, stream, signal } = options;
     const payload = body === undefined ? undefined : JSON.stringify(body);
     const stale = this.#onStale === undefined ? {} : { [staleHeader]: 'true' };
-    const headers: Record<string, string> = { host: 'shoal', ...stale, ...options.headers };
+    const headers: Record<string, string> = {
+      host: 'shoal',
+      'user-agent': ownUserAgent,
+      ...stale,
+      ...options.headers,
+    };
     if (payload !== undefined) {
       headers['content-type'] = 'application/json';
       headers['content-length'] = String(Buffer.byteLength(payload));

@@ -189,6 +189,12 @@ export class SwarmBackend implements Swarm {
     return this.#localManager().control;
   }
 
+  isManagerStarting(): boolean {
+    const node = this.#node;
+    if (node === undefined) return this.#changes.isStarting && !this.#deps.lock.isLocked;
+    return node.isManager && node.localManager === undefined && node.problem === '';
+  }
+
   #noControlReason(): string {
     const node = this.#node;
     if (node === undefined) return this.#notMemberReason() ?? notInSwarm;

@@ -17,6 +17,15 @@ export function isRepetition(view: ReadTx, service: Service, spec: ServiceSpec):
   return !isJob(spec) || !hasFailedRun(view, service);
 }
 
+/** Notes for Docker's clients that an update has changed neither the spec nor the previous one. */
+export function withRepetitionNoted(before: Service, after: Service): Service {
+  const index = after.specVersion?.index ?? 0;
+  if (after.repeatedSpecVersion?.index === index) return after;
+  const isHidden =
+    isSameSpec(before.spec, after.spec) && !isSameSpec(after.previousSpec, after.spec);
+  return isHidden ? { ...after, repeatedSpecVersion: { index } } : after;
+}
+
 /** Whether a task of the job's current run has failed and was not replaced. */
 function hasFailedRun(view: ReadTx, service: Service): boolean {
   const isGlobal = service.spec?.globalJob !== undefined;

@@ -49,7 +49,7 @@ function desiredCount(service: Service, tasks: readonly Task[]): number {
     case 'replicated-job':
       return must(spec?.replicatedJob, 'the mode says so').maxConcurrent;
     case 'global':
-      return tasks.filter(({ desiredState }) => desiredState === TaskState.RUNNING).length;
+      return desiredOfGlobal(tasks);
     case 'global-job':
       return tasks.filter((task) => {
         return (
@@ -57,6 +57,16 @@ function desiredCount(service: Service, tasks: readonly Task[]): number {
         );
       }).length;
   }
+}
+
+/** A node whose only task is held counts, too: clients take 0/0 for a service that is complete. */
+function desiredOfGlobal(tasks: readonly Task[]): number {
+  const nodesWith = (state: TaskState): readonly string[] =>
+    tasks.filter(({ desiredState }) => desiredState === state).map(({ nodeId }) => nodeId);
+  const released = nodesWith(TaskState.RUNNING);
+  const held = new Set(nodesWith(TaskState.READY));
+  for (const nodeId of released) held.delete(nodeId);
+  return released.length + held.size;
 }
 
 /** A slot counts once during a release, although it may run a stable task and a canary. */

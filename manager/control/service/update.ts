@@ -39,7 +39,7 @@ import { earlierRevisionOf, previousOf } from './earlier-revision.ts';
 import { withFollowedImage } from './followed-image.ts';
 import { promoted, takePromotion } from './promotion.ts';
 import { type ReleaseScope, withRelease } from './release.ts';
-import { isRepetition } from './repetition.ts';
+import { isRepetition, withRepetitionNoted } from './repetition.ts';
 import { refuseClosedPorts } from './route-listeners.ts';
 import { withSignedImages } from './signatures.ts';
 import { recordApprovals } from './volume-approvals.ts';
@@ -101,7 +101,9 @@ export async function prepareUpdate(
         : isSameSpec(service.spec, withAutoscaling(next, service).spec);
     const changed = isSame ? repeated(service, next, nowMs) : withNewSpec(scope, service, next);
     const updated =
-      revision === undefined ? changed : promoted(tx, changed, { revision, seen: meta, nowMs });
+      revision === undefined
+        ? withRepetitionNoted(service, changed)
+        : promoted(tx, changed, { revision, seen: meta, nowMs });
     if (updated === service && isCurrent(service, seen)) return service;
     const after = tx.update('service', { ...withLogin(updated, loginOf(spec.task)), meta: seen });
     const cause = restored === 0 ? ServiceRevisionCause.UPDATE : ServiceRevisionCause.ROLLBACK;
@@ -203,7 +205,7 @@ function withNewSpec(scope: ReleaseScope, service: Service, spec: ServiceSpec): 
     specVersion: service.meta?.version,
     ...previousOf(scope, service, spec),
     earlierRevision: earlierRevisionOf(scope, service, spec),
-    jobStatus: updatedJobStatus(service, spec, nowMs),
+    jobStatus: updatedJobStatus(service, spec, nowMs, isRollback),
     updateStatus: isRollback ? rollbackStarted(spec, nowMs) : undefined,
   });
 }

@@ -2,6 +2,7 @@
 import type { Duplex } from 'node:stream';
 import { ShoalError } from '#lib/errors';
 import type { JsonLimits } from '#lib/text/nested-json';
+import { ownUserAgent } from '#services/client/api';
 import { queryParametersMax, urlPathCharsMax } from '../limits.ts';
 import { readJson } from './body.ts';
 import { type Filters, parseFilters } from './filters.ts';
@@ -128,6 +129,11 @@ export class ApiRequest {
    */
   asksFor(version: string): boolean {
     return this.version !== undefined && compareVersions(this.version, version) >= 0;
+  }
+
+  /** Whether the client knows the states that Shoal adds. See `../convert/docker-view.ts`. */
+  get isOwnClient(): boolean {
+    return this.header('user-agent') === ownUserAgent;
   }
 
   /** The body as JSON; undefined when there is none. */

@@ -206,8 +206,9 @@ export class FakeBackend implements Backend {
       managers: this.swarmRole === 'manager' ? 1 : 0,
       warnings: [],
     }),
+    isManagerStarting: () => false,
     init: async (init) => {
-      if (this.swarmRole !== 'outside') {
+      if (this.swarmRole !== 'outside' && !init.forceNewCluster) {
         throw new ShoalError('unavailable', 'This node is already part of a swarm.');
       }
       this.inits.push(init);

@@ -6,6 +6,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as api from '#services/api-types/cluster';
 import type { ContainerSummaryJson } from '#services/api-types/node';
+import { ownUserAgent } from '#services/client/api';
 import { type HttpResponse, httpRequest } from '../../support/http-request.ts';
 import { type CommandResult, mustRun, run } from './command.ts';
 import { keepLogs } from './daemon-logs.ts';
@@ -187,9 +188,11 @@ export class Lab {
     return httpRequest({ socketPath: this.socket(host), method, path, body, headers, signal });
   }
 
-  /** The parsed response of a GET request; throws unless the status is 200. */
+  /** The parsed response to a GET request of Shoal's own client; throws unless the status is 200. */
   async get<T>(host: string, path: string): Promise<T> {
-    const { status, body } = await this.http(host, 'GET', path);
+    const { status, body } = await this.http(host, 'GET', path, undefined, undefined, {
+      'user-agent': ownUserAgent,
+    });
     if (status !== 200) throw new Error(`GET ${path} on ${host}: ${status} ${body}`);
     return JSON.parse(body);
   }

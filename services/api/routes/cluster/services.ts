@@ -24,6 +24,7 @@ import { overlapWarnings, serviceWarnings } from '#proto/model/validate/warnings
 import { droppedKeptWarnings } from '#proto/model/volumes/kept';
 import { splitWarnings } from '#proto/model/volumes/split';
 import { markHeader, parseMark } from '#services/service-spec/deployment-mark';
+import { serviceForDocker, statusForDocker } from '../../convert/docker-view.ts';
 import { followWarnings } from '../../convert/follow.ts';
 import { ifSet } from '../../convert/meta.ts';
 import { releaseWithTokenJson } from '../../convert/release.ts';
@@ -73,7 +74,12 @@ function listFilters(filters: Filters): ListServicesRequestFilters {
 async function statusesOf(control: Control, request: ApiRequest, services: readonly Service[]) {
   const query = { services: services.map(({ id }) => id) };
   const { statuses } = await control.listServiceStatuses(query, callOptions(request));
-  return new Map(statuses.map((status) => [status.serviceId, status]));
+  const shown = request.isOwnClient ? statuses : statuses.map(statusForDocker);
+  return new Map(shown.map((status) => [status.serviceId, status]));
+}
+
+function shownTo(request: ApiRequest, service: Service): Service {
+  return request.isOwnClient ? service : serviceForDocker(service);
 }
 
 async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -83,6 +89,7 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   const response = await control.listServices(query, callOptions(request));
   const services = response.services
     .filter(({ spec }) => wanted.allows('mode', (mode) => serviceModeOf(spec) === mode))
+    .map((service) => shownTo(request, service))
     .map(ingressOf(backend).service);
   const withStatus = request.flag('status') && request.speaks('1.41') && services.length > 0;
   if (!withStatus) return jsonList(services, serviceJson);
@@ -102,7 +109,7 @@ async function inspect({ backend, user }: RouteDeps, request: ApiRequest): Promi
   const service = await resolveService(control, request, id, insertDefaults);
   const mayPreview = user === undefined || hasRole(user, 'operator');
   return json({
-    ...serviceJson(ingressOf(backend).service(service)),
+    ...serviceJson(ingressOf(backend).service(shownTo(request, service))),
     ...ifSet('ReleaseStatus', mayPreview ? releaseWithTokenJson(service) : undefined),
   });
 }

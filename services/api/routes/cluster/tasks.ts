@@ -2,10 +2,11 @@
 
 import { ShoalError } from '#lib/errors';
 import { mapInBatches } from '#lib/slices';
-import { ListTasksRequestFilters, type Task, type TaskState } from '#proto/gen/swarm';
+import { ListTasksRequestFilters, type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { correctedCreations } from '#proto/model/clocks/creation-order';
 import { parseTaskState } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
+import { desiredStateForDocker, taskJsonForDocker } from '../../convert/docker-view.ts';
 import { taskJson } from '../../convert/task.ts';
 import { type Answer, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
@@ -74,14 +75,31 @@ function withOrderedTimes(tasks: readonly Task[]): readonly Task[] {
   });
 }
 
+/** The control service filters by the stored desired state, which may differ from the shown one. */
+async function listForDocker(
+  control: Control,
+  request: ApiRequest,
+  filters: ListTasksRequestFilters,
+): Promise<readonly Task[]> {
+  const wanted = filters.desiredStates;
+  if (wanted.length === 0) return listTasks(control, request, filters);
+  const stored = wanted.includes(TaskState.RUNNING) ? [...wanted, TaskState.READY] : wanted;
+  const tasks = await listTasks(control, request, { ...filters, desiredStates: stored });
+  return tasks.filter((task) => wanted.includes(desiredStateForDocker(task)));
+}
+
+function jsonFor(request: ApiRequest, task: Task, service: Service | undefined): object {
+  return request.isOwnClient ? taskJson(task, service) : taskJsonForDocker(task, service);
+}
+
 async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const filters = await listFilters(control, request, request.filters(filterKeys));
-  const tasks = await listTasks(control, request, filters);
+  const tasks = await (request.isOwnClient ? listTasks : listForDocker)(control, request, filters);
   const ingress = ingressOf(backend);
   const services = localView(backend.swarm)?.service;
   return jsonList(withOrderedTimes(tasks), (task) =>
-    taskJson(ingress.task(task), services?.get(task.serviceId)),
+    jsonFor(request, ingress.task(task), services?.get(task.serviceId)),
   );
 }
 
@@ -89,7 +107,7 @@ async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
   const control = backend.swarm.control();
   const task = await resolveTask(control, request, request.param('id'));
   const service = localView(backend.swarm)?.service.get(task.serviceId);
-  return json(taskJson(ingressOf(backend).task(task), service));
+  return json(jsonFor(request, ingressOf(backend).task(task), service));
 }
 
 export const taskRoutes: Routes = [

@@ -3,7 +3,14 @@ import { setMaxListeners } from 'node:events';
 import { PassThrough, Readable } from 'node:stream';
 import { assert } from '#lib/assert';
 import { explain, isShoalError, messageOf } from '#lib/errors';
-import { type Answer, Api, ApiError, type CallOptions, pathOf } from '#services/client/api';
+import {
+  type Answer,
+  Api,
+  ApiError,
+  type CallOptions,
+  ownUserAgent,
+  pathOf,
+} from '#services/client/api';
 import { jsonType } from '../../http/answer.ts';
 import { HttpError, statusOf } from '../../http/http-error.ts';
 import { ApiRequest, splitUrl } from '../../http/request.ts';
@@ -41,7 +48,8 @@ export class LocalClient extends Api {
       const { path, query } = splitUrl(pathOf(target, options.query));
       const { params, handle } = this.#deps.findRoute(method, path);
       const body = options.stream ?? [Buffer.from(JSON.stringify(options.body) ?? '')];
-      const named = Object.entries({ 'content-type': jsonType, ...options.headers });
+      const fixed = { 'content-type': jsonType, 'user-agent': ownUserAgent };
+      const named = Object.entries({ ...fixed, ...options.headers });
       const headers = Object.fromEntries(named.map(([name, text]) => [name.toLowerCase(), text]));
       const request = new ApiRequest({
         target: { path, query, params, version: undefined },
