@@ -173,10 +173,21 @@ export function batchOf(selected: readonly NodeJson[]): string {
   return sha256Hex(ids.join()).slice(0, 8);
 }
 
-function isDue({ node, facts }: Member, { ifRequired, batch, nowMs }: RebootRequest): boolean {
+/** One node has this batch in its label while the command removes the labels of the others. */
+export function endedBatch(batch: string): string {
+  return `${batch}-ended`;
+}
+
+function isDoneIn(batch: string, node: NodeJson, nowMs: number): boolean {
   const mark = markOf(node);
-  if (mark?.kind === 'open' || facts.needsReboot) return true;
-  return !ifRequired && !(mark?.batch === batch && Math.abs(nowMs - mark.atMs) < doneMsMax);
+  return mark?.kind === 'done' && mark.batch === batch && Math.abs(nowMs - mark.atMs) < doneMsMax;
+}
+
+function isDue({ node, facts }: Member, all: readonly Member[], request: RebootRequest): boolean {
+  const { ifRequired, batch, nowMs } = request;
+  if (isOpen(node) || facts.needsReboot) return true;
+  const hasEnded = all.some((one) => isDoneIn(endedBatch(batch), one.node, nowMs));
+  return !ifRequired && !hasEnded && !isDoneIn(batch, node, nowMs);
 }
 
 /** Older versions stop tasks first in a drain, and never fail the health check. */
@@ -228,7 +239,7 @@ export function planReboot(
   request: RebootRequest,
   services: readonly ServiceJson[],
 ): Turns {
-  const due = members.filter((member) => isDue(member, request));
+  const due = members.filter((member) => isDue(member, members, request));
   const turns = inOrder(due, ({ node, facts }) => {
     if (isOpen(node)) return -1;
     return facts.bootId === request.localBootId

@@ -11,6 +11,7 @@ import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
 import {
   batchOf,
   type Counts,
+  endedBatch,
   fullCount,
   isOpen,
   isSameAs,
@@ -93,12 +94,20 @@ class Reboot {
       upkeep.print(`Node ${nameOf(member.node)} has rebooted`);
       if (index < turns.length - 1) await this.#letBalancersSee(member.node, 'is back');
     }
-    for (const node of await swarm.nodes()) {
-      if (markOf(node)?.kind !== 'done' || !selected.some(isSameAs(node))) continue;
-      await this.#set(node, undefined);
-    }
+    await this.#removeMarks(selected, request.batch);
     if (turns.length === 0) return;
     upkeep.print('Tasks do not move back by themselves: "shoal service rebalance" spreads them');
+  }
+
+  /** The label that goes last says that the batch has ended, so an interruption repeats no reboot. */
+  async #removeMarks(selected: readonly NodeJson[], batch: string): Promise<void> {
+    const [last, ...others] = (await this.#upkeep.swarm.nodes()).filter(
+      (node) => markOf(node)?.kind === 'done' && selected.some(isSameAs(node)),
+    );
+    if (last === undefined) return;
+    const ended = { kind: 'done', batch: endedBatch(batch), atMs: this.#upkeep.nowMs() } as const;
+    if (others.length > 0) await this.#set(last, ended);
+    for (const node of [...others, last]) await this.#set(node, undefined);
   }
 
   async #describe(

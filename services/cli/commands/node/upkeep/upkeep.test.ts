@@ -69,9 +69,7 @@ test('node reboot: killed at any steps, and repeated → all ends as it began, w
     const isAllDone = (): boolean => model.hosts.every((host, at) => host.reboots === due[at]);
     let errors = 'not run';
     for (const steps of [...swarm.kills, undefined, undefined]) {
-      // A kill between the removals of the last labels would make some nodes reboot again.
-      if (errors !== '')
-        errors = await reboot(model, { ifRequired }, isAllDone() ? undefined : steps);
+      if (errors !== '') errors = await reboot(model, { ifRequired }, steps);
     }
     assert.deepEqual([errors, model.violations, isAllDone()], ['', [], true]);
     assert.deepEqual(
@@ -83,6 +81,15 @@ test('node reboot: killed at any steps, and repeated → all ends as it began, w
     }
   });
   await fc.assert(property, { seed: 1, numRuns: runs(300) });
+});
+
+test('node reboot: killed once, at each step in turn → no node reboots twice', async () => {
+  for (let steps = 0, errors = 'not run'; errors !== ''; steps++) {
+    const model = new Model(['m1', 'w1', 'w2'].map((name) => new Host(name)));
+    errors = await reboot(model, {}, steps);
+    if (errors !== '') assert.equal(await reboot(model), '');
+    assert.equal(model.restarted.join(), 'm1,w1,w2', `killed after ${steps} steps`);
+  }
 });
 
 test('node upgrade: killed at any steps, and repeated → all nodes run it, one away at a time', async () => {
