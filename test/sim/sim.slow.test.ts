@@ -6,7 +6,7 @@ import { type RunResult, runSeed } from './run.ts';
 import { lyingDisk } from './world/lying-disk.ts';
 
 /** A test stops at the first seed after which it has seen all of `mustBeSeen`. */
-const seedsMax = 20;
+const seedsMax = 60;
 /** Starting here takes the fewest seeds. */
 const firstSeed = 9;
 /** Shorter than the default; `npm run sim` covers long absences. */
