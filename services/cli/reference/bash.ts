@@ -1,6 +1,7 @@
 /** The completion script for bash. */
+
+import { quote } from '#lib/text/shell-quote';
 import { allEntries, type CommandEntry, lastWord, nameLists } from './describe.ts';
-import { quote } from './quote.ts';
 
 /** A branch of a `case` on the command's path. */
 function branch({ path, children, options, names }: CommandEntry): string {

@@ -1,4 +1,6 @@
 /** The completion script for zsh. */
+
+import { quote } from '#lib/text/shell-quote';
 import {
   allEntries,
   type CommandEntry,
@@ -6,7 +8,6 @@ import {
   nameLists,
   type OptionEntry,
 } from './describe.ts';
-import { quote } from './quote.ts';
 
 /** In a specification of _arguments, these characters end a part. */
 const escaped = (text: string): string => text.replace(/[[\]:\\]/g, '\\$&');

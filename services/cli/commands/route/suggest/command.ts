@@ -1,5 +1,6 @@
 /** `shoal route suggest`: prints the labels that replace Traefik's. It changes nothing. */
 import { readFile } from 'node:fs/promises';
+import { quote } from '#lib/text/shell-quote';
 import { decodeText } from '#lib/text/text-file';
 import { visible } from '#lib/text/visible';
 import { settingsOn } from '#proto/model/settings/table';
@@ -9,7 +10,6 @@ import { unlessRefused } from '#services/client/api';
 import { stackLabel } from '#services/service-spec/stack-labels';
 import type { Context } from '../../../context.ts';
 import type { FormatFlags } from '../../../output/format-option.ts';
-import { quote } from '../../../reference/quote.ts';
 import { keysOfYaml } from './keys.ts';
 import { type Suggestion, suggestRoutes } from './plan.ts';
 
