@@ -17,6 +17,7 @@ import type { AgentDeps } from '../types.ts';
 import { transferCalls } from '../volumes/transfer-calls.ts';
 import { workCalls } from '../volumes/work-calls.ts';
 import type { AssignedTask } from '../worker/worker.ts';
+import { mountCalls } from './mount-calls.ts';
 import { portCalls } from './port-calls.ts';
 import { taskCalls } from './task-calls.ts';
 import { verifyCalls } from './verify-calls.ts';
@@ -45,6 +46,7 @@ export function managerCalls(
   return {
     ...deps.daemonCalls,
     ...archiveCalls(volumeArchives),
+    ...mountCalls({ carriedVolumes: deps.machine.taskFiles.carriedVolumes, hasBindSource }),
     ...workCalls(volumeWork, deps.clock),
     ...transferCalls(volumeWork, deps.clock),
     ...imageCalls(deps.runtime.content, deps.clock),

@@ -20,6 +20,7 @@ import {
   createAssignmentChange,
   createAssignmentsMessage,
 } from '#proto/gen/swarm';
+import { archivesOf, carriedOf, piecesOf } from '#proto/model/files/carried';
 import { type DataSources, expandData, type TemplateContext } from '#proto/model/template';
 import { templateDriver } from '#proto/model/validate/data';
 import { AwaitedError } from '../task/temporary.ts';
@@ -110,8 +111,10 @@ export class DependencyStore {
    */
   filesOf(spec: ContainerSpec, taskId: string, context: TemplateContext): SecretFile[] {
     const sources = this.#sourcesOf(spec, taskId);
-    const secrets = spec.secrets.flatMap(({ secretId, secretName, file }) => {
-      if (file === undefined) return [];
+    const pieces = archivesOf(carriedOf(spec.labels)).flatMap((name) => piecesOf(spec, name));
+    const secrets = spec.secrets.flatMap((reference) => {
+      const { secretId, secretName, file } = reference;
+      if (file === undefined || pieces.includes(reference)) return [];
       const found = this.#secretOf(secretId, secretName, taskId);
       const data = expanded(`secret ${secretName}`, found, context, sources);
       return [containerFile(secretsDirectory, file, data)];
@@ -124,6 +127,14 @@ export class DependencyStore {
       return [containerFile('/', file, data)];
     });
     return [...secrets, ...configs];
+  }
+
+  /** Joins the pieces of an archive of carried files. Throws like `filesOf`. */
+  archiveOf(spec: ContainerSpec, taskId: string, name: string): Uint8Array {
+    const pieces = piecesOf(spec, name).flatMap(
+      ({ secretId, secretName }) => this.#secretOf(secretId, secretName, taskId)?.data ?? [],
+    );
+    return Buffer.concat(pieces);
   }
 
   /**

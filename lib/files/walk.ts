@@ -12,7 +12,7 @@ import { chmod, type FileHandle, lstat, mkdir, open, readlink } from 'node:fs/pr
 import { hasCode, unlessMissing } from '../errors.ts';
 
 /** O_PATH: opens a name without its content, so that devices and pipes do nothing. */
-const pathOnly = 0o10000000;
+export const pathOnly = 0o10000000;
 const directoryFlags = pathOnly | constants.O_DIRECTORY | constants.O_NOFOLLOW;
 /** The kernel's own limit of symbolic links per path. */
 const linksMax = 40;

@@ -17,6 +17,7 @@ export const declarations = {
   fcntl: 'int fcntl(int, int, long)',
   flock: 'int flock(int, int)',
   getsockopt: 'int getsockopt(int, int, int, void *, void *)',
+  getxattr: 'long getxattr(const char *, const char *, void *, size_t)',
   ioctl: 'int ioctl(int, unsigned long, void *)',
   malloc_trim: 'int malloc_trim(size_t)',
   mkfifo: 'int mkfifo(const char *, unsigned int)',
@@ -26,6 +27,7 @@ export const declarations = {
   sendto: 'long sendto(int, const void *, size_t, int, const void *, unsigned int)',
   setns: 'int setns(int, int)',
   setsockopt: 'int setsockopt(int, int, int, const void *, unsigned int)',
+  setxattr: 'int setxattr(const char *, const char *, const void *, size_t, int)',
   socket: 'int socket(int, int, int)',
   syscall: 'long syscall(long, long, long, long)',
   umount2: 'int umount2(const char *, int)',
@@ -43,6 +45,7 @@ export type Call =
   | readonly ['fcntl', fd: number, command: number, value: number]
   | readonly ['flock' | 'setns', fd: number, flags: number]
   | readonly ['getsockopt', fd: number, level: number, name: number, Int32Array, Int32Array]
+  | readonly ['getxattr', path: string, name: string, value: Uint8Array, size: number]
   | readonly ['ioctl', fd: number, request: number, data: Uint8Array]
   | readonly ['malloc_trim', keptBytes: number]
   | readonly ['mkfifo' | 'umount2', path: string, flags: number]
@@ -50,6 +53,7 @@ export type Call =
   | readonly ['recv' | 'send', fd: number, data: Uint8Array, length: number, flags: number]
   | readonly ['sendto', fd: number, Uint8Array, size: number, flags: number, Buffer, number]
   | readonly ['setsockopt', fd: number, level: number, name: number, ArrayBufferView, size: number]
+  | readonly ['setxattr', path: string, name: string, Uint8Array, size: number, flags: number]
   | readonly ['socket', family: number, type: number, protocol: number]
   | readonly ['syscall', call: number, number, number, number]
   | readonly ['unshare', flags: number];

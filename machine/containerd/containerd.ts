@@ -181,7 +181,7 @@ export class ContainerdRuntime implements Runtime {
     const layerSyncs = new LayerSyncs({ ...deps, layerFiles }, signal);
     const images = new ContainerdImages(
       { platform, snapshotter, registries },
-      { ...deps, ...registryAccess, views, layerFiles, layerSyncs },
+      { ...deps, ...registryAccess, views, users, layerFiles, layerSyncs },
     );
     const { store, layerChecks } = images;
     const imageDeps = { ...deps, store, views, layerFiles, layerSyncs, layerChecks };

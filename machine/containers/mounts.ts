@@ -21,7 +21,7 @@ import { containerFilesAdvice, isContainerFilesPath, isSocketPath } from '../vol
 import { isPluginMount } from '../volumes/plugins/container-mounts.ts';
 import type { PluginVolumes } from '../volumes/plugins/plugin-volumes.ts';
 import { isPluginDriver } from '../volumes/plugins/requests.ts';
-import { requireUnmoved, subpathOf } from '../volumes/subpaths.ts';
+import { comingSubpathOf, requireUnmoved, subpathOf } from '../volumes/subpaths.ts';
 import { containersWith } from '../volumes/volume-users.ts';
 import type { LocalVolumes, Volume, VolumeDemands } from '../volumes/volumes.ts';
 import { bindOptions, neededPropagation, tmpfsOptions } from './mount-options.ts';
@@ -38,6 +38,8 @@ export interface MountInput {
   readonly context: TemplateContext | undefined;
   /** What the leader says about the volumes of a task. */
   readonly localVolumes?: TaskVolumes | undefined;
+  /** The volumes that get their files and folders when the container starts. */
+  readonly carriedVolumes?: readonly string[];
 }
 
 /** The parts of the machine that mounts need. */
@@ -186,7 +188,8 @@ async function prepareMount(
 }
 
 const taskBindAdvice =
-  ' (each node needs its own copy: copy the files there, build them into the image, or use configs)';
+  ' (each node needs its own copy: copy the files there, build them into the image, or deploy ' +
+  'the stack with --carry-paths)';
 
 async function prepareBindSource(
   mount: Mount,
@@ -234,7 +237,7 @@ async function requirePropagation(
 
 async function prepareVolume(
   mount: Mount,
-  { taskId, context, demands }: OneMountInput,
+  { taskId, context, demands, carriedVolumes = [] }: OneMountInput,
   { disk, volumes, pluginVolumes, signal, fill }: MountDeps,
 ): Promise<Pick<MountRequest, 'source' | 'volume' | 'plugin'>> {
   const { labels = {}, driverConfig, subpath = '', nocopy = false } = mount.volumeOptions ?? {};
@@ -272,7 +275,8 @@ async function prepareVolume(
   const volume = await volumes.provide(request, demands);
   return volumes.use([volume.name], async () => {
     if (takesContent) await fill(volume, mount.target);
-    return { source: await subpathOf(disk, volume, subpath), volume: volume.name };
+    const find = carriedVolumes.includes(volume.name) ? comingSubpathOf : subpathOf;
+    return { source: await find(disk, volume, subpath), volume: volume.name };
   });
 }
 

@@ -1,13 +1,15 @@
 /**
- * Secrets and configs as files for containers. They are written only to a file system in memory,
- * below a directory that only root can read.
+ * Secrets, configs and carried files for containers. They are written only to a file system in
+ * memory, below a directory that only root can read.
  */
 
 import { join } from 'node:path';
 import { type Disk, ownerOnly } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
 import type { RunCommand } from '#lib/process/command';
+import type { ArchiveEntry, Owner } from '#proto/model/files/archive';
 import type { MountRequest } from '../runtime/types.ts';
+import { writeEntries } from '../volumes/carried/write-entries.ts';
 
 /** A secret or config as a file of a container. */
 export interface SecretFile {
@@ -19,8 +21,20 @@ export interface SecretFile {
   readonly mode: number;
 }
 
+/** A carried file or folder, with its paths in the container. */
+export interface SecretTree {
+  readonly targets: readonly string[];
+  readonly entries: readonly ArchiveEntry[];
+  /** Gets the entries that have no owner. */
+  readonly user: Owner;
+}
+
 /** Read-only, but executable if the file's mode says so: configs are often start scripts. */
 const mountOptions = ['bind', 'rprivate', 'ro', 'nosuid', 'nodev', 'exec'];
+
+function mountOf(source: string, target: string): MountRequest {
+  return { type: 'bind', source, target, options: mountOptions, isInternal: true };
+}
 
 export interface SecretFilesDeps {
   readonly disk: Disk;
@@ -41,8 +55,12 @@ export class SecretFiles {
   /**
    * Writes the files of a container, replacing those of an earlier start, and returns their mounts.
    */
-  async write(containerId: string, files: readonly SecretFile[]): Promise<MountRequest[]> {
-    if (files.length === 0) return [];
+  async write(
+    containerId: string,
+    files: readonly SecretFile[],
+    trees: readonly SecretTree[] = [],
+  ): Promise<MountRequest[]> {
+    if (files.length + trees.length === 0) return [];
     this.#isReady ??= this.#prepare();
     await this.#isReady.catch((error: unknown) => {
       this.#isReady = undefined;
@@ -50,15 +68,22 @@ export class SecretFiles {
     });
     const directory = join(this.#directory, containerId);
     await this.#deps.disk.makeDirectory(directory, ownerOnly.directory);
-    return Promise.all(
+    const mounts = await Promise.all(
       files.map(async ({ target, data, uid, gid, mode }, index) => {
         const source = join(directory, String(index));
         await this.#deps.disk.remove(source);
         await this.#deps.disk.overwrite(source, data, ownerOnly.file);
         await this.#deps.disk.setAccess(source, { uid, gid, permissions: mode });
-        return { type: 'bind', source, target, options: mountOptions, isInternal: true };
+        return mountOf(source, target);
       }),
     );
+    for (const [index, { targets, entries, user }] of trees.entries()) {
+      const source = join(directory, `tree-${index}`);
+      await this.#deps.disk.removeTree(source);
+      await writeEntries(source, entries, user);
+      mounts.push(...targets.map((target) => mountOf(source, target)));
+    }
+    return mounts;
   }
 
   remove(containerId: string): Promise<void> {

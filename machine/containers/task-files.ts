@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import type { ImageInfo } from '../images/types.ts';
 import type { ContainerInfo, MountRequest } from '../runtime/types.ts';
+import { CarriedVolumes } from '../volumes/carried/carried-volumes.ts';
 import { type EtcFilesInput, etcMounts, readNodeResolvConf, writeEtcFiles } from './etc-files.ts';
 import { Inheritances } from './inheritances.ts';
 import {
@@ -26,6 +27,7 @@ export type TaskFilesDeps = MountParts & SecretFilesDeps;
 export class TaskFiles {
   readonly inheritances: Inheritances;
   readonly secrets: SecretFiles;
+  readonly carriedVolumes: CarriedVolumes;
   readonly #directory: string;
   readonly #deps: TaskFilesDeps;
 
@@ -33,6 +35,7 @@ export class TaskFiles {
     this.#directory = join(options.dataRoot, 'containers');
     this.#deps = deps;
     this.inheritances = new Inheritances(options.dataRoot, deps);
+    this.carriedVolumes = new CarriedVolumes(deps);
     this.secrets = new SecretFiles(join(options.execRoot, 'secrets'), deps);
   }
 

@@ -29,6 +29,7 @@ import type {
   PullOptions,
   PullProgress,
   RemovedImage,
+  UserDatabase,
 } from './types.ts';
 import type { ImageViews } from './view.ts';
 
@@ -39,6 +40,7 @@ export interface ContainerdImagesOptions extends ImageStoreOptions {
 export interface ContainerdImagesDeps extends LeaseDeps, RegistryQueriesDeps {
   readonly logger: Logger;
   readonly views: ImageViews;
+  readonly users: { read(chainId: string): Promise<UserDatabase> };
   readonly layerFiles: LayerFiles;
   readonly layerSyncs: LayerSyncs;
 }
@@ -128,11 +130,21 @@ export class ContainerdImages implements Images {
     target: string,
     signal: AbortSignal,
   ): Promise<boolean> {
-    const image = await this.store.require(reference);
-    const { chainId } = await this.store.details(image.targetDigest);
-    await abortable(ignoreRejection(this.layerChecks.ensure(chainId)), signal);
+    const chainId = await abortable(ignoreRejection(this.#checkedLayers(reference)), signal);
     const copy = (root: string): Promise<boolean> => copyOut(root, path, target, signal);
     return (await this.#deps.views.withRoot(chainId, copy)) ?? false;
+  }
+
+  async users(reference: string): Promise<UserDatabase> {
+    return this.#deps.users.read(await this.#checkedLayers(reference));
+  }
+
+  /** Returns the chain id of the image, once its unpacked files are known to be whole. */
+  async #checkedLayers(reference: string): Promise<string> {
+    const image = await this.store.require(reference);
+    const { chainId } = await this.store.details(image.targetDigest);
+    await this.layerChecks.ensure(chainId);
+    return chainId;
   }
 
   tag(reference: string, name: string): Promise<void> {

@@ -5,6 +5,13 @@ import type { ImageSource } from './registry-client/registry.ts';
 
 type StoredBlob = { readonly digest: string; readonly size: number; readonly mediaType?: string };
 
+
+/** The text of the image's /etc/passwd and /etc/group; empty for missing files. */
+export interface UserDatabase {
+  readonly passwd: string;
+  readonly group: string;
+}
+
 /** An image on this node. */
 export interface ImageInfo {
   /** The name in full form, e.g. `docker.io/library/busybox:latest`. */
@@ -140,6 +147,8 @@ export interface Images {
    * image has no such directory. Errors: not_found (image), unavailable (disk full, timeout).
    */
   copyOut(reference: string, path: string, target: string, signal: AbortSignal): Promise<boolean>;
+  /** Reads the image's passwd and group files. Errors: not_found. */
+  users(reference: string): Promise<UserDatabase>;
   /**
    * Gives an image another name, in full form. An image that had the name stays without it. Errors:
    * not_found.

@@ -3,13 +3,10 @@
  * group files. As in Docker, the user also gets the supplementary groups from the image.
  */
 import { ShoalError } from '#lib/errors';
+import type { UserDatabase } from '../images/types.ts';
 import type { OciUser } from './oci.ts';
 
-/** The text of the image's /etc/passwd and /etc/group; empty for missing files. */
-export interface UserDatabase {
-  readonly passwd: string;
-  readonly group: string;
-}
+export type { UserDatabase };
 
 export const emptyUserDatabase: UserDatabase = { passwd: '', group: '' };
 

@@ -124,6 +124,8 @@ export interface ContainerRequest extends ContainerSettings, NodeAccess {
   readonly healthcheck?: HealthRequest;
   /** The files must exist at the creation and at each start. */
   readonly secretEnv?: readonly SecretEnvRequest[];
+  /** The uid and gid that get the files which a task carries. Each start writes them again. */
+  readonly filesOwner?: readonly [number, number];
   readonly hostname: string;
   readonly tty: boolean;
   readonly openStdin: boolean;

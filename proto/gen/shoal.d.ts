@@ -96,6 +96,39 @@ export declare function createRemoveNodeVolumeResponse(init?: Partial<RemoveNode
 export declare function readRemoveNodeVolumeResponse(reader: Reader, end: number): RemoveNodeVolumeResponse;
 export declare function writeRemoveNodeVolumeResponse(message: RemoveNodeVolumeResponse, writer: Writer): Writer;
 
+export interface InspectMountsRequest {
+  readonly bindSources: readonly string[];
+  readonly volumes: readonly string[];
+}
+export declare const InspectMountsRequest: MessageType<InspectMountsRequest>;
+export declare function createInspectMountsRequest(init?: Partial<InspectMountsRequest>): InspectMountsRequest;
+export declare function readInspectMountsRequest(reader: Reader, end: number): InspectMountsRequest;
+export declare function writeInspectMountsRequest(message: InspectMountsRequest, writer: Writer): Writer;
+
+export interface InspectMountsResponse {
+  readonly missingSources: readonly string[];
+  /** Only those that the node has. */
+  readonly volumes: readonly CarriedVolumeState[];
+}
+export declare const InspectMountsResponse: MessageType<InspectMountsResponse>;
+export declare function createInspectMountsResponse(init?: Partial<InspectMountsResponse>): InspectMountsResponse;
+export declare function readInspectMountsResponse(reader: Reader, end: number): InspectMountsResponse;
+export declare function writeInspectMountsResponse(message: InspectMountsResponse, writer: Writer): Writer;
+
+export interface CarriedVolumeState {
+  readonly name: string;
+  /** The volume has other files than the project has given it, so it takes no edits. */
+  readonly isWritten: boolean;
+  /** The SHA-256 of the archive that it has taken last; empty if there was none. */
+  readonly taken: string;
+  /** The SHA-256 of the archive that the last task has brought, if the volume has not taken it. */
+  readonly declined: string;
+}
+export declare const CarriedVolumeState: MessageType<CarriedVolumeState>;
+export declare function createCarriedVolumeState(init?: Partial<CarriedVolumeState>): CarriedVolumeState;
+export declare function readCarriedVolumeState(reader: Reader, end: number): CarriedVolumeState;
+export declare function writeCarriedVolumeState(message: CarriedVolumeState, writer: Writer): Writer;
+
 export interface ReadLogsRequest {
   /** Only in the first request. */
   readonly selection: LogSelection | undefined;
@@ -1855,6 +1888,7 @@ export declare const AgentService: {
     readonly backupVolume: Method<BackupVolumeRequest, BackupVolumeResponse, false, true>;
     readonly restoreVolume: Method<RestoreVolumeRequest, RestoreVolumeResponse, true, false>;
     readonly removeVolume: Method<RemoveNodeVolumeRequest, RemoveNodeVolumeResponse, false, false>;
+    readonly inspectMounts: Method<InspectMountsRequest, InspectMountsResponse, false, false>;
     readonly adoptVolumes: Method<AdoptVolumesRequest, AdoptVolumesResponse, false, false>;
     readonly stageVolumes: Method<StageVolumesRequest, VolumeWorkResponse, false, false>;
     readonly sendVolume: Method<TransferRequest, TransferResponse, true, true>;

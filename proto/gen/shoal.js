@@ -193,6 +193,103 @@ export function readRemoveNodeVolumeResponse(r, end) {
 }
 export const RemoveNodeVolumeResponse = messageType('shoal.v1.RemoveNodeVolumeResponse', createRemoveNodeVolumeResponse, writeRemoveNodeVolumeResponse, readRemoveNodeVolumeResponse);
 
+export function createInspectMountsRequest(init) {
+  return { bindSources: emptyList, volumes: emptyList, ...init };
+}
+export function writeInspectMountsRequest(m, w) {
+  if (m.bindSources !== emptyList) for (const v of m.bindSources) w.uint32(10).string(v);
+  if (m.volumes !== emptyList) for (const v of m.volumes) w.uint32(18).string(v);
+  return w;
+}
+export function readInspectMountsRequest(r, end) {
+  const m = createInspectMountsRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.bindSources = withElement(m.bindSources, r.string());
+        break;
+      }
+      case 2: {
+        m.volumes = withElement(m.volumes, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const InspectMountsRequest = messageType('shoal.v1.InspectMountsRequest', createInspectMountsRequest, writeInspectMountsRequest, readInspectMountsRequest);
+
+export function createInspectMountsResponse(init) {
+  return { missingSources: emptyList, volumes: emptyList, ...init };
+}
+export function writeInspectMountsResponse(m, w) {
+  if (m.missingSources !== emptyList) for (const v of m.missingSources) w.uint32(10).string(v);
+  if (m.volumes !== emptyList) for (const v of m.volumes) writeCarriedVolumeState(v, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readInspectMountsResponse(r, end) {
+  const m = createInspectMountsResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.missingSources = withElement(m.missingSources, r.string());
+        break;
+      }
+      case 2: {
+        m.volumes = withElement(m.volumes, readCarriedVolumeState(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const InspectMountsResponse = messageType('shoal.v1.InspectMountsResponse', createInspectMountsResponse, writeInspectMountsResponse, readInspectMountsResponse);
+
+export function createCarriedVolumeState(init) {
+  return { name: '', isWritten: false, taken: '', declined: '', ...init };
+}
+export function writeCarriedVolumeState(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.isWritten !== false) w.uint32(16).bool(m.isWritten);
+  if (m.taken !== '') w.uint32(26).string(m.taken);
+  if (m.declined !== '') w.uint32(34).string(m.declined);
+  return w;
+}
+export function readCarriedVolumeState(r, end) {
+  const m = createCarriedVolumeState();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.isWritten = r.bool();
+        break;
+      }
+      case 3: {
+        m.taken = r.string();
+        break;
+      }
+      case 4: {
+        m.declined = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CarriedVolumeState = messageType('shoal.v1.CarriedVolumeState', createCarriedVolumeState, writeCarriedVolumeState, readCarriedVolumeState);
+
 export function createReadLogsRequest(init) {
   return { selection: undefined, tasks: emptyList, ...init };
 }
@@ -5573,6 +5670,14 @@ export const AgentService = {
       path: '/shoal.v1.Agent/RemoveVolume',
       request: RemoveNodeVolumeRequest,
       response: RemoveNodeVolumeResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    inspectMounts: {
+      path: '/shoal.v1.Agent/InspectMounts',
+      request: InspectMountsRequest,
+      response: InspectMountsResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

@@ -57,6 +57,8 @@ export const referencesMax = 500;
 export const genericResourcesMax = 100;
 /** For the short lists of a container: groups, capabilities, ulimits, sysctls, DNS servers. */
 export const shortListMax = 200;
+/** The sources and volumes in one question to a node, which must fit into one message. */
+export const inspectedMountsMax = 200;
 
 /** With less, a container gets no usable CPU time. */
 export const nanoCpusMin = 1_000_000;

@@ -1,5 +1,6 @@
 /** What the API shows of one node: the daemon, its containers, images, volumes and networks. */
 
+import type { nodeMountsJson } from '#services/api/convert/node-mounts';
 import type { ArchiveStatus } from '../api/archive/types.ts';
 import type { clusterVolumesJson } from '../api/convert/cluster-volumes.ts';
 import type { containerJson, containerSummaryJson } from '../api/convert/container.ts';
@@ -37,6 +38,7 @@ export type FoundImageJson = ReturnType<typeof foundJson>;
 
 export type VolumeJson = ReturnType<typeof volumeJson>;
 /** An item of `GET /shoal/v1/volumes`, which lists the volumes of all nodes. */
+export type NodeMountsJson = ReturnType<typeof nodeMountsJson>;
 export type NodeVolumeJson = Item<ReturnType<typeof clusterVolumesJson>>;
 
 /** What the daemon asks of the client during a build. */

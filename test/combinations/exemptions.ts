@@ -63,6 +63,9 @@ export const exemptions: Readonly<Record<string, readonly (keyof typeof settings
   ],
   'it changes what a container has, and narrows its nodes at most as a constraint does': [
     'secretEnv',
+    'files',
+    'filesVolumes',
+    'volumesNear',
     'runtime',
     'privileged',
     'devices',

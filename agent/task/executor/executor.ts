@@ -3,8 +3,8 @@
  * container. Every operation can be repeated; it keeps what exists already.
  */
 
-import { pause, sleep, within } from '#lib/clock';
-import { explain, ShoalError } from '#lib/errors';
+import { sleep, within } from '#lib/clock';
+import { ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
 import { abortable, settleAll } from '#lib/signal';
@@ -41,6 +41,8 @@ import type { ContainerSpec, NodeDescription, PortConfig, Task } from '#proto/ge
 import { MountType, TaskState } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { isRouted } from '#proto/model/edge/routes';
+import type { Owner } from '#proto/model/files/archive';
+import { carriedOf, carriesFiles } from '#proto/model/files/carried';
 import { removedLogMs } from '#proto/model/logging/removed-log';
 import { hasPrimaryCheck } from '#proto/model/primary';
 import { unhealthyGraceMs } from '#proto/model/ready';
@@ -57,6 +59,14 @@ import type {
   StartObserver,
   WatchOutcome,
 } from '../types.ts';
+import { Adoptions } from './adoptions.ts';
+import {
+  checkCarried,
+  filesOwnerOf,
+  treesOf,
+  uncoveredVolumes,
+  volumeUsesOf,
+} from './carried-files.ts';
 import { followChecks } from './checks.ts';
 import { containerIdOf, containerRequest, hostnameOf } from './container-request.ts';
 import { viewOf } from './container-view.ts';
@@ -72,8 +82,6 @@ import { aliasEntries, networkingOf } from './task-networking.ts';
  */
 const containerOperationsMax = 8;
 const healthChecksMax = 4;
-/** Short, because a container gets no traffic from the mesh until its network is taken over. */
-const adoptRetryMs = 2_000;
 /** A release takes milliseconds. After this time it hangs, and the start fails at the taken port. */
 const portWaitMsMax = 30_000;
 /** 128 plus the number of SIGKILL. */
@@ -114,13 +122,13 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   readonly #health = new Map<string, HealthReport>();
   /** Containers whose files this process has written for their coming start. */
   readonly #prepared = new Set<string>();
-  /** The pids of running containers whose network could not be taken over, by container id. */
-  readonly #unadopted = new Map<string, number>();
+  readonly #adoptions: Adoptions;
   /** Ended tasks that are giving up their networks and host ports. */
   readonly #releases = new Map<Promise<void>, Task>();
 
   constructor(deps: ExecutorDeps) {
     this.#deps = deps;
+    this.#adoptions = new Adoptions(deps);
     const onPulled = (image: ImageInfo): void =>
       deps.runtime.emit({ kind: 'pull', id: image.configDigest, image });
     this.#images = new ImagePuller({ ...deps, images: deps.runtime.images, onPulled });
@@ -146,10 +154,10 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     // The runtime records an exit a moment after it happened, or after its own start.
     const isUnrecorded = info?.state === 'exited' && info.exit === undefined;
     const view = viewOf(isUnrecorded ? { ...info, exit: await containers.wait(id, signal) } : info);
-    if (view.kind !== 'running') this.#unadopted.delete(id);
+    if (view.kind !== 'running') this.#adoptions.forget(id);
     const unmounting = info?.state === 'exited' && this.#deps.taskFiles.unmountAfter(info);
     if (unmounting) await abortable(unmounting, signal);
-    if (view.kind === 'running') await this.#adopt(task, view.pid);
+    if (view.kind === 'running') await this.#adoptions.adopt(task, view.pid);
     else if ((view.kind === 'exited' || !shouldRun) && !this.holdsNetwork(task)) {
       // `release` follows only for a task with an address. One on the host's network has none.
       await this.#removeSecrets(task);
@@ -168,6 +176,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     // The leader cannot place a task by names that are over their budget, so make no such volume.
     expandNames(nodeBoundSources(task.spec), context);
     dependencies.filesOf(spec, task.id, context);
+    checkCarried(task, spec, dependencies);
     const auth = parseRegistryAuth(spec.pullOptions?.registryAuth ?? '');
     const waiter = { taskId: task.id, stack: stackOf(task.serviceAnnotations), signal, onStatus };
     const imageAndMounts = async (): Promise<[ImageInfo, MountRequest[], object]> => {
@@ -176,7 +185,8 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       const admitted = await imageGate.admit(spec.image, found, { ...waiter, login: auth });
       const input = {
         mounts: inherited.mounts,
-        imageVolumes: found.volumes,
+        imageVolumes: uncoveredVolumes(spec, found),
+        carriedVolumes: carriedOf(spec.labels).volumes.map(({ volume }) => volume),
         taskId: task.id,
         context,
         localVolumes: task.localVolumes,
@@ -194,7 +204,8 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       imageAndMounts(),
       this.#deps.network.attach(containerIdOf(task.id), networkingOf(task)),
     ]);
-    const files = await this.#writeFiles(task, spec, attachment);
+    const filesOwner = await filesOwnerOf(task, image, runtime.images);
+    const files = await this.#writeFiles(task, spec, attachment, filesOwner);
     const base = containerRequest(task, spec, {
       image: image.name,
       imageDigest: image.targetDigest,
@@ -205,7 +216,11 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       netnsPath: attachment.netnsPath,
       defaults: this.#deps.defaults,
     });
-    const request = await this.complete(task, { ...base, ...admitted });
+    const request = await this.complete(task, {
+      ...base,
+      ...admitted,
+      ...(filesOwner && { filesOwner }),
+    });
     await this.#creations.run(() => runtime.containers.create(request), signal);
     this.#prepared.add(request.id);
   }
@@ -222,7 +237,13 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     if (hasPrimaryCheck(task.spec)) this.#deps.onPrimaryCheck(task.id, false);
     // After a restart of the node, the namespace and the files on the tmpfs are gone.
     const attachment = await network.attach(id, networkingOf(task));
-    if (!this.#prepared.delete(id)) await this.#writeFiles(task, specOf(task), attachment);
+    const owner = carriesFiles(task.spec)
+      ? (await runtime.containers.inspect(id))?.request.filesOwner
+      : undefined;
+    if (!this.#prepared.delete(id)) await this.#writeFiles(task, specOf(task), attachment, owner);
+    // The task that this one replaces has ended by now, so its volumes show what it has written.
+    for (const use of owner ? volumeUsesOf(task, specOf(task), owner, this.#deps.dependencies) : [])
+      await taskFiles.carriedVolumes.ready(use);
     // Managers start a replacement once the old task has ended, and that may still have its ports.
     const held = [...this.#releases].filter(([, ended]) => shareHostPort(ended, task));
     if (held.length > 0) {
@@ -271,9 +292,9 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       ?.then((detail): WatchOutcome => ({ kind: 'unhealthy', detail }));
     const observers = { ready, onPrimaryCheck: this.#deps.onPrimaryCheck };
     const asked = starting ? [] : followChecks(task, this.#probeDeps(id), observers, both);
-    if (!isProbed && !broken && asked.length === 0 && !this.#unadopted.has(id)) return ended;
+    if (!isProbed && !broken && asked.length === 0 && !this.#adoptions.hasFailed(id)) return ended;
     const probed = isProbed ? this.#probe(id, check, starting, both) : undefined;
-    const adopted = this.#keepAdopting(task, both);
+    const adopted = this.#adoptions.keepAdopting(task, both);
     try {
       return await Promise.race([ended, probed ?? ended, broken ?? ended, ...asked]);
     } finally {
@@ -419,42 +440,12 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     await taskFiles.remove(taskId, containerId);
   }
 
-  /** Takes over the network of a container that kept running while the agent was away. */
-  async #adopt(task: Task, pid: number): Promise<void> {
-    const id = containerIdOf(task.id);
-    const { network, log } = this.#deps;
-    if (network.find(id) !== undefined && !this.#unadopted.has(id)) return;
-    try {
-      await network.attach(id, networkingOf(task));
-      await network.publish(id, taskName(task), hostPortRequests(task));
-      network.started(id, pid);
-      if (this.#unadopted.delete(id)) log.info('network was taken over', { task: task.id });
-    } catch (error) {
-      // The container runs anyway, and `watch` tries again. Only the first failure is logged.
-      if (this.#unadopted.has(id)) return;
-      this.#unadopted.set(id, pid);
-      log.warn('network of a running container could not be taken over', {
-        task: task.id,
-        err: explain(error),
-      });
-    }
-  }
-
-  /** Repeats a failed `#adopt` until it succeeds or the signal aborts. Never rejects. */
-  async #keepAdopting(task: Task, signal: AbortSignal): Promise<void> {
-    const id = containerIdOf(task.id);
-    for (let pid = this.#unadopted.get(id); pid !== undefined; pid = this.#unadopted.get(id)) {
-      await pause(this.#deps.clock, adoptRetryMs, signal);
-      if (signal.aborted) return;
-      await this.#adopt(task, pid);
-    }
-  }
-
   /** Writes the agent's own files for the container: the files in /etc, secrets and configs. */
   async #writeFiles(
     task: Task,
     spec: ContainerSpec,
     attachment: TaskAttachment,
+    filesOwner: Owner | undefined,
   ): Promise<MountRequest[]> {
     const context = templateContextOf(task, this.#deps.describeNode());
     const { containerId } = attachment;
@@ -476,7 +467,8 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     };
     const etc = await taskFiles.writeEtc(containerId, input, spec.readOnly ? 'ro' : 'rw');
     const secrets = dependencies.filesOf(spec, task.id, context);
-    return [...(await taskFiles.secrets.write(containerId, secrets)), ...etc];
+    const trees = filesOwner ? treesOf(task, spec, filesOwner, dependencies) : [];
+    return [...(await taskFiles.secrets.write(containerId, secrets, trees)), ...etc];
   }
 }
 

@@ -47,6 +47,7 @@ function bench(copier: ImagePullerDeps['copier'] = noCopies) {
     },
     importArchive: async () => [],
     copyOut: async () => false,
+    users: async () => ({ passwd: '', group: '' }),
     tag: async () => {},
     remove: async () => ({ untagged: [], deleted: [] }),
   };

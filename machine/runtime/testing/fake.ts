@@ -235,6 +235,7 @@ export class FakeRuntime implements Runtime {
         if (info === undefined) throw new ShoalError('not_found', `No such image: ${reference}`);
         return this.#copyOut(info.name, path, target);
       },
+      users: async () => ({ passwd: 'app:x:1000:1001::/:/bin/sh\n', group: '' }),
       tag: async (reference, name) => {
         const info = this.#find(reference);
         if (info === undefined) throw new ShoalError('not_found', `No such image: ${reference}`);

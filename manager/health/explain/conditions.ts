@@ -52,6 +52,7 @@ const descriptions: Readonly<Record<FilterName, Describe>> = {
     [...new Set(task.spec?.placement?.constraints)].map((text) => constraint(scope, task, text)),
   'host-access': feature('needs privileges, devices or host namespaces', 'Run a current shoald on'),
   'secret-env': feature('has secrets as variables', 'Run a current shoald on'),
+  'carried-files': feature('has carried paths', 'Run a current shoald on'),
   'http-check': feature('has an HTTP health check', 'Run a current shoald on'),
   'primary-check': feature('has a primary check', 'Run a current shoald on'),
   'ready-check': feature('has a ready check', 'Run a current shoald on'),

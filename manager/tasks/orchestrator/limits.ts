@@ -55,3 +55,6 @@ export const lateReportMs = 2_000;
  * that delete the objects of a stack one after the other take much less time.
  */
 export const unusedVersionPeriodMs = 10 * 60_000;
+
+/** Each version may take 8 MB of the store. */
+export const carriedVersionsKept = 3;

@@ -31,8 +31,8 @@ export function isAbandoned(task: Task): boolean {
 /** The service's labels for tasks that wait for the node with their volumes. */
 function movesOf(service: Service | undefined): string {
   const labels = service?.spec?.annotations?.labels;
-  const { volumesAway, volumesDrain, volumesTogether, volumesShared } = settings;
-  return [volumesAway, volumesDrain, volumesTogether, volumesShared]
+  const { volumesAway, volumesDrain, volumesTogether, volumesShared, volumesNear } = settings;
+  return [volumesAway, volumesDrain, volumesTogether, volumesShared, volumesNear]
     .map(({ name }) => labels?.[name])
     .join(' ');
 }

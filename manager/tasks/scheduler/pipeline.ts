@@ -8,6 +8,7 @@ import type { Task } from '#proto/gen/swarm';
 import type { Reason } from '#proto/model/reasons/sentences';
 import type { VolumeHolds } from '#proto/model/volumes/holds';
 import {
+  carriedFilesFilter,
   encryptionFilter,
   hostAccessFilter,
   httpCheckFilter,
@@ -51,6 +52,7 @@ export const filterMakers = {
   constraint: constraintFilter,
   'host-access': hostAccessFilter,
   'secret-env': secretEnvFilter,
+  'carried-files': carriedFilesFilter,
   'http-check': httpCheckFilter,
   'primary-check': primaryCheckFilter,
   'ready-check': readyCheckFilter,

@@ -23,6 +23,7 @@ import { planReplacements } from './replacements.ts';
 import { makePicker } from './spread.ts';
 import { planByFolder } from './volumes/folder-plan.ts';
 import { keepsRoom, withKeptRoom } from './volumes/kept-room.ts';
+import { planNear } from './volumes/near.ts';
 import type { RemovedWriters } from './volumes/removed-writers.ts';
 import { joinOtherService, planTogether } from './volumes/together.ts';
 import { planByVolumes, waitForOperation } from './volumes/volume-plan.ts';
@@ -74,7 +75,9 @@ function planGroup(
   const hasData = localDataOf(first.spec, spec).length > 0;
   const isTogether = hasData && staysTogether(spec);
   const byData = (task: Task): Decision | undefined =>
-    planByFolder(task, input) ?? (isTogether ? joinOtherService(task, input) : undefined);
+    planByFolder(task, input) ??
+    (isTogether ? joinOtherService(task, input) : undefined) ??
+    planNear(task, input);
   const planFree = (tasks: readonly Task[]): Decision[] => {
     // After a takeover, Docker has written last.
     const { decisions, left } = planByFormerNodes(tasks, formerNodes, pipeline, nodes);

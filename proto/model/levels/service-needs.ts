@@ -7,6 +7,7 @@ import { mountsWithBackups } from '../backups/labels.ts';
 import { hasFallback } from '../edge/named-routes.ts';
 import { optionName, optionNamesIn, optionSettings } from '../edge/option-labels.ts';
 import { hasRoutes } from '../edge/routes.ts';
+import { carriesFiles } from '../files/carried.ts';
 import { httpCheckOf } from '../http-check.ts';
 import { hasPrimaryCheck } from '../primary.ts';
 import { hasReadyCheck } from '../ready.ts';
@@ -62,6 +63,7 @@ const needs: readonly Need[] = [
   need('automaticRecovery', 'automatic recovery', (spec) => recoveryPolicyOf(spec) !== undefined),
   need('sharedVolumes', 'replicas that stay together', staysTogether),
   need('primaryChecks', 'a primary check', ({ task }) => hasPrimaryCheck(task)),
+  need('carriedFiles', 'carried paths', ({ task }) => carriesFiles(task)),
   need('readyChecks', 'a ready check', ({ task }) => hasReadyCheck(task)),
   need(
     'httpCheckHosts',

@@ -74,6 +74,8 @@ const levels = {
   /** One-off tasks that run without a client, such as the job that moves the floating address. */
   unattendedTasks: 5,
 
+  /** The files of a project reach the nodes in secrets, and nodes report on mounts. */
+  carriedFiles: 6,
   /** The node follows the leader's verdict on which nodes are less fit. */
   fitness: 6,
   /** Unverified addresses exclude, and a rule remembers which logins its exclusions have ended. */

@@ -14,6 +14,7 @@ import {
   floatingAddresses,
   routerIdMax,
 } from '../edge/edge-values.ts';
+import { carriedVolume, mountedArchive } from '../files/values.ts';
 import { parseGpus } from '../host-access/gpus.ts';
 import { signatureRules } from '../images/signature-label.ts';
 import { deviceKey } from '../kernel/devices.ts';
@@ -43,6 +44,7 @@ const data = rowsOf('data', 'operator', 'service');
 const drains = rowsOf('drains', 'operator', 'service', 'node');
 const backups = rowsOf('backups', 'operator', 'mount');
 const secrets = rowsOf('secrets', 'operator', 'container');
+const files = rowsOf('files', 'operator', 'container');
 const health = rowsOf('health', 'operator', 'container');
 const primary = rowsOf('primary', 'operator', 'container');
 const ready = rowsOf('ready', 'operator', 'container');
@@ -214,6 +216,10 @@ export const settings = {
     initial: '',
     help: 'Targets of mounts whose data needs no care: a shared file system, or a cache of each node',
   }),
+  volumesNear: data('shoal.volumes.near', list(text('the name of a volume')), {
+    initial: '',
+    help: 'Volumes of the stack on whose node a replica starts if it has no data yet',
+  }),
   volumesDrain: drains('shoal.volumes.drain', word('wait', 'move', 'keep'), {
     initial: 'wait',
     help: 'Whether tasks with volumes on a drained node stop and wait, move with them, or run on',
@@ -254,6 +260,14 @@ export const settings = {
     },
     compose: ['secrets.env'],
     help: 'Set a variable from a secret (VARIABLE=SECRET), or all of a secret env file (SECRET)',
+  }),
+  files: files('shoal.files', list(mountedArchive), {
+    initial: '',
+    help: 'Read-only files of the project, which `stack deploy --carry-paths` keeps in secrets',
+  }),
+  filesVolumes: files('shoal.files.volumes', list(carriedVolume), {
+    initial: '',
+    help: 'Volumes that `stack deploy --carry-paths` has made of writable paths of the project',
   }),
   healthHttp: health('shoal.health-http', httpCheck, {
     flag: '--health-http <address>',

@@ -14,6 +14,7 @@ import {
   UpdateConfigFailureAction,
 } from '#proto/gen/swarm';
 import { validateDependsOn } from '../depends-on.ts';
+import { validateCarried } from '../files/carried.ts';
 import { validateHttpCheck } from '../http-check.ts';
 import { parseFollowPolicy } from '../images/follow.ts';
 import { completionsMax, portMax, portsMax, replicasMax } from '../limits.ts';
@@ -81,6 +82,7 @@ const topicChecks = [
   [settings.route, validateRoutes],
   [settings.imageFollow, parseFollowPolicy],
   [settings.secretEnv, validateSecretEnv],
+  [settings.files, validateCarried],
   [settings.healthHttp, validateHttpCheck],
   [settings.primaryHttp, validatePrimaryCheck],
   [settings.readyHttp, validateReadyCheck],

@@ -9,6 +9,7 @@ import { deploymentRoutes } from './cluster/deployments.ts';
 import { edgeRoutes } from './cluster/edge.ts';
 import { insideTaskRoutes } from './cluster/inside-tasks.ts';
 import { logRoutes } from './cluster/logs.ts';
+import { mountRoutes } from './cluster/mounts.ts';
 import { nodeRoutes } from './cluster/nodes.ts';
 import { oneOffRoutes } from './cluster/one-off.ts';
 import { portForwardRoutes } from './cluster/port-forward.ts';
@@ -80,6 +81,7 @@ export const routeTable: Routes = withAudit([
   ...logRoutes,
   ...archiveRoutes,
   ...clusterVolumeRoutes,
+  ...mountRoutes,
   ...storageRoutes,
   ...volumeArchiveRoutes,
   ...takeoverStepRoutes,

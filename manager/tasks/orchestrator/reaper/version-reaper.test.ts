@@ -20,9 +20,10 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { carriedPathLabel } from '#proto/model/files/carried';
 import { settings } from '#proto/model/settings/table';
 import { unusedVersionPeriodMs } from '../limits.ts';
-import { VersionReaper } from './version-reaper.ts';
+import { unusedVersions, VersionReaper } from './version-reaper.ts';
 
 const annotationsOf = (name: string): Annotations =>
   Annotations.create({
@@ -81,4 +82,21 @@ test('versions: nothing uses one at two checks → deleted; used, newest and own
   } finally {
     await reaper.stop();
   }
+});
+
+test('versions: carried files → the newest three stay, until the stack no longer has the path', async () => {
+  const store = createTestStore(new FakeClock());
+  const piece = (name: string): Secret => {
+    const replaced = name.includes('.v') && { [settings.versionOf.name]: 'html-1' };
+    const labels = { [carriedPathLabel]: './html', ...replaced };
+    const annotations = Annotations.create({ name, labels });
+    return Secret.create({ id: name, spec: SecretSpec.create({ annotations }) });
+  };
+  const versions = [8, 9, 10, 11, 12].map((number) => `html-1.v${number}`);
+  await store.update((tx) => {
+    for (const name of ['html-1', ...versions]) tx.create('secret', piece(name));
+  });
+  assert.deepEqual(unusedVersions(store.view), versions.slice(0, 2));
+  await store.update((tx) => tx.remove('secret', 'html-1'));
+  assert.deepEqual(unusedVersions(store.view).toSorted(), versions.toSorted());
 });

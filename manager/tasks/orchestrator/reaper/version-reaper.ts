@@ -2,12 +2,14 @@
  * Deletes replaced versions of secrets and configs that nothing uses any more. One that has just
  * become unused is kept for a while, because a client that removes a stack deletes it itself.
  */
+import { groupBy } from '#lib/collections';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { RandomLoopDeps } from '#manager/state/loop/leader-loop';
 import type { ReadTx } from '#manager/state/store/types';
-import type { TaskSpec } from '#proto/gen/swarm';
-import { replacedName } from '#proto/model/revision/data-version';
-import { unusedVersionPeriodMs } from '../limits.ts';
+import type { Secret, TaskSpec } from '#proto/gen/swarm';
+import { carriedPathLabel } from '#proto/model/files/carried';
+import { replacedName, versionNumber } from '#proto/model/revision/data-version';
+import { carriedVersionsKept, unusedVersionPeriodMs } from '../limits.ts';
 import { hasEnded } from '../task.ts';
 
 const tables = ['secret', 'config'] as const;
@@ -21,6 +23,20 @@ function dataIdsOf(task: TaskSpec | undefined): string[] {
   ];
 }
 
+/** The newest versions of carried files stay for `stack rollback`, as long as the stack has them. */
+function keptCarriedVersions(view: ReadTx): string[] {
+  const numberOf = ({ spec }: Secret): number => versionNumber(spec?.annotations?.name ?? '');
+  const carried = view.secret
+    .all()
+    .filter(({ spec }) => spec?.annotations?.labels[carriedPathLabel] !== undefined);
+  return [...groupBy(carried, replacedName)]
+    .filter(([name]) => name !== undefined && view.secret.where('name', name).length > 0)
+    .flatMap(([, all]) =>
+      all.toSorted((a, b) => numberOf(b) - numberOf(a)).slice(0, carriedVersionsKept),
+    )
+    .map(({ id }) => id);
+}
+
 /**
  * Returns the ids of replaced versions that no service has in its spec or could roll back to, and
  * no task needs.
@@ -30,7 +46,7 @@ export function unusedVersions(view: ReadTx): readonly string[] {
     view[table].all().filter((object) => replacedName(object) !== undefined),
   );
   if (versions.length === 0) return [];
-  const used = new Set<string>();
+  const used = new Set(keptCarriedVersions(view));
   const use = (spec: TaskSpec | undefined): void => {
     for (const id of dataIdsOf(spec)) used.add(id);
   };

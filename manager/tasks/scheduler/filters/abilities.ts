@@ -5,6 +5,7 @@
 
 import { MountType, type Node, type PluginDescription, type Task } from '#proto/gen/swarm';
 import { isRouted } from '#proto/model/edge/routes';
+import { carriesFiles } from '#proto/model/files/carried';
 import { needsHostAccess } from '#proto/model/host-access/policy';
 import { httpCheckOf } from '#proto/model/http-check';
 import { coveredImagesOf } from '#proto/model/images/signatures';
@@ -79,6 +80,11 @@ export function swapFilter({ spec }: Task): Filter | undefined {
 export function secretEnvFilter({ spec }: Task): Filter | undefined {
   if (!hasSecretEnv(spec)) return undefined;
   return requiring(hasFeature('secretVariables'), 'secrets as variables need a newer shoald');
+}
+
+export function carriedFilesFilter({ spec }: Task): Filter | undefined {
+  if (!carriesFiles(spec)) return undefined;
+  return requiring(hasFeature('carriedFiles'), 'carried paths need a newer shoald');
 }
 
 export function httpCheckFilter({ spec }: Task): Filter | undefined {

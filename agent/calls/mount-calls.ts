@@ -1,0 +1,35 @@
+/** Tells managers what a deployment's mounts would find on this node. */
+import { Limiter } from '#lib/limiter';
+import type { Handlers } from '#lib/rpc/types';
+import type { CarriedVolumes } from '#machine/volumes/carried/carried-volumes';
+import type { AgentService, CarriedVolumeState } from '#proto/gen/shoal';
+
+export interface MountCallsDeps {
+  readonly carriedVolumes: Pick<CarriedVolumes, 'stateOf'>;
+  hasBindSource(path: string): Promise<boolean>;
+}
+
+export function mountCalls({
+  carriedVolumes,
+  hasBindSource,
+}: MountCallsDeps): Required<Pick<Handlers<typeof AgentService>, 'inspectMounts'>> {
+  // A path on a share that hangs blocks a thread, and must not take a second one.
+  const lookups = new Limiter(1);
+  return {
+    inspectMounts: async (request, { signal }) => {
+      const missingSources: string[] = [];
+      for (const path of request.bindSources) {
+        // A path that cannot be examined may exist.
+        const look = (): Promise<boolean> => hasBindSource(path).catch(() => true);
+        if (!(await lookups.run(look, signal))) missingSources.push(path);
+      }
+      const volumes: CarriedVolumeState[] = [];
+      for (const name of request.volumes) {
+        signal.throwIfAborted();
+        const state = await carriedVolumes.stateOf(name);
+        if (state !== undefined) volumes.push({ name, ...state });
+      }
+      return { missingSources, volumes };
+    },
+  };
+}

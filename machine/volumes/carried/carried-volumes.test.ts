@@ -1,0 +1,142 @@
+import assert from 'node:assert/strict';
+import { chmod, mkdir, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import { join, posix } from 'node:path';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { systemDisk } from '#lib/disk/system-disk';
+import { sha256Hex } from '#lib/sha256';
+import { type ArchiveEntry, type Owner, packArchive } from '#proto/model/files/archive';
+import { type ArchiveBench, withBench } from '../testing/archive-bench.ts';
+import { CarriedVolumes, type VolumeUse } from './carried-volumes.ts';
+
+type Files = Readonly<Record<string, string>>;
+
+const own: Owner = [process.getuid?.() ?? 0, process.getgid?.() ?? 0];
+const asRoot = { skip: own[0] !== 0 && 'only root can give files away' };
+
+function archiveOf(files: Files): Buffer {
+  const folders = new Set(['.', ...Object.keys(files).map(posix.dirname)]);
+  const entry = (path: string, kind: ArchiveEntry['kind'], text = ''): ArchiveEntry => ({
+    ...{ path, kind, mode: kind === 'file' ? 0o640 : 0o750 },
+    data: Buffer.from(text),
+  });
+  return packArchive([
+    ...[...folders].map((path) => entry(path === '.' ? '' : path, 'folder')),
+    ...Object.entries(files).map(([path, text]) => entry(path, 'file', text)),
+  ]);
+}
+
+async function volumeIn(bench: ArchiveBench, name = 'html') {
+  const { mountpoint } = await bench.create(name);
+  const disk = { syncDirectory: systemDisk.syncDirectory, syncFileSystem: async () => {} };
+  const carried = new CarriedVolumes({ disk, volumes: bench.volumes });
+  const mounts = [{ subpath: '', writes: true }];
+  const at = (path: string): string => join(mountpoint, path);
+  return {
+    at,
+    start: (files: Files | undefined, use: Partial<VolumeUse> = {}) =>
+      carried.ready({ name, archive: files && archiveOf(files), user: own, mounts, ...use }),
+    state: () => carried.stateOf(name),
+    files: async (): Promise<Files> => {
+      const found: Record<string, string> = {};
+      for (const path of await readdir(mountpoint, { recursive: true })) {
+        if ((await stat(at(path))).isFile()) found[path] = await readFile(at(path), 'utf8');
+      }
+      return found;
+    },
+  };
+}
+
+test(
+  'carried volumes: edits and a rollback → followed, with modes, until a program writes',
+  asRoot,
+  () =>
+    withBench(async (bench) => {
+      const volume = await volumeIn(bench);
+      const [first, second] = [{ index: '1', 'css/a': 'a' }, { index: '2' }];
+      for (const files of [first, second, first]) {
+        await volume.start(files);
+        assert.deepEqual(await volume.files(), files);
+      }
+      assert.equal((await stat(volume.at('css/a'))).mode & 0o777, 0o640);
+      // Neither counts as writing.
+      await mkdir(volume.at('cache'));
+      await chmod(volume.at('index'), 0o600);
+      const taken = sha256Hex(archiveOf(first));
+      assert.deepEqual(await volume.state(), { taken, declined: '', isWritten: false });
+
+      await writeFile(volume.at('cache/upload'), 'data');
+      await volume.start(second);
+      assert.deepEqual(await volume.files(), { ...first, 'cache/upload': 'data' });
+      const declined = sha256Hex(archiveOf(second));
+      assert.deepEqual(await volume.state(), { taken, declined, isWritten: true });
+      await volume.start(first);
+      assert.deepEqual(await volume.state(), { taken, declined: '', isWritten: true });
+    }),
+);
+
+test(
+  'carried volumes: any starts and writes → no data is lost, and no edit without a trace',
+  asRoot,
+  () => {
+    const names = fc.constantFrom('a', 'b', 'c');
+    const steps = fc.oneof(
+      fc.record({ start: fc.dictionary(names, fc.constantFrom('1', '2'), { minKeys: 1 }) }),
+      fc.record({ write: names }),
+      fc.record({ remove: names }),
+    );
+    let count = 0;
+    return withBench((bench) => {
+      const property = fc.asyncProperty(fc.array(steps, { maxLength: 6 }), async (all) => {
+        const volume = await volumeIn(bench, `v${count++}`);
+        for (const step of all) {
+          if ('write' in step) await writeFile(volume.at(step.write), 'data');
+          if ('remove' in step) await rm(volume.at(step.remove), { force: true });
+          if (!('start' in step)) continue;
+          const before = await volume.files();
+          await volume.start(step.start);
+          const [after, state] = [await volume.files(), await volume.state()];
+          const digest = sha256Hex(archiveOf(step.start));
+          if (Object.values(before).includes('data')) assert.deepEqual(after, before);
+          if (!state?.isWritten) assert.deepEqual(after, { ...step.start });
+          assert.ok([state?.taken, state?.declined].includes(digest));
+        }
+      });
+      return fc.assert(property, { seed: 1, numRuns: 40 });
+    });
+  },
+);
+
+test(
+  'carried volumes: a reader starts before the writer → the files pass to the writer, and stay',
+  asRoot,
+  () =>
+    withBench(async (bench) => {
+      const volume = await volumeIn(bench);
+      const ownerAfter = async (user: Owner, writes: boolean): Promise<number> => {
+        await volume.start({ a: '1' }, { user, mounts: [{ subpath: '', writes }] });
+        return (await stat(volume.at('a'))).uid;
+      };
+      assert.equal(await ownerAfter([101, 101], false), 0);
+      assert.equal(await ownerAfter([1000, 1000], true), 1000);
+      assert.equal(await ownerAfter([0, 0], true), 1000);
+      assert.equal(await ownerAfter([33, 33], true), 1000);
+    }),
+);
+
+test(
+  'carried volumes: a missing subpath → made for the user, and never outside the volume',
+  asRoot,
+  () =>
+    withBench(async (bench) => {
+      const volume = await volumeIn(bench);
+      const start = (subpath: string) =>
+        volume.start(undefined, { user: [999, 70], mounts: [{ subpath, writes: true }] });
+      await start('db/main');
+      const { uid, gid } = await stat(volume.at('db/main'));
+      assert.deepEqual([uid, gid, (await stat(volume.at('db'))).uid], [999, 70, 0]);
+      await symlink(bench.directory, volume.at('away'));
+      await start('away/planted');
+      assert.deepEqual(await readdir(bench.directory), ['volumes']);
+    }),
+);

@@ -1,0 +1,144 @@
+/** Keeps the volumes that stand for paths of a project in step with that project's files. */
+import { chown, open, opendir } from 'node:fs/promises';
+import type { Disk } from '#lib/disk/disk';
+import { ShoalError } from '#lib/errors';
+import { entryPath, FileError, makeDirectories, toBytes } from '#lib/files/walk';
+import { KeyedMutex } from '#lib/keyed-mutex';
+import { sha256Hex } from '#lib/sha256';
+import { type Owner, unpackArchive } from '#proto/model/files/archive';
+import type { Volume } from '../records.ts';
+import type { LocalVolumes } from '../volumes.ts';
+import { contentOfArchive, contentOfVolume } from './content.ts';
+import { decide, isSettled, type Mark, type Offer, root } from './decide.ts';
+import { readMark, writeMark } from './marks.ts';
+import { writeEntries } from './write-entries.ts';
+
+/** What a task that is about to start needs of such a volume. */
+export interface VolumeUse {
+  readonly name: string;
+  readonly archive: Uint8Array | undefined;
+  readonly user: Owner;
+  /** The container's mounts of the volume. The subpath is empty for the whole volume. */
+  readonly mounts: readonly { readonly subpath: string; readonly writes: boolean }[];
+}
+
+export interface CarriedState extends Pick<Mark, 'taken' | 'declined'> {
+  /** Whether the volume has other files than the project has given it. */
+  readonly isWritten: boolean;
+}
+
+export interface CarriedVolumesDeps {
+  readonly disk: Pick<Disk, 'syncDirectory' | 'syncFileSystem'>;
+  readonly volumes: Pick<LocalVolumes, 'find' | 'hold' | 'replace' | 'use'>;
+}
+
+export class CarriedVolumes {
+  readonly #deps: CarriedVolumesDeps;
+  readonly #mutex = new KeyedMutex();
+
+  constructor(deps: CarriedVolumesDeps) {
+    this.#deps = deps;
+  }
+
+  /** Gives the volume the files of the archive if it may take them, and the folders to mount. */
+  ready(use: VolumeUse): Promise<void> {
+    const { name, archive, mounts, user } = use;
+    const { volumes } = this.#deps;
+    return this.#mutex.run(name, () =>
+      volumes.use([name], async () => {
+        const volume = await volumes.find(name);
+        if (volume === undefined) {
+          const reason = `volume ${name} is gone, or has another driver than local`;
+          throw new ShoalError('failed_precondition', `${reason}, so it cannot take carried files`);
+        }
+        if (archive !== undefined) await this.#offer(volume, archive, use);
+        for (const { subpath, writes } of mounts)
+          await provideFolder(volume, subpath, writes ? user : root);
+      }),
+    );
+  }
+
+  /** Undefined if the node has no such volume. */
+  async stateOf(name: string): Promise<CarriedState | undefined> {
+    const volume = await this.#deps.volumes.find(name);
+    if (volume === undefined) return undefined;
+    return this.#mutex.run(name, async () => {
+      const release = await this.#deps.volumes.hold([name], 'read');
+      try {
+        const { taken, declined, content } = await readMark(volume.mountpoint);
+        const isWritten = (await contentOfVolume(volume.mountpoint)) !== content;
+        return { taken, declined, isWritten };
+      } finally {
+        release();
+      }
+    });
+  }
+
+  async #offer(volume: Volume, archive: Uint8Array, { mounts, user }: VolumeUse): Promise<void> {
+    const { name, mountpoint } = volume;
+    const { disk, volumes } = this.#deps;
+    const entries = unpackArchive(archive);
+    if (entries[0]?.kind !== 'folder') {
+      throw new ShoalError('invalid_argument', `the archive for volume ${name} is not a folder`);
+    }
+    const offer: Offer = {
+      digest: sha256Hex(archive),
+      content: contentOfArchive(entries),
+      writer: mounts.some(({ writes }) => writes) ? user : root,
+    };
+    const before = await readMark(mountpoint);
+    if (isSettled(before, offer)) return;
+    const present = await contentOfVolume(mountpoint);
+    const { replaces, mark } = decide(before, offer, present);
+    if (replaces) {
+      await volumes.replace(name, {
+        // Other services may run with the volume. The task tries again, and then finds their data.
+        check: async () => {
+          if ((await contentOfVolume(mountpoint)) === present) return;
+          throw new ShoalError('aborted', `volume ${name} is being written to`);
+        },
+        write: async (directory) => {
+          await writeEntries(directory, entries, mark.owner);
+          await disk.syncFileSystem(directory, 'the carried files');
+        },
+        isUsed: async () => true,
+      });
+    }
+    await writeMark(mountpoint, mark);
+    await disk.syncDirectory(mountpoint);
+  }
+}
+
+/**
+ * Creates a missing folder, as Compose does. An empty folder of root passes to the container's user,
+ * who could otherwise not write to it.
+ */
+async function provideFolder(
+  { name, mountpoint }: Volume,
+  subpath: string,
+  [uid, gid]: Owner,
+): Promise<void> {
+  const top = await open(mountpoint);
+  try {
+    const place = await makeDirectories(top, toBytes(subpath), 0o755);
+    try {
+      const folder = entryPath(place.directory, '.');
+      if (uid !== 0 && place.stats?.uid === 0 && (await isEmpty(folder)))
+        await chown(folder, uid, gid);
+    } finally {
+      await place.close();
+    }
+  } catch (cause) {
+    // The subpath is a file.
+    if (cause instanceof FileError && cause.code === 'ENOTDIR') return;
+    const message = `volume ${name} cannot get the folder "${subpath}"`;
+    throw new ShoalError('failed_precondition', message, { cause });
+  } finally {
+    await top.close();
+  }
+}
+
+async function isEmpty(folder: Buffer): Promise<boolean> {
+  for await (const _ of await opendir(folder)) return false;
+  return true;
+}

@@ -1,0 +1,87 @@
+/**
+ * Computes a digest of the files in an archive or in a volume, which tells whether a program has
+ * written to the volume. It covers names and data. It leaves out modes, owners and empty folders,
+ * because many programs set those up at each start.
+ */
+import { constants, type FileHandle, open, opendir, readlink } from 'node:fs/promises';
+import { posix } from 'node:path';
+import { hasCode } from '#lib/errors';
+import { entryPath, pathOnly, toBytes } from '#lib/files/walk';
+import { sha256Hex } from '#lib/sha256';
+import { type ArchiveEntry, archiveBytesMax, archiveEntriesMax } from '#proto/model/files/archive';
+
+/** `path` is a byte string. */
+function lineOf(path: string, kind: ArchiveEntry['kind'], data: Uint8Array): string {
+  return JSON.stringify([path, kind, sha256Hex(data)]);
+}
+
+function digestOf(lines: string[]): string {
+  return sha256Hex(lines.sort().join('\n'));
+}
+
+export function contentOfArchive(entries: readonly ArchiveEntry[]): string {
+  const files = entries.filter(({ kind }) => kind !== 'folder');
+  return digestOf(files.map(({ path, kind, data }) => lineOf(toBytes(path), kind, data)));
+}
+
+export const noContent = digestOf([]);
+
+/** Containers may change the volume meanwhile, so no step follows a link or opens a device. */
+class VolumeReader {
+  readonly lines: string[] = [];
+  /** Programs may add some empty folders. */
+  #entriesLeft = 2 * archiveEntriesMax;
+  #bytesLeft = archiveBytesMax;
+
+  /** Returns false if the folder has what no archive can have. */
+  async readFolder(folder: FileHandle, path: string): Promise<boolean> {
+    for await (const { name } of await opendir(entryPath(folder, '.'), { encoding: 'latin1' })) {
+      if (--this.#entriesLeft < 0) return false;
+      if (!(await this.#readEntry(folder, name, posix.join(path, name)))) return false;
+    }
+    return true;
+  }
+
+  async #readEntry(folder: FileHandle, name: string, path: string): Promise<boolean> {
+    const entry = await open(entryPath(folder, name), pathOnly | constants.O_NOFOLLOW);
+    try {
+      const stats = await entry.stat();
+      if (stats.isDirectory()) return await this.readFolder(entry, path);
+      this.#bytesLeft -= stats.size;
+      if (this.#bytesLeft < 0) return false;
+      if (stats.isSymbolicLink()) {
+        this.lines.push(lineOf(path, 'link', await readlink(entryPath(folder, name), 'buffer')));
+      } else if (stats.isFile()) {
+        this.lines.push(lineOf(path, 'file', await readStart(entry, stats.size)));
+      } else return false;
+      return true;
+    } finally {
+      await entry.close();
+    }
+  }
+}
+
+/** Reads one byte more than `size`, which shows a file that has grown. */
+async function readStart(entry: FileHandle, size: number): Promise<Uint8Array> {
+  const file = await open(`/proc/self/fd/${entry.fd}`);
+  try {
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(size + 1), 0, size + 1, 0);
+    return buffer.subarray(0, bytesRead);
+  } finally {
+    await file.close();
+  }
+}
+
+/** Undefined if the volume has more than an archive can, or if its files change during the call. */
+export async function contentOfVolume(mountpoint: string): Promise<string | undefined> {
+  const root = await open(mountpoint);
+  const reader = new VolumeReader();
+  try {
+    return (await reader.readFolder(root, '')) ? digestOf(reader.lines) : undefined;
+  } catch (error) {
+    if (hasCode(error, 'ENOENT', 'EINVAL')) return undefined;
+    throw error;
+  } finally {
+    await root.close();
+  }
+}

@@ -1,0 +1,57 @@
+/**
+ * Decides whether a volume takes the files that a task brings. Pure. A volume follows the project
+ * until a program writes to it. From then on it holds data, and no file in it is replaced: even an
+ * unchanged one may belong to a database whose other files have changed.
+ */
+import type { Owner } from '#proto/model/files/archive';
+import { noContent } from './content.ts';
+
+/** What a volume remembers of the archives that tasks have brought. */
+export interface Mark {
+  /** The digest of the archive that it has taken last; empty if there was none. */
+  readonly taken: string;
+  /** The digest of the files in that archive. */
+  readonly content: string;
+  /** The user that got those files. */
+  readonly owner: Owner;
+  /** The digest of the archive that it has not taken, if the last task brought such a one. */
+  readonly declined: string;
+}
+
+export const root: Owner = [0, 0];
+export const noMark: Mark = { taken: '', content: noContent, owner: root, declined: '' };
+
+export interface Offer {
+  /** The digest of the archive. */
+  readonly digest: string;
+  /** The digest of its files. */
+  readonly content: string;
+  /** The user of the container; root if it only reads the volume. */
+  readonly writer: Owner;
+}
+
+export interface Decision {
+  readonly replaces: boolean;
+  readonly mark: Mark;
+}
+
+/** The first writer that is not root keeps the files, whichever service starts later. */
+function ownerAfter({ owner }: Mark, { writer }: Offer): Owner {
+  return owner[0] === 0 && writer[0] !== 0 ? writer : owner;
+}
+
+/** Whether the decision is known without reading the volume. */
+export function isSettled(mark: Mark, offer: Offer): boolean {
+  return mark.taken === offer.digest && !mark.declined && ownerAfter(mark, offer) === mark.owner;
+}
+
+/** `present` is the digest of the volume's files, if they have one. */
+export function decide(mark: Mark, offer: Offer, present: string | undefined): Decision {
+  const { digest, content } = offer;
+  const taken = { taken: digest, content, owner: ownerAfter(mark, offer), declined: '' };
+  // The files are those of the offer if a user has copied them in, or if a crash has lost the mark.
+  if (present === mark.content || present === content) return { replaces: true, mark: taken };
+  if (mark.taken === digest) return { replaces: false, mark: taken };
+  // An archive with only folders has no edit that the user could miss.
+  return { replaces: false, mark: { ...mark, declined: content === noContent ? '' : digest } };
+}

@@ -1,0 +1,23 @@
+/** Writes the entries of an archive of carried files to the disk. */
+import { chmod, lchown, mkdir, symlink, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { ArchiveEntry, Owner } from '#proto/model/files/archive';
+
+/**
+ * `root` becomes the first entry. No container may reach it yet, and only an empty folder may be
+ * there. Entries without an owner get `user`.
+ */
+export async function writeEntries(
+  root: string,
+  entries: readonly ArchiveEntry[],
+  user: Owner,
+): Promise<void> {
+  for (const { path, kind, mode, owner = user, data } of entries) {
+    const target = join(root, path);
+    if (kind === 'folder') await mkdir(target, { recursive: path === '' });
+    else if (kind === 'file') await writeFile(target, data, { flag: 'wx', mode: 0o600 });
+    else await symlink(Buffer.from(data), target);
+    await lchown(target, ...owner);
+    if (kind !== 'link') await chmod(target, mode);
+  }
+}

@@ -1,0 +1,43 @@
+/** The values of the labels `shoal.files` and `shoal.files.volumes`. */
+import type { ValueType } from '../settings/values.ts';
+
+/** An archive that the container gets as a read-only file or folder. */
+export interface MountedArchive {
+  readonly target: string;
+  readonly archive: string;
+}
+
+/** A volume that stands for a path of the project, with the archive of that path's content. */
+export interface CarriedVolume {
+  readonly volume: string;
+  readonly archive: string | undefined;
+}
+
+/** Escapes what would end an entry of the list. */
+export function mountedArchiveText({ target, archive }: MountedArchive): string {
+  return `${target.replace(/[%,=\p{Cc}\u2028\u2029]/gu, encodeURIComponent)}=${archive}`;
+}
+
+export const mountedArchive: ValueType<MountedArchive> = {
+  syntax: '/TARGET=ARCHIVE',
+  parse: (text) => {
+    const [, target, archive] = /^(\/[^=]+)=([\w.-]+)$/.exec(text) ?? [];
+    if (target !== undefined && archive !== undefined) {
+      return { target: decodeURIComponent(target), archive };
+    }
+    throw new Error(`${JSON.stringify(text)} is not /TARGET=ARCHIVE`);
+  },
+};
+
+export function carriedVolumeText({ volume, archive }: CarriedVolume): string {
+  return archive === undefined ? volume : `${volume}=${archive}`;
+}
+
+export const carriedVolume: ValueType<CarriedVolume> = {
+  syntax: 'VOLUME[=ARCHIVE]',
+  parse: (text) => {
+    const [, volume, archive] = /^([\w.-]+)(?:=([\w.-]+))?$/.exec(text) ?? [];
+    if (volume !== undefined) return { volume, archive };
+    throw new Error(`${JSON.stringify(text)} is not VOLUME[=ARCHIVE]`);
+  },
+};
