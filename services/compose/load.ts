@@ -56,7 +56,7 @@ export interface Project {
 
 /** The top-level key with the options of `shoal stack deploy`. Other programs ignore it. */
 export const optionsKey = 'x-shoal';
-const readOptions = shape({ rollback_on_failure: flag });
+const readOptions = shape({ carry_paths: flag, rollback_on_failure: flag });
 
 export interface Loaded {
   readonly options: ReturnType<typeof readOptions>;

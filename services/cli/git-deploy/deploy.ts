@@ -25,6 +25,7 @@ function flagsOf(
     decrypt: ageKey !== '',
     // A commit that leaves an image line alone must not move its service to another digest.
     resolveImage: 'changed',
+    isFromGit: true,
     strict: true,
     waitMsMax: gitLimits.waitMs,
     resumes: true,

@@ -12,6 +12,7 @@ import { type Api, path } from '#services/client/api';
 import { editedLabel, stackLabel } from '#services/service-spec/stack-labels';
 import { versionText } from '#services/service-spec/version-text';
 import type { DeployContext } from '../context.ts';
+import { warnOfKeptEdits } from '../paths/carry.ts';
 import { observe } from '../plan/observe.ts';
 import { plan, planHandovers } from '../plan/plan.ts';
 import { undoneData, undoneRotation } from '../plan/repairs.ts';
@@ -142,6 +143,8 @@ async function apply(context: DeployContext, past: Past, rollback: Rollback): Pr
   if (flags.detach === true) notePaused(context, services);
   else await waitForStack(context, services, flags);
   await handover.finish(context);
+  const updated = services.filter(({ unchanged }) => !unchanged).map(({ spec }) => spec);
+  if (flags.detach !== true) await warnOfKeptEdits(context, updated);
   await acceptOwnRollbacks(context, past, services);
   await noteAddresses(
     context,

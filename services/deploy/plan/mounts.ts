@@ -100,6 +100,7 @@ export function nodesRunning(
 }
 
 export function mayHoldData(observed: Observed, mount: DataMount): boolean {
+  if (observed.withoutData?.includes(mount.source)) return false;
   const isListed = mount.kind === 'volume' && mount.isLocal && observed.knowsAllVolumes;
   return !isListed || copiesOf(observed, mount).length > 0;
 }

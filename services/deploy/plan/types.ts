@@ -18,6 +18,8 @@ export interface Observed {
   readonly volumes: readonly NodeVolumeJson[];
   /** Otherwise a volume that is not listed may still exist. */
   readonly knowsAllVolumes: boolean;
+  /** The sources of mounts that are known to hold no data on any node. */
+  readonly withoutData?: readonly string[];
 }
 
 export interface SharedNetworks {
@@ -64,6 +66,9 @@ export interface Finding {
     | 'data-shared'
     | 'data-unpinned'
     | 'volume-missing'
+    | 'source-missing'
+    | 'path-unfit'
+    | 'edit-kept'
     | 'backup-lost'
     | 'leftover'
     | 'stack-replaced'

@@ -1,4 +1,5 @@
 /** Warns that a rollback returns services to earlier data, but not the name of a secret or config. */
+import { carriedPathLabel } from '#proto/model/files/carried';
 import type { DataJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, path, unlessRefused } from '#services/client/api';
@@ -53,7 +54,8 @@ export async function warnOfNewerData(
       if (seen.has(key)) continue;
       seen.add(key);
       const replaced = await findReplacement(context.client(), reference);
-      if (replaced === undefined) continue;
+      // Carried files are part of the deployment, like its specs.
+      if (replaced === undefined || replaced.used.Spec.Labels?.[carriedPathLabel]) continue;
       context.note(`warning: ${warningOf(reference, replaced, spec.Labels?.[stackLabel])}.\n`);
     }
   }

@@ -17,7 +17,10 @@ import type { PastDeployment } from '../history/deployments.ts';
 import { acceptOwnRollbacks, rollback } from '../history/rollback.ts';
 import { awaitTurn, errorText, type Intent, Run } from '../history/run.ts';
 import { noteWayBack, soundTarget } from '../history/way-back.ts';
-import { Review } from '../plan/review.ts';
+import { inspectSources } from '../paths/bind-sources.ts';
+import { carryPaths, warnOfKeptEdits } from '../paths/carry.ts';
+import { withPathLabels } from '../paths/labels.ts';
+import { Review, refuseHarm } from '../plan/review.ts';
 import { named } from '../plan/types.ts';
 import { noteAddresses } from '../routes/addresses.ts';
 import { readPolicy } from '../service/policy.ts';
@@ -46,13 +49,24 @@ async function draftOf(
   const allowed = asksForHostAccess(loaded.project) ? await readPolicy(context.client()) : [];
   const warning = policyWarning(loaded.project, allowed ?? []);
   if (warning !== undefined) context.note(`${warning}\n`);
-  const project = withoutBuildSecrets(loaded.project, flags.build === true);
-  const specs = stackSpecs(stack, { ...loaded, project }, allowed);
+  const choice = flags.isFromGit || (flags.carryPaths ?? loaded.options.carry_paths);
+  const carrying = await carryPaths(context, { stack, loaded, files: source.files, choice });
+  const project = withoutBuildSecrets(carrying.project, flags.build === true);
+  const plain = stackSpecs(stack, { ...loaded, project }, allowed);
+  const wanted = carrying.isOn ? withPathLabels(plain.services, !flags.isFromGit) : plain.services;
+  const specs = { ...plain, services: wanted };
+  const { running, isOn: carries } = carrying;
+  const binds = await inspectSources(context.client(), { stack, loaded, running, wanted, carries });
+  const paths = {
+    pathFindings: [...carrying.findings, ...binds.findings],
+    withoutData: [...binds.absent, ...carrying.unwritten],
+  };
+  refuseHarm(context, paths.pathFindings);
   const refuse = refuserOf(stack, loaded);
   refuseAmbiguousNames(refuse, 'secret', specs.secrets);
   refuseAmbiguousNames(refuse, 'config', specs.configs);
   await warnOfReinterpreted(context, stack, loaded);
-  return { stack, source, specs, refuse, flags, images: new Map(), ownImages: new Map() };
+  return { stack, source, specs, refuse, flags, ...paths, images: new Map(), ownImages: new Map() };
 }
 
 async function showPlan(context: DeployContext, draft: Draft, review: Review): Promise<void> {
@@ -130,6 +144,9 @@ async function apply(context: DeployContext, prepared: Prepared): Promise<number
   if (flags.detach === true) notePaused(context, applied.services);
   else await waitForStack(context, applied.services, flags);
   await handover.finish(context);
+  const updated = applied.services.flatMap(({ sent }) => sent ?? []);
+  const questioned = prepared.findings.filter(({ Kind }) => Kind === 'edit-kept');
+  if (flags.detach !== true) await warnOfKeptEdits(context, updated, questioned);
   await acceptOwnRollbacks(context, past, applied.services).catch((error: unknown) => {
     if (error instanceof Exit || isConnectionLoss(error)) throw error;
     context.note(`warning: an earlier failed update stays listed: ${visible(errorText(error))}\n`);

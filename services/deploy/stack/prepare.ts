@@ -16,7 +16,11 @@ import { type Applied, applyStack, type Deployment } from './steps.ts';
 import { notePaused } from './wait.ts';
 
 /** What the files and the flags say, whatever runs. */
-export type Draft = Omit<Deployment, 'past' | 'handover' | 'isChecked'>;
+export interface Draft extends Omit<Deployment, 'past' | 'handover' | 'isChecked'> {
+  /** What the project's paths and the nodes' bind sources add to the plan. */
+  readonly pathFindings: readonly Finding[];
+  readonly withoutData: readonly string[];
+}
 
 export interface Prepared extends Deployment {
   readonly findings: readonly Finding[];
@@ -80,7 +84,11 @@ export async function prepare(context: DeployContext, given: Draft): Promise<Pre
     mayHandOver ? planHandovers(observed, desired) : [],
     (one) => rehearse(silenced(context), { ...unchecked, handover: one }),
   );
-  const findings = plan({ ...observed, ...desired, takers: handover.takers });
+  const { pathFindings, withoutData } = given;
+  const findings = [
+    ...pathFindings,
+    ...plan({ ...observed, withoutData, ...desired, takers: handover.takers }),
+  ];
   refuseHarm(context, findings);
   const steps: Step[] = [];
   const listening = { ...silenced(context), onStep: (step: Step) => void steps.push(step) };

@@ -33,6 +33,10 @@ import type { StackSource } from './source.ts';
 
 export interface DeployFlags extends WaitFlags, ReviewFlags, VersionName {
   readonly build?: boolean;
+  /** Overrides the key of the files, and the stack's earlier choice. */
+  readonly carryPaths?: boolean;
+  /** Carries the paths like `carryPaths`, but changes no service that has none. */
+  readonly isFromGit?: boolean;
   readonly rebuildParts?: boolean;
   readonly prune?: boolean;
   /** The names of secrets that `prune` leaves, although the files lack them. */

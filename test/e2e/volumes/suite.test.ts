@@ -3,6 +3,7 @@ import { rmSync } from 'node:fs';
 import { after, before, describe } from 'node:test';
 import { skipWithoutStorageTools as skip } from '../../support/storage-tools.ts';
 import { backupTests } from './backups.ts';
+import { carriedPathTests } from './carried-paths.ts';
 import { disasterTests } from './disaster.ts';
 import { lab, outside } from './lab.ts';
 import { moveTests } from './moves.ts';
@@ -17,6 +18,7 @@ describe('three managers, and two workers with small disks', () => {
   after(() => lab.down());
 
   describe('moves', moveTests);
+  describe('carried paths', carriedPathTests);
   describe('backups', { skip }, backupTests);
 });
 

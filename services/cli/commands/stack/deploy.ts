@@ -11,7 +11,9 @@ import type { FormatFlags } from '../../output/format-option.ts';
 import { sendBuild } from '../build/send.ts';
 import { buildSource } from '../build/sources.ts';
 import { type ComposeFlags, readStack } from './compose-files.ts';
-import { confineBuild, refuseMounts } from './files/confine.ts';
+import { confineBuild } from './files/confine.ts';
+import { projectFiles } from './files/project-files.ts';
+import { fileReader } from './files/reader.ts';
 import { readFollowed } from './followed.ts';
 import { commitOf } from './git-commit.ts';
 import { deployContext } from './progress.ts';
@@ -25,9 +27,10 @@ export async function sourceOf(
 ): Promise<StackSource> {
   const { checkout } = context;
   const loaded = await readStack(context, flags, stack);
-  if (checkout !== undefined) refuseMounts(checkout, loaded);
+  const directory = loaded.document.source.resolvePath('.');
   return {
     loaded,
+    files: projectFiles(directory, fileReader(context, flags.decrypt === true), checkout),
     loginHeaders: (image) => registryHeaders(context, image),
     build: async (settings, tags) => {
       if (checkout !== undefined) confineBuild(checkout, settings);

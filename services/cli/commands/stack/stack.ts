@@ -5,6 +5,7 @@ import type { TaskJson } from '#services/api-types/cluster';
 import { path } from '#services/client/api';
 import { renderProject } from '#services/compose/render';
 import { readVersions } from '#services/deploy/history/versions';
+import { withRelativePaths } from '#services/deploy/paths/rewrite';
 import { checkStackName, stackFilter } from '#services/deploy/stack/objects';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -96,6 +97,7 @@ function addComposeCommands(stack: ShoalCommand, context: Context): void {
     .description('Create or update the services that Compose files describe')
     .argument('<stack>')
     .option('--build', 'Build the images of services with "build" first')
+    .option('--carry-paths', 'Send what relative mounts name to the nodes, now and in later runs')
     .option('--commit <id>', 'Name the version (default: the Git commit of the files)')
     .option('-d, --detach', 'Do not wait for the services to converge')
     .option('--dry-run', 'Only check the files with the daemon, and print what would change')
@@ -113,6 +115,7 @@ function addComposeCommands(stack: ShoalCommand, context: Context): void {
     .option('--with-registry-auth', 'Send the credentials of "docker login" to the nodes')
     .examples(
       'shoal stack deploy shop',
+      'shoal stack deploy --carry-paths shop',
       'shoal stack deploy -c compose.yml --build shop',
       'shoal stack deploy -c compose.yml -c production.yml --prune shop',
     )
@@ -121,8 +124,11 @@ function addComposeCommands(stack: ShoalCommand, context: Context): void {
     .description('Print the Compose files merged, with variables filled in')
     .examples('shoal stack config -c compose.yml -c production.yml')
     .action(async (flags: ComposeFlags) => {
-      const { project, options } = await readStack(context, flags);
-      context.print(renderProject(project, options));
+      const loaded = await readStack(context, flags);
+      const { project, options } = loaded;
+      context.print(
+        renderProject(options.carry_paths ? withRelativePaths(loaded) : project, options),
+      );
     });
 }
 

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { readBuild } from '#services/compose/build/settings';
+import { bindMountsOf } from '#services/compose/specs/bind-mounts';
 import type { Context } from '../../../context.ts';
 import { sourceOf } from '../deploy.ts';
 import { partsDirectory } from './parts.ts';
@@ -39,6 +40,7 @@ async function load(keys: string, top = ''): Promise<void> {
   const source = await sourceOf(context as unknown as Context, 'shop', flags);
   const { project } = source.loaded;
   project.secrets.key?.data?.();
+  for (const { source: path } of bindMountsOf(source.loaded)) source.files.kindOf(path);
   for (const { build } of Object.values(project.services)) {
     if (build) await source.checkBuild(readBuild(build, project).settings);
   }
@@ -59,6 +61,8 @@ for (const [keys = '', top] of [
   ['', 'include: [c/c.yml]'],
   ['', `secrets: {key: {file: ${directory}/away/../repo-2/file}}`],
   ['', `secrets: {key: {file: ${partsDirectory}/../package.json}}`],
+  ['volumes: ["./link:/a"]'],
+  ['volumes: ["./away/file:/a"]'],
   ['build: away'],
   ['build: a'],
   ['build: b'],
@@ -70,8 +74,7 @@ for (const [keys = '', top] of [
     assert.rejects(load(keys, top), /leads out of the repository/));
 }
 
-test('a checkout: a remote context, an ssh agent, a mount of its files → refused', async () => {
+test('a checkout: a remote context, an ssh agent → refused', async () => {
   await assert.rejects(load('build: "https://git.test/a.git"'), /directory of the repository/);
   await assert.rejects(load('build: {ssh: [default]}'), /no ssh agent/);
-  await assert.rejects(load('volumes: ["./a:/a"]'), /mounts \.\/a, but the nodes do not have/);
 });

@@ -4,7 +4,6 @@ import { isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { ShoalError } from '#lib/errors';
 import { ignoreFileName } from '#lib/files/dockerignore';
 import type { BuildSettings } from '#services/compose/build/settings';
-import type { Loaded } from '#services/compose/load';
 import type { Checkout } from '../../../context.ts';
 import { partsDirectory } from './parts.ts';
 
@@ -12,9 +11,13 @@ function isInside(directory: string, path: string): boolean {
   return relative(directory, path).split(sep)[0] !== '..';
 }
 
+export function realDirectoryOf({ directory }: Checkout): string {
+  return realpathSync.native(directory);
+}
+
 /** Throws if the path leaves the checkout, as it is written or through links. The file may be missing. */
-export function confine({ directory }: Checkout, path: string): void {
-  const root = realpathSync.native(directory);
+export function confine(checkout: Checkout, path: string): void {
+  const root = realDirectoryOf(checkout);
   // After a link, `..` means another directory to the kernel than to `resolve`.
   const targets = [path, resolve(path)].filter(existsSync).map((one) => realpathSync.native(one));
   const staysIn = (top: string): boolean =>
@@ -43,17 +46,5 @@ export function confineBuild(
   for (const one of file ? [file] : [join(path, 'Dockerfile'), join(path, 'dockerfile')]) {
     confine(checkout, one);
     confine(checkout, `${one}${ignoreFileName}`);
-  }
-}
-
-/** The checkout is on one manager, and only during the deployment, so no task can mount it. */
-export function refuseMounts({ directory }: Checkout, { project, errorIn }: Loaded): void {
-  const root = realpathSync.native(directory);
-  for (const [name, { volumes = [] }] of Object.entries(project.services)) {
-    for (const { type, source = '' } of volumes) {
-      if (type !== 'bind' || !isInside(root, source)) continue;
-      const what = `mounts ./${relative(root, source)}, but the nodes do not have the repository`;
-      throw errorIn(name, 'volumes', `${what}: use a config, a volume, or a COPY in the image`);
-    }
   }
 }

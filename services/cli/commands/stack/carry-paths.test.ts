@@ -1,0 +1,201 @@
+import assert from 'node:assert/strict';
+import { chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeEach, describe, test } from 'node:test';
+import { must } from '#lib/assert';
+import { sha256Hex } from '#lib/sha256';
+import type { CarriedVolumeState, InspectMountsRequest } from '#proto/gen/shoal';
+import { type ContainerSpec, NodeDescription, NodeVolume } from '#proto/gen/swarm';
+import { unpackArchive } from '#proto/model/files/archive';
+import { piecesOf } from '#proto/model/files/carried';
+import { ownLevelFields } from '#proto/model/levels/wire';
+import { Harness, type Loose } from '#services/api/testing/harness';
+import { managerId, workerId } from '#services/api/testing/objects';
+import { type Outcome, shoal } from '../../testing/shoal.ts';
+
+const site = `services:
+  web:
+    image: a
+    volumes: ["./nginx.conf:/etc/nginx.conf", "./html:/html"]
+  db:
+    image: b
+    volumes: ["./data:/data"]
+`;
+
+let harness: Harness;
+let folder = '';
+/** The carried volumes of the worker. */
+let volumes: CarriedVolumeState[] = [];
+
+function write(files: Readonly<Record<string, string | Buffer>>): void {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, 'one', name)), { recursive: true });
+    writeFileSync(join(folder, 'one', name), text);
+  }
+}
+
+async function deploy(flags = '', checkout = 'one'): Promise<Outcome> {
+  const file = join(folder, checkout, 'compose.yml');
+  const words = `stack deploy --resolve-image=never -d -c ${file} s ${flags}`.trim().split(' ');
+  const outcome = await shoal(words, { socket: harness.socketPath });
+  return { ...outcome, err: outcome.err.replaceAll(`${folder}/${checkout}/`, '') };
+}
+
+async function setVolumes(states: readonly Partial<CarriedVolumeState>[]): Promise<void> {
+  volumes = states.map((one) => ({ name: '', isWritten: true, taken: '', declined: '', ...one }));
+  await harness.backend.store.update((tx) => {
+    for (const node of tx.node.all()) {
+      const own = node.id === workerId ? volumes : [];
+      const description = NodeDescription.create({
+        ...{ ...node.description, ...ownLevelFields },
+        volumes: own.map(({ name }) => NodeVolume.create({ name, nodeBound: true })),
+      });
+      tx.update('node', { ...node, description });
+    }
+  });
+}
+
+const version = (): number => harness.backend.store.version;
+const containerOf = (name: string): ContainerSpec =>
+  must(harness.backend.store.view.service.where('name', name)[0]?.spec?.task?.container, name);
+
+function archiveOf(service: string, key: string): Buffer {
+  const { secret } = harness.backend.store.view;
+  const pieces = piecesOf(containerOf(service), key);
+  return Buffer.concat(pieces.flatMap(({ secretId }) => secret.get(secretId)?.spec?.data ?? []));
+}
+
+describe('stack deploy with relative paths', () => {
+  beforeEach(async () => {
+    harness = await Harness.start();
+    folder = mkdtempSync(join(tmpdir(), 'shoal-paths-'));
+    write({ 'compose.yml': site, 'nginx.conf': 'one', 'html/index': 'hi', 'data/.gitkeep': '' });
+    await setVolumes([]);
+    for (const id of [managerId, workerId]) {
+      const inspectMounts = async ({ bindSources }: InspectMountsRequest) => ({
+        missingSources: bindSources.filter((path) => !path.startsWith(`/${id}`)),
+        volumes: id === workerId ? volumes : [],
+      });
+      harness.backend.agents.set(id, { inspectMounts } as Loose);
+    }
+  });
+  afterEach(async () => {
+    await harness.stop();
+    rmSync(folder, { recursive: true });
+  });
+
+  test('without the switch → all missing sources with their lines, and the offer; --strict stops', async () => {
+    const before = version();
+    const { code, err } = await deploy('--strict');
+    assert.deepEqual([code, version()], [1, before]);
+    assert.match(
+      err,
+      /line 4: services.web.volumes\[0\] mounts .\/nginx.conf .* is missing on \w+, \w+/,
+    );
+    assert.equal(err.match(/Add --carry-paths/g)?.length, 3);
+    assert.equal((await deploy()).code, 0);
+    assert.equal(containerOf('s_db').mounts[0]?.source, join(folder, 'one', 'data'));
+    // No node has these folders, so no data stays behind in them.
+    assert.equal((await deploy('--carry-paths --strict')).code, 0);
+  });
+
+  test('with the switch → a line for each path; a second checkout, without it, changes nothing', async () => {
+    const { code, out, err } = await deploy('--carry-paths --strict');
+    assert.deepEqual([code, err], [0, '']);
+    assert.deepEqual(out.split('\n').slice(0, 3), [
+      'Path ./data: volume s_path.data, which starts empty',
+      'Path ./html: volume s_path.html, which gets your files and edits until a service writes to it (1 file, 2B)',
+      'Path ./nginx.conf: read-only on every node (1 file, 3B)',
+    ]);
+    assert.equal(harness.backend.store.view.config.size, 0);
+    cpSync(join(folder, 'one'), join(folder, 'two'), { recursive: true });
+    rmSync(join(folder, 'two', 'data'), { recursive: true });
+    const before = version();
+    assert.deepEqual([(await deploy('--strict', 'two')).code, version()], [0, before]);
+  });
+
+  test('a large file gets an edit, and then a new mode → only its service changes', async () => {
+    write({ 'compose.yml': `x-shoal: {carry_paths: true}\n${site}` });
+    await deploy();
+    write({ 'nginx.conf': Buffer.alloc(7_000_000, 'x') });
+    assert.deepEqual((await deploy('--strict')).out.match(/(?<=Updating service )\w+/g), ['s_web']);
+    chmodSync(join(folder, 'one', 'nginx.conf'), 0o4750);
+    await deploy();
+    const key = containerOf('s_web').labels['shoal.files']?.split('=')[1] ?? '';
+    const [file] = unpackArchive(archiveOf('s_web', key));
+    assert.deepEqual([file?.data.length, file?.mode], [7_000_000, 0o750]);
+  });
+
+  test('an edit of a folder whose volume has data → a finding, once', async () => {
+    await deploy('--carry-paths');
+    const taken = sha256Hex(archiveOf('s_web', 'path.html'));
+    await setVolumes([{ name: 's_path.html', taken }]);
+    assert.equal((await deploy('--strict')).code, 0);
+    write({ 'html/index': 'new' });
+    const { code, err } = await deploy('--strict');
+    assert.equal(code, 1);
+    assert.match(err, /files in .\/html do not reach volume s_path.html.*\n.*mount it read-only/);
+    await deploy();
+    const declined = sha256Hex(archiveOf('s_web', 'path.html'));
+    await setVolumes([{ name: 's_path.html', taken, declined }]);
+    assert.equal((await deploy('--strict')).code, 0);
+  });
+
+  test('a folder is too large → refused with the command that copies it in, and accepted after that', async () => {
+    write({ 'data/rows': Buffer.alloc(8_000_001) });
+    const before = version();
+    const { code, err } = await deploy('--carry-paths');
+    assert.deepEqual([code, version()], [1, before]);
+    assert.match(
+      err,
+      /line 7: services.db.volumes\[0\] mounts .\/data, which has more than the 8MB/,
+    );
+    assert.match(err, /tar -C .\/data -c . \| shoal volume restore --node NODE s_path.data\n/);
+    await setVolumes([{ name: 's_path.data' }]);
+    // Only the volume shows that the stack carries its paths.
+    assert.match(
+      (await deploy('--strict')).out,
+      /s_path.data, which keeps its data; your copy has/,
+    );
+  });
+
+  test('two paths are too large for their service together → refused', async () => {
+    write({ 'nginx.conf': Buffer.alloc(4_000_000, 'x'), 'html/a': Buffer.alloc(5_000_000) });
+    assert.match((await deploy('--carry-paths')).err, /mounts .\/html, .* service web to 9MB/);
+  });
+
+  test('a file that the service has is missing, as an ignored key is → refused', async () => {
+    await deploy('--carry-paths');
+    rmSync(join(folder, 'one', 'nginx.conf'));
+    const before = version();
+    const { code, err } = await deploy();
+    assert.deepEqual([code, version()], [1, before]);
+    assert.match(err, /nginx.conf, which is missing, but the running services have its files/);
+  });
+
+  test('an absolute source → a finding if a node lacks it, and a refusal if all do', async () => {
+    const withSource = (source: string, deployKey = '{}') =>
+      write({
+        'compose.yml': `services: {a: {image: a, volumes: ["${source}:/x:ro"], deploy: ${deployKey}}}`,
+      });
+    withSource('/nowhere');
+    assert.match((await deploy('--carry-paths')).err, /^Nothing was changed.*create_host_path/s);
+    withSource(`/${workerId}`, `{placement: {constraints: [node.id==${workerId}]}}`);
+    assert.equal((await deploy('--dry-run --strict')).code, 0);
+    withSource(`/${workerId}`);
+    assert.match((await deploy('--carry-paths')).err, /^warning: .* is missing on \w+\.\n/);
+    assert.equal((await deploy('--strict')).code, 0);
+  });
+
+  test('a volume is declared under the key of a path → its labels count; stack config keeps the paths', async () => {
+    const declared = 'volumes: {path.data: {labels: {a: b}}}';
+    write({ 'compose.yml': `x-shoal: {carry_paths: true}\n${site}${declared}` });
+    await deploy();
+    assert.equal(containerOf('s_db').mounts[0]?.volumeOptions?.labels.a, 'b');
+    const { out } = await shoal(['stack', 'config', '-c', join(folder, 'one', 'compose.yml')]);
+    write({ 'compose.yml': out });
+    const before = version();
+    assert.deepEqual([(await deploy()).code, version()], [0, before]);
+  });
+});

@@ -1,0 +1,115 @@
+/** Finds the sources of bind mounts that nodes lack, before a task is rejected there. */
+import { groupBy } from '#lib/collections';
+import { messageOf } from '#lib/errors';
+import type { NodeJson } from '#services/api-types/cluster';
+import type { NodeMountsJson } from '#services/api-types/node';
+import type { ServiceSpecJson } from '#services/api-types/specs';
+import { type Api, unlessUnsupported } from '#services/client/api';
+import { errorAt } from '#services/compose/document/node';
+import type { Loaded } from '#services/compose/load';
+import { type BindMount, bindMountsOf } from '#services/compose/specs/bind-mounts';
+import { fullName } from '#services/compose/specs/scope';
+import { accepts } from '#services/service-spec/placement';
+import { replicasOf } from '../plan/mounts.ts';
+import { type Finding, named } from '../plan/types.ts';
+import { inspectMounts } from './inspect.ts';
+import { pathText } from './names.ts';
+
+export interface SourcesInput {
+  readonly stack: string;
+  readonly loaded: Loaded;
+  readonly running: readonly ServiceSpecJson[];
+  readonly wanted: readonly ServiceSpecJson[];
+  /** Whether the stack carries its paths. It is then refused if a new mount can work nowhere. */
+  readonly carries: boolean;
+}
+
+export interface BindSources {
+  readonly findings: readonly Finding[];
+  /** The sources that no node has, which therefore hold no data. */
+  readonly absent: readonly string[];
+}
+
+/** The answers of the nodes, with the nodes themselves. */
+export type Answers = readonly (NodeMountsJson & { readonly node: NodeJson })[];
+
+/** Leaves out the sources that a node creates, and templates, which differ from task to task. */
+function sourcesOf(spec: ServiceSpecJson | undefined): string[] {
+  return (spec?.TaskTemplate.ContainerSpec.Mounts ?? [])
+    .filter(({ Type, BindOptions }) => Type === 'bind' && BindOptions?.CreateMountpoint !== true)
+    .map(({ Source = '' }) => Source)
+    .filter((source) => source.startsWith('/') && !source.includes('{{'));
+}
+
+interface Lack {
+  readonly mount: BindMount;
+  readonly nodes: readonly NodeJson[];
+  readonly isEverywhere: boolean;
+  readonly isNew: boolean;
+}
+
+/** A running service that has found its source on some node is not questioned again. */
+function lackOf(input: SourcesInput, answers: Answers, mount: BindMount): Lack[] {
+  const name = fullName(input.stack, 'services', mount.service);
+  const spec = named(input.wanted, name);
+  if (!spec || replicasOf(spec) === 0 || !sourcesOf(spec).includes(mount.source)) return [];
+  const eligible = answers.map(({ node }) => node).filter((node) => accepts(node, spec));
+  const nodes = [...new Set(eligible)].filter((node) =>
+    answers.some((one) => one.node === node && one.MissingSources.includes(mount.source)),
+  );
+  const isEverywhere = eligible.every((node) => nodes.includes(node));
+  const isNew = !sourcesOf(named(input.running, name)).includes(mount.source);
+  return nodes.length > 0 && (isNew || isEverywhere) ? [{ mount, nodes, isEverywhere, isNew }] : [];
+}
+
+const namesMax = 5;
+
+function nodesText(lacks: readonly Lack[]): string {
+  const names = lacks.flatMap(({ nodes }) => nodes.map(({ Description }) => Description.Hostname));
+  const all = [...new Set(names)].sort();
+  const more = all.length > namesMax ? ` and ${all.length - namesMax} more` : '';
+  return `${all.slice(0, namesMax).join(', ')}${more}`;
+}
+
+function findingOf({ loaded, carries }: SourcesInput, lacks: readonly Lack[]): Finding[] {
+  return lacks.slice(0, 1).map(({ mount: { source, isRelative, node } }) => {
+    const offersSwitch = isRelative && !carries;
+    const directory = loaded.document.source.resolvePath('.');
+    const Name = offersSwitch ? `${pathText(directory, source)} (${source})` : source;
+    const Remedy = offersSwitch
+      ? 'Add --carry-paths, which sends such files to the nodes and makes volumes of such folders'
+      : 'Put it on those nodes, or exclude them in deploy.placement.constraints. For a new ' +
+        'folder, use a relative path with --carry-paths, or bind: {create_host_path: true}';
+    const isHopeless = lacks.some(({ isEverywhere, isNew }) => isEverywhere && isNew);
+    return {
+      Kind: 'source-missing',
+      Name: source,
+      Text: messageOf(errorAt(node, `mounts ${Name}, which is missing on ${nodesText(lacks)}`)),
+      Remedy,
+      ...(carries && isHopeless && { Refuses: true }),
+    };
+  });
+}
+
+/** Pure. */
+export function missingSources(input: SourcesInput, answers: Answers): Finding[] {
+  const lacks = bindMountsOf(input.loaded).flatMap((mount) => lackOf(input, answers, mount));
+  const bySource = groupBy(lacks, ({ mount }) => mount.source);
+  return [...bySource.values()].flatMap((all) => findingOf(input, all));
+}
+
+export async function inspectSources(client: Api, input: SourcesInput): Promise<BindSources> {
+  const sources = [...new Set([...input.wanted, ...input.running].flatMap(sourcesOf))];
+  if (sources.length === 0) return { findings: [], absent: [] };
+  const nodes = (await unlessUnsupported(client.get<NodeJson[]>('/nodes'))) ?? [];
+  const ids = nodes.map(({ ID }) => ID);
+  const answers = (await inspectMounts(client, ids, 'BindSources', sources)).flatMap((answer) =>
+    nodes.filter(({ ID }) => ID === answer.NodeID).map((node) => ({ ...answer, node })),
+  );
+  const lacks = (node: NodeJson, source: string): boolean =>
+    answers.some((one) => one.node === node && one.MissingSources.includes(source));
+  return {
+    findings: missingSources(input, answers),
+    absent: sources.filter((source) => ids.length > 0 && nodes.every((one) => lacks(one, source))),
+  };
+}

@@ -1,0 +1,73 @@
+/** The labels of services that carry their paths: where they start, and that the stack does so. Pure. */
+import { shortListMax } from '#proto/model/limits';
+import { readStored } from '#proto/model/settings/read';
+import { settings } from '#proto/model/settings/table';
+import type { ServiceSpecJson } from '#services/api-types/specs';
+import { carryLabel } from '#services/service-spec/stack-labels';
+import { dataMounts, hasTemplate } from '../plan/mounts.ts';
+import { isJob } from '../wait/convergence.ts';
+
+export function carriedVolumesOf({ TaskTemplate }: ServiceSpecJson): string[] {
+  const entries = readStored(TaskTemplate.ContainerSpec.Labels, settings.filesVolumes);
+  return entries.map(({ volume }) => volume);
+}
+
+/** The keys of the read-only archives. */
+export function mountedArchivesOf({ TaskTemplate }: ServiceSpecJson): string[] {
+  return readStored(TaskTemplate.ContainerSpec.Labels, settings.files).map(
+    ({ archive }) => archive,
+  );
+}
+
+/** The volumes that tie a service to one node. A global service has other data on each. */
+function tiesOf(spec: ServiceSpecJson): string[] {
+  if ((spec.Mode?.Global ?? spec.Mode?.GlobalJob) !== undefined) return [];
+  return dataMounts(spec)
+    .filter((mount) => mount.kind === 'volume' && mount.isLocal && !mount.isExempt)
+    .filter((mount) => !hasTemplate(mount))
+    .map(({ source }) => source);
+}
+
+interface Group {
+  readonly members: readonly ServiceSpecJson[];
+  readonly volumes: ReadonlySet<string>;
+}
+
+/** Joins the services that share volumes, directly or through others. */
+function groupsOf(specs: readonly ServiceSpecJson[]): Group[] {
+  return specs.reduce<Group[]>((groups, spec) => {
+    const ties = tiesOf(spec);
+    const joined = groups.filter(({ volumes }) => ties.some((name) => volumes.has(name)));
+    const group = {
+      members: [...joined.flatMap(({ members }) => members), spec],
+      volumes: new Set([...joined.flatMap(({ volumes }) => [...volumes]), ...ties]),
+    };
+    return [...groups.filter((one) => !joined.includes(one)), group];
+  }, []);
+}
+
+/**
+ * With `remembers`, every service keeps the choice, even if it has no path yet. A job is left alone
+ * unless it has one, because each update runs it again.
+ */
+export function withPathLabels(
+  specs: readonly ServiceSpecJson[],
+  remembers: boolean,
+): ServiceSpecJson[] {
+  const carried = new Set(specs.flatMap(carriedVolumesOf));
+  const groups = groupsOf(specs).filter(
+    ({ members, volumes }) => members.length > 1 && [...volumes].some((name) => carried.has(name)),
+  );
+  return specs.map((spec) => {
+    const carries = carriedVolumesOf(spec).length + mountedArchivesOf(spec).length > 0;
+    const near = [...(groups.find(({ members }) => members.includes(spec))?.volumes ?? [])];
+    const Labels = {
+      ...(near.length > 0 && {
+        [settings.volumesNear.name]: near.sort().slice(0, shortListMax).join(','),
+      }),
+      ...((carries || (remembers && !isJob({ Spec: spec }))) && { [carryLabel]: 'true' }),
+      ...spec.Labels,
+    };
+    return { ...spec, Labels };
+  });
+}

@@ -1,0 +1,144 @@
+/** Says what becomes of each carried path, and which cannot travel or lose an edit. Pure. */
+import { messageOf } from '#lib/errors';
+import { sha256Hex } from '#lib/sha256';
+import { counted, humanSize } from '#lib/text/human';
+import { shellWord } from '#lib/text/shell-quote';
+import { archiveBytesMax, hasFiles } from '#proto/model/files/archive';
+import { errorAt } from '#services/compose/document/node';
+import type { Project } from '#services/compose/load';
+import type { Finding } from '../plan/types.ts';
+import type { Copy } from './inspect.ts';
+import { pathText } from './names.ts';
+import { homeMountsOf, type PackedArchive } from './rewrite.ts';
+import type { CarriedPath, Layout } from './types.ts';
+
+/** The dry run of a deployment holds all archives at once, and has room for twice as much. */
+export const stackBytesMax = 2 * archiveBytesMax;
+
+export interface Outcome {
+  readonly directory: string;
+  readonly project: Project;
+  readonly layout: Layout;
+  readonly archives: ReadonlyMap<string, PackedArchive>;
+  readonly copies: readonly Copy[];
+  volumeName(key: string): string;
+}
+
+export const keptEditAdvice =
+  'To change a file there, mount it read-only on top of the folder, or copy it in with ' +
+  '"shoal service cp"';
+
+function copiesOf({ copies, volumeName }: Outcome, { home }: CarriedPath): Copy[] {
+  return home.kind === 'volume' ? copies.filter(({ name }) => name === volumeName(home.key)) : [];
+}
+
+/** A copy whose node does not answer may have data. */
+function hasData(outcome: Outcome, path: CarriedPath): boolean {
+  return copiesOf(outcome, path).some(({ state }) => state?.Written !== false);
+}
+
+/** Undefined if the archive has no files. */
+function contentText({ layout, archives }: Outcome, key: string): string | undefined {
+  const files = layout.archives.get(key)?.entries.filter(({ kind }) => kind !== 'folder') ?? [];
+  const bytes = files.reduce((sum, { data }) => sum + data.length, 0);
+  const isEmpty = files.length === 0 || !archives.has(key);
+  return isEmpty ? undefined : `${counted(files.length, 'file')}, ${humanSize(bytes)}`;
+}
+
+function fateOf(outcome: Outcome, path: CarriedPath): string {
+  const { home, source } = path;
+  const content = contentText(outcome, home.key);
+  if (home.kind === 'archive') return `read-only on every node (${content ?? 'no files'})`;
+  const volume = `${home.subpath === '' ? '' : 'in '}volume ${outcome.volumeName(home.key)}`;
+  const unfit = outcome.layout.unfit.get(source);
+  if (unfit !== undefined) return `${volume}, which keeps its data; your copy ${unfit}`;
+  if (hasData(outcome, path)) {
+    return `${volume}, which keeps its data${content ? ' and takes no edits' : ''}`;
+  }
+  if (content !== undefined) {
+    return `${volume}, which gets your files and edits until a service writes to it (${content})`;
+  }
+  const hasTaken = copiesOf(outcome, path).some(({ state }) => state?.Taken);
+  return `${volume}, which ${hasTaken ? 'keeps the files of earlier deployments' : 'starts empty'}`;
+}
+
+export function pathLines(outcome: Outcome): string[] {
+  return outcome.layout.paths.map(
+    (path) => `Path ${pathText(outcome.directory, path.source)}: ${fateOf(outcome, path)}`,
+  );
+}
+
+function refusal(outcome: Outcome, path: CarriedPath, problem: string, Remedy: string): Finding[] {
+  const Name = pathText(outcome.directory, path.source);
+  return path.mounts.slice(0, 1).map(({ node }) => ({
+    Kind: 'path-unfit',
+    Name,
+    Text: messageOf(errorAt(node, `mounts ${Name}, which ${problem}`)),
+    Remedy,
+    Refuses: true,
+  }));
+}
+
+function unfitPaths(outcome: Outcome): Finding[] {
+  return outcome.layout.paths.flatMap((path) => {
+    const reason = outcome.layout.unfit.get(path.source);
+    if (reason === undefined || path.home.kind !== 'volume') return [];
+    const { key, subpath } = path.home;
+    // Inside another volume, a path that was an archive has left only an empty mount point.
+    if (hasData(outcome, path) && (path.kind !== 'missing' || subpath === '')) return [];
+    const given = pathText(outcome.directory, path.source);
+    const folder = subpath === '' ? given : given.slice(0, -subpath.length - 1) || '.';
+    const copy = `tar -C ${shellWord(folder)} -c ${shellWord(subpath || '.')}`;
+    const force = copiesOf(outcome, path).length > 0 ? ' --force' : '';
+    const restore = `shoal volume restore --node NODE${force} ${outcome.volumeName(key)}`;
+    const Remedy =
+      path.kind === 'missing'
+        ? 'Put it back, create an empty folder there, or remove the mount'
+        : `Build it into the image, or copy it in once and deploy again: ${copy} | ${restore}`;
+    return refusal(outcome, path, reason, Remedy);
+  });
+}
+
+/** Blames the largest of the archives, if they are too large together. */
+function excess(outcome: Outcome, keys: Iterable<string>, max: number, whose: string): Finding[] {
+  const sizeOf = (key: string): number => outcome.archives.get(key)?.bytes.length ?? 0;
+  const all = [...new Set(keys)].sort((a, b) => sizeOf(b) - sizeOf(a));
+  const bytes = all.reduce((sum, key) => sum + sizeOf(key), 0);
+  const largest = outcome.layout.paths.find(({ home }) => home.key === all[0]);
+  if (bytes <= max || largest === undefined) return [];
+  const problem = `brings the files of ${whose} to ${humanSize(bytes)}, and ${humanSize(max)} can travel`;
+  const Remedy =
+    'Build it into the image, or mount a named volume and fill that with "shoal volume restore"';
+  return refusal(outcome, largest, problem, Remedy);
+}
+
+function oversized(outcome: Outcome): Finding[] {
+  const ofServices = Object.entries(outcome.project.services).flatMap(([name, service]) => {
+    const keys = homeMountsOf(name, service, outcome.layout).map(({ home }) => home.key);
+    return excess(outcome, keys, archiveBytesMax, `service ${name}`);
+  });
+  if (ofServices.length > 0) return ofServices;
+  return excess(outcome, outcome.archives.keys(), stackBytesMax, 'the stack');
+}
+
+/** An edit is questioned once: afterwards, the volume remembers that it has declined it. */
+function keptEdits(outcome: Outcome): Finding[] {
+  return [...outcome.archives].flatMap(([key, { path: Name, bytes }]): Finding[] => {
+    if (!hasFiles(outcome.layout.archives.get(key)?.entries ?? [])) return [];
+    const digest = sha256Hex(bytes);
+    const [volume, ...others] = outcome.copies.filter(
+      ({ name, state }) =>
+        name === outcome.volumeName(key) &&
+        state?.Written === true &&
+        ![state.Taken, state.Declined].includes(digest),
+    );
+    if (volume === undefined) return [];
+    const nodes = [volume, ...others].map(({ hostname }) => hostname).join(', ');
+    const Text = `the files in ${Name} do not reach volume ${volume.name}, which has data of its own on ${nodes}`;
+    return [{ Kind: 'edit-kept', Name: volume.name, Text, Remedy: keptEditAdvice }];
+  });
+}
+
+export function pathFindings(outcome: Outcome): Finding[] {
+  return [...unfitPaths(outcome), ...oversized(outcome), ...keptEdits(outcome)];
+}

@@ -1,0 +1,97 @@
+/** A stack takes its relative paths to nodes that cannot see them. */
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { long } from '../support/long.ts';
+import { Checkout } from '../support/other-machine.ts';
+import { waitFor } from '../support/wait.ts';
+import { deadlineMs, lab } from './lab.ts';
+
+const file = `
+x-idle: &idle
+  image: busybox
+  init: true
+  command: sleep 1d
+  deploy: {placement: {constraints: [node.role==worker]}, update_config: {monitor: 0s}}
+services:
+  app:
+    <<: *idle
+    user: "1000"
+    volumes: ["./key:/key", "./bin:/opt/bin:ro", "./www:/www", "./data/app:/data"]
+  backup:
+    <<: *idle
+    volumes: ["./data:/all:ro", "./www/css:/css:ro"]
+`;
+
+const checkout = new Checkout(lab, 'paths');
+const deploy = (flags = '', code = 0): Promise<string> =>
+  checkout.must(`stack deploy --resolve-image=never paths ${flags}`.trim(), code);
+const inTask = (service: string, script: string): Promise<string> =>
+  lab.mustShoal('m1', `service exec paths_${service} sh -c`, script);
+const versions = (): Promise<string> => inTask('app', 'cat /key /www/css/a');
+
+export function carriedPathTests(): void {
+  after(async () => {
+    await lab.shoal('m1', 'stack', 'rm', '--detach=false', 'paths');
+    for (const host of ['w1', 'w2']) {
+      const names = (await lab.volumeNames(host)).filter((name) => name.startsWith('paths_'));
+      if (names.length > 0) await lab.docker(host, 'volume', 'rm', ...names);
+    }
+  });
+
+  test('files arrive with their modes, follow an edit and a rollback, and data is shared', async () => {
+    checkout.write({ 'compose.yml': file, 'www/css/a': '1' });
+    checkout.write({ key: 'secret-1' }, 0o600);
+    checkout.write({ 'bin/greet': '#!/bin/sh\necho hello' }, 0o755);
+    assert.match(
+      await deploy('--strict', 1),
+      /mounts .\/key .* missing on w1, w2.\n.*--carry-paths/,
+    );
+    await deploy('--carry-paths --strict');
+    const facts =
+      'stat -c "%a %u" /key; /opt/bin/greet; ls /run/secrets 2>&-; echo row >/data/rows';
+    assert.equal(await inTask('app', facts), '600 1000\nhello\n');
+    assert.equal(await inTask('backup', 'cat /all/app/rows /css/a'), 'row\n1');
+    const disks = ['m1', 'w1', 'w2'].map((host) => lab.path(host, 'data'));
+    assert.equal((await lab.exec('m1', 'grep', '-rls', 'secret-1', ...disks)).stdout, '');
+
+    checkout.write({ key: 'secret-2', 'www/css/a': '2' });
+    await deploy('--strict');
+    assert.deepEqual([await versions(), await inTask('backup', 'cat /css/a')], ['secret-22', '2']);
+    assert.doesNotMatch(await checkout.must('stack rollback paths'), /warning/);
+    assert.equal(await versions(), 'secret-11');
+    assert.equal(await inTask('backup', 'cat /all/app/rows /css/a'), 'row\n1');
+  });
+
+  test(
+    'a volume follows edits after a move and a reboot, until a service writes',
+    long,
+    async () => {
+      const [task] = (await lab.tasks('m1', 'paths_app')).filter(
+        (t) => t.DesiredState === 'running',
+      );
+      const node = (await lab.nodes('m1')).find(({ ID }) => ID === task?.NodeID);
+      const other = node?.Description.Hostname === 'w1' ? 'w2' : 'w1';
+      await lab.mustShoal('m1', `volume move paths_path.www --to ${other}`);
+      await lab.lab('power-cut', other);
+      await lab.lab('power-on', other);
+      await waitFor(
+        'the files are back',
+        deadlineMs,
+        async () => (await versions()) === 'secret-11',
+      );
+      checkout.write({ 'www/css/a': '3' });
+      await deploy();
+      assert.equal(await versions(), 'secret-23');
+
+      await inTask('app', 'echo photo >/www/upload');
+      checkout.write({ 'www/css/a': '4' });
+      assert.match(
+        await deploy('--strict', 1),
+        /files in .\/www do not reach volume paths_path.www/,
+      );
+      await deploy();
+      assert.equal(await inTask('app', 'cat /www/css/a /www/upload /data/rows'), '3photo\nrow\n');
+      await deploy('--strict');
+    },
+  );
+}
