@@ -143,7 +143,7 @@ test('mounts: bind mount of a missing path → refused with Docker’s text, or 
     const bind = { type: MountType.BIND, source, target: '/data' };
     await assert.rejects(prepare(bind), {
       code: 'invalid_argument',
-      message: `invalid mount config for type "bind": bind source path does not exist: ${source} (each node needs its own copy: copy the files there, build them into the image, or use configs)`,
+      message: `invalid mount config for type "bind": bind source path does not exist: ${source} (each node needs its own copy: copy the files there, build them into the image, or deploy the stack with --carry-paths)`,
     });
     await prepare({ ...bind, bindOptions: createMountBindOptions({ createmountpoint: true }) });
     assert.ok((await stat(source)).isDirectory(), 'made');

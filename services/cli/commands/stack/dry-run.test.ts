@@ -182,9 +182,9 @@ networks: {edge_default: {external: true}}`;
     assert.match((await deploy(file('two'), '-d', 's')).err, /A deployment that waits resumes it/);
     const resumed = await deploy(file('two'), 's');
     assert.deepEqual([resumed.code, /^Resuming the update/.test(resumed.out)], [0, true]);
-    const { UpdateStatus: status, PreviousSpec } = await harness.get('/services/s_a');
+    const { updateStatus, previousSpec } = must(store.view.service.get(service.id), 'it stays');
     assert.deepEqual(
-      [status, PreviousSpec.TaskTemplate.ContainerSpec.Image],
+      [updateStatus, previousSpec?.task?.container?.image],
       [undefined, 'one:latest'],
     );
   });

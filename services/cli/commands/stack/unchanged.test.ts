@@ -91,7 +91,7 @@ describe('an unchanged file', () => {
     assert.equal((await harness.call('POST', path, { body: Spec })).status, 200);
   };
 
-  test('any settings, deployed again by either client → no write', async () => {
+  test('any settings, deployed again by either client → no new spec, and at most one write', async () => {
     const { store } = harness.backend;
     await fc.assert(
       fc.asyncProperty(service, deploy, async (settings, deploy) => {
@@ -102,11 +102,18 @@ describe('an unchanged file', () => {
         assert.equal(first.code, 0, first.err);
         const { version } = store;
         assert.equal((await deployFile(file)).out, '');
+        assert.equal(store.version, version);
+        const [before] = store.view.service.all();
+        // The first repetition is noted, so that Docker's clients see it in `PreviousSpec`.
         await sendAgain(({ EndpointSpec, TaskTemplate: { ContainerSpec } }) => {
           const { Mounts, Ulimits, Env, Hosts } = ContainerSpec;
           for (const list of [EndpointSpec.Ports, Mounts, Ulimits, Env, Hosts]) list?.reverse();
         });
-        assert.equal(store.version, version);
+        await sendAgain();
+        const [after] = store.view.service.all();
+        const noted = { meta: undefined, repeatedSpecVersion: undefined };
+        assert.deepEqual({ ...after, ...noted }, { ...before, ...noted });
+        assert.equal(store.version, version + 1);
       }),
       { seed: 1, numRuns: runs(120) },
     );
