@@ -5,7 +5,6 @@ import type { ImageSource } from './registry-client/registry.ts';
 
 type StoredBlob = { readonly digest: string; readonly size: number; readonly mediaType?: string };
 
-
 /** The text of the image's /etc/passwd and /etc/group; empty for missing files. */
 export interface UserDatabase {
   readonly passwd: string;

@@ -3,18 +3,15 @@ import { ShoalError } from '#lib/errors';
 import { visible } from '#lib/text/visible';
 import { packArchive } from '#proto/model/files/archive';
 import { releaseOf } from '#proto/model/levels/table';
-import type { ServiceJson } from '#services/api-types/cluster';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, hasStatus } from '#services/client/api';
 import type { Loaded, Project } from '#services/compose/load';
 import { bindMountsOf } from '#services/compose/specs/bind-mounts';
-import { carryLabel } from '#services/service-spec/stack-labels';
 import type { DeployContext } from '../context.ts';
 import type { Finding } from '../plan/types.ts';
-import { stackFilter } from '../stack/objects.ts';
 import { inspectCopies, inspectPath, listVolumes } from './inspect.ts';
-import { carriedVolumesOf, mountedArchivesOf } from './labels.ts';
+import { carriedVolumesOf, mountedArchivesOf, remembersCarrying } from './labels.ts';
 import { layOut } from './layout.ts';
 import { isVolumeKey, pathText } from './names.ts';
 import { keptEditAdvice, pathFindings, pathLines } from './report.ts';
@@ -33,9 +30,7 @@ export interface Carrying {
   readonly isOn: boolean;
   readonly project: Project;
   readonly findings: readonly Finding[];
-  /** The services of the stack before the deployment. */
-  readonly running: readonly ServiceSpecJson[];
-  /** Their carried volumes that have only what the project has given them. */
+  /** The running services' carried volumes that have only what the project has given them. */
   readonly unwritten: readonly string[];
 }
 
@@ -60,7 +55,7 @@ function hasCarried(
   running: readonly ServiceSpecJson[],
   volumes: readonly NodeVolumeJson[],
 ): boolean {
-  if (running.length > 0) return running.some(({ Labels }) => Labels?.[carryLabel] === 'true');
+  if (running.length > 0) return running.some(remembersCarrying);
   const names = volumes.map(({ Name }) => Name);
   return keysOf(input, names).length > 0;
 }
@@ -78,17 +73,19 @@ async function requireSupport(client: Api): Promise<void> {
   }
 }
 
-/** Prints what becomes of each path. */
-export async function carryPaths(context: DeployContext, input: CarryInput): Promise<Carrying> {
+/** Prints what becomes of each path. `running` are the services of the stack. */
+export async function carryPaths(
+  context: DeployContext,
+  input: CarryInput,
+  running: readonly ServiceSpecJson[],
+): Promise<Carrying> {
   const { stack, loaded, files } = input;
   const { project } = loaded;
   const client = context.client();
   const mounts = bindMountsOf(loaded).filter(({ isRelative }) => isRelative);
-  const services = await client.list<ServiceJson>('/services', [stackFilter(stack)]);
-  const running = services.map(({ Spec }) => Spec);
   const volumes = mounts.length === 0 || input.choice === false ? [] : await listVolumes(client);
   const isOn = input.choice ?? hasCarried(input, running, volumes);
-  if (!isOn || mounts.length === 0) return { isOn, project, findings: [], running, unwritten: [] };
+  if (!isOn || mounts.length === 0) return { isOn, project, findings: [], unwritten: [] };
   await requireSupport(client);
   const directory = loaded.document.source.resolvePath('.');
   const nameOf = (key: string): string => volumeName(stack, project, key);
@@ -116,7 +113,7 @@ export async function carryPaths(context: DeployContext, input: CarryInput): Pro
   const unwritten = former.filter((name) =>
     copies.every((copy) => copy.name !== name || copy.state?.Written === false),
   );
-  return { isOn, project: rewrite(stack, project, layout, archives), findings, running, unwritten };
+  return { isOn, project: rewrite(stack, project, layout, archives), findings, unwritten };
 }
 
 /**

@@ -19,6 +19,10 @@ export function mountedArchivesOf({ TaskTemplate }: ServiceSpecJson): string[] {
   );
 }
 
+export function remembersCarrying({ Labels }: ServiceSpecJson): boolean {
+  return Labels?.[carryLabel] === 'true';
+}
+
 /** The volumes that tie a service to one node. A global service has other data on each. */
 function tiesOf(spec: ServiceSpecJson): string[] {
   if ((spec.Mode?.Global ?? spec.Mode?.GlobalJob) !== undefined) return [];

@@ -9,17 +9,17 @@ import { isGitActor } from '#proto/model/events/actor';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { checkVersionName } from '#proto/model/revision/deployment';
 import { withoutBuildSecrets } from '#services/compose/build/plan';
+import type { Project } from '#services/compose/load';
 import { asksForHostAccess, policyWarning } from '#services/compose/specs/host-access';
-import { stackSpecs } from '#services/compose/specs/stack-specs';
+import { type StackSpecs, stackSpecs } from '#services/compose/specs/stack-specs';
 import { versionText } from '#services/service-spec/version-text';
 import type { DeployContext } from '../context.ts';
 import type { PastDeployment } from '../history/deployments.ts';
 import { acceptOwnRollbacks, rollback } from '../history/rollback.ts';
 import { awaitTurn, errorText, type Intent, Run } from '../history/run.ts';
 import { noteWayBack, soundTarget } from '../history/way-back.ts';
-import { inspectSources } from '../paths/bind-sources.ts';
-import { carryPaths, warnOfKeptEdits } from '../paths/carry.ts';
-import { withPathLabels } from '../paths/labels.ts';
+import { warnOfKeptEdits } from '../paths/carry.ts';
+import { planPaths } from '../paths/plan.ts';
 import { Review, refuseHarm } from '../plan/review.ts';
 import { named } from '../plan/types.ts';
 import { noteAddresses } from '../routes/addresses.ts';
@@ -50,23 +50,19 @@ async function draftOf(
   const warning = policyWarning(loaded.project, allowed ?? []);
   if (warning !== undefined) context.note(`${warning}\n`);
   const choice = flags.isFromGit || (flags.carryPaths ?? loaded.options.carry_paths);
-  const carrying = await carryPaths(context, { stack, loaded, files: source.files, choice });
-  const project = withoutBuildSecrets(carrying.project, flags.build === true);
-  const plain = stackSpecs(stack, { ...loaded, project }, allowed);
-  const wanted = carrying.isOn ? withPathLabels(plain.services, !flags.isFromGit) : plain.services;
-  const specs = { ...plain, services: wanted };
-  const { running, isOn: carries } = carrying;
-  const binds = await inspectSources(context.client(), { stack, loaded, running, wanted, carries });
-  const paths = {
-    pathFindings: [...carrying.findings, ...binds.findings],
-    withoutData: [...binds.absent, ...carrying.unwritten],
-  };
-  refuseHarm(context, paths.pathFindings);
+  const specsOf = (project: Project): StackSpecs =>
+    stackSpecs(
+      stack,
+      { ...loaded, project: withoutBuildSecrets(project, flags.build === true) },
+      allowed,
+    );
+  const { specs, paths } = await planPaths(context, { ...source, stack, choice }, specsOf);
+  refuseHarm(context, paths.findings);
   const refuse = refuserOf(stack, loaded);
   refuseAmbiguousNames(refuse, 'secret', specs.secrets);
   refuseAmbiguousNames(refuse, 'config', specs.configs);
   await warnOfReinterpreted(context, stack, loaded);
-  return { stack, source, specs, refuse, flags, ...paths, images: new Map(), ownImages: new Map() };
+  return { stack, source, specs, refuse, flags, paths, images: new Map(), ownImages: new Map() };
 }
 
 async function showPlan(context: DeployContext, draft: Draft, review: Review): Promise<void> {

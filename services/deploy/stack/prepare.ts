@@ -3,6 +3,8 @@ import type { Api } from '#services/client/api';
 import { withRouteSecrets } from '#services/compose/specs/route-secrets';
 import type { DeployContext, Step } from '../context.ts';
 import { readPast } from '../history/past.ts';
+import { remembersCarrying, withPathLabels } from '../paths/labels.ts';
+import type { PathPlan } from '../paths/plan.ts';
 import { observe } from '../plan/observe.ts';
 import { plan, planHandovers } from '../plan/plan.ts';
 import { undoneRepairs } from '../plan/repairs.ts';
@@ -17,9 +19,7 @@ import { notePaused } from './wait.ts';
 
 /** What the files and the flags say, whatever runs. */
 export interface Draft extends Omit<Deployment, 'past' | 'handover' | 'isChecked'> {
-  /** What the project's paths and the nodes' bind sources add to the plan. */
-  readonly pathFindings: readonly Finding[];
-  readonly withoutData: readonly string[];
+  readonly paths: PathPlan;
 }
 
 export interface Prepared extends Deployment {
@@ -67,11 +67,13 @@ function desiredBy({ stack, specs, flags, source }: Draft): Desired {
 
 /** Returns the services in the order that the daemon accepts. With `--dry-run`, shows the steps. */
 export async function prepare(context: DeployContext, given: Draft): Promise<Prepared> {
-  const { stack, source, flags } = given;
+  const { stack, source, flags, paths } = given;
   const past = await readPast(context.client(), stack);
   const running = past.services.map(({ service }) => service);
   const before = running.map(({ Spec }) => Spec);
-  const services = given.specs.services.map((spec) =>
+  const carries = paths.isOn ?? before.some(remembersCarrying);
+  const wanted = given.specs.services;
+  const services = (carries ? withPathLabels(wanted, !flags.isFromGit) : wanted).map((spec) =>
     withRouteSecrets(spec, source.loaded.project, named(before, spec.Name)),
   );
   const specs = { ...given.specs, services };
@@ -84,9 +86,9 @@ export async function prepare(context: DeployContext, given: Draft): Promise<Pre
     mayHandOver ? planHandovers(observed, desired) : [],
     (one) => rehearse(silenced(context), { ...unchecked, handover: one }),
   );
-  const { pathFindings, withoutData } = given;
+  const { withoutData } = paths;
   const findings = [
-    ...pathFindings,
+    ...paths.findings,
     ...plan({ ...observed, withoutData, ...desired, takers: handover.takers }),
   ];
   refuseHarm(context, findings);

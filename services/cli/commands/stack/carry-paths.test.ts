@@ -115,6 +115,16 @@ describe('stack deploy with relative paths', () => {
     assert.deepEqual([(await deploy('--strict', 'two')).code, version()], [0, before]);
   });
 
+  test('the switch comes before the first path → remembered, until it is turned off', async () => {
+    write({ 'compose.yml': 'services: {db: {image: b}}' });
+    await deploy('--carry-paths');
+    await deploy();
+    write({ 'compose.yml': site });
+    assert.match((await deploy()).out, /^Path .\/data: volume/);
+    await deploy('--carry-paths=false');
+    assert.doesNotMatch((await deploy()).out, /^Path/);
+  });
+
   test('a large file gets an edit, and then a new mode → only its service changes', async () => {
     write({ 'compose.yml': `x-shoal: {carry_paths: true}\n${site}` });
     await deploy();
