@@ -9,7 +9,7 @@ import { ShoalError } from '#lib/errors';
 import type { RunCommand } from '#lib/process/command';
 import type { ArchiveEntry, Owner } from '#proto/model/files/archive';
 import type { MountRequest } from '../runtime/types.ts';
-import { writeEntries } from '../volumes/carried/write-entries.ts';
+import { writeEntries } from './write-entries.ts';
 
 /** A secret or config as a file of a container. */
 export interface SecretFile {

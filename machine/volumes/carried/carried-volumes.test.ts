@@ -8,6 +8,7 @@ import { sha256Hex } from '#lib/sha256';
 import { type ArchiveEntry, type Owner, packArchive } from '#proto/model/files/archive';
 import { type ArchiveBench, withBench } from '../testing/archive-bench.ts';
 import { CarriedVolumes, type VolumeUse } from './carried-volumes.ts';
+import { readMark, writeMark } from './marks.ts';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -138,5 +139,42 @@ test(
       await symlink(bench.directory, volume.at('away'));
       await start('away/planted');
       assert.deepEqual(await readdir(bench.directory), ['volumes']);
+    }),
+);
+
+test(
+  'carried volumes: an edit → mounted folders and unchanged files stay, and kinds can change',
+  asRoot,
+  () =>
+    withBench(async (bench) => {
+      const volume = await volumeIn(bench);
+      const inodes = (): Promise<number[]> =>
+        Promise.all(['css', 'same'].map(async (path) => (await stat(volume.at(path))).ino));
+      await volume.start(
+        { same: '1', 'css/a': '1', 'x/a': '1', y: '1', 'old/a': '1' },
+        { user: [0, 0] },
+      );
+      const before = await inodes();
+      const edited = { same: '1', 'css/b': '2', x: '2', 'y/a': '2' };
+      await volume.start(edited, { user: [33, 33] });
+      assert.deepEqual([await volume.files(), await inodes()], [edited, before]);
+      assert.deepEqual((await readdir(volume.at(''))).sort(), ['css', 'same', 'x', 'y']);
+    }),
+);
+
+test(
+  'carried volumes: a crash during an edit → the next start finishes it, and removes nothing',
+  asRoot,
+  () =>
+    withBench(async (bench) => {
+      const volume = await volumeIn(bench);
+      await volume.start({ a: '1', b: '1' });
+      await writeMark(volume.at(''), { ...(await readMark(volume.at(''))), isUpdating: true });
+      await writeFile(volume.at('a'), '2');
+      await writeFile(volume.at('upload'), 'data');
+      await volume.start({ a: '2', b: '2' });
+      assert.deepEqual(await volume.files(), { a: '2', b: '2', upload: 'data' });
+      await volume.start({ a: '3' });
+      assert.deepEqual(await volume.files(), { a: '2', b: '2', upload: 'data' });
     }),
 );

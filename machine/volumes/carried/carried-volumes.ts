@@ -8,10 +8,10 @@ import { sha256Hex } from '#lib/sha256';
 import { type Owner, unpackArchive } from '#proto/model/files/archive';
 import type { Volume } from '../records.ts';
 import type { LocalVolumes } from '../volumes.ts';
-import { contentOfArchive, contentOfVolume } from './content.ts';
+import { contentOf, listingOf, readListing } from './content.ts';
 import { decide, isSettled, type Mark, type Offer, root } from './decide.ts';
 import { readMark, writeMark } from './marks.ts';
-import { writeEntries } from './write-entries.ts';
+import { updateFiles } from './update-files.ts';
 
 /** What a task that is about to start needs of such a volume. */
 export interface VolumeUse {
@@ -29,7 +29,7 @@ export interface CarriedState extends Pick<Mark, 'taken' | 'declined'> {
 
 export interface CarriedVolumesDeps {
   readonly disk: Pick<Disk, 'syncDirectory' | 'syncFileSystem'>;
-  readonly volumes: Pick<LocalVolumes, 'find' | 'hold' | 'replace' | 'use'>;
+  readonly volumes: Pick<LocalVolumes, 'find' | 'hold' | 'use'>;
 }
 
 export class CarriedVolumes {
@@ -66,8 +66,8 @@ export class CarriedVolumes {
       const release = await this.#deps.volumes.hold([name], 'read');
       try {
         const { taken, declined, content } = await readMark(volume.mountpoint);
-        const isWritten = (await contentOfVolume(volume.mountpoint)) !== content;
-        return { taken, declined, isWritten };
+        const present = await readListing(volume.mountpoint);
+        return { taken, declined, isWritten: (present && contentOf(present)) !== content };
       } finally {
         release();
       }
@@ -76,36 +76,29 @@ export class CarriedVolumes {
 
   async #offer(volume: Volume, archive: Uint8Array, { mounts, user }: VolumeUse): Promise<void> {
     const { name, mountpoint } = volume;
-    const { disk, volumes } = this.#deps;
+    const { disk } = this.#deps;
     const entries = unpackArchive(archive);
     if (entries[0]?.kind !== 'folder') {
       throw new ShoalError('invalid_argument', `the archive for volume ${name} is not a folder`);
     }
     const offer: Offer = {
       digest: sha256Hex(archive),
-      content: contentOfArchive(entries),
+      content: contentOf(listingOf(entries)),
       writer: mounts.some(({ writes }) => writes) ? user : root,
     };
     const before = await readMark(mountpoint);
     if (isSettled(before, offer)) return;
-    const present = await contentOfVolume(mountpoint);
-    const { replaces, mark } = decide(before, offer, present);
-    if (replaces) {
-      await volumes.replace(name, {
-        // Other services may run with the volume. The task tries again, and then finds their data.
-        check: async () => {
-          if ((await contentOfVolume(mountpoint)) === present) return;
-          throw new ShoalError('aborted', `volume ${name} is being written to`);
-        },
-        write: async (directory) => {
-          await writeEntries(directory, entries, mark.owner);
-          await disk.syncFileSystem(directory, 'the carried files');
-        },
-        isUsed: async () => true,
-      });
+    const present = await readListing(mountpoint);
+    const { action, mark } = decide(before, offer, present && contentOf(present));
+    const save = (one: Mark): Promise<void> =>
+      writeMark(mountpoint, one).then(() => disk.syncDirectory(mountpoint));
+    if (action !== 'keep') {
+      await save({ ...before, isUpdating: true });
+      const removable = (action === 'update' && present) || new Map();
+      await updateFiles(mountpoint, removable, entries, mark.owner);
+      await disk.syncFileSystem(mountpoint, 'the carried files');
     }
-    await writeMark(mountpoint, mark);
-    await disk.syncDirectory(mountpoint);
+    await save(mark);
   }
 }
 

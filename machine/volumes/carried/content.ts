@@ -1,7 +1,7 @@
 /**
- * Computes a digest of the files in an archive or in a volume, which tells whether a program has
- * written to the volume. It covers names and data. It leaves out modes, owners and empty folders,
- * because many programs set those up at each start.
+ * Lists the files of an archive or a volume, to tell whether a program has written to the volume. A
+ * listing covers names and data. It leaves out modes, owners and empty folders, because many programs
+ * set those up at each start.
  */
 import { constants, type FileHandle, open, opendir, readlink } from 'node:fs/promises';
 import { posix } from 'node:path';
@@ -10,25 +10,28 @@ import { entryPath, pathOnly, toBytes } from '#lib/files/walk';
 import { sha256Hex } from '#lib/sha256';
 import { type ArchiveEntry, archiveBytesMax, archiveEntriesMax } from '#proto/model/files/archive';
 
-/** `path` is a byte string. */
-function lineOf(path: string, kind: ArchiveEntry['kind'], data: Uint8Array): string {
-  return JSON.stringify([path, kind, sha256Hex(data)]);
+/** The kind and the digest of each file and link, by its path as a byte string. */
+export type Listing = ReadonlyMap<string, string>;
+
+function lineOf(kind: ArchiveEntry['kind'], data: Uint8Array): string {
+  return `${kind} ${sha256Hex(data)}`;
 }
 
-function digestOf(lines: string[]): string {
-  return sha256Hex(lines.sort().join('\n'));
-}
-
-export function contentOfArchive(entries: readonly ArchiveEntry[]): string {
+export function listingOf(entries: readonly ArchiveEntry[]): Listing {
   const files = entries.filter(({ kind }) => kind !== 'folder');
-  return digestOf(files.map(({ path, kind, data }) => lineOf(toBytes(path), kind, data)));
+  return new Map(files.map(({ path, kind, data }) => [toBytes(path), lineOf(kind, data)]));
 }
 
-export const noContent = digestOf([]);
+export function contentOf(listing: Listing): string {
+  const rows = [...listing].map((row) => JSON.stringify(row));
+  return sha256Hex(rows.sort().join('\n'));
+}
+
+export const noContent = contentOf(new Map());
 
 /** Containers may change the volume meanwhile, so no step follows a link or opens a device. */
 class VolumeReader {
-  readonly lines: string[] = [];
+  readonly listing = new Map<string, string>();
   /** Programs may add some empty folders. */
   #entriesLeft = 2 * archiveEntriesMax;
   #bytesLeft = archiveBytesMax;
@@ -50,9 +53,9 @@ class VolumeReader {
       this.#bytesLeft -= stats.size;
       if (this.#bytesLeft < 0) return false;
       if (stats.isSymbolicLink()) {
-        this.lines.push(lineOf(path, 'link', await readlink(entryPath(folder, name), 'buffer')));
+        this.listing.set(path, lineOf('link', await readlink(entryPath(folder, name), 'buffer')));
       } else if (stats.isFile()) {
-        this.lines.push(lineOf(path, 'file', await readStart(entry, stats.size)));
+        this.listing.set(path, lineOf('file', await readStart(entry, stats.size)));
       } else return false;
       return true;
     } finally {
@@ -73,11 +76,11 @@ async function readStart(entry: FileHandle, size: number): Promise<Uint8Array> {
 }
 
 /** Undefined if the volume has more than an archive can, or if its files change during the call. */
-export async function contentOfVolume(mountpoint: string): Promise<string | undefined> {
+export async function readListing(mountpoint: string): Promise<Listing | undefined> {
   const root = await open(mountpoint);
   const reader = new VolumeReader();
   try {
-    return (await reader.readFolder(root, '')) ? digestOf(reader.lines) : undefined;
+    return (await reader.readFolder(root, '')) ? reader.listing : undefined;
   } catch (error) {
     if (hasCode(error, 'ENOENT', 'EINVAL')) return undefined;
     throw error;

@@ -16,10 +16,18 @@ export interface Mark {
   readonly owner: Owner;
   /** The digest of the archive that it has not taken, if the last task brought such a one. */
   readonly declined: string;
+  /** Set while the files are being updated, so that a crash does not turn them into data. */
+  readonly isUpdating: boolean;
 }
 
 export const root: Owner = [0, 0];
-export const noMark: Mark = { taken: '', content: noContent, owner: root, declined: '' };
+export const noMark: Mark = {
+  taken: '',
+  content: noContent,
+  owner: root,
+  declined: '',
+  isUpdating: false,
+};
 
 export interface Offer {
   /** The digest of the archive. */
@@ -31,7 +39,8 @@ export interface Offer {
 }
 
 export interface Decision {
-  readonly replaces: boolean;
+  /** `finish` writes the files of the archive and removes none, because others may be data. */
+  readonly action: 'update' | 'finish' | 'keep';
   readonly mark: Mark;
 }
 
@@ -42,16 +51,18 @@ function ownerAfter({ owner }: Mark, { writer }: Offer): Owner {
 
 /** Whether the decision is known without reading the volume. */
 export function isSettled(mark: Mark, offer: Offer): boolean {
-  return mark.taken === offer.digest && !mark.declined && ownerAfter(mark, offer) === mark.owner;
+  const isCurrent = mark.taken === offer.digest && !mark.declined && !mark.isUpdating;
+  return isCurrent && ownerAfter(mark, offer) === mark.owner;
 }
 
 /** `present` is the digest of the volume's files, if they have one. */
 export function decide(mark: Mark, offer: Offer, present: string | undefined): Decision {
   const { digest, content } = offer;
-  const taken = { taken: digest, content, owner: ownerAfter(mark, offer), declined: '' };
-  // The files are those of the offer if a user has copied them in, or if a crash has lost the mark.
-  if (present === mark.content || present === content) return { replaces: true, mark: taken };
-  if (mark.taken === digest) return { replaces: false, mark: taken };
+  const taken = { ...noMark, taken: digest, content, owner: ownerAfter(mark, offer) };
+  // The files are those of the offer if a user has copied them in.
+  if (present === mark.content || present === content) return { action: 'update', mark: taken };
+  if (mark.isUpdating) return { action: 'finish', mark: taken };
+  if (mark.taken === digest) return { action: 'keep', mark: taken };
   // An archive with only folders has no edit that the user could miss.
-  return { replaces: false, mark: { ...mark, declined: content === noContent ? '' : digest } };
+  return { action: 'keep', mark: { ...mark, declined: content === noContent ? '' : digest } };
 }

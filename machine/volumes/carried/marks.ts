@@ -6,16 +6,23 @@ import { getAttribute, setAttribute } from '#lib/linux/attributes';
 import { type Mark, noMark } from './decide.ts';
 
 const attribute = 'user.shoal.files';
-const form = /^([\da-f]*) ([\da-f]+) (\d{1,10}):(\d{1,10}) ([\da-f]*)$/;
+const form = /^([\da-f]*) ([\da-f]+) (\d{1,10}):(\d{1,10}) ([\da-f]*) ([01])$/;
 
 export async function readMark(directory: string): Promise<Mark> {
   const found = form.exec((await getAttribute(directory, attribute)) ?? '');
   if (found === null) return noMark;
-  const [, taken = '', content = '', uid, gid, declined = ''] = found;
-  return { taken, content, owner: [Number(uid), Number(gid)], declined };
+  const [, taken = '', content = '', uid, gid, declined = '', updating] = found;
+  return {
+    taken,
+    content,
+    owner: [Number(uid), Number(gid)],
+    declined,
+    isUpdating: updating === '1',
+  };
 }
 
 export function writeMark(directory: string, mark: Mark): Promise<void> {
-  const { taken, content, owner, declined } = mark;
-  return setAttribute(directory, attribute, `${taken} ${content} ${owner.join(':')} ${declined}`);
+  const { taken, content, owner, declined, isUpdating } = mark;
+  const words = [taken, content, owner.join(':'), declined, Number(isUpdating)];
+  return setAttribute(directory, attribute, words.join(' '));
 }

@@ -1,12 +1,9 @@
-/** Writes the entries of an archive of carried files to the disk. */
+/** Unpacks an archive of carried files at a place that no container can reach yet. */
 import { chmod, lchown, mkdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ArchiveEntry, Owner } from '#proto/model/files/archive';
 
-/**
- * `root` becomes the first entry. No container may reach it yet, and only an empty folder may be
- * there. Entries without an owner get `user`.
- */
+/** `root` must not exist, and becomes the first entry. Entries without an owner get `user`. */
 export async function writeEntries(
   root: string,
   entries: readonly ArchiveEntry[],
@@ -14,7 +11,7 @@ export async function writeEntries(
 ): Promise<void> {
   for (const { path, kind, mode, owner = user, data } of entries) {
     const target = join(root, path);
-    if (kind === 'folder') await mkdir(target, { recursive: path === '' });
+    if (kind === 'folder') await mkdir(target);
     else if (kind === 'file') await writeFile(target, data, { flag: 'wx', mode: 0o600 });
     else await symlink(Buffer.from(data), target);
     await lchown(target, ...owner);

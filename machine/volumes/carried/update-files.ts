@@ -1,0 +1,114 @@
+/**
+ * Makes the files of a volume equal to an archive, in place: running containers keep their mounts of
+ * its folders, and see each file whole. They may change the volume meanwhile, so no step follows a link
+ * out of it.
+ */
+import {
+  chmod,
+  chown,
+  constants,
+  type FileHandle,
+  lchown,
+  open,
+  rename,
+  rmdir,
+  symlink,
+  unlink,
+  writeFile,
+} from 'node:fs/promises';
+import { posix } from 'node:path';
+import { hasCode, unlessMissing } from '#lib/errors';
+import { entryPath, makeDirectories, type Place, pathOnly, toBytes, walk } from '#lib/files/walk';
+import type { ArchiveEntry, Owner } from '#proto/model/files/archive';
+import { type Listing, listingOf } from './content.ts';
+
+const temporaryName = '.shoal-carried';
+
+async function using(
+  opening: Promise<Place>,
+  work: (place: Place) => Promise<unknown>,
+): Promise<void> {
+  const place = await opening;
+  await work(place).finally(() => place.close());
+}
+
+/** Runs `work` on the path for system calls, unless the folder above it is gone. */
+function atEntry(
+  root: FileHandle,
+  path: string,
+  work: (at: Buffer) => Promise<unknown>,
+): Promise<void> {
+  return using(walk(root, `${posix.dirname(path)}/`, true), async ({ directory, stats }) => {
+    if (stats !== undefined) await work(entryPath(directory, posix.basename(path)));
+  });
+}
+
+async function removeIfEmptyFolder(at: Buffer): Promise<void> {
+  try {
+    await rmdir(at);
+  } catch (error) {
+    if (!hasCode(error, 'ENOENT', 'ENOTDIR', 'ENOTEMPTY')) throw error;
+  }
+}
+
+/** Also removes the folders that become empty, unless the archive has them. */
+async function removeFile(
+  root: FileHandle,
+  path: string,
+  kept: ReadonlySet<string>,
+): Promise<void> {
+  await atEntry(root, path, (at) => unlessMissing(unlink(at)));
+  for (let up = posix.dirname(path); up !== '.' && !kept.has(up); up = posix.dirname(up))
+    await atEntry(root, up, removeIfEmptyFolder);
+}
+
+async function setAccess(at: Buffer, mode: number, owner: Owner): Promise<void> {
+  const entry = await open(at, pathOnly | constants.O_NOFOLLOW);
+  try {
+    if ((await entry.stat()).isSymbolicLink()) return await lchown(at, ...owner);
+    await chown(`/proc/self/fd/${entry.fd}`, ...owner);
+    await chmod(`/proc/self/fd/${entry.fd}`, mode);
+  } finally {
+    await entry.close();
+  }
+}
+
+async function writeEntry(folder: FileHandle, entry: ArchiveEntry, owner: Owner): Promise<void> {
+  const { path, kind, mode, data } = entry;
+  const temporary = entryPath(folder, temporaryName);
+  const target = entryPath(folder, toBytes(posix.basename(path)));
+  await unlessMissing(unlink(temporary));
+  if (kind === 'link') await symlink(Buffer.from(data), temporary);
+  else await writeFile(temporary, data, { flag: 'wx', mode: 0o600 });
+  await setAccess(temporary, mode, owner);
+  await removeIfEmptyFolder(target);
+  await rename(temporary, target);
+}
+
+/** It removes only files that are in `present`. Entries without an owner get `user`. It syncs nothing. */
+export async function updateFiles(
+  mountpoint: string,
+  present: Listing,
+  entries: readonly ArchiveEntry[],
+  user: Owner,
+): Promise<void> {
+  const wanted = listingOf(entries);
+  const paths = new Set(entries.map(({ path }) => toBytes(path)));
+  const root = await open(mountpoint);
+  try {
+    for (const path of present.keys()) if (!wanted.has(path)) await removeFile(root, path, paths);
+    for (const entry of entries) {
+      const { kind, mode, owner = user } = entry;
+      const path = toBytes(entry.path);
+      const [folder, name] =
+        kind === 'folder' ? [path, '.'] : [posix.dirname(path), posix.basename(path)];
+      await using(makeDirectories(root, folder, 0o755), ({ directory }) =>
+        kind === 'folder' || present.get(path) === wanted.get(path)
+          ? setAccess(entryPath(directory, name), mode, owner)
+          : writeEntry(directory, entry, owner),
+      );
+    }
+  } finally {
+    await root.close();
+  }
+}
