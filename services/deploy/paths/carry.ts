@@ -5,7 +5,7 @@ import { packArchive } from '#proto/model/files/archive';
 import { releaseOf } from '#proto/model/levels/table';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import { type Api, hasStatus } from '#services/client/api';
+import { type Api, hasStatus, unlessRefused } from '#services/client/api';
 import type { Loaded, Project } from '#services/compose/load';
 import { bindMountsOf } from '#services/compose/specs/bind-mounts';
 import type { DeployContext } from '../context.ts';
@@ -130,8 +130,9 @@ export async function warnOfKeptEdits(
     .filter((name) => !questioned.some(({ Name }) => Name === name));
   if (names.length === 0) return;
   const client = context.client();
-  const copies = await inspectCopies(client, await listVolumes(client), names);
-  for (const { name, hostname, state } of copies) {
+  // The services run, so an error here must not fail the deployment.
+  const asking = listVolumes(client).then((volumes) => inspectCopies(client, volumes, names));
+  for (const { name, hostname, state } of (await unlessRefused(asking)) ?? []) {
     if (!state?.Declined) continue;
     const text = `volume ${name} has data of its own on ${hostname}, and has not taken the project's files`;
     context.note(`warning: ${text}.\n  ${keptEditAdvice}.\n`);

@@ -1,6 +1,7 @@
 /** `stack deploy --prune`: removes objects of the stack that the files no longer contain. */
 
 import { messageOf } from '#lib/errors';
+import { carriedPathLabel } from '#proto/model/files/carried';
 import { settings } from '#proto/model/settings/table';
 import type { DataJson, ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
@@ -24,9 +25,11 @@ export function leftoversOf(
 ): StackObject[] {
   const isCurrent = ({ Spec }: DataJson): boolean =>
     Spec.Labels?.[settings.versionOf.name] === undefined;
-  const secrets = found.secrets.filter(
-    (one) => isCurrent(one) && !keptSecrets.includes(one.Spec.Name),
-  );
+  // A carried path that has shrunk needs its further pieces for a rollback.
+  const paths = new Set(specs.secrets.flatMap(({ Labels }) => Labels?.[carriedPathLabel] ?? []));
+  const secrets = found.secrets
+    .filter((one) => isCurrent(one) && !keptSecrets.includes(one.Spec.Name))
+    .filter(({ Spec }) => !paths.has(Spec.Labels?.[carriedPathLabel] ?? ''));
   const configs = found.configs.filter(isCurrent);
   const used = new Set(specs.services.flatMap(objectsUsedBy));
   return inRemovalOrder({ ...found, secrets, configs }).filter(

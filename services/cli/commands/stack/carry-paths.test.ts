@@ -137,6 +137,20 @@ describe('stack deploy with relative paths', () => {
     assert.deepEqual([file?.data.length, file?.mode], [7_000_000, 0o750]);
   });
 
+  test('a file shrinks, with --prune → a rollback finds all its pieces', async () => {
+    write({ 'nginx.conf': Buffer.alloc(600_000, 'x') });
+    await deploy('--carry-paths');
+    const before = archiveOf('s_web', 'ro.nginx.conf');
+    write({ 'nginx.conf': 'short' });
+    await deploy('--prune');
+    assert.doesNotMatch((await deploy('--prune')).out, /Removing/);
+    const { code, err } = await shoal(['stack', 'rollback', '-d', 's'], {
+      socket: harness.socketPath,
+    });
+    assert.deepEqual([code, /warning/.test(err)], [0, false], err);
+    assert.deepEqual(archiveOf('s_web', 'ro.nginx.conf'), before);
+  });
+
   test('an edit of a folder whose volume has data → a finding, once', async () => {
     await deploy('--carry-paths');
     const taken = sha256Hex(archiveOf('s_web', 'path.html'));
