@@ -289,6 +289,23 @@ test("a server behind the daemon's proxy, and a submodule → deployed, without 
   await shoal('stack rm far');
 });
 
+test("an operator's commits mount paths of the repository → the file follows, and the data stays", async () => {
+  const file = compose('paths', "volumes: ['./greeting:/greeting', './state:/state']");
+  const inTask = (script: string): Promise<string> =>
+    lab.mustShoal(host, 'service exec paths_web sh -c', script);
+  await server.shell('git checkout -qb paths; mkdir state; touch state/.gitkeep');
+  await server.commit('Paths', { ...file, greeting: 'hello' });
+  await shoal(`user add pia --role operator --stack paths -o ${server.path('pia.tar')}`);
+  await asOlga(`context import pia ${server.path('pia.tar')}`);
+  await asOlga(`-c pia secret create paths_git ${server.path('https')}`);
+  await asOlga(`-c pia stack follow --git ${server.url} --ref paths --git-secret paths_git paths`);
+  assert.equal(await inTask('cat /greeting; ls -A /state; echo row >/state/rows'), 'hello');
+  await server.commit('Edit', { greeting: 'bye' });
+  await shoal('stack sync paths');
+  assert.equal(await inTask('cat /state/rows /greeting'), 'row\nbye');
+  await shoal('stack rm paths');
+});
+
 test('stack rm → nothing follows, and no log or event has the token', async () => {
   await shoal('stack rm shop');
   assert.equal(await shoal('stack ls --format {{.Name}}'), '');
