@@ -1417,7 +1417,7 @@ export interface TableService {
   readonly routeOptions: RouteOptions | undefined;
   /** On the gateway network, while a promoted release replaces the stable tasks: the share that the canary had in its last step. */
   readonly promotedPercent: number;
-  /** Absent if the service has no such names. Older managers do not set this. */
+  /** Absent if the service has neither a stack nor such names. Older managers set this only for a service with a container name or links, or never. */
   readonly compose: TableComposeNames | undefined;
 }
 export declare const TableService: MessageType<TableService>;
@@ -1425,13 +1425,15 @@ export declare function createTableService(init?: Partial<TableService>): TableS
 export declare function readTableService(reader: Reader, end: number): TableService;
 export declare function writeTableService(message: TableService, writer: Writer): Writer;
 
-/** The names of `container_name` and `links` in a Compose file, in lower case. */
+/** The stack of a service, and the further names from its Compose file, which are in lower case. */
 export interface TableComposeNames {
   readonly stack: string;
   /** Leads to the service. Containers of other stacks get it only if nothing else has the name. */
   readonly containerName: string;
   /** Only the containers of the service know these. */
   readonly links: readonly TableLink[];
+  /** The hostname and the aliases of single tasks, with `#` for the slot. While no task has such a name, it does not lead the containers of the stack into another stack. */
+  readonly taskNames: readonly string[];
 }
 export declare const TableComposeNames: MessageType<TableComposeNames>;
 export declare function createTableComposeNames(init?: Partial<TableComposeNames>): TableComposeNames;

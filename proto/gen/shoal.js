@@ -4253,12 +4253,13 @@ export function readTableService(r, end) {
 export const TableService = messageType('shoal.v1.TableService', createTableService, writeTableService, readTableService);
 
 export function createTableComposeNames(init) {
-  return { stack: '', containerName: '', links: emptyList, ...init };
+  return { stack: '', containerName: '', links: emptyList, taskNames: emptyList, ...init };
 }
 export function writeTableComposeNames(m, w) {
   if (m.stack !== '') w.uint32(10).string(m.stack);
   if (m.containerName !== '') w.uint32(18).string(m.containerName);
   if (m.links !== emptyList) for (const v of m.links) writeTableLink(v, w.uint32(26).fork()).ldelim();
+  if (m.taskNames !== emptyList) for (const v of m.taskNames) w.uint32(34).string(v);
   return w;
 }
 export function readTableComposeNames(r, end) {
@@ -4276,6 +4277,10 @@ export function readTableComposeNames(r, end) {
       }
       case 3: {
         m.links = withElement(m.links, readTableLink(r, readEnd(r)));
+        break;
+      }
+      case 4: {
+        m.taskNames = withElement(m.taskNames, r.string());
         break;
       }
       default:

@@ -5,24 +5,14 @@
 import { isIP } from 'node:net';
 import { parseSubnet } from '#lib/ip/ip-address';
 import type { Random } from '#lib/random';
-import {
-  EndpointRole,
-  EndpointState,
-  type NetworkTable,
-  type TableEndpoint,
-} from '#proto/gen/shoal';
+import { EndpointRole, EndpointState, type NetworkTable } from '#proto/gen/shoal';
 import { isReplica } from '../rows/backends.ts';
+import { type Found, findName, type NamedNetwork } from './find-name.ts';
 import { serviceTtlSeconds, taskTtlSeconds } from './limits.ts';
-import { isReady, type NameEntry, type NetworkNames, namesOf } from './network-names.ts';
+import { isReady, type NameEntry, namesOf } from './network-names.ts';
 import { addressOfReverseName } from './reverse-name.ts';
 import type { DnsClient, DnsQuestion, Resolution, ResolvedRecord, TablesView } from './types.ts';
 
-interface NamedNetwork {
-  readonly table: NetworkTable;
-  readonly names: NetworkNames;
-}
-
-const tasksPrefix = 'tasks.';
 const forward: Resolution = { kind: 'forward' };
 const noSuchName: Resolution = { kind: 'no such name' };
 /** Let the client ask again: names of services have no dots, so other servers lack them. */
@@ -46,14 +36,12 @@ export function resolve(
   const address = addressOfReverseName(name);
   if (address !== undefined) return resolveAddress(question, address, networks, outside);
   const service = /^_([^.]+)\._(?:tcp|udp|sctp)\.(.+)$/.exec(name);
-  if (service !== null) {
-    const found = findName(service[2] ?? '', client, networks);
-    return found === undefined
-      ? outside
-      : answer(isType(question, 'SRV') ? portRecords(service[1] ?? '', found, random) : []);
-  }
-  const found = findName(name, client, networks);
+  const found = findName(service?.[2] ?? name, client, networks);
   if (found === undefined) return outside;
+  // The client's own stack may have the name in a table that is missing.
+  if (found.isForeign && !isComplete) return notKnownYet;
+  if (service !== null)
+    return answer(isType(question, 'SRV') ? portRecords(service[1] ?? '', found, random) : []);
   const entry = selfInPlaceOf(found, name, client) ?? found.entry;
   return answer(addressRecords(question, entry, random));
 }
@@ -99,89 +87,6 @@ function unknownName(networks: readonly NamedNetwork[]): Resolution {
 
 function isType({ type }: DnsQuestion, wanted: string): boolean {
   return type === wanted || type === 'ANY';
-}
-
-interface Found {
-  readonly entry: NameEntry;
-  readonly network: NamedNetwork | undefined;
-}
-
-/** Finds the target of a link with this alias, or else the name itself. */
-function findName(
-  name: string,
-  client: DnsClient,
-  networks: readonly NamedNetwork[],
-): Found | undefined {
-  const ofService = networks[0]?.names.serviceOf(client.service?.id ?? '')?.compose?.links;
-  const linked = (client.links ?? ofService)?.findLast(({ alias }) => alias === name)?.name;
-  const target = linked === undefined ? undefined : findUnlinked(linked, client, networks);
-  return target ?? findUnlinked(name, client, networks);
-}
-
-/** The `container_name` of another stack comes last, so that it takes no name from anybody. */
-function findUnlinked(
-  name: string,
-  client: DnsClient,
-  networks: readonly NamedNetwork[],
-): Found | undefined {
-  const own = findSelf(name, client, networks);
-  if (own !== undefined) return { entry: own, network: undefined };
-  const first = (find: Finder): Found | undefined => firstFound(name, networks, find);
-  const stack = client.service?.stack ?? '';
-  return (
-    first((names, plain) => names.findContainerName(plain, stack)) ??
-    first(findPlain) ??
-    first((names, plain) => names.findContainerName(plain))
-  );
-}
-
-type Finder = (names: NetworkNames, name: string) => NameEntry | undefined;
-
-/** The first network that has an address for the name, else the first that knows it. */
-function firstFound(
-  name: string,
-  networks: readonly NamedNetwork[],
-  find: Finder,
-): Found | undefined {
-  const found = networks.flatMap((network) => {
-    const entry = findOn(network, name, find);
-    return entry === undefined ? [] : [{ entry, network }];
-  });
-  return found.find(({ entry }) => entry.addresses.length > 0) ?? found[0];
-}
-
-/** A container finds its own names even while it gets no connections from others. */
-function findSelf(
-  name: string,
-  { taskId, aliases }: DnsClient,
-  networks: readonly NamedNetwork[],
-): NameEntry | undefined {
-  const endpoints = networks.flatMap(({ names }) => names.endpointOf(taskId) ?? []);
-  const isAlias = aliases.some((alias) => alias.toLowerCase() === name);
-  const named = endpoints.filter((endpoint) => isAlias || isOwnName(endpoint, name));
-  if (named.length === 0) return undefined;
-  const addresses = named.flatMap((endpoint) => endpoint.addresses);
-  return { addresses, ttl: taskTtlSeconds, tasks: named };
-}
-
-/** Whether the name contains the task's id and so is unique: other names may be shared. */
-function isOwnName({ names, taskId }: TableEndpoint, name: string): boolean {
-  return name.endsWith(`.${taskId.toLowerCase()}`) && names.includes(name);
-}
-
-/** Finds a name, also if the network's name follows it. */
-function findOn({ table, names }: NamedNetwork, name: string, find: Finder): NameEntry | undefined {
-  const plain = find(names, name);
-  if (plain !== undefined) return plain;
-  const suffix = `.${table.name.toLowerCase()}`;
-  return name.endsWith(suffix) ? find(names, name.slice(0, -suffix.length)) : undefined;
-}
-
-/** Finds `NAME` and `tasks.NAME`. */
-function findPlain(names: NetworkNames, name: string): NameEntry | undefined {
-  const entry = names.find(name);
-  if (entry !== undefined || !name.startsWith(tasksPrefix)) return entry;
-  return names.findTasks(name.slice(tasksPrefix.length));
 }
 
 function addressRecords(question: DnsQuestion, entry: NameEntry, random: Random): ResolvedRecord[] {

@@ -9,6 +9,7 @@ import {
   type TableEndpoint,
   type TableService,
 } from '#proto/gen/shoal';
+import { slotMark } from '#proto/model/compose-names';
 import { endpointKey, serviceKey } from '#proto/model/table-rows';
 import { inKeyOrder, isReplica } from '../rows/backends.ts';
 import { Groups, type Replacement } from '../rows/groups.ts';
@@ -27,16 +28,21 @@ export interface NameEntry {
   readonly services?: readonly TableService[];
 }
 
+/** Limits a search to some services and their tasks. */
+export type Among = (service: TableService) => boolean;
+
 export interface NetworkNames {
   /** `name` must be in lower case. */
-  find(name: string): NameEntry | undefined;
+  find(name: string, among?: Among): NameEntry | undefined;
   /**
    * Finds `tasks.NAME`: the tasks of a service by its name or alias, also those that are not
    * healthy yet. Members of a clustered program find each other by it before they become healthy.
    */
-  findTasks(name: string): NameEntry | undefined;
-  /** Finds a `container_name` of a Compose file: in one stack, or without `stack` in all. */
-  findContainerName(name: string, stack?: string): NameEntry | undefined;
+  findTasks(name: string, among?: Among): NameEntry | undefined;
+  /** Finds a `container_name` of a Compose file. */
+  findContainerName(name: string, among?: Among): NameEntry | undefined;
+  /** Whether a service gives this name to a task, even if it has no such task now. */
+  isTaskName(name: string, among: Among): boolean;
   serviceOf(serviceId: string): TableService | undefined;
   /** The best name of an address, without the network's name. */
   nameOf(address: string): string | undefined;
@@ -105,9 +111,22 @@ function containerNames({ compose }: TableService): string[] {
   return compose?.containerName ? [compose.containerName] : [];
 }
 
+/** The name itself, and its forms in which one number is the slot. */
+function slotForms(name: string): string[] {
+  const forms = [...name.matchAll(/\d+/g)].map(
+    ({ 0: digits, index }) => name.slice(0, index) + slotMark + name.slice(index + digits.length),
+  );
+  return [name, ...forms];
+}
+
+function those(services: TableService[], among: Among | undefined): TableService[] {
+  return among === undefined ? services : services.filter(among);
+}
+
 class NameIndex implements NetworkNames {
   readonly #services = new Groups(serviceKey, (row) => [row.name.toLowerCase(), ...row.aliases]);
   readonly #byContainerName = new Groups(serviceKey, containerNames);
+  readonly #byTaskName = new Groups(serviceKey, (row) => row.compose?.taskNames ?? []);
   readonly #byId = new Groups(serviceKey, (row) => [row.serviceId]);
   readonly #byVirtualIp = new Groups(serviceKey, (row) => row.virtualIps.map(addressKey));
   readonly #containers = new Groups(endpointKey, shortNames);
@@ -116,20 +135,25 @@ class NameIndex implements NetworkNames {
   readonly #byTask = new Groups(endpointKey, (row) => [row.taskId]);
 
   apply({ endpoints, services }: RowReplacements): void {
-    for (const index of [this.#services, this.#byContainerName, this.#byId, this.#byVirtualIp])
-      index.apply(services);
+    const byNames = [this.#services, this.#byContainerName, this.#byTaskName];
+    for (const index of [...byNames, this.#byId, this.#byVirtualIp]) index.apply(services);
     for (const index of [this.#containers, this.#byAddress, this.#byService, this.#byTask])
       index.apply(endpoints);
   }
 
-  find(name: string): NameEntry | undefined {
-    return this.#entryOf(this.#services.rows(name), this.#containers.rows(name));
+  find(name: string, among?: Among): NameEntry | undefined {
+    const containers = this.#containers
+      .rows(name)
+      .filter(({ serviceId }) => among === undefined || this.#byId.rows(serviceId).some(among));
+    return this.#entryOf(those(this.#services.rows(name), among), containers);
   }
 
-  findContainerName(name: string, stack?: string): NameEntry | undefined {
-    const all = this.#byContainerName.rows(name);
-    const services = all.filter(({ compose }) => stack === undefined || compose?.stack === stack);
-    return this.#entryOf(services, []);
+  findContainerName(name: string, among?: Among): NameEntry | undefined {
+    return this.#entryOf(those(this.#byContainerName.rows(name), among), []);
+  }
+
+  isTaskName(name: string, among: Among): boolean {
+    return slotForms(name).some((form) => this.#byTaskName.rows(form).some(among));
   }
 
   serviceOf(serviceId: string): TableService | undefined {
@@ -163,8 +187,8 @@ class NameIndex implements NetworkNames {
     return { ...entry, services, canaryPercent: canaryPercentOf(services) };
   }
 
-  findTasks(name: string): NameEntry | undefined {
-    const services = inKeyOrder(this.#services.rows(name), serviceKey);
+  findTasks(name: string, among?: Among): NameEntry | undefined {
+    const services = inKeyOrder(those(this.#services.rows(name), among), serviceKey);
     if (services.length === 0) return undefined;
     const all = this.#tasksOf(services);
     const entry = entryOfTasks([...all.filter(isReady), ...all.filter(isStarting)]);

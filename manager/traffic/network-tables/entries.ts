@@ -304,7 +304,10 @@ export function serviceOf(
     .map((alias) => alias.toLowerCase());
   const release = tableReleaseOf(service);
   const shares = release && { ...release, previewToken: '' };
-  const names = { aliases, compose: composeNamesOf(specInForce(service)?.annotations) };
+  const spec = specInForce(service);
+  const templates = attachment?.aliases.filter(isTaskAlias) ?? [];
+  const ofTasks = [spec?.task?.container?.hostname ?? '', ...templates];
+  const names = { aliases, compose: composeNamesOf(spec?.annotations, ofTasks) };
   return TableService.create({ ...commonPart(service), ...names, virtualIps, release: shares });
 }
 

@@ -23,6 +23,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { stackLabel } from '#proto/model/access/roles';
 import { openAgent, stateOf, withCluster } from './testing/small-cluster.ts';
 import { FakeAgent, TablesBench } from './testing/tables-bench.ts';
 
@@ -219,6 +220,25 @@ describe('network tables: content', () => {
       assert.deepEqual(names(), [['store'], ['web.1.t1', 'store-1']]);
       await setAliases('store {{.Task.Slot}}');
       assert.deepEqual(names(), [[], ['web.1.t1']]);
+    });
+  });
+
+  it('a service of a stack → its row has the stack, and the names that its tasks get', async () => {
+    await withCluster(async (bench) => {
+      const second = await openAgent(bench, 'n2');
+      await bench.store.update((tx) => {
+        const service = must(tx.service.get('web'), 'created by the test');
+        const annotations = Annotations.create({ name: 'web', labels: { [stackLabel]: 'shop' } });
+        const aliases = ['store', 'store-{{.Task.Slot}}'];
+        const networks = [NetworkAttachmentConfig.create({ target: 'a', aliases })];
+        const container = ContainerSpec.create({ hostname: 'Box' });
+        const task = TaskSpec.create({ networks, container });
+        const spec = ServiceSpec.create({ ...service.spec, annotations, task });
+        tx.update('service', { ...service, spec });
+      });
+      await settle();
+      const { stack, taskNames } = second.tables.get('a')?.services[0]?.compose ?? {};
+      assert.deepEqual([stack, taskNames], ['shop', ['box', 'store-#']]);
     });
   });
 

@@ -1,7 +1,7 @@
 /** Describes the node's containers as clients of the resolver: their networks and servers. Pure. */
 import type { NetworkTable } from '#proto/gen/shoal';
 import type { Task } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
+import { stackLabel, stackOf } from '#proto/model/access/roles';
 import { isNodeLocal } from '#proto/model/network';
 import { sourceServiceId } from '#proto/model/one-off';
 import { isActive } from '#proto/model/task-state';
@@ -109,7 +109,7 @@ function clientOfTask(task: Task, nameservers: readonly string[]): DnsClient {
     upstreams: own.length > 0 ? own : nameservers,
     service: {
       id: sourceServiceId(task),
-      stack: container?.labels[stackLabel] ?? '',
+      stack: stackOf(task.serviceAnnotations) || (container?.labels[stackLabel] ?? ''),
       checkedNames: checkedNamesOf(container),
     },
   };
