@@ -19,7 +19,7 @@ import { workCalls } from '../volumes/work-calls.ts';
 import type { AssignedTask } from '../worker/worker.ts';
 import { mountCalls } from './mount-calls.ts';
 import { portCalls } from './port-calls.ts';
-import { taskCalls } from './task-calls.ts';
+import { type TaskCallsDeps, taskCalls } from './task-calls.ts';
 import { verifyCalls } from './verify-calls.ts';
 import { archiveCalls } from './volume-calls.ts';
 
@@ -43,6 +43,7 @@ export function managerCalls(
     deps.tasks().some(({ task, status }) => task.id === taskId && !isTerminal(status.state));
   const hasBindSource = async (path: string): Promise<boolean> =>
     (await deps.disk.stat((await volumes.binds.resolve(path)).source)) !== undefined;
+  const network: TaskCallsDeps['network'] = { find: (id) => deps.networks()?.find(id) };
   return {
     ...deps.daemonCalls,
     ...archiveCalls(volumeArchives),
@@ -52,7 +53,7 @@ export function managerCalls(
     ...imageCalls(deps.runtime.content, deps.clock),
     ...taskImageCalls({ ...deps, imageGate: deps.machine.imageGate, hasBindSource }),
     ...logCalls({ ...deps, containers: deps.runtime.containers, containerIdOf, isActive }),
-    ...taskCalls({ ...deps, containerIdOf, nodeId }),
+    ...taskCalls({ ...deps, containerIdOf, nodeId, network }),
     ...portCalls({ ...deps, containerIdOf, nodeId }),
     ...fileCalls({ ...deps, containerIdOf, files: containers.files }),
     ...verifyCalls(deps),

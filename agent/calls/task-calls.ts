@@ -26,7 +26,7 @@ import {
   type TaskUsage,
 } from '#proto/gen/shoal';
 import { lostExitCode } from '#proto/model/runtimes';
-import { findClosedPort } from '../task/executor/listening.ts';
+import { findClosedPort, type ListeningDeps } from '../task/executor/listening.ts';
 import type { OneOffUsers } from '../task/executor/one-off-users.ts';
 
 /** A task without routes runs before it listens. It gets this time from its start to open a port. */
@@ -40,7 +40,7 @@ type Calls = Pick<
   'runInTask' | 'listTaskProcesses' | 'checkTaskPorts' | 'watchTaskUsage'
 >;
 
-export interface TaskCallsDeps extends UsageDeps {
+export interface TaskCallsDeps extends UsageDeps, Pick<ListeningDeps, 'network'> {
   readonly log: Logger;
   /** The id of this node. */
   readonly nodeId: string;
@@ -198,10 +198,11 @@ export function taskCalls(deps: TaskCallsDeps): Calls {
         throw new ShoalError('failed_precondition', `task ${taskId} does not run`);
       }
       const ageMs = Math.max(0, deps.clock.now() - Date.parse(info.startedAt ?? ''));
-      let closed = findClosedPort(info.pid, ports, deps);
+      const container = { id: info.id, pid: info.pid };
+      let closed = findClosedPort(container, ports, deps);
       for (let leftMs = startUpMs - ageMs; closed && leftMs > 0; leftMs -= lookAgainMs) {
         await sleep(deps.clock, lookAgainMs, signal);
-        closed = findClosedPort(info.pid, ports, deps);
+        closed = findClosedPort(container, ports, deps);
       }
       return createCheckTaskPortsResponse(closed);
     },

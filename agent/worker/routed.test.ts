@@ -57,6 +57,23 @@ test('routes: the task listens on loopback → the status says so', () =>
     assert.equal(node.stateOf('a'), STARTING);
   }));
 
+test('routes: the task listens on its hostname → RUNNING if the node passes connections on', async () => {
+  const networks = [{ networkId: 'n', networkName: 'n', addresses: ['10.0.1.5'] }];
+  // Java binds an IPv4 address with a socket of IPv6.
+  for (const address of ['0501000A', '0000000000000000FFFF00000501000A']) {
+    await onNode(async (node) => {
+      listen(node, [8080], address);
+      await node.complete([routed(8080)]);
+      await untilWaiting(node, /make it listen on 0\.0\.0\.0/);
+      for (const [id, attachment] of node.network.attached) {
+        const networking = { ...attachment.networking, networks };
+        node.network.attached.set(id, { ...attachment, networking, servesHostname: true });
+      }
+      await node.until('running', () => node.stateOf('a') === RUNNING);
+    });
+  }
+});
+
 test('routes: a user corrects the port or removes the route → the same container is RUNNING', async () => {
   for (const corrected of [routed(3000), routed()]) {
     await onNode(async (node) => {

@@ -10,6 +10,7 @@ import { type Lack, messagesOf } from '#proto/model/reasons/lacks';
 import type { ContainerNetwork, ContainerNetworking } from './attachment/container-networking.ts';
 import { isOnLan } from './attachment/container-networking.ts';
 import { type StoppingTask, waitForDrain } from './attachment/draining.ts';
+import { HostnameServers } from './attachment/hostname-servers.ts';
 import { freeInterface } from './attachment/interfaces.ts';
 import type {
   ContainerNetworksDeps,
@@ -48,6 +49,7 @@ export class ContainerNetworks {
   readonly #overlays: Overlays;
   readonly #lans: ContainerLans;
   readonly #links: LinksDeps;
+  readonly #hostnames: HostnameServers;
   readonly #mesh: NodeMesh;
   readonly #isolated: IsolatedNamespaces;
   readonly #probes: NodeProbes;
@@ -104,6 +106,7 @@ export class ContainerNetworks {
       nodeName: () => this.#nodeName(),
     });
     this.#links = { kernel: deps.kernel, overlays: this.#overlays, lans: this.#lans };
+    this.#hostnames = new HostnameServers(options, shared);
     this.#mesh = new NodeMesh(options, { ...shared, network: this.#gateway });
     this.#isolated = new IsolatedNamespaces(options, executor);
     const onChange = (): void => deps.tables.reportChanged();
@@ -296,6 +299,7 @@ export class ContainerNetworks {
       if (mayBeOnLan) await this.#lans.detach(containerId);
       await this.#gateway.detach(containerId);
       await this.#isolated.detach(containerId);
+      this.#hostnames.forget(containerId);
       if (networking !== undefined) this.#deps.tables.forgetDrained(networking.taskId);
       this.#networking.delete(shortId(containerId));
       this.#connections.delete(shortId(containerId));
@@ -316,7 +320,8 @@ export class ContainerNetworks {
     const { kind } = networking;
     if (kind !== 'own') return { ...bareAttachment(containerId, kind, ''), networking };
     const attachment = this.#gateway.find(containerId);
-    return attachment === undefined ? undefined : { ...attachment, networking };
+    const servesHostname = this.#hostnames.isServed(containerId);
+    return attachment && { ...attachment, networking, ...(servesHostname && { servesHostname }) };
   }
 
   has(containerId: string): boolean {
@@ -443,6 +448,7 @@ export class ContainerNetworks {
           this.#mesh.addressOf(taskId),
         );
         await attachLinks({ ...attachment, networking }, this.#options, this.#links);
+        await this.#hostnames.attach({ ...attachment, networking });
         await this.#overlays.joined(containerId);
         return attachment;
       }

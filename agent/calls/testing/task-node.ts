@@ -57,6 +57,7 @@ export class TaskNode {
       runCommand: async () => ({ code: 0, stdout: this.processList, stderr: '' }),
       containerIdOf,
       oneOffUsers: this.oneOffUsers,
+      network: { find: () => undefined },
     });
     const ports = portCalls({ clock, log, nodeId: 'w1', runtime: this.runtime, containerIdOf });
     const handlers = { ...commands, ...ports, ...fileCalls({ log, files, containerIdOf }) };

@@ -27,7 +27,10 @@ import type { TaskFiles } from '#machine/containers/task-files';
 import type { Healthcheck } from '#machine/images/registry-client/image-config';
 import type { ImageGate } from '#machine/images/signatures/gate';
 import type { ImageInfo } from '#machine/images/types';
-import type { TaskAttachment } from '#machine/network/attachment/task-attachment';
+import {
+  hostnameAddressOf,
+  type TaskAttachment,
+} from '#machine/network/attachment/task-attachment';
 import type { ContainerNetworks } from '#machine/network/container-networks';
 import {
   parseResolvConf,
@@ -457,7 +460,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const render = attachment.networking.kind === 'own' ? renderResolvConf : renderHostResolvConf;
     const input = {
       hostname: hostnameOf(task, spec, context),
-      address: attachment.networking.networks[0]?.addresses[0] ?? attachment.address.v4,
+      address: hostnameAddressOf(attachment),
       hosts: [
         ...spec.hosts.map((entry) => expandTemplate(entry, context)),
         ...aliasEntries(task, context),

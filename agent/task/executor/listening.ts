@@ -4,10 +4,14 @@
  * the task listens instead.
  */
 import { type Clock, sleep } from '#lib/clock';
+import { formatIp, parseIp } from '#lib/ip/ip-block';
 import { isLoopback } from '#machine/images/registry-client/endpoint';
+import { servedAddressesOf } from '#machine/network/attachment/task-attachment';
+import type { ContainerNetworks } from '#machine/network/container-networks';
 import { type HostListener, parseListeners } from '#machine/network/listeners';
 import type { CheckTaskPortsResponse } from '#proto/gen/shoal';
 import type { StartObserver } from '../types.ts';
+import { containerIdOf } from './container-request.ts';
 
 /** Most servers listen within a second. The pause grows with the time that has passed. */
 const pauseMsMin = 25;
@@ -19,6 +23,7 @@ const portsShownMax = 5;
 
 export interface ListeningDeps {
   readonly clock: Clock;
+  readonly network: Pick<ContainerNetworks, 'find'>;
   /** Reads a file in /proc; empty if it does not exist. */
   readKernelFile(path: string): string;
 }
@@ -32,7 +37,9 @@ export async function untilListening(
 ): Promise<void> {
   const startMs = clock.monotonic();
   for (;;) {
-    const closed = findClosedPort(pid, Object.values(observer.task().routePorts), kernel);
+    const { id, routePorts } = observer.task();
+    const container = { id: containerIdOf(id), pid };
+    const closed = findClosedPort(container, Object.values(routePorts), kernel);
     if (closed === undefined) return;
     const code = closed.instead === '' ? 'not-listening' : 'listens-elsewhere';
     const detail = `port ${closed.closedPort} of its route${closed.advice && `: ${closed.advice}`}`;
@@ -44,14 +51,17 @@ export async function untilListening(
 
 /** The first of `ports` to which the edge could not connect; undefined if there is none. */
 export function findClosedPort(
-  pid: number,
+  { id, pid }: { readonly id: string; readonly pid: number },
   ports: readonly number[],
-  { readKernelFile }: Pick<ListeningDeps, 'readKernelFile'>,
+  { readKernelFile, network }: Omit<ListeningDeps, 'clock'>,
 ): CheckTaskPortsResponse | undefined {
   const listeners = ['tcp', 'tcp6'].flatMap((name) =>
     parseListeners(readKernelFile(`/proc/${pid}/net/${name}`), 'tcp'),
   );
-  const open = new Set(listeners.filter(isOnAllAddresses).map(({ port }) => port));
+  const attachment = network.find(id);
+  const served = ['0.0.0.0', '::', ...(attachment ? servedAddressesOf(attachment) : [])];
+  const isServed = ({ host }: HostListener): boolean => served.includes(unmapped(host));
+  const open = new Set(listeners.filter(isServed).map(({ port }) => port));
   const closedPort = ports.find((port) => !open.has(port));
   if (closedPort === undefined) return undefined;
   const areAllClosed = listeners.every(
@@ -71,7 +81,8 @@ export function findClosedPort(
   return { closedPort, instead: shown && `on ${shown}`, advice, areAllClosed };
 }
 
-/** The edge connects to the task's gateway address, which the application does not know. */
-function isOnAllAddresses({ host }: HostListener): boolean {
-  return host === '0.0.0.0' || host === '::';
+/** Java binds an IPv4 address with a socket of IPv6, which has it in the last 32 bits. */
+function unmapped(host: string): string {
+  const value = parseIp(host)?.value ?? 0n;
+  return value >> 32n === 0xffffn ? formatIp({ family: 4, value: value & 0xffff_ffffn }) : host;
 }

@@ -144,6 +144,8 @@ function describeTableChange(change: TableChange): string {
       return `table ${table}\ndelete table ${table}`;
     case 'redirect-dns':
       return `redirect DNS from ${change.nameserver} to ${change.resolver}:${change.resolverPort}`;
+    case 'redirect-refused':
+      return `redirect refused connections from ${change.addresses.join(', ')} to ${change.target}`;
     case 'set-balancer': {
       const chain = `${table} ${change.chain}`;
       const rules = describeBalancer(change.balancer).map((rule) => `add rule ${chain} ${rule}`);

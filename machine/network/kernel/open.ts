@@ -264,7 +264,9 @@ async function changeTables(
 ): Promise<Refusal | undefined> {
   const { messages, origins } = encodeTransaction(changes);
   // To add or remove a hook can wait in the kernel.
-  const hasHooks = changes.some(({ kind }) => kind === 'redirect-dns' || kind === 'delete-table');
+  const hasHooks = changes.some(
+    ({ kind }) => kind.startsWith('redirect-') || kind === 'delete-table',
+  );
   const { failures } = await withNetlink('netfilter', path, (socket) =>
     socket.send(messages, hasHooks ? 'quick' : 'main'),
   );

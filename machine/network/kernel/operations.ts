@@ -106,10 +106,18 @@ export interface DnsRedirect {
   readonly resolverPort: number;
 }
 
+/** Passes the TCP connections that no socket would accept at `addresses` on to `target`. */
+export interface RefusedRedirect {
+  readonly addresses: readonly string[];
+  readonly target: string;
+}
+
 export type TableChange = { readonly table: TableName } & (
   | { readonly kind: 'delete-table' }
   /** Replaces the table, whose family must be `ip`. */
   | ({ readonly kind: 'redirect-dns' } & DnsRedirect)
+  /** Creates the table, whose family must be `ip`, or replaces its rules. */
+  | ({ readonly kind: 'redirect-refused' } & RefusedRedirect)
   /** Creates the chain or replaces its rules. */
   | { readonly kind: 'set-balancer'; readonly chain: string; readonly balancer: Balancer }
   | { readonly kind: 'delete-chain'; readonly chain: string }

@@ -22,6 +22,7 @@ import {
   compileBalancer,
   compileDnsMasquerade,
   compileDnsRedirect,
+  compileRefusedRedirect,
   encodeData,
   fields,
 } from './table-rules.ts';
@@ -51,7 +52,12 @@ const setFlag = { anonymous: 1, constant: 2, map: 8 } as const;
 const verdict = { accept: 1, goto: -4 >>> 0 } as const;
 const families: Readonly<Record<string, number>> = { inet: 1, ip: inet, netdev: 5, ip6: inet6 };
 /** The number of a hook, and the priority at which addresses are translated there. */
-const natHooks = { output: [3, -100 >>> 0], postrouting: [4, 100] } as const;
+const natHooks = {
+  // Late, so that the container's own rules come first, as those of Docker in Docker.
+  prerouting: [0, 200],
+  output: [3, -100 >>> 0],
+  postrouting: [4, 100],
+} as const;
 /** Tells `nft` that the keys of a set are in the machine's byte order: type, length, value. */
 const keysInHostOrder = concat([octets(0, 4), littleEndian(1)]);
 /** An attribute holds at most 64 KiB. */
@@ -110,6 +116,12 @@ class TableWriter {
         break;
       case 'redirect-dns':
         this.#redirectDns(change);
+        break;
+      case 'redirect-refused':
+        this.#add(command.newTable, flag.create, fields(table, 0));
+        this.#addNatChain('prerouting');
+        this.#add(command.deleteRules, 0, fields(table, 'prerouting'));
+        for (const rule of compileRefusedRedirect(change)) this.#addRule('prerouting', rule);
         break;
       case 'set-balancer':
         this.#add(command.newChain, flag.create, fields(table, undefined, change.chain));

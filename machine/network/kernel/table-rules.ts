@@ -1,11 +1,11 @@
 /**
- * Compiles the nftables rules that change with every container: those of its DNS, and the choice of
- * a backend. The result equals that of `nft`, so `nft` lists them as `describeBalancer` does. The
+ * Compiles the nftables rules that change with every container: those in its namespace, and the choice
+ * of a backend. The result equals that of `nft`, so `nft` lists them as `describeBalancer` does. The
  * numbers are those of linux/netfilter/nf_tables.h. Pure.
  */
 import { must } from '#lib/assert';
 import { attribute, concat, inet, inet6, nested } from '#lib/linux/netlink-format';
-import type { Backend, Balancer, Datum, DnsRedirect } from './operations.ts';
+import type { Backend, Balancer, Datum, DnsRedirect, RefusedRedirect } from './operations.ts';
 import {
   addressOf,
   bigEndian,
@@ -26,6 +26,8 @@ const metaKey = { family: 15, protocol: 16 } as const;
 const header = { network: 1, transport: 2 } as const;
 const offsets = { saddr: 12, daddr: 16, saddr6: 8, dport: 2 } as const;
 const destinationNat = 1;
+const comparison = { equal: 0, notEqual: 1 } as const;
+const socketKey = { transparent: 0 } as const;
 /** Only `nft` reads data types. In a concatenation, each takes six bits. */
 const dataType = { integer: 4, ipv4: 7, ipv6: 8, protocol: 12, port: 13 } as const;
 const dataTypeBits = 6;
@@ -64,6 +66,29 @@ export function compileDnsMasquerade({ resolver }: DnsRedirect): Buffer[] {
     ...matchNetwork(offsets.saddr, octets(loopbackByte)),
     ...matchNetwork(offsets.daddr, addressOf(resolver)),
     expression('masq'),
+  ];
+}
+
+/**
+ * `ip daddr TARGET accept`, `meta l4proto != tcp accept`, `socket transparent 0 accept`, the same
+ * with 1, and `ip daddr ADDRESS dnat to TARGET` for each address.
+ */
+export function compileRefusedRedirect({ addresses, target }: RefusedRedirect): Buffer[][] {
+  const isNotTcp = expression('cmp', register.first, comparison.notEqual, protocolOf('tcp'));
+  return [
+    [...matchNetwork(offsets.daddr, addressOf(target)), accept()],
+    [meta(metaKey.protocol), isNotTcp, accept()],
+    // The expression ends its rule if there is no socket, so these two match every socket.
+    ...[0, 1].map((value) => [
+      expression('socket', socketKey.transparent, register.first),
+      equals(octets(value)),
+      accept(),
+    ]),
+    ...addresses.map((address) => [
+      ...matchNetwork(offsets.daddr, addressOf(address)),
+      expression('immediate', register.first, addressOf(target)),
+      translate(inet, undefined),
+    ]),
   ];
 }
 
@@ -151,7 +176,13 @@ function load(base: number, offset: number, bytes: number, into: number = regist
 }
 
 function equals(data: Buffer): Buffer {
-  return expression('cmp', register.first, 0, data);
+  return expression('cmp', register.first, comparison.equal, data);
+}
+
+/** Loads the verdict NF_ACCEPT, as NFTA_DATA_VERDICT, into the register of verdicts. */
+function accept(): Buffer {
+  const verdict = nested(2, nested(2, fields(1)));
+  return nested(1, fields('immediate'), nested(2, fields(0), verdict));
 }
 
 function lookUp(setId: number, into?: number): Buffer {

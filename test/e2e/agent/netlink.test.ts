@@ -194,6 +194,15 @@ test('kernel: DNS rules of a container, written twice → as by nft', options, a
   assert.match(await compare(() => [...operations, ...operations]), /masquerade/);
 });
 
+test('kernel: a redirect of refused connections, written twice → as by nft', options, async () => {
+  const redirect = (...addresses: string[]): Operation => {
+    const rule = { table: { family: 'ip', name: 'hostname' }, addresses, target: '10.0.1.5' };
+    return { kind: 'change-tables', changes: [{ kind: 'redirect-refused', ...rule }] };
+  };
+  const shown = await compare(() => [redirect('10.9.9.9'), redirect('10.240.0.2', '10.0.2.5')]);
+  assert.equal(shown.match(/dnat to 10\.0\.1\.5/g)?.length, 2);
+});
+
 for (const [family, type, address] of [
   ['inet', 'ipv4_addr', '10.0.0.'],
   ['inet', 'ipv6_addr', 'fd00::'],

@@ -46,6 +46,21 @@ function commandOf(operation: Operation): [command: string[], input: string] {
 }
 
 function renderChange(change: TableChange): string {
+  if (change.kind === 'redirect-refused') {
+    const { table, addresses, target } = change;
+    return `table ip ${table.name}
+delete table ip ${table.name}
+table ip ${table.name} {
+  chain prerouting {
+    type nat hook prerouting priority 200; policy accept;
+    ip daddr ${target} accept
+    meta l4proto != tcp accept
+    socket transparent 0 accept
+    socket transparent 1 accept
+    ${addresses.map((address) => `ip daddr ${address} dnat to ${target}`).join('\n')}
+  }
+}`;
+  }
   if (change.kind !== 'redirect-dns')
     return describeOperation({ kind: 'change-tables', changes: [change] });
   const { table, nameserver, resolver, resolverPort } = change;

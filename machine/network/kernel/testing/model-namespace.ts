@@ -279,7 +279,8 @@ export class ModelNamespace {
 
   #changeTable(change: TableChange): void {
     const id = idOf(change.table);
-    // The rules of DNS are not modelled, because nothing reads them.
+    // The rules in containers are not modelled, because nothing reads them.
+    if (change.kind === 'redirect-refused') return;
     if (change.kind === 'delete-table' || change.kind === 'redirect-dns') {
       this.#tables.delete(id);
       return;
