@@ -61,9 +61,10 @@ export function routeTests(): void {
     );
   });
 
-  test('docker adds the label for gRPC → HTTP/2 from end to end, with trailers', async (t) => {
+  test('docker adds the label for gRPC to a server on its hostname → HTTP/2 with trailers', async (t) => {
     const host = 'grpc.internal';
-    await lab.createApp('grpc', '--detach');
+    await lab.mustShoal('m1', 'network create grpc');
+    await lab.createApp('grpc', '--detach --network grpc -e BINDS_HOSTNAME=1');
     t.after(() => lab.docker('m1', 'service', 'rm', 'grpc'));
     const labels = [`shoal.route=${host}:9090`, 'shoal.route.protocol=h2c'];
     const flags = labels.flatMap((label) => ['--label-add', label]);

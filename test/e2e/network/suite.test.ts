@@ -11,6 +11,7 @@ import { refusals } from '../cluster/refusals.ts';
 import { imagesFromRegistry, noRegistry } from '../cluster/registry.ts';
 import { secretVariables } from '../cluster/secret-env.ts';
 import { secrets } from '../cluster/secrets.ts';
+import { sharedNetwork } from '../cluster/shared-network.ts';
 import { stack } from '../cluster/stack.ts';
 import { stackRollback } from '../cluster/stack-rollback.ts';
 import { imagesOfNodes } from '../images/node-images.ts';
@@ -52,6 +53,7 @@ describe('one manager and two workers', () => {
   describe('the rollback of a stack', stackRollback);
   describe('a stack with builds', stackBuilds);
   describe('keys of Compose files', composeKeys);
+  describe('stacks on a shared network', sharedNetwork);
   describe('service logs', serviceLogs);
   describe('registry', imagesFromRegistry);
   describe('signed images', signedImages);

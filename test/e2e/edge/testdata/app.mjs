@@ -41,7 +41,8 @@ const grpc = createHttp2Server().on('stream', (stream) => {
 process.on('SIGTERM', () => process.exit(0));
 setTimeout(() => {
   server.listen(8080);
-  grpc.listen(9090);
+  // As Next.js does.
+  grpc.listen(9090, process.env.BINDS_HOSTNAME && process.env.HOSTNAME);
   if (process.env.TLS_PEM === undefined) return;
   const pem = Buffer.from(process.env.TLS_PEM, 'base64url');
   createHttpsServer({ cert: pem, key: pem }, (_, response) => response.end()).listen(8443);
