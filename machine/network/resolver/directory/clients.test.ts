@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
+  Annotations,
   ContainerSpec,
   ContainerSpecDNSConfig,
   Driver,
@@ -57,6 +58,11 @@ test('clients: a task of a stack → its service, and the names in its health ch
   const healthcheck = HealthConfig.create({ test: ['CMD', 'ping', 'db'] });
   const task = { ...taskOf({ healthcheck, labels: { [stackLabel]: 'shop' } }), serviceId: 's1' };
   assert.deepEqual(clientOf([task])?.service, { id: 's1', stack: 'shop', checkedNames: ['db'] });
+});
+
+test('clients: only the service has the label of a stack → the task is of that stack', () => {
+  const serviceAnnotations = Annotations.create({ labels: { [stackLabel]: 'shop' } });
+  assert.equal(clientOf([{ ...taskOf(), serviceAnnotations }])?.service?.stack, 'shop');
 });
 
 test('clients: servers in the spec → used; hostname with placeholders → no alias', () => {
