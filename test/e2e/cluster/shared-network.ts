@@ -92,10 +92,10 @@ export function sharedNetwork(): void {
 
   test('the own service has no replicas → its names do not lead to the other stack', async () => {
     await lab.mustShoal('m1', 'service scale -d trial_api=0');
-    const script = 'for name in api tasks.api box; do wget -qO- -T 5 $name:3000; done; echo end';
-    await waitFor('no name leads to a page', deadlineMs, async () => {
+    const script = 'for name in api tasks.api box live_api; do wget -qO- $name:3000; done';
+    await waitFor('only the full name leads to a page', deadlineMs, async () => {
       const pages = await lab.mustShoal('m1', 'service exec trial_app sh -c', script);
-      return pages.trim() === 'end';
+      return pages.trim() === 'live';
     });
   });
 }
