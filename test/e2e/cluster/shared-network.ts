@@ -4,6 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { CommandResult } from '../support/command.ts';
+import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
 
@@ -83,7 +84,7 @@ export function sharedNetwork(): void {
     }
   });
 
-  test('a third stack dials the name → the plan names the line and both stacks', async () => {
+  test('a third stack dials the name → the plan names the line and both stacks', long, async () => {
     const { code, stderr } = await deploy('third', { app }, '--dry-run');
     assert.equal(code, 1);
     assert.match(stderr, /line \d+: services\.app\.environment\.API_URL dials "api"/);
