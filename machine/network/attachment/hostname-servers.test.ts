@@ -37,15 +37,14 @@ function recording(): { servers: HostnameServers; written: string[] } {
   return { servers, written };
 }
 
-test('any overlays → one write leads all other IPv4 addresses to that of the hostname', async () => {
+test('any overlays → one write leads only the gateway address to that of the hostname', async () => {
   const numbers = fc.uniqueArray(fc.nat(9), { minLength: 1, maxLength: 4 });
   const always = fc.asyncProperty(numbers, async (all) => {
     const { servers, written } = recording();
     const task = taskOn(all.map(overlay));
     await servers.attach(task);
     await servers.attach(task);
-    const others = [gateway, ...all.slice(1).map((number) => `10.0.${number}.5`)].join(', ');
-    const rule = `redirect refused connections from ${others} to ${hostnameAddressOf(task)}`;
+    const rule = `redirect refused connections from ${gateway} to ${hostnameAddressOf(task)}`;
     assert.deepEqual(written, [`[s-c-c1]\n${rule}`]);
     assert.ok(servers.isServed('c1'));
     servers.forget('c1');

@@ -1,8 +1,8 @@
 /**
  * Lets connections reach a server that listens only on the address of its task's hostname, as Next.js
- * does. Routes and published ports arrive at the gateway address, and each network at its own address.
- * A rule in the task's namespace passes on just the connections that the kernel would refuse there, so
- * nothing changes for other servers.
+ * does. Routes and published ports arrive at the gateway address. A rule in the task's namespace passes
+ * on just the connections that the kernel would refuse there, so nothing changes for other servers. The
+ * task's other networks are left out: a server may listen on one network to hide from the others.
  */
 import { isIPv4 } from 'node:net';
 import { explain, isShoalError } from '#lib/errors';
@@ -23,9 +23,7 @@ function redirectOf(attachment: TaskAttachment): RefusedRedirect | undefined {
   const { networking, address } = attachment;
   const target = hostnameAddressOf(attachment);
   if (networking.kind !== 'own' || isOnLan(networking) || !isIPv4(target)) return undefined;
-  const all = [address.v4, ...networking.networks.flatMap(({ addresses }) => addresses)];
-  const addresses = all.filter((one) => isIPv4(one) && one !== target);
-  return addresses.length === 0 ? undefined : { addresses, target };
+  return target === address.v4 ? undefined : { addresses: [address.v4], target };
 }
 
 export interface HostnameServersDeps {

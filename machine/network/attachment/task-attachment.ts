@@ -4,7 +4,7 @@ import type { ContainerNetworking } from './container-networking.ts';
 
 export interface TaskAttachment extends Attachment {
   readonly networking: ContainerNetworking;
-  /** Whether connections to its other addresses reach a server that listens only on its hostname. */
+  /** Whether connections to its gateway address reach a server that listens only on its hostname. */
   readonly servesHostname?: boolean;
 }
 

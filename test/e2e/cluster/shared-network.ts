@@ -21,9 +21,9 @@ const common = {
 const app = { ...common, command: 'sleep 9999', environment: { API_URL: 'http://api:3000' } };
 
 function apiOf(stack: string, ports: readonly object[] = []): object {
-  const serve = 'exec httpd -f -h /tmp -p $$(hostname -i):3000';
+  const serve = 'httpd -h /tmp -p 3000; exec httpd -f -h /tmp -p $$(hostname -i):3001';
   const command = ['sh', '-c', `echo ${stack} >/tmp/index.html; ${serve}`];
-  const healthcheck = { http: ':3000/', interval: '1s', start_period: '1m' };
+  const healthcheck = { http: ':3001/', interval: '1s', start_period: '1m' };
   return { ...common, command, hostname: 'box', healthcheck, ports };
 }
 
@@ -48,8 +48,8 @@ export function sharedNetwork(): void {
   before(async () => {
     await lab.mustShoal('m1', 'network create front-door');
     const ports = [
-      { target: 3000, published: 8093 },
-      { target: 3000, published: 8094, mode: 'host' },
+      { target: 3001, published: 8093 },
+      { target: 3001, published: 8094, mode: 'host' },
     ];
     const results = await Promise.all([
       deploy('live', { app, api: apiOf('live', ports) }),
@@ -82,6 +82,11 @@ export function sharedNetwork(): void {
       );
       assert.equal(page.trim(), 'live');
     }
+  });
+
+  test('a server on its hostname → stays hidden from the other network of its task', async () => {
+    const script = 'for net in front-door live_default; do wget -qO- api.$net:3001; done; true';
+    assert.equal(await lab.mustShoal('m1', 'service exec live_app sh -c', script), 'live\n');
   });
 
   test('a third stack dials the name → the plan names the line and both stacks', long, async () => {
