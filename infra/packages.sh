@@ -59,6 +59,13 @@ packages_test() {
   printf '%s\n' "/usr/lib/$(uname -m)-linux-gnu/libatomic.so.1:libatomic1"
 }
 
+# Only for the long test of Ansible, which takes 300 MB. Its modules use Debian's own Python.
+packages_ansible() {
+  local modules=/usr/lib/python3/dist-packages
+  printf '%s\n' "$modules/ansible_collections/community/docker:ansible" \
+    "$modules/docker:python3-docker" "$modules/jsondiff:python3-jsondiff"
+}
+
 # Only for the story of a remote client.
 packages_stories() {
   printf '%s\n' bsdtar:libarchive-tools sshd:openssh-server
@@ -107,6 +114,7 @@ packages_missing() {
 ensure_packages() { packages_needed | install_missing; }
 ensure_build_packages() { packages_build | install_missing && packages_buildah | install_missing; }
 ensure_test_packages() { packages_test | install_missing; }
+ensure_ansible_packages() { packages_ansible | install_missing; }
 ensure_story_packages() { packages_stories | install_missing; }
 ensure_engine_packages() { packages_engine | install_missing; }
 ensure_bench_packages() { packages_bench | install_missing; }

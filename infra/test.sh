@@ -208,6 +208,10 @@ main() {
   infra/tools.sh cosign true || step 'tests with cosign will be skipped'
   infra/tools.sh git true || step 'tests with Gitea, sops and age will be skipped'
   infra/tools.sh actionlint true || step 'the test of the workflows will be skipped'
+  if [[ -n $IS_FULL ]] && wants e2e; then
+    ensure_ansible_packages
+    infra/tools.sh terraform true || step 'tests with OpenTofu will be skipped'
+  fi
   IS_COMPLETE=0
   trap conclude EXIT
   run_parts

@@ -7,7 +7,7 @@ set -euo pipefail
 source "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/conda.sh"
 
 usage() {
-  printf 'usage: %s actionlint|cosign|git|storage COMMAND ...\n' "${0##*/}" >&2
+  printf 'usage: %s actionlint|cosign|git|storage|terraform COMMAND ...\n' "${0##*/}" >&2
   exit 2
 }
 
@@ -20,6 +20,8 @@ case $1 in
   git) PACKAGES=(gitea=1 go-sops=3 age=1) ;;
   # A volume plugin, and servers for backups.
   storage) PACKAGES=(rclone=1 seaweedfs=4) ;;
+  # OpenTofu runs Terraform's providers.
+  terraform) PACKAGES=(opentofu=1 terraform-provider-docker=4) ;;
   *) usage ;;
 esac
 DIRECTORY=${XDG_CACHE_HOME:-$HOME/.cache}/shoal/$1

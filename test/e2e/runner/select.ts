@@ -19,6 +19,7 @@ const longest = [
   'cluster/login',
   'cluster/git',
   'cluster/primary',
+  'tools/suite',
   'cluster/failures',
   'network/overlay',
   'membership/suite',
@@ -43,6 +44,7 @@ const longFiles = [
   'network/overlay',
   'network/resolver',
   'runtime/process',
+  'tools/suite',
   'volumes/recovery',
 ];
 /** These files need no cluster and are short. They run last, so that all jobs end together. */
