@@ -11,7 +11,7 @@ import { bindMountsOf } from '#services/compose/specs/bind-mounts';
 import type { DeployContext } from '../context.ts';
 import type { Finding } from '../plan/types.ts';
 import { inspectCopies, inspectPath, listVolumes } from './inspect.ts';
-import { carriedVolumesOf, mountedArchivesOf, remembersCarrying } from './labels.ts';
+import { archiveKeysOf, carriedVolumesOf, remembersCarrying } from './labels.ts';
 import { layOut } from './layout.ts';
 import { isVolumeKey, pathText } from './names.ts';
 import { keptEditAdvice, pathFindings, pathLines } from './report.ts';
@@ -32,6 +32,8 @@ export interface Carrying {
   readonly findings: readonly Finding[];
   /** The running services' carried volumes that have only what the project has given them. */
   readonly unwritten: readonly string[];
+  /** Those of all nodes. Undefined if no path is carried. */
+  readonly volumes?: readonly NodeVolumeJson[];
 }
 
 /** The keys of those volumes that stand for paths. The files may give such a key another name. */
@@ -90,10 +92,11 @@ export async function carryPaths(
   const directory = loaded.document.source.resolvePath('.');
   const nameOf = (key: string): string => volumeName(stack, project, key);
   const former = running.flatMap(carriedVolumesOf);
+  const archiveKeys = running.flatMap(archiveKeysOf);
   const layout = layOut({
     ...{ directory, mounts, files },
     volumeKeys: keysOf(input, [...volumes.map(({ Name }) => Name), ...former]),
-    archiveKeys: running.flatMap(mountedArchivesOf),
+    archiveKeys,
   });
   const archives = new Map(
     [...layout.archives].map(([key, { source, entries }]) => [
@@ -105,7 +108,7 @@ export async function carryPaths(
     home.kind === 'volume' ? nameOf(home.key) : [],
   );
   const copies = await inspectCopies(client, volumes, [...names, ...former]);
-  const outcome = { directory, project, layout, archives, copies, volumeName: nameOf };
+  const outcome = { directory, project, layout, archives, archiveKeys, copies, volumeName: nameOf };
   const findings = pathFindings(outcome);
   if (!findings.some(({ Refuses }) => Refuses)) {
     for (const line of pathLines(outcome)) context.print(`${visible(line)}\n`);
@@ -113,7 +116,7 @@ export async function carryPaths(
   const unwritten = former.filter((name) =>
     copies.every((copy) => copy.name !== name || copy.state?.Written === false),
   );
-  return { isOn, project: rewrite(stack, project, layout, archives), findings, unwritten };
+  return { isOn, project: rewrite(stack, project, layout, archives), findings, unwritten, volumes };
 }
 
 /**

@@ -13,10 +13,20 @@ export function carriedVolumesOf({ TaskTemplate }: ServiceSpecJson): string[] {
 }
 
 /** The keys of the read-only archives. */
-export function mountedArchivesOf({ TaskTemplate }: ServiceSpecJson): string[] {
+function mountedArchivesOf({ TaskTemplate }: ServiceSpecJson): string[] {
   return readStored(TaskTemplate.ContainerSpec.Labels, settings.files).map(
     ({ archive }) => archive,
   );
+}
+
+export function mountedTargetsOf({ TaskTemplate }: ServiceSpecJson): string[] {
+  return readStored(TaskTemplate.ContainerSpec.Labels, settings.files).map(({ target }) => target);
+}
+
+/** The keys of all archives, also of those for volumes. */
+export function archiveKeysOf(spec: ServiceSpecJson): string[] {
+  const volumes = readStored(spec.TaskTemplate.ContainerSpec.Labels, settings.filesVolumes);
+  return [...mountedArchivesOf(spec), ...volumes.flatMap(({ archive }) => archive ?? [])];
 }
 
 export function remembersCarrying({ Labels }: ServiceSpecJson): boolean {
@@ -24,7 +34,7 @@ export function remembersCarrying({ Labels }: ServiceSpecJson): boolean {
 }
 
 /** The volumes that tie a service to one node. A global service has other data on each. */
-function tiesOf(spec: ServiceSpecJson): string[] {
+export function tiesOf(spec: ServiceSpecJson): string[] {
   if ((spec.Mode?.Global ?? spec.Mode?.GlobalJob) !== undefined) return [];
   return dataMounts(spec)
     .filter((mount) => mount.kind === 'volume' && mount.isLocal && !mount.isExempt)

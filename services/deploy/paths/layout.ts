@@ -17,7 +17,7 @@ export interface LayoutInput {
   readonly files: ProjectFiles;
   /** The keys of the stack's volumes that a node has, or that a service mounts. */
   readonly volumeKeys: readonly string[];
-  /** The keys of the read-only archives that the running services have. */
+  /** The keys of the archives that the running services have. */
   readonly archiveKeys: readonly string[];
 }
 
@@ -82,7 +82,8 @@ class Planner {
       this.#fillVolume(members);
     // Git ignores many keys and settings, so a second checkout may lack them.
     for (const one of this.#volumes.keys()) {
-      if (one.kind === 'missing' && this.#wasArchive(one))
+      const hasInner = this.#sources.some(({ source }) => liesIn(source, one.source));
+      if (one.kind === 'missing' && !hasInner && this.#wasArchive(one))
         this.#unfit.set(one.source, 'is missing, but the running services have its files');
     }
     const paths = this.#sources.map((one) => ({ ...one, home: this.#homeOf(one) }));
@@ -208,8 +209,11 @@ class Planner {
     }
     const entries = [...byPath.values()];
     const [first] = outermost;
-    if (first !== undefined && !isBare(entries))
-      this.#archives.set(first[1].key, { source: first[0].source, entries });
+    if (first === undefined) return;
+    const [{ source, kind }, { key }] = first;
+    // To remove the last file of a folder is an edit, too.
+    const isEmptied = kind === 'folder' && this.#input.archiveKeys.includes(key);
+    if (isEmptied || !isBare(entries)) this.#archives.set(key, { source, entries });
   }
 }
 

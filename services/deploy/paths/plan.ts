@@ -1,5 +1,6 @@
 /** Plans the bind mounts of a deployment: carries the relative ones, and looks for the others. */
-import type { ServiceJson } from '#services/api-types/cluster';
+import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
+import { unlessUnsupported } from '#services/client/api';
 import type { Project } from '#services/compose/load';
 import { bindMountsOf } from '#services/compose/specs/bind-mounts';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
@@ -8,12 +9,13 @@ import type { Finding } from '../plan/types.ts';
 import { stackFilter } from '../stack/objects.ts';
 import { inspectSources } from './bind-sources.ts';
 import { type CarryInput, carryPaths } from './carry.ts';
+import { apartVolumes, leftBinds } from './stray-data.ts';
 
 export interface PathPlan {
   /** Whether the stack carries its paths. Undefined if it keeps its earlier choice. */
   readonly isOn: boolean | undefined;
   readonly findings: readonly Finding[];
-  /** The sources of mounts that are known to hold no data. */
+  /** The sources of mounts that hold no data, or whose data these findings name. */
   readonly withoutData: readonly string[];
 }
 
@@ -32,14 +34,20 @@ export async function planPaths(
   const client = context.client();
   const services = await client.list<ServiceJson>('/services', [stackFilter(stack)]);
   const running = services.map(({ Spec }) => Spec);
-  const { isOn, project, findings, unwritten } = await carryPaths(context, input, running);
+  const { isOn, project, findings, unwritten, volumes } = await carryPaths(context, input, running);
   const specs = specsOf(project);
   const wanted = specs.services;
   const binds = await inspectSources(client, { stack, loaded, running, wanted, carries: isOn });
+  const nodes = volumes && (await unlessUnsupported(client.get<NodeJson[]>('/nodes')));
+  const now = { running, wanted, volumes: volumes ?? [], nodes: nodes ?? [], absent: binds.absent };
+  const left = leftBinds(now);
   const paths = {
     isOn,
-    findings: [...findings, ...binds.findings],
-    withoutData: [...binds.absent, ...unwritten],
+    findings: [
+      ...[...findings, ...binds.findings],
+      ...[...apartVolumes(now), ...left.flatMap((bind) => bind.findings)],
+    ],
+    withoutData: [...binds.absent, ...unwritten, ...left.map(({ source }) => source)],
   };
   return { specs, paths };
 }

@@ -8,7 +8,7 @@ import { errorAt } from '#services/compose/document/node';
 import type { Project } from '#services/compose/load';
 import type { Finding } from '../plan/types.ts';
 import type { Copy } from './inspect.ts';
-import { pathText } from './names.ts';
+import { liesIn, pathText } from './names.ts';
 import { homeMountsOf, type PackedArchive } from './rewrite.ts';
 import type { CarriedPath, Layout } from './types.ts';
 
@@ -20,6 +20,8 @@ export interface Outcome {
   readonly project: Project;
   readonly layout: Layout;
   readonly archives: ReadonlyMap<string, PackedArchive>;
+  /** The keys of the archives that the running services have. */
+  readonly archiveKeys: readonly string[];
   readonly copies: readonly Copy[];
   volumeName(key: string): string;
 }
@@ -52,12 +54,18 @@ function fateOf(outcome: Outcome, path: CarriedPath): string {
   const volume = `${home.subpath === '' ? '' : 'in '}volume ${outcome.volumeName(home.key)}`;
   const unfit = outcome.layout.unfit.get(source);
   if (unfit !== undefined) return `${volume}, which keeps its data; your copy ${unfit}`;
+  const silent = copiesOf(outcome, path).find(({ state }) => state === undefined);
+  if (silent !== undefined && content !== undefined) {
+    return `${volume}, which may not take your edits: ${silent.hostname} has not said whether it has data`;
+  }
   if (hasData(outcome, path)) {
     return `${volume}, which keeps its data${content ? ' and takes no edits' : ''}`;
   }
   if (content !== undefined) {
     return `${volume}, which gets your files and edits until a service writes to it (${content})`;
   }
+  if (outcome.archiveKeys.includes(home.key) && outcome.archives.has(home.key))
+    return `${volume}, which is empty, as your folder is`;
   const hasTaken = copiesOf(outcome, path).some(({ state }) => state?.Taken);
   return `${volume}, which ${hasTaken ? 'keeps the files of earlier deployments' : 'starts empty'}`;
 }
@@ -121,10 +129,20 @@ function oversized(outcome: Outcome): Finding[] {
   return excess(outcome, outcome.archives.keys(), stackBytesMax, 'the stack');
 }
 
+/** Whether a file of the folder gets a read-only mount, which changes the folder's archive, too. */
+function followsAdvice({ layout, archiveKeys }: Outcome, key: string): boolean {
+  const folder = layout.archives.get(key)?.source ?? '';
+  return layout.paths.some(
+    ({ source, home }) =>
+      home.kind === 'archive' && !archiveKeys.includes(home.key) && liesIn(source, folder),
+  );
+}
+
 /** An edit is questioned once: afterwards, the volume remembers that it has declined it. */
 function keptEdits(outcome: Outcome): Finding[] {
   return [...outcome.archives].flatMap(([key, { path: Name, bytes }]): Finding[] => {
     if (!hasFiles(outcome.layout.archives.get(key)?.entries ?? [])) return [];
+    if (outcome.archiveKeys.includes(key) && followsAdvice(outcome, key)) return [];
     const digest = sha256Hex(bytes);
     const [volume, ...others] = outcome.copies.filter(
       ({ name, state }) =>

@@ -106,7 +106,7 @@ export function mayHoldData(observed: Observed, mount: DataMount): boolean {
 }
 
 /** Drained and paused nodes count, because they return. */
-export function nodesFor({ nodes }: Observed, spec: ServiceSpecJson): NodeJson[] {
+export function nodesFor({ nodes }: Pick<Observed, 'nodes'>, spec: ServiceSpecJson): NodeJson[] {
   return nodes.filter((node) =>
     accepts({ ...node, Spec: { ...node.Spec, Availability: 'active' } }, spec),
   );

@@ -184,6 +184,47 @@ describe('stack deploy with relative paths', () => {
     );
   });
 
+  test('the edited file is mounted read-only on top, as the finding advises → --strict passes', async () => {
+    await deploy('--carry-paths');
+    await setVolumes([{ name: 's_path.html', taken: sha256Hex(archiveOf('s_web', 'path.html')) }]);
+    const covered = site.replace(':/html"', ':/html", "./html/index:/html/index:ro"');
+    write({ 'compose.yml': covered, 'html/index': 'new' });
+    assert.equal((await deploy('--strict')).code, 0);
+  });
+
+  test('the last file of a folder is removed → its volume gets an empty archive', async () => {
+    await deploy('--carry-paths');
+    rmSync(join(folder, 'one', 'html', 'index'));
+    await deploy();
+    assert.equal(unpackArchive(archiveOf('s_web', 'path.html')).length, 1);
+  });
+
+  test('the data is on a node that the service cannot use → refused, with the move', async () => {
+    await setVolumes([{ name: 's_path.data' }]);
+    const pinned = `${site}    deploy: {placement: {constraints: [node.id==${managerId}]}}`;
+    write({ 'compose.yml': pinned });
+    const before = version();
+    const { code, err } = await deploy('--carry-paths');
+    assert.deepEqual([code, version()], [1, before]);
+    assert.match(
+      err,
+      /s_db would get an empty volume s_path.data .*"shoal volume move s_path.data --to /,
+    );
+  });
+
+  test('a stack has data in a bind mount, and gets the switch → the command that copies it', async () => {
+    const file = (source: string): string =>
+      `services: {db: {image: b, volumes: ["${source}:/d"]}}`;
+    write({ 'compose.yml': file(`/${workerId}/data`) });
+    await deploy();
+    write({ 'compose.yml': file('./data') });
+    const { code, err } = await deploy('--carry-paths --strict');
+    assert.deepEqual([code, err.match(/warning:/g)?.length], [1, 1]);
+    assert.match(err, /tar -C \/\w+\/data -c \. \| shoal volume restore s_path.data/);
+    await setVolumes([{ name: 's_path.data' }]);
+    assert.equal((await deploy('--carry-paths --strict')).code, 0);
+  });
+
   test('two paths are too large for their service together → refused', async () => {
     write({ 'nginx.conf': Buffer.alloc(4_000_000, 'x'), 'html/a': Buffer.alloc(5_000_000) });
     assert.match((await deploy('--carry-paths')).err, /mounts .\/html, .* service web to 9MB/);
