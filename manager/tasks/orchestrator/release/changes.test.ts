@@ -96,12 +96,15 @@ test('release: a new image → it replaces the canary, and the stable spec stays
   await assert.rejects(cluster.promote(3), /was aborted by an update to the stable spec/);
 });
 
-test('release: the same stack file again → nothing is written', async () => {
+test('release: the same stack file again → only the repetition is noted, once', async () => {
   const labels = { 'com.docker.stack.namespace': 'shop' };
   const cluster = await holding({ replicas: 2, steps: '50%:manual', labels });
   const before = cluster.web;
   await cluster.update({});
-  assert.equal(cluster.web, before);
+  const noted = cluster.web;
+  assert.deepEqual({ ...noted, meta: before.meta, repeatedSpecVersion: undefined }, before);
+  await cluster.update({});
+  assert.equal(cluster.web, noted);
 });
 
 test('release: two promotions of what was read once → one step is passed', async () => {

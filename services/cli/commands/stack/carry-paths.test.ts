@@ -129,7 +129,8 @@ describe('stack deploy with relative paths', () => {
     write({ 'compose.yml': `x-shoal: {carry_paths: true}\n${site}` });
     await deploy();
     write({ 'nginx.conf': Buffer.alloc(7_000_000, 'x') });
-    assert.deepEqual((await deploy('--strict')).out.match(/(?<=Updating service )\w+/g), ['s_web']);
+    const { out, err } = await deploy('--strict');
+    assert.deepEqual(out.match(/(?<=Updating service )\w+/g), ['s_web'], err);
     chmodSync(join(folder, 'one', 'nginx.conf'), 0o4750);
     await deploy();
     const key = containerOf('s_web').labels['shoal.files']?.split('=')[1] ?? '';
