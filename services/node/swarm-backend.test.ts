@@ -81,6 +81,7 @@ async function withBackend(
           runtime: new FakeRuntime({}, { clock }),
           containers: {},
           volumeWork: { versions: {} },
+          taskFiles: {},
           imageGate: { leave: async () => undefined },
           volumes: { links: { areShared: async () => false } },
           networks: {

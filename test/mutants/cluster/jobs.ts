@@ -120,7 +120,7 @@ export const mutants: readonly Mutant[] = [
     needs: ['reboot without managers'],
     path: 'agent/task/executor/executor.ts',
     search:
-      'if (!this.#prepared.delete(id)) await this.#writeFiles(task, specOf(task), attachment);',
+      'if (!this.#prepared.delete(id)) await this.#writeFiles(task, specOf(task), attachment, owner);',
     replace: 'this.#prepared.delete(id);',
     by: 'cluster',
   },
