@@ -22,6 +22,8 @@ const wrapper = /^\{\s*"data": ?"[^"]*",\s*"sops":/;
 /** Undefined if sops has not encrypted the file. */
 export function sopsFileOf(name: string, bytes: Buffer): SopsFile | undefined {
   const text = decodeLoosely(bytes).replaceAll('\r\n', '\n');
+  // A long word in a large file can overflow the stack of these patterns.
+  if (!text.includes('ENC[AES256_GCM,data:')) return undefined;
   const [format] = marks.find(([, mark]) => mark.test(text)) ?? [];
   const isWrapped = wrapper.test(text) && !name.endsWith('.json');
   return format && { format: isWrapped ? 'binary' : format, text };
