@@ -94,4 +94,27 @@ export function carriedPathTests(): void {
       await deploy('--strict');
     },
   );
+
+  test(
+    'a service gains a folder of another node → refused, until the printed move',
+    long,
+    async () => {
+      const [task] = (await lab.tasks('m1', 'paths_app')).filter(
+        (t) => t.DesiredState === 'running',
+      );
+      const far = `{placement: {constraints: [node.role==worker, node.id!=${task?.NodeID}]}}`;
+      const withFar = (deployKey: string): string =>
+        `${file}  far: {<<: *idle, volumes: ["./far:/far"]${deployKey}}\n`;
+      checkout.write({ 'compose.yml': withFar(`, deploy: ${far}`) });
+      await deploy();
+      await inTask('far', 'echo note >/far/note');
+      checkout.write({ 'compose.yml': withFar('') });
+      await deploy();
+      checkout.write({ 'compose.yml': withFar('').replace('"./key:', '"./far:/far:ro", "./key:') });
+      const [, move = ''] = /"shoal (volume move .*?)"/.exec(await deploy('', 1)) ?? [];
+      await checkout.must(move);
+      await deploy();
+      assert.equal(await inTask('app', 'cat /far/note /data/rows'), 'note\nrow\n');
+    },
+  );
 }
