@@ -113,9 +113,11 @@ export async function carryPaths(
   if (!findings.some(({ Refuses }) => Refuses)) {
     for (const line of pathLines(outcome)) context.print(`${visible(line)}\n`);
   }
-  const unwritten = former.filter((name) =>
-    copies.every((copy) => copy.name !== name || copy.state?.Written === false),
-  );
+  // A volume that is not listed may still have data, because a node's report can be cut off.
+  const unwritten = former.filter((name) => {
+    const own = copies.filter((copy) => copy.name === name);
+    return own.length > 0 && own.every(({ state }) => state?.Written === false);
+  });
   return { isOn, project: rewrite(stack, project, layout, archives), findings, unwritten, volumes };
 }
 
@@ -135,7 +137,12 @@ export async function warnOfKeptEdits(
   const client = context.client();
   // The services run, so an error here must not fail the deployment.
   const asking = listVolumes(client).then((volumes) => inspectCopies(client, volumes, names));
-  for (const { name, hostname, state } of (await unlessRefused(asking)) ?? []) {
+  const copies = await unlessRefused(asking);
+  if (copies === undefined) {
+    const list = [...new Set(names)].join(', ');
+    context.note(`warning: could not check whether these volumes have your files: ${list}.\n`);
+  }
+  for (const { name, hostname, state } of copies ?? []) {
     if (!state?.Declined) continue;
     const text = `volume ${name} has data of its own on ${hostname}, and has not taken the project's files`;
     context.note(`warning: ${text}.\n  ${keptEditAdvice}.\n`);

@@ -1,6 +1,6 @@
 /**
  * Finds the names that begin to lead into the wrong stack. The resolver gives each task the services of
- * its own stack first, so equal names alone do no harm: somebody who lacks the name must dial it. Pure.
+ * its own stack first, so a clash needs a client that dials a name which its stack lacks. Pure.
  */
 import { getOrCreate } from '#lib/collections';
 import { containerNameLabel, linksLabel } from '#proto/model/compose-names';

@@ -226,6 +226,21 @@ describe('stack deploy with relative paths', () => {
     assert.equal((await deploy('--carry-paths --strict')).code, 0);
   });
 
+  test('a mount is dropped, and the nodes may have unlisted volumes → the data is named', async () => {
+    await deploy('--carry-paths');
+    await harness.backend.store.update((tx) => {
+      for (const node of tx.node.all()) {
+        const description = NodeDescription.create({
+          ...node.description,
+          hasUnlistedVolumes: true,
+        });
+        tx.update('node', { ...node, description });
+      }
+    });
+    write({ 'compose.yml': site.replace('["./data:/data"]', '[]') });
+    assert.match((await deploy('--strict')).err, /no longer mounts volume s_path.data/);
+  });
+
   test('two paths are too large for their service together → refused', async () => {
     write({ 'nginx.conf': Buffer.alloc(4_000_000, 'x'), 'html/a': Buffer.alloc(5_000_000) });
     assert.match((await deploy('--carry-paths')).err, /mounts .\/html, .* service web to 9MB/);
