@@ -61,7 +61,7 @@ export function volumeUsesOf(
   user: Owner,
   archives: Archives,
 ): VolumeUse[] {
-  return carriedOf(spec.labels).volumes.flatMap(({ volume: name, archive }) => {
+  return carriedOf(spec.labels).volumes.flatMap(({ volume: name, archive, fingerprint }) => {
     const mounts = spec.mounts
       .filter(({ type, source }) => type === MountType.VOLUME && source === name)
       .map(({ volumeOptions, readonly }) => ({
@@ -70,6 +70,6 @@ export function volumeUsesOf(
       }));
     if (mounts.length === 0) return [];
     const data = archive === undefined ? undefined : archives.archiveOf(spec, task.id, archive);
-    return [{ name, archive: data, user, mounts }];
+    return [{ name, archive: data, isCopiedIn: fingerprint !== undefined, user, mounts }];
   });
 }

@@ -178,3 +178,13 @@ test(
       assert.deepEqual(await volume.files(), { a: '2', b: '2', upload: 'data' });
     }),
 );
+
+test('carried volumes: a file was copied in on another node → refused, until it is here', () =>
+  withBench(async (bench) => {
+    const volume = await volumeIn(bench);
+    const use = { isCopiedIn: true, mounts: [{ subpath: 'model', writes: false }] };
+    await assert.rejects(volume.start(undefined, use), /is empty on this node.*volume restore/);
+    await writeFile(volume.at('model'), 'weights');
+    await volume.start(undefined, use);
+    assert.deepEqual(await volume.files(), { model: 'weights' });
+  }));

@@ -17,6 +17,8 @@ import { updateFiles } from './update-files.ts';
 export interface VolumeUse {
   readonly name: string;
   readonly archive: Uint8Array | undefined;
+  /** Whether the user has filled the volume, which may have been on another node. */
+  readonly isCopiedIn?: boolean;
   readonly user: Owner;
   /** The container's mounts of the volume. The subpath is empty for the whole volume. */
   readonly mounts: readonly { readonly subpath: string; readonly writes: boolean }[];
@@ -52,6 +54,7 @@ export class CarriedVolumes {
           throw new ShoalError('failed_precondition', `${reason}, so it cannot take carried files`);
         }
         if (archive !== undefined) await this.#offer(volume, archive, use);
+        if (use.isCopiedIn) await requireFiles(volume, use);
         for (const { subpath, writes } of mounts)
           await provideFolder(volume, subpath, writes ? user : root);
       }),
@@ -102,6 +105,15 @@ export class CarriedVolumes {
   }
 }
 
+/** A writable folder may start empty, as the data of a new replica does. A file or a read-only folder may not. */
+async function requireFiles({ name, mountpoint }: Volume, { mounts }: VolumeUse): Promise<void> {
+  if (mounts.every(({ subpath, writes }) => writes && subpath === '')) return;
+  if (!(await isEmpty(mountpoint))) return;
+  const reason = `volume ${name} is empty on this node, and its files cannot travel with the deployment`;
+  const advice = `copy them in here, too, with "shoal volume restore --force --node NODE ${name}"`;
+  throw new ShoalError('failed_precondition', `${reason}: ${advice}`);
+}
+
 /**
  * Creates a missing folder, as Compose does. An empty folder of root passes to the container's user,
  * who could otherwise not write to it.
@@ -131,7 +143,7 @@ async function provideFolder(
   }
 }
 
-async function isEmpty(folder: Buffer): Promise<boolean> {
+async function isEmpty(folder: Buffer | string): Promise<boolean> {
   for await (const _ of await opendir(folder)) return false;
   return true;
 }

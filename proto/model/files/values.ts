@@ -11,6 +11,8 @@ export interface MountedArchive {
 export interface CarriedVolume {
   readonly volume: string;
   readonly archive: string | undefined;
+  /** Set if the user has copied the path in, because it cannot travel. An edit changes it. */
+  readonly fingerprint?: string | undefined;
 }
 
 /** Escapes what would end an entry of the list. */
@@ -29,15 +31,18 @@ export const mountedArchive: ValueType<MountedArchive> = {
   },
 };
 
-export function carriedVolumeText({ volume, archive }: CarriedVolume): string {
-  return archive === undefined ? volume : `${volume}=${archive}`;
+export function carriedVolumeText({ volume, archive, fingerprint }: CarriedVolume): string {
+  if (archive !== undefined) return `${volume}=${archive}`;
+  return fingerprint === undefined ? volume : `${volume}@${fingerprint}`;
 }
 
+const volumeSyntax = 'VOLUME, VOLUME=ARCHIVE or VOLUME@FINGERPRINT';
+
 export const carriedVolume: ValueType<CarriedVolume> = {
-  syntax: 'VOLUME[=ARCHIVE]',
+  syntax: volumeSyntax,
   parse: (text) => {
-    const [, volume, archive] = /^([\w.-]+)(?:=([\w.-]+))?$/.exec(text) ?? [];
-    if (volume !== undefined) return { volume, archive };
-    throw new Error(`${JSON.stringify(text)} is not VOLUME[=ARCHIVE]`);
+    const [, volume, archive, fingerprint] = /^([\w.-]+)(?:=([\w.-]+)|@(\w+))?$/.exec(text) ?? [];
+    if (volume !== undefined) return { volume, archive, ...(fingerprint && { fingerprint }) };
+    throw new Error(`${JSON.stringify(text)} is not ${volumeSyntax}`);
   },
 };

@@ -12,7 +12,8 @@ import { type Api, path } from '#services/client/api';
 import { editedLabel, stackLabel } from '#services/service-spec/stack-labels';
 import { versionText } from '#services/service-spec/version-text';
 import type { DeployContext } from '../context.ts';
-import { warnOfKeptEdits } from '../paths/carry.ts';
+import { copiesFor, type Edit, editsOf, lostEdits, warnOfKeptEdits } from '../paths/edits.ts';
+import type { Copy } from '../paths/inspect.ts';
 import { observe } from '../plan/observe.ts';
 import { plan, planHandovers } from '../plan/plan.ts';
 import { undoneData, undoneRotation } from '../plan/repairs.ts';
@@ -71,13 +72,20 @@ async function returningData(
   return findings;
 }
 
+interface PreparedRollback extends Rollback {
+  readonly hasChanges: boolean;
+  readonly edits: readonly Edit[];
+  /** The volumes of which the plan has said that they keep their files. */
+  readonly keeping: readonly Copy[];
+}
+
 /** Throws all that the daemon or the user refuses. */
 export async function prepare(
   context: DeployContext,
   stack: string,
   past: Past,
   draft: Omit<Rollback, 'handover'>,
-): Promise<Rollback & { readonly hasChanges: boolean }> {
+): Promise<PreparedRollback> {
   const {
     flags,
     plan: { returning, services, removals },
@@ -102,7 +110,16 @@ export async function prepare(
     throw error;
   });
   const changed = tried.filter(({ unchanged }) => !unchanged).map(({ spec }) => spec);
+  const edits = editsOf(
+    running.map(({ Spec }) => Spec),
+    changed,
+  );
+  // A volume that has declined the present files may have the earlier ones.
+  const keeping = (await copiesFor(context.client(), edits)).filter(
+    ({ state }) => state === undefined || (state.Written && !state.Declined),
+  );
   const findings = [
+    ...lostEdits(edits, keeping),
     ...plan({ ...observed, ...desired, takers: handover.takers }),
     ...(await returningData(context.client(), stack, changed)),
   ];
@@ -110,7 +127,14 @@ export async function prepare(
   // A rollback reads no file that the user could correct.
   await new Review(context, flags).accept(findings.map((one) => ({ ...one, Remedy: '' })));
   const checked = tried.map(({ spec }) => spec);
-  return { ...draft, handover, checked, hasChanges: changed.length + removals.length > 0 };
+  return {
+    ...draft,
+    handover,
+    checked,
+    edits,
+    keeping,
+    hasChanges: changed.length + removals.length > 0,
+  };
 }
 
 /**
@@ -132,7 +156,11 @@ export async function acceptOwnRollbacks(
   }
 }
 
-async function apply(context: DeployContext, past: Past, rollback: Rollback): Promise<void> {
+async function apply(
+  context: DeployContext,
+  past: Past,
+  rollback: PreparedRollback,
+): Promise<void> {
   const { flags, handover } = rollback;
   const services = await applyRollback(context, rollback).catch((error: unknown) => {
     if (!isConnectionLoss(error)) {
@@ -143,8 +171,7 @@ async function apply(context: DeployContext, past: Past, rollback: Rollback): Pr
   if (flags.detach === true) notePaused(context, services);
   else await waitForStack(context, services, flags);
   await handover.finish(context);
-  const updated = services.filter(({ unchanged }) => !unchanged).map(({ spec }) => spec);
-  if (flags.detach !== true) await warnOfKeptEdits(context, updated);
+  if (flags.detach !== true) await warnOfKeptEdits(context, rollback.edits, rollback.keeping);
   await acceptOwnRollbacks(context, past, services);
   await noteAddresses(
     context,

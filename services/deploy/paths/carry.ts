@@ -1,22 +1,24 @@
 /** Lets the relative paths of a project travel with its deployment, if the stack asks for that. */
+
 import { ShoalError } from '#lib/errors';
+import { sha256Hex } from '#lib/sha256';
 import { visible } from '#lib/text/visible';
 import { packArchive } from '#proto/model/files/archive';
 import { releaseOf } from '#proto/model/levels/table';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import { type Api, hasStatus, unlessRefused } from '#services/client/api';
+import { type Api, hasStatus } from '#services/client/api';
 import type { Loaded, Project } from '#services/compose/load';
 import { bindMountsOf } from '#services/compose/specs/bind-mounts';
 import type { DeployContext } from '../context.ts';
 import type { Finding } from '../plan/types.ts';
-import { inspectCopies, inspectPath, listVolumes } from './inspect.ts';
-import { archiveKeysOf, carriedVolumesOf, remembersCarrying } from './labels.ts';
+import { type Copy, inspectCopies, inspectPath, listVolumes } from './inspect.ts';
+import { archiveKeysOf, carriedVolumesOf, remembersCarrying, volumeEntriesOf } from './labels.ts';
 import { layOut } from './layout.ts';
 import { isVolumeKey, pathText } from './names.ts';
-import { keptEditAdvice, pathFindings, pathLines } from './report.ts';
+import { pathFindings, pathLines } from './report.ts';
 import { rewrite, volumeName } from './rewrite.ts';
-import type { ProjectFiles } from './types.ts';
+import type { Layout, ProjectFiles } from './types.ts';
 
 export interface CarryInput {
   readonly stack: string;
@@ -32,6 +34,7 @@ export interface Carrying {
   readonly findings: readonly Finding[];
   /** The running services' carried volumes that have only what the project has given them. */
   readonly unwritten: readonly string[];
+  readonly copies: readonly Copy[];
   /** Those of all nodes. Undefined if no path is carried. */
   readonly volumes?: readonly NodeVolumeJson[];
 }
@@ -75,6 +78,25 @@ async function requireSupport(client: Api): Promise<void> {
   }
 }
 
+/** Viewers see the label, so it is too short to confirm a guess of a password among the files. */
+const fingerprintChars = 4;
+
+/** By key, for the volumes that a user has filled. A checkout that lacks such a path has not edited it. */
+function fingerprintsOf(
+  { paths, unfit }: Layout,
+  files: ProjectFiles,
+  formerPrint: (key: string) => string | undefined,
+): Map<string, string> {
+  const all = new Map<string, string>();
+  for (const key of new Set(paths.map(({ home }) => home.key))) {
+    const own = paths.filter(({ source, home }) => home.key === key && unfit.has(source));
+    const prints = own.flatMap(({ source }) => files.fingerprint(source) ?? []).join();
+    const print = prints ? sha256Hex(prints).slice(0, fingerprintChars) : formerPrint(key);
+    if (print !== undefined) all.set(key, print);
+  }
+  return all;
+}
+
 /** Prints what becomes of each path. `running` are the services of the stack. */
 export async function carryPaths(
   context: DeployContext,
@@ -87,7 +109,8 @@ export async function carryPaths(
   const mounts = bindMountsOf(loaded).filter(({ isRelative }) => isRelative);
   const volumes = mounts.length === 0 || input.choice === false ? [] : await listVolumes(client);
   const isOn = input.choice ?? hasCarried(input, running, volumes);
-  if (!isOn || mounts.length === 0) return { isOn, project, findings: [], unwritten: [] };
+  if (!isOn || mounts.length === 0)
+    return { isOn, project, findings: [], unwritten: [], copies: [] };
   await requireSupport(client);
   const directory = loaded.document.source.resolvePath('.');
   const nameOf = (key: string): string => volumeName(stack, project, key);
@@ -108,7 +131,22 @@ export async function carryPaths(
     home.kind === 'volume' ? nameOf(home.key) : [],
   );
   const copies = await inspectCopies(client, volumes, [...names, ...former]);
-  const outcome = { directory, project, layout, archives, archiveKeys, copies, volumeName: nameOf };
+  const formerPrint = (key: string): string | undefined =>
+    running.flatMap(volumeEntriesOf).find(({ volume }) => volume === nameOf(key))?.fingerprint;
+  const fingerprints = fingerprintsOf(layout, files, formerPrint);
+  const editedKeys = [...fingerprints]
+    .filter(([key, print]) => print !== (formerPrint(key) ?? print))
+    .map(([key]) => key);
+  const outcome = {
+    directory,
+    project,
+    layout,
+    archives,
+    archiveKeys,
+    editedKeys,
+    copies,
+    volumeName: nameOf,
+  };
   const findings = pathFindings(outcome);
   if (!findings.some(({ Refuses }) => Refuses)) {
     for (const line of pathLines(outcome)) context.print(`${visible(line)}\n`);
@@ -118,33 +156,6 @@ export async function carryPaths(
     const own = copies.filter((copy) => copy.name === name);
     return own.length > 0 && own.every(({ state }) => state?.Written === false);
   });
-  return { isOn, project: rewrite(stack, project, layout, archives), findings, unwritten, volumes };
-}
-
-/**
- * Warns of the volumes that have declined the files of these updated services. A program may have
- * written its first data after the plan was made, for example while it stopped.
- */
-export async function warnOfKeptEdits(
-  context: DeployContext,
-  updated: readonly ServiceSpecJson[],
-  questioned: readonly Finding[] = [],
-): Promise<void> {
-  const names = updated
-    .flatMap(carriedVolumesOf)
-    .filter((name) => !questioned.some(({ Name }) => Name === name));
-  if (names.length === 0) return;
-  const client = context.client();
-  // The services run, so an error here must not fail the deployment.
-  const asking = listVolumes(client).then((volumes) => inspectCopies(client, volumes, names));
-  const copies = await unlessRefused(asking);
-  if (copies === undefined) {
-    const list = [...new Set(names)].join(', ');
-    context.note(`warning: could not check whether these volumes have your files: ${list}.\n`);
-  }
-  for (const { name, hostname, state } of copies ?? []) {
-    if (!state?.Declined) continue;
-    const text = `volume ${name} has data of its own on ${hostname}, and has not taken the project's files`;
-    context.note(`warning: ${text}.\n  ${keptEditAdvice}.\n`);
-  }
+  const rewritten = rewrite(stack, project, layout, archives, fingerprints);
+  return { isOn, project: rewritten, findings, unwritten, copies, volumes };
 }

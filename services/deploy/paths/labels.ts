@@ -1,4 +1,5 @@
 /** The labels of services that carry their paths: where they start, and that the stack does so. Pure. */
+import type { CarriedVolume } from '#proto/model/files/values';
 import { shortListMax } from '#proto/model/limits';
 import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
@@ -7,9 +8,12 @@ import { carryLabel } from '#services/service-spec/stack-labels';
 import { dataMounts, hasTemplate } from '../plan/mounts.ts';
 import { isJob } from '../wait/convergence.ts';
 
-export function carriedVolumesOf({ TaskTemplate }: ServiceSpecJson): string[] {
-  const entries = readStored(TaskTemplate.ContainerSpec.Labels, settings.filesVolumes);
-  return entries.map(({ volume }) => volume);
+export function volumeEntriesOf({ TaskTemplate }: ServiceSpecJson): readonly CarriedVolume[] {
+  return readStored(TaskTemplate.ContainerSpec.Labels, settings.filesVolumes);
+}
+
+export function carriedVolumesOf(spec: ServiceSpecJson): string[] {
+  return volumeEntriesOf(spec).map(({ volume }) => volume);
 }
 
 /** The keys of the read-only archives. */
@@ -25,7 +29,7 @@ export function mountedTargetsOf({ TaskTemplate }: ServiceSpecJson): string[] {
 
 /** The keys of all archives, also of those for volumes. */
 export function archiveKeysOf(spec: ServiceSpecJson): string[] {
-  const volumes = readStored(spec.TaskTemplate.ContainerSpec.Labels, settings.filesVolumes);
+  const volumes = volumeEntriesOf(spec);
   return [...mountedArchivesOf(spec), ...volumes.flatMap(({ archive }) => archive ?? [])];
 }
 

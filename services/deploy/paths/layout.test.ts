@@ -12,7 +12,9 @@ import { type HomeMount, homeMountsOf } from './rewrite.ts';
 import type { Layout, ProjectFiles } from './types.ts';
 
 /** The project lies in /app. An empty file is a data file. */
-function projectWith(texts: Readonly<Record<string, string>>): ProjectFiles {
+function projectWith(
+  texts: Readonly<Record<string, string>>,
+): Pick<ProjectFiles, 'kindOf' | 'read'> {
   const files = new Map(Object.entries(texts).map(([name, text]) => [`/app/${name}`, text]));
   const below = (path: string): string[] => [...files.keys()].filter((one) => liesIn(one, path));
   const entryOf = (path: string, text?: string): ArchiveEntry => ({

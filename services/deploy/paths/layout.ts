@@ -14,7 +14,7 @@ export interface LayoutInput {
   /** The directory of the project. */
   readonly directory: string;
   readonly mounts: readonly BindMount[];
-  readonly files: ProjectFiles;
+  readonly files: Pick<ProjectFiles, 'kindOf' | 'read'>;
   /** The keys of the stack's volumes that a node has, or that a service mounts. */
   readonly volumeKeys: readonly string[];
   /** The keys of the archives that the running services have. */

@@ -1,4 +1,5 @@
 /** Plans the bind mounts of a deployment: carries the relative ones, and looks for the others. */
+
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
 import { unlessUnsupported } from '#services/client/api';
 import type { Project } from '#services/compose/load';
@@ -9,6 +10,7 @@ import type { Finding } from '../plan/types.ts';
 import { stackFilter } from '../stack/objects.ts';
 import { inspectSources } from './bind-sources.ts';
 import { type CarryInput, carryPaths } from './carry.ts';
+import type { Copy } from './inspect.ts';
 import { apartVolumes, leftBinds } from './stray-data.ts';
 
 export interface PathPlan {
@@ -17,6 +19,8 @@ export interface PathPlan {
   readonly findings: readonly Finding[];
   /** The sources of mounts that hold no data, or whose data these findings name. */
   readonly withoutData: readonly string[];
+  /** The carried volumes on the nodes, before the deployment. */
+  readonly copies: readonly Copy[];
 }
 
 export async function planPaths(
@@ -28,13 +32,17 @@ export async function planPaths(
   if (bindMountsOf(loaded).length === 0) {
     return {
       specs: specsOf(loaded.project),
-      paths: { isOn: choice, findings: [], withoutData: [] },
+      paths: { isOn: choice, findings: [], withoutData: [], copies: [] },
     };
   }
   const client = context.client();
   const services = await client.list<ServiceJson>('/services', [stackFilter(stack)]);
   const running = services.map(({ Spec }) => Spec);
-  const { isOn, project, findings, unwritten, volumes } = await carryPaths(context, input, running);
+  const { isOn, project, findings, unwritten, copies, volumes } = await carryPaths(
+    context,
+    input,
+    running,
+  );
   const specs = specsOf(project);
   const wanted = specs.services;
   const binds = await inspectSources(client, { stack, loaded, running, wanted, carries: isOn });
@@ -43,6 +51,7 @@ export async function planPaths(
   const left = leftBinds(now);
   const paths = {
     isOn,
+    copies,
     findings: [
       ...[...findings, ...binds.findings],
       ...[...apartVolumes(now), ...left.flatMap((bind) => bind.findings)],

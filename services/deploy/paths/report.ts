@@ -1,4 +1,5 @@
 /** Says what becomes of each carried path, and which cannot travel or lose an edit. Pure. */
+
 import { messageOf } from '#lib/errors';
 import { sha256Hex } from '#lib/sha256';
 import { counted, humanSize } from '#lib/text/human';
@@ -7,6 +8,7 @@ import { archiveBytesMax, hasFiles } from '#proto/model/files/archive';
 import { errorAt } from '#services/compose/document/node';
 import type { Project } from '#services/compose/load';
 import type { Finding } from '../plan/types.ts';
+import { keptEditAdvice } from './edits.ts';
 import type { Copy } from './inspect.ts';
 import { liesIn, pathText } from './names.ts';
 import { homeMountsOf, type PackedArchive } from './rewrite.ts';
@@ -22,13 +24,11 @@ export interface Outcome {
   readonly archives: ReadonlyMap<string, PackedArchive>;
   /** The keys of the archives that the running services have. */
   readonly archiveKeys: readonly string[];
+  /** The keys of the volumes that were copied in, and whose paths have changed since. */
+  readonly editedKeys: readonly string[];
   readonly copies: readonly Copy[];
   volumeName(key: string): string;
 }
-
-export const keptEditAdvice =
-  'To change a file there, mount it read-only on top of the folder, or copy it in with ' +
-  '"shoal service cp"';
 
 function copiesOf({ copies, volumeName }: Outcome, { home }: CarriedPath): Copy[] {
   return home.kind === 'volume' ? copies.filter(({ name }) => name === volumeName(home.key)) : [];
@@ -88,17 +88,23 @@ function refusal(outcome: Outcome, path: CarriedPath, problem: string, Remedy: s
 }
 
 function unfitPaths(outcome: Outcome): Finding[] {
-  return outcome.layout.paths.flatMap((path) => {
+  return outcome.layout.paths.flatMap((path): Finding[] => {
     const reason = outcome.layout.unfit.get(path.source);
     if (reason === undefined || path.home.kind !== 'volume') return [];
     const { key, subpath } = path.home;
-    // Inside another volume, a path that was an archive has left only an empty mount point.
-    if (hasData(outcome, path) && (path.kind !== 'missing' || subpath === '')) return [];
     const given = pathText(outcome.directory, path.source);
     const folder = subpath === '' ? given : given.slice(0, -subpath.length - 1) || '.';
     const copy = `tar -C ${shellWord(folder)} -c ${shellWord(subpath || '.')}`;
     const force = copiesOf(outcome, path).length > 0 ? ' --force' : '';
     const restore = `shoal volume restore --node NODE${force} ${outcome.volumeName(key)}`;
+    // Inside another volume, a path that was an archive has left only an empty mount point.
+    if (hasData(outcome, path) && (path.kind !== 'missing' || subpath === '')) {
+      if (!outcome.editedKeys.includes(key)) return [];
+      const Name = outcome.volumeName(key);
+      const Text = `your edit of ${given} does not reach volume ${Name}, because the path ${reason}`;
+      const Remedy = `If the volume should have your copy in place of its own files, stop its services and run: ${copy} | ${restore}`;
+      return [{ Kind: 'edit-kept', Name, Text, Remedy }];
+    }
     const Remedy =
       path.kind === 'missing'
         ? 'Put it back, create an empty folder there, or remove the mount'
@@ -153,7 +159,14 @@ function keptEdits(outcome: Outcome): Finding[] {
     if (volume === undefined) return [];
     const nodes = [volume, ...others].map(({ hostname }) => hostname).join(', ');
     const Text = `the files in ${Name} do not reach volume ${volume.name}, which has data of its own on ${nodes}`;
-    return [{ Kind: 'edit-kept', Name: volume.name, Text, Remedy: keptEditAdvice }];
+    return [
+      {
+        Kind: 'edit-kept',
+        Name: volume.name,
+        Text,
+        Remedy: keptEditAdvice(key.startsWith('file.')),
+      },
+    ];
   });
 }
 

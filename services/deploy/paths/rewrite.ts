@@ -3,7 +3,11 @@ import { posix } from 'node:path';
 import { own } from '#lib/objects';
 import { sha256Hex } from '#lib/sha256';
 import { carriedPathLabel, pieceBytesMax, pieceName } from '#proto/model/files/carried';
-import { carriedVolumeText, mountedArchiveText } from '#proto/model/files/values';
+import {
+  type CarriedVolume,
+  carriedVolumeText,
+  mountedArchiveText,
+} from '#proto/model/files/values';
 import { dataNameLengthMax } from '#proto/model/limits';
 import { settings } from '#proto/model/settings/table';
 import type { Loaded, Project, ProjectService } from '#services/compose/load';
@@ -96,7 +100,7 @@ function withHomes(
   service: ProjectService,
   mounts: readonly HomeMount[],
   archives: ReadonlyMap<string, PackedArchive>,
-  nameOf: (key: string) => string,
+  entryOf: (key: string) => CarriedVolume,
 ): ProjectService {
   if (mounts.length === 0) return service;
   const keysOf = (all: readonly HomeMount[]): string[] => [
@@ -107,8 +111,7 @@ function withHomes(
       .filter(({ home }) => home.kind === 'archive')
       .map(({ target, home }) => mountedArchiveText({ target, archive: home.key })),
     [settings.filesVolumes.name]: keysOf(mounts.filter(({ home }) => home.kind === 'volume')).map(
-      (key) =>
-        carriedVolumeText({ volume: nameOf(key), archive: archives.has(key) ? key : undefined }),
+      (key) => carriedVolumeText(entryOf(key)),
     ),
   };
   const labels = Object.entries(lists)
@@ -133,11 +136,16 @@ export function rewrite(
   project: Project,
   layout: Layout,
   archives: ReadonlyMap<string, PackedArchive>,
+  fingerprints: ReadonlyMap<string, string> = new Map(),
 ): Project {
-  const nameOf = (key: string): string => volumeName(stack, project, key);
+  const entryOf = (key: string): CarriedVolume => ({
+    volume: volumeName(stack, project, key),
+    archive: archives.has(key) ? key : undefined,
+    fingerprint: fingerprints.get(key),
+  });
   const services = Object.entries(project.services).map(([key, service]) => [
     key,
-    withHomes(service, homeMountsOf(key, service, layout), archives, nameOf),
+    withHomes(service, homeMountsOf(key, service, layout), archives, entryOf),
   ]);
   const volumes = layout.paths.flatMap(({ home }) =>
     home.kind === 'volume' ? [[home.key, {}]] : [],

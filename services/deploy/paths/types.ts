@@ -18,6 +18,8 @@ export interface ProjectFiles {
   kindOf(path: string): PathKind;
   /** Reads a file or folder that exists, without the paths in `skipped`. */
   read(path: string, skipped: readonly string[]): Reading;
+  /** For a path that is unfit. Undefined if it is missing or cannot be read. */
+  fingerprint(path: string): string | undefined;
 }
 
 /** A volume that stands for a path of the project. */

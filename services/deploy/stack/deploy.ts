@@ -18,7 +18,7 @@ import type { PastDeployment } from '../history/deployments.ts';
 import { acceptOwnRollbacks, rollback } from '../history/rollback.ts';
 import { awaitTurn, errorText, type Intent, Run } from '../history/run.ts';
 import { noteWayBack, soundTarget } from '../history/way-back.ts';
-import { warnOfKeptEdits } from '../paths/carry.ts';
+import { editsOf, warnOfKeptEdits } from '../paths/edits.ts';
 import { planPaths } from '../paths/plan.ts';
 import { Review, refuseHarm } from '../plan/review.ts';
 import { named } from '../plan/types.ts';
@@ -141,8 +141,9 @@ async function apply(context: DeployContext, prepared: Prepared): Promise<number
   else await waitForStack(context, applied.services, flags);
   await handover.finish(context);
   const updated = applied.services.flatMap(({ sent }) => sent ?? []);
-  const questioned = prepared.findings.filter(({ Kind }) => Kind === 'edit-kept');
-  if (flags.detach !== true) await warnOfKeptEdits(context, updated, questioned);
+  const before = applied.before.map(({ Spec }) => Spec);
+  if (flags.detach !== true)
+    await warnOfKeptEdits(context, editsOf(before, updated), prepared.paths.copies);
   await acceptOwnRollbacks(context, past, applied.services).catch((error: unknown) => {
     if (error instanceof Exit || isConnectionLoss(error)) throw error;
     context.note(`warning: an earlier failed update stays listed: ${visible(errorText(error))}\n`);

@@ -1,8 +1,10 @@
 /** Tries a deployment in a dry run of the daemon, and makes its plan. It changes nothing. */
+
 import type { Api } from '#services/client/api';
 import { withRouteSecrets } from '#services/compose/specs/route-secrets';
 import type { DeployContext, Step } from '../context.ts';
 import { readPast } from '../history/past.ts';
+import { editsOf, lostEdits } from '../paths/edits.ts';
 import { remembersCarrying, withPathLabels } from '../paths/labels.ts';
 import type { PathPlan } from '../paths/plan.ts';
 import { observe } from '../plan/observe.ts';
@@ -22,7 +24,7 @@ export interface Draft extends Omit<Deployment, 'past' | 'handover' | 'isChecked
   readonly paths: PathPlan;
 }
 
-export interface Prepared extends Deployment {
+export interface Prepared extends Deployment, Pick<Draft, 'paths'> {
   readonly findings: readonly Finding[];
   /** Empty if the deployment is not checked. */
   readonly steps: readonly Step[];
@@ -103,10 +105,12 @@ export async function prepare(context: DeployContext, given: Draft): Promise<Pre
   );
   if (applied === undefined) return deployment;
   const updates = applied.services.flatMap(({ sent }) => sent ?? []);
+  const silent = paths.copies.filter(({ state }) => state === undefined);
+  const doubts = lostEdits(editsOf(before, updates), silent);
   return {
     ...deployment,
     specs: { ...specs, services: applied.services.map(({ spec }) => spec) },
-    findings: [...findings, ...applied.findings, ...undoneRepairs(past, updates)],
+    findings: [...findings, ...applied.findings, ...doubts, ...undoneRepairs(past, updates)],
     isChecked: true,
   };
 }

@@ -185,6 +185,45 @@ describe('stack deploy with relative paths', () => {
     );
   });
 
+  test('an edit of a path that was copied in → a finding, once; a checkout without it has none', async () => {
+    write({ 'data/rows': Buffer.alloc(8_000_001) });
+    await setVolumes([{ name: 's_path.data' }]);
+    await deploy();
+    write({ 'data/rows': Buffer.alloc(8_000_001, 1) });
+    assert.match(
+      (await deploy('--strict')).err,
+      /your edit of .\/data does not reach.*\n.*--force/,
+    );
+    await deploy();
+    const before = version();
+    assert.equal((await deploy('--strict')).code, 0);
+    rmSync(join(folder, 'one', 'data'), { recursive: true });
+    assert.deepEqual([(await deploy('--strict')).code, version()], [0, before]);
+  });
+
+  test('the node of a volume does not answer → a finding, but only for an edit', async () => {
+    await deploy('--carry-paths');
+    await setVolumes([{ name: 's_path.html' }]);
+    harness.backend.agents.delete(workerId);
+    write({ 'nginx.conf': 'two' });
+    assert.equal((await deploy('--strict')).code, 0);
+    write({ 'html/index': 'new' });
+    assert.match((await deploy('--strict')).err, /s_path.html may not take the project's files/);
+  });
+
+  test('a rollback of a folder whose volume has got data → a finding before any change', async () => {
+    await deploy('--carry-paths');
+    write({ 'html/index': 'new' });
+    await deploy();
+    await setVolumes([{ name: 's_path.html', taken: sha256Hex(archiveOf('s_web', 'path.html')) }]);
+    const before = version();
+    const { err } = await shoal(['stack', 'rollback', '-d', '--strict', 's'], {
+      socket: harness.socketPath,
+    });
+    assert.match(err, /s_path.html has data of its own/);
+    assert.equal(version(), before);
+  });
+
   test('the edited file is mounted read-only on top, as the finding advises → --strict passes', async () => {
     await deploy('--carry-paths');
     await setVolumes([{ name: 's_path.html', taken: sha256Hex(archiveOf('s_web', 'path.html')) }]);

@@ -1,4 +1,5 @@
 /** Reads the files and folders of a project that `--carry-paths` sends to the nodes. */
+
 import {
   closeSync,
   lstatSync,
@@ -25,6 +26,7 @@ import { liesIn } from '#services/deploy/paths/names';
 import type { PathKind, ProjectFiles, Reading } from '#services/deploy/paths/types';
 import type { Checkout } from '../../../context.ts';
 import { confine, realDirectoryOf } from './confine.ts';
+import { fingerprintOf } from './fingerprint.ts';
 import type { FileReader } from './reader.ts';
 
 /** These differ between checkouts, or only keep a folder in Git. A database refuses to start beside them. */
@@ -132,6 +134,7 @@ export function projectFiles(
       if (checkout !== undefined) confine(checkout, path);
       return kindOf(path);
     },
+    fingerprint: (path) => fingerprintOf(path, leftOut),
     read: (path, skipped): Reading => {
       const reader = new TreeReader(statSync(directory).uid, skipped);
       try {
