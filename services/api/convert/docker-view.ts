@@ -3,11 +3,15 @@
  * when the tasks that should run do run, and know nothing of the states that Shoal adds in between.
  */
 import {
+  ReleaseStatusState,
   type Service,
   type ListServiceStatusesResponseServiceStatus as ServiceStatus,
-  type Task,
+  Task,
   TaskState,
+  TaskStatus,
+  UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
+import { hasPrimaryCheck, primaryIdOf } from '#proto/model/primary';
 import { isUnready } from '#proto/model/ready';
 import { isStandby } from '#proto/model/release/release';
 import { isRunning, observedState, taskStateText } from '#proto/model/task-state';
@@ -43,6 +47,46 @@ export function taskJsonForDocker(task: Task, service?: Service): ReturnType<typ
       : status,
     DesiredState: taskStateText(desiredStateForDocker(task)),
   };
+}
+
+/** What the service waits for in a step that Swarm lacks, and in which all tasks may run. */
+function awaitedBy(service: Service, tasks: readonly Task[]): string | undefined {
+  const { spec, specVersion, release, updateStatus } = service;
+  if (release?.state === ReleaseStatusState.HOLDING) return 'the promotion of the release';
+  const primaryId = primaryIdOf(service);
+  if (primaryId === undefined && hasPrimaryCheck(spec?.task)) return 'a primary';
+  if (updateStatus?.state !== UpdateStatusUpdateState.UPDATING) return undefined;
+  if (updateStatus.reason?.waitCode) return 'the update to go on';
+  const primary = tasks.find(({ id }) => id === primaryId);
+  const isOld = primary !== undefined && primary.specVersion?.index !== specVersion?.index;
+  return isOld ? 'the update of the primary' : undefined;
+}
+
+/** The id of a placeholder is this, and the start of the id of the task whose slot it shares. */
+export const placeholderPrefix = 'waiting';
+
+/**
+ * A pending task that keeps the service's tasks from looking finished; undefined if none is needed. The
+ * real ones must stay `running`, because proxies such as Traefik take their backends from the same list.
+ */
+export function placeholderAmong(tasks: readonly Task[], service?: Service): Task | undefined {
+  if (service?.spec?.replicated === undefined) return undefined;
+  if (tasks.some((task) => !isRunning(task) || isOnTrial(task, service))) return undefined;
+  const beside = tasks.find(({ id }) => id === primaryIdOf(service)) ?? tasks[0];
+  const awaited = awaitedBy(service, tasks);
+  if (beside === undefined || awaited === undefined) return undefined;
+  const { meta } = service;
+  const message = `waiting for ${awaited}`;
+  return Task.create({
+    id: placeholderPrefix + beside.id.slice(0, -placeholderPrefix.length),
+    // As the oldest of its slot, it is not the first line of `docker service ps`.
+    meta,
+    serviceId: service.id,
+    slot: beside.slot,
+    spec: beside.spec,
+    desiredState: TaskState.RUNNING,
+    status: TaskStatus.create({ state: TaskState.PENDING, message, timestamp: meta?.updatedAt }),
+  });
 }
 
 /**

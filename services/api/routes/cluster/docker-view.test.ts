@@ -4,12 +4,19 @@ import { afterEach, beforeEach, describe, test } from 'node:test';
 import { must } from '#lib/assert';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import {
+  ContainerSpec,
   ContainerStatus,
+  PrimaryStatus,
   ReleaseStatus,
+  type Service,
   type Task,
   TaskReplacement,
+  TaskSpec,
   TaskState,
   TaskStatus,
+  UpdateReason,
+  UpdateStatus,
+  UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
 import { Client } from '#services/client/client';
 import { Harness, type Loose } from '../../testing/harness.ts';
@@ -122,6 +129,54 @@ describe("Docker's clients", () => {
     };
     assert.deepEqual(await statesAt(0), ['blue running/running', 'green starting/running']);
     assert.deepEqual(await statesAt(100), ['blue running/running', 'green running/running']);
+  });
+
+  const oldId = 'old0000000';
+  const finished = [`${oldId} running/running`];
+  const unfinished = [...finished, 'waitingold pending/running'];
+  const updating = UpdateStatus.create({ state: UpdateStatusUpdateState.UPDATING });
+  async function polledWith(patch: Partial<Service>): Promise<string[]> {
+    await harness.backend.store.update((tx) => {
+      tx.update('service', { ...must(tx.service.all()[0], 'it was created'), ...patch });
+    });
+    return statesOf(await harness.get(desiring('running')));
+  }
+
+  test('an update waits for a job → a placeholder in the polled list only; none for a delay', async () => {
+    await create(webSpec());
+    await addTask(oldId, RUNNING, { slot: 3 });
+    const reason = UpdateReason.create({ wait: 'job migrate', waitCode: 'service-missing' });
+    assert.deepEqual(await polledWith({ updateStatus: { ...updating, reason } }), unfinished);
+    const { ID, Slot, NodeID } = await harness.get('/tasks/waitingol');
+    assert.deepEqual([ID, Slot, NodeID], ['waitingold', 3, undefined]);
+    assert.deepEqual(statesOf(await own.get(desiring('running'))), finished);
+    assert.deepEqual(
+      statesOf(await harness.get(`/tasks?${filters({ service: ['web'] })}`)),
+      finished,
+    );
+    assert.deepEqual(await polledWith({ updateStatus: updating }), finished);
+    assert.equal((await harness.call('GET', '/tasks/waitingold')).status, 404);
+  });
+
+  test('a canary gets its share → it runs, beside a placeholder', async () => {
+    await create(webSpec());
+    const canarySpecVersion = { index: 9 };
+    await addTask(oldId, RUNNING, { specVersion: canarySpecVersion });
+    const release = ReleaseStatus.create({ canarySpecVersion, isSideBySide: true, percent: 10 });
+    assert.deepEqual(await polledWith({ release }), unfinished);
+  });
+
+  test('the primary is missing, or waits for its update → a placeholder', async () => {
+    await create(webSpec());
+    const container = ContainerSpec.create({ labels: { 'shoal.primary-cmd': 'true' } });
+    const stored = must(harness.backend.store.view.service.all()[0]?.spec, 'it was created');
+    const spec = { ...stored, task: TaskSpec.create({ container }) };
+    await addTask(oldId, RUNNING, { specVersion: { index: 1 } });
+    assert.deepEqual(await polledWith({ spec, specVersion: { index: 2 } }), unfinished);
+    const primary = PrimaryStatus.create({ taskId: oldId });
+    assert.deepEqual(await polledWith({ primary }), finished);
+    assert.deepEqual(await polledWith({ updateStatus: updating }), unfinished);
+    assert.deepEqual(await polledWith({ specVersion: { index: 1 } }), finished);
   });
 
   test('a global service waits for another one → its nodes count as desired', async () => {

@@ -4,9 +4,15 @@ import { ShoalError } from '#lib/errors';
 import { mapInBatches } from '#lib/slices';
 import { ListTasksRequestFilters, type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { correctedCreations } from '#proto/model/clocks/creation-order';
+import { deepEqual } from '#proto/model/equal';
 import { parseTaskState } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
-import { desiredStateForDocker, taskJsonForDocker } from '../../convert/docker-view.ts';
+import {
+  desiredStateForDocker,
+  placeholderAmong,
+  placeholderPrefix,
+  taskJsonForDocker,
+} from '../../convert/docker-view.ts';
 import { taskJson } from '../../convert/task.ts';
 import { type Answer, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
@@ -92,21 +98,39 @@ function jsonFor(request: ApiRequest, task: Task, service: Service | undefined):
   return request.isOwnClient ? taskJson(task, service) : taskJsonForDocker(task, service);
 }
 
+/** Whether the list has just the tasks of one service that should run, which is what tools poll. */
+function isPolled(filters: ListTasksRequestFilters): boolean {
+  const serviceIds = [filters.serviceIds[0] ?? ''];
+  const polled = { serviceIds, desiredStates: [TaskState.RUNNING], runtimes: filters.runtimes };
+  return deepEqual(filters, ListTasksRequestFilters.create(polled));
+}
+
 async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const filters = await listFilters(control, request, request.filters(filterKeys));
   const tasks = await (request.isOwnClient ? listTasks : listForDocker)(control, request, filters);
   const ingress = ingressOf(backend);
   const services = localView(backend.swarm)?.service;
-  return jsonList(withOrderedTimes(tasks), (task) =>
+  const placeholder =
+    !request.isOwnClient && isPolled(filters)
+      ? placeholderAmong(tasks, services?.get(filters.serviceIds[0] ?? ''))
+      : undefined;
+  return jsonList(withOrderedTimes(tasks).concat(placeholder ?? []), (task) =>
     jsonFor(request, ingress.task(task), services?.get(task.serviceId)),
   );
 }
 
+/** The name of a task has dots, so it cannot match. */
+const placeholderId = new RegExp(`^${placeholderPrefix}([a-z\\d]+)$`);
+
 async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
-  const task = await resolveTask(control, request, request.param('id'));
-  const service = localView(backend.swarm)?.service.get(task.serviceId);
+  const id = request.param('id');
+  const besideId = placeholderId.exec(id)?.[1];
+  const found = await resolveTask(control, request, besideId ?? id);
+  const service = localView(backend.swarm)?.service.get(found.serviceId);
+  const task = besideId === undefined ? found : placeholderAmong([found], service);
+  if (task === undefined) throw new ShoalError('not_found', `task ${id} not found`);
   return json(jsonFor(request, ingressOf(backend).task(task), service));
 }
 
