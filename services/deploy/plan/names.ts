@@ -2,10 +2,13 @@
  * Finds the names that begin to lead into the wrong stack. The resolver gives each task the services of
  * its own stack first, so a clash needs a client that dials a name which its stack lacks. Pure.
  */
+import { must } from '#lib/assert';
 import { getOrCreate } from '#lib/collections';
 import { containerNameLabel, linksLabel } from '#proto/model/compose-names';
+import { dependenciesIn } from '#proto/model/depends-on';
 import type { DataSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import { nodeNetworks } from '#services/compose/specs/references';
+import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import { stackLabel } from '#services/service-spec/stack-labels';
 import { type Dialled, dialledNames } from './dialled-names.ts';
 import { configNamesOf, placeText, type SettingText, textsOf } from './settings-texts.ts';
@@ -44,10 +47,14 @@ export function aliasesOf(
   return new Map(entries.filter(([network]) => !nodeNetworks.includes(network)));
 }
 
+function isOnSharedNetwork(stack: string, spec: ServiceSpecJson): boolean {
+  return [...aliasesOf(spec, new Map()).keys()].some((network) => !network.startsWith(`${stack}_`));
+}
+
 /** Whether the service is on a network of others, or may dial those that are on its own. */
 export function mayClash(stack: string, spec: ServiceSpecJson): boolean {
   return (
-    [...aliasesOf(spec, new Map()).keys()].some((network) => !network.startsWith(`${stack}_`)) ||
+    isOnSharedNetwork(stack, spec) ||
     configNamesOf(spec).length > 0 ||
     textsOf(spec, []).some((setting) => dialledNames(setting).length > 0)
   );
@@ -181,4 +188,33 @@ export function nameClashes(now: Comparison): Finding[] {
   return [...clashesOf(after, foreign, ever)]
     .filter(([key]) => !known.has(key))
     .map(([, clash]) => findingOf(now, clash));
+}
+
+/**
+ * Puts a service on a shared network after the new services that it dials: until they exist, their names
+ * may lead into another stack. Each service stays after those that it depends on, also in a cycle.
+ */
+export function dialledFirst(
+  { services, configs }: Pick<StackSpecs, 'services' | 'configs'>,
+  existing: readonly string[],
+): readonly ServiceSpecJson[] {
+  if (services.every(({ Name }) => existing.includes(Name))) return services;
+  const members = services.map((spec) => memberOf(spec, new Map(), configs));
+  const added = ownersIn(members.filter(({ spec }) => !existing.includes(spec.Name)));
+  const needsOf = ({ spec, stack, dials }: Member): readonly Member[] => {
+    const awaited = dependenciesIn(spec.Labels).map(({ service }) => service.toLowerCase());
+    const exposed = isOnSharedNetwork(stack, spec) ? dials.filter((dial) => !isForProxy(dial)) : [];
+    return [
+      ...members.filter((other) => awaited.includes(other.spec.Name.toLowerCase())),
+      ...exposed.flatMap(({ name }) => added.get(name) ?? []),
+    ].filter((other) => other.spec !== spec);
+  };
+  const left = new Map(members.map((member) => [member, needsOf(member)]));
+  return members.map(() => {
+    const waiting = [...left];
+    const free = waiting.find(([, needs]) => !needs.some((other) => left.has(other)));
+    const [next] = must(free ?? waiting[0], 'each round takes one service');
+    left.delete(next);
+    return next.spec;
+  });
 }

@@ -3,6 +3,7 @@
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import type { DeployContext } from '../context.ts';
+import { dialledFirst } from '../plan/names.ts';
 import type { Finding } from '../plan/types.ts';
 import { routesText } from '../routes/addresses.ts';
 import type { Handover } from '../routes/handover.ts';
@@ -113,9 +114,9 @@ export async function applyStack(context: DeployContext, deployment: Deployment)
       spec,
     }));
   };
-  const possible = specs.services.filter(
-    (spec) => !objectsUsedBy(spec).some((o) => refused.has(o)),
-  );
+  const existing = found.services.map(({ Spec }) => Spec.Name);
+  const ordered = isChecked ? specs.services : dialledFirst(specs, existing);
+  const possible = ordered.filter((spec) => !objectsUsedBy(spec).some((o) => refused.has(o)));
   const { services, errors } = await deployServices(possible, deploy, isChecked);
   const failures = [...refused.values(), ...errors];
   if (failures.length > 0) throw new AggregateError(failures, 'not all could be done');
