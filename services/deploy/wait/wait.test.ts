@@ -199,6 +199,12 @@ describe('waiting: success', () => {
     assert.match(errors.join(), /^not finished after 20s/);
   });
 
+  test('a timeout with a long reason → one line', async () => {
+    const tasks = [{ ID: 't1', State: 'pending', Message: 'a'.repeat(200) }];
+    const { errors } = await wait(() => ({ web: { tasks } }), web, { waitTimeout: 1_000 });
+    assert.match(errors.join(), /^not finished after 1s: 0 of 1 tasks run \(a+\)$/);
+  });
+
   test('a rollback to what was asked for → success; away from it → fails at once', async () => {
     const cluster: Cluster = (s) => ({
       web: { update: s < 5 ? 'rollback_started' : 'rollback_completed', tasks: [running] },

@@ -25,7 +25,7 @@ const pollMs = 200;
 const nsPerMs = 1e6;
 /** For short requests, and as many for the output of jobs. sshd refuses more than ten new logins. */
 const connectionsMax = 4;
-/** In a longer error, the reason gets a line of its own. */
+/** In a longer error about a task, the task's own error gets a line of its own. */
 const errorLengthMax = 160;
 /**
  * How long a service may keep failing or fit on no node while no other one makes progress. Programs
@@ -51,10 +51,11 @@ export interface Target extends Omit<Goal, 'resumes' | 'isDependency'> {
   readonly resume?: () => Promise<void>;
 }
 
-function errorOf({ name, isOfStack }: Target, { what, reason }: Problem, isNamed: boolean): Error {
+function errorOf({ name, isOfStack }: Target, problem: Problem, isNamed: boolean): Error {
+  const { what, reason, taskId } = problem;
   const subject = isOfStack === true ? `failed to deploy service ${name}` : name;
   const head = visible(isNamed || isOfStack === true ? `${subject}: ${what}` : what);
-  const gap = head.length + reason.length > errorLengthMax ? '\n  ' : ' ';
+  const gap = taskId !== undefined && head.length + reason.length > errorLengthMax ? '\n  ' : ' ';
   return new Error(reason === '' ? head : `${head}:${gap}${visible(reason)}`);
 }
 
