@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { deferred } from '#lib/signal';
+import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { Client } from './client.ts';
 
 test('client: an upload is refused early → the reason, and the rest is not sent', async () => {
@@ -50,4 +52,32 @@ test("client: an older daemon lacks one of Shoal's paths → the error says to u
     await new Promise((resolve) => server.close(resolve));
     await rm(folder, { recursive: true });
   }
+});
+
+test('client: a slow request after the timeout → fails only when the daemon is silent', {
+  timeout: 30_000,
+}, async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), 'shoal-client-'));
+  let pings = 0;
+  const server = createServer(({ url }, response) => {
+    if (url === '/_ping' && ++pings === 1) response.end('OK');
+  });
+  t.after(() => {
+    server.close().closeAllConnections();
+    return rm(folder, { recursive: true });
+  });
+  await once(server.listen(join(folder, 's')), 'listening');
+  const clock = new FakeClock();
+  const client = new Client(`unix://${join(folder, 's')}`);
+  const slow = assert.rejects(client.post('/build'), /the daemon does not answer/);
+  const watching = client.failIfSilent(clock, 60_000, t.signal);
+  await clock.advanceAsync(60_000);
+  for (let round = 0; pings < 2 && round < 1_000; round++) {
+    await clock.advanceAsync(10);
+    await settle();
+  }
+  assert.equal(pings, 2);
+  await clock.advanceAsync(10_000);
+  await Promise.all([watching, slow]);
+  await assert.rejects(client.get('/services'), /the daemon does not answer/);
 });

@@ -4,6 +4,7 @@ import { Agent, type IncomingMessage, request } from 'node:http';
 import { type Duplex, Readable, type Writable } from 'node:stream';
 import { text as textOf } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
+import { type Clock, pause, within } from '#lib/clock';
 import { refusedHeader } from '#proto/model/reasons/refusals';
 import { Api, apiError, type CallOptions, ownUserAgent, pathOf } from './api.ts';
 import type { Endpoint } from './contexts.ts';
@@ -21,6 +22,9 @@ export interface Talk {
 
 /** Shorter than the time after which the daemon closes an idle connection. */
 const idleMs = 5_000;
+/** A daemon answers `_ping` at once. This leaves time for a busy machine and a login with ssh. */
+const pingMsMax = 10_000;
+const pingPauseMs = 1_000;
 
 export class Client extends Api {
   readonly host: string;
@@ -29,6 +33,7 @@ export class Client extends Api {
   readonly connect: () => Duplex;
   readonly #agent = new Agent({ keepAlive: true, timeout: idleMs });
   readonly #onStale: ((note: string) => void) | undefined;
+  #silence: Error | undefined;
 
   /**
    * With `onStale`, the node may answer from its own copy while the swarm has no leader; `onStale`
@@ -67,6 +72,26 @@ export class Client extends Api {
     this.#agent.destroy();
   }
 
+  /**
+   * From `afterMs` on, fails all open and later requests if the daemon stops answering. It asks with
+   * `_ping`, because a build or a stream of logs may rightly be silent for any time.
+   */
+  async failIfSilent(clock: Clock, afterMs: number, signal: AbortSignal): Promise<void> {
+    await pause(clock, afterMs, signal);
+    while (!signal.aborted) {
+      // A refusal is no silence: the other requests get their own.
+      const ping = this.open('GET', '/_ping', { signal }).then(textOf);
+      if ((await within(clock, pingMsMax, Promise.allSettled([ping]))) === undefined) {
+        const message = 'the daemon does not answer; it may still carry out the last request';
+        this.#silence = Object.assign(new Error(message), { code: 'ETIMEDOUT' });
+        for (const socket of Object.values(this.#agent.sockets).flat())
+          socket?.destroy(this.#silence);
+        return;
+      }
+      await pause(clock, pingPauseMs, signal);
+    }
+  }
+
   async #accept(path: string, answer: IncomingMessage): Promise<IncomingMessage> {
     const status = answer.statusCode ?? 0;
     const note = answer.headers[staleHeader];
@@ -82,6 +107,7 @@ export class Client extends Api {
     options: CallOptions,
     onUpgrade?: (socket: Duplex) => void,
   ): Promise<IncomingMessage> {
+    if (this.#silence) return Promise.reject(connectionError(this.endpoint, this.#silence));
     const { body, stream, signal } = options;
     const payload = body === undefined ? undefined : JSON.stringify(body);
     const stale = this.#onStale === undefined ? {} : { [staleHeader]: 'true' };
