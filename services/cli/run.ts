@@ -3,6 +3,7 @@
  * a command with several names may print several.
  */
 import { type Command, CommanderError } from 'commander';
+import { systemClock } from '#lib/clock';
 import { messageOf } from '#lib/errors';
 import { Exit } from '#lib/process/exit';
 import { ApiError } from '#services/client/api';
@@ -56,6 +57,14 @@ function withHelpOption(args: readonly string[]): readonly string[] {
   return first === 'help' && command.length > 0 ? [...command, '--help'] : args;
 }
 
+/** Makes `--wait-timeout` hold with a frozen daemon, too, whichever request meets it. */
+function limitSilence(command: Command, context: Context, ended: AbortSignal): void {
+  const { waitTimeout } = command.opts<{ waitTimeout?: number }>();
+  // The upkeep of nodes counts this time for each node, and takes daemons away on purpose.
+  if (waitTimeout === undefined || command.parent?.name() === 'node') return;
+  void context.client().failIfSilent(systemClock, waitTimeout, ended);
+}
+
 /** `args` are the arguments after the program's name. */
 export async function run(
   program: Command,
@@ -68,6 +77,8 @@ export async function run(
       writeErr: (text) => context.note(text),
     });
   });
+  const ended = new AbortController();
+  program.hook('preAction', (_, command) => limitSilence(command, context, ended.signal));
   try {
     await program.parseAsync(withHelpOption(args), { from: 'user' });
     return 0;
@@ -79,5 +90,7 @@ export async function run(
     }
     context.note(errorText(error, program));
     return 1;
+  } finally {
+    ended.abort();
   }
 }
