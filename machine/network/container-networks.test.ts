@@ -211,6 +211,15 @@ test('attach: the task had an address before a reboot → gets it again, and no 
   await stopped;
 });
 
+test('attach: a task on an overlay → its gateway address serves its hostname', async () => {
+  const { networks } = bench([gateway, overlay]);
+  await networks.start();
+  const back = { networkId: 'back', networkName: 'back', addresses: ['10.0.2.2'] };
+  await networks.attach('c1', { taskId: 't', kind: 'own', networks: [back], isInternal: false });
+  assert.equal(networks.find('c1')?.servesHostname, true);
+  await networks.stop();
+});
+
 test('report: the table of a LAN → reported as applied at once', () => {
   const { networks } = bench([lan]);
   assert.deepEqual([...networks.report().applied], [['lan', 7]]);
