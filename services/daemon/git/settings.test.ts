@@ -38,8 +38,11 @@ const server = createServer({ key, cert: leaf + intermediate }, ({ url = '', hea
   } else answer.end(url.includes('/info/refs') ? refs : '');
 });
 
-async function look(url: string, login = proxyLogin): Promise<string> {
-  const remote = remoteOf('https://git.test/shop', `ann:t0ken\n${root}`);
+async function look(
+  url: string,
+  login = proxyLogin,
+  remote = remoteOf('https://git.test/shop', `ann:t0ken\n${root}`),
+): Promise<string> {
   const files = gitFiles(remote, `http://${login}@127.0.0.1:${proxyPort}`);
   for (const [name, text] of Object.entries(files)) {
     writeFileSync(join(home, name), `${text.replaceAll(sandbox.home, home)}\n`);
@@ -61,6 +64,15 @@ describe("git's settings", () => {
 
   test('a proxy with a password, a private authority and a token → the branches', async () => {
     assert.equal(await look('https://git.test/shop'), refs);
+  });
+
+  test('a user in the URL → it logs in, unless the secret names another', async () => {
+    for (const [url, secret] of [
+      ['https://ann@git.test/My%20Shop/_git/@web', 't0ken'],
+      ['https://team@git.test/shop', 'ann:t0ken'],
+    ] as const) {
+      assert.equal(await look(url, proxyLogin, remoteOf(url, `${secret}\n${root}`)), refs);
+    }
   });
 
   test('the proxy refuses its password → the error does not quote that', async () => {
