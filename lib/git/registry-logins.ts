@@ -12,7 +12,7 @@ interface Auth {
 type Entry = readonly [registry: string, Auth];
 
 const lineForm = 'REGISTRY USER:PASSWORD';
-const loginLine = /^((?:https?:\/\/)?(?:[\w.-]+|\[[\da-f:]+\])(?::\d+)?(?:\/\S*)?)\s+(.+)$/i;
+const loginLine = /^((?:https?:\/\/)?(?:[\w.-]+|\[[\da-f:]+\])(?::\d+)?(?:\/\S*)?)\s+(\S.*)$/i;
 const loginPair = /^[^\s:\uFFFD]+:\S/;
 
 const encoded = (pair: string): string => Buffer.from(pair).toString('base64');
