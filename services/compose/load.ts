@@ -9,7 +9,12 @@ import { flag, type Reader, shape, text, textOrTexts } from './document/readers.
 import { readEach } from './document/wrong-keys.ts';
 import { withoutConflicts } from './model/conflicts.ts';
 import { effectiveDependencies } from './model/depends-on.ts';
-import { environmentOf, type WrittenValue, writtenValues } from './model/env-files.ts';
+import {
+  type EnvFile,
+  environmentOf,
+  type WrittenValue,
+  writtenValues,
+} from './model/env-files.ts';
 import type { Environment } from './model/environment.ts';
 import { checkDottedKeys, effectiveNames } from './model/name-checks.ts';
 import {
@@ -68,6 +73,8 @@ export interface Loaded {
   readonly unset: readonly string[];
   /** By service: the lines of its env files from which it gets another value than the written one. */
   readonly interpreted: ReadonlyMap<string, readonly WrittenValue[]>;
+  /** By service. */
+  readonly envFiles: ReadonlyMap<string, readonly EnvFile[]>;
   /** Builds an error that names the place of an option of a service. */
   readonly errorIn: (service: string, key: string, problem: string) => Error;
 }
@@ -79,11 +86,15 @@ function isInactive(service: Node, active: readonly string[]): boolean {
   return names.length > 0 && !active.includes('*') && !names.some((name) => active.includes(name));
 }
 
-function readCompleteService(node: Node): [ProjectService, WrittenValue[]] {
+const obeyedPullPolicies: readonly string[] = ['always', 'missing', 'if_not_present'];
+
+function readCompleteService(node: Node): [ProjectService, WrittenValue[], EnvFile[]] {
   const whole = withoutConflicts(readService(node), node);
   const { environment = {}, env_file = [], label_file, profiles: _, ...service } = whole;
-  for (const key of ['platform', 'pull_policy'] as const) {
-    if (service[key] !== undefined && service.build === undefined) node.source.ignored.add(key);
+  if (service.build === undefined) {
+    const { platform, pull_policy = 'missing' } = service;
+    if (platform !== undefined) node.source.ignored.add('platform');
+    if (!obeyedPullPolicies.includes(pull_policy)) node.source.ignored.add('pull_policy');
   }
   const ofFiles = environmentOf(env_file, environment);
   const interpreted = [...writtenValues(env_file).values()].filter(
@@ -94,26 +105,32 @@ function readCompleteService(node: Node): [ProjectService, WrittenValue[]] {
     ...(label_file === undefined ? {} : { labels: { ...label_file, ...service.labels } }),
     environment: { ...ofFiles, ...environment },
   };
-  return [complete, interpreted];
+  return [complete, interpreted, env_file];
 }
 
 function readServices(
   services: ReadonlyMap<string, Node>,
   active: readonly string[],
   warnings: Set<string>,
-): Pick<Project, 'services'> & Pick<Loaded, 'interpreted'> {
+): Pick<Project, 'services'> & Pick<Loaded, 'interpreted' | 'envFiles'> {
   const read: Record<string, ProjectService> = {};
   const interpreted = new Map<string, WrittenValue[]>();
+  const envFiles = new Map<string, EnvFile[]>();
   readEach(services, ([name, node]) => {
     if (isInactive(node, active)) {
       warnings.add(`service ${name} is left out: no --profile names one of its profiles`);
       return;
     }
-    const [service, lines] = readCompleteService(node);
+    const [service, lines, files] = readCompleteService(node);
     read[name] = service;
     interpreted.set(name, lines);
+    envFiles.set(name, files);
   });
-  return { services: effectiveNames(effectiveDependencies(read, warnings), services), interpreted };
+  return {
+    services: effectiveNames(effectiveDependencies(read, warnings), services),
+    interpreted,
+    envFiles,
+  };
 }
 
 function readSection<T>(document: Node, section: string, read: Reader<T>): Record<string, T> {
@@ -178,6 +195,7 @@ export function loadCompose(
     project,
     document,
     interpreted: read.interpreted,
+    envFiles: read.envFiles,
     warnings: warningsOf(shared),
     unset: [...shared.unset].sort(),
     errorIn: (service, key, problem) => {

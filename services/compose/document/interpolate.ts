@@ -90,13 +90,13 @@ function usesProjectName({ source, path }: Node, text: string): boolean {
   );
 }
 
-function textOf(node: Node, text: string): string {
+function filledIn(node: Node, text: string): Node {
   try {
     const filled = charging(node, () => readingOf(node, text));
     for (const name of filled.unset) node.source.unset.add(name);
     if (filled.isCut) warnAt(node, cutWarning);
     if (usesProjectName(node, text)) warnAt(node, projectNameWarning);
-    return filled.text;
+    return { ...node, value: filled.text, missing: filled.missing, isQuoted: true };
   } catch (error) {
     if (error instanceof FillError) throw errorAt(node, `cannot be filled in: ${error.message}`);
     throw error;
@@ -110,5 +110,5 @@ export function interpolate(node: Node): Node {
   if (isMap(value)) {
     return { ...node, value: new Map([...value].map(([key, item]) => [key, interpolate(item)])) };
   }
-  return value?.includes('$') ? { ...node, value: textOf(node, value), isQuoted: true } : node;
+  return value?.includes('$') ? filledIn(node, value) : node;
 }

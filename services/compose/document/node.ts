@@ -28,6 +28,20 @@ export type Value = string | null | readonly Node[] | ReadonlyMap<string, Node>;
 /** `!reset` removes the value of an earlier file, `!override` replaces it as a whole. */
 export type Tag = 'reset' | 'override';
 
+/** A place in a text whose variable is not set. */
+export interface Hole {
+  /** Empty if it may be the rest of a password. */
+  readonly name: string;
+  /** The default that stands there instead, if the file has one. */
+  readonly fallback?: string;
+}
+
+export interface Missing {
+  readonly holes: readonly Hole[];
+  /** The texts before, between and after the holes. */
+  readonly around: readonly string[];
+}
+
 export interface Node {
   readonly source: Source;
   /** For example `services.web.ports[0]`; empty for the whole file. */
@@ -37,6 +51,8 @@ export interface Node {
   readonly value: Value;
   /** Whether a scalar is a text for Docker even if it has only digits: in quotes, or filled in. */
   readonly isQuoted?: boolean;
+  /** Present in a scalar whose variables were filled in. */
+  readonly missing?: Missing;
   readonly tag?: Tag;
   /** Whether the key counts without a value, so that it stays when `!reset` removes its options. */
   readonly isDeclared?: boolean;

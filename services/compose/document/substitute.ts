@@ -3,7 +3,7 @@
  * and `$$`. Compose and `docker stack` read defaults differently, so there are two dialects.
  */
 import { depthMax } from './budget.ts';
-import type { Source } from './node.ts';
+import type { Hole, Missing, Source } from './node.ts';
 
 /**
  * In the dialect `stack`, a default ends at the first `}` that closes no variable, and only `${…}`
@@ -19,6 +19,7 @@ export class FillError extends Error {}
 
 export interface Filled {
   readonly text: string;
+  readonly missing: Missing;
   /** Variables without a value whose names are safe to print. */
   readonly unset: ReadonlySet<string>;
   /** Whether a `$` and the letters after it were dropped that may belong to a password. */
@@ -69,6 +70,8 @@ function matchingBrace(text: string, from: number, opening: string): number {
 class Filler {
   readonly unset = new Set<string>();
   readonly kept: string[] = [];
+  readonly holes: Hole[] = [];
+  readonly around: string[] = [];
   isCut = false;
   hasDefault = false;
   readonly #variables: Variables;
@@ -80,15 +83,22 @@ class Filler {
   fill(text: string, dialect: Dialect, isDefault: boolean): string {
     let result = '';
     let from = 0;
+    let afterHole = 0;
     for (let at = text.indexOf('$'); at !== -1; at = text.indexOf('$', from)) {
       result += text.slice(from, at);
+      const known = this.holes.length;
       const [value, end] =
         text[at + 1] === '{'
           ? this.#braced(text, at, dialect)
           : this.#bare(text, at, dialect === 'stack' && isDefault);
+      if (!isDefault && this.holes.length > known) {
+        this.around.push(result.slice(afterHole));
+        afterHole = result.length + value.length;
+      }
       result += value;
       from = end;
     }
+    if (!isDefault) this.around.push(result.slice(afterHole) + text.slice(from));
     return result + text.slice(from);
   }
 
@@ -107,6 +117,7 @@ class Filler {
     const isName = /^[A-Z_][A-Z0-9_]*$/.test(name) && /^[\s/:=@,."'_-]?$/.test(text[at - 1] ?? '');
     if (isName) this.unset.add(name);
     else this.isCut = true;
+    this.holes.push({ name: isName ? name : '' });
     return ['', end];
   }
 
@@ -117,8 +128,10 @@ class Filler {
     const from = at + whole.length;
     if (operator === '}') {
       const value = lookUpAny(name, this.#variables);
-      if (value === undefined) this.unset.add(name);
-      return [value ?? '', from];
+      if (value !== undefined) return [value, from];
+      this.unset.add(name);
+      this.holes.push({ name });
+      return ['', from];
     }
     const dialect = operator.endsWith('+') ? 'compose' : outer;
     this.hasDefault ||= dialect === 'stack';
@@ -143,6 +156,9 @@ class Filler {
     const find = dialect === 'stack' && operator.endsWith('-') ? lookUp : lookUpAny;
     const value = find(name, this.#variables);
     const isGiven = value !== undefined && (value !== '' || !operator.startsWith(':'));
+    const fallback = operator.endsWith('+') ? '' : argument;
+    // A default with variables changes with those, and has holes of its own.
+    if (value === undefined && !fallback.includes('${')) this.holes.push({ name, fallback });
     if (operator.endsWith('+')) return isGiven ? this.fill(argument, dialect, true) : '';
     if (isGiven) return value;
     const filled = this.fill(argument, dialect, true);
@@ -163,6 +179,6 @@ function formatError(text: string, at: number): FillError {
 export function substitute(text: string, variables: Variables, dialect: Dialect): Filled {
   const filler = new Filler(variables);
   const filled = filler.fill(text, dialect, false);
-  const { unset, isCut, hasDefault, kept } = filler;
-  return { text: filled, unset, isCut, hasDefault, kept };
+  const { unset, isCut, hasDefault, kept, holes, around } = filler;
+  return { text: filled, missing: { holes, around }, unset, isCut, hasDefault, kept };
 }

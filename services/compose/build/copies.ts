@@ -1,0 +1,97 @@
+/** Estimates which files a Dockerfile takes from its contexts. The builder checks its syntax. Pure. */
+import { own } from '#lib/objects';
+import type { BuildSettings } from './settings.ts';
+
+export interface Copy {
+  /** A stage, image or named context, in lower case. Empty for the main context. */
+  readonly from: string;
+  /** A pattern, in which an unknown variable matches everything. */
+  readonly source: string;
+  readonly excludes: readonly string[];
+}
+
+interface Stage {
+  readonly names: readonly string[];
+  /** The first is its base. */
+  readonly copies: Copy[];
+}
+
+function linesOf(dockerfile: string): string[] {
+  const continuation = /^#\s*escape\s*=\s*`/im.test(dockerfile) ? /`[ \t]*\n+/g : /\\[ \t]*\n+/g;
+  return dockerfile
+    .replace(/\r|^[ \t]*#.*/gm, '')
+    .replace(continuation, '')
+    .replace(/<<-?["']?(\w+)\b["']?(.*)\n(?:.*\n)*?\t*\1$/gm, '$2')
+    .split('\n');
+}
+
+function copiesIn(keyword: string, words: readonly string[]): Copy[] {
+  const valuesOf = (name: string, among: readonly string[] = words): string[] =>
+    among.filter((word) => word.startsWith(`${name}=`)).map((word) => word.slice(name.length + 1));
+  if (keyword === 'RUN') {
+    return valuesOf('--mount').flatMap((mount): Copy[] => {
+      const [type = 'bind', from = '', src = '.', source = src] = [
+        'type',
+        'from',
+        'src',
+        'source',
+      ].map((name) => valuesOf(name, mount.split(','))[0]);
+      return type === 'bind' ? [{ from: from.toLowerCase(), source, excludes: [] }] : [];
+    });
+  }
+  if (keyword !== 'COPY' && keyword !== 'ADD') return [];
+  const from = valuesOf('--from')[0]?.toLowerCase() ?? '';
+  const sources = words.filter((word) => !word.startsWith('--')).slice(0, -1);
+  return sources.map((source) => ({ from, source, excludes: valuesOf('--exclude') }));
+}
+
+function stagesOf(dockerfile: string, args: BuildSettings['args']): Stage[] {
+  const stages: Stage[] = [];
+  const values = new Map<string, string>();
+  const filled = (word: string): string =>
+    word.replace(/\$\{([^}]*)\}|\$(\w+)/g, (_: string, braced?: string, bare?: string) => {
+      const name = braced ?? bare ?? '';
+      return own(args, name) ?? values.get(name) ?? '**';
+    });
+  for (const line of linesOf(dockerfile)) {
+    const plain = line.replace(/\s\[\s*(".*")\s*\]\s*$/, ' $1').replace(/"\s*,\s*"/g, '" "');
+    const [first = '', ...words] = (plain.match(/(?:"[^"]*"|\S)+/g) ?? []).map((word) =>
+      filled(word.replace(/["']/g, '')),
+    );
+    const keyword = first.toUpperCase();
+    if (keyword === 'FROM') {
+      const [from = '', , ...names] = words
+        .filter((word) => !word.startsWith('--'))
+        .map((word) => word.toLowerCase());
+      stages.push({
+        names: [String(stages.length), ...names],
+        copies: [{ from, source: '.', excludes: [] }],
+      });
+    } else if (keyword === 'ARG' || keyword === 'ENV') {
+      for (const [name = '', value] of words.map((word) => word.split('='))) {
+        if (value !== undefined) values.set(name, value);
+      }
+    } else stages.at(-1)?.copies.push(...copiesIn(keyword, words));
+  }
+  return stages;
+}
+
+/** Leaves out the stages that the target does not need. */
+export function copiesOf(
+  dockerfile: string,
+  { args, target }: Pick<BuildSettings, 'args' | 'target'>,
+): Copy[] {
+  const stages = stagesOf(dockerfile, args);
+  const called = (name: string): Stage[] => {
+    const [start = '', rest] = name.split('**');
+    return stages.filter(({ names }) =>
+      names.some((one) => (rest === undefined ? one === name : one.startsWith(start))),
+    );
+  };
+  const needed = new Set(target === undefined ? stages.slice(-1) : called(target.toLowerCase()));
+  // The iteration also visits the stages that it adds.
+  for (const { copies } of needed) {
+    for (const stage of copies.flatMap(({ from }) => called(from))) needed.add(stage);
+  }
+  return [...needed].flatMap(({ copies }) => copies);
+}
