@@ -17,6 +17,8 @@ import type { Output } from '#services/terminal/streams';
 /** A commit that the swarm deploys. Its author may not read the other files of this machine. */
 export interface Checkout {
   readonly directory: string;
+  /** Their paths from `directory`. They are empty folders. */
+  readonly submodules?: readonly string[];
   readonly ageKey?: string | undefined;
 }
 

@@ -72,7 +72,12 @@ test('a commit: the tag has moved → only a changed image line changes the serv
     writeFileSync(file, `services: {web: {image: "${image}", deploy: {replicas: 0}}}`);
     const spec = GitSpec.create({ composeFiles: [file] });
     const order = { stack: 'shop', spec, commit: digit.repeat(40), accepted: [], ageKey: '' };
-    const outcome = await deployCommit(context, order, { directory, subject: digit });
+    const outcome = await deployCommit(context, order, {
+      directory,
+      author: '',
+      submodules: [],
+      subject: digit,
+    });
     assert.equal(outcome.result, 'deployed', JSON.stringify(outcome));
     return JSON.stringify((await site.api.get('/services/shop_web')).Spec);
   };

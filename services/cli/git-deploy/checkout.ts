@@ -11,6 +11,10 @@ export interface Checkout {
   readonly directory: string;
   /** The first line of the commit's message. */
   readonly subject: string;
+  /** The name of the commit's author. */
+  readonly author: string;
+  /** Their paths from `directory`. */
+  readonly submodules: readonly string[];
 }
 
 const sha1Digits = 40;
@@ -27,7 +31,9 @@ const tooLarge: GitOutcome = {
 
 /** git writes runs of zeros as holes, which the file system does not count. */
 function isTooLarge(listing: string): boolean {
-  const sizes = Array.from(listing.matchAll(/^\d+ blob \w+ +(\d+)\t/gm), (row) => Number(row[1]));
+  const sizes = Array.from(listing.matchAll(/(?:^|\0)\d+ blob \w+ +(\d+)\t/g), (row) =>
+    Number(row[1]),
+  );
   return sizes.reduce((sum, size) => sum + size, 0) > checkoutMiB * 2 ** 20;
 }
 
@@ -58,18 +64,24 @@ export async function checkOut({ spec, commit }: GitOrder): Promise<Checkout | G
   const steps = [
     ['postponed', 'init', '--quiet', '--template=', `--object-format=${format}`],
     ['postponed', 'fetch', '--quiet', '--depth=1', '--no-tags', '--', spec.url, commit],
-    ['failed', 'ls-tree', '-r', '--long', commit],
+    ['failed', 'ls-tree', '-r', '-z', '--long', commit],
     ['failed', 'reset', '--quiet', '--hard', commit],
   ] as const;
+  let submodules: string[] = [];
   for (const [result, ...args] of steps) {
     const answer = await git(result, ...args);
     if (typeof answer !== 'string') return answer;
-    if (args[0] === 'ls-tree' && isTooLarge(answer)) return tooLarge;
+    if (args[0] !== 'ls-tree') continue;
+    if (isTooLarge(answer)) return tooLarge;
+    submodules = answer.split('\0').flatMap((row) => /^160000 [^\t]+\t(.+)/s.exec(row)?.[1] ?? []);
   }
-  const subject = await git('failed', 'log', '-1', '--format=%s');
-  if (typeof subject !== 'string') return subject;
+  const log = await git('failed', 'log', '-1', '--format=%an%n%s');
+  if (typeof log !== 'string') return log;
+  const [author = '', subject = ''] = log
+    .split('\n')
+    .map((line) => line.trim().slice(0, gitLimits.nameChars));
   // The credentials are gone before any file of the repository is read.
   for (const name of await readdir(sandbox.home))
     await rm(join(sandbox.home, name), { recursive: true });
-  return { directory: sandbox.checkout, subject: subject.trim().slice(0, gitLimits.nameChars) };
+  return { directory: sandbox.checkout, subject, author, submodules };
 }

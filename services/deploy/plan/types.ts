@@ -35,6 +35,13 @@ export interface StackFiles {
   readonly configs: readonly DataSpecJson[];
 }
 
+/** Where the files get their variables. */
+export interface VariableOrigin {
+  readonly hasEnvFiles: boolean;
+  /** The `.env` that Compose would read, and this deployment does not. */
+  readonly unread?: { readonly path: string; readonly values: ReadonlyMap<string, string> };
+}
+
 export interface Desired {
   readonly wanted: readonly ServiceSpecJson[];
   /** Whether the other services of the stack are removed. */
@@ -78,8 +85,14 @@ export interface Finding {
     | 'name-clash'
     | 'address-ignored'
     | 'one-shot-repeats'
+    | 'value-lost'
+    | 'mount-variable'
+    | 'env-unread'
+    | 'lfs-pointer'
+    | 'submodule-empty'
+    | 'ciphertext'
     | 'repair-undone';
-  /** The service, volume, route, secret or config. */
+  /** The service, volume, route, secret, config, setting or path. */
   readonly Name: string;
   readonly Text: string;
   /** What to write in the file instead. */

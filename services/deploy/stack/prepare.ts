@@ -1,6 +1,9 @@
 /** Tries a deployment in a dry run of the daemon, and makes its plan. It changes nothing. */
 
+import { visible } from '#lib/text/visible';
+import { isGitActor } from '#proto/model/events/actor';
 import type { Api } from '#services/client/api';
+import type { Loaded } from '#services/compose/load';
 import { withRouteSecrets } from '#services/compose/specs/route-secrets';
 import type { DeployContext, Step } from '../context.ts';
 import { readPast } from '../history/past.ts';
@@ -12,6 +15,7 @@ import { plan, planHandovers } from '../plan/plan.ts';
 import { undoneRepairs } from '../plan/repairs.ts';
 import { refuseHarm } from '../plan/review.ts';
 import { type Desired, type Finding, named } from '../plan/types.ts';
+import { missingValues, rereadValues } from '../plan/variables.ts';
 import { Handover } from '../routes/handover.ts';
 import { silenced } from './announce.ts';
 import { DryRunClient, ReadingClient } from './dry-run.ts';
@@ -67,6 +71,38 @@ function desiredBy({ stack, specs, flags, source }: Draft): Desired {
   return { wanted: specs.services, prunes: flags.prune === true, externalVolumes, files };
 }
 
+/** A plan is made again after a build or a wait. */
+const warnedOf = new WeakSet<Loaded>();
+
+/** Nobody reads the warnings of a push, so its doubts are findings. A person gets warnings. */
+async function doubtsOf(context: DeployContext, prepared: Prepared): Promise<Finding[]> {
+  const { stack, source, flags, past, specs, steps } = prepared;
+  const { loaded, variables } = source;
+  const before = past.services.map(({ service }) => service.Spec);
+  const last = past.records?.findLast(({ State }) => State === 'succeeded');
+  const followsPerson = flags.isFromGit === true && !isGitActor(last?.Actor ?? '');
+  const findings = missingValues({
+    ...{ stack, loaded, before, wanted: specs.services, unread: variables?.unread },
+    hadVariables: variables?.hasEnvFiles === true || followsPerson,
+    changedSecrets: steps
+      .filter(({ Action, Kind }) => Action === 'update' && Kind === 'secret')
+      .map(({ Name }) => Name),
+  });
+  if (flags.isFromGit === true) {
+    return [
+      ...findings,
+      ...rereadValues({ stack, loaded, before }),
+      ...((await source.doubts?.()) ?? []),
+    ];
+  }
+  for (const { Kind, Text } of warnedOf.has(loaded) ? [] : findings) {
+    // The reader of the files has named an unread `.env`.
+    if (Kind !== 'env-unread') context.note(`warning: ${visible(Text)}.\n`);
+  }
+  warnedOf.add(loaded);
+  return [];
+}
+
 /** Returns the services in the order that the daemon accepts. With `--dry-run`, shows the steps. */
 export async function prepare(context: DeployContext, given: Draft): Promise<Prepared> {
   const { stack, source, flags, paths } = given;
@@ -103,6 +139,7 @@ export async function prepare(context: DeployContext, given: Draft): Promise<Pre
       throw error;
     },
   );
+  findings.push(...(await doubtsOf(context, deployment)));
   if (applied === undefined) return deployment;
   const updates = applied.services.flatMap(({ sent }) => sent ?? []);
   const silent = paths.copies.filter(({ state }) => state === undefined);

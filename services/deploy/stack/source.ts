@@ -2,10 +2,16 @@
 import type { BuildSettings } from '#services/compose/build/settings';
 import type { Loaded } from '#services/compose/load';
 import type { ProjectFiles } from '../paths/types.ts';
+import type { Finding, VariableOrigin } from '../plan/types.ts';
 
 export interface StackSource {
   readonly loaded: Loaded;
   readonly files: ProjectFiles;
+  readonly variables?: VariableOrigin;
+  /** For a push: the files that were read so far, or that builds copy, and lack their real content. */
+  doubts?(): Promise<readonly Finding[]>;
+  /** The data of secrets and build secrets, and the values decrypted so far. Some are very short. */
+  secretTexts(): readonly string[];
   /** Returns the headers with the user's login at the registry of the image. */
   loginHeaders(image: string): Promise<Record<string, string>>;
   /** Returns the id of the image. */

@@ -43,7 +43,14 @@ function sourceOf(file: File): StackSource {
   const outside = { variable: () => undefined, resolvePath: String, readFile: unused };
   const loaded = loadCompose([{ name: 'compose.yaml', text: textOf(file) }], outside);
   const files = { kindOf: unused, read: unused, fingerprint: unused };
-  return { loaded, files, loginHeaders: unused, build: unused, checkBuild: unused };
+  return {
+    loaded,
+    files,
+    loginHeaders: unused,
+    build: unused,
+    checkBuild: unused,
+    secretTexts: () => [],
+  };
 }
 
 interface Outcome {

@@ -24,7 +24,7 @@ export interface BuildSource {
 }
 
 /** The text of the first file that exists. */
-async function readFirst(paths: readonly string[]): Promise<string | undefined> {
+export async function readFirst(paths: readonly string[]): Promise<string | undefined> {
   for (const path of paths) {
     const text = await unlessMissing(readTextFile(path));
     if (text !== undefined) return text;

@@ -8,11 +8,12 @@ import { decodeText } from '#lib/text/text-file';
 import { addDotEnv, parseDotEnv } from '#services/compose/document/dot-env';
 import { type Findings, noFindings, warningsOf } from '#services/compose/document/findings';
 import { type ComposeFile, type Loaded, loadCompose } from '#services/compose/load';
+import type { VariableOrigin } from '#services/deploy/plan/types';
 import type { Lookup } from '#services/parse/env-file';
 import type { Context } from '../../context.ts';
 import { defaultFiles } from './default-files.ts';
 import { findPart } from './files/parts.ts';
-import { type FileReader, fileReader } from './files/reader.ts';
+import { type FileReader, StackReader } from './files/reader.ts';
 
 export interface ComposeFlags {
   readonly composeFile: readonly string[];
@@ -38,18 +39,37 @@ function variablesOf(
   return (name) => context.variable(name) ?? values.get(name);
 }
 
-/** Warns if the `.env` that Compose reads unasked has one of the `missing` variables. */
-function dotEnvWarnings(read: FileReader, path: string, missing: ReadonlySet<string>): string[] {
-  const readers = 'Shoal and docker stack do not read the file; Compose does';
-  const advice = `Give --env-file ${path} to read it, or --env-file /dev/null to leave it`;
+const dotEnvReaders = 'Shoal and docker stack do not read the file; Compose does';
+
+/** Reads the `.env` that Compose reads unasked. The deployment does not use it, and has no doubts. */
+function readDotEnv(
+  context: Context,
+  decrypt: boolean,
+  path: string,
+  { warnings }: Findings,
+): ReadonlyMap<string, string> {
+  const { read } = new StackReader({ ...context, note: () => undefined }, decrypt);
   try {
-    // Only the names matter, so every variable has a value.
-    const values = parseDotEnv(textFile(read, path).text, path, { variable: () => 'set' });
-    const names = [...values.keys()].filter((name) => missing.has(name));
-    return names.length === 0 ? [] : [`${path} sets ${names.join(', ')}. ${readers}. ${advice}`];
+    // No required variable may hide the names.
+    return parseDotEnv(textFile(read, path).text, path, { variable: () => 'set' });
   } catch (error) {
-    return [`${explain(error)}. ${readers}`];
+    warnings.add(`${explain(error)}. ${dotEnvReaders}`);
+    return new Map();
   }
+}
+
+function variableWarnings(
+  findings: Findings,
+  { unread }: VariableOrigin,
+  missing: ReadonlySet<string>,
+): string[] {
+  const unset = [...findings.unset].sort().join(', ');
+  const more = unread ? ` (--env-file ${unread.path} reads more)` : '';
+  const warnings = unset ? [`Variables without a value count as empty: ${unset}${more}`] : [];
+  const names = [...(unread?.values.keys() ?? [])].filter((name) => missing.has(name));
+  if (unread === undefined || names.length === 0) return warnings;
+  const advice = `Give --env-file ${unread.path} to read it, or --env-file /dev/null to leave it`;
+  return [...warnings, `${unread.path} sets ${names.join(', ')}. ${dotEnvReaders}. ${advice}`];
 }
 
 async function readFiles(
@@ -65,15 +85,22 @@ async function readFiles(
   return files;
 }
 
+export interface ReadStack {
+  readonly loaded: Loaded;
+  readonly variables: VariableOrigin;
+  readonly reader: StackReader;
+}
+
 /** Prints the warnings and the unset variables, also before an error, which they often explain. */
-export async function readStack(
+async function load(
   context: Context,
+  reader: StackReader,
   { composeFile, profile, envFile, decrypt = false }: ComposeFlags,
   stack?: string,
-): Promise<Loaded> {
+): Promise<ReadStack> {
   const paths = composeFile.length > 0 ? composeFile : defaultFiles(context);
   const [first = ''] = paths;
-  const read = fileReader(context, decrypt);
+  const { read } = reader;
   const files = await readFiles(context, read, paths);
   const directory = first === '-' ? process.cwd() : dirname(resolve(first));
   const findings = noFindings();
@@ -97,20 +124,38 @@ export async function readStack(
     stack,
     findings,
   };
+  const path = join(directory, '.env');
+  const hasEnvFiles = envFile.length > 0;
+  const isUnread = !hasEnvFiles && existsSync(path) && statSync(path).isFile();
+  const variables: VariableOrigin = {
+    hasEnvFiles,
+    ...(isUnread && { unread: { path, values: readDotEnv(context, decrypt, path, findings) } }),
+  };
   try {
-    return loadCompose(
-      files,
-      outside,
-      profile.length > 0 ? profile : named().map((name) => name.trim()),
-    );
+    const profiles = profile.length > 0 ? profile : named().map((name) => name.trim());
+    return { loaded: loadCompose(files, outside, profiles), variables, reader };
   } finally {
-    const warnings = warningsOf(findings);
-    const unset = [...findings.unset].sort().join(', ');
-    const usual = join(directory, '.env');
-    const isUnread = envFile.length === 0 && existsSync(usual) && statSync(usual).isFile();
-    const advice = isUnread ? ` (--env-file ${usual} reads more)` : '';
-    if (unset !== '') warnings.push(`Variables without a value count as empty: ${unset}${advice}`);
-    if (isUnread) warnings.push(...dotEnvWarnings(read, usual, missing));
-    for (const warning of warnings) context.note(`${warning}\n`);
+    const warnings = [...warningsOf(findings), ...variableWarnings(findings, variables, missing)];
+    for (const warning of warnings) context.note(`${reader.masked(warning)}\n`);
   }
+}
+
+/** Neither its warnings nor its errors quote a decrypted value. */
+export function readStack(
+  context: Context,
+  flags: ComposeFlags,
+  stack?: string,
+): Promise<ReadStack> {
+  const reader = new StackReader(context, flags.decrypt === true);
+  return load(context, reader, flags, stack).catch((error: unknown) => {
+    reader.maskError(error);
+    // A pointer or ciphertext in place of a file explains why that cannot be parsed.
+    const causes = reader.doubts.findings().map(({ Text, Remedy }) => `${Text}. ${Remedy}`);
+    if (context.checkout === undefined || causes.length === 0) throw error;
+    const errors: unknown[] = error instanceof AggregateError ? error.errors : [error];
+    throw new AggregateError(
+      [...causes.map((text) => new Error(text)), ...errors],
+      'the files cannot be read',
+    );
+  });
 }

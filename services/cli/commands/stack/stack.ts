@@ -124,7 +124,7 @@ function addComposeCommands(stack: ShoalCommand, context: Context): void {
     .description('Print the Compose files merged, with variables filled in')
     .examples('shoal stack config -c compose.yml -c production.yml')
     .action(async (flags: ComposeFlags) => {
-      const loaded = await readStack(context, flags);
+      const { loaded } = await readStack(context, flags);
       const { project, options } = loaded;
       context.print(
         renderProject(options.carry_paths ? withRelativePaths(loaded) : project, options),

@@ -6,7 +6,7 @@ import { after, test } from 'node:test';
 import { readBuild } from '#services/compose/build/settings';
 import { bindMountsOf } from '#services/compose/specs/bind-mounts';
 import type { Context } from '../../../context.ts';
-import { sourceOf } from '../deploy.ts';
+import { sourceOf } from '../source.ts';
 import { partsDirectory } from './parts.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'shoal-confine-'));

@@ -7,7 +7,7 @@ import type { BuildSettings } from '#services/compose/build/settings';
 import type { Checkout } from '../../../context.ts';
 import { partsDirectory } from './parts.ts';
 
-function isInside(directory: string, path: string): boolean {
+export function isInside(directory: string, path: string): boolean {
   return relative(directory, path).split(sep)[0] !== '..';
 }
 

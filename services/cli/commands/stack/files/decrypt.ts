@@ -6,17 +6,22 @@ import { join, resolve } from 'node:path';
 import { codeOf } from '#lib/files/walk';
 import { decodeText, textFileBytesMax } from '#lib/text/text-file';
 import type { Context } from '../../../context.ts';
-import { hasOnlyAgeKeys, type SopsFile } from './sops-file.ts';
+import { hasOnlyAgeKeys, plainLineOf, type SopsFile } from './sops-file.ts';
 
 type KeySource = Pick<Context, 'checkout' | 'variable'>;
 
 /** A hardware key may wait for a touch. */
 const decryptMsMax = 60_000;
 const sopsLacksKey = 128;
+const sopsMacMismatch = 51;
+const keysInConfig = join('sops', 'age', 'keys.txt');
 
-function keyFileOf({ variable }: KeySource): string {
-  const config = variable('XDG_CONFIG_HOME') || join(homedir(), '.config');
-  return variable('SOPS_AGE_KEY_FILE') || join(config, 'sops', 'age', 'keys.txt');
+export function keyFileOf({ variable }: KeySource, platform: string = process.platform): string {
+  const home = variable('HOME') || homedir();
+  const ofMac = join(home, 'Library', 'Application Support');
+  const isThere = platform === 'darwin' && existsSync(join(ofMac, keysInConfig));
+  const config = variable('XDG_CONFIG_HOME') || (isThere ? ofMac : join(home, '.config'));
+  return variable('SOPS_AGE_KEY_FILE') || join(config, keysInConfig);
 }
 
 /** The user's keys are where sops looks for them. Empty if there are none. */
@@ -35,14 +40,16 @@ function noKeyFits(source: KeySource): Error {
   return new Error(`no key in ${keyPlaceOf(source)} fits: add the file's key there`);
 }
 
+/** Passes on no complaint of the program, which may quote plain text or its checksum. */
 function run(
   source: KeySource,
   program: string,
   args: readonly string[],
   options: Pick<SpawnSyncOptions, 'env' | 'input'>,
+  likelyCause: string,
 ): Buffer {
   const limits = { timeout: decryptMsMax, maxBuffer: textFileBytesMax };
-  const { error, status, stdout, stderr } = spawnSync(program, args, {
+  const { error, status, stdout } = spawnSync(program, args, {
     ...options,
     ...limits,
   });
@@ -53,20 +60,25 @@ function run(
     ETIMEDOUT: `${program} has not ended in ${decryptMsMax / 1000} s`,
     ENOBUFS: `it has more than ${textFileBytesMax} bytes`,
   };
-  // sops goes on with a checksum of the plain text, from which a password could be guessed.
-  const [said = ''] = String(stderr).split(/\n|\. /);
+  const cause = status === sopsMacMismatch ? 'MAC mismatch' : likelyCause;
   // age has one exit code for a wrong key and a damaged file.
   const forKey = program === 'age' ? `, for a key in ${keyPlaceOf(source)}` : '';
   throw new Error(
     (error && causes[codeOf(error) ?? '']) ||
-      `${program} refuses it (${said.slice(0, 120)}): encrypt it again${forKey}`,
+      `${program} refuses it (${cause}): encrypt it again${forKey}`,
   );
 }
 
 export function decryptAge(source: KeySource, path: string): Buffer {
   const input = ageKeysOf(source);
   if (input === '') throw noKeyFits(source);
-  return run(source, 'age', ['--decrypt', '--identity', '-', resolve(path)], { input });
+  return run(
+    source,
+    'age',
+    ['--decrypt', '--identity', '-', resolve(path)],
+    { input },
+    'no key fits, or it is damaged',
+  );
 }
 
 export function decryptSops(source: KeySource, file: SopsFile): Buffer {
@@ -78,8 +90,11 @@ export function decryptSops(source: KeySource, file: SopsFile): Buffer {
   const own = source.checkout ? { PATH: process.env.PATH, HOME: devNull } : process.env;
   const env = { ...own, SOPS_AGE_KEY: ageKeysOf(source) || undefined };
   const formats = ['--input-type', file.format, '--output-type', file.format];
-  return run(source, 'sops', ['--config', devNull, 'decrypt', ...formats], {
-    env,
-    input: file.text,
-  });
+  const line = plainLineOf(file);
+  const cause =
+    line === undefined
+      ? 'it is damaged, or sops is older than 3.10'
+      : `line ${line} is not encrypted`;
+  const args = ['--config', devNull, 'decrypt', ...formats];
+  return run(source, 'sops', args, { env, input: file.text }, cause);
 }

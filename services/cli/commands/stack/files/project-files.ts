@@ -27,7 +27,7 @@ import type { PathKind, ProjectFiles, Reading } from '#services/deploy/paths/typ
 import type { Checkout } from '../../../context.ts';
 import { confine, realDirectoryOf } from './confine.ts';
 import { fingerprintOf } from './fingerprint.ts';
-import type { FileReader } from './reader.ts';
+import type { FileReader, StackReader } from './reader.ts';
 
 /** These differ between checkouts, or only keep a folder in Git. A database refuses to start beside them. */
 const leftOut: ReadonlySet<string> = new Set([
@@ -118,10 +118,10 @@ class TreeReader {
   }
 }
 
-/** `readFile` decrypts a file that is mounted by itself. Files in a folder stay as they are. */
+/** Decrypts a file that is mounted by itself, but none in a folder, which a web server may publish. */
 export function projectFiles(
   directory: string,
-  readFile: FileReader,
+  files: StackReader,
   checkout: Checkout | undefined,
 ): ProjectFiles {
   const isInCheckout = (path: string): boolean => {
@@ -132,13 +132,15 @@ export function projectFiles(
     kindOf: (path) => {
       if (!isInCheckout(path)) return 'foreign';
       if (checkout !== undefined) confine(checkout, path);
+      files.doubts.checkPath(path);
       return kindOf(path);
     },
     fingerprint: (path) => fingerprintOf(path, leftOut),
     read: (path, skipped): Reading => {
       const reader = new TreeReader(statSync(directory).uid, skipped);
       try {
-        reader.add(path, '', statSync(path), readFile);
+        reader.add(path, '', statSync(path), files.read);
+        files.checkFolder(path, reader.entries);
         return { kind: 'read', entries: reader.entries };
       } catch (error) {
         if (error instanceof Unfit) return { kind: 'unfit', reason: error.message };

@@ -1,12 +1,15 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import type { Loose } from '#services/api/testing/harness';
 import { gitToolsPath, skipWithoutGitTools } from '#test/support/git-tools';
 import { shoal } from '../../../testing/shoal.ts';
-import { fileReader } from './reader.ts';
+import { sourceOf } from '../source.ts';
+import { keyFileOf } from './decrypt.ts';
+import { StackReader } from './reader.ts';
 import { hasOnlyAgeKeys } from './sops-file.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'shoal-decrypt-'));
@@ -33,7 +36,9 @@ function read(name: string, data: string | Buffer, ageKey = key, decrypts = true
     variable: () => undefined,
     note: () => assert.fail(),
   };
-  return String(fileReader(context, decrypts)(write(name, data)));
+  const reader = new StackReader(context, decrypts);
+  const text = String(reader.read(write(name, data)));
+  return reader.doubts.findings()[0]?.Remedy ?? text;
 }
 
 describe('encrypted files', { skip: skipWithoutGitTools }, () => {
@@ -63,6 +68,55 @@ describe('encrypted files', { skip: skipWithoutGitTools }, () => {
     assert.equal(read('.env.production', bytes), 'A=b\n');
   });
 
+  test('age under any name, sops with quotes → the plain text; for another key → a doubt', () => {
+    const armored = encrypt('a.age', 'pw');
+    assert.equal(read('pw.enc', armored), 'pw');
+    assert.equal(read('pw', Buffer.from(armored.replace(/^-.*/gm, ''), 'base64')), 'pw');
+    assert.equal(
+      read('a.env', encrypt('a.env', 'A=b\nC=\n').replace(/=(.*)/g, '="$1"')),
+      'A=b\nC=\n',
+    );
+    assert.match(read('pw.enc', armored, tool('age-keygen', [])), /no key fits/);
+  });
+
+  test('a line that was added by hand → its number, and not its text', () => {
+    for (const [name, sign] of [
+      ['a.env', '='],
+      ['a.yaml', ': '],
+    ] as const) {
+      const cipher = `${encrypt(name, `A${sign}b\n`)}PW${sign}hunter2`;
+      const message = `${name} cannot be decrypted: sops refuses it (line ${cipher.split('\n').length} is not encrypted): encrypt it again`;
+      assert.throws(() => read(name, cipher), { message });
+    }
+  });
+
+  test('decrypted values → secret texts, a note about viewers, and no quote in errors', async () => {
+    let notes = '';
+    const context: Loose = {
+      checkout: { directory, ageKey: key },
+      variable: () => undefined,
+      note: (text: string) => (notes += text),
+    };
+    const env = write('e.env', encrypt('e.env', 'PW="hunter2" # a\nB_unencrypted=public\n'));
+    write('s.json', encrypt('s.json', '{"a": [{"b": "x\\"y"}]}'));
+    const load = (keys: string): ReturnType<typeof sourceOf> => {
+      const text = `services: {web: {image: a, ${keys}}}\nsecrets: {a: {file: s.json}, b: {content: plain}}`;
+      return sourceOf(context, 's', {
+        composeFile: [write('c.yml', text)],
+        envFile: [env],
+        profile: [],
+        decrypt: true,
+      });
+    };
+    const texts = (await load('env_file: e.env')).secretTexts();
+    assert.deepEqual(
+      ['hunter2', 'x"y', 'plain', 'public'].map((text) => texts.includes(text)),
+      [true, true, true, false],
+    );
+    assert.match(notes, /viewers .*e\.env/);
+    await assert.rejects(load('volumes: ["$PW::"]'), /not "\*\*\*::"/);
+  });
+
   test('a wrong key, no key, or a damaged file → refused, without a checksum', () => {
     const [cipher, other] = [encrypt('a.env', 'A=b\nC=d\n'), tool('age-keygen', [])];
     assert.throws(
@@ -71,7 +125,7 @@ describe('encrypted files', { skip: skipWithoutGitTools }, () => {
     );
     assert.throws(() => read('a.age', encrypt('a.age', 'b'), other), /age refuses it/);
 
-    assert.throws(() => read('a.env', cipher, key, false), /with --decrypt-secret/);
+    assert.match(read('a.env', cipher, key, false), /with --decrypt-secret/);
     assert.throws(() => read('a.env', cipher.replace(/^C=.*\n/m, '')), /\(MAC mismatch\): encrypt/);
     assert.throws(() => read('a.env', cipher.replace(/^sops_.*\n/gm, '')), /sops refuses it/);
     assert.throws(() => read('a.env', `${cipher}sops_pgp__list_0__map_fp=0\n`), /with age alone/);
@@ -90,6 +144,14 @@ describe('encrypted files', { skip: skipWithoutGitTools }, () => {
     const { code, err } = await shoal(words, { env });
     assert.match(`${code} ${err}`, /^0 .*v.env is encrypted, and is used as it is: add --decrypt/);
   });
+});
+
+test('keyFileOf: macOS → the file where sops has it, if that exists', () => {
+  const source = { variable: (name: string) => (name === 'HOME' ? directory : undefined) };
+  assert.match(keyFileOf(source, 'darwin'), /\.config/);
+  const folder = 'Library/Application Support/sops/age';
+  mkdirSync(join(directory, folder), { recursive: true });
+  assert.equal(write(`${folder}/keys.txt`, ''), keyFileOf(source, 'darwin'));
 });
 
 test('hasOnlyAgeKeys: another kind of key, however it is written → false', () => {

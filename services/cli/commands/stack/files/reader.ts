@@ -1,44 +1,116 @@
 /** Reads the files of a stack: Compose files, variables, secrets and configs. */
 import { readFileSync } from 'node:fs';
-import { relative } from 'node:path';
+import { join, resolve } from 'node:path';
 import { messageOf, ShoalError } from '#lib/errors';
+import { decodeLoosely } from '#lib/text/text-file';
+import type { ArchiveEntry } from '#proto/model/files/archive';
 import type { Context } from '../../../context.ts';
 import { confine } from './confine.ts';
+import { cipherOf, isPointer, valuesIn } from './content.ts';
 import { decryptAge, decryptSops } from './decrypt.ts';
+import { Doubts } from './doubts.ts';
 import { sopsFileOf } from './sops-file.ts';
 
 export type FileReader = (path: string) => Buffer;
+type ReaderContext = Pick<Context, 'checkout' | 'variable' | 'note'>;
 
-/** The reader throws a `ShoalError` for a file that it refuses, and otherwise the system's error. */
-export function fileReader(
-  context: Pick<Context, 'checkout' | 'variable' | 'note'>,
-  decrypts: boolean,
-): FileReader {
-  const { checkout } = context;
-  const known = new Map<string, Buffer>();
+/** Shorter values would hide line numbers and parts of words. */
+const maskedCharsMin = 4;
 
-  function plainTextOf(path: string, bytes: Buffer): Buffer {
-    const sops = sopsFileOf(path, bytes);
-    if (sops === undefined && !path.endsWith('.age')) return bytes;
-    const name = checkout ? relative(checkout.directory, path) : path;
-    if (!decrypts && checkout === undefined) {
-      context.note(
-        `warning: ${name} is encrypted, and is used as it is: add --decrypt to decrypt it\n`,
-      );
-      return bytes;
-    }
-    try {
-      if (!decrypts) throw new Error('run "shoal stack follow" with --decrypt-secret');
-      return sops ? decryptSops(context, sops) : decryptAge(context, path);
-    } catch (error) {
-      throw new ShoalError('invalid_argument', `${name} cannot be decrypted: ${messageOf(error)}`);
-    }
+export class StackReader {
+  readonly doubts: Doubts;
+  /** The secret values of each decrypted file, by its absolute path. */
+  readonly decrypted = new Map<string, readonly string[]>();
+  readonly #context: ReaderContext;
+  readonly #decrypts: boolean;
+  readonly #known = new Map<string, Buffer>();
+
+  constructor(context: ReaderContext, decrypts: boolean) {
+    this.doubts = new Doubts(context);
+    this.#context = context;
+    this.#decrypts = decrypts;
   }
 
-  return (path) => {
+  /** Throws a `ShoalError` for a file that it refuses, and otherwise the system's error. */
+  readonly read: FileReader = (path) => {
+    const { checkout } = this.#context;
     if (checkout !== undefined) confine(checkout, path);
-    const bytes = known.get(path) ?? plainTextOf(path, readFileSync(path));
-    known.set(path, bytes);
+    if (this.doubts.checkPath(path)) {
+      const message = `${this.doubts.nameOf(path)} is in a submodule: commit the file itself`;
+      // An optional file may be missing.
+      throw Object.assign(new Error(message), { code: 'ENOENT' });
+    }
+    const bytes = this.#known.get(path) ?? this.#plainTextOf(path, readFileSync(path));
+    this.#known.set(path, bytes);
     return bytes;
   };
+
+  /** Adds the doubts about the entries of a carried folder. */
+  checkFolder(folder: string, entries: readonly ArchiveEntry[]): void {
+    const pathsOf = (applies: (bytes: Buffer) => unknown): string[] =>
+      entries
+        .filter(({ path, data }) => path !== '' && applies(Buffer.from(data)))
+        .map(({ path }) => join(folder, path));
+    for (const { path, kind } of entries)
+      if (kind === 'folder') this.doubts.checkPath(join(folder, path));
+    this.doubts.addAll('lfs-pointer', folder, pathsOf(isPointer));
+    // A service that gets the plain text in another way does not need this copy.
+    this.doubts.addAll(
+      'ciphertext',
+      folder,
+      pathsOf(cipherOf).filter((path) => !this.decrypted.has(path)),
+    );
+  }
+
+  masked(text: string): string {
+    return [...this.decrypted.values()]
+      .flat()
+      .filter((value) => value.length >= maskedCharsMin)
+      .flatMap((value) => [value, JSON.stringify(value).slice(1, -1)])
+      .sort((a, b) => b.length - a.length)
+      .reduce((rest, value) => rest.replaceAll(value, '***'), text);
+  }
+
+  maskError(error: unknown): void {
+    if (!(error instanceof Error)) return;
+    error.message = this.masked(error.message);
+    const inner: unknown[] = error instanceof AggregateError ? error.errors : [];
+    for (const one of [error.cause, ...inner]) this.maskError(one);
+  }
+
+  #plainTextOf(path: string, bytes: Buffer): Buffer {
+    const cipher = cipherOf(bytes);
+    if (isPointer(bytes)) this.doubts.add('lfs-pointer', path);
+    else if (cipher === 'git-crypt') {
+      this.doubts.add('ciphertext', path, 'encrypt it with sops or age instead of git-crypt');
+    } else if (cipher !== undefined || path.endsWith('.age')) {
+      if (this.#decrypts) return this.#decrypt(path, bytes);
+      const remedy = this.#context.checkout
+        ? 'run "shoal stack follow" with --decrypt-secret'
+        : 'add --decrypt to decrypt it';
+      this.doubts.add('ciphertext', path, remedy);
+    }
+    return bytes;
+  }
+
+  #decrypt(path: string, bytes: Buffer): Buffer {
+    const sops = sopsFileOf(path, bytes);
+    try {
+      const plain = sops ? decryptSops(this.#context, sops) : decryptAge(this.#context, path);
+      const open = valuesIn(sops?.text ?? '');
+      this.decrypted.set(
+        resolve(path),
+        [...valuesIn(decodeLoosely(plain))].filter((value) => !open.has(value)),
+      );
+      return plain;
+    } catch (error) {
+      const problem = `cannot be decrypted: ${messageOf(error)}`;
+      if (sops !== undefined || path.endsWith('.age')) {
+        throw new ShoalError('invalid_argument', `${this.doubts.nameOf(path)} ${problem}`);
+      }
+      // The service may have the key itself.
+      this.doubts.add('ciphertext', path, `it ${problem}`);
+      return bytes;
+    }
+  }
 }

@@ -10,7 +10,7 @@ export interface SopsFile {
 
 /** An encrypted value in each format. A file that has lost its metadata must not pass as plain text. */
 const marks = [
-  ['dotenv', /^[\w.-]+=ENC\[AES256_GCM,data:/m],
+  ['dotenv', /^[\w.-]+=["']?ENC\[AES256_GCM,data:/m],
   ['ini', /^[\w.-]+ += ENC\[AES256_GCM,data:/m],
   ['yaml', /^ *[\w.-]+: ["']?ENC\[AES256_GCM,data:/m],
   ['json', /": ?"ENC\[AES256_GCM,data:/],
@@ -19,6 +19,27 @@ const marks = [
 /** sops wraps any other file in JSON, as the only value. */
 const wrapper = /^\{\s*"data": ?"[^"]*",\s*"sops":/;
 
+/** Removes the quotes that a formatter has put around all values, or around those of sops. */
+function unquoted(text: string): string {
+  const hasAll = /^sops_version=["']/m.test(text);
+  return text.replace(
+    /^([^=\n]+=)(["'])(.*)\2$/gm,
+    (line: string, name: string, _: string, value: string) =>
+      hasAll || name.startsWith('sops_') || value.startsWith('ENC[') ? name + value : line,
+  );
+}
+
+/** The first line with a value that someone has added without sops. */
+export function plainLineOf({ format, text }: SopsFile): number | undefined {
+  // Such a file has plain values on purpose.
+  if (/encrypted_(comment_)?regex|(?<!un)encrypted_suffix/.test(text)) return undefined;
+  const metadata = /^sops_.*|^sops:(\n .*)*|^\[sops\](\n\w.*)*|"sops": ?\{[\s\S]*/gm;
+  const lines = text.replace(metadata, (part) => part.replace(/.+/g, '')).split('\n');
+  const hasValue = format === 'dotenv' ? /^[^#=][^=]*(=.|$)/ : /^[^#;:=]+[:=] *["']?[^\s"'{[]/;
+  const at = lines.findIndex((line) => hasValue.test(line) && !/ENC\[|_unencrypted/.test(line));
+  return at === -1 ? undefined : at + 1;
+}
+
 /** Undefined if sops has not encrypted the file. */
 export function sopsFileOf(name: string, bytes: Buffer): SopsFile | undefined {
   const text = decodeLoosely(bytes).replaceAll('\r\n', '\n');
@@ -26,6 +47,7 @@ export function sopsFileOf(name: string, bytes: Buffer): SopsFile | undefined {
   if (!text.includes('ENC[AES256_GCM,data:')) return undefined;
   const [format] = marks.find(([, mark]) => mark.test(text)) ?? [];
   const isWrapped = wrapper.test(text) && !name.endsWith('.json');
+  if (format === 'dotenv') return { format, text: unquoted(text) };
   return format && { format: isWrapped ? 'binary' : format, text };
 }
 
