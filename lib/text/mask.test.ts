@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { masked } from './mask.ts';
+
+test('masked: a password, also in a URL, in quotes and in base64 → hidden', () => {
+  const password = 'p@ss"word';
+  const text = [
+    password,
+    encodeURIComponent(password),
+    JSON.stringify(password),
+    btoa(password),
+  ].join(' ');
+  assert.equal(masked(text, [`${password}\r\n`]), '*** *** "***" ***');
+});
+
+test('masked: files of secrets → their lines and values are hidden, but no short ones', () => {
+  const secrets = [
+    'A=hunter2\nB=1',
+    '{\n  "token": "abcdef",\n}',
+    'first-line\nsecond-line',
+    'ann:swordfish',
+  ];
+  assert.equal(masked('hunter2 1 abcdef second-line swordfish', secrets), '*** 1 *** *** ***');
+});
