@@ -38,6 +38,7 @@ import { followActor } from './sources/image-tags/decide.ts';
 import { Follower } from './sources/image-tags/follower.ts';
 import type { TagDigests } from './sources/image-tags/lookups.ts';
 import { createHoldKeeper } from './sources/takeover/holds.ts';
+import { DeploymentLogs } from './state/history/logs/keeper.ts';
 import { createHistorySweeper } from './state/history/sweeper.ts';
 import { LeaderLoop, type Loop, type RandomLoopDeps } from './state/loop/leader-loop.ts';
 import type { Raft } from './state/raft/types.ts';
@@ -123,6 +124,20 @@ function gitFollowerOf({ gitRunner, ...deps }: LeaderDeps): Loop[] {
   return gitRunner === undefined ? [] : [new GitFollower({ ...deps, gitRunner })];
 }
 
+/** Larger logs get connections of their own, so that they delay no heartbeat. */
+const sessionLogBytesMax = 64 * 1024;
+
+/** Like repositories, the files of logs exist only in a real daemon. */
+function deploymentLogsOf(deps: LeaderDeps, listeners: Listeners): DeploymentLogs | undefined {
+  const copiesOf = (id: string, bytes: number): Client<typeof AgentService> | undefined => {
+    const options = { useSession: bytes <= sessionLogBytesMax };
+    return listeners.has(id)
+      ? createClient(AgentService, deps.nodeCalls.channel(id, options))
+      : undefined;
+  };
+  return deps.gitRunner && new DeploymentLogs({ ...deps, term: deps.raft.status().term, copiesOf });
+}
+
 function backupKeeperOf(deps: LeaderDeps): BackupKeeper | undefined {
   const { repositories, backUpState } = deps;
   return repositories && backUpState && new BackupKeeper({ ...deps, repositories, backUpState });
@@ -167,6 +182,7 @@ export class Leader {
   readonly volumeOperations: VolumeOperations;
   readonly backups: BackupKeeper | undefined;
   readonly alerter: Alerter | undefined;
+  readonly deploymentLogs: DeploymentLogs | undefined;
   readonly #deps: LeaderDeps;
   readonly #loops: readonly Loop[];
   #members = '';
@@ -207,7 +223,8 @@ export class Leader {
         return protections.lags();
       },
     });
-    this.listeners = new Listeners({ ...deps, onListen: (id) => this.edge.nodeListens(id) });
+    this.listeners = new Listeners({ ...deps, onListen: (id) => this.#nodeListens(id) });
+    this.deploymentLogs = deploymentLogsOf(deps, this.listeners);
     this.logBroker = new LogBroker(deps);
     this.backups = backupKeeperOf(as('backups'));
     const volumeDeps = volumeDepsOf(as('volumes'), this.backups);
@@ -246,7 +263,7 @@ export class Leader {
         edge: this.edge,
         voters: () => this.#voters(),
       }),
-      ...(this.alerter ? [this.alerter] : []),
+      ...[this.alerter, this.deploymentLogs].filter((loop) => loop !== undefined),
       ...gitFollowerOf(as('git')),
     ];
   }
@@ -259,6 +276,11 @@ export class Leader {
   async stop(): Promise<void> {
     this.#unsubscribe?.();
     for (const loop of [...this.#loops].reverse()) await loop.stop();
+  }
+
+  #nodeListens(id: string): void {
+    this.edge.nodeListens(id);
+    this.deploymentLogs?.nodeListens(id);
   }
 
   #managers(): WeightedPeer[] {

@@ -151,6 +151,8 @@ export class Manager {
       agentOf: (nodeId) => this.agentOf(nodeId),
       edge: () => this.#serving?.edge,
       alerter: () => this.#serving?.alerter,
+      deploymentLogs: () => this.#serving?.deploymentLogs,
+      gitRunner: deps.gitRunner,
       writeProgress: () => this.raft.status(),
       backups: () => this.#serving?.backups,
       volumeOperations: () => this.#serving?.volumeOperations,

@@ -14,7 +14,8 @@ import { auditHandlers } from './audit.ts';
 import { backupHandlers } from './backups/handlers.ts';
 import { clusterHandlers } from './clusters.ts';
 import { dataHandlers } from './data/handlers.ts';
-import { deploymentHandlers } from './deployments.ts';
+import { deploymentLogHandlers } from './deployments/logs.ts';
+import { deploymentHandlers } from './deployments/records.ts';
 import { gitHandlers } from './git/handlers.ts';
 import { networkHandlers } from './networks.ts';
 import { Forecasts } from './node/forecasts.ts';
@@ -59,6 +60,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group(serviceHandlers),
     ...group(historyHandlers),
     ...group(deploymentHandlers),
+    ...group(deploymentLogHandlers),
     ...group(gitHandlers),
     ...group((own) => ({ updateService: (request) => updateService(own, request) })),
     ...group((own) => ({ moveRoutes: (request) => moveRoutes(own, request) })),

@@ -11,6 +11,8 @@ import type { BackupKeeper } from '#manager/data/backups/keeper';
 import type { VolumeOperations } from '#manager/data/volumes/operations';
 import type { Alerter } from '#manager/health/alerts/alerter';
 import type { WriteProgress } from '#manager/health/problems/stalled-writes';
+import type { GitRunner } from '#manager/sources/git/follower';
+import type { DeploymentLogs } from '#manager/state/history/logs/keeper';
 import type { ReadTx, Store } from '#manager/state/store/types';
 import type { EdgeObservations } from '#manager/traffic/edge/route-status';
 import type { AgentService } from '#proto/gen/shoal';
@@ -77,6 +79,9 @@ export interface ControlDeps {
   readonly backups?: () => BackupKeeper | undefined;
   /** Sends alerts; undefined while this manager does not lead. */
   readonly alerter?: () => Pick<Alerter, 'test'> | undefined;
+  /** Undefined while this manager does not lead. */
+  readonly deploymentLogs?: () => Pick<DeploymentLogs, 'read' | 'append'> | undefined;
+  readonly gitRunner?: Pick<GitRunner, 'look'> | undefined;
   readonly writeProgress?: () => WriteProgress;
   /** Calls the agent of a node. */
   readonly agentOf?: (

@@ -605,6 +605,57 @@ export declare function createFindProgramsResponse(init?: Partial<FindProgramsRe
 export declare function readFindProgramsResponse(reader: Reader, end: number): FindProgramsResponse;
 export declare function writeFindProgramsResponse(message: FindProgramsResponse, writer: Writer): Writer;
 
+/** Of two copies of a log, the one with the higher term is newer, and then the one with more bytes. */
+export interface LogStamp {
+  /** The id of the deployment. */
+  readonly id: string;
+  /** The term of the leader that has last added to it. */
+  readonly term: number;
+  /** All that were written, also those that are no longer kept. */
+  readonly bytes: number;
+}
+export declare const LogStamp: MessageType<LogStamp>;
+export declare function createLogStamp(init?: Partial<LogStamp>): LogStamp;
+export declare function readLogStamp(reader: Reader, end: number): LogStamp;
+export declare function writeLogStamp(message: LogStamp, writer: Writer): Writer;
+
+export interface SyncLogCopiesRequest {
+  readonly removedIds: readonly string[];
+  /** If set, `data` replaces the copy of that log. */
+  readonly stamp: LogStamp | undefined;
+  readonly data: Uint8Array;
+  /** Asks for the stamps of all copies. */
+  readonly lists: boolean;
+}
+export declare const SyncLogCopiesRequest: MessageType<SyncLogCopiesRequest>;
+export declare function createSyncLogCopiesRequest(init?: Partial<SyncLogCopiesRequest>): SyncLogCopiesRequest;
+export declare function readSyncLogCopiesRequest(reader: Reader, end: number): SyncLogCopiesRequest;
+export declare function writeSyncLogCopiesRequest(message: SyncLogCopiesRequest, writer: Writer): Writer;
+
+export interface SyncLogCopiesResponse {
+  readonly stamps: readonly LogStamp[];
+}
+export declare const SyncLogCopiesResponse: MessageType<SyncLogCopiesResponse>;
+export declare function createSyncLogCopiesResponse(init?: Partial<SyncLogCopiesResponse>): SyncLogCopiesResponse;
+export declare function readSyncLogCopiesResponse(reader: Reader, end: number): SyncLogCopiesResponse;
+export declare function writeSyncLogCopiesResponse(message: SyncLogCopiesResponse, writer: Writer): Writer;
+
+export interface ReadLogCopyRequest {
+  readonly stamp: LogStamp | undefined;
+}
+export declare const ReadLogCopyRequest: MessageType<ReadLogCopyRequest>;
+export declare function createReadLogCopyRequest(init?: Partial<ReadLogCopyRequest>): ReadLogCopyRequest;
+export declare function readReadLogCopyRequest(reader: Reader, end: number): ReadLogCopyRequest;
+export declare function writeReadLogCopyRequest(message: ReadLogCopyRequest, writer: Writer): Writer;
+
+export interface ReadLogCopyResponse {
+  readonly data: Uint8Array;
+}
+export declare const ReadLogCopyResponse: MessageType<ReadLogCopyResponse>;
+export declare function createReadLogCopyResponse(init?: Partial<ReadLogCopyResponse>): ReadLogCopyResponse;
+export declare function readReadLogCopyResponse(reader: Reader, end: number): ReadLogCopyResponse;
+export declare function writeReadLogCopyResponse(message: ReadLogCopyResponse, writer: Writer): Writer;
+
 /** Changes the settings, certificates and challenges of a node. */
 export interface EdgeUpdate {
   /** Increases with each update of one call. */
@@ -1918,6 +1969,8 @@ export declare const AgentService: {
     readonly writeTaskFiles: Method<WriteTaskFilesRequest, WriteTaskFilesResponse, true, false>;
     readonly watchEvents: Method<WatchEventsRequest, WatchEventsResponse, false, true>;
     readonly findPrograms: Method<FindProgramsRequest, FindProgramsResponse, false, false>;
+    readonly syncLogCopies: Method<SyncLogCopiesRequest, SyncLogCopiesResponse, false, false>;
+    readonly readLogCopy: Method<ReadLogCopyRequest, ReadLogCopyResponse, false, false>;
     readonly findImage: Method<FindImageRequest, NodeImage, false, false>;
     readonly readImage: Method<ReadImageRequest, ImageChunk, false, true>;
     readonly verifyNetworks: Method<VerifyNetworksRequest, VerifyNetworksResponse, false, false>;

@@ -1811,6 +1811,151 @@ export function readFindProgramsResponse(r, end) {
 }
 export const FindProgramsResponse = messageType('shoal.v1.FindProgramsResponse', createFindProgramsResponse, writeFindProgramsResponse, readFindProgramsResponse);
 
+export function createLogStamp(init) {
+  return { id: '', term: 0, bytes: 0, ...init };
+}
+export function writeLogStamp(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  if (m.term !== 0) writeUint64(w.uint32(16), m.term);
+  if (m.bytes !== 0) writeUint64(w.uint32(24), m.bytes);
+  return w;
+}
+export function readLogStamp(r, end) {
+  const m = createLogStamp();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      case 2: {
+        m.term = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.bytes = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const LogStamp = messageType('shoal.v1.LogStamp', createLogStamp, writeLogStamp, readLogStamp);
+
+export function createSyncLogCopiesRequest(init) {
+  return { removedIds: emptyList, stamp: undefined, data: emptyBytes, lists: false, ...init };
+}
+export function writeSyncLogCopiesRequest(m, w) {
+  if (m.removedIds !== emptyList) for (const v of m.removedIds) w.uint32(10).string(v);
+  if (m.stamp !== undefined) writeLogStamp(m.stamp, w.uint32(18).fork()).ldelim();
+  if (m.data.length > 0) w.uint32(26).bytes(m.data);
+  if (m.lists !== false) w.uint32(32).bool(m.lists);
+  return w;
+}
+export function readSyncLogCopiesRequest(r, end) {
+  const m = createSyncLogCopiesRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.removedIds = withElement(m.removedIds, r.string());
+        break;
+      }
+      case 2: {
+        m.stamp = readLogStamp(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.data = readBytes(r);
+        break;
+      }
+      case 4: {
+        m.lists = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const SyncLogCopiesRequest = messageType('shoal.v1.SyncLogCopiesRequest', createSyncLogCopiesRequest, writeSyncLogCopiesRequest, readSyncLogCopiesRequest);
+
+export function createSyncLogCopiesResponse(init) {
+  return { stamps: emptyList, ...init };
+}
+export function writeSyncLogCopiesResponse(m, w) {
+  if (m.stamps !== emptyList) for (const v of m.stamps) writeLogStamp(v, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readSyncLogCopiesResponse(r, end) {
+  const m = createSyncLogCopiesResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.stamps = withElement(m.stamps, readLogStamp(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const SyncLogCopiesResponse = messageType('shoal.v1.SyncLogCopiesResponse', createSyncLogCopiesResponse, writeSyncLogCopiesResponse, readSyncLogCopiesResponse);
+
+export function createReadLogCopyRequest(init) {
+  return { stamp: undefined, ...init };
+}
+export function writeReadLogCopyRequest(m, w) {
+  if (m.stamp !== undefined) writeLogStamp(m.stamp, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readReadLogCopyRequest(r, end) {
+  const m = createReadLogCopyRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.stamp = readLogStamp(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ReadLogCopyRequest = messageType('shoal.v1.ReadLogCopyRequest', createReadLogCopyRequest, writeReadLogCopyRequest, readReadLogCopyRequest);
+
+export function createReadLogCopyResponse(init) {
+  return { data: emptyBytes, ...init };
+}
+export function writeReadLogCopyResponse(m, w) {
+  if (m.data.length > 0) w.uint32(10).bytes(m.data);
+  return w;
+}
+export function readReadLogCopyResponse(r, end) {
+  const m = createReadLogCopyResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.data = readBytes(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ReadLogCopyResponse = messageType('shoal.v1.ReadLogCopyResponse', createReadLogCopyResponse, writeReadLogCopyResponse, readReadLogCopyResponse);
+
 export function createEdgeUpdate(init) {
   return { version: 0, settings: undefined, setCertificates: emptyList, removedCertificates: emptyList, setChallenges: emptyMap, removedChallenges: emptyList, isComplete: false, ...init };
 }
@@ -5899,6 +6044,22 @@ export const AgentService = {
       path: '/shoal.v1.Agent/FindPrograms',
       request: FindProgramsRequest,
       response: FindProgramsResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    syncLogCopies: {
+      path: '/shoal.v1.Agent/SyncLogCopies',
+      request: SyncLogCopiesRequest,
+      response: SyncLogCopiesResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    readLogCopy: {
+      path: '/shoal.v1.Agent/ReadLogCopy',
+      request: ReadLogCopyRequest,
+      response: ReadLogCopyResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

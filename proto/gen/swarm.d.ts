@@ -292,6 +292,25 @@ export declare const DeploymentState: {
 };
 export type DeploymentState = (typeof DeploymentState)[keyof typeof DeploymentState];
 
+export declare const DeploymentPhase: {
+  readonly ROLLOUT: 0;
+  readonly WAITING: 1;
+  readonly FETCHING: 2;
+  readonly PLANNING: 3;
+  readonly BUILDING: 4;
+  readonly AWAITING_IMAGE: 5;
+};
+export type DeploymentPhase = (typeof DeploymentPhase)[keyof typeof DeploymentPhase];
+
+export declare const DeploymentEnding: {
+  readonly PLAIN: 0;
+  readonly REFUSED: 1;
+  readonly CANCELLED: 2;
+  readonly SUPERSEDED: 3;
+  readonly OVERRULED: 4;
+};
+export type DeploymentEnding = (typeof DeploymentEnding)[keyof typeof DeploymentEnding];
+
 export declare const ServiceRevisionCause: {
   readonly UPDATE: 0;
   readonly CREATE: 1;
@@ -3816,9 +3835,10 @@ export declare function createKeyRotation(init?: Partial<KeyRotation>): KeyRotat
 export declare function readKeyRotation(reader: Reader, end: number): KeyRotation;
 export declare function writeKeyRotation(message: KeyRotation, writer: Writer): Writer;
 
-/** One run of `stack deploy` or `rollback`. Stored as the payload of a Resource. The revisions of the services that it changed have its number in their mark. */
+/** One run of `stack deploy` or `rollback`, or of a pushed commit. Stored as the payload of a Resource. It gets its number before its first change. The revisions of the services that it changed have that number in their mark. */
 export interface Deployment {
   readonly stack: string;
+  /** 0 while it has changed nothing. */
   readonly number: number;
   /** The deployment to which a rollback returned. */
   readonly restored: number;
@@ -3834,11 +3854,148 @@ export interface Deployment {
   readonly changes: readonly string[];
   /** The names of the services that it removed, by id. Their revisions stay as long as this record. */
   readonly removed: Readonly<Record<string, string>>;
+  /** Also names the log, which an automatic rollback shares. Empty for clients before 0.6.0. */
+  readonly id: string;
+  /** The place of a record without a number: the number before it, and its rank among such records. */
+  readonly after: number;
+  readonly rank: number;
+  /** The last one that it has reached. */
+  readonly phase: DeploymentPhase;
+  readonly ending: DeploymentEnding;
+  readonly author: string;
+  /** Set if the leader deploys a commit of the stack's repository. */
+  readonly push: Push | undefined;
 }
 export declare const Deployment: MessageType<Deployment>;
 export declare function createDeployment(init?: Partial<Deployment>): Deployment;
 export declare function readDeployment(reader: Reader, end: number): Deployment;
 export declare function writeDeployment(message: Deployment, writer: Writer): Writer;
+
+export interface Push {
+  /** The digest of each built image, by the digest of its sources. */
+  readonly builds: Readonly<Record<string, string>>;
+  /** Why it was refused. */
+  readonly warnings: readonly PlanWarning[];
+  /** The keys of the warnings that a user has accepted. */
+  readonly accepted: readonly string[];
+  /** How many commits in a row were superseded before this one. */
+  readonly superseded: number;
+  /** Whether the files have `pull_policy: always`. */
+  readonly pulls: boolean;
+}
+export declare const Push: MessageType<Push>;
+export declare function createPush(init?: Partial<Push>): Push;
+export declare function readPush(reader: Reader, end: number): Push;
+export declare function writePush(message: Push, writer: Writer): Writer;
+
+export interface PlanWarning {
+  readonly key: string;
+  readonly text: string;
+}
+export declare const PlanWarning: MessageType<PlanWarning>;
+export declare function createPlanWarning(init?: Partial<PlanWarning>): PlanWarning;
+export declare function readPlanWarning(reader: Reader, end: number): PlanWarning;
+export declare function writePlanWarning(message: PlanWarning, writer: Writer): Writer;
+
+/** Makes a record without a number. It keeps no other deployment waiting. */
+export interface OpenDeploymentRequest {
+  readonly stack: string;
+  readonly commit: string;
+  readonly message: string;
+}
+export declare const OpenDeploymentRequest: MessageType<OpenDeploymentRequest>;
+export declare function createOpenDeploymentRequest(init?: Partial<OpenDeploymentRequest>): OpenDeploymentRequest;
+export declare function readOpenDeploymentRequest(reader: Reader, end: number): OpenDeploymentRequest;
+export declare function writeOpenDeploymentRequest(message: OpenDeploymentRequest, writer: Writer): Writer;
+
+export interface OpenDeploymentResponse {
+  readonly id: string;
+}
+export declare const OpenDeploymentResponse: MessageType<OpenDeploymentResponse>;
+export declare function createOpenDeploymentResponse(init?: Partial<OpenDeploymentResponse>): OpenDeploymentResponse;
+export declare function readOpenDeploymentResponse(reader: Reader, end: number): OpenDeploymentResponse;
+export declare function writeOpenDeploymentResponse(message: OpenDeploymentResponse, writer: Writer): Writer;
+
+/** Changes or ends a record without a number, and renews its lease. Empty fields stay as they are. Refused as `cancelled` if the record has ended. */
+export interface UpdateDeploymentRequest {
+  readonly stack: string;
+  readonly id: string;
+  readonly phase: DeploymentPhase;
+  readonly state: DeploymentState;
+  readonly error: string;
+  readonly message: string;
+  readonly author: string;
+  readonly builds: Readonly<Record<string, string>>;
+}
+export declare const UpdateDeploymentRequest: MessageType<UpdateDeploymentRequest>;
+export declare function createUpdateDeploymentRequest(init?: Partial<UpdateDeploymentRequest>): UpdateDeploymentRequest;
+export declare function readUpdateDeploymentRequest(reader: Reader, end: number): UpdateDeploymentRequest;
+export declare function writeUpdateDeploymentRequest(message: UpdateDeploymentRequest, writer: Writer): Writer;
+
+export interface UpdateDeploymentResponse {
+}
+export declare const UpdateDeploymentResponse: MessageType<UpdateDeploymentResponse>;
+export declare function createUpdateDeploymentResponse(init?: Partial<UpdateDeploymentResponse>): UpdateDeploymentResponse;
+export declare function readUpdateDeploymentResponse(reader: Reader, end: number): UpdateDeploymentResponse;
+export declare function writeUpdateDeploymentResponse(message: UpdateDeploymentResponse, writer: Writer): Writer;
+
+export interface CancelDeploymentRequest {
+  readonly stack: string;
+  /** Empty for all deployments of the stack that are under way. */
+  readonly id: string;
+}
+export declare const CancelDeploymentRequest: MessageType<CancelDeploymentRequest>;
+export declare function createCancelDeploymentRequest(init?: Partial<CancelDeploymentRequest>): CancelDeploymentRequest;
+export declare function readCancelDeploymentRequest(reader: Reader, end: number): CancelDeploymentRequest;
+export declare function writeCancelDeploymentRequest(message: CancelDeploymentRequest, writer: Writer): Writer;
+
+export interface CancelDeploymentResponse {
+  readonly deployments: readonly Deployment[];
+}
+export declare const CancelDeploymentResponse: MessageType<CancelDeploymentResponse>;
+export declare function createCancelDeploymentResponse(init?: Partial<CancelDeploymentResponse>): CancelDeploymentResponse;
+export declare function readCancelDeploymentResponse(reader: Reader, end: number): CancelDeploymentResponse;
+export declare function writeCancelDeploymentResponse(message: CancelDeploymentResponse, writer: Writer): Writer;
+
+export interface AppendDeploymentLogRequest {
+  readonly stack: string;
+  readonly id: string;
+  /** Whole lines. */
+  readonly text: string;
+}
+export declare const AppendDeploymentLogRequest: MessageType<AppendDeploymentLogRequest>;
+export declare function createAppendDeploymentLogRequest(init?: Partial<AppendDeploymentLogRequest>): AppendDeploymentLogRequest;
+export declare function readAppendDeploymentLogRequest(reader: Reader, end: number): AppendDeploymentLogRequest;
+export declare function writeAppendDeploymentLogRequest(message: AppendDeploymentLogRequest, writer: Writer): Writer;
+
+export interface AppendDeploymentLogResponse {
+}
+export declare const AppendDeploymentLogResponse: MessageType<AppendDeploymentLogResponse>;
+export declare function createAppendDeploymentLogResponse(init?: Partial<AppendDeploymentLogResponse>): AppendDeploymentLogResponse;
+export declare function readAppendDeploymentLogResponse(reader: Reader, end: number): AppendDeploymentLogResponse;
+export declare function writeAppendDeploymentLogResponse(message: AppendDeploymentLogResponse, writer: Writer): Writer;
+
+export interface GetDeploymentLogRequest {
+  readonly stack: string;
+  readonly id: string;
+  /** That of the previous response. */
+  readonly offset: number;
+}
+export declare const GetDeploymentLogRequest: MessageType<GetDeploymentLogRequest>;
+export declare function createGetDeploymentLogRequest(init?: Partial<GetDeploymentLogRequest>): GetDeploymentLogRequest;
+export declare function readGetDeploymentLogRequest(reader: Reader, end: number): GetDeploymentLogRequest;
+export declare function writeGetDeploymentLogRequest(message: GetDeploymentLogRequest, writer: Writer): Writer;
+
+export interface GetDeploymentLogResponse {
+  readonly text: string;
+  readonly offset: number;
+  /** Whether the deployment, or its automatic rollback, is under way. */
+  readonly isGrowing: boolean;
+}
+export declare const GetDeploymentLogResponse: MessageType<GetDeploymentLogResponse>;
+export declare function createGetDeploymentLogResponse(init?: Partial<GetDeploymentLogResponse>): GetDeploymentLogResponse;
+export declare function readGetDeploymentLogResponse(reader: Reader, end: number): GetDeploymentLogResponse;
+export declare function writeGetDeploymentLogResponse(message: GetDeploymentLogResponse, writer: Writer): Writer;
 
 /** Refused as `out-of-sequence` if the number is taken, or if another deployment runs and this is no rollback. */
 export interface BeginDeploymentRequest {
@@ -3848,6 +4005,8 @@ export interface BeginDeploymentRequest {
   readonly commit: string;
   readonly message: string;
   readonly changes: readonly string[];
+  /** The record that gets the number; for an automatic rollback, that of the failed deployment. */
+  readonly id: string;
 }
 export declare const BeginDeploymentRequest: MessageType<BeginDeploymentRequest>;
 export declare function createBeginDeploymentRequest(init?: Partial<BeginDeploymentRequest>): BeginDeploymentRequest;
@@ -3861,7 +4020,7 @@ export declare function createBeginDeploymentResponse(init?: Partial<BeginDeploy
 export declare function readBeginDeploymentResponse(reader: Reader, end: number): BeginDeploymentResponse;
 export declare function writeBeginDeploymentResponse(message: BeginDeploymentResponse, writer: Writer): Writer;
 
-/** Ends a deployment or, with RUNNING, renews its lease. Refused as `out-of-sequence` if it has ended. */
+/** Ends a deployment or, with RUNNING, renews its lease. Refused as `out-of-sequence` if it has ended. A renewal without an error is refused as `cancelled` if a user has asked for that. */
 export interface ReportDeploymentRequest {
   readonly stack: string;
   readonly number: number;
@@ -3885,6 +4044,8 @@ export interface ListDeploymentsRequest {
   readonly withTasks: boolean;
   /** A service that one of the deployments removed. */
   readonly removedServiceId: string;
+  /** Also those without a number. */
+  readonly all: boolean;
 }
 export declare const ListDeploymentsRequest: MessageType<ListDeploymentsRequest>;
 export declare function createListDeploymentsRequest(init?: Partial<ListDeploymentsRequest>): ListDeploymentsRequest;
@@ -5364,13 +5525,16 @@ export interface GitSpec {
   /** The names of secrets, or empty. */
   readonly gitSecret: string;
   readonly decryptSecret: string;
+  readonly registrySecret: string;
+  /** How long a commit waits for its images, such as "10m". Empty for the default. */
+  readonly imageWait: string;
 }
 export declare const GitSpec: MessageType<GitSpec>;
 export declare function createGitSpec(init?: Partial<GitSpec>): GitSpec;
 export declare function readGitSpec(reader: Reader, end: number): GitSpec;
 export declare function writeGitSpec(message: GitSpec, writer: Writer): Writer;
 
-/** What has become of the last commit. */
+/** What has become of the last commit. It is derived from the commit's Deployment, and stored because leaders of 0.5.0 read it. */
 export interface GitStatus {
   readonly state: GitStatusState;
   readonly commit: string;
@@ -5380,10 +5544,12 @@ export interface GitStatus {
   readonly deployment: number;
   readonly error: string;
   readonly warnings: readonly string[];
-  /** Earlier warnings of this commit that a user has accepted. */
+  /** The keys of the warnings that a user has accepted for this commit. */
   readonly accepted: readonly string[];
-  /** The end of what the deployment has printed. */
+  /** The end of the log. Only 0.5.0 has stored it. */
   readonly output: string;
+  /** Empty if 0.5.0 has written the status. */
+  readonly deploymentId: string;
 }
 export declare const GitStatus: MessageType<GitStatus>;
 export declare function createGitStatus(init?: Partial<GitStatus>): GitStatus;
@@ -5408,6 +5574,16 @@ export interface FollowedStack {
   /** How many checks users have asked for, and how many of those have ended. */
   readonly asked: number;
   readonly answered: number;
+  /** The id of the deployment that the leader has not finished with. */
+  readonly openId: string;
+  /** The branch's commit at the last check. */
+  readonly head: string;
+  /** The user whose rollback is newer than the last check. */
+  readonly heldBy: string;
+  /** Only in responses. Empty if the services may not all be of one known commit. */
+  readonly runningCommit: string;
+  /** Only in responses: the last commit has ended without being deployed. */
+  readonly isRetryable: boolean;
 }
 export declare const FollowedStack: MessageType<FollowedStack>;
 export declare function createFollowedStack(init?: Partial<FollowedStack>): FollowedStack;
@@ -5470,6 +5646,7 @@ export interface ListFollowedStacksRequest {
   /** Empty for all. */
   readonly stack: string;
   readonly checkManagers: boolean;
+  readonly withoutOutput: boolean;
 }
 export declare const ListFollowedStacksRequest: MessageType<ListFollowedStacksRequest>;
 export declare function createListFollowedStacksRequest(init?: Partial<ListFollowedStacksRequest>): ListFollowedStacksRequest;
@@ -6603,6 +6780,11 @@ export declare const ControlService: {
     readonly getService: Method<GetServiceRequest, GetServiceResponse, false, false>;
     readonly listServices: Method<ListServicesRequest, ListServicesResponse, false, false>;
     readonly listServiceRevisions: Method<ListServiceRevisionsRequest, ListServiceRevisionsResponse, false, false>;
+    readonly openDeployment: Method<OpenDeploymentRequest, OpenDeploymentResponse, false, false>;
+    readonly updateDeployment: Method<UpdateDeploymentRequest, UpdateDeploymentResponse, false, false>;
+    readonly cancelDeployment: Method<CancelDeploymentRequest, CancelDeploymentResponse, false, false>;
+    readonly appendDeploymentLog: Method<AppendDeploymentLogRequest, AppendDeploymentLogResponse, false, false>;
+    readonly getDeploymentLog: Method<GetDeploymentLogRequest, GetDeploymentLogResponse, false, false>;
     readonly beginDeployment: Method<BeginDeploymentRequest, BeginDeploymentResponse, false, false>;
     readonly reportDeployment: Method<ReportDeploymentRequest, ReportDeploymentResponse, false, false>;
     readonly listDeployments: Method<ListDeploymentsRequest, ListDeploymentsResponse, false, false>;

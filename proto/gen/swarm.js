@@ -253,6 +253,23 @@ export const DeploymentState = globalThis.Object.freeze({
   INTERRUPTED: 4,
 });
 
+export const DeploymentPhase = globalThis.Object.freeze({
+  ROLLOUT: 0,
+  WAITING: 1,
+  FETCHING: 2,
+  PLANNING: 3,
+  BUILDING: 4,
+  AWAITING_IMAGE: 5,
+});
+
+export const DeploymentEnding = globalThis.Object.freeze({
+  PLAIN: 0,
+  REFUSED: 1,
+  CANCELLED: 2,
+  SUPERSEDED: 3,
+  OVERRULED: 4,
+});
+
 export const ServiceRevisionCause = globalThis.Object.freeze({
   UPDATE: 0,
   CREATE: 1,
@@ -10447,7 +10464,7 @@ export function readKeyRotation(r, end) {
 export const KeyRotation = messageType('docker.swarmkit.v1.KeyRotation', createKeyRotation, writeKeyRotation, readKeyRotation);
 
 export function createDeployment(init) {
-  return { stack: '', number: 0, restored: 0, actor: '', startedAt: undefined, reportedAt: undefined, commit: '', message: '', state: 0, error: '', changes: emptyList, removed: emptyMap, ...init };
+  return { stack: '', number: 0, restored: 0, actor: '', startedAt: undefined, reportedAt: undefined, commit: '', message: '', state: 0, error: '', changes: emptyList, removed: emptyMap, id: '', after: 0, rank: 0, phase: 0, ending: 0, author: '', push: undefined, ...init };
 }
 export function writeDeployment(m, w) {
   if (m.stack !== '') w.uint32(10).string(m.stack);
@@ -10466,6 +10483,13 @@ export function writeDeployment(m, w) {
     w.uint32(18).string(m.removed[k]);
     w.ldelim();
   }
+  if (m.id !== '') w.uint32(106).string(m.id);
+  if (m.after !== 0) w.uint32(112).uint32(m.after);
+  if (m.rank !== 0) w.uint32(120).uint32(m.rank);
+  if (m.phase !== 0) w.uint32(128).int32(m.phase);
+  if (m.ending !== 0) w.uint32(136).int32(m.ending);
+  if (m.author !== '') w.uint32(146).string(m.author);
+  if (m.push !== undefined) writePush(m.push, w.uint32(154).fork()).ldelim();
   return w;
 }
 export function readDeployment(r, end) {
@@ -10530,6 +10554,34 @@ export function readDeployment(r, end) {
         m.removed = withEntry(m.removed, key, value);
         break;
       }
+      case 13: {
+        m.id = r.string();
+        break;
+      }
+      case 14: {
+        m.after = r.uint32();
+        break;
+      }
+      case 15: {
+        m.rank = r.uint32();
+        break;
+      }
+      case 16: {
+        m.phase = r.int32();
+        break;
+      }
+      case 17: {
+        m.ending = r.int32();
+        break;
+      }
+      case 18: {
+        m.author = r.string();
+        break;
+      }
+      case 19: {
+        m.push = readPush(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -10538,8 +10590,417 @@ export function readDeployment(r, end) {
 }
 export const Deployment = messageType('docker.swarmkit.v1.Deployment', createDeployment, writeDeployment, readDeployment);
 
+export function createPush(init) {
+  return { builds: emptyMap, warnings: emptyList, accepted: emptyList, superseded: 0, pulls: false, ...init };
+}
+export function writePush(m, w) {
+  if (m.builds !== emptyMap) for (const k of globalThis.Object.keys(m.builds)) {
+    w.uint32(10).fork().uint32(10).string(k);
+    w.uint32(18).string(m.builds[k]);
+    w.ldelim();
+  }
+  if (m.warnings !== emptyList) for (const v of m.warnings) writePlanWarning(v, w.uint32(18).fork()).ldelim();
+  if (m.accepted !== emptyList) for (const v of m.accepted) w.uint32(26).string(v);
+  if (m.superseded !== 0) w.uint32(32).uint32(m.superseded);
+  if (m.pulls !== false) w.uint32(40).bool(m.pulls);
+  return w;
+}
+export function readPush(r, end) {
+  const m = createPush();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.builds = withEntry(m.builds, key, value);
+        break;
+      }
+      case 2: {
+        m.warnings = withElement(m.warnings, readPlanWarning(r, readEnd(r)));
+        break;
+      }
+      case 3: {
+        m.accepted = withElement(m.accepted, r.string());
+        break;
+      }
+      case 4: {
+        m.superseded = r.uint32();
+        break;
+      }
+      case 5: {
+        m.pulls = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Push = messageType('docker.swarmkit.v1.Push', createPush, writePush, readPush);
+
+export function createPlanWarning(init) {
+  return { key: '', text: '', ...init };
+}
+export function writePlanWarning(m, w) {
+  if (m.key !== '') w.uint32(10).string(m.key);
+  if (m.text !== '') w.uint32(18).string(m.text);
+  return w;
+}
+export function readPlanWarning(r, end) {
+  const m = createPlanWarning();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.key = r.string();
+        break;
+      }
+      case 2: {
+        m.text = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const PlanWarning = messageType('docker.swarmkit.v1.PlanWarning', createPlanWarning, writePlanWarning, readPlanWarning);
+
+export function createOpenDeploymentRequest(init) {
+  return { stack: '', commit: '', message: '', ...init };
+}
+export function writeOpenDeploymentRequest(m, w) {
+  if (m.stack !== '') w.uint32(10).string(m.stack);
+  if (m.commit !== '') w.uint32(18).string(m.commit);
+  if (m.message !== '') w.uint32(26).string(m.message);
+  return w;
+}
+export function readOpenDeploymentRequest(r, end) {
+  const m = createOpenDeploymentRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.stack = r.string();
+        break;
+      }
+      case 2: {
+        m.commit = r.string();
+        break;
+      }
+      case 3: {
+        m.message = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const OpenDeploymentRequest = messageType('docker.swarmkit.v1.OpenDeploymentRequest', createOpenDeploymentRequest, writeOpenDeploymentRequest, readOpenDeploymentRequest);
+
+export function createOpenDeploymentResponse(init) {
+  return { id: '', ...init };
+}
+export function writeOpenDeploymentResponse(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  return w;
+}
+export function readOpenDeploymentResponse(r, end) {
+  const m = createOpenDeploymentResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const OpenDeploymentResponse = messageType('docker.swarmkit.v1.OpenDeploymentResponse', createOpenDeploymentResponse, writeOpenDeploymentResponse, readOpenDeploymentResponse);
+
+export function createUpdateDeploymentRequest(init) {
+  return { stack: '', id: '', phase: 0, state: 0, error: '', message: '', author: '', builds: emptyMap, ...init };
+}
+export function writeUpdateDeploymentRequest(m, w) {
+  if (m.stack !== '') w.uint32(10).string(m.stack);
+  if (m.id !== '') w.uint32(18).string(m.id);
+  if (m.phase !== 0) w.uint32(24).int32(m.phase);
+  if (m.state !== 0) w.uint32(32).int32(m.state);
+  if (m.error !== '') w.uint32(42).string(m.error);
+  if (m.message !== '') w.uint32(50).string(m.message);
+  if (m.author !== '') w.uint32(58).string(m.author);
+  if (m.builds !== emptyMap) for (const k of globalThis.Object.keys(m.builds)) {
+    w.uint32(66).fork().uint32(10).string(k);
+    w.uint32(18).string(m.builds[k]);
+    w.ldelim();
+  }
+  return w;
+}
+export function readUpdateDeploymentRequest(r, end) {
+  const m = createUpdateDeploymentRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.stack = r.string();
+        break;
+      }
+      case 2: {
+        m.id = r.string();
+        break;
+      }
+      case 3: {
+        m.phase = r.int32();
+        break;
+      }
+      case 4: {
+        m.state = r.int32();
+        break;
+      }
+      case 5: {
+        m.error = r.string();
+        break;
+      }
+      case 6: {
+        m.message = r.string();
+        break;
+      }
+      case 7: {
+        m.author = r.string();
+        break;
+      }
+      case 8: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.builds = withEntry(m.builds, key, value);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UpdateDeploymentRequest = messageType('docker.swarmkit.v1.UpdateDeploymentRequest', createUpdateDeploymentRequest, writeUpdateDeploymentRequest, readUpdateDeploymentRequest);
+
+export function createUpdateDeploymentResponse(init) {
+  return { ...init };
+}
+export function writeUpdateDeploymentResponse(m, w) {
+  return w;
+}
+export function readUpdateDeploymentResponse(r, end) {
+  const m = createUpdateDeploymentResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UpdateDeploymentResponse = messageType('docker.swarmkit.v1.UpdateDeploymentResponse', createUpdateDeploymentResponse, writeUpdateDeploymentResponse, readUpdateDeploymentResponse);
+
+export function createCancelDeploymentRequest(init) {
+  return { stack: '', id: '', ...init };
+}
+export function writeCancelDeploymentRequest(m, w) {
+  if (m.stack !== '') w.uint32(10).string(m.stack);
+  if (m.id !== '') w.uint32(18).string(m.id);
+  return w;
+}
+export function readCancelDeploymentRequest(r, end) {
+  const m = createCancelDeploymentRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.stack = r.string();
+        break;
+      }
+      case 2: {
+        m.id = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CancelDeploymentRequest = messageType('docker.swarmkit.v1.CancelDeploymentRequest', createCancelDeploymentRequest, writeCancelDeploymentRequest, readCancelDeploymentRequest);
+
+export function createCancelDeploymentResponse(init) {
+  return { deployments: emptyList, ...init };
+}
+export function writeCancelDeploymentResponse(m, w) {
+  if (m.deployments !== emptyList) for (const v of m.deployments) writeDeployment(v, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readCancelDeploymentResponse(r, end) {
+  const m = createCancelDeploymentResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.deployments = withElement(m.deployments, readDeployment(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CancelDeploymentResponse = messageType('docker.swarmkit.v1.CancelDeploymentResponse', createCancelDeploymentResponse, writeCancelDeploymentResponse, readCancelDeploymentResponse);
+
+export function createAppendDeploymentLogRequest(init) {
+  return { stack: '', id: '', text: '', ...init };
+}
+export function writeAppendDeploymentLogRequest(m, w) {
+  if (m.stack !== '') w.uint32(10).string(m.stack);
+  if (m.id !== '') w.uint32(18).string(m.id);
+  if (m.text !== '') w.uint32(26).string(m.text);
+  return w;
+}
+export function readAppendDeploymentLogRequest(r, end) {
+  const m = createAppendDeploymentLogRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.stack = r.string();
+        break;
+      }
+      case 2: {
+        m.id = r.string();
+        break;
+      }
+      case 3: {
+        m.text = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AppendDeploymentLogRequest = messageType('docker.swarmkit.v1.AppendDeploymentLogRequest', createAppendDeploymentLogRequest, writeAppendDeploymentLogRequest, readAppendDeploymentLogRequest);
+
+export function createAppendDeploymentLogResponse(init) {
+  return { ...init };
+}
+export function writeAppendDeploymentLogResponse(m, w) {
+  return w;
+}
+export function readAppendDeploymentLogResponse(r, end) {
+  const m = createAppendDeploymentLogResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AppendDeploymentLogResponse = messageType('docker.swarmkit.v1.AppendDeploymentLogResponse', createAppendDeploymentLogResponse, writeAppendDeploymentLogResponse, readAppendDeploymentLogResponse);
+
+export function createGetDeploymentLogRequest(init) {
+  return { stack: '', id: '', offset: 0, ...init };
+}
+export function writeGetDeploymentLogRequest(m, w) {
+  if (m.stack !== '') w.uint32(10).string(m.stack);
+  if (m.id !== '') w.uint32(18).string(m.id);
+  if (m.offset !== 0) writeUint64(w.uint32(24), m.offset);
+  return w;
+}
+export function readGetDeploymentLogRequest(r, end) {
+  const m = createGetDeploymentLogRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.stack = r.string();
+        break;
+      }
+      case 2: {
+        m.id = r.string();
+        break;
+      }
+      case 3: {
+        m.offset = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetDeploymentLogRequest = messageType('docker.swarmkit.v1.GetDeploymentLogRequest', createGetDeploymentLogRequest, writeGetDeploymentLogRequest, readGetDeploymentLogRequest);
+
+export function createGetDeploymentLogResponse(init) {
+  return { text: '', offset: 0, isGrowing: false, ...init };
+}
+export function writeGetDeploymentLogResponse(m, w) {
+  if (m.text !== '') w.uint32(10).string(m.text);
+  if (m.offset !== 0) writeUint64(w.uint32(16), m.offset);
+  if (m.isGrowing !== false) w.uint32(24).bool(m.isGrowing);
+  return w;
+}
+export function readGetDeploymentLogResponse(r, end) {
+  const m = createGetDeploymentLogResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.text = r.string();
+        break;
+      }
+      case 2: {
+        m.offset = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.isGrowing = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetDeploymentLogResponse = messageType('docker.swarmkit.v1.GetDeploymentLogResponse', createGetDeploymentLogResponse, writeGetDeploymentLogResponse, readGetDeploymentLogResponse);
+
 export function createBeginDeploymentRequest(init) {
-  return { stack: '', number: 0, restored: 0, commit: '', message: '', changes: emptyList, ...init };
+  return { stack: '', number: 0, restored: 0, commit: '', message: '', changes: emptyList, id: '', ...init };
 }
 export function writeBeginDeploymentRequest(m, w) {
   if (m.stack !== '') w.uint32(10).string(m.stack);
@@ -10548,6 +11009,7 @@ export function writeBeginDeploymentRequest(m, w) {
   if (m.commit !== '') w.uint32(34).string(m.commit);
   if (m.message !== '') w.uint32(42).string(m.message);
   if (m.changes !== emptyList) for (const v of m.changes) w.uint32(50).string(v);
+  if (m.id !== '') w.uint32(58).string(m.id);
   return w;
 }
 export function readBeginDeploymentRequest(r, end) {
@@ -10577,6 +11039,10 @@ export function readBeginDeploymentRequest(r, end) {
       }
       case 6: {
         m.changes = withElement(m.changes, r.string());
+        break;
+      }
+      case 7: {
+        m.id = r.string();
         break;
       }
       default:
@@ -10665,12 +11131,13 @@ export function readReportDeploymentResponse(r, end) {
 export const ReportDeploymentResponse = messageType('docker.swarmkit.v1.ReportDeploymentResponse', createReportDeploymentResponse, writeReportDeploymentResponse, readReportDeploymentResponse);
 
 export function createListDeploymentsRequest(init) {
-  return { stack: '', withTasks: false, removedServiceId: '', ...init };
+  return { stack: '', withTasks: false, removedServiceId: '', all: false, ...init };
 }
 export function writeListDeploymentsRequest(m, w) {
   if (m.stack !== '') w.uint32(10).string(m.stack);
   if (m.withTasks !== false) w.uint32(16).bool(m.withTasks);
   if (m.removedServiceId !== '') w.uint32(26).string(m.removedServiceId);
+  if (m.all !== false) w.uint32(32).bool(m.all);
   return w;
 }
 export function readListDeploymentsRequest(r, end) {
@@ -10688,6 +11155,10 @@ export function readListDeploymentsRequest(r, end) {
       }
       case 3: {
         m.removedServiceId = r.string();
+        break;
+      }
+      case 4: {
+        m.all = r.bool();
         break;
       }
       default:
@@ -14974,7 +15445,7 @@ export function readAddressMove(r, end) {
 export const AddressMove = messageType('docker.swarmkit.v1.AddressMove', createAddressMove, writeAddressMove, readAddressMove);
 
 export function createGitSpec(init) {
-  return { url: '', ref: '', composeFiles: emptyList, envFiles: emptyList, profiles: emptyList, build: false, prune: false, gitSecret: '', decryptSecret: '', ...init };
+  return { url: '', ref: '', composeFiles: emptyList, envFiles: emptyList, profiles: emptyList, build: false, prune: false, gitSecret: '', decryptSecret: '', registrySecret: '', imageWait: '', ...init };
 }
 export function writeGitSpec(m, w) {
   if (m.url !== '') w.uint32(10).string(m.url);
@@ -14986,6 +15457,8 @@ export function writeGitSpec(m, w) {
   if (m.prune !== false) w.uint32(56).bool(m.prune);
   if (m.gitSecret !== '') w.uint32(66).string(m.gitSecret);
   if (m.decryptSecret !== '') w.uint32(74).string(m.decryptSecret);
+  if (m.registrySecret !== '') w.uint32(82).string(m.registrySecret);
+  if (m.imageWait !== '') w.uint32(90).string(m.imageWait);
   return w;
 }
 export function readGitSpec(r, end) {
@@ -15029,6 +15502,14 @@ export function readGitSpec(r, end) {
         m.decryptSecret = r.string();
         break;
       }
+      case 10: {
+        m.registrySecret = r.string();
+        break;
+      }
+      case 11: {
+        m.imageWait = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -15038,7 +15519,7 @@ export function readGitSpec(r, end) {
 export const GitSpec = messageType('docker.swarmkit.v1.GitSpec', createGitSpec, writeGitSpec, readGitSpec);
 
 export function createGitStatus(init) {
-  return { state: 0, commit: '', subject: '', updatedAt: undefined, deployment: 0, error: '', warnings: emptyList, accepted: emptyList, output: '', ...init };
+  return { state: 0, commit: '', subject: '', updatedAt: undefined, deployment: 0, error: '', warnings: emptyList, accepted: emptyList, output: '', deploymentId: '', ...init };
 }
 export function writeGitStatus(m, w) {
   if (m.state !== 0) w.uint32(8).int32(m.state);
@@ -15050,6 +15531,7 @@ export function writeGitStatus(m, w) {
   if (m.warnings !== emptyList) for (const v of m.warnings) w.uint32(58).string(v);
   if (m.accepted !== emptyList) for (const v of m.accepted) w.uint32(66).string(v);
   if (m.output !== '') w.uint32(74).string(m.output);
+  if (m.deploymentId !== '') w.uint32(82).string(m.deploymentId);
   return w;
 }
 export function readGitStatus(r, end) {
@@ -15093,6 +15575,10 @@ export function readGitStatus(r, end) {
         m.output = r.string();
         break;
       }
+      case 10: {
+        m.deploymentId = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -15102,7 +15588,7 @@ export function readGitStatus(r, end) {
 export const GitStatus = messageType('docker.swarmkit.v1.GitStatus', createGitStatus, writeGitStatus, readGitStatus);
 
 export function createFollowedStack(init) {
-  return { stack: '', id: '', spec: undefined, owner: '', principal: undefined, byAdmin: false, status: undefined, obstacle: '', asked: 0, answered: 0, ...init };
+  return { stack: '', id: '', spec: undefined, owner: '', principal: undefined, byAdmin: false, status: undefined, obstacle: '', asked: 0, answered: 0, openId: '', head: '', heldBy: '', runningCommit: '', isRetryable: false, ...init };
 }
 export function writeFollowedStack(m, w) {
   if (m.stack !== '') w.uint32(10).string(m.stack);
@@ -15115,6 +15601,11 @@ export function writeFollowedStack(m, w) {
   if (m.obstacle !== '') w.uint32(66).string(m.obstacle);
   if (m.asked !== 0) w.uint32(72).uint32(m.asked);
   if (m.answered !== 0) w.uint32(80).uint32(m.answered);
+  if (m.openId !== '') w.uint32(90).string(m.openId);
+  if (m.head !== '') w.uint32(98).string(m.head);
+  if (m.heldBy !== '') w.uint32(106).string(m.heldBy);
+  if (m.runningCommit !== '') w.uint32(114).string(m.runningCommit);
+  if (m.isRetryable !== false) w.uint32(120).bool(m.isRetryable);
   return w;
 }
 export function readFollowedStack(r, end) {
@@ -15160,6 +15651,26 @@ export function readFollowedStack(r, end) {
       }
       case 10: {
         m.answered = r.uint32();
+        break;
+      }
+      case 11: {
+        m.openId = r.string();
+        break;
+      }
+      case 12: {
+        m.head = r.string();
+        break;
+      }
+      case 13: {
+        m.heldBy = r.string();
+        break;
+      }
+      case 14: {
+        m.runningCommit = r.string();
+        break;
+      }
+      case 15: {
+        m.isRetryable = r.bool();
         break;
       }
       default:
@@ -15320,11 +15831,12 @@ export function readSyncStackResponse(r, end) {
 export const SyncStackResponse = messageType('docker.swarmkit.v1.SyncStackResponse', createSyncStackResponse, writeSyncStackResponse, readSyncStackResponse);
 
 export function createListFollowedStacksRequest(init) {
-  return { stack: '', checkManagers: false, ...init };
+  return { stack: '', checkManagers: false, withoutOutput: false, ...init };
 }
 export function writeListFollowedStacksRequest(m, w) {
   if (m.stack !== '') w.uint32(10).string(m.stack);
   if (m.checkManagers !== false) w.uint32(16).bool(m.checkManagers);
+  if (m.withoutOutput !== false) w.uint32(24).bool(m.withoutOutput);
   return w;
 }
 export function readListFollowedStacksRequest(r, end) {
@@ -15338,6 +15850,10 @@ export function readListFollowedStacksRequest(r, end) {
       }
       case 2: {
         m.checkManagers = r.bool();
+        break;
+      }
+      case 3: {
+        m.withoutOutput = r.bool();
         break;
       }
       default:
@@ -18844,6 +19360,47 @@ export const ControlService = {
       path: '/docker.swarmkit.v1.Control/ListServiceRevisions',
       request: ListServiceRevisionsRequest,
       response: ListServiceRevisionsResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    openDeployment: {
+      path: '/docker.swarmkit.v1.Control/OpenDeployment',
+      request: OpenDeploymentRequest,
+      response: OpenDeploymentResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    updateDeployment: {
+      path: '/docker.swarmkit.v1.Control/UpdateDeployment',
+      request: UpdateDeploymentRequest,
+      response: UpdateDeploymentResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    cancelDeployment: {
+      path: '/docker.swarmkit.v1.Control/CancelDeployment',
+      request: CancelDeploymentRequest,
+      response: CancelDeploymentResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    appendDeploymentLog: {
+      path: '/docker.swarmkit.v1.Control/AppendDeploymentLog',
+      request: AppendDeploymentLogRequest,
+      response: AppendDeploymentLogResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    getDeploymentLog: {
+      path: '/docker.swarmkit.v1.Control/GetDeploymentLog',
+      request: GetDeploymentLogRequest,
+      response: GetDeploymentLogResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

@@ -2,7 +2,20 @@
 import type { DeploymentJson } from './deployments.ts';
 import type { FieldChangeJson, RevisionJson } from './history.ts';
 
-type Recorded = Pick<DeploymentJson, 'State' | 'Commit' | 'Message' | 'Error' | 'Changes'>;
+type Recorded = Pick<
+  DeploymentJson,
+  | 'ID'
+  | 'State'
+  | 'Phase'
+  | 'Ending'
+  | 'EndedAt'
+  | 'Commit'
+  | 'Author'
+  | 'Message'
+  | 'Error'
+  | 'Warnings'
+  | 'Changes'
+>;
 
 /** The deployments of Docker's client and of older versions have no record. */
 export interface PastDeploymentJson extends Partial<Recorded> {

@@ -7,6 +7,7 @@ import { pause, systemClock } from '#lib/clock';
 import { Client } from '#services/client/client';
 import type { Environment } from '#services/client/contexts';
 import { endpointOf } from '#services/client/endpoint';
+import type { DeployContext } from '#services/deploy/context';
 import type { MachineReader } from '#services/doctor/read/machine';
 import { systemConsole } from '#services/terminal/console';
 import type { TerminalContext } from '#services/terminal/context';
@@ -22,8 +23,10 @@ export interface Checkout {
   readonly ageKey?: string | undefined;
 }
 
-export interface Context extends TerminalContext {
+export interface Context extends TerminalContext, Pick<DeployContext, 'journal' | 'onLeftOver'> {
   readonly checkout?: Checkout;
+  /** The logins of a push, which its files cannot read as a variable. */
+  readonly dockerConfig?: string;
   /** Reads this machine, and connects to addresses that the user named or configured. */
   machine(): Promise<MachineReader>;
 }

@@ -29,6 +29,8 @@ type Auths = DockerConfig['auths'];
 export interface LoginsContext {
   variable(name: string): string | undefined;
   note(text: string): void;
+  /** Replaces `DOCKER_AUTH_CONFIG`. */
+  readonly dockerConfig?: string;
 }
 
 /** A login as the API takes it. */
@@ -75,7 +77,8 @@ function loginIn(entry: Fields, serveraddress: string, onBadAuth: () => void): L
 /** Like Docker's client, it only warns of an invalid value. */
 function authsOfVariable(context: LoginsContext): Auths {
   try {
-    return parseDockerConfig(context.variable(loginsVariable) ?? '', loginsVariable).auths;
+    const text = context.dockerConfig ?? context.variable(loginsVariable) ?? '';
+    return parseDockerConfig(text, loginsVariable).auths;
   } catch (error) {
     context.note(`WARNING: ${messageOf(error)}; its logins are ignored\n`);
     return undefined;

@@ -38,6 +38,7 @@ import { openProbe } from '#machine/network/mesh/probe-socket';
 import { endResolverProcess, resolverFiles } from '#machine/network/resolver/process/files';
 import { resolverOnHost } from '#machine/network/resolver/process/placement';
 import type { NetworkAttachments } from '#machine/network/table-source';
+import { logCopiesIn } from '#manager/state/history/logs/copies';
 import type { AgentService, VerificationsResponse } from '#proto/gen/shoal';
 import { messagesOf } from '#proto/model/reasons/lacks';
 import { stopGraceMs } from '#proto/model/spec-defaults';
@@ -234,10 +235,12 @@ export class Daemon {
   }
 
   #callsWith(backend: () => Backend): Handlers<typeof AgentService> {
-    const { clock, diskWatch, gitRunner } = this.#deps;
+    const { clock, disk, diskWatch, gitRunner } = this.#deps;
+    const { dataRoot, execRoot } = this.#flags;
     return {
       ...routeLogCalls({ clock, accessLogs: this.#accessLogs }),
       ...removalCalls(backend, diskWatch),
+      ...logCopiesIn(disk, pathsOf(dataRoot, execRoot).deploymentLogs),
       findPrograms: async ({ programs }) => ({ missing: await gitRunner.missingOf(programs) }),
       watchEvents: (request, { signal }) => {
         const hub = must(this.#api, 'the API starts before the agent').events;

@@ -2,6 +2,7 @@
 
 import type { Api } from '#services/client/api';
 import type { FieldChangeJson } from '#services/service-spec/changes';
+import type { Journal } from './history/journal.ts';
 import type { Finding } from './plan/types.ts';
 
 export interface LiveLine {
@@ -37,8 +38,10 @@ export interface DeployContext {
   readonly onFinding?: ((finding: Finding) => void) | undefined;
   /** Receives the daemon's warnings about services in place of `note`. */
   readonly onWarning?: ((text: string) => void) | undefined;
-  /** Receives the name of each secret of a route that a rollback leaves with newer data. */
-  readonly onKeptSecret?: ((name: string) => void) | undefined;
+  /** Receives what a rollback leaves undone, as a clause. */
+  readonly onLeftOver?: ((text: string) => void) | undefined;
+  /** Without it, a deployment has no log, and its record begins with its first change. */
+  readonly journal?: Journal | undefined;
   /** Asks whether to go on despite the findings. Absent if nobody can answer. */
   readonly confirm?: (() => Promise<boolean>) | undefined;
   /** Receives the number of a deployment before its first change. */

@@ -203,7 +203,8 @@ export class LocalManager {
   /**
    * Removes what an earlier manager on this node left on disk, even if it never finished starting.
    */
-  static async removeState(disk: Disk, { raft, raftKey }: Paths): Promise<void> {
+  static async removeState(disk: Disk, { raft, raftKey, deploymentLogs }: Paths): Promise<void> {
+    await disk.removeTree(deploymentLogs);
     await disk.removeTree(raft);
     await disk.remove(raftKey);
   }

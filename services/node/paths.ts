@@ -15,6 +15,7 @@ export interface Paths {
   readonly certificates: string;
   readonly raft: string;
   readonly raftKey: string;
+  readonly deploymentLogs: string;
   /** Whether this node's secrets are sealed, and the sealed key for them. */
   readonly lock: string;
   /** Exists if this machine is a clone of another node. */
@@ -33,6 +34,7 @@ export function pathsOf(dataRoot: string, execRoot: string): Paths {
     certificates: join(swarm, 'certificates'),
     raft: join(swarm, 'raft'),
     raftKey: join(swarm, 'raft.key'),
+    deploymentLogs: join(swarm, 'deployment-logs'),
     lock: join(swarm, 'lock.json'),
     cloneMark: join(swarm, 'clone'),
     daemonId: join(dataRoot, 'engine-id'),

@@ -1,17 +1,21 @@
 /** Answers `stack follow`, `sync` and `unfollow`. They only write; `manager/sources/git/` does the work. */
-import { isShoalError, ShoalError } from '#lib/errors';
+import { within } from '#lib/clock';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import { printable } from '#lib/text/printable';
 import { accessOf } from '#manager/sources/git/access';
-import { shown, synced } from '#manager/sources/git/decide';
-import { stamped } from '#manager/sources/git/follower';
-import { releaseAborts, storedDeployments } from '#manager/state/history/deployments';
+import { runningCommitOf, shown } from '#manager/sources/git/decide';
+import { changeFollowed, reopen, supersedePush } from '#manager/sources/git/pushes';
+import { releaseAborts } from '#manager/state/history/deployments';
+import { textFrom } from '#manager/state/history/logs/text';
+import { allDeployments, storedDeployments } from '#manager/state/history/records';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import {
   FollowedStack,
   type FollowStackRequest,
   GitSpec,
   GitStatus,
+  GitStatusState,
   type ManagerLack,
   NodeRole,
   type SyncStackRequest,
@@ -20,14 +24,18 @@ import {
 import { hasRole } from '#proto/model/access/roles';
 import { followedStacks } from '#proto/model/git/followed';
 import { gitLimits } from '#proto/model/git/limits';
-import { programsFor, validateGitSpec } from '#proto/model/git/spec';
+import { hasNewOptions, programsFor, validateGitSpec } from '#proto/model/git/spec';
+import { isOpen } from '#proto/model/git/status';
 import { requireOfManagers } from '#proto/model/levels/managers';
+import { actorOf } from '../actor.ts';
 import { write } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 
 type Methods = `${'follow' | 'sync' | 'unfollow'}Stack` | 'listFollowedStacks';
 
 const managerDeadlineMs = 3_000;
+/** For the check of new settings, which must end before the request does. */
+const lookMsMax = 10_000;
 
 function requireFollowed(view: ReadTx, stack: string): FollowedStack {
   const followed = followedStacks.get(view, stack);
@@ -51,35 +59,95 @@ function record(
   tx.record({ type: 'stack', action, id: stack, stack, attributes: { name: stack, ...more } });
 }
 
-function follow(tx: WriteTx, request: FollowStackRequest, id: string): void {
+/** Returns the settings to store. Throws if they are invalid, or if the owner may not have them. */
+function admitted(view: ReadTx, request: FollowStackRequest, owner: string): FollowedStack {
   const { stack, spec = GitSpec.create() } = request;
   validateGitSpec(stack, spec);
-  requireOfManagers(tx, 'followedStacks', `stack ${stack} cannot follow a repository`);
-  const stored = followedStacks.get(tx, stack);
-  if (stored === undefined && followedStacks.resources(tx).length >= gitLimits.stacks) {
+  const refusal = `stack ${stack} cannot follow a repository`;
+  requireOfManagers(view, 'followedStacks', refusal);
+  if (hasNewOptions(spec)) requireOfManagers(view, 'gitOptions', `${refusal} with these options`);
+  const stored = followedStacks.get(view, stack);
+  if (stored === undefined && followedStacks.resources(view).length >= gitLimits.stacks) {
     const message = `at most ${gitLimits.stacks} stacks can follow a repository: unfollow one`;
     throw new ShoalError('failed_precondition', message);
   }
-  const followed = FollowedStack.create({ ...request, id, owner: tx.actor, asked: 1 });
-  const byAdmin = hasRole(accessOf(tx, followed).user, 'admin');
+  const followed = FollowedStack.create({ ...request, owner, asked: 1 });
+  const byAdmin = hasRole(accessOf(view, followed).user, 'admin');
   refuseOperator(stored, byAdmin);
-  followedStacks.put(tx, stack, { ...followed, byAdmin });
+  return { ...followed, byAdmin };
+}
+
+/** Keeps a mistyped ref from replacing settings that work. A server that is down proves nothing. */
+async function requireRef(deps: ControlDeps, next: FollowedStack): Promise<void> {
+  const { store, clock, gitRunner } = deps;
+  if (!gitRunner || followedStacks.get(store.view, next.stack) === undefined) return;
+  const over = new AbortController();
+  const looking = gitRunner.look(
+    accessOf(store.view, next).remote,
+    next.spec?.ref ?? '',
+    over.signal,
+  );
+  const error = await within(
+    clock,
+    lookMsMax,
+    looking.catch((cause: unknown) => cause),
+  );
+  over.abort();
+  if (!isShoalError(error, 'not_found')) return;
+  throw new ShoalError(
+    'invalid_argument',
+    `${error.message}. Stack ${next.stack} keeps its settings`,
+  );
+}
+
+function follow(tx: WriteTx, request: FollowStackRequest, id: string, nowMs: number): void {
+  const { stack, spec = GitSpec.create() } = request;
+  const followed = admitted(tx, request, tx.actor);
+  supersedePush(tx, stack, `${tx.actor} has changed the settings`, nowMs);
+  followedStacks.put(tx, stack, { ...followed, id });
   record(tx, 'follow', stack, { url: spec.url, ref: spec.ref || 'HEAD' });
 }
 
-function sync(tx: WriteTx, { stack, accept }: SyncStackRequest, nowMs: number): void {
-  const followed = requireFollowed(tx, stack);
-  const { status: before = GitStatus.create(), asked } = followed;
-  const next = synced(before, accept);
-  const status = next === before ? before : stamped(tx, stack, next, nowMs);
-  followedStacks.put(tx, stack, { ...followed, status, asked: asked + 1 });
-  record(tx, 'sync', stack, accept === '' ? {} : { accepted: before.commit });
+function sync(tx: WriteTx, { stack, accept }: SyncStackRequest): void {
+  const { status, asked } = requireFollowed(tx, stack);
+  reopen(tx, stack, accept);
+  changeFollowed(tx, stack, { asked: asked + 1, heldBy: '' });
+  record(tx, 'sync', stack, accept === '' ? {} : { accepted: status?.commit ?? '' });
 }
 
-function unfollow(tx: WriteTx, { stack, byAdmin }: UnfollowStackRequest): void {
+function unfollow(tx: WriteTx, { stack, byAdmin }: UnfollowStackRequest, nowMs: number): void {
   refuseOperator(requireFollowed(tx, stack), byAdmin);
+  supersedePush(tx, stack, `${tx.actor} has stopped following the repository`, nowMs);
   followedStacks.put(tx, stack, undefined);
   record(tx, 'unfollow', stack);
+}
+
+function listed(view: ReadTx, followed: FollowedStack): FollowedStack {
+  const { stack } = followed;
+  const aborts = releaseAborts(view, stack);
+  const status =
+    followed.status && shown(followed.status, storedDeployments(view, stack).at(-1), aborts);
+  // A commit that has changed nothing has no record from 0.5.0.
+  const isDeployed = status?.state === GitStatusState.DEPLOYED;
+  const runningCommit = isDeployed
+    ? status.commit
+    : runningCommitOf(allDeployments(view, stack), aborts);
+  const { status: stored = GitStatus.create() } = followed;
+  const isRetryable = !isOpen(stored) && stored.state !== GitStatusState.DEPLOYED;
+  return { ...followed, status, runningCommit, isRetryable };
+}
+
+/** Clients of 0.5.0 print the end of the log from the status. They need the status even without it. */
+async function withOutput(deps: ControlDeps, followed: FollowedStack): Promise<FollowedStack> {
+  const { status } = followed;
+  const logs = deps.deploymentLogs?.();
+  if (!logs || !status?.deploymentId || isOpen(status)) return followed;
+  const reading = logs.read(status.deploymentId).then(
+    (log) => textFrom(log, 0).slice(-gitLimits.outputChars),
+    (error: unknown) => `${explain(error)}\n`,
+  );
+  const output = (await within(deps.clock, managerDeadlineMs, reading)) ?? '';
+  return { ...followed, status: { ...status, output } };
 }
 
 async function lacksOf(
@@ -109,24 +177,20 @@ async function lacksOf(
 export function gitHandlers(deps: ControlDeps): Pick<ControlHandlers, Methods> {
   const { store, clock, random } = deps;
   return {
-    followStack: (request) => write(store, (tx) => follow(tx, request, newId(random))),
-    syncStack: (request) => write(store, (tx) => sync(tx, request, clock.now())),
-    unfollowStack: (request) => write(store, (tx) => unfollow(tx, request)),
-    listFollowedStacks: async ({ stack, checkManagers }) => {
-      const { view } = store;
-      const stacks = followedStacks
-        .all(view)
+    followStack: async (request, context) => {
+      await requireRef(deps, admitted(store.view, request, actorOf(context, store.view)));
+      return write(store, (tx) => follow(tx, request, newId(random), clock.now()));
+    },
+    syncStack: (request) => write(store, (tx) => sync(tx, request)),
+    unfollowStack: (request) => write(store, (tx) => unfollow(tx, request, clock.now())),
+    listFollowedStacks: async ({ stack, checkManagers, withoutOutput }) => {
+      const found = followedStacks
+        .all(store.view)
         .filter((one) => stack === '' || one.stack === stack)
-        .map((one) => ({
-          ...one,
-          status:
-            one.status &&
-            shown(
-              one.status,
-              storedDeployments(view, one.stack).at(-1),
-              releaseAborts(view, one.stack),
-            ),
-        }));
+        .map((one) => listed(store.view, one));
+      const stacks = withoutOutput
+        ? found
+        : await Promise.all(found.map((one) => withOutput(deps, one)));
       return { stacks, lacks: checkManagers ? await lacksOf(deps, stacks) : [] };
     },
   };

@@ -1,7 +1,6 @@
 /** Judges the stacks that follow a repository. Pure. */
 import { hint } from '#manager/health/explain/finding';
 import { ownerOf } from '#manager/sources/git/access';
-import { isOpen } from '#manager/sources/git/decide';
 import type { ReadTx } from '#manager/state/store/types';
 import {
   type FollowedStack,
@@ -10,6 +9,7 @@ import {
   GitStatusState as State,
 } from '#proto/gen/swarm';
 import { followedStacks } from '#proto/model/git/followed';
+import { isOpen } from '#proto/model/git/status';
 import { ids, minuteMs, type ProblemObject, type Symptom, symptom, undecided } from './symptom.ts';
 
 const severity = ProblemSeverity.WARNING;
@@ -39,7 +39,10 @@ function judgeCommit({ stack, status = GitStatus.create() }: FollowedStack): Sym
   return symptom(id, ofStack(stack), {
     ...{ kind: 'commit-failed', severity, patienceMs: 0 },
     cause: `commit ${commit} has failed: ${error}`,
-    hints: [hint('Push a correction, or try it again', 'stack', 'sync', stack)],
+    hints: [
+      hint('Read its log', 'stack', 'output', stack, commit),
+      hint('Push a correction, or try it again', 'stack', 'sync', stack),
+    ],
   });
 }
 

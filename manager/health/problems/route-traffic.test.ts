@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
-import { beginDeployment } from '#manager/state/history/deployments';
+import { beginDeployment } from '#manager/state/history/course';
 import { listRevisions } from '#manager/state/history/revisions';
 import { putRevision } from '#manager/state/history/storage';
 import {

@@ -1,5 +1,7 @@
 /** Decides what a followed stack may do now: the rights of its owner, and the data of its secrets. */
+
 import { ShoalError } from '#lib/errors';
+import { dockerConfigOf } from '#lib/git/registry-logins';
 import { type Remote, remoteOf } from '#lib/git/remote';
 import { contentLines } from '#lib/text/secret-text';
 import { decodeText } from '#lib/text/text-file';
@@ -16,6 +18,7 @@ export interface Access {
   readonly user: Caller;
   readonly remote: Remote;
   readonly ageKey: string;
+  readonly dockerConfig: string;
 }
 
 /** Returns a sentence if the owner has no rights any more. */
@@ -73,8 +76,10 @@ function ageKeyIn(text: string): string {
 
 /** Throws if the stack could not use this new version of one of its secrets. */
 export function checkReplacement({ spec = GitSpec.create() }: FollowedStack, next: Secret): void {
-  if (next.spec?.annotations?.name === spec.gitSecret) remoteOf(spec.url, textOf(next));
-  else ageKeyIn(textOf(next));
+  const name = next.spec?.annotations?.name.toLowerCase();
+  if (name === spec.gitSecret.toLowerCase()) remoteOf(spec.url, textOf(next));
+  if (name === spec.decryptSecret.toLowerCase()) ageKeyIn(textOf(next));
+  if (name === spec.registrySecret.toLowerCase()) dockerConfigOf(textOf(next));
 }
 
 /** Throws a `ShoalError` that says what is missing. */
@@ -96,5 +101,6 @@ export function accessOf(view: ReadTx, followed: FollowedStack): Access {
     user,
     remote: remoteOf(spec.url, spec.gitSecret && read(spec.gitSecret)),
     ageKey: spec.decryptSecret && ageKeyIn(read(spec.decryptSecret)),
+    dockerConfig: spec.registrySecret && dockerConfigOf(read(spec.registrySecret)),
   };
 }

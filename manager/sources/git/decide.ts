@@ -1,74 +1,87 @@
-/** How the status of a followed stack changes. Pure. */
+/** The decisions about the commits of a followed stack. Pure. */
 import { ShoalError } from '#lib/errors';
 import { printable, shortened } from '#lib/text/printable';
 import type { ReleaseAbort } from '#manager/state/history/deployments';
 import {
   type Deployment,
+  DeploymentEnding,
   DeploymentState,
-  GitStatus,
+  type GitStatus,
+  Push,
   GitStatusState as State,
 } from '#proto/gen/swarm';
 import { isGitActor } from '#proto/model/events/actor';
 import { gitLimits } from '#proto/model/git/limits';
 import type { GitOutcome } from '#proto/model/git/order';
-import { msOfTimestamp } from '#proto/model/time';
+import { isOpen } from '#proto/model/git/status';
+import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 
 /** As many digits as git shows. */
 const commitDigitsMin = 7;
 
-const stateAfter: Readonly<Record<GitOutcome['result'], State>> = {
-  deployed: State.DEPLOYED,
-  refused: State.REFUSED,
-  failed: State.FAILED,
-  postponed: State.WAITING,
-};
-
-export function isOpen({ state }: GitStatus): boolean {
-  return state === State.WAITING || state === State.DEPLOYING;
+/**
+ * Whether a newer commit may replace this one. The time that it gets doubles with each commit that was
+ * replaced, so one finishes in the end, however long its build takes.
+ */
+export function maySupersede({ number, push, startedAt }: Deployment, nowMs: number): boolean {
+  const excess = (push?.superseded ?? 0) - gitLimits.supersededFreely;
+  const graceMs = excess < 0 ? 0 : gitLimits.graceMs * 2 ** excess;
+  return number === 0 && Math.abs(nowMs - msOfTimestamp(startedAt)) >= graceMs;
 }
 
-/** Undefined if the commit has its result. Any other commit counts as new, also an older one. */
-export function begun(status: GitStatus, commit: string): GitStatus | undefined {
-  if (commit !== status.commit) return GitStatus.create({ state: State.DEPLOYING, commit });
-  if (!isOpen(status)) return undefined;
-  return GitStatus.create({ state: State.DEPLOYING, commit, accepted: status.accepted });
-}
-
-export function ended(status: GitStatus, outcome: GitOutcome): GitStatus {
-  const { result, subject = '', error = '', warnings = [], output = '' } = outcome;
-  return {
-    ...status,
-    state: stateAfter[result],
-    subject: printable(subject, gitLimits.nameChars),
-    error: result === 'postponed' ? '' : shortened(error),
-    warnings: warnings.slice(0, gitLimits.warnings),
-    output: output.slice(-gitLimits.outputChars),
-  };
+/** The record with its final result. */
+export function ended(record: Deployment, outcome: GitOutcome, nowMs: number): Deployment {
+  const { result, error = '', after = record.after, pulls = false } = outcome;
+  const warnings = (outcome.warnings ?? [])
+    .slice(0, gitLimits.warnings)
+    .map(({ key, text }) => ({ key, text: printable(text) }));
+  const push = Push.create({ ...record.push, warnings, pulls });
+  const plain = { ...record, push, reportedAt: timestampOfMs(nowMs) };
+  const { PLAIN, REFUSED, CANCELLED } = DeploymentEnding;
+  if (result === 'deployed') {
+    return { ...plain, state: DeploymentState.SUCCEEDED, ending: PLAIN, error: '', after };
+  }
+  const failed = { ...plain, state: DeploymentState.FAILED };
+  if (record.ending === CANCELLED) return failed;
+  return { ...failed, ending: result === 'refused' ? REFUSED : PLAIN, error: shortened(error) };
 }
 
 /**
- * The result that a former leader could not store, from the stack's `records`. Without it, a finished
- * commit would be built again, or would undo the rollback of a user.
+ * The result of a rollout whose process is gone, given the stack's `last` deployment. Undefined if the
+ * commit must be deployed again, which finishes it or rolls it back.
  */
-export function lostOutcome(
-  status: GitStatus,
-  records: readonly Deployment[],
-): GitOutcome | undefined {
-  const later = records.filter(({ number }) => number > status.deployment);
-  const [own, last] = [later.find(({ commit }) => commit === status.commit), later.at(-1)];
-  if (!isOpen(status) || status.commit === '' || !own || !last) return undefined;
-  const subject = own.message;
-  if (own.state === DeploymentState.SUCCEEDED) return { result: 'deployed', subject };
+export function lostOutcome(own: Deployment, last: Deployment): GitOutcome | undefined {
+  // Whether the files pull is not known, and a needless sync changes nothing.
+  if (own.state === DeploymentState.SUCCEEDED) return { result: 'deployed', pulls: true };
+  if (own.ending === DeploymentEnding.CANCELLED) return { result: 'failed' };
   const isBack = last.state === DeploymentState.SUCCEEDED || !isGitActor(last.actor);
   if (last.restored === 0 || !isBack) return undefined;
-  return { result: 'failed', subject, error: own.error || `${last.actor} has rolled it back` };
+  return { result: 'failed', error: own.error || `${last.actor} has rolled it back` };
 }
 
-/** After `stack sync`. Throws unless `accept` is empty or names the refused commit. */
-export function synced(status: GitStatus, accept: string): GitStatus {
-  const { state, commit, warnings } = status;
-  const again = { ...status, state: State.WAITING, error: '', warnings: [], output: '' };
-  if (accept === '') return isOpen(status) || state === State.DEPLOYED ? status : again;
+/**
+ * After `stack sync`. `push` is from the record of the status, and `last` is the number of the stack's
+ * newest deployment. Throws unless `accept` is empty or names the refused commit.
+ */
+export function synced(
+  status: GitStatus,
+  push: Push | undefined,
+  last: number,
+  accept: string,
+): GitStatus {
+  const { state, commit } = status;
+  const again = {
+    ...status,
+    state: State.WAITING,
+    deployment: last,
+    error: '',
+    warnings: [],
+    output: '',
+  };
+  if (accept === '') {
+    if (state !== State.DEPLOYED) return isOpen(status) ? status : again;
+    return push?.pulls === true && last <= status.deployment ? again : status;
+  }
   if (state !== State.REFUSED) {
     throw new ShoalError('failed_precondition', 'no commit is refused: sync without --accept');
   }
@@ -76,7 +89,8 @@ export function synced(status: GitStatus, accept: string): GitStatus {
     const message = `the refused commit is ${commit}: sync without --accept to read its warnings`;
     throw new ShoalError('failed_precondition', message);
   }
-  return { ...again, accepted: [...status.accepted, ...warnings].slice(-gitLimits.accepted) };
+  const keys = push?.warnings.map(({ key }) => key) ?? [];
+  return { ...again, accepted: [...status.accepted, ...keys].slice(-gitLimits.accepted) };
 }
 
 /** As users see it, given the stack's `last` deployment. A release can outlast the commit that began it. */
@@ -94,10 +108,22 @@ export function shown(
       error: `${last.actor} has ${verb} the stack since`,
     };
   }
-  const isAborted = aborts.some(
-    ({ commit, atMs }) => commit === status.commit || atMs > msOfTimestamp(status.updatedAt),
-  );
-  return isAborted
+  return isAborted(aborts, status.commit, msOfTimestamp(status.updatedAt))
     ? { ...status, state: State.OVERRIDDEN, error: 'its release was aborted' }
     : status;
+}
+
+function isAborted(aborts: readonly ReleaseAbort[], commit: string, deployedMs: number): boolean {
+  return aborts.some((abort) => abort.commit === commit || abort.atMs > deployedMs);
+}
+
+/** Empty unless the newest deployment that has changed or confirmed the services has succeeded. */
+export function runningCommitOf(
+  records: readonly Deployment[],
+  aborts: readonly ReleaseAbort[],
+): string {
+  const hasSucceeded = ({ state }: Deployment): boolean => state === DeploymentState.SUCCEEDED;
+  const last = records.findLast((one) => one.number > 0 || (one.push && hasSucceeded(one)));
+  if (last === undefined || !hasSucceeded(last)) return '';
+  return isAborted(aborts, last.commit, msOfTimestamp(last.reportedAt)) ? '' : last.commit;
 }

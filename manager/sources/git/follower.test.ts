@@ -2,31 +2,18 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
-import { nullLogger } from '#lib/log';
-import { seededRandom } from '#lib/random';
-import { abortable, deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { gitHandlers } from '#manager/control/git/handlers';
-import {
-  addNode,
-  context,
-  createFixture,
-  errorWith,
-  serviceSpec,
-} from '#manager/control/testing/fixture';
-import { judgeFollowedStacks } from '#manager/health/problems/git';
+import { addNode, context, errorWith, serviceSpec } from '#manager/control/testing/fixture';
 import { watch } from '#manager/health/problems/testing/watch';
 import { newLeaderMs } from '#manager/health/problems/track';
 import { recordRemoval } from '#manager/state/history/deployments';
 import {
   Annotations,
-  BeginDeploymentRequest,
   DeploymentState,
-  type FollowedStack,
   GitSpec,
   NodeRole,
   Principal,
-  SecretSpec,
   Service,
   GitStatusState as State,
   Trust,
@@ -35,148 +22,13 @@ import {
 } from '#proto/gen/swarm';
 import { stackLabel } from '#proto/model/access/roles';
 import { users } from '#proto/model/access/users';
-import { followedStacks } from '#proto/model/git/followed';
 import { gitLimits } from '#proto/model/git/limits';
-import type { GitOutcome } from '#proto/model/git/order';
 import { obstacleFor } from '#proto/model/levels/obstacles';
 import { openProblems } from '#proto/model/problems';
-import { GitFollower, type GitRun } from './follower.ts';
 
-const url = 'https://git.test/shop.git';
-const [first, second] = ['a'.repeat(40), 'b'.repeat(40)];
-
-interface OpenRun extends GitRun {
-  readonly signal: AbortSignal;
-  end(outcome: GitOutcome): void;
-}
-
-class World {
-  readonly fixture = createFixture();
-  readonly control = this.fixture.control;
-  readonly runs: OpenRun[] = [];
-  /** Empty while the server is down. */
-  head = first;
-  #follower = this.#lead();
-
-  #lead(): GitFollower {
-    const follower = new GitFollower({
-      ...this.fixture.deps,
-      log: nullLogger,
-      gitRunner: {
-        look: async (_remote, ref, signal) => {
-          if (ref === 'silent') return abortable(deferred<string>().promise, signal);
-          if (this.head === '') throw new ShoalError('unavailable', 'down');
-          return this.head;
-        },
-        deploy: (run, signal) => {
-          const { promise, resolve } = deferred<GitOutcome>();
-          this.runs.push({ ...run, signal, end: resolve });
-          return abortable(promise, signal);
-        },
-      },
-    });
-    follower.start();
-    return follower;
-  }
-
-  get shop(): FollowedStack {
-    return must(followedStacks.get(this.fixture.store.view, 'shop'), 'it follows');
-  }
-
-  get problems(): string[] {
-    return judgeFollowedStacks(this.fixture.store.view).flatMap(
-      ({ problem }) => problem?.kind ?? [],
-    );
-  }
-
-  async pass(ms: number = gitLimits.periodMs): Promise<void> {
-    await this.fixture.clock.advanceAsync(ms);
-    for (let turn = 0; turn < 8; turn++) await this.fixture.clock.advanceAsync(1);
-  }
-
-  async elect(): Promise<void> {
-    await this.#follower.stop();
-    this.#follower = this.#lead();
-    await this.pass(0);
-  }
-
-  async follow(more: Partial<GitSpec> = {}, userId = '', stack = 'shop'): Promise<void> {
-    const principal = userId === '' ? undefined : Principal.create({ userId });
-    await this.control.followStack(
-      { stack, spec: GitSpec.create({ url, ...more }), principal },
-      context,
-    );
-    await this.pass(0);
-  }
-
-  async sync(accept = ''): Promise<void> {
-    await this.control.syncStack({ stack: 'shop', accept }, context);
-    await this.pass(0);
-  }
-
-  async end(result: GitOutcome['result'], ...warnings: string[]): Promise<void> {
-    this.runs.at(-1)?.end({ result, warnings, error: 'why' });
-    await this.pass(0);
-  }
-
-  async setUser(id: string, role?: string): Promise<void> {
-    const user =
-      role === undefined
-        ? undefined
-        : User.create({ spec: UserSpec.create({ name: 'olga', role, stacks: ['shop'] }) });
-    await this.fixture.store.update((tx) => users.put(tx, id, user));
-    await this.pass(0);
-  }
-
-  async setSecret(name: string, text: string): Promise<string> {
-    const annotations = Annotations.create({ name, labels: { [stackLabel]: name.slice(0, 4) } });
-    const spec = SecretSpec.create({ annotations, data: Buffer.from(text) });
-    return (await this.control.createSecret({ spec, replace: true }, context)).secret?.id ?? '';
-  }
-
-  async record(
-    actor: string,
-    init: Partial<BeginDeploymentRequest>,
-    state: DeploymentState,
-  ): Promise<void> {
-    const request = BeginDeploymentRequest.create({ stack: 'shop', ...init });
-    await this.control.beginDeployment(request, { ...context, actor });
-    await this.control.reportDeployment({ ...request, state, error: '' }, context);
-  }
-}
+import { first, second, url, World } from './testing/world.ts';
 
 describe('git follower', () => {
-  test('random pushes, outages and elections → one run at a time, and none for a commit that has its result', async () => {
-    for (let seed = 1; seed <= 10; seed++) {
-      const [world, random] = [new World(), seededRandom(seed)];
-      const pick = <T>(...all: T[]): T => all[Math.floor(random.fraction() * all.length)] as T;
-      let finished = '';
-      await world.follow();
-      const end = async (result: GitOutcome['result']): Promise<void> => {
-        const [run, ...others] = world.runs.splice(0).filter(({ signal }) => !signal.aborted);
-        assert.deepEqual(others, [], `seed ${seed}`);
-        if (run && result !== 'postponed') finished = run.order.commit;
-        run?.end({ result });
-        await world.pass(0);
-      };
-      for (let step = 0; step < 40; step++) {
-        world.head = pick(world.head, world.head, first, second, '');
-        await pick(
-          () => world.pass(),
-          () => world.elect(),
-          () => end(pick('deployed', 'failed', 'refused', 'postponed')),
-        )();
-        for (const { order } of world.runs) assert.notEqual(order.commit, finished, `seed ${seed}`);
-        if (world.runs.length > 0) finished = '';
-      }
-      world.head = 'c'.repeat(40);
-      await end('failed');
-      await world.pass();
-      await end('deployed');
-      assert.deepEqual([finished, world.problems], [world.head, []], `seed ${seed}`);
-    }
-  });
-
   test('servers that never answer → another stack deploys', async () => {
     const world = new World();
     for (let index = 0; index < 10; index++) await world.follow({ ref: 'silent' }, '', `s${index}`);
@@ -279,7 +131,7 @@ describe('git follower: obstacles', () => {
     assert.equal(world.shop.obstacle, 'down');
     world.head = first;
     await world.pass();
-    assert.deepEqual([world.shop.status?.state, world.shop.obstacle], [State.DEPLOYING, '']);
+    assert.deepEqual([world.runs.length, world.shop.obstacle], [1, '']);
   });
 });
 
@@ -287,7 +139,8 @@ describe('git follower: interruptions', () => {
   test('a new leader → keeps a finished deployment', async () => {
     const world = new World();
     await world.follow();
-    await world.record('git:local:m1', { number: 1, commit: first }, DeploymentState.SUCCEEDED);
+    const id = world.shop.openId;
+    await world.record('git:local:m1', { id, number: 1, commit: first }, DeploymentState.SUCCEEDED);
     await world.elect();
     assert.deepEqual([world.runs.length, world.shop.status?.state], [1, State.DEPLOYED]);
   });
@@ -295,12 +148,13 @@ describe('git follower: interruptions', () => {
   test('a new leader → keeps the rollback of a user', async () => {
     const world = new World();
     await world.follow();
-    await world.record('git:local:m1', { number: 2, commit: first }, DeploymentState.RUNNING);
+    const id = world.shop.openId;
+    await world.record('git:local:m1', { id, number: 2, commit: first }, DeploymentState.RUNNING);
     await world.record('user:ann', { number: 3, restored: 1 }, DeploymentState.RUNNING);
     await world.elect();
     assert.deepEqual(
       [world.runs.length, world.shop.status?.error],
-      [1, 'user:ann has rolled it back'],
+      [1, 'user:ann has rolled the stack back'],
     );
   });
 
@@ -421,7 +275,7 @@ test('a manager does not answer → it is not taken for one with all programs', 
   };
   const { listFollowedStacks } = gitHandlers({ ...world.fixture.deps, agentOf });
   const { lacks } = await must(listFollowedStacks, 'it is served')(
-    { stack: '', checkManagers: true },
+    { stack: '', checkManagers: true, withoutOutput: true },
     context,
   );
   assert.equal(lacks?.at(-1)?.isSilent, true);

@@ -1,25 +1,38 @@
 /**
- * The leader's loop for stacks that follow a repository. Each stack has at most one check under way,
- * which asks for the branch's commit and deploys it if it is new. No check waits for another's server.
+ * The leader's loop for stacks that follow a repository. A check asks for the branch's commit, and opens
+ * a deployment if it is new. A run carries that out, while the checks go on. No stack waits for another's server.
  */
+
 import { explain, ShoalError } from '#lib/errors';
 import type { Remote } from '#lib/git/remote';
+import { newId } from '#lib/ids';
 import { Limiter } from '#lib/limiter';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import { printable } from '#lib/text/printable';
-import { storedDeployments } from '#manager/state/history/deployments';
 import { type RandomLoopDeps, wakeOn } from '#manager/state/loop/leader-loop';
-import type { ReadTx } from '#manager/state/store/types';
-import { type FollowedStack, GitSpec, GitStatus, GitStatusState } from '#proto/gen/swarm';
+import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import {
+  type Deployment,
+  type FollowedStack,
+  GitSpec,
+  GitStatus,
+  GitStatusState,
+} from '#proto/gen/swarm';
 import type { Caller } from '#proto/model/access/callers';
 import { deepEqual } from '#proto/model/equal';
-import { gitActor } from '#proto/model/events/actor';
 import { followedStacks } from '#proto/model/git/followed';
 import { gitLimits } from '#proto/model/git/limits';
 import type { GitOrder, GitOutcome } from '#proto/model/git/order';
-import { timestampOfMs } from '#proto/model/time';
-import { accessOf, ownerOf } from './access.ts';
-import { begun, ended, isOpen, lostOutcome } from './decide.ts';
+import { isOpen } from '#proto/model/git/status';
+import { type Access, accessOf, ownerOf } from './access.ts';
+import {
+  changeFollowed,
+  finishPush,
+  followedOf,
+  followHead,
+  openPush,
+  postpone,
+  reopen,
+} from './pushes.ts';
 
 export interface GitRun {
   readonly order: GitOrder;
@@ -30,7 +43,7 @@ export interface GitRun {
 
 /** Once a signal aborts, the work changes nothing more. A rejected call is repeated later. */
 export interface GitRunner {
-  /** Returns the commit of a branch or tag. */
+  /** Returns the commit of a branch or tag. Throws `not_found` if the repository has none. */
   look(remote: Remote, ref: string, signal: AbortSignal): Promise<string>;
   deploy(run: GitRun, signal: AbortSignal): Promise<GitOutcome>;
 }
@@ -39,18 +52,18 @@ export interface GitFollowerDeps extends RandomLoopDeps {
   readonly gitRunner: GitRunner;
 }
 
-interface Check {
-  /** The check is aborted when `basisOf` returns something else. */
+/** The work for one stack. It is aborted and made again when `basisOf` returns something else. */
+interface Track {
+  readonly stack: string;
   readonly basis: unknown;
   readonly abort: AbortController;
-  readonly done: Promise<void>;
-}
-
-interface Turn {
-  /** On the monotonic clock. */
-  readonly dueMs: number;
-  /** The count of requests at the last check. */
-  readonly asked: number;
+  /** The time of the next check, on the monotonic clock. */
+  dueMs: number;
+  /** The count of requests when the last check began, and at the last one that has succeeded. */
+  asked: number;
+  checked: number;
+  isChecking: boolean;
+  run?: { readonly id: string; readonly abort: AbortController } | undefined;
 }
 
 const cancelled = new ShoalError('cancelled', 'the check is cancelled');
@@ -64,21 +77,14 @@ function basisOf(view: ReadTx, stack: string): unknown {
   return followed && [followed.id, isActive(followed), ownerOf(view, followed)];
 }
 
-/** Notes the time, and which deployments are older than the status. */
-export function stamped(view: ReadTx, stack: string, status: GitStatus, nowMs: number): GitStatus {
-  const deployment = storedDeployments(view, stack).at(-1)?.number ?? 0;
-  return { ...status, deployment, updatedAt: timestampOfMs(nowMs) };
-}
-
 export class GitFollower extends ReconcileLoop {
   readonly #deps: GitFollowerDeps;
   readonly #runs = new Limiter(gitLimits.runsAtOnce);
   /** Postponed commits share one of the runs, so that stalled downloads cannot take them all. */
   readonly #retries = new Limiter(1);
   /** By the name of the stack. */
-  readonly #checks = new Map<string, Check>();
-  /** By the id of the settings. */
-  readonly #turns = new Map<string, Turn>();
+  readonly #tracks = new Map<string, Track>();
+  readonly #pending = new Set<Promise<void>>();
 
   constructor(deps: GitFollowerDeps) {
     super({
@@ -90,93 +96,157 @@ export class GitFollower extends ReconcileLoop {
   }
 
   override async stop(): Promise<void> {
-    for (const { abort } of this.#checks.values()) abort.abort(cancelled);
     await super.stop();
-    await Promise.all([...this.#checks.values()].map(({ done }) => done));
+    for (const track of this.#tracks.values()) this.#drop(track);
+    await Promise.all(this.#pending);
+  }
+
+  #drop({ stack, abort, run }: Track): void {
+    abort.abort(cancelled);
+    run?.abort.abort(cancelled);
+    this.#tracks.delete(stack);
   }
 
   #round(): number {
     const { store, clock } = this.#deps;
-    for (const [stack, { basis, abort }] of this.#checks) {
-      if (!deepEqual(basis, basisOf(store.view, stack))) abort.abort(cancelled);
+    for (const track of this.#tracks.values()) {
+      if (!deepEqual(track.basis, basisOf(store.view, track.stack))) this.#drop(track);
     }
-    const active = followedStacks.all(store.view).filter(isActive);
-    const ids = new Set(active.map(({ id }) => id));
-    for (const id of this.#turns.keys()) if (!ids.has(id)) this.#turns.delete(id);
     let nextMs = Infinity;
-    for (const followed of active.filter(({ stack }) => !this.#checks.has(stack))) {
-      const turn = this.#turns.get(followed.id) ?? this.#firstTurn(followed);
-      this.#turns.set(followed.id, turn);
-      if (turn.asked < followed.asked || turn.dueMs <= clock.monotonic()) this.#begin(followed);
-      else nextMs = Math.min(nextMs, turn.dueMs);
+    for (const followed of followedStacks.all(store.view).filter(isActive)) {
+      const track = this.#tracks.get(followed.stack) ?? this.#addTrack(followed);
+      if (track.run?.id !== followed.openId) track.run?.abort.abort(cancelled);
+      if (track.isChecking) continue;
+      if (track.asked < followed.asked || track.dueMs <= clock.monotonic()) {
+        this.#watch(track, this.#check(track, followed));
+      } else nextMs = Math.min(nextMs, track.dueMs);
     }
     return clock.now() + Math.ceil(nextMs - clock.monotonic());
   }
 
   /** A new leader goes on with open work at once, and spreads the other checks. */
-  #firstTurn({ status = GitStatus.create(), answered }: FollowedStack): Turn {
-    const { clock, random } = this.#deps;
+  #addTrack({ stack, status = GitStatus.create(), answered }: FollowedStack): Track {
+    const { store, clock, random } = this.#deps;
     const waitMs = isOpen(status) ? 0 : gitLimits.periodMs * random.fraction();
-    return { dueMs: clock.monotonic() + waitMs, asked: answered };
+    const track = {
+      stack,
+      basis: basisOf(store.view, stack),
+      abort: new AbortController(),
+      dueMs: clock.monotonic() + waitMs,
+      asked: answered,
+      checked: answered,
+      isChecking: false,
+    };
+    this.#tracks.set(stack, track);
+    return track;
   }
 
-  #begin(followed: FollowedStack): void {
-    const { store, clock, log } = this.#deps;
-    const { id, stack, asked } = followed;
-    const abort = new AbortController();
-    const { signal } = abort;
-    const basis = basisOf(store.view, stack);
-    const save = (change: Partial<FollowedStack>): Promise<void> =>
-      store.update((tx) => {
-        const stored = followedStacks.get(tx, stack);
-        if (!stored || signal.aborted || !deepEqual(basis, basisOf(tx, stack))) throw cancelled;
-        followedStacks.put(tx, stack, { ...stored, ...change });
-      });
-    this.#turns.set(id, { dueMs: clock.monotonic() + gitLimits.periodMs, asked });
-    const done = this.#check(followed, save, signal)
-      .catch((error: unknown) => ({ obstacle: printable(explain(error)) }))
-      .then((change) => save({ obstacle: '', ...change, answered: asked }))
+  /** The next check repeats work whose result could not be stored. */
+  #watch({ stack }: Track, work: Promise<void>): void {
+    const done = work
       .catch((error: unknown) => {
-        log.debug('the check of a repository has no result', { stack, reason: explain(error) });
+        this.#deps.log.debug('the work for a repository has no result', {
+          stack,
+          reason: explain(error),
+        });
       })
       .finally(() => {
-        if (signal.aborted) this.#turns.delete(id);
-        this.#checks.delete(stack);
+        this.#pending.delete(done);
         this.wake();
       });
-    this.#checks.set(stack, { basis, abort, done });
+    this.#pending.add(done);
   }
 
-  /** Returns what is left to save. */
-  async #check(
-    followed: FollowedStack,
-    save: (change: Partial<FollowedStack>) => Promise<void>,
-    signal: AbortSignal,
-  ): Promise<Partial<FollowedStack>> {
-    const { store, clock, gitRunner, log } = this.#deps;
-    const { stack, owner, spec = GitSpec.create() } = followed;
-    const stored = (): GitStatus =>
-      followedStacks.get(store.view, stack)?.status ?? GitStatus.create();
-    const stamp = (status: GitStatus): GitStatus => stamped(store.view, stack, status, clock.now());
-    const { remote, user, ageKey } = accessOf(store.view, followed);
-    const commit = await gitRunner.look(remote, spec.ref, signal);
-    const lost = lostOutcome(stored(), storedDeployments(store.view, stack));
-    if (lost !== undefined) await save({ status: stamp(ended(stored(), lost)) });
-    const next = begun(stored(), commit);
-    if (next === undefined) return {};
-    const status = stamp(next);
-    const isRetry =
-      followed.obstacle !== '' && followed.status?.commit === commit && isOpen(followed.status);
-    // The obstacle of a retry stays until its result, so that its problem does not flap.
-    await save({ status, obstacle: isRetry ? followed.obstacle : '' });
-    const order = { stack, spec, commit, ageKey, accepted: status.accepted };
-    const run = { order, remote, user, actor: gitActor(owner) };
+  #save<T>({ stack, basis, abort }: Track, body: (tx: WriteTx) => T): Promise<T> {
+    return this.#deps.store.update((tx) => {
+      if (abort.signal.aborted || !deepEqual(basis, basisOf(tx, stack))) throw cancelled;
+      return body(tx);
+    });
+  }
+
+  async #check(track: Track, followed: FollowedStack): Promise<void> {
+    const { store, clock, random, gitRunner } = this.#deps;
+    const { stack, asked, spec = GitSpec.create() } = followed;
+    Object.assign(track, {
+      asked,
+      isChecking: true,
+      dueMs: clock.monotonic() + gitLimits.periodMs,
+    });
+    try {
+      const access = accessOf(store.view, followed);
+      const commit = await gitRunner.look(access.remote, spec.ref, track.abort.signal);
+      const idle = await this.#save(track, (tx) => {
+        // The answer may be older than a sync or a rollback, for which another check follows.
+        if (followedOf(tx, stack).asked !== asked) return undefined;
+        const runningId = track.run?.id;
+        followHead(tx, {
+          stack,
+          commit,
+          runningId,
+          nowMs: clock.now(),
+          newId: () => newId(random),
+        });
+        track.checked = asked;
+        const open = openPush(tx, stack);
+        return open?.id === runningId ? undefined : open;
+      });
+      if (idle && !track.abort.signal.aborted) this.#watch(track, this.#run(track, idle, access));
+    } catch (error) {
+      await this.#save(track, (tx) => {
+        // A commit that is being deployed no longer needs the server.
+        if (track.run?.id !== followedOf(tx, stack).openId)
+          postpone(tx, stack, explain(error), asked);
+      });
+    } finally {
+      track.isChecking = false;
+    }
+  }
+
+  async #run(track: Track, record: Deployment, access: Access): Promise<void> {
+    const { store, gitRunner, log } = this.#deps;
+    const { stack, id, commit, actor, push } = record;
+    const { spec = GitSpec.create(), obstacle, asked } = followedOf(store.view, stack);
+    const { remote, user, ...keys } = access;
+    const order = { stack, id, spec, commit, ...keys, accepted: push?.accepted ?? [] };
+    const run = { id, abort: new AbortController() };
+    const { signal } = run.abort;
+    track.run?.abort.abort(cancelled);
+    track.run = run;
     const deploy = (): Promise<GitOutcome> =>
-      this.#runs.run(() => gitRunner.deploy(run, signal), signal);
-    const outcome = await (isRetry ? this.#retries.run(deploy, signal) : deploy());
-    const { result, error = '' } = outcome;
-    log.info('a stack has followed its repository', { stack, commit, result });
-    if (result !== 'postponed') return { status: stamp(ended(status, outcome)) };
-    return { status: ended(status, outcome), obstacle: printable(error) };
+      this.#runs.run(() => gitRunner.deploy({ order, remote, user, actor }, signal), signal);
+    try {
+      const outcome = await (obstacle === '' ? deploy() : this.#retries.run(deploy, signal)).catch(
+        (error: unknown): GitOutcome => ({ result: 'postponed', error: explain(error) }),
+      );
+      signal.throwIfAborted();
+      log.info('a stack has followed its repository', { stack, commit, result: outcome.result });
+      await this.#save(track, (tx) => {
+        const open = openPush(tx, stack);
+        if (open?.id === id) this.#finish(tx, track, open, outcome, asked);
+      });
+    } finally {
+      if (track.run === run) track.run = undefined;
+    }
+  }
+
+  /** Stores the outcome, and sets the next check. `began` is the count of requests before the run. */
+  #finish(tx: WriteTx, track: Track, open: Deployment, outcome: GitOutcome, began: number): void {
+    const { clock } = this.#deps;
+    const { stack, commit } = open;
+    const { asked, head } = followedOf(tx, stack);
+    track.run = undefined;
+    if (outcome.result === 'postponed') {
+      postpone(tx, stack, outcome.error ?? '', track.asked);
+      return;
+    }
+    finishPush(tx, open, outcome, clock.now());
+    // A sync during the run may be about an image that was pushed after the run had looked it up.
+    const pullsAgain = outcome.pulls === true && asked > began;
+    if (pullsAgain) reopen(tx, stack);
+    if (openPush(tx, stack) !== undefined) {
+      const waitMs = asked > began ? 0 : gitLimits.imagePeriodMs;
+      track.dueMs = Math.min(track.dueMs, clock.monotonic() + waitMs);
+    } else if (pullsAgain || head !== commit || track.checked < asked) track.dueMs = 0;
+    else changeFollowed(tx, stack, { answered: asked });
   }
 }

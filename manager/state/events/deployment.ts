@@ -1,15 +1,18 @@
 /** The events of deployments, and the attributes that name a version. */
 import { printable } from '#lib/text/printable';
-import { deployments, storedDeployment } from '#manager/state/history/deployments';
+import { deployments, storedDeployment } from '#manager/state/history/records';
 import { serviceRevisions, storedRevisions } from '#manager/state/history/storage';
 import type { ReadTx } from '#manager/state/store/types';
-import type { Deployment, Service, StoreRecord } from '#proto/gen/swarm';
+import { type Deployment, DeploymentState, type Service, type StoreRecord } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { deploymentStates } from '#proto/model/revision/deployment';
 import type { ResourceChange } from './storage.ts';
 
 function versionAttributes({ number, commit }: Deployment): Record<string, string> {
-  return { deployment: String(number), ...(commit && { commit: printable(commit) }) };
+  return {
+    ...(number > 0 && { deployment: String(number) }),
+    ...(commit && { commit: printable(commit) }),
+  };
 }
 
 /** Empty unless a deployment has just given the service its spec. */
@@ -29,7 +32,7 @@ export function deploymentAttributes(
   return record === undefined ? {} : versionAttributes(record);
 }
 
-/** A deployment has an event when it begins and when it ends. */
+/** A deployment has an event when it gets its number and when it ends. Without a number, only if it fails. */
 export function deploymentEvent({
   kind,
   object,
@@ -38,6 +41,7 @@ export function deploymentEvent({
   const record = deployments.of(object);
   const { stack, state, restored, message, error } = record;
   if (kind === 'remove' || (previous && deployments.of(previous).state === state)) return undefined;
+  if (record.number === 0 && state !== DeploymentState.FAILED) return undefined;
   const attributes = {
     name: stack,
     state: deploymentStates[state] ?? '',

@@ -1,106 +1,24 @@
-/**
- * The records of a stack's deployments. The newest one is also a lease: while its client reports, no
- * other deployment of the stack begins. A rollback may take over, because it ends an outage.
- */
-import { ShoalError } from '#lib/errors';
+/** Relates the deployments of a stack to its services: what they have removed, and what tasks run. */
+
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import {
-  type BeginDeploymentRequest,
-  Deployment,
   type DeploymentMark,
   ReleaseStatusState,
-  type ReportDeploymentRequest,
   type Service,
   type ServiceRevision,
-  DeploymentState as State,
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { followedStacks, paused } from '#proto/model/git/followed';
-import { refusedAs } from '#proto/model/reasons/refusals';
-import { leaseMs } from '#proto/model/revision/deployment';
-import { StoredKind } from '#proto/model/stored/stored-kind';
-import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
-import { deploymentsMax } from './limits.ts';
+import { msOfTimestamp } from '#proto/model/time';
+import {
+  allDeployments,
+  putDeployment,
+  removeDeployment,
+  storedDeployment,
+  storedDeployments,
+} from './records.ts';
 import { listRevisions } from './revisions.ts';
-import { numberedId, putRevision, removeRevisions } from './storage.ts';
-
-export const deployments = new StoredKind('shoal.deployment', Deployment);
-
-function keyOf({ stack, number }: Pick<Deployment, 'stack' | 'number'>): string {
-  return numberedId(stack, number);
-}
-
-export function storedDeployment(
-  view: ReadTx,
-  stack: string,
-  number: number,
-): Deployment | undefined {
-  return deployments.get(view, keyOf({ stack, number }));
-}
-
-/** Oldest first. */
-export function storedDeployments(view: ReadTx, stack: string): Deployment[] {
-  const resources = view.resource.withIdPrefix(deployments.idOf(`${stack}@`));
-  return resources.map((resource) => deployments.of(resource));
-}
-
-/** A client reports the error before it begins an automatic rollback. */
-function cutOff(record: Deployment): Deployment {
-  if (record.state !== State.RUNNING) return record;
-  return { ...record, state: record.error === '' ? State.INTERRUPTED : State.FAILED };
-}
-
-/** A report from the far future was stamped by a leader with another clock, and proves nothing. */
-function holdsLease({ state, reportedAt }: Deployment, nowMs: number): boolean {
-  return state === State.RUNNING && Math.abs(nowMs - msOfTimestamp(reportedAt)) < leaseMs;
-}
-
-export function listDeployments(view: ReadTx, stack: string, nowMs: number): Deployment[] {
-  return storedDeployments(view, stack).map((one) => (holdsLease(one, nowMs) ? one : cutOff(one)));
-}
-
-function outOfSequence(message: string): ShoalError {
-  return new ShoalError('already_exists', message, { details: refusedAs('out-of-sequence') });
-}
-
-export function beginDeployment(tx: WriteTx, request: BeginDeploymentRequest, nowMs: number): void {
-  const earlier = storedDeployments(tx, request.stack);
-  const last = earlier.at(-1);
-  if (last !== undefined) {
-    if (request.number <= last.number || (request.restored === 0 && holdsLease(last, nowMs))) {
-      throw outOfSequence(
-        `${last.actor} has begun deployment ${last.number} of stack ${last.stack}: try again`,
-      );
-    }
-    deployments.put(tx, keyOf(last), cutOff(last));
-  }
-  for (const old of earlier.slice(0, 1 - deploymentsMax))
-    deployments.put(tx, keyOf(old), undefined);
-  const now = timestampOfMs(nowMs);
-  const record = Deployment.create({
-    ...request,
-    actor: tx.actor,
-    startedAt: now,
-    reportedAt: now,
-  });
-  deployments.put(tx, keyOf(record), record);
-}
-
-/** A lease that has expired is renewed, unless another deployment has begun. */
-export function reportDeployment(
-  tx: WriteTx,
-  report: ReportDeploymentRequest,
-  nowMs: number,
-): void {
-  const { stack, number } = report;
-  const record = storedDeployment(tx, stack, number);
-  if (record?.state !== State.RUNNING) {
-    const last = storedDeployments(tx, stack).at(-1);
-    const why = last ? `the newest is ${last.number}, by ${last.actor}` : 'the stack was removed';
-    throw outOfSequence(`deployment ${number} of stack ${stack} has been ended: ${why}`);
-  }
-  deployments.put(tx, keyOf(record), { ...record, ...report, reportedAt: timestampOfMs(nowMs) });
-}
+import { putRevision, removeRevisions } from './storage.ts';
 
 /**
  * Call after the removal of a service. If a deployment has removed it, its revisions stay for a
@@ -117,16 +35,16 @@ export function recordRemoval(tx: WriteTx, service: Service, mark?: DeploymentMa
     );
     for (const revision of unsaved) putRevision(tx, id, revision);
     const removed = { ...record.removed, [id]: spec?.annotations?.name ?? '' };
-    deployments.put(tx, keyOf(record), { ...record, removed });
+    putDeployment(tx, { ...record, removed });
     return;
   }
   removeRevisions(tx, id);
-  const records = storedDeployments(tx, stack);
+  const records = allDeployments(tx, stack);
   const followed = followedStacks.get(tx, stack);
   if ((records.length === 0 && !followed) || servicesOf(tx, stack).length > 0) return;
   // The next commit must not bring back what `docker stack rm` has removed.
   followedStacks.put(tx, stack, followed && paused(followed, 'its services were removed'));
-  for (const each of records) deployments.put(tx, keyOf(each), undefined);
+  for (const each of records) removeDeployment(tx, each);
 }
 
 /** Whether a rollback of the stack would undo the service's last change. */
@@ -155,7 +73,7 @@ export function releaseAborts(view: ReadTx, stack: string): ReleaseAbort[] {
   });
 }
 
-function servicesOf(view: ReadTx, stack: string): Service[] {
+export function servicesOf(view: ReadTx, stack: string): Service[] {
   return view.service.all().filter(({ spec }) => stackOf(spec?.annotations) === stack);
 }
 

@@ -12,3 +12,9 @@ export const historyBytesMax = 512 * 1024;
 export const keptSpecBytesMax = 128 * 1024;
 /** The records of one stack. Older deployments could not be restored from the revisions. */
 export const deploymentsMax = revisionsMax;
+/** Those without a number are counted apart, so that failed builds push out no target of a rollback. */
+export const unnumberedMax = 20;
+/** The logs of all deployments, on the disk of each manager. The oldest go first. */
+export const logsBytesMax = 256_000_000;
+/** A stack whose first build has failed has no service, with whose removal its records would go. */
+export const unnumberedMsMax = 30 * 86_400_000;

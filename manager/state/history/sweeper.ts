@@ -6,7 +6,7 @@
 import { LeaderLoop, type LeaderLoopDeps } from '#manager/state/loop/leader-loop';
 import type { Change, ReadTx } from '#manager/state/store/types';
 import type { Resource } from '#proto/gen/swarm';
-import { deployments } from './deployments.ts';
+import { deployments } from './records.ts';
 import { serviceIdOf, serviceRevisions } from './storage.ts';
 
 function releasesHistory({ table, kind, object }: Change): boolean {

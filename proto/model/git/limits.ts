@@ -7,6 +7,13 @@ export const gitLimits = {
   /** For the server to name its commit. */
   lookMs: 20_000,
   fetchMs: 120_000,
+  /** For a pipeline to test a commit and push its images, unless the user sets another time. */
+  imageWaitMs: 1_800_000,
+  imageWaitMsMax: 86_400_000,
+  imagePeriodMs: 20_000,
+  /** After this many superseded commits in a row, the next has time to finish. That doubles each time. */
+  supersededFreely: 2,
+  graceMs: 300_000,
   /** For the tasks to start. It leaves time for a rollback. */
   waitMs: 1_800_000,
   /** For one commit, with its builds and its rollback. */

@@ -1,23 +1,29 @@
 /** What the leader asks of the process that deploys a commit, and its answer. Both travel as JSON. */
-import type { GitSpec } from '#proto/gen/swarm';
+import type { GitSpec, PlanWarning } from '#proto/gen/swarm';
 
 export interface GitOrder {
   readonly stack: string;
+  /** That of the deployment's record. */
+  readonly id: string;
   readonly spec: GitSpec;
   readonly commit: string;
-  /** The warnings that do not stop the deployment. */
+  /** The keys of the warnings that do not stop the deployment. */
   readonly accepted: readonly string[];
   /** Empty if nothing is decrypted. */
   readonly ageKey: string;
+  /** The logins at registries, as in Docker's config.json. May be empty. */
+  readonly dockerConfig: string;
 }
 
 export interface GitOutcome {
-  /** `postponed` says nothing about the commit, which is tried again. */
-  readonly result: 'deployed' | 'refused' | 'failed' | 'postponed';
-  readonly subject?: string;
+  /** After `postponed` and `no-image`, the commit is tried again. */
+  readonly result: 'deployed' | 'refused' | 'failed' | 'postponed' | 'no-image';
   readonly error?: string;
-  readonly warnings?: readonly string[];
-  readonly output?: string;
+  readonly warnings?: readonly PlanWarning[];
+  /** The number of the newest deployment that the plan has seen. */
+  readonly after?: number;
+  /** Whether the same commit can get other images later. */
+  readonly pulls?: boolean;
 }
 
 /** The process's own files. No other process sees this directory. */

@@ -1,6 +1,8 @@
 /** Validates the settings of a followed stack, and says which programs they need. */
-import { transportOf } from '#lib/git/remote';
+
+import { isNewUrlForm, transportOf } from '#lib/git/remote';
 import type { ProgramName } from '#lib/process/programs';
+import { parseDurationMs } from '#lib/text/duration';
 import type { GitSpec } from '#proto/gen/swarm';
 import { invalid } from '../validate/common.ts';
 import { gitLimits } from './limits.ts';
@@ -39,6 +41,35 @@ export function validateGitSpec(stack: string, spec: GitSpec): void {
   checkTexts('Profiles', spec.profiles);
   checkTexts('GitSecret', [spec.gitSecret]);
   checkTexts('DecryptSecret', [spec.decryptSecret]);
+  checkTexts('RegistrySecret', [spec.registrySecret]);
+  checkTexts('ImageWait', [spec.imageWait]);
+  if (!hasValidWait(spec))
+    throw invalid('ImageWait', 'want a duration from 0s to 24h, such as 45m');
+}
+
+function hasValidWait(spec: GitSpec): boolean {
+  try {
+    return imageWaitMsOf(spec) >= 0 && imageWaitMsOf(spec) <= gitLimits.imageWaitMsMax;
+  } catch {
+    return false;
+  }
+}
+
+export function imageWaitMsOf({ imageWait }: GitSpec): number {
+  return imageWait === '' ? gitLimits.imageWaitMs : parseDurationMs(imageWait);
+}
+
+export function secretNamesOf(spec: GitSpec | undefined): string[] {
+  return spec ? [spec.gitSecret, spec.decryptSecret, spec.registrySecret].filter(Boolean) : [];
+}
+
+export function isFullRef(ref: string): boolean {
+  return /^refs\/(heads|tags)\//.test(ref);
+}
+
+/** Whether a leader of 0.5.0 would drop or refuse a part of the settings. */
+export function hasNewOptions({ url, ref, registrySecret, imageWait }: GitSpec): boolean {
+  return registrySecret !== '' || imageWait !== '' || isFullRef(ref) || isNewUrlForm(url);
 }
 
 export function programsFor({ url, decryptSecret, build }: GitSpec): ProgramName[] {

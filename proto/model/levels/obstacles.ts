@@ -1,4 +1,5 @@
 /** Finds what the swarm uses now, and a manager that lacks the feature would break as the leader. */
+
 import { hasOverrides, providerSettings, rulesOf } from '../access/trust.ts';
 import { type ClusterView, hasAlerts, swarmLabels } from '../alerts/records.ts';
 import { backupTargets } from '../backups/targets.ts';
@@ -6,6 +7,7 @@ import { dashboardIn } from '../dashboard/site.ts';
 import { usesCloudflare } from '../edge/acme-settings.ts';
 import { floatingPolicyOf } from '../edge/floating.ts';
 import { followedStacks } from '../git/followed.ts';
+import { hasNewOptions } from '../git/spec.ts';
 import { allowedIn, needsHostAccess, type PolicyView } from '../host-access/policy.ts';
 import { rulesIn } from '../images/signatures.ts';
 import { defaultGatewayRange, gatewayRangeOf, type NetworkView } from '../mesh/gateway-range.ts';
@@ -67,6 +69,9 @@ const obstacles: Record<NeededFeature, Obstacle> & Partial<Record<Feature, Obsta
     ignored('a rule has --only-scopes or --redirect-host'),
   followedStacks: (view) =>
     followedStacks.resources(view).length > 0 && ignored('a stack follows a repository'),
+  gitOptions: (view) =>
+    followedStacks.all(view).some(({ spec }) => spec && hasNewOptions(spec)) &&
+    ignored('a stack follows its repository with newer options'),
   dashboardHost: (view) =>
     dashboardIn(view) !== undefined && ignored('the swarm has a host for its dashboard'),
   gatewayRange: (view) =>

@@ -78,6 +78,8 @@ const levels = {
   carriedFiles: 6,
   /** The node follows the leader's verdict on which nodes are less fit. */
   fitness: 6,
+  /** `--registry-secret`, `--image-wait`, full names of refs, and a user in the URL. */
+  gitOptions: 6,
   /** Unverified addresses exclude, and a rule remembers which logins its exclusions have ended. */
   lastingExclusions: 6,
   /** `--only-scopes` and `--redirect-host`. */

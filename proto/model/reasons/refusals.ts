@@ -7,6 +7,7 @@ import { legacyRefusal } from './legacy.ts';
 
 export type RefusalCode =
   | 'being-removed'
+  | 'cancelled'
   | 'leader-lost'
   | 'no-image'
   | 'not-drained'

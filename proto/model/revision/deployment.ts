@@ -10,10 +10,31 @@ export const deploymentStates = [
   'interrupted',
 ] as const;
 
+/** By the number of `Deployment.Phase`. */
+export const deploymentPhases = [
+  'rollout',
+  'waiting',
+  'fetching',
+  'planning',
+  'building',
+  'awaiting-image',
+] as const;
+
 /** A deployment whose client has been silent for this long no longer keeps the next one waiting. */
 export const leaseMs = 15_000;
 /** Every manager holds the records in memory. */
-export const deploymentLimits = { messageChars: 500, commitChars: 80, changes: 50 } as const;
+export const deploymentLimits = {
+  messageChars: 500,
+  commitChars: 80,
+  changes: 50,
+  builds: 100,
+} as const;
+
+/** A log keeps its beginning and its end. Together they fit into one message to a node. */
+export const logLimits = { headBytes: 250_000, tailBytes: 750_000, pieceChars: 64_000 } as const;
+
+/** Begins the key of a warning that each later plan has again, so that its acceptance lasts. */
+export const lastingPrefix = 'lasting/';
 
 export interface VersionName {
   readonly commit?: string | undefined;

@@ -49,6 +49,7 @@ import { volumeArchiveRoutes } from './node/volume-archive.ts';
 import { volumeRoutes } from './node/volumes.ts';
 import { pluginRoutes } from './plugins/plugins.ts';
 import { gitRoutes } from './stack/git.ts';
+import { recordRoutes } from './stack/records.ts';
 import { stackRoutes } from './stack/routes.ts';
 import { storageRoutes } from './storage/routes.ts';
 import { takeoverRecordRoutes } from './takeover/records.ts';
@@ -68,6 +69,7 @@ export const routeTable: Routes = withAudit([
   ...deploymentRoutes,
   ...stackRoutes,
   ...gitRoutes,
+  ...recordRoutes,
   ...edgeRoutes,
   ...routeLogRoutes,
   ...taskRoutes,

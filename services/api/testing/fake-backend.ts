@@ -19,6 +19,7 @@ import { FakeRuntime } from '#machine/runtime/testing/fake';
 import { type ControlDeps, createControl } from '#manager/control/control';
 import { copyCluster } from '#manager/control/dry-run';
 import { EventLog } from '#manager/state/events/event-log';
+import { memoryLogs } from '#manager/state/history/logs/testing/memory-logs';
 import type { MemoryStore } from '#manager/state/store/store';
 import { createTestStore } from '#manager/state/store/testing/test-store';
 import { allocateNetwork } from '#manager/tasks/allocator/network/allocate';
@@ -81,7 +82,8 @@ function controlDeps(store: MemoryStore, clock: Clock): ControlDeps & { store: M
 
 /** Calls the handlers of the real control service directly, as the daemon does on the leader. */
 function controlClient(deps: ControlDeps): Client<typeof ControlService> {
-  const handlers = createControl(deps);
+  const logs = memoryLogs();
+  const handlers = createControl({ ...deps, deploymentLogs: () => logs });
   const context: CallContext = {
     peer: { role: 'manager', nodeId: managerId, organization: clusterId, address: '' },
     signal: new AbortController().signal,

@@ -1,19 +1,24 @@
-/** Runs `stack deploy` on a checkout, and says how it has ended. */
-import { shortened } from '#lib/text/printable';
+/** Fetches a commit and runs `stack deploy` on it, under the record that the leader has opened. */
+import { systemClock } from '#lib/clock';
+import { isShoalError } from '#lib/errors';
+import { passwordsIn } from '#lib/git/registry-logins';
+import { own } from '#lib/objects';
+import { printable, shortened } from '#lib/text/printable';
 import { gitLimits } from '#proto/model/git/limits';
 import type { GitOrder, GitOutcome } from '#proto/model/git/order';
+import { secretNamesOf } from '#proto/model/git/spec';
 import { hasStatus } from '#services/client/api';
+import { Journal } from '#services/deploy/history/journal';
 import { errorText } from '#services/deploy/history/run';
 import { StrictRefusal } from '#services/deploy/plan/review';
 import { isConnectionLoss } from '#services/deploy/wait/lost-daemon';
+import { shortCommit } from '#services/service-spec/version-text';
 import { type DeployCommandFlags, deploy } from '../commands/stack/deploy.ts';
 import type { Context } from '../context.ts';
 import type { Checkout } from './checkout.ts';
 
-function flagsOf(
-  { spec, commit, accepted, ageKey }: GitOrder,
-  message: string,
-): DeployCommandFlags {
+function flagsOf(order: GitOrder, message: string): DeployCommandFlags {
+  const { spec, commit, accepted, ageKey, dockerConfig } = order;
   return {
     ...{ commit, message, accepted },
     composeFile: spec.composeFiles,
@@ -21,14 +26,14 @@ function flagsOf(
     profile: spec.profiles,
     build: spec.build,
     prune: spec.prune,
-    keptSecrets: [spec.gitSecret, spec.decryptSecret],
+    keptSecrets: secretNamesOf(spec),
     decrypt: ageKey !== '',
+    withRegistryAuth: dockerConfig !== '',
     // A commit that leaves an image line alone must not move its service to another digest.
     resolveImage: 'changed',
     isFromGit: true,
     strict: true,
     waitMsMax: gitLimits.waitMs,
-    resumes: true,
     rollbackOnFailure: true,
   };
 }
@@ -38,44 +43,70 @@ function isUnavailable(error: unknown): boolean {
   return hasStatus(error, 503) || (error instanceof Error && isUnavailable(error.cause));
 }
 
-export async function deployCommit(
+/** Whether missing images are all that is wrong. */
+function lacksImages(error: unknown): boolean {
+  if (error instanceof AggregateError) return error.errors.every(lacksImages);
+  if (isShoalError(error)) return error.details.refusal === 'no-image';
+  return error instanceof Error && lacksImages(error.cause);
+}
+
+function resultOf(error: unknown): GitOutcome['result'] {
+  if (lacksImages(error)) return 'no-image';
+  return isConnectionLoss(error) || isUnavailable(error) ? 'postponed' : 'failed';
+}
+
+async function deployCheckout(
   plain: Context,
+  journal: Journal,
   order: GitOrder,
-  { directory, subject }: Checkout,
+  found: Checkout,
 ): Promise<GitOutcome> {
-  const { stack, ageKey } = order;
-  const relative = (text: string): string => text.replaceAll(`${directory}/`, '');
-  let output = '';
-  const print = (text: string): void => {
-    output = (output + relative(text)).slice(-gitLimits.outputChars);
-  };
-  const checkout = { directory, ...(ageKey && { ageKey }) };
-  // A push shows no output to its author, so the alert must say this.
-  let kept = '';
-  const onKeptSecret = (name: string): void => {
-    kept += `routes keep using the new data of secret ${name}; `;
-  };
-  const context = {
+  const { stack, commit, ageKey, dockerConfig } = order;
+  const relative = (text: string): string => text.replaceAll(`${found.directory}/`, '');
+  const shown = (text: string): string => journal.masked(relative(text));
+  const print = (text: string): void => journal.write(relative(text));
+  const variables = { SHOAL_COMMIT: commit, SHOAL_COMMIT_SHORT: shortCommit(commit) };
+  // The alert must say this, because few read the log.
+  const leftOvers: string[] = [];
+  const context: Context = {
     ...plain,
-    onKeptSecret,
+    journal,
     print,
     note: print,
-    checkout,
-    variable: () => undefined,
+    onLeftOver: (text) => void leftOvers.push(text),
+    checkout: { ...found, ...(ageKey && { ageKey }) },
+    variable: (name) => own(variables, name),
+    dockerConfig,
   };
   try {
-    await deploy(context, stack, flagsOf(order, subject));
-    return { result: 'deployed', subject, output };
+    return { result: 'deployed', ...(await deploy(context, stack, flagsOf(order, found.subject))) };
   } catch (cause) {
     if (cause instanceof StrictRefusal) {
+      const some = cause.warnings.slice(0, gitLimits.warnings);
       return {
         result: 'refused',
-        subject,
-        output,
-        warnings: cause.warnings.slice(0, gitLimits.warnings),
+        warnings: some.map(({ key, text }) => ({ key, text: printable(shown(text)) })),
       };
     }
-    const result = isConnectionLoss(cause) || isUnavailable(cause) ? 'postponed' : 'failed';
-    return { result, subject, output, error: shortened(kept + relative(errorText(cause))) };
+    const result = resultOf(cause);
+    const error = shortened(shown([...leftOvers, errorText(cause)].join('; ')));
+    if (result === 'no-image') print(`An image is missing: ${error}\n`);
+    return { result, error };
   }
+}
+
+export function deployCommit(
+  plain: Context,
+  order: GitOrder,
+  checkOut: (order: GitOrder) => Promise<Checkout | GitOutcome>,
+): Promise<GitOutcome> {
+  const journal = new Journal(order, { client: () => plain.client(), clock: systemClock });
+  journal.hide(() => [order.ageKey, ...passwordsIn(order.dockerConfig)]);
+  return journal.keep(async () => {
+    journal.write(`Fetching commit ${shortCommit(order.commit)}\n`);
+    const [found] = await Promise.all([checkOut(order), journal.report({ Phase: 'fetching' })]);
+    if ('result' in found) return found;
+    await journal.report({ Phase: 'planning', Message: found.subject, Author: found.author });
+    return deployCheckout(plain, journal, order, found);
+  });
 }

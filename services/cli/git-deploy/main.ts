@@ -18,6 +18,5 @@ assert(process.getuid?.() === sandbox.userId, 'a commit is not deployed as root'
 
 const order = (await json(process.stdin)) as GitOrder;
 const context = await makeContext(new Command(), { SHOAL_HOST: `unix://${sandbox.socket}` });
-const found = await checkOut(order);
-const outcome = 'result' in found ? found : await deployCommit(context, order, found);
+const outcome = await deployCommit(context, order, checkOut);
 process.stdout.write(JSON.stringify(outcome), () => process.exit(0));

@@ -1,4 +1,5 @@
 /** Estimates which files a Dockerfile takes from its contexts. The builder checks its syntax. Pure. */
+import { posix } from 'node:path';
 import { own } from '#lib/objects';
 import type { BuildSettings } from './settings.ts';
 
@@ -74,6 +75,51 @@ function stagesOf(dockerfile: string, args: BuildSettings['args']): Stage[] {
     } else stages.at(-1)?.copies.push(...copiesIn(keyword, words));
   }
   return stages;
+}
+
+/** The images and named contexts that the Dockerfile uses, in lower case. */
+export function basesOf(
+  dockerfile: string,
+  settings: Pick<BuildSettings, 'args' | 'target'>,
+): string[] {
+  const stages = stagesOf(dockerfile, settings.args);
+  const all = stages.flatMap(({ copies }, at) =>
+    copies
+      .map(({ from }) => from)
+      .filter((from) => !stages.slice(0, at).some(({ names }) => names.includes(from))),
+  );
+  return [...new Set(all)].filter((from) => from !== '' && from !== 'scratch');
+}
+
+/**
+ * What the paths of all files that it takes from the main context begin with. Undefined if that is not
+ * certain, because of variables, escapes or here-documents.
+ */
+export function copiedPrefixes(dockerfile: string): string[] | undefined {
+  const copying = linesOf(dockerfile).flatMap(
+    (line) => line.match(/^\s*(COPY|ADD)\s.*|--mount=\S*/gi) ?? [],
+  );
+  const isPlain =
+    !/<<|ONBUILD|^#\s*escape/im.test(dockerfile) && !copying.some((text) => /[$\\'`]/.test(text));
+  if (!isPlain) return undefined;
+  return stagesOf(dockerfile, {})
+    .flatMap(({ copies }) => copies)
+    .filter(({ from }) => from === '')
+    .map(({ source }) =>
+      posix
+        .join('/', source)
+        .slice(1)
+        .replace(/[*?[].*/, '')
+        .replace(/\/$/, ''),
+    );
+}
+
+/** Whether it adds files from a URL, which can change. */
+export function addsRemotes(
+  dockerfile: string,
+  settings: Pick<BuildSettings, 'args' | 'target'>,
+): boolean {
+  return copiesOf(dockerfile, settings).some(({ source }) => /:\/\/|^git@/.test(source));
 }
 
 /** Leaves out the stages that the target does not need. */

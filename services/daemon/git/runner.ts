@@ -1,9 +1,10 @@
 /** Does the leader's work with repositories, in processes without root. */
+
 import { mkdir } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { ShoalError } from '#lib/errors';
-import { type Remote, transportOf } from '#lib/git/remote';
+import { adviceFor, type Remote, transportOf } from '#lib/git/remote';
 import { installAdvice } from '#lib/process/install';
 import { isProgramName, programAt } from '#lib/process/programs';
 import type { ProgramResult } from '#lib/process/run';
@@ -13,6 +14,7 @@ import type { GitRun, GitRunner } from '#manager/sources/git/follower';
 import { complaintOf, gitCommand } from '#proto/model/git/command';
 import { gitLimits } from '#proto/model/git/limits';
 import { type GitOutcome, sandbox } from '#proto/model/git/order';
+import { isFullRef } from '#proto/model/git/spec';
 import type { ApiServer } from '#services/api/api';
 import { runInSandbox, withoutRoot } from './sandbox.ts';
 import { gitFiles } from './settings.ts';
@@ -54,6 +56,13 @@ function outcomeOf({ code, isLate, stdout, stderr }: ProgramResult): GitOutcome 
   return { result: 'postponed', error: `the deployment has ended early: ${complaintOf(stderr)}` };
 }
 
+/** The names that a ref may have at the server, the preferred one first. `^{}` is the commit of an annotated tag. */
+function namesOf(ref: string): string[] {
+  if (ref === '') return ['HEAD'];
+  if (isFullRef(ref)) return [`${ref}^{}`, ref];
+  return [`refs/heads/${ref}`, `refs/tags/${ref}^{}`, `refs/tags/${ref}`];
+}
+
 export class SystemGit implements GitRunner {
   readonly #options: SystemGitOptions;
   readonly #deps: SystemGitDeps;
@@ -76,25 +85,21 @@ export class SystemGit implements GitRunner {
         `the leader lacks git: ${installAdvice('git')} there, and install it on all managers`,
       );
     }
-    // `^{}` is the commit of an annotated tag.
-    const names = ref ? [`refs/heads/${ref}`, `refs/tags/${ref}^{}`, `refs/tags/${ref}`] : ['HEAD'];
+    const names = namesOf(ref);
     const kinds = ref ? ['--heads', '--tags'] : [];
     const { code, isLate, stdout, stderr } = await runInSandbox(
       [...withoutRoot, ...gitCommand('ls-remote', ...kinds, '--', remote.url, ...names)],
       { ...this.#options, files: this.#filesFor(remote), deadlineMs: gitLimits.lookMs, signal },
     );
     if (isLate) throw unavailable(`no answer within ${gitLimits.lookMs / 1000} s`);
-    const needs = remote.privateKey
-      ? "a deploy key and the server's key"
-      : 'a valid token for a private repository, and the PEM file of a private authority';
-    const advice = ` (--git-secret needs ${needs})`;
-    if (code !== 0) throw unavailable(masked(complaintOf(stderr), remote) + advice);
+    if (code !== 0)
+      throw unavailable(`${masked(complaintOf(stderr), remote)} (${adviceFor(remote)})`);
     const rows = [...stdout.matchAll(/^([\da-f]{40,64})\t(.+)$/gm)];
     const [commit] = names.flatMap((name) => rows.find((row) => row[2] === name)?.[1] ?? []);
     if (commit !== undefined) return commit;
-    throw unavailable(
-      ref ? `it has no branch or tag ${ref}` : 'it has no default branch: give --ref',
-    );
+    const advice = /^[\da-f]{7,64}$/.test(ref) ? ': to follow one commit, give it a tag' : '';
+    const lack = ref ? `branch or tag ${ref}${advice}` : 'default branch: give --ref';
+    throw new ShoalError('not_found', `cannot read ${remote.url}: it has no ${lack}`);
   }
 
   async deploy({ order, remote, user, actor }: GitRun, signal: AbortSignal): Promise<GitOutcome> {
@@ -118,8 +123,8 @@ export class SystemGit implements GitRunner {
           input: JSON.stringify(order),
         },
       );
-      const { error = '', output = '', ...outcome } = outcomeOf(result);
-      return { ...outcome, error: masked(error, remote), output: masked(output, remote) };
+      const { error = '', ...outcome } = outcomeOf(result);
+      return { ...outcome, error: masked(error, remote) };
     } finally {
       await server.stop();
     }

@@ -116,3 +116,25 @@ test('a renaming was interrupted and repeated → a rollback returns to the time
   assert.equal(usualTarget(deploymentsOf([site], [record(1), record(2), record(3, 'web')])), 1);
   assert.equal(usualTarget(deploymentsOf([site], [record(1), record(2, 'web'), record(3)])), 2);
 });
+
+test('a new leader has finished a commit under a second number → a rollback goes to the commit before', () => {
+  const [web = assert.fail()] = historiesOf('web');
+  const results = [
+    ['a', 'succeeded'],
+    ['b', 'interrupted'],
+    ['b', 'succeeded'],
+  ] as const;
+  const records = results.map(([Commit, State], at): DeploymentJson => {
+    addRevision(web, at * 60_000, markOf(at + 1));
+    return {
+      Number: at + 1,
+      Actor: 'git:local:m1',
+      CreatedAt: '',
+      Commit,
+      State,
+      Changes: [],
+      Removed: [],
+    };
+  });
+  assert.equal(usualTarget(deploymentsOf([web], records)), 1);
+});

@@ -2,6 +2,7 @@
  * Joins the records of a stack's deployments with the revisions of its services. Pure. Revisions
  * with the same mark are one deployment. Those without a mark are grouped by user and time.
  */
+import { isGitActor } from '#proto/model/events/actor';
 import type { DeploymentJson } from '#services/api-types/deployments';
 import type { RevisionJson } from '#services/api-types/history';
 
@@ -118,6 +119,11 @@ export function nextNumber(deployments: readonly PastDeployment[]): number {
   return (deployments.at(-1)?.number ?? 0) + 1;
 }
 
+/** Whether `name` is at least the first seven digits of the record's commit. */
+export function hasCommit(record: DeploymentJson | undefined, name = ''): boolean {
+  return /^[\da-f]{7,}$/.test(name) && record?.Commit?.startsWith(name) === true;
+}
+
 export function isRollback({ mark, changes }: PastDeployment): boolean {
   return mark?.Restored !== undefined || changes[0]?.revision.Cause === 'rollback';
 }
@@ -147,6 +153,11 @@ export function isUndone(deployment: PastDeployment): boolean {
   return changes.every(({ revision }) => revision.State === 'failed');
 }
 
+/** Whether it is a push that has not succeeded. Another attempt or a rollback follows it. */
+export function isUnfinished({ record }: PastDeployment): boolean {
+  return isGitActor(record?.Actor ?? '') && record?.State !== 'succeeded';
+}
+
 /**
  * The number of the deployment before the last one. Rollbacks of single services are not undone,
  * which would deploy what they have removed. After a rollback of the stack it is the same target
@@ -156,7 +167,10 @@ export function usualTarget(deployments: readonly PastDeployment[]): number | un
   const last = deployments.findLastIndex((each) =>
     isRollback(each) ? each.mark !== undefined : each.changes.length + removedBy(each).length > 0,
   );
-  const earlier = deployments.slice(0, Math.max(0, last));
+  const commit = deployments[last]?.record?.Commit;
+  const isAttempt = (each: PastDeployment): boolean =>
+    isUnfinished(each) && (each.record?.Commit === commit || each.record?.State === 'interrupted');
+  const earlier = deployments.slice(0, Math.max(0, last)).filter((each) => !isAttempt(each));
   return (
     deployments[last]?.mark?.Restored ??
     earlier.findLast((each) => each.number && !isHalfDone(each) && !isUndone(each))?.number

@@ -4,13 +4,13 @@ import { isRollback, originOf, type PastDeployment, removedBy } from './deployme
 
 export function causeOf(deployment: PastDeployment): PastDeploymentJson['Cause'] {
   if (isRollback(deployment)) return 'rollback';
-  return deployment.mark === undefined ? 'other' : 'deploy';
+  return (deployment.mark ?? deployment.record) === undefined ? 'other' : 'deploy';
 }
 
 export function pastJson(deployment: PastDeployment): PastDeploymentJson {
   const { number, mark, record, changes } = deployment;
   const { CreatedAt, Actor } = originOf(deployment);
-  const { Number: _number, ...recorded } = record ?? {};
+  const { Number: _number, After: _after, Builds: _builds, ...recorded } = record ?? {};
   return {
     Deployment: number,
     ...recorded,

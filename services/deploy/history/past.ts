@@ -28,16 +28,18 @@ export interface Past {
   readonly removed: readonly RemovedService[];
   /** Undefined if the daemon or its leader keeps none. */
   readonly records: readonly DeploymentJson[] | undefined;
+  /** The records of those that have changed nothing, or nothing yet. */
+  readonly unnumbered: readonly DeploymentJson[];
   readonly deployments: readonly PastDeployment[];
 }
 
 export function readRecords(
   client: Api,
   stack: string,
-  tasks = false,
+  query: { readonly tasks?: boolean; readonly all?: boolean } = {},
 ): Promise<DeploymentsJson | undefined> {
   return unlessUnsupported(
-    client.get<DeploymentsJson>(path`/shoal/v1/stacks/${stack}/deployments`, { tasks }),
+    client.get<DeploymentsJson>(path`/shoal/v1/stacks/${stack}/deployments`, query),
   );
 }
 
@@ -46,7 +48,8 @@ export function readRecords(
  * daemon has no history, the services have no revisions.
  */
 export async function readPast(client: Api, stack: string): Promise<Past> {
-  const records = (await readRecords(client, stack))?.Deployments;
+  const all = (await readRecords(client, stack, { all: true }))?.Deployments;
+  const records = all?.filter((one) => one.Number > 0);
   const found = await client.list<ServiceJson>('/services', [stackFilter(stack)]);
   const services: PastService[] = [];
   for (const service of found.sort((a, b) => compareNatural(a.Spec.Name, b.Spec.Name))) {
@@ -70,6 +73,7 @@ export async function readPast(client: Api, stack: string): Promise<Past> {
     services,
     removed,
     records,
+    unnumbered: all?.filter((one) => one.Number === 0) ?? [],
     deployments: deploymentsOf([...services, ...removed], records),
   };
 }
@@ -77,7 +81,23 @@ export async function readPast(client: Api, stack: string): Promise<Past> {
 export async function requirePast(context: DeployContext, stack: string): Promise<Past> {
   checkStackName(stack);
   const past = await readPast(context.client(), stack);
-  if (past.deployments.length > 0) return past;
+  if (past.deployments.length + past.unnumbered.length > 0) return past;
   if (past.services.length === 0) throw new Error(`nothing found in stack: ${stack}`);
   throw new Error('this daemon or its leader keeps no history: it is too old, or is not Shoal');
+}
+
+/** The history with the deployments that have no number, oldest first. */
+export function wholeHistory({ deployments, unnumbered }: Past): PastDeployment[] {
+  const all = [...deployments];
+  for (const record of unnumbered) {
+    const next = all.findIndex(({ mark }) => (mark?.Number ?? 0) > (record.After ?? 0));
+    const entry = { number: undefined, mark: undefined, record, changes: [] };
+    all.splice(next === -1 ? all.length : next, 0, entry);
+  }
+  return all;
+}
+
+/** Each pair has the digest of a push's sources, and that of the image built from them. Oldest first. */
+export function buildsOf(past: Past): (readonly [string, string])[] {
+  return wholeHistory(past).flatMap(({ record }) => Object.entries(record?.Builds ?? {}));
 }

@@ -12,6 +12,8 @@ import { routesOf } from '#services/service-spec/route-labels';
 import { awaitedBy } from '../stack/wait.ts';
 import { isJob } from '../wait/convergence.ts';
 import {
+  hasCommit,
+  isUnfinished,
   type PastDeployment,
   type Return,
   removedBy,
@@ -64,15 +66,19 @@ export interface RollbackPlan {
 
 export function findTarget(
   stack: string,
-  { deployments }: Past,
+  { deployments, unnumbered }: Past,
   to: string | undefined,
 ): PastDeployment {
   const wanted = to ?? usualTarget(deployments);
   const isOfCommit = ({ number, record }: PastDeployment): boolean =>
-    Boolean(number && to && /^[\da-f]{7,}$/.test(to) && record?.Commit?.startsWith(to));
+    number !== undefined && hasCommit(record, to);
+  // A commit that has changed nothing stands for the deployment before it.
+  const unchanged = unnumbered.findLast((one) => one.State === 'succeeded' && hasCommit(one, to));
   const found =
     deployments.find(({ number }) => number && String(number) === String(wanted)) ??
-    deployments.findLast(isOfCommit);
+    deployments.findLast((one) => isOfCommit(one) && !isUnfinished(one)) ??
+    deployments.findLast(isOfCommit) ??
+    deployments.find(({ number }) => number && number === unchanged?.After);
   if (found !== undefined) return found;
   const what = wanted === undefined ? 'earlier deployment' : `deployment ${wanted}`;
   throw new Error(

@@ -26,6 +26,8 @@ export interface RollbackFlags extends PlanFlags, WaitFlags, ReviewFlags {
   readonly message?: string;
   /** For removed services, whose registry logins are not kept. */
   readonly loginHeaders?: StackSource['loginHeaders'] | undefined;
+  /** For an automatic rollback: the services that failed before the deployment, and are not waited for. */
+  readonly sick?: readonly string[];
   readonly replaceMissing?: boolean;
 }
 

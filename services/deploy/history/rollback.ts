@@ -5,12 +5,13 @@
 
 import { must } from '#lib/assert';
 import { ago } from '#lib/text/human';
+import { visible } from '#lib/text/visible';
 import { checkVersionName } from '#proto/model/revision/deployment';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, path } from '#services/client/api';
 import { editedLabel, stackLabel } from '#services/service-spec/stack-labels';
-import { versionText } from '#services/service-spec/version-text';
+import { shortCommit, versionText } from '#services/service-spec/version-text';
 import type { DeployContext } from '../context.ts';
 import { copiesFor, type Edit, editsOf, lostEdits, warnOfKeptEdits } from '../paths/edits.ts';
 import type { Copy } from '../paths/inspect.ts';
@@ -168,8 +169,9 @@ async function apply(
     }
     throw error;
   });
+  const awaited = services.filter(({ spec }) => !flags.sick?.includes(spec.Name));
   if (flags.detach === true) notePaused(context, services);
-  else await waitForStack(context, services, flags);
+  else await waitForStack(context, awaited, flags);
   await handover.finish(context);
   if (flags.detach !== true) await warnOfKeptEdits(context, rollback.edits, rollback.keeping);
   await acceptOwnRollbacks(context, past, services);
@@ -225,8 +227,14 @@ export async function returnStack(
   if (since !== undefined) await warnOfRouteSecrets(context, specs, Date.parse(since));
   const prepared = await prepare(context, stack, past, { plan: planned, flags });
   const { commit } = planned;
+  const preparing = flags.sick ? [] : past.unnumbered.filter(({ State }) => State === 'running');
+  for (const { Commit, Actor: actor } of preparing) {
+    const what = Commit ? `of commit ${shortCommit(Commit)}` : `by ${visible(actor)}`;
+    context.note(`This ends the deployment ${what}, which has changed nothing yet.\n`);
+  }
+  const endsOther = preparing.length > 0 || past.records?.at(-1)?.State === 'running';
   if (flags.dryRun === true) context.note('Nothing was changed.\n');
-  else if (prepared.hasChanges || past.records?.at(-1)?.State === 'running') {
+  else if (prepared.hasChanges || endsOther) {
     const removed = planned.removals.map(({ Spec }) => Spec.Name);
     const intent = { stack, restored, removed, commit, message: flags.message, changes: [] };
     const run = await Run.begin(context, past, intent);

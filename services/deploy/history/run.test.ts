@@ -16,7 +16,7 @@ test('the result cannot be stored → the deployment succeeds, with a warning', 
     sleep: async () => {},
     onInterrupt: () => () => {},
   };
-  const past = { services: [], removed: [], records: [], deployments: [] };
+  const past = { services: [], removed: [], records: [], unnumbered: [], deployments: [] };
   const run = await Run.begin(context, past, { stack: 's', restored: 0, removed: [], changes: [] });
   assert.equal(await run.carryOut({}, async () => 'done'), 'done');
   assert.match(notes.join(''), /^warning: .* deployment 1 as interrupted.*: no leader\n$/);

@@ -75,16 +75,24 @@ export class Run extends Api {
   static async begin(context: DeployContext, past: Past, intent: Intent): Promise<Run> {
     const run = new Run(context, past, intent);
     if (!run.#hasRecord) return run;
+    const client = context.client();
+    const ID = await context.journal?.open(client, intent);
     const body = {
+      ID,
       Number: run.number,
       Restored: intent.restored,
       Commit: intent.commit,
       Message: intent.message,
       Changes: intent.changes.slice(0, deploymentLimits.changes),
     };
-    // A stored record may be that of another client, so a second attempt must be refused then.
     const target = path`/shoal/v1/stacks/${intent.stack}/deployments`;
-    await writeOnce(() => context.client().post(target, { body }));
+    // Without an id, a stored record may be that of another client, so a second attempt is refused then.
+    const findOwn = async (): Promise<unknown> =>
+      (await readRecords(client, intent.stack))?.Deployments.find(
+        (one) => ID !== undefined && one.ID === ID && one.Number === run.number,
+      );
+    await writeOnce(() => client.post<unknown>(target, { body }), findOwn);
+    context.journal?.handOver();
     return run;
   }
 
@@ -96,10 +104,13 @@ export class Run extends Api {
     return this.#context.client().open(method, target, { ...options, headers });
   }
 
-  /** Fails only if another deployment has taken over: services matter more than their record. */
+  /** Fails only if it is cancelled, or another has taken over: services matter more than their record. */
   async report(State: DeploymentJson['State'], error?: unknown): Promise<void> {
     if (!this.#hasRecord) return;
-    const body = { State, Error: error === undefined ? '' : errorText(error) };
+    const { journal } = this.#context;
+    const text = error === undefined ? '' : errorText(error);
+    const body = { State, Error: journal?.masked(text) ?? text };
+    if (State !== 'running') await journal?.flush();
     const target = path`/shoal/v1/stacks/${this.#intent.stack}/deployments/${String(this.number)}`;
     const client = this.#context.client();
     const findResult = async (): Promise<DeploymentJson | undefined> => {
@@ -110,7 +121,8 @@ export class Run extends Api {
       const send = (): Promise<unknown> => client.post(target, { body });
       await writeOnce(send, State === 'running' ? undefined : findResult);
     } catch (cause) {
-      if (cause instanceof Exit || isRefusedAs(cause, 'out-of-sequence')) throw cause;
+      const isEnded = isRefusedAs(cause, 'out-of-sequence') || isRefusedAs(cause, 'cancelled');
+      if (cause instanceof Exit || isEnded) throw cause;
       if (State === 'succeeded' || State === 'detached') {
         this.#context.note(
           `warning: the history may list deployment ${this.number} as interrupted, because its result was not stored: ${visible(errorText(cause))}\n`,

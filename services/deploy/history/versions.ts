@@ -9,7 +9,8 @@ import { type Past, readRecords } from './past.ts';
 
 /** By task id. Tasks that stem from no deployment are left out. */
 export async function readVersions(client: Api, stack: string): Promise<Map<string, string>> {
-  const { Deployments = [], Tasks = {} } = (await readRecords(client, stack, true)) ?? {};
+  const { Deployments = [], Tasks = {} } =
+    (await readRecords(client, stack, { tasks: true })) ?? {};
   const commits = new Map(Deployments.map((one) => [one.Number, one.Commit]));
   return new Map(
     Object.entries(Tasks).map(([id, number]) => [id, versionText(number, commits.get(number))]),

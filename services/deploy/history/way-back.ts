@@ -30,7 +30,8 @@ export function soundTarget(
       if (to.kind !== 'changed') return to.kind === 'added' || hasWorked(revisions.at(-1));
       return hasWorked(revisions.find(({ Revision }) => Revision === to.revision));
     });
-    if (!isSound || earlier.slice(-1).some(isUndone)) continue;
+    const isRolledBack = earlier.at(-1)?.record?.State === 'failed' && later[0]?.mark?.Restored;
+    if (!isSound || isRolledBack || earlier.slice(-1).some(isUndone)) continue;
     const hasPruned = later.some(({ record }) => record?.Removed.length);
     return hasPruned || returns.some(({ to }) => to.kind === 'changed')
       ? earlier.at(-1)?.number

@@ -1,5 +1,3 @@
-/** Finds the manual changes and rollbacks that a deployment would undo. Pure. */
-import type { RevisionJson } from '#services/api-types/history';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { ReferenceKind } from '#services/parse/reference';
 import {
@@ -10,36 +8,6 @@ import {
 } from '#services/service-spec/changes';
 import type { Past, PastService } from '../history/past.ts';
 import { type Finding, named } from './types.ts';
-
-/** The last revision with this image, if a rollback or an abort has replaced the image since. */
-export function rejectionOf(
-  past: Past,
-  { Name, TaskTemplate }: ServiceSpecJson,
-): RevisionJson | undefined {
-  const { Image: image } = TaskTemplate.ContainerSpec;
-  // Without a digest, the name may mean another image by now.
-  if (!image.includes('@')) return undefined;
-  // A service that was pruned and has returned has several histories.
-  const histories = [...past.removed, ...past.services].filter(({ name }) => name === Name);
-  const revisions = histories.flatMap((history) => history.revisions);
-  const at = revisions.findLastIndex(({ Image }) => Image === image);
-  return revisions[at + 1]?.Cause.endsWith('rollback') ? revisions[at] : undefined;
-}
-
-/** After a failed deployment the image is not questioned: the fault may have been in the settings. */
-function returningImage(past: Past, history: PastService, spec: ServiceSpecJson): Finding[] {
-  const rejected = rejectionOf(past, spec);
-  const record = past.records?.find((one) => one.Number === rejected?.Deployment?.Number);
-  if (rejected === undefined || record?.State === 'failed') return [];
-  return [
-    {
-      Kind: 'repair-undone',
-      Name: spec.Name,
-      Text: `service ${spec.Name} gets the image of revision ${rejected.Revision}, which was rolled back`,
-      Remedy: `Deploy a corrected image, or keep "image: ${history.revisions.at(-1)?.Image}"`,
-    },
-  ];
-}
 
 function undoes(next: FieldChangeJson, { Field, Kind, Old }: FieldChangeJson): boolean {
   return (
@@ -52,7 +20,7 @@ function undoneUpdates({ service, revisions }: PastService, spec: ServiceSpecJso
   const updates = revisions.slice(deployed + 1).filter(({ Cause }) => Cause === 'update');
   if (deployed < 0 || updates.length === 0) return [];
   const coming = serviceChanges(service.Spec, spec, new Map());
-  return updates.flatMap(({ Actor = 'somebody', Changes }): Finding[] => {
+  return updates.flatMap(({ Actor = 'somebody', Changes, Revision }): Finding[] => {
     const undone = (Changes ?? []).filter(
       (change) => !isDataVersion(change.Field) && coming.some((next) => undoes(next, change)),
     );
@@ -61,6 +29,7 @@ function undoneUpdates({ service, revisions }: PastService, spec: ServiceSpecJso
       {
         Kind: 'repair-undone',
         Name: spec.Name,
+        Detail: String(Revision),
         Text: `service ${spec.Name} loses a change by ${Actor} (${undone.map(changeText).join('; ')})`,
         Remedy: 'To keep it, make the same change in the file',
       },
@@ -72,7 +41,7 @@ function undoneUpdates({ service, revisions }: PastService, spec: ServiceSpecJso
 export function undoneRepairs(past: Past, sent: readonly ServiceSpecJson[]): Finding[] {
   return past.services.flatMap((history) => {
     const spec = named(sent, history.name);
-    return spec ? [...returningImage(past, history, spec), ...undoneUpdates(history, spec)] : [];
+    return spec ? undoneUpdates(history, spec) : [];
   });
 }
 

@@ -1,7 +1,10 @@
 /** Shows the findings of a plan, and decides whether the deployment goes on. */
 
-import { printable } from '#lib/text/printable';
+import { addCount } from '#lib/collections';
+import { sha256Hex } from '#lib/sha256';
 import { visible } from '#lib/text/visible';
+import type { PlanWarning } from '#proto/gen/swarm';
+import { lastingPrefix } from '#proto/model/revision/deployment';
 import type { DeployContext } from '../context.ts';
 import type { Finding } from './types.ts';
 
@@ -9,16 +12,16 @@ export interface ReviewFlags {
   readonly dryRun?: boolean;
   /** Refuses a plan with findings. */
   readonly strict?: boolean;
-  /** The `warnings` of an earlier `StrictRefusal`, which `strict` lets pass. */
+  /** The keys of the warnings of an earlier `StrictRefusal`, which `strict` lets pass. */
   readonly accepted?: readonly string[];
   /** Goes on without asking. */
   readonly yes?: boolean;
 }
 
 export class StrictRefusal extends Error {
-  readonly warnings: readonly string[];
+  readonly warnings: readonly PlanWarning[];
 
-  constructor(warnings: readonly string[]) {
+  constructor(warnings: readonly PlanWarning[]) {
     super('nothing was changed: --strict refuses a plan with warnings');
     this.warnings = warnings;
   }
@@ -31,6 +34,21 @@ export function refuseHarm(context: DeployContext, findings: readonly Finding[])
   context.note('Nothing was changed.\n');
   const errors = refusals.map(({ Text, Remedy }) => new Error(visible(`${Text}. ${Remedy}`)));
   throw new AggregateError(errors, 'the plan is refused');
+}
+
+/** These are about files of the repository, and stay true after the deployment. */
+const lastingKinds: readonly Finding['Kind'][] = ['lfs-pointer', 'submodule-empty', 'ciphertext'];
+const keyChars = 16;
+
+/** A key says what a user accepts, in whatever words. A second finding about an object gets another one. */
+function warningsOf(findings: readonly Finding[]): PlanWarning[] {
+  const counts = new Map<string, number>();
+  return findings.map(({ Kind, Name, Detail, Text }) => {
+    const subject = JSON.stringify([Kind, Name, Detail]);
+    addCount(counts, subject, 1);
+    const key = `${Kind}/${sha256Hex(subject + counts.get(subject)).slice(0, keyChars)}`;
+    return { key: lastingKinds.includes(Kind) ? lastingPrefix + key : key, text: Text };
+  });
 }
 
 /** A plan is made again after a build or a wait. The user sees each finding once. */
@@ -56,9 +74,7 @@ export class Review {
       note(`warning: ${visible(finding.Text)}.\n`);
       if (finding.Remedy !== '') note(`  ${visible(finding.Remedy)}.\n`);
     }
-    const open = fresh
-      .map(({ Text }) => printable(Text))
-      .filter((text) => !accepted.includes(text));
+    const open = warningsOf(findings).filter(({ key }) => !accepted.includes(key));
     if (strict === true && open.length > 0) throw new StrictRefusal(open);
     if (yes === true || dryRun === true || confirm === undefined || (await confirm())) return;
     throw new Error('nothing was changed');

@@ -94,6 +94,8 @@ export interface Finding {
     | 'repair-undone';
   /** The service, volume, route, secret, config, setting or path. */
   readonly Name: string;
+  /** What can differ between two plans of the same files, such as a revision that would be undone. */
+  readonly Detail?: string;
   readonly Text: string;
   /** What to write in the file instead. */
   readonly Remedy: string;

@@ -74,7 +74,7 @@ export async function warnOfRouteSecrets(
     const read = context.client().get<DataJson>(path`/secrets/${name}`);
     const secret = await unlessRefused(read, 403, 404);
     if (secret === undefined || Date.parse(secret.CreatedAt) < sinceMs) continue;
-    context.onKeptSecret?.(name);
+    context.onLeftOver?.(`routes keep using the new data of secret ${name}`);
     context.note(
       `warning: secret ${name} is not rolled back, and routes keep using its newer data. To discard it, ` +
         `deploy the earlier files, or run "shoal secret update ${name} FILE" with the earlier data.\n`,

@@ -5,6 +5,7 @@
 
 import { ShoalError } from '#lib/errors';
 import { stackLabel } from '#proto/model/access/roles';
+import { isRefusedAs, refusedAs } from '#proto/model/reasons/refusals';
 import { settings } from '#proto/model/settings/table';
 import type { DistributionJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
@@ -26,6 +27,8 @@ export interface PinOptions {
   readonly mayBeMissing?: boolean;
   /** The flag with which the command does not ask. */
   readonly skipFlag: string;
+  /** A push waits for its image. With `pulls`, an earlier digest of the tag is not enough. */
+  readonly push?: { readonly pulls: boolean } | undefined;
   readonly known?: KnownImages;
 }
 
@@ -65,6 +68,37 @@ async function lookUp(
   }
 }
 
+const field = 'TaskTemplate.ContainerSpec.Image';
+
+function awaited(message: string): ShoalError {
+  return new ShoalError('not_found', message, { details: { field, ...refusedAs('no-image') } });
+}
+
+/** Undefined if the deployment may go on without the digest. */
+function refusalOf(
+  image: string,
+  cause: ApiError,
+  { push, skipFlag }: PinOptions,
+): ShoalError | undefined {
+  const isProven = cause.status === provenStatus;
+  const refusal = (message: string): ShoalError =>
+    new ShoalError('not_found', message, { cause, details: { field } });
+  if (push === undefined) {
+    return isProven ? refusal(`${cause.message}. To skip this check, use ${skipFlag}`) : undefined;
+  }
+  if (isRefusedAs(cause, 'registry-denied')) {
+    const advice =
+      'check the name, and give "shoal stack follow" a valid login with --registry-secret';
+    if (isProven || push.pulls)
+      return refusal(`the registry denies access to the image ${image}: ${advice}`);
+  }
+  if (isProven || cause.status === 404)
+    return awaited(`the registry does not have the image ${image}`);
+  return push.pulls
+    ? awaited(`the image ${image} cannot be looked up: ${cause.message}`)
+    : undefined;
+}
+
 /**
  * Throws if neither the registry nor a node supplies the image. Returns `spec` unchanged, with a
  * warning, if that is not certain.
@@ -77,18 +111,17 @@ export async function pinImage(
   const { Image } = spec.TaskTemplate.ContainerSpec;
   if (Image.includes('@')) return spec;
   const image = withTag(Image);
-  const { keptDigest, mayBeMissing, skipFlag } = options;
+  const { keptDigest, mayBeMissing, push } = options;
   try {
     const found = await lookUp(context, image, spec.Labels?.[stackLabel], options);
+    if (found.Warning !== undefined && push?.pulls)
+      throw awaited(`the registry has not confirmed the image ${image}`);
     if (found.Warning !== undefined) context.note(`${found.Warning}\n`);
     return withPinnedImage(spec, found);
   } catch (cause) {
     if (!(cause instanceof ApiError)) throw cause;
-    if (cause.status === provenStatus && mayBeMissing !== true && !idPattern.test(Image)) {
-      const message = `${cause.message}. To skip this check, use ${skipFlag}`;
-      const details = { field: 'TaskTemplate.ContainerSpec.Image' };
-      throw new ShoalError('not_found', message, { cause, details });
-    }
+    const refusal = refusalOf(image, cause, options);
+    if (refusal !== undefined && mayBeMissing !== true && !idPattern.test(Image)) throw refusal;
     const result =
       keptDigest === undefined
         ? 'keeps the tag, so its nodes may run different images under that name'

@@ -5,7 +5,6 @@
 import { definedFields } from '#lib/objects';
 import { Exit } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
-import { isGitActor } from '#proto/model/events/actor';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { checkVersionName } from '#proto/model/revision/deployment';
 import { withoutBuildSecrets } from '#services/compose/build/plan';
@@ -14,7 +13,7 @@ import { asksForHostAccess, policyWarning } from '#services/compose/specs/host-a
 import { type StackSpecs, stackSpecs } from '#services/compose/specs/stack-specs';
 import { versionText } from '#services/service-spec/version-text';
 import type { DeployContext } from '../context.ts';
-import type { PastDeployment } from '../history/deployments.ts';
+import { isUnfinished } from '../history/deployments.ts';
 import { acceptOwnRollbacks, rollback } from '../history/rollback.ts';
 import { awaitTurn, errorText, type Intent, Run } from '../history/run.ts';
 import { noteWayBack, soundTarget } from '../history/way-back.ts';
@@ -33,11 +32,11 @@ import { type Draft, type Prepared, prepare } from './prepare.ts';
 import { pruneObjects } from './prune.ts';
 import { refuserOf } from './refusals.ts';
 import { warnOfReinterpreted } from './reinterpreted.ts';
-import type { DeployFlags } from './service-deployer.ts';
+import { type Deployed, type DeployFlags, pullingServices } from './service-deployer.ts';
 import type { StackSource } from './source.ts';
 import { applyStack } from './steps.ts';
 import { withSummary } from './summary.ts';
-import { notePaused, waitForStack } from './wait.ts';
+import { waitExcept, waitForStack } from './wait.ts';
 
 async function draftOf(
   context: DeployContext,
@@ -104,11 +103,7 @@ function intentOf({ stack, past, specs, flags, steps }: Prepared): Intent {
   };
 }
 
-function isUnfinished({ record }: PastDeployment): boolean {
-  return isGitActor(record?.Actor ?? '') && record?.State !== 'succeeded';
-}
-
-/** Plans again if another deployment comes first. One that changes nothing gets no record. */
+/** Plans again if another deployment comes first. One that changes nothing gets no number. */
 async function begin(
   context: DeployContext,
   draft: Draft,
@@ -119,7 +114,7 @@ async function begin(
     const prepared = await prepare(context, draft);
     if (prepared.past.records?.at(-1)?.State === 'running') continue;
     await review.accept(prepared.findings);
-    const resumes = draft.flags.resumes && prepared.past.deployments.slice(-1).some(isUnfinished);
+    const resumes = draft.flags.isFromGit && prepared.past.deployments.slice(-1).some(isUnfinished);
     if (!prepared.isChecked) {
       context.note(
         'No dry run is possible here, so the daemon checks each change as it is made.\n',
@@ -133,12 +128,20 @@ async function begin(
   }
 }
 
-/** Returns how many services it has changed. */
-async function apply(context: DeployContext, prepared: Prepared): Promise<number> {
-  const { flags, handover, past } = prepared;
+interface Rollout {
+  /** How many services it has changed. */
+  readonly changed: number;
+  /** Those that it has not waited for. */
+  readonly excused: readonly Deployed[];
+}
+
+async function apply(context: DeployContext, prepared: Prepared): Promise<Rollout> {
+  const { flags, handover, past, health } = prepared;
   const applied = await applyStack(context, prepared);
-  if (flags.detach === true) notePaused(context, applied.services);
-  else await waitForStack(context, applied.services, flags);
+  const excused = applied.services.filter(
+    ({ unchanged, spec }) => unchanged && health.sick.includes(spec.Name),
+  );
+  await waitExcept(context, applied.services, excused, flags);
   await handover.finish(context);
   const updated = applied.services.flatMap(({ sent }) => sent ?? []);
   const before = applied.before.map(({ Spec }) => Spec);
@@ -150,22 +153,23 @@ async function apply(context: DeployContext, prepared: Prepared): Promise<number
   });
   await pruneObjects(context, applied, flags, past.records !== undefined);
   await noteAddresses(context, applied.services, flags, applied.before);
-  return applied.services.filter(
+  const changed = applied.services.filter(
     ({ unchanged, spec }) => unchanged === undefined || handover.takers.includes(spec.Name),
   ).length;
+  return { changed, excused };
 }
 
 /** Rolls a failed deployment back or says what runs, and then throws its error. */
 async function fail(
   context: DeployContext,
-  { stack, flags, past, source }: Prepared,
+  { stack, flags, past, source, health }: Prepared,
   run: Run | undefined,
   error: unknown,
 ): Promise<never> {
   if (error instanceof Exit || isConnectionLoss(error)) throw error;
   // This keeps the lease, so that no other deployment comes before the rollback.
   await run?.report('running', error);
-  const previous = past.deployments.findLast((one) => !(flags.resumes && isUnfinished(one)));
+  const previous = past.deployments.findLast((one) => !(flags.isFromGit && isUnfinished(one)));
   const sound = previous?.record?.State === 'failed' ? soundTarget(past, false) : undefined;
   const to = sound ?? previous?.number;
   if (flags.rollbackOnFailure !== true || run === undefined) {
@@ -183,12 +187,15 @@ async function fail(
       prune: true,
       keepProtections: true,
       yes: true,
+      sick: health.sick,
       message: `deployment ${run.number} has failed`,
       loginHeaders: flags.withRegistryAuth === true ? source.loginHeaders : undefined,
     };
+    context.journal?.write(`Deployment ${run.number} has failed: ${visible(errorText(error))}\n`);
     await rollback(context, stack, back).catch(async (cause: unknown) => {
       if (cause instanceof Exit) throw cause;
       context.note(`The rollback has failed, too: ${visible(errorText(cause))}\n`);
+      context.onLeftOver?.('its rollback has failed, too');
       await noteWayBack(context, stack, true);
     });
   }
@@ -196,15 +203,23 @@ async function fail(
 }
 
 /** Returns the sentence for the summary. */
-async function deploy(context: DeployContext, draft: Draft, review: Review): Promise<string> {
-  const { stack, flags, specs } = draft;
-  const [prepared, run] = await begin(context, draft, review);
-  const work = (marked: DeployContext): Promise<number> =>
+async function deploy(context: DeployContext, prepared: Prepared, run?: Run): Promise<string> {
+  const { stack, flags, specs } = prepared;
+  const work = (marked: DeployContext): Promise<Rollout> =>
     apply(marked, prepared).catch((error: unknown) => fail(context, prepared, run, error));
-  const changed = await (run?.carryOut(flags, work) ?? work(context));
+  const { changed, excused } = await (run?.carryOut(flags, work) ?? work(context));
+  // The exit code of a command says that all services run.
+  if (flags.isFromGit !== true) await waitForStack(context, excused, flags);
   if (run === undefined) return `Stack ${stack} is up to date`;
   const version = prepared.past.records ? ` ${versionText(run.number, flags.commit)}` : '';
   return `Deployment${version} of stack ${stack} has changed ${changed} of ${specs.services.length} services`;
+}
+
+export interface DeployResult {
+  /** The number of the newest deployment that the plan has seen. */
+  readonly after: number;
+  /** Whether the same files can get other images later. */
+  readonly pulls: boolean;
 }
 
 export async function deployStack(
@@ -212,8 +227,9 @@ export async function deployStack(
   stack: string,
   source: StackSource,
   given: DeployFlags,
-): Promise<void> {
+): Promise<DeployResult> {
   checkVersionName(given);
+  caller.journal?.hide(source.secretTexts);
   const plain = patient(caller, given);
   const { rollbackOnFailure = source.loaded.options.rollback_on_failure ?? false } = given;
   const flags = { ...given, rollbackOnFailure };
@@ -223,13 +239,22 @@ export async function deployStack(
   const draft = await draftOf(plain, stack, source, flags);
   const work = await planImages(plain, stack, source, flags);
   await awaitRemovals(plain, draft.specs);
+  const result = { after: 0, pulls: pullingServices(stack, source).length > 0 };
   if (flags.dryRun === true) {
-    return showPlan(plain, { ...draft, ownImages: await work.finish() }, new Review(plain, flags));
+    await showPlan(plain, { ...draft, ownImages: await work.finish() }, new Review(plain, flags));
+    return result;
   }
   await repeatable(plain, () =>
     withSummary(plain, flags, async (context) => {
       const review = new Review(context, flags);
-      return deploy(context, await withImages(context, draft, work, review), review);
+      const [prepared, run] = await begin(
+        context,
+        await withImages(context, draft, work, review),
+        review,
+      );
+      result.after = prepared.past.records?.at(-1)?.Number ?? 0;
+      return deploy(context, prepared, run);
     }),
   );
+  return result;
 }

@@ -3,6 +3,8 @@
  * a registry may know the same name as another image.
  */
 
+import { must } from '#lib/assert';
+import type { VersionName } from '#proto/model/revision/deployment';
 import { normalImageName } from '#proto/model/revision/lists';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { DistributionJson } from '#services/api-types/node';
@@ -17,8 +19,10 @@ import type { Loaded } from '#services/compose/load';
 import { imageNameOf } from '#services/compose/model/build';
 import { distributionPath } from '#services/service-spec/pinned-image';
 import type { DeployContext } from '../context.ts';
+import { readPast } from '../history/past.ts';
 import { announce } from './announce.ts';
 import { attempt } from './attempt.ts';
+import { KnownBuilds } from './known-builds.ts';
 import { stackFilter } from './objects.ts';
 import { partServices, settledServices } from './parts.ts';
 import type { StackSource } from './source.ts';
@@ -32,7 +36,8 @@ export interface ImageWork {
   finish(): Promise<OwnImages>;
 }
 
-interface BuildFlags {
+interface BuildFlags extends VersionName {
+  readonly isFromGit?: boolean;
   readonly build?: boolean;
   readonly rebuildParts?: boolean;
   readonly dryRun?: boolean;
@@ -87,18 +92,29 @@ async function buildAll(
   context: DeployContext,
   source: StackSource,
   builds: readonly PlannedBuild[],
+  known: KnownBuilds | undefined,
 ): Promise<OwnImages> {
   const images = new Map<string, DistributionJson>();
   const ids = new Map<string, string>();
+  for (const build of builds)
+    await attemptBuild(source.loaded, build, async () => known?.look(build));
   for (const build of builds) {
-    context.print(`Building ${titleOf(build)}\n`);
-    await attemptBuild(source.loaded, build, async () => {
-      const id = await runBuild(source, build, ids);
-      const found = await digestOfBuild(context, id);
-      for (const service of build.services) ids.set(service, id);
-      for (const tag of build.tags) images.set(normalImageName(tag), found);
-    });
+    let found = known?.imageOf(build);
+    if (known?.mustRun(build) === false) {
+      context.print(`Keeping ${titleOf(build)}: its sources are unchanged\n`);
+    } else {
+      context.print(`Building ${titleOf(build)}\n`);
+      await attemptBuild(source.loaded, build, async () => {
+        const id = await runBuild(source, build, ids);
+        for (const service of build.services) ids.set(service, id);
+        found ??= await digestOfBuild(context, id);
+        await known?.add(build, found);
+      });
+    }
+    for (const tag of build.tags)
+      images.set(normalImageName(tag), must(found, 'it is kept or built'));
   }
+  await context.journal?.report({ Phase: 'planning', ...(known && { Builds: known.digests() }) });
   return images;
 }
 
@@ -139,7 +155,7 @@ function finding(
   if (services.length > 0) {
     const names = services.map(([name]) => name).join(', ');
     const keys = (['build', 'platform', 'pull_policy'] as const).filter((key) =>
-      services.some(([, service]) => service[key] !== undefined),
+      services.some(([, service]) => service[key] !== undefined && service[key] !== 'always'),
     );
     context.note(
       `Ignoring ${keys.join(', ')} without --build; using existing images for ${names}\n`,
@@ -213,9 +229,17 @@ export async function planImages(
   return {
     pending,
     finish: async () => {
-      if (flags.dryRun !== true) return buildAll(context, source, builds);
-      if (builds.length > 0) await showBuilds(context, source, builds);
-      return pending;
+      if (flags.dryRun === true) {
+        if (builds.length > 0) await showBuilds(context, source, builds);
+        return pending;
+      }
+      const client = context.client();
+      await context.journal?.open(client, flags);
+      await context.journal?.report({ Phase: 'building' });
+      const known = flags.isFromGit
+        ? new KnownBuilds(client, source, await readPast(client, stack))
+        : undefined;
+      return buildAll(context, source, builds, known);
     },
   };
 }

@@ -14,17 +14,19 @@ import { observe } from '../plan/observe.ts';
 import { plan, planHandovers } from '../plan/plan.ts';
 import { undoneRepairs } from '../plan/repairs.ts';
 import { refuseHarm } from '../plan/review.ts';
+import { undoneRollbacks } from '../plan/rolled-back.ts';
 import { type Desired, type Finding, named } from '../plan/types.ts';
 import { missingValues, rereadValues } from '../plan/variables.ts';
 import { Handover } from '../routes/handover.ts';
 import { silenced } from './announce.ts';
 import { DryRunClient, ReadingClient } from './dry-run.ts';
+import { readHealth } from './health.ts';
 import { pruneObjects } from './prune.ts';
 import { type Applied, applyStack, type Deployment } from './steps.ts';
 import { notePaused } from './wait.ts';
 
 /** What the files and the flags say, whatever runs. */
-export interface Draft extends Omit<Deployment, 'past' | 'handover' | 'isChecked'> {
+export interface Draft extends Omit<Deployment, 'past' | 'health' | 'handover' | 'isChecked'> {
   readonly paths: PathPlan;
 }
 
@@ -118,7 +120,8 @@ export async function prepare(context: DeployContext, given: Draft): Promise<Pre
   const draft = { ...given, specs };
   const observed = await observe(context.client(), stack, running, specs.services);
   const desired = desiredBy(draft);
-  const unchecked = { ...draft, past, isChecked: false };
+  const health = await readHealth(context, past, services, flags.rollbackOnFailure === true);
+  const unchecked = { ...draft, past, health, isChecked: false };
   const mayHandOver = past.records !== undefined && flags.detach !== true;
   const handover = await Handover.ifAccepted(
     mayHandOver ? planHandovers(observed, desired) : [],
@@ -142,12 +145,23 @@ export async function prepare(context: DeployContext, given: Draft): Promise<Pre
   findings.push(...(await doubtsOf(context, deployment)));
   if (applied === undefined) return deployment;
   const updates = applied.services.flatMap(({ sent }) => sent ?? []);
+  // The spec of a service is not known before its image is built.
+  const isBuilt = [...draft.ownImages.values()].every((image) => image !== undefined);
+  const undone = [
+    ...(await undoneRollbacks(
+      context.client(),
+      past,
+      updates,
+      flags.isFromGit === true && isBuilt,
+    )),
+    ...undoneRepairs(past, updates),
+  ];
   const silent = paths.copies.filter(({ state }) => state === undefined);
   const doubts = lostEdits(editsOf(before, updates), silent);
   return {
     ...deployment,
     specs: { ...specs, services: applied.services.map(({ spec }) => spec) },
-    findings: [...findings, ...applied.findings, ...doubts, ...undoneRepairs(past, updates)],
+    findings: [...findings, ...applied.findings, ...doubts, ...undone],
     isChecked: true,
   };
 }

@@ -14,8 +14,8 @@ import { chooseRoutePorts } from '#services/service-spec/route-ports';
 import { imageLabel } from '#services/service-spec/stack-labels';
 import type { DeployContext } from '../context.ts';
 import type { Past } from '../history/past.ts';
-import { rejectionOf } from '../plan/repairs.ts';
 import type { ReviewFlags } from '../plan/review.ts';
+import { rejectionOf } from '../plan/rolled-back.ts';
 import { refuseFileWithoutFallback } from '../routes/fallback-file.ts';
 import { type KnownImages, needsNoImageYet, pinImage } from '../service/pin-image.ts';
 import { withReferenceIds } from '../service/reference-ids.ts';
@@ -25,6 +25,7 @@ import { createService, showWarnings, updateService } from '../service/send.ts';
 import type { WaitFlags } from '../wait/wait.ts';
 import { announce } from './announce.ts';
 import { DryRunClient } from './dry-run.ts';
+import type { Health } from './health.ts';
 import { withNetworkIds } from './networks.ts';
 import type { OwnImages } from './own-images.ts';
 import { settledServices } from './parts.ts';
@@ -35,15 +36,16 @@ export interface DeployFlags extends WaitFlags, ReviewFlags, VersionName {
   readonly build?: boolean;
   /** Overrides the key of the files, and the stack's earlier choice. */
   readonly carryPaths?: boolean;
-  /** Carries the paths like `carryPaths`, but changes no service that has none. */
+  /**
+   * A push. It carries paths, has more findings, builds only changed sources, gives unfinished pushes a
+   * result, and never rolls back to one of them.
+   */
   readonly isFromGit?: boolean;
   readonly rebuildParts?: boolean;
   readonly prune?: boolean;
   /** The names of secrets that `prune` leaves, although the files lack them. */
   readonly keptSecrets?: readonly string[];
   readonly resolveImage: string;
-  /** Gives unfinished deployments from Git a result, and never rolls back to one of them. */
-  readonly resumes?: boolean;
   /** Overrides the key of the files. */
   readonly rollbackOnFailure?: boolean;
   readonly withRegistryAuth?: boolean;
@@ -78,10 +80,18 @@ function withoutJobNames(spec: ServiceSpecJson): ServiceSpecJson {
 export interface DeployerOptions {
   readonly stack: string;
   readonly past: Past;
+  readonly health: Health;
   readonly source: StackSource;
   readonly flags: DeployFlags;
   readonly images: KnownImages;
   readonly ownImages: OwnImages;
+}
+
+/** The names of the services whose tag is looked up each time. */
+export function pullingServices(stack: string, { loaded }: StackSource): string[] {
+  return Object.entries(loaded.project.services)
+    .filter(([, { pull_policy }]) => pull_policy === 'always')
+    .map(([key]) => fullName(stack, 'services', key));
 }
 
 async function withImage(
@@ -101,7 +111,8 @@ async function withImage(
   const own = ownImages.get(name);
   if (own !== undefined) return withPinnedImage(spec, own);
   const resolveImage = ownImages.has(name) ? 'never' : flags.resolveImage;
-  const mayAsk = resolveImage === 'always' || (resolveImage === 'changed' && !isKnown);
+  const pulls = pullingServices(stack, source).includes(spec.Name);
+  const mayAsk = resolveImage === 'always' || (resolveImage === 'changed' && (pulls || !isKnown));
   const keptDigest = isKnown ? before?.TaskTemplate.ContainerSpec.Image.split('@')[1] : undefined;
   // A service that was created before its image may still wait for it.
   const isFirstImage = before === undefined || (isKnown && keptDigest === undefined);
@@ -109,6 +120,7 @@ async function withImage(
     ...{ headers, keptDigest, known: images, serviceId: service?.ID },
     mayBeMissing: isFirstImage && needsNoImageYet(spec, flags.detach),
     skipFlag: '--resolve-image=never',
+    push: flags.isFromGit === true ? { pulls } : undefined,
   };
   const pinned = mayAsk ? await pinImage(context, spec, pin) : spec;
   const isPinned = pinned.TaskTemplate.ContainerSpec.Image.includes('@');
@@ -161,6 +173,8 @@ export async function deployService(
   refuseFileWithoutFallback(before.Spec, body);
   const { ForceUpdate } = before.Spec.TaskTemplate;
   if (ForceUpdate) body.TaskTemplate.ForceUpdate = ForceUpdate;
+  if (deployment.health.reruns.includes(spec.Name))
+    body.TaskTemplate.ForceUpdate = (ForceUpdate ?? 0) + 1;
   keepLiveReplicas(before, body);
   const ports = chooseRoutePorts(body, before.Spec);
   if (ports !== undefined) {

@@ -4,6 +4,18 @@ import type { Loaded } from '#services/compose/load';
 import type { ProjectFiles } from '../paths/types.ts';
 import type { Finding, VariableOrigin } from '../plan/types.ts';
 
+/** Digests of all that decides what a build makes. Equal checkouts give equal ones on every machine. */
+export interface BuildSources {
+  /** With all files of the build's contexts. */
+  readonly whole: string;
+  /** With only the files that the Dockerfile copies. */
+  readonly copied: string;
+  /** Whether the build also depends on something else, such as a URL, or asks to run each time. */
+  readonly isVolatile: boolean;
+  /** The names of the images that it uses. A `*` stands for an unknown part. */
+  readonly bases: readonly string[];
+}
+
 export interface StackSource {
   readonly loaded: Loaded;
   readonly files: ProjectFiles;
@@ -16,6 +28,7 @@ export interface StackSource {
   loginHeaders(image: string): Promise<Record<string, string>>;
   /** Returns the id of the image. */
   build(settings: BuildSettings, tags: readonly string[]): Promise<string>;
+  sourcesOf?(settings: BuildSettings): Promise<BuildSources>;
   /** Throws if the context of the build or its Dockerfile cannot be read. */
   checkBuild(settings: BuildSettings): Promise<unknown>;
 }

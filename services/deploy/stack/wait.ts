@@ -63,3 +63,24 @@ export async function waitForStack(
   }));
   await waitFor(context, targets, flags);
 }
+
+/** Waits for all but the `excused` services, and names those. */
+export async function waitExcept(
+  context: DeployContext,
+  services: readonly Deployed[],
+  excused: readonly Deployed[],
+  flags: WaitFlags,
+): Promise<void> {
+  if (flags.detach === true) return notePaused(context, services);
+  for (const { Name } of excused.map(({ spec }) => spec)) {
+    const advice = `"shoal service ps ${Name}" shows why`;
+    context.note(
+      `warning: service ${Name} was failing already, which causes no rollback: ${advice}\n`,
+    );
+  }
+  await waitForStack(
+    context,
+    services.filter((one) => !excused.includes(one)),
+    flags,
+  );
+}

@@ -124,7 +124,7 @@ class History {
     const flags = { prune, waitTimeout, resolveImage: 'never' };
     const outcome = await this.#run(
       `deploy${prune ? ' --prune' : ''}: ${edits.join(', ')}`,
-      (context) => deployStack(context, stack, sourceOf(file), flags),
+      async (context) => void (await deployStack(context, stack, sourceOf(file), flags)),
     );
     const leftovers = outcome.after.replicas.filter(({ service }) =>
       file.every(({ name }) => `${stack}_${name}` !== service),

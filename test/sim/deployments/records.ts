@@ -1,6 +1,8 @@
 /** Checks what the managers keep of deployments against what has run. */
+
 import assert from 'node:assert/strict';
-import { deployments, versionsOfTasks } from '#manager/state/history/deployments';
+import { versionsOfTasks } from '#manager/state/history/deployments';
+import { deployments } from '#manager/state/history/records';
 import { serviceIdOf, serviceRevisions } from '#manager/state/history/storage';
 import type { ReadTx } from '#manager/state/store/types';
 import { stack } from './files.ts';

@@ -78,6 +78,10 @@ function readFilters(scope: Scope): ReadFilters {
     await scope.service(serviceId, options);
     return response;
   };
+  const ofStack = <T>(response: T, { stack }: { readonly stack: string }): T => {
+    if (coversStack(user, stack)) return response;
+    throw notFound('stack', stack);
+  };
   return {
     ...storageFilters(scope),
     getCluster: ({ cluster }) => ({ cluster: cluster && withoutTokens(cluster) }),
@@ -88,10 +92,8 @@ function readFilters(scope: Scope): ReadFilters {
     // The ids in the request come from a filtered list.
     listServiceStatuses: (response) => response,
     listServiceRevisions: ofService,
-    listDeployments: (response, { stack }) => {
-      if (coversStack(user, stack)) return response;
-      throw notFound('stack', stack);
-    },
+    listDeployments: ofStack,
+    getDeploymentLog: ofStack,
     listFollowedStacks: (response) => {
       const stacks = response.stacks.filter(({ stack }) => coversStack(user, stack));
       return { stacks, lacks: stacks.length === 0 ? [] : response.lacks };

@@ -162,6 +162,10 @@ export function writeChecks(scope: Scope): WriteChecks {
   };
   return {
     ...dataChecks(scope),
+    openDeployment: ofStack,
+    updateDeployment: ofStack,
+    cancelDeployment: ofStack,
+    appendDeploymentLog: ofStack,
     beginDeployment: ofStack,
     reportDeployment: ofStack,
     // The leader checks the secrets, now and before each use.

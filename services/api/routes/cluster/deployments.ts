@@ -1,15 +1,9 @@
 /** `/shoal/v1/stacks/{name}/deployments`: the records of a stack's deployments. */
-import {
-  type Deployment,
-  type DeploymentState,
-  ListDeploymentsRequest,
-  type ListDeploymentsResponse,
-} from '#proto/gen/swarm';
-import { deploymentStates } from '#proto/model/revision/deployment';
-import { rfc3339 } from '#proto/model/time';
+
+import { ListDeploymentsRequest, type ListDeploymentsResponse } from '#proto/gen/swarm';
 import { invalid } from '#proto/model/validate/common';
+import { deploymentJson, deploymentStateOf } from '../../convert/deployment.ts';
 import { revisionJson, specJson } from '../../convert/history.ts';
-import { ifSet } from '../../convert/meta.ts';
 import { type Answer, empty } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { asJson, type RouteDeps, type Routes, route } from '../deps.ts';
@@ -17,25 +11,6 @@ import { readFields } from '../storage/calls.ts';
 import { callOptions, olderLeader } from './control.ts';
 
 const explainOlderLeader = olderLeader('without records of deployments');
-
-function deploymentJson(record: Deployment) {
-  const State = deploymentStates[record.state] ?? 'interrupted';
-  return {
-    Number: record.number,
-    // The deployment to which a rollback returned.
-    ...ifSet('Restored', record.restored),
-    Actor: record.actor,
-    CreatedAt: rfc3339(record.startedAt),
-    ...ifSet('EndedAt', State === 'running' ? undefined : rfc3339(record.reportedAt)),
-    ...ifSet('Commit', record.commit),
-    ...ifSet('Message', record.message),
-    State,
-    ...ifSet('Error', record.error),
-    /** Those of networks, secrets and configs. The history of each service has its own. */
-    Changes: record.changes,
-    Removed: Object.entries(record.removed).map(([ID, Name]) => ({ ID, Name })),
-  };
-}
 
 function read(
   { backend }: RouteDeps,
@@ -50,7 +25,10 @@ function read(
 }
 
 export async function list(deps: RouteDeps, request: ApiRequest) {
-  const { deployments, tasks } = await read(deps, request, { withTasks: request.flag('tasks') });
+  const { deployments, tasks } = await read(deps, request, {
+    withTasks: request.flag('tasks'),
+    all: request.flag('all'),
+  });
   return { Deployments: deployments.map(deploymentJson), Tasks: tasks };
 }
 
@@ -70,9 +48,17 @@ function numberOf(field: string, value: string | number): number {
 
 async function begin({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
-  const body = await readFields(request, ['Number', 'Restored', 'Commit', 'Message', 'Changes']);
+  const body = await readFields(request, [
+    'ID',
+    'Number',
+    'Restored',
+    'Commit',
+    'Message',
+    'Changes',
+  ]);
   const query = {
     stack: request.param('name'),
+    id: body.text('ID'),
     number: numberOf('Number', body.number('Number')),
     restored: numberOf('Restored', body.number('Restored')),
     commit: body.text('Commit'),
@@ -86,13 +72,10 @@ async function begin({ backend }: RouteDeps, request: ApiRequest): Promise<Answe
 async function report({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const body = await readFields(request, ['State', 'Error']);
-  const names: readonly string[] = deploymentStates;
-  const state = names.indexOf(body.text('State'));
-  if (state < 0) throw invalid('State', `want one of ${names.join(', ')}`);
   const query = {
     stack: request.param('name'),
     number: numberOf('number', request.param('number')),
-    state: state as DeploymentState,
+    state: deploymentStateOf(body.text('State')),
     error: body.text('Error'),
   };
   await control.reportDeployment(query, callOptions(request)).catch(explainOlderLeader);
@@ -104,11 +87,13 @@ const stackPath = '/shoal/v1/stacks/{name}';
 export const deploymentRoutes: Routes = [
   route('GET', `${stackPath}/deployments`, asJson(list), {
     role: 'viewer',
-    description: 'Lists the deployments of a stack; with `tasks=1`, also which one each task runs.',
+    description:
+      'Lists the deployments of a stack; with `tasks=1`, also which one each task runs. `all=1` adds those that have changed nothing, whose `Number` is 0.',
   }),
   route('POST', `${stackPath}/deployments`, begin, {
     role: 'operator',
-    description: 'Records that deployment `Number` begins, unless another one runs.',
+    description:
+      'Records that deployment `Number` begins, unless another one runs. `ID` names its open record.',
   }),
   route('POST', `${stackPath}/deployments/{number}`, report, {
     role: 'operator',

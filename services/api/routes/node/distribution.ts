@@ -17,10 +17,12 @@ import { loginOf } from '#proto/model/images/login';
 import { coverOf, isAdmitted, rulesOf } from '#proto/model/images/signatures';
 import { acceptsWorkerTag } from '#proto/model/images/tag-trust';
 import { isWasm } from '#proto/model/platform';
+import { refusedAs } from '#proto/model/reasons/refusals';
 import { shortImageName } from '../../convert/image.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
+import { refusalHeader } from '../../http/writer.ts';
 import { registryLookupDeadlineMs } from '../../limits.ts';
 import { withDeadline } from '../deadline.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
@@ -149,6 +151,7 @@ async function checkDeployment(
           'check the name, or push the image first'
       : `the registry does not tell which image ${image} is (${reason}): ` +
           'check the name, log in, and use --with-registry-auth',
+    refusalHeader(refusedAs(verdict === 'missing' ? 'no-image' : 'registry-denied')),
   );
 }
 

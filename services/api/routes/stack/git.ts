@@ -32,6 +32,8 @@ function specJson(spec: GitSpec) {
     Prune: spec.prune,
     GitSecret: spec.gitSecret,
     DecryptSecret: spec.decryptSecret,
+    RegistrySecret: spec.registrySecret,
+    ImageWait: spec.imageWait,
   };
 }
 
@@ -45,6 +47,14 @@ function followedJson(followed: FollowedStack) {
     State: states[status.state] ?? 'waiting',
     Commit: status.commit,
     Subject: status.subject,
+    /** That of the commit's record and log. */
+    DeploymentID: status.deploymentId,
+    /** Empty if the services may not all be of one known commit. */
+    RunningCommit: followed.runningCommit,
+    /** A newer commit that waits until this one has ended. */
+    NextCommit: followed.openId && followed.head !== status.commit ? followed.head : '',
+    /** Whether the commit has ended without being deployed, so that a sync tries it again. */
+    Retryable: followed.isRetryable,
     UpdatedAt: status.updatedAt ? rfc3339(status.updatedAt) : '',
     Error: status.error,
     Warnings: status.warnings,
@@ -58,7 +68,11 @@ function followedJson(followed: FollowedStack) {
 
 export async function list({ backend }: RouteDeps, request: ApiRequest) {
   const control = backend.swarm.control();
-  const query = { stack: request.text('stack'), checkManagers: request.flag('managers') };
+  const query = {
+    stack: request.text('stack'),
+    checkManagers: request.flag('managers'),
+    withoutOutput: request.flag('brief'),
+  };
   const { stacks, lacks } = await control
     .listFollowedStacks(query, callOptions(request))
     .catch(explainOlderLeader);
@@ -90,6 +104,8 @@ async function follow({ backend, user }: RouteDeps, request: ApiRequest): Promis
     prune: body.flag('Prune'),
     gitSecret: body.text('GitSecret'),
     decryptSecret: body.text('DecryptSecret'),
+    registrySecret: body.text('RegistrySecret'),
+    imageWait: body.text('ImageWait'),
   };
   const query = { stack: request.param('name'), spec, principal: user?.principal };
   await control.followStack(query, callOptions(request)).catch(explainOlderLeader);
@@ -115,7 +131,7 @@ export const gitRoutes: Routes = [
   route('GET', '/shoal/v1/followed-stacks', asJson(list), {
     role: 'viewer',
     description:
-      'Lists the stacks that follow a repository, or only `stack`; with `managers=1`, also the programs that managers lack.',
+      'Lists the stacks that follow a repository, or only `stack`; with `managers=1`, also the programs that managers lack. `brief=1` leaves out `Output`.',
   }),
   route('POST', '/shoal/v1/stacks/{name}/follow', follow, {
     role: 'operator',

@@ -1,11 +1,13 @@
 /** The history of a stack, the plan of a rollback, and the rollback. */
+
 import { createHash } from 'node:crypto';
 import { ShoalError } from '#lib/errors';
 import type { RollbackPlanJson, StackHistoryJson } from '#services/api-types/stacks';
 import type { DeployContext, Step } from '#services/deploy/context';
 import { nextNumber, usualTarget } from '#services/deploy/history/deployments';
+import { Journal } from '#services/deploy/history/journal';
 import { pastJson } from '#services/deploy/history/json';
-import { type Past, readPast } from '#services/deploy/history/past';
+import { type Past, readPast, wholeHistory } from '#services/deploy/history/past';
 import { prepare, returnStack } from '#services/deploy/history/rollback';
 import { findTarget, planRollback } from '#services/deploy/history/rollback-plan';
 import type { RollbackFlags } from '#services/deploy/history/rollback-steps';
@@ -17,7 +19,7 @@ import { answerWith } from './run.ts';
 
 async function pastOf(context: DeployContext, request: ApiRequest): Promise<Past> {
   const past = await readPast(context.client(), request.param('name'));
-  if (past.services.length + past.deployments.length > 0) return past;
+  if (past.services.length + past.deployments.length + past.unnumbered.length > 0) return past;
   throw new ShoalError('not_found', `nothing found in stack: ${request.param('name')}`);
 }
 
@@ -58,8 +60,9 @@ async function planOf(
 
 export function history(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   return answerWith(deps, request, async (context): Promise<StackHistoryJson> => {
-    const { deployments } = await pastOf(context, request);
-    return { Deployments: deployments.map(pastJson), RollbackTarget: usualTarget(deployments) };
+    const past = await pastOf(context, request);
+    const listed = request.flag('all') ? wholeHistory(past) : past.deployments;
+    return { Deployments: listed.map(pastJson), RollbackTarget: usualTarget(past.deployments) };
   });
 }
 
@@ -81,7 +84,9 @@ export function rollBack(deps: RouteDeps, request: ApiRequest): Promise<Answer> 
     if (ID !== request.text('plan')) {
       throw new HttpError(409, `stack ${stack} has changed since the plan: check the new plan`);
     }
-    if (Steps.length > 0) await returnStack(context, stack, past, flagsOf(request));
+    if (Steps.length === 0) return {};
+    const journal = new Journal({ stack }, { client: context.client, clock: deps.clock });
+    await journal.keep(() => returnStack(journal.attach(context), stack, past, flagsOf(request)));
     return {};
   });
 }

@@ -9,7 +9,8 @@ function lazy(name: 'history' | 'plan' | 'rollBack'): Handler<RouteDeps> {
 export const stackRoutes: Routes = [
   route('GET', '/shoal/v1/stacks/{name}/history', lazy('history'), {
     role: 'viewer',
-    description: 'Lists the deployments of a stack with their changes, as `stack history` does.',
+    description:
+      'Lists the deployments of a stack with their changes, as `stack history` does. `all=1` adds those without a number.',
   }),
   route('POST', '/shoal/v1/stacks/{name}/rollback/plan', lazy('plan'), {
     role: 'operator',

@@ -93,9 +93,11 @@ export async function sendBuild(context: Context, order: BuildOrder): Promise<st
   const isClassic = extras.isEmpty && uncachedStages.length === 0;
   const route = isClassic ? '/build' : '/shoal/v1/build';
   try {
-    const answer = await context
-      .client()
-      .open('POST', `${route}?${query}`, { headers, stream: body() });
+    const answer = await context.client().open('POST', `${route}?${query}`, {
+      headers,
+      stream: body(),
+      ...(context.journal && { signal: context.journal.cancelled }),
+    });
     return await follow(context, answer, extras, order.isQuiet);
   } catch (error) {
     if (isClassic || !isUnknownPath(error)) throw error;

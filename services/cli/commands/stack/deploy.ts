@@ -1,6 +1,6 @@
 /** `shoal stack deploy`: gives the library the files, builds and logins of this machine. */
 
-import { deployStack } from '#services/deploy/stack/deploy';
+import { type DeployResult, deployStack } from '#services/deploy/stack/deploy';
 import { checkStackName } from '#services/deploy/stack/objects';
 import type { DeployFlags } from '#services/deploy/stack/service-deployer';
 import { patient } from '#services/deploy/wait/elections';
@@ -18,7 +18,7 @@ export async function deploy(
   context: Context,
   stack: string,
   flags: DeployCommandFlags,
-): Promise<void> {
+): Promise<DeployResult> {
   if (flags.format === 'json' && flags.dryRun !== true) {
     throw new Error('--format json prints the plan, and needs --dry-run');
   }
@@ -37,5 +37,5 @@ export async function deploy(
   const source = await sourceOf(context, stack, { ...flags, decrypt });
   const commit =
     flags.commit ?? (await commitOf(context, source.loaded.document.source.resolvePath('.')));
-  await deployStack(deployContext(context, flags), stack, source, { ...flags, commit });
+  return deployStack(deployContext(context, flags), stack, source, { ...flags, commit });
 }

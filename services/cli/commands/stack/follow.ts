@@ -1,14 +1,16 @@
 /** `shoal stack follow`, `sync` and `unfollow`. The leader does the work, and these wait for it. */
-import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
+
+import { Exit, interruptedCode } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
 import type { FollowedStackJson, FollowedStacksJson } from '#services/api-types/git';
-import { hasStatus, path } from '#services/client/api';
+import { path, unlessRefused } from '#services/client/api';
 import { checkGit } from '#services/doctor/checks/git';
 import { shortCommit } from '#services/service-spec/version-text';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import type { ComposeFlags } from './compose-files.ts';
 import { followCommand, listPath, readFollowed } from './followed.ts';
+import { LogReader, pollLeader } from './output.ts';
 
 interface SyncFlags {
   readonly accept?: string;
@@ -22,50 +24,58 @@ interface FollowFlags extends Omit<ComposeFlags, 'decrypt'> {
   readonly prune?: boolean;
   readonly gitSecret?: string;
   readonly decryptSecret?: string;
+  readonly registrySecret?: string;
+  readonly imageWait?: string;
   readonly detach?: boolean;
 }
 
-const pollMs = 500;
-/** A wait outlasts the election of a leader. */
-const leaderlessMsMax = 60_000;
-
+/** Shows the log of each commit as it comes, but not that of one which had ended `before`. */
 async function awaitResult(
   context: Context,
   stack: string,
-  interrupted: AbortSignal,
+  before: FollowedStackJson | undefined,
 ): Promise<FollowedStackJson> {
-  let answeredMs = context.nowMs();
-  let named = '';
-  while (!interrupted.aborted) {
-    try {
-      const [followed] = await readFollowed(context, stack);
-      if (followed === undefined) throw new Error(`stack ${stack} no longer follows a repository`);
-      if (!followed.Syncing && (followed.State !== 'deploying' || followed.Obstacle))
-        return followed;
-      answeredMs = context.nowMs();
-      if (followed.State === 'deploying' && named !== followed.Commit) {
-        named = followed.Commit;
-        context.note(`Deploying commit ${shortCommit(named)}\n`);
-      }
-    } catch (error) {
-      if (!hasStatus(error, 500, 503) || context.nowMs() - answeredMs > leaderlessMsMax)
-        throw error;
+  const wasOpen = before?.State === 'deploying' || before?.State === 'waiting';
+  const oldId = wasOpen ? '' : before?.DeploymentID;
+  const said = new Set<string>();
+  const sayOnce = (text: string): void => {
+    if (!said.has(text)) context.note(text);
+    said.add(text);
+  };
+  let reader: LogReader | undefined;
+  const result = await pollLeader(context, async () => {
+    const [followed] = await readFollowed(context, stack);
+    if (followed === undefined) throw new Error(`stack ${stack} no longer follows a repository`);
+    const { State, Commit, DeploymentID, NextCommit, Syncing, Obstacle } = followed;
+    const isNew = Boolean(DeploymentID) && DeploymentID !== oldId && DeploymentID !== reader?.id;
+    // The result does not depend on the log.
+    if (reader !== undefined && isNew) await unlessRefused(reader.show(context.note));
+    if (State === 'deploying' || isNew) sayOnce(`Deploying commit ${shortCommit(Commit)}\n`);
+    if (isNew) reader = new LogReader(context, stack, DeploymentID);
+    if (reader !== undefined) await unlessRefused(reader.show(context.note));
+    if (NextCommit) {
+      const advice = `"shoal stack cancel ${stack}" ends that one`;
+      sayOnce(`Commit ${shortCommit(NextCommit)} waits for ${shortCommit(Commit)}: ${advice}.\n`);
     }
-    await context.sleep(pollMs, interrupted);
-  }
-  context.note('The leader goes on in the background: "shoal stack ls" shows the result.\n');
+    return !Syncing && (State !== 'deploying' || Obstacle) ? followed : undefined;
+  });
+  if (result !== undefined) return result;
+  context.note(
+    `The leader goes on in the background: "shoal stack output ${stack}" shows how far.\n`,
+  );
   throw new Exit(interruptedCode);
 }
 
 /** Throws unless the branch's commit runs. `before` is the status from before the request. */
 async function report(context: Context, stack: string, before?: FollowedStackJson): Promise<void> {
-  const followed = await withInterrupt(context, (signal) => awaitResult(context, stack, signal));
+  const followed = await awaitResult(context, stack, before);
   const { State, Obstacle, Output, Warnings, UpdatedAt } = followed;
   const commit = shortCommit(followed.Commit);
   if (Obstacle !== '') {
     const next = `The leader tries again each minute, with these settings:\n  ${followCommand(followed)}`;
     throw new Error(`${visible(Obstacle)}\n${next}`);
   }
+  // Only a leader of 0.5.0 sends this.
   if (UpdatedAt !== before?.UpdatedAt) context.note(Output.split('\n').map(visible).join('\n'));
   if (State === 'refused') {
     const losses = Warnings.map((text) => `  ${visible(text)}\n`).join('');
@@ -74,7 +84,7 @@ async function report(context: Context, stack: string, before?: FollowedStackJso
   }
   if (State === 'overridden') {
     throw new Error(
-      `commit ${commit} is overridden: ${visible(followed.Error)}. That holds until the next commit or "shoal stack follow"`,
+      `commit ${commit} is overridden: ${visible(followed.Error)}. That holds until the next commit or "shoal stack ${followed.Retryable ? 'sync' : 'follow'}"`,
     );
   }
   if (State === 'failed')
@@ -95,6 +105,8 @@ async function follow(context: Context, stack: string, flags: FollowFlags): Prom
     Prune: flags.prune,
     GitSecret: flags.gitSecret,
     DecryptSecret: flags.decryptSecret,
+    RegistrySecret: flags.registrySecret,
+    ImageWait: flags.imageWait,
   };
   const [before] = await readFollowed(context, stack);
   await context.client().post(path`/shoal/v1/stacks/${stack}/follow`, { body });
@@ -102,7 +114,7 @@ async function follow(context: Context, stack: string, flags: FollowFlags): Prom
   context.print(`Stack ${stack} follows ${flags.ref || 'the default branch'} of ${flags.git}\n`);
   const followed = await context
     .client()
-    .get<FollowedStacksJson>(listPath, { stack, managers: true });
+    .get<FollowedStacksJson>(listPath, { stack, managers: true, brief: true });
   context.note(
     followed.Stacks[0]?.ByAdmin
       ? `warning: anyone who can push there deploys as an admin, and so is root on every node. Protect the branch, or ${flags.build ? 'build in a pipeline and ' : ''}follow as an operator, after you have run "shoal stack unfollow ${stack}"\n`
@@ -143,6 +155,11 @@ export function addFollowCommands(stack: ShoalCommand, context: Context): void {
     .option('--prune', 'Remove services and other objects that the files no longer contain')
     .option('--git-secret <secret>', "Secret with a token, or with an ssh key and the host's key")
     .option('--decrypt-secret <secret>', 'Secret with the age key for encrypted files')
+    .option(
+      '--registry-secret <secret>',
+      'Secret with lines "REGISTRY USER:PASSWORD", or a config.json',
+    )
+    .option('--image-wait <duration>', 'How long a commit waits for a missing tag (default 30m)')
     .option('-d, --detach', 'Do not wait for the first deployment')
     .examples('shoal stack follow --git https://git.example.com/shop.git --ref main shop')
     .action((name: string, flags: FollowFlags) => follow(context, name, flags));

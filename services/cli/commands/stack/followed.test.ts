@@ -34,11 +34,11 @@ test('stack deploy without a key, to a stack that the swarm decrypts → nothing
 });
 
 test('stack ls: a commit was rolled back → also names the one that runs', async () => {
-  const Deployments = [{ State: 'succeeded', Commit: 'aaaaaaa' }];
   const answers = {
-    [list]: { body: { Stacks: [{ ...shop, State: 'failed', Commit: 'bbbbbbb' }] } },
+    [list]: {
+      body: { Stacks: [{ ...shop, State: 'failed', Commit: 'bbbbbbb', RunningCommit: 'aaaaaaa' }] },
+    },
     'GET /services': { body: [] },
-    'GET /shoal/v1/stacks/shop/deployments': { body: { Deployments } },
   };
   assert.match((await shoal(['stack', 'ls'], { answers })).out, /b{7} +failed \(runs a{7}\)/);
 });

@@ -12,7 +12,7 @@ export async function readFollowed(
   context: DeployContext,
   stack?: string,
 ): Promise<readonly FollowedStackJson[]> {
-  const call = context.client().get<FollowedStacksJson>(listPath, { stack });
+  const call = context.client().get<FollowedStacksJson>(listPath, { stack, brief: true });
   return (await unlessUnsupported(call))?.Stacks ?? [];
 }
 
@@ -26,6 +26,8 @@ export function followCommand(followed: FollowedStackJson): string {
     '--profile': followed.Profiles,
     '--git-secret': [followed.GitSecret],
     '--decrypt-secret': [followed.DecryptSecret],
+    '--registry-secret': [followed.RegistrySecret],
+    '--image-wait': [followed.ImageWait],
   };
   const words = Object.entries(values).flatMap(([flag, list]) =>
     list.flatMap((value) => (value ? [flag, value] : [])),

@@ -5,8 +5,8 @@ import { visible } from '#lib/text/visible';
 import type { DeploymentJson } from '#services/api-types/deployments';
 import { originOf, type PastDeployment, removedBy } from '#services/deploy/history/deployments';
 import { causeOf, pastJson } from '#services/deploy/history/json';
-import { requirePast } from '#services/deploy/history/past';
-import { shortCommit } from '#services/service-spec/version-text';
+import { requirePast, wholeHistory } from '#services/deploy/history/past';
+import { resultText, shortCommit } from '#services/service-spec/version-text';
 import { printTable } from '#services/terminal/table';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -15,6 +15,7 @@ import { detailLines } from '../service/history.ts';
 
 interface HistoryFlags extends FormatFlags {
   readonly trunc: boolean;
+  readonly all?: boolean;
 }
 
 const heads = ['DEPLOYMENT', 'CREATED', 'BY', 'CAUSE', 'SERVICE', 'ROLLOUT', 'CHANGES'];
@@ -25,15 +26,17 @@ function headed(cells: readonly string[], rows: readonly (readonly string[])[]):
 }
 
 /** The rows about the deployment as a whole: its result, its version, and other objects. */
-function recordRows(
-  { State, Commit = '', Message = '', Error: error, Changes }: DeploymentJson,
-  trunc: boolean,
-): string[][] {
+function recordRows(record: DeploymentJson, trunc: boolean): string[][] {
+  const { State, Commit = '', Author, Message = '', Error: error, Changes, Warnings = [] } = record;
   const [subject = ''] = Message.split(/\r?\n/);
   const version = trunc ? `${shortCommit(Commit)} ${subject}` : `${Commit} ${Message}`;
-  const lines = [version.trim(), ...Changes, trunc ? '' : (error ?? '')].filter(Boolean);
+  const lines = [
+    version.trim() + (Author ? ` (${Author})` : ''),
+    ...Changes,
+    ...(trunc ? [] : [error ?? '', ...Warnings]),
+  ].filter(Boolean);
   return headed(
-    ['(stack)', State],
+    ['(stack)', record.Number > 0 ? State : resultText(record)],
     (lines.length > 0 ? lines : ['']).map((line) => [visible(line)]),
   );
 }
@@ -58,7 +61,9 @@ function rowsOf(deployment: PastDeployment, trunc: boolean, context: Context): s
 }
 
 async function history(context: Context, stack: string, flags: HistoryFlags): Promise<void> {
-  const { deployments } = await requirePast(context, stack);
+  const past = await requirePast(context, stack);
+  // Programs may take the last line for the deployment that runs.
+  const deployments = flags.format === 'json' && !flags.all ? past.deployments : wholeHistory(past);
   if (flags.format === 'json') {
     context.print(deployments.map((each) => `${JSON.stringify(pastJson(each))}\n`).join(''));
     return;
@@ -72,6 +77,7 @@ export function addHistoryCommand(stack: ShoalCommand, context: Context): void {
     .command('history')
     .description('Show who deployed a stack, and what changed in its services')
     .argument('<stack>')
+    .option('-a, --all', 'With --format json: also list those that have changed nothing')
     .option('--no-trunc', 'Show long values in full')
     .addOption(formatOption('How to print the deployments'))
     .examples('shoal stack history shop')

@@ -4,7 +4,6 @@ import { compareNatural } from '#lib/text/natural';
 import { stackLabel } from '#proto/model/access/roles';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { FollowedStackJson } from '#services/api-types/git';
-import { readRecords } from '#services/deploy/history/past';
 import { shortCommit } from '#services/service-spec/version-text';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
@@ -14,8 +13,6 @@ interface Row {
   readonly name: string;
   readonly services: number;
   readonly git: FollowedStackJson | undefined;
-  /** The commit that is deployed in place of the branch's. */
-  readonly other: string | undefined;
 }
 
 const columns: readonly Column<Row>[] = [
@@ -27,12 +24,18 @@ function resultOf({ git }: Row): string {
   return git?.Obstacle ? 'blocked' : (git?.State ?? '');
 }
 
+/** Names the commit that runs in place of the branch's. */
+function otherOf({ git }: Row): string {
+  const running = git?.RunningCommit;
+  return running && running !== git.Commit ? ` (runs ${shortCommit(running)})` : '';
+}
+
 const gitColumns: readonly Column<Row>[] = [
   { name: 'Commit', cell: ({ git }) => shortCommit(git?.Commit ?? '') },
   {
     name: 'Result',
     cell: resultOf,
-    shown: (row) => resultOf(row) + (row.other ? ` (runs ${shortCommit(row.other)})` : ''),
+    shown: (row) => resultOf(row) + otherOf(row),
   },
   {
     name: 'Follows',
@@ -45,18 +48,12 @@ export async function listStacks(context: Context, flags: ListOptions): Promise<
   const followed = await readFollowed(context);
   const counts = new Map(followed.map(({ Stack }) => [Stack, 0]));
   for (const { Spec } of all) addCount(counts, Spec.Labels?.[stackLabel] ?? '', 1);
-  const others = new Map<string, string | undefined>();
-  for (const { Stack, Commit } of followed.filter(({ State }) => State !== 'deployed')) {
-    const last = (await readRecords(context.client(), Stack))?.Deployments.at(-1);
-    if (last?.State === 'succeeded' && last.Commit !== Commit) others.set(Stack, last.Commit);
-  }
   const rows = [...counts]
     .sort(([a], [b]) => compareNatural(a, b))
     .map(([name, services]) => ({
       name,
       services,
       git: followed.find(({ Stack }) => Stack === name),
-      other: others.get(name),
     }));
   // Without followed stacks, the output is Docker's.
   const hasGit = followed.length > 0 || /\.(Commit|Result|Follows)\b/.test(flags.format ?? '');

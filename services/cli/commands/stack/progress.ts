@@ -1,5 +1,7 @@
 /** How `stack deploy` and `stack rollback` talk to the user. */
+import { systemClock } from '#lib/clock';
 import type { DeployContext } from '#services/deploy/context';
+import { Journal } from '#services/deploy/history/journal';
 import type { ReviewFlags } from '#services/deploy/plan/review';
 import type { WaitFlags } from '#services/deploy/wait/wait';
 import { confirms } from '#services/terminal/ask';
@@ -12,6 +14,16 @@ export function addPlanOptions(command: ShoalCommand): ShoalCommand {
     .option('-m, --message <text>', 'Say why, for "stack history"')
     .option('--strict', 'Change nothing if the plan warns of lost data, routes or protections')
     .option('-y, --yes', 'Go on without asking if the plan has warnings');
+}
+
+/** Runs the command with a context whose output also goes into the log of its deployment. */
+export async function withJournal(
+  context: Context,
+  stack: string,
+  command: (context: Context) => Promise<unknown>,
+): Promise<void> {
+  const journal = new Journal({ stack }, { client: () => context.client(), clock: systemClock });
+  await journal.keep(() => command(journal.attach(context)));
 }
 
 export function deployContext(
@@ -37,6 +49,7 @@ export function deployContext(
     confirm: canAsk ? ask : undefined,
     onStep: ({ Kind, Action }, text) => {
       if (!hasLiveLines || Kind !== 'service' || Action === 'remove') context.print(text);
+      else context.journal?.write(text);
     },
   };
 }

@@ -1,9 +1,10 @@
 /** Rollbacks and followed stacks, with releases and routes. */
+
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { must } from '#lib/assert';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { stamped } from '#manager/sources/git/follower';
+import { storedDeployments } from '#manager/state/history/records';
 import {
   FollowedStack,
   GitStatus,
@@ -13,6 +14,7 @@ import {
   TaskStatus,
 } from '#proto/gen/swarm';
 import { followedStacks } from '#proto/model/git/followed';
+import { timestampOfMs } from '#proto/model/time';
 import { Harness } from '#services/api/testing/harness';
 import { shoal } from '../../testing/shoal.ts';
 
@@ -103,12 +105,12 @@ describe('what differs from the files', () => {
 
   async function follow(commit: string): Promise<void> {
     await harness.backend.store.update((tx) => {
-      const status = stamped(
-        tx,
-        's',
-        GitStatus.create({ state: GitStatusState.DEPLOYED, commit }),
-        clock.now(),
-      );
+      const status = GitStatus.create({
+        state: GitStatusState.DEPLOYED,
+        commit,
+        deployment: storedDeployments(tx, 's').at(-1)?.number ?? 0,
+        updatedAt: timestampOfMs(clock.now()),
+      });
       followedStacks.put(tx, 's', FollowedStack.create({ stack: 's', status }));
     });
   }

@@ -7,7 +7,7 @@ import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { waitTimeoutOption } from '../wait-option.ts';
 import { readFollowed } from './followed.ts';
-import { addPlanOptions, deployContext } from './progress.ts';
+import { addPlanOptions, deployContext, withJournal } from './progress.ts';
 
 export function addRollbackCommand(stack: ShoalCommand, context: Context): void {
   addPlanOptions(stack.command('rollback'))
@@ -32,9 +32,12 @@ export function addRollbackCommand(stack: ShoalCommand, context: Context): void 
         ? (image: string) => registryHeaders(context, image)
         : undefined;
       if ((await readFollowed(patient(context, flags), name)).length > 0) {
-        const advice = 'Also run "git revert" there, or its next commit brings back what you undo';
+        const advice =
+          'Also run "git revert" there, or a later commit can bring back what you undo';
         context.note(`Stack ${name} follows a repository. ${advice}.\n`);
       }
-      return rollback(deployContext(context, flags), name, { ...flags, loginHeaders });
+      await withJournal(context, name, (own) =>
+        rollback(deployContext(own, flags), name, { ...flags, loginHeaders }),
+      );
     });
 }

@@ -1,4 +1,5 @@
 /** Gives a deployment the files, builds and logins of this machine. */
+
 import { isShoalError } from '#lib/errors';
 import { visible } from '#lib/text/visible';
 import { registryHeaders } from '#services/client/registry-auth';
@@ -11,6 +12,7 @@ import { sendBuild } from '../build/send.ts';
 import { buildSource } from '../build/sources.ts';
 import { type ComposeFlags, type ReadStack, readStack } from './compose-files.ts';
 import { checkCopies } from './files/build-doubts.ts';
+import { buildSourcesOf } from './files/build-sources.ts';
 import { confineBuild } from './files/confine.ts';
 import { projectFiles } from './files/project-files.ts';
 
@@ -82,6 +84,10 @@ export async function sourceOf(
     build: async (settings, tags) => {
       if (checkout !== undefined) confineBuild(checkout, settings);
       return sendBuild(context, { ...settings, tags, isQuiet: flags.quiet === true });
+    },
+    sourcesOf: async (settings) => {
+      if (checkout !== undefined) confineBuild(checkout, settings);
+      return buildSourcesOf(settings);
     },
     checkBuild: async (settings) => {
       if (checkout !== undefined) confineBuild(checkout, settings);

@@ -15,12 +15,14 @@ import { addTaskLogFlags, printTaskLogs, type ServiceLogFlags } from '../service
 import { findServices, printServices } from '../service/show.ts';
 import { addPs, printTasks, type TaskFlags } from '../tasks.ts';
 import { waitTimeoutOption } from '../wait-option.ts';
+import { addCancelCommand } from './cancel.ts';
 import { type ComposeFlags, readStack } from './compose-files.ts';
 import { type DeployCommandFlags, deploy } from './deploy.ts';
 import { addFollowCommands } from './follow.ts';
 import { addHistoryCommand } from './history.ts';
 import { listStacks } from './list.ts';
-import { addPlanOptions } from './progress.ts';
+import { addOutputCommand } from './output.ts';
+import { addPlanOptions, withJournal } from './progress.ts';
 import { removeStacks } from './remove.ts';
 import { addRollbackCommand } from './rollback.ts';
 
@@ -119,7 +121,9 @@ function addComposeCommands(stack: ShoalCommand, context: Context): void {
       'shoal stack deploy -c compose.yml --build shop',
       'shoal stack deploy -c compose.yml -c production.yml --prune shop',
     )
-    .action((name: string, flags: DeployCommandFlags) => deploy(context, name, flags));
+    .action((name: string, flags: DeployCommandFlags) =>
+      withJournal(context, name, (own) => deploy(own, name, flags)),
+    );
   addComposeCommand(stack, 'config')
     .description('Print the Compose files merged, with variables filled in')
     .examples('shoal stack config -c compose.yml -c production.yml')
@@ -138,6 +142,8 @@ export function stackCommand(context: Context): Command {
   addListCommands(stack, context);
   addLogsCommand(stack, context);
   addHistoryCommand(stack, context);
+  addOutputCommand(stack, context);
+  addCancelCommand(stack, context);
   addRollbackCommand(stack, context);
   addFollowCommands(stack, context);
   stack

@@ -1,11 +1,12 @@
 /** Looks for pointers of Git LFS and for submodules among the files that a build copies. */
+
 import { lstatSync, readFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
-import { ignoreFileName, keptPaths, parseIgnoreFile } from '#lib/files/dockerignore';
+import { ignoreFileName, parseIgnoreFile } from '#lib/files/dockerignore';
 import { fromBytes } from '#lib/files/walk';
 import { type Copy, copiesOf } from '#services/compose/build/copies';
 import type { BuildSettings } from '#services/compose/build/settings';
-import { readFirst } from '../../build/sources.ts';
+import { contextPaths, dockerfileOf } from './build-sources.ts';
 import { isPointer, pointerBytesMax } from './content.ts';
 import type { Doubts } from './doubts.ts';
 
@@ -40,16 +41,13 @@ function checkCopy(
 
 /** The build must be confined to the checkout. */
 export async function checkCopies(doubts: Doubts, settings: BuildSettings): Promise<void> {
-  const { path, file, instructions, contexts } = settings;
-  const files = file === undefined ? [join(path, 'Dockerfile'), join(path, 'dockerfile')] : [file];
+  const { path, file, contexts } = settings;
   doubts.checkPath(file ?? path);
-  const all = copiesOf(instructions ?? (await readFirst(files)) ?? '', settings);
+  const all = copiesOf(await dockerfileOf(settings), settings);
   for (const [name, root] of Object.entries({ ...contexts, '': path })) {
     const copies = all.filter(({ from }) => from === name.toLowerCase());
     if (copies.length === 0 || !isAbsolute(root) || doubts.checkPath(root)) continue;
-    const own = name === '' ? [`${files[0]}${ignoreFileName}`] : [];
-    const rules = parseIgnoreFile((await readFirst([...own, join(root, ignoreFileName)])) ?? '');
-    const kept = (await keptPaths(root, rules)).map(fromBytes).sort();
+    const kept = (await contextPaths(settings, name)).map(fromBytes);
     for (const copy of copies) checkCopy(doubts, root, kept, copy);
   }
 }

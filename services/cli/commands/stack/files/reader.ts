@@ -1,7 +1,9 @@
 /** Reads the files of a stack: Compose files, variables, secrets and configs. */
+
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { messageOf, ShoalError } from '#lib/errors';
+import { masked } from '#lib/text/mask';
 import { decodeLoosely } from '#lib/text/text-file';
 import type { ArchiveEntry } from '#proto/model/files/archive';
 import type { Context } from '../../../context.ts';
@@ -13,9 +15,6 @@ import { sopsFileOf } from './sops-file.ts';
 
 export type FileReader = (path: string) => Buffer;
 type ReaderContext = Pick<Context, 'checkout' | 'variable' | 'note'>;
-
-/** Shorter values would hide line numbers and parts of words. */
-const maskedCharsMin = 4;
 
 export class StackReader {
   readonly doubts: Doubts;
@@ -63,12 +62,7 @@ export class StackReader {
   }
 
   masked(text: string): string {
-    return [...this.decrypted.values()]
-      .flat()
-      .filter((value) => value.length >= maskedCharsMin)
-      .flatMap((value) => [value, JSON.stringify(value).slice(1, -1)])
-      .sort((a, b) => b.length - a.length)
-      .reduce((rest, value) => rest.replaceAll(value, '***'), text);
+    return masked(text, [...this.decrypted.values()].flat());
   }
 
   maskError(error: unknown): void {

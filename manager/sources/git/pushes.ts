@@ -1,0 +1,149 @@
+/** The transactions that open and finish the deployments of commits. A stack has at most one open. */
+
+import { must } from '#lib/assert';
+import { printable } from '#lib/text/printable';
+import { interruptDeployment, openDeployment } from '#manager/state/history/course';
+import { withoutSecrets } from '#manager/state/history/logs/secrets';
+import { deploymentWithId, putDeployment, storedDeployments } from '#manager/state/history/records';
+import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import {
+  type Deployment,
+  DeploymentEnding,
+  DeploymentState,
+  type FollowedStack,
+  GitSpec,
+  GitStatus,
+  DeploymentPhase as Phase,
+  Push,
+} from '#proto/gen/swarm';
+import { gitActor, isGitActor } from '#proto/model/events/actor';
+import { followedStacks } from '#proto/model/git/followed';
+import type { GitOutcome } from '#proto/model/git/order';
+import { imageWaitMsOf } from '#proto/model/git/spec';
+import { isOpen } from '#proto/model/git/status';
+import { lastingPrefix } from '#proto/model/revision/deployment';
+import { msOfTimestamp } from '#proto/model/time';
+import { ended, lostOutcome, maySupersede, synced } from './decide.ts';
+
+/** What a check has found. */
+export interface Sighting {
+  readonly stack: string;
+  readonly commit: string;
+  /** The id of the deployment that a process of this leader carries out. */
+  readonly runningId: string | undefined;
+  readonly nowMs: number;
+  newId(): string;
+}
+
+const commitDigits = 7;
+
+export function followedOf(view: ReadTx, stack: string): FollowedStack {
+  return must(followedStacks.get(view, stack), 'the caller has found it');
+}
+
+export function changeFollowed(tx: WriteTx, stack: string, change: Partial<FollowedStack>): void {
+  followedStacks.put(tx, stack, { ...followedOf(tx, stack), ...change });
+}
+
+export function openPush(view: ReadTx, stack: string): Deployment | undefined {
+  return deploymentWithId(view, stack, followedStacks.get(view, stack)?.openId ?? '');
+}
+
+export function supersedePush(tx: WriteTx, stack: string, error: string, nowMs: number): void {
+  const open = openPush(tx, stack);
+  if (open) interruptDeployment(tx, open, { ending: DeploymentEnding.SUPERSEDED, error }, nowMs);
+}
+
+/** Lets the last commit be deployed again, if that can give another result. */
+export function reopen(tx: WriteTx, stack: string, accept = ''): void {
+  const { status = GitStatus.create() } = followedOf(tx, stack);
+  const push = deploymentWithId(tx, stack, status.deploymentId)?.push;
+  const last = storedDeployments(tx, stack).at(-1)?.number ?? 0;
+  changeFollowed(tx, stack, { status: synced(status, push, last, accept) });
+}
+
+/** Takes over the rollout that a leader of 0.5.0 has left without a result. */
+function adoptRollout(tx: WriteTx, { stack, newId }: Sighting): void {
+  const { status, openId } = followedOf(tx, stack);
+  if (openId !== '' || status === undefined || !isOpen(status)) return;
+  const own = storedDeployments(tx, stack).find(
+    ({ number, commit, actor }) =>
+      number > status.deployment && commit === status.commit && isGitActor(actor),
+  );
+  if (own === undefined) return;
+  const id = own.id || newId();
+  changeFollowed(tx, stack, { openId: id });
+  putDeployment(tx, { ...own, id, push: own.push ?? Push.create() });
+}
+
+/** A deployment that has changed nothing goes on under its record. A rollout needs a new number. */
+function finishLostRollout(tx: WriteTx, { stack, runningId, nowMs }: Sighting): void {
+  const open = openPush(tx, stack);
+  if (open === undefined || open.number === 0 || open.id === runningId) return;
+  const outcome = lostOutcome(open, storedDeployments(tx, stack).at(-1) ?? open);
+  const interrupted = { ...open, state: DeploymentState.INTERRUPTED };
+  putDeployment(tx, outcome ? ended(open, outcome, nowMs) : interrupted, true);
+}
+
+function openCommit(tx: WriteTx, sighting: Sighting, superseded: number): void {
+  const { stack, commit, nowMs } = sighting;
+  const { status, owner, heldBy } = followedOf(tx, stack);
+  const id = sighting.newId();
+  const accepted = (status?.accepted ?? []).filter(
+    (key) => status?.commit === commit || key.startsWith(lastingPrefix),
+  );
+  const push = Push.create({ superseded, accepted });
+  changeFollowed(tx, stack, { openId: id, obstacle: '' });
+  const fields = { stack, id, commit, push, actor: gitActor(owner), phase: Phase.WAITING };
+  const record = openDeployment(tx, fields, nowMs);
+  if (heldBy === '') return;
+  const text = `it may have been pushed before ${heldBy} rolled the stack back, and would undo that`;
+  const warnings = [{ key: 'before-rollback', text }];
+  putDeployment(tx, ended(record, { result: 'refused', warnings }, nowMs), true);
+}
+
+/** Any other commit than the last one counts as new, also an older one. */
+export function followHead(tx: WriteTx, sighting: Sighting): void {
+  const { stack, commit, nowMs } = sighting;
+  adoptRollout(tx, sighting);
+  finishLostRollout(tx, sighting);
+  const open = openPush(tx, stack);
+  const { status = GitStatus.create(), obstacle, asked } = followedOf(tx, stack);
+  if (open === undefined) {
+    if (commit !== status.commit || isOpen(status)) openCommit(tx, sighting, 0);
+  } else if (commit !== open.commit) {
+    // After a force push, the server may no longer send the former commit.
+    if (maySupersede(open, nowMs) || (open.number === 0 && obstacle !== '')) {
+      supersedePush(tx, stack, `commit ${commit.slice(0, commitDigits)} has replaced it`, nowMs);
+      openCommit(tx, sighting, (open.push?.superseded ?? 0) + 1);
+    }
+  }
+  // The obstacle of a commit that is tried again stays until its result, so that its problem does not flap.
+  const done = openPush(tx, stack) === undefined && { obstacle: '', answered: asked };
+  changeFollowed(tx, stack, { head: commit, heldBy: '', ...done });
+}
+
+/** Notes why the open commit, or the check for one, must be tried again later. */
+export function postpone(tx: WriteTx, stack: string, reason: string, answered: number): void {
+  const open = openPush(tx, stack);
+  const obstacle = printable(reason);
+  if (open?.number === 0) putDeployment(tx, { ...open, phase: Phase.WAITING, error: obstacle });
+  changeFollowed(tx, stack, { obstacle, answered });
+}
+
+/** Stores the outcome of the open commit, unless that is `postponed`. */
+export function finishPush(
+  tx: WriteTx,
+  open: Deployment,
+  outcome: GitOutcome,
+  nowMs: number,
+): void {
+  const { stack, number, startedAt } = open;
+  const { spec = GitSpec.create() } = followedOf(tx, stack);
+  const error = withoutSecrets(tx, stack, outcome.error ?? '');
+  const hasTime = Math.abs(nowMs - msOfTimestamp(startedAt)) < imageWaitMsOf(spec);
+  if (outcome.result === 'no-image' && number === 0 && hasTime) {
+    putDeployment(tx, { ...open, phase: Phase.AWAITING_IMAGE, error: printable(error) });
+  } else putDeployment(tx, ended(open, { ...outcome, error }, nowMs), true);
+  changeFollowed(tx, stack, { obstacle: '' });
+}

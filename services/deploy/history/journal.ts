@@ -1,0 +1,220 @@
+/**
+ * Tells the managers what one command does: its phases until it has a number, and its output. That is
+ * kept from the start, and sent once there is a record. A log that cannot be sent fails no deployment.
+ */
+import { stripVTControlCharacters } from 'node:util';
+import { type Clock, type Timer, within } from '#lib/clock';
+import { Exit } from '#lib/process/exit';
+import { masked } from '#lib/text/mask';
+import { isRefusedAs } from '#proto/model/reasons/refusals';
+import { leaseMs, logLimits, type VersionName } from '#proto/model/revision/deployment';
+import type { DeploymentJson } from '#services/api-types/deployments';
+import { type Api, path, unlessUnsupported } from '#services/client/api';
+import type { DeployContext, LiveProgress } from '../context.ts';
+import { writeOnce } from '../wait/elections.ts';
+import { errorText } from './run.ts';
+
+export interface JournalOptions {
+  readonly stack: string;
+  /** The record that the leader has opened for a commit. The leader also keeps it alive, and ends it. */
+  readonly id?: string;
+}
+
+export interface JournalDeps {
+  client(): Api;
+  readonly clock: Clock;
+}
+
+export type Progress = Partial<
+  Pick<DeploymentJson, 'Phase' | 'State' | 'Error' | 'Message' | 'Author' | 'Builds'>
+>;
+
+const sendMs = 250;
+const renewalMs = leaseMs / 5;
+/** How long the end of a command waits for a daemon that does not take the log. */
+const flushMsMax = 5_000;
+const { headBytes, tailBytes, pieceChars } = logLimits;
+
+export class Journal {
+  readonly #options: JournalOptions;
+  readonly #deps: JournalDeps;
+  readonly #cancel = new AbortController();
+  readonly #secrets: (() => readonly string[])[] = [];
+  #id: string | undefined;
+  #unsent = '';
+  #sending: Promise<void> = Promise.resolve();
+  #sendTimer: Timer | undefined;
+  /** Set while this command has a record without a number. */
+  #renewal: Timer | undefined;
+  #isOver = false;
+
+  constructor(options: JournalOptions, deps: JournalDeps) {
+    this.#options = options;
+    this.#deps = deps;
+    this.#id = options.id;
+  }
+
+  /** Aborts if a user ends the deployment before its first change. */
+  get cancelled(): AbortSignal {
+    return this.#cancel.signal;
+  }
+
+  hide(secrets: () => readonly string[]): void {
+    this.#secrets.push(secrets);
+  }
+
+  masked(text: string): string {
+    return masked(
+      text,
+      this.#secrets.flatMap((secrets) => secrets()),
+    );
+  }
+
+  write(text: string): void {
+    this.#unsent += text;
+    if (this.#unsent.length > 2 * (headBytes + tailBytes)) {
+      const all = this.masked(this.#unsent);
+      this.#unsent = `${all.slice(0, headBytes)}\n[some output is left out]\n${all.slice(-tailBytes)}`;
+    }
+    this.#sendSoon();
+  }
+
+  /** Returns a context whose output also goes into the log. */
+  attach<C extends DeployContext>(context: C): C {
+    const logging =
+      (show: (text: string) => void) =>
+      (text: string): void => {
+        this.write(text);
+        show(text);
+      };
+    const live = context.live && this.#loggingLive(context.live);
+    return {
+      ...context,
+      journal: this,
+      print: logging(context.print),
+      note: logging(context.note),
+      live,
+    };
+  }
+
+  /** Opens the record unless there is one. Returns its id; undefined if the managers are too old. */
+  async open(client: Api, { commit, message }: VersionName): Promise<string | undefined> {
+    if (this.#id !== undefined) return this.#id;
+    const body = { Commit: commit, Message: message };
+    const target = path`/shoal/v1/stacks/${this.#options.stack}/records`;
+    const opening = writeOnce(() => client.post<{ ID: string }>(target, { body }));
+    this.#id = (await unlessUnsupported(opening))?.ID;
+    if (this.#id !== undefined) this.#renewSoon();
+    this.#sendSoon();
+    return this.#id;
+  }
+
+  /** Throws only if the deployment has been ended. */
+  async report(body: Progress): Promise<void> {
+    if (this.#id === undefined) return;
+    try {
+      await this.#deps.client().post(this.#path(), { body });
+    } catch (error) {
+      if (isRefusedAs(error, 'cancelled')) this.#cancel.abort(error);
+    }
+    this.cancelled.throwIfAborted();
+  }
+
+  /** From now on, the `Run` with the deployment's number keeps the record. */
+  handOver(): void {
+    this.#renewal?.cancel();
+    this.#renewal = undefined;
+  }
+
+  /** Sends all whole lines. Call it before a result, at which readers stop following the log. */
+  async flush(): Promise<void> {
+    await within(this.#deps.clock, flushMsMax, this.#send());
+  }
+
+  /** Runs the command, and ends a record that it has opened and that has got no number. */
+  async keep<T>(work: () => Promise<T>): Promise<T> {
+    let result: Progress = { State: 'succeeded' };
+    try {
+      return await work();
+    } catch (error) {
+      const failure = { State: 'failed', Error: this.masked(errorText(error)) } as const;
+      result = error instanceof Exit ? { State: 'interrupted' } : failure;
+      throw this.cancelled.reason ?? error;
+    } finally {
+      const isOpen = this.#renewal !== undefined;
+      this.handOver();
+      this.#isOver = true;
+      this.#sendTimer?.cancel();
+      if (/[^\n]/.test(this.#unsent.slice(-1))) this.write('\n');
+      await this.flush();
+      if (isOpen) await Promise.allSettled([this.report(result)]);
+    }
+  }
+
+  #path(): string {
+    return path`/shoal/v1/stacks/${this.#options.stack}/records/${this.#id ?? ''}`;
+  }
+
+  /** A build is one long request, so calls cannot renew this lease as they do that of a rollout. */
+  #renewSoon(): void {
+    this.#renewal = this.#deps.clock.schedule(renewalMs, () => {
+      void Promise.allSettled([this.report({})]).then(() => this.#renewal && this.#renewSoon());
+    });
+  }
+
+  #sendSoon(): void {
+    if (this.#id === undefined || this.#isOver) return;
+    this.#sendTimer ??= this.#deps.clock.schedule(sendMs, () => {
+      void this.#send().then(() => {
+        this.#sendTimer = undefined;
+        if (this.#unsent.includes('\n')) this.#sendSoon();
+      });
+    });
+  }
+
+  #send(): Promise<void> {
+    this.#sending = this.#sending.then(() => this.#sendLines());
+    return this.#sending;
+  }
+
+  /** An unfinished line stays, because it may end in the first half of a secret. */
+  async #sendLines(): Promise<void> {
+    if (this.#id === undefined) return;
+    const all = this.#unsent.replace(/\r+\n|\r(?!$)/g, '\n');
+    const end = all.lastIndexOf('\n') + 1;
+    let rest = this.masked(stripVTControlCharacters(all.slice(0, end)));
+    this.#unsent = all.slice(end);
+    try {
+      while (rest !== '') {
+        const Text = rest.slice(0, rest.lastIndexOf('\n', pieceChars - 1) + 1 || pieceChars);
+        await this.#deps.client().post(`${this.#path()}/log`, { body: { Text } });
+        rest = rest.slice(Text.length);
+      }
+    } catch {
+      // The next leader takes it.
+      this.#unsent = rest + this.#unsent;
+    }
+  }
+
+  #loggingLive(live: LiveProgress): LiveProgress {
+    const shown = new Map<string, string>();
+    return {
+      keep: () => live.keep(),
+      show: (lines) => {
+        for (const { key, name = key, text } of lines) {
+          if (shown.get(key) !== text) this.write(`${name}: ${text}\n`);
+          shown.set(key, text);
+        }
+        live.show(lines);
+      },
+      alert: (head, text) => {
+        this.write(`${head} ${text}\n`);
+        live.alert(head, text);
+      },
+      quote: (head, line) => {
+        this.write(`${head} ${line}\n`);
+        live.quote(head, line);
+      },
+    };
+  }
+}

@@ -1,0 +1,108 @@
+/** Finds the images that earlier pushes have built from the same sources, on whichever manager. */
+import { sha256Hex } from '#lib/sha256';
+import { deploymentLimits } from '#proto/model/revision/deployment';
+import { normalImageName } from '#proto/model/revision/lists';
+import type { DistributionJson } from '#services/api-types/node';
+import { type Api, unlessRefused } from '#services/client/api';
+import { type PlannedBuild, serviceOfContext } from '#services/compose/build/plan';
+import { distributionPath } from '#services/service-spec/pinned-image';
+import { buildsOf, type Past } from '../history/past.ts';
+import { digestOf } from '../plan/rolled-back.ts';
+import type { BuildSources, StackSource } from './source.ts';
+
+interface Entry extends BuildSources {
+  /** The earlier builds of the stack that it uses. */
+  readonly needs: readonly PlannedBuild[];
+  /** The image, and the digest of the sources under which it is recorded. */
+  made?: { readonly image: DistributionJson; readonly source: string };
+}
+
+interface ImageJson {
+  readonly Config: { readonly OnBuild?: readonly string[] | null };
+}
+
+function uses({ settings }: PlannedBuild, { bases }: BuildSources, other: PlannedBuild): boolean {
+  const names = other.tags.map((tag) => normalImageName(tag).toLowerCase());
+  return (
+    bases.some(
+      (base) => base.includes('*') || names.includes(normalImageName(base).toLowerCase()),
+    ) ||
+    Object.values(settings.contexts).some((one) =>
+      other.services.includes(serviceOfContext(one) ?? ''),
+    )
+  );
+}
+
+export class KnownBuilds {
+  readonly #client: Api;
+  readonly #source: Pick<StackSource, 'sourcesOf'>;
+  readonly #past: Past;
+  readonly #entries = new Map<PlannedBuild, Entry>();
+
+  constructor(client: Api, source: Pick<StackSource, 'sourcesOf'>, past: Past) {
+    this.#client = client;
+    this.#source = source;
+    this.#past = past;
+  }
+
+  /** Call it for all builds in their order, before any runs. */
+  async look(build: PlannedBuild): Promise<void> {
+    const own = await this.#source.sourcesOf?.(build.settings);
+    if (own === undefined) return;
+    const needed = [...this.#entries].filter(([other]) => uses(build, own, other));
+    const joined = (key: 'whole' | 'copied'): string =>
+      sha256Hex([key, own[key], ...needed.map(([, other]) => other[key])].join());
+    const needs = needed.map(([other]) => other);
+    const entry: Entry = { ...own, needs, whole: joined('whole'), copied: joined('copied') };
+    this.#entries.set(build, entry);
+    if (own.isVolatile || needed.some(([, other]) => other.made === undefined)) return;
+    const running = this.#past.services.map(({ service }) =>
+      digestOf(service.Spec.TaskTemplate.ContainerSpec.Image),
+    );
+    const same = buildsOf(this.#past).filter(
+      ([one]) => one === entry.whole || one === entry.copied,
+    );
+    const [source, digest] =
+      same.findLast(([, built]) => running.includes(built)) ?? same.at(-1) ?? [];
+    if (source === undefined) return;
+    const target = distributionPath(`${build.tags[0]}@${digest}`);
+    const image = await unlessRefused(
+      this.#client.get<DistributionJson>(target, { from: 'nodes' }),
+      404,
+    );
+    if (image !== undefined) entry.made = { image, source };
+  }
+
+  imageOf(build: PlannedBuild): DistributionJson | undefined {
+    return this.#entries.get(build)?.made?.image;
+  }
+
+  /** A build whose image is kept runs all the same if a later one needs its result on this node. */
+  mustRun(build: PlannedBuild): boolean {
+    if (this.imageOf(build) === undefined) return true;
+    return [...this.#entries].some(
+      ([other, { needs }]) => needs.includes(build) && this.mustRun(other),
+    );
+  }
+
+  /** Call it after the build, which has brought its base images here. Their ONBUILD steps may copy any file. */
+  async add(build: PlannedBuild, image: DistributionJson): Promise<void> {
+    const entry = this.#entries.get(build);
+    if (entry === undefined || entry.made !== undefined || entry.isVolatile) return;
+    let source = entry.needs.length === 0 ? entry.copied : entry.whole;
+    for (const name of source === entry.whole ? [] : entry.bases) {
+      const base = await unlessRefused(
+        this.#client.get<ImageJson>(`/images/${encodeURI(name)}/json`),
+      );
+      if (base === undefined || base.Config.OnBuild?.length) source = entry.whole;
+    }
+    entry.made = { image, source };
+  }
+
+  /** For the record of this deployment. */
+  digests(): Record<string, string> {
+    const made = [...this.#entries.values()].flatMap((entry) => entry.made ?? []);
+    const pairs = made.map(({ image, source }) => [source, image.Descriptor.digest]);
+    return Object.fromEntries(pairs.slice(0, deploymentLimits.builds));
+  }
+}
