@@ -1,5 +1,18 @@
 import assert from 'node:assert/strict';
-import { chmod, mkdir, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  chmod,
+  copyFile,
+  mkdir,
+  open,
+  readdir,
+  readFile,
+  rm,
+  stat,
+  symlink,
+  writeFile,
+} from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { test } from 'node:test';
 import fc from 'fast-check';
@@ -9,6 +22,7 @@ import { type ArchiveEntry, type Owner, packArchive } from '#proto/model/files/a
 import { type ArchiveBench, withBench } from '../testing/archive-bench.ts';
 import { CarriedVolumes, type VolumeUse } from './carried-volumes.ts';
 import { readMark, writeMark } from './marks.ts';
+import { overwrite } from './overwrite.ts';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -37,6 +51,8 @@ async function volumeIn(bench: ArchiveBench, name = 'html') {
     at,
     start: (files: Files | undefined, use: Partial<VolumeUse> = {}) =>
       carried.ready({ name, archive: files && archiveOf(files), user: own, mounts, ...use }),
+    restore: (files: Files, overrulesJob = false) =>
+      carried.restore(name, archiveOf(files), overrulesJob),
     state: () => carried.stateOf(name),
     files: async (): Promise<Files> => {
       const found: Record<string, string> = {};
@@ -188,3 +204,67 @@ test('carried volumes: a file was copied in on another node → refused, until i
     await volume.start(undefined, use);
     assert.deepEqual(await volume.files(), { model: 'weights' });
   }));
+
+test(
+  'carried volumes: edits while a task holds the file → its writes arrive, and outlast a crash',
+  asRoot,
+  () =>
+    withBench(async (bench) => {
+      const volume = await volumeIn(bench);
+      await volume.start({ a: 'one' });
+      const held = await open(volume.at('a'), 'a');
+      for (const a of ['longer', '2']) await volume.start({ a });
+      await held.write('+row').finally(() => held.close());
+      await writeMark(volume.at(''), { ...(await readMark(volume.at(''))), isUpdating: true });
+      await volume.start({ a: '3' }, { mounts: [{ subpath: 'a', writes: true }] });
+      assert.deepEqual(await volume.files(), { a: '2+row' });
+    }),
+);
+
+test('carried volumes: an edit fails halfway → later writes count as data', asRoot, () =>
+  withBench(async (bench) => {
+    const volume = await volumeIn(bench);
+    await volume.start({ a: '1' });
+    await mkdir(volume.at('b/obstacle'), { recursive: true });
+    await assert.rejects(volume.start({ a: '2', b: '2' }));
+    assert.equal((await volume.state())?.isWritten, false);
+    await writeFile(volume.at('a'), 'data');
+    await volume.start({ a: '3' });
+    assert.deepEqual(await volume.files(), { a: 'data' });
+  }),
+);
+
+test('carried volumes: a changed file, a link or a running program → not overwritten', (t) =>
+  withBench(async (bench) => {
+    const { at } = await volumeIn(bench);
+    const outcome = (name: string): Promise<string> =>
+      overwrite(Buffer.from(at(name)), Buffer.from('new'), 'file 0');
+    await copyFile('/bin/sh', at('sh'));
+    await symlink('sh', at('link'));
+    assert.deepEqual([await outcome('sh'), await outcome('link')], ['changed', 'unfit']);
+    const child = spawn(at('sh'));
+    t.after(() => child.kill());
+    await once(child, 'spawn');
+    assert.equal(await outcome('sh'), 'unfit');
+  }));
+
+test(
+  'carried volumes: newer tasks are gone → the earlier files, except after a job or a write',
+  asRoot,
+  () =>
+    withBench(async (bench) => {
+      const volume = await volumeIn(bench);
+      const restored = async (overrulesJob = false): Promise<string | undefined> => {
+        await volume.restore({ a: '1' }, overrulesJob);
+        return (await volume.files()).a;
+      };
+      await volume.start({ a: '2' }, { isFromJob: true });
+      assert.deepEqual([await restored(), await restored(true)], ['2', '1']);
+      await volume.start({ a: '2' }, { isFromJob: true });
+      await volume.start({ a: '2' });
+      assert.equal(await restored(), '1');
+      await volume.start({ a: '2' });
+      await writeFile(volume.at('upload'), 'data');
+      assert.deepEqual([await restored(), (await volume.state())?.declined], ['2', '']);
+    }),
+);

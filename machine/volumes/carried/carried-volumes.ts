@@ -19,6 +19,7 @@ export interface VolumeUse {
   readonly archive: Uint8Array | undefined;
   /** Whether the user has filled the volume, which may have been on another node. */
   readonly isCopiedIn?: boolean;
+  readonly isFromJob?: boolean;
   readonly user: Owner;
   /** The container's mounts of the volume. The subpath is empty for the whole volume. */
   readonly mounts: readonly { readonly subpath: string; readonly writes: boolean }[];
@@ -61,6 +62,22 @@ export class CarriedVolumes {
     );
   }
 
+  /** Brings back the files of a task that has outlived those with other files, unless there is data. */
+  restore(name: string, archive: Uint8Array, overrulesJob: boolean): Promise<void> {
+    const { volumes } = this.#deps;
+    return this.#mutex.run(name, async () => {
+      const volume = await volumes.find(name);
+      if (volume === undefined) return;
+      const { taken, declined, content, isFromJob } = await readMark(volume.mountpoint);
+      if ([taken, declined].includes(sha256Hex(archive)) || (isFromJob && !overrulesJob)) return;
+      await volumes.use([name], async () => {
+        // To decline the archive would silence the warning of the next plan.
+        if (await isWritten(volume, content)) return;
+        await this.#offer(volume, archive, { name, archive, user: root, mounts: [] });
+      });
+    });
+  }
+
   /** Undefined if the node has no such volume. */
   async stateOf(name: string): Promise<CarriedState | undefined> {
     const volume = await this.#deps.volumes.find(name);
@@ -69,15 +86,18 @@ export class CarriedVolumes {
       const release = await this.#deps.volumes.hold([name], 'read');
       try {
         const { taken, declined, content } = await readMark(volume.mountpoint);
-        const present = await readListing(volume.mountpoint);
-        return { taken, declined, isWritten: (present && contentOf(present)) !== content };
+        return { taken, declined, isWritten: await isWritten(volume, content) };
       } finally {
         release();
       }
     });
   }
 
-  async #offer(volume: Volume, archive: Uint8Array, { mounts, user }: VolumeUse): Promise<void> {
+  async #offer(
+    volume: Volume,
+    archive: Uint8Array,
+    { mounts, user, isFromJob = false }: VolumeUse,
+  ): Promise<void> {
     const { name, mountpoint } = volume;
     const { disk } = this.#deps;
     const entries = unpackArchive(archive);
@@ -88,6 +108,11 @@ export class CarriedVolumes {
       digest: sha256Hex(archive),
       content: contentOf(listingOf(entries)),
       writer: mounts.some(({ writes }) => writes) ? user : root,
+      isFromJob,
+      writesFile: mounts.some(
+        ({ subpath, writes }) =>
+          writes && entries.some(({ path, kind }) => path === subpath && kind === 'file'),
+      ),
     };
     const before = await readMark(mountpoint);
     if (isSettled(before, offer)) return;
@@ -95,17 +120,31 @@ export class CarriedVolumes {
     const { action, mark } = decide(before, offer, present && contentOf(present));
     const save = (one: Mark): Promise<void> =>
       writeMark(mountpoint, one).then(() => disk.syncDirectory(mountpoint));
-    if (action !== 'keep') {
-      await save({ ...before, isUpdating: true });
-      const removable = (action === 'update' && present) || new Map();
-      await updateFiles(mountpoint, removable, entries, mark.owner);
-      await disk.syncFileSystem(mountpoint, 'the carried files');
-    }
-    await save(mark);
+    if (action === 'keep') return save(mark);
+    await save({ ...before, isUpdating: true });
+    const files = new Map(action === 'update' ? present : []);
+    // Older tasks run on after an update that stops halfway, and what they write must count as data.
+    const halfway = (): Mark => {
+      const content = contentOf(files);
+      return content === before.content ? before : { ...before, taken: '', content };
+    };
+    const isDone = await updateFiles(mountpoint, files, entries, mark.owner).catch(
+      async (error: unknown) => {
+        await save(halfway());
+        throw error;
+      },
+    );
+    await disk.syncFileSystem(mountpoint, 'the carried files');
+    await save(isDone ? mark : { ...halfway(), declined: offer.digest });
   }
 }
 
-/** A writable folder may start empty, as the data of a new replica does. A file or a read-only folder may not. */
+async function isWritten({ mountpoint }: Volume, content: string): Promise<boolean> {
+  const present = await readListing(mountpoint);
+  return (present && contentOf(present)) !== content;
+}
+
+/** A writable folder may start empty, as for a new replica. A file or a read-only folder may not. */
 async function requireFiles({ name, mountpoint }: Volume, { mounts }: VolumeUse): Promise<void> {
   if (mounts.every(({ subpath, writes }) => writes && subpath === '')) return;
   if (!(await isEmpty(mountpoint))) return;

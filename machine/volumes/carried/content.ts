@@ -13,7 +13,7 @@ import { type ArchiveEntry, archiveBytesMax, archiveEntriesMax } from '#proto/mo
 /** The kind and the digest of each file and link, by its path as a byte string. */
 export type Listing = ReadonlyMap<string, string>;
 
-function lineOf(kind: ArchiveEntry['kind'], data: Uint8Array): string {
+export function lineOf(kind: ArchiveEntry['kind'], data: Uint8Array): string {
   return `${kind} ${sha256Hex(data)}`;
 }
 

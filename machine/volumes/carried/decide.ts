@@ -18,6 +18,8 @@ export interface Mark {
   readonly declined: string;
   /** Set while the files are being updated, so that a crash does not turn them into data. */
   readonly isUpdating: boolean;
+  /** The last task was meant to end, so its files stay when it is gone. */
+  readonly isFromJob: boolean;
 }
 
 export const root: Owner = [0, 0];
@@ -27,6 +29,7 @@ export const noMark: Mark = {
   owner: root,
   declined: '',
   isUpdating: false,
+  isFromJob: false,
 };
 
 export interface Offer {
@@ -36,6 +39,9 @@ export interface Offer {
   readonly content: string;
   /** The user of the container; root if it only reads the volume. */
   readonly writer: Owner;
+  readonly isFromJob: boolean;
+  /** Whether the task mounts a file of the archive by itself, to write to it. */
+  readonly writesFile: boolean;
 }
 
 export interface Decision {
@@ -52,17 +58,22 @@ function ownerAfter({ owner }: Mark, { writer }: Offer): Owner {
 /** Whether the decision is known without reading the volume. */
 export function isSettled(mark: Mark, offer: Offer): boolean {
   const isCurrent = mark.taken === offer.digest && !mark.declined && !mark.isUpdating;
-  return isCurrent && ownerAfter(mark, offer) === mark.owner;
+  return isCurrent && mark.isFromJob === offer.isFromJob && ownerAfter(mark, offer) === mark.owner;
 }
 
 /** `present` is the digest of the volume's files, if they have one. */
 export function decide(mark: Mark, offer: Offer, present: string | undefined): Decision {
-  const { digest, content } = offer;
-  const taken = { ...noMark, taken: digest, content, owner: ownerAfter(mark, offer) };
+  const { digest, content, isFromJob } = offer;
+  const taken = { ...noMark, taken: digest, content, isFromJob, owner: ownerAfter(mark, offer) };
   // The files are those of the offer if a user has copied them in.
   if (present === mark.content || present === content) return { action: 'update', mark: taken };
-  if (mark.isUpdating) return { action: 'finish', mark: taken };
+  // Such a file that is neither the old nor the new one may have got data since the crash.
+  const mayBeData = offer.writesFile && mark.content !== noContent;
+  if (mark.isUpdating && !mayBeData) return { action: 'finish', mark: taken };
   if (mark.taken === digest) return { action: 'keep', mark: taken };
   // An archive with only folders has no edit that the user could miss.
-  return { action: 'keep', mark: { ...mark, declined: content === noContent ? '' : digest } };
+  return {
+    action: 'keep',
+    mark: { ...mark, isFromJob, declined: content === noContent ? '' : digest },
+  };
 }

@@ -1,7 +1,6 @@
 /**
  * Makes the files of a volume equal to an archive, in place: running containers keep their mounts of
- * its folders, and see each file whole. They may change the volume meanwhile, so no step follows a link
- * out of it.
+ * its folders and files. They may change the volume meanwhile, so no step follows a link out of it.
  */
 import {
   chmod,
@@ -20,16 +19,14 @@ import { posix } from 'node:path';
 import { hasCode, unlessMissing } from '#lib/errors';
 import { entryPath, makeDirectories, type Place, pathOnly, toBytes, walk } from '#lib/files/walk';
 import type { ArchiveEntry, Owner } from '#proto/model/files/archive';
-import { type Listing, listingOf } from './content.ts';
+import { listingOf } from './content.ts';
+import { overwrite } from './overwrite.ts';
 
 const temporaryName = '.shoal-carried';
 
-async function using(
-  opening: Promise<Place>,
-  work: (place: Place) => Promise<unknown>,
-): Promise<void> {
+async function using<T>(opening: Promise<Place>, work: (place: Place) => Promise<T>): Promise<T> {
   const place = await opening;
-  await work(place).finally(() => place.close());
+  return work(place).finally(() => place.close());
 }
 
 /** Runs `work` on the path for system calls, unless the folder above it is gone. */
@@ -78,36 +75,57 @@ async function writeEntry(folder: FileHandle, entry: ArchiveEntry, owner: Owner)
   const temporary = entryPath(folder, temporaryName);
   const target = entryPath(folder, toBytes(posix.basename(path)));
   await unlessMissing(unlink(temporary));
-  if (kind === 'link') await symlink(Buffer.from(data), temporary);
-  else await writeFile(temporary, data, { flag: 'wx', mode: 0o600 });
-  await setAccess(temporary, mode, owner);
-  await removeIfEmptyFolder(target);
-  await rename(temporary, target);
+  try {
+    if (kind === 'link') await symlink(Buffer.from(data), temporary);
+    else await writeFile(temporary, data, { flag: 'wx', mode: 0o600 });
+    await setAccess(temporary, mode, owner);
+    await removeIfEmptyFolder(target);
+    await rename(temporary, target);
+  } finally {
+    await unlessMissing(unlink(temporary));
+  }
 }
 
-/** It removes only files that are in `present`. Entries without an owner get `user`. It syncs nothing. */
+/**
+ * It removes only files that are in the listing `present`, and notes each of its changes there. Entries
+ * without an owner get `user`. It syncs nothing. Returns false if it has stopped at a file to which a
+ * program has written meanwhile.
+ */
 export async function updateFiles(
   mountpoint: string,
-  present: Listing,
+  present: Map<string, string>,
   entries: readonly ArchiveEntry[],
   user: Owner,
-): Promise<void> {
+): Promise<boolean> {
   const wanted = listingOf(entries);
   const paths = new Set(entries.map(({ path }) => toBytes(path)));
   const root = await open(mountpoint);
   try {
-    for (const path of present.keys()) if (!wanted.has(path)) await removeFile(root, path, paths);
+    for (const path of present.keys()) {
+      if (wanted.has(path)) continue;
+      await removeFile(root, path, paths);
+      present.delete(path);
+    }
     for (const entry of entries) {
       const { kind, mode, owner = user } = entry;
       const path = toBytes(entry.path);
       const [folder, name] =
         kind === 'folder' ? [path, '.'] : [posix.dirname(path), posix.basename(path)];
-      await using(makeDirectories(root, folder, 0o755), ({ directory }) =>
-        kind === 'folder' || present.get(path) === wanted.get(path)
-          ? setAccess(entryPath(directory, name), mode, owner)
-          : writeEntry(directory, entry, owner),
-      );
+      const [listed, line] = [present.get(path), wanted.get(path)];
+      const isDone = await using(makeDirectories(root, folder, 0o755), async ({ directory }) => {
+        const at = entryPath(directory, name);
+        if (line !== undefined && line !== listed) {
+          const outcome = kind === 'file' ? await overwrite(at, entry.data, listed) : 'unfit';
+          if (outcome === 'changed') return false;
+          if (outcome === 'unfit') await writeEntry(directory, entry, owner);
+          present.set(path, line);
+        }
+        await setAccess(at, mode, owner);
+        return true;
+      });
+      if (!isDone) return false;
     }
+    return true;
   } finally {
     await root.close();
   }
