@@ -7,6 +7,7 @@ import type { ProbeOutcome } from '#machine/containers/prober';
 import type { PortConfig, Task, TaskState } from '#proto/gen/swarm';
 import type { Reason } from '#proto/model/reasons/sentences';
 import type { ContainerView } from './next-step.ts';
+import type { Survivor } from './surviving-files.ts';
 
 export type WatchOutcome = { readonly kind: 'ended' } | ProbeOutcome;
 
@@ -80,6 +81,8 @@ export interface TaskExecutor {
 
 /** Executes the tasks that have a container, which may outlive what this node knows of its task. */
 export interface ContainerTaskExecutor extends TaskExecutor {
+  /** Offers the files of a running task to its volume again. */
+  restoreFiles?(survivor: Survivor): Promise<void>;
   /** Containers on this node whose label names a task. */
   containersByTask(): Promise<readonly { readonly taskId: string; readonly containerId: string }[]>;
   /** Removes a container whose task is not assigned to this node, and all that belongs to it. */

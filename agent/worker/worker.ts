@@ -4,6 +4,8 @@
  */
 import { type Timer, within } from '#lib/clock';
 import { explain } from '#lib/errors';
+import { ReconcileLoop } from '#lib/reconcile-loop';
+import { abortable } from '#lib/signal';
 import type { NodeTask } from '#machine/network/table-source';
 import type { AssignmentsMessage, Config, Secret, Task, TaskStatus } from '#proto/gen/swarm';
 import {
@@ -12,8 +14,10 @@ import {
   createTaskStatus,
   TaskState,
 } from '#proto/gen/swarm';
+import { carriesFiles } from '#proto/model/files/carried';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import type { DependencyStore } from '../secrets/dependency-store.ts';
+import { survivorsOf } from '../task/surviving-files.ts';
 import type { ContainerTaskExecutor, TaskExecutor } from '../task/types.ts';
 import type { BootMarker } from './boot-marker.ts';
 import { InterimStatuses } from './interim-statuses.ts';
@@ -33,6 +37,8 @@ export const managersWaitMs = 20_000;
 export const saveRetryMs = 2_000;
 /** A disk that hangs must not hold up later assignments, which may stop a task. */
 const saveWaitMsMax = 5_000;
+/** A volume refuses files while it moves or its disk is full, and both take a while. */
+const restoreRetryMs = 10_000;
 
 type OwnRunnerDeps =
   | 'executor'
@@ -63,6 +69,7 @@ export class Worker {
   readonly #statuses: InterimStatuses;
   readonly #runners = new Map<string, Runner>();
   readonly #loops = new Set<Promise<void>>();
+  readonly #files: ReconcileLoop;
   #isStopped = false;
   /** Whether a manager has sent all tasks of this node. Only then can orphans be recognized. */
   #isComplete = false;
@@ -74,12 +81,17 @@ export class Worker {
   constructor(deps: WorkerDeps) {
     this.#deps = deps;
     this.#statuses = new InterimStatuses(deps);
+    this.#files = new ReconcileLoop({
+      ...deps,
+      round: (signal) => abortable(this.#restoreFiles(), signal),
+    });
   }
 
   /** Resumes every saved task without asking a manager. */
   start(): void {
     this.#managersDueMs = this.#deps.clock.monotonic() + managersWaitMs;
     for (const stored of this.#deps.file.tasks.values()) this.#startRunner(stored);
+    this.#files.start();
     this.#retryIfOutdated();
   }
 
@@ -114,7 +126,9 @@ export class Worker {
     saved.push(this.#deps.dependencies.save());
     const saving = Promise.all(saved).then(() => this.#retryIfOutdated());
     await within(this.#deps.clock, saveWaitMsMax, saving);
-    if (isComplete) this.#isComplete = true;
+    if (!isComplete) return;
+    this.#isComplete = true;
+    this.#files.wake();
   }
 
   /** Whether a manager has sent all tasks of this node. */
@@ -183,10 +197,30 @@ export class Worker {
     this.#isStopped = true;
     this.#saveRetry?.cancel();
     for (const runner of this.#runners.values()) runner.stop();
-    await Promise.all(this.#loops);
+    await Promise.all([...this.#loops, this.#files.stop()]);
     this.#statuses.flush();
     await this.#catchUp();
     await this.#deps.file.close();
+  }
+
+  /** No task starts after an aborted update, so nothing else would take its files back. */
+  async #restoreFiles(): Promise<number> {
+    const { containers, clock, log } = this.#deps;
+    let dueAtMs = Number.POSITIVE_INFINITY;
+    const survivors = this.#isComplete ? survivorsOf([...this.#runners.values()]) : [];
+    // All queue at once, so that a task which is assigned later also brings its files later.
+    await Promise.all(
+      survivors.map((survivor) =>
+        containers.restoreFiles?.(survivor).catch((error: unknown) => {
+          log.warn('carried files not restored, will be retried', {
+            err: explain(error),
+            volume: survivor.volume,
+          });
+          dueAtMs = clock.now() + restoreRetryMs;
+        }),
+      ),
+    );
+    return dueAtMs;
   }
 
   #dropUnlisted(message: AssignmentsMessage): Promise<void>[] {
@@ -277,10 +311,12 @@ export class Worker {
   #saveStatus(taskId: string, status: TaskStatus): void {
     const runner = this.#runners.get(taskId);
     if (runner?.isRemoved === false) this.#statuses.offer(runner.task, status);
+    if (status.state >= TaskState.RUNNING && carriesFiles(runner?.task.spec)) this.#files.wake();
     void this.#save({ kind: 'status', taskId, status });
   }
 
   #forget(taskId: string): void {
+    if (carriesFiles(this.#runners.get(taskId)?.task.spec)) this.#files.wake();
     this.#runners.delete(taskId);
     this.#statuses.forget(taskId);
     void this.#save({ kind: 'forget', taskId });

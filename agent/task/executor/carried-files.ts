@@ -10,6 +10,7 @@ import { type ContainerSpec, MountType, type Task } from '#proto/gen/swarm';
 import { type Owner, unpackArchive } from '#proto/model/files/archive';
 import { archivesOf, carriedOf, carriesFiles } from '#proto/model/files/carried';
 import type { DependencyStore } from '../../secrets/dependency-store.ts';
+import { isMeantToEnd } from '../surviving-files.ts';
 
 type Archives = Pick<DependencyStore, 'archiveOf'>;
 
@@ -70,6 +71,7 @@ export function volumeUsesOf(
       }));
     if (mounts.length === 0) return [];
     const data = archive === undefined ? undefined : archives.archiveOf(spec, task.id, archive);
-    return [{ name, archive: data, isCopiedIn: fingerprint !== undefined, user, mounts }];
+    const isCopiedIn = fingerprint !== undefined;
+    return [{ name, archive: data, isCopiedIn, isFromJob: isMeantToEnd(task), user, mounts }];
   });
 }

@@ -56,6 +56,7 @@ import { expandNames, expandTemplate, templateContextOf } from '#proto/model/tem
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import type { DependencyStore } from '../../secrets/dependency-store.ts';
 import type { ContainerView } from '../next-step.ts';
+import type { Survivor } from '../surviving-files.ts';
 import type {
   ContainerTaskExecutor,
   ReadyObserver,
@@ -261,6 +262,11 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const { pid } = await (hasVolumes ? taskFiles.startWithVolumes(id, start, signal) : start());
     network.started(id, pid);
     return { pid };
+  }
+
+  async restoreFiles({ task, spec, volume, archive, followsFailure }: Survivor): Promise<void> {
+    const data = this.#deps.dependencies.archiveOf(spec, task.id, archive);
+    await this.#deps.taskFiles.carriedVolumes.restore(volume, data, followsFailure);
   }
 
   hasStartCheck(task: Task): boolean {
