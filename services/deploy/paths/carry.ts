@@ -5,18 +5,25 @@ import { sha256Hex } from '#lib/sha256';
 import { visible } from '#lib/text/visible';
 import { packArchive } from '#proto/model/files/archive';
 import { releaseOf } from '#proto/model/levels/table';
-import type { NodeVolumeJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, hasStatus } from '#services/client/api';
 import type { Loaded, Project } from '#services/compose/load';
-import { bindMountsOf } from '#services/compose/specs/bind-mounts';
+import { type BindMount, bindMountsOf } from '#services/compose/specs/bind-mounts';
 import type { DeployContext } from '../context.ts';
 import type { Finding } from '../plan/types.ts';
-import { type Copy, inspectCopies, inspectPath, listVolumes } from './inspect.ts';
-import { archiveKeysOf, carriedVolumesOf, remembersCarrying, volumeEntriesOf } from './labels.ts';
+import {
+  awaitReports,
+  type Copy,
+  inspectPath,
+  listVolumes,
+  type Survey,
+  surveyVolumes,
+  type VolumePlace,
+} from './inspect.ts';
+import { archiveKeysOf, carriedVolumesOf, rememberedChoice, volumeEntriesOf } from './labels.ts';
 import { layOut } from './layout.ts';
-import { isVolumeKey, pathText } from './names.ts';
-import { pathFindings, pathLines } from './report.ts';
+import { isVolumeKey, keyOf, pathText, upwardsFrom } from './names.ts';
+import { changingVolumes, pathFindings, pathLines } from './report.ts';
 import { rewrite, volumeName } from './rewrite.ts';
 import type { Layout, ProjectFiles } from './types.ts';
 
@@ -29,14 +36,19 @@ export interface CarryInput {
 }
 
 export interface Carrying {
-  readonly isOn: boolean;
+  /** Undefined if the stack has made no choice. */
+  readonly isOn: boolean | undefined;
+  /** Only its volumes show that the stack carries its paths. */
+  readonly isInferred?: boolean;
+  /** The volumes that will take an edit. */
+  readonly changing?: readonly string[];
   readonly project: Project;
   readonly findings: readonly Finding[];
   /** The running services' carried volumes that have only what the project has given them. */
   readonly unwritten: readonly string[];
   readonly copies: readonly Copy[];
   /** Those of all nodes. Undefined if no path is carried. */
-  readonly volumes?: readonly NodeVolumeJson[];
+  readonly volumes?: readonly VolumePlace[];
 }
 
 /** The keys of those volumes that stand for paths. The files may give such a key another name. */
@@ -54,15 +66,26 @@ function keysOf({ stack, loaded: { project } }: CarryInput, names: readonly stri
   );
 }
 
-/** After `stack rm`, only the volumes show the choice. */
-function hasCarried(
+/** Looks for each volume in which a path may lie. `former` are those of the running services. */
+async function surveyPaths(
+  client: Api,
   input: CarryInput,
-  running: readonly ServiceSpecJson[],
-  volumes: readonly NodeVolumeJson[],
-): boolean {
-  if (running.length > 0) return running.some(remembersCarrying);
-  const names = volumes.map(({ Name }) => Name);
-  return keysOf(input, names).length > 0;
+  mounts: readonly BindMount[],
+  former: readonly string[],
+): Promise<Survey> {
+  const { stack, loaded } = input;
+  const directory = loaded.document.source.resolvePath('.');
+  const listed = await listVolumes(client);
+  const keys = mounts.flatMap(({ source }) => [
+    keyOf('file', directory, source),
+    ...upwardsFrom(source).map((folder) => keyOf('path', directory, folder)),
+  ]);
+  const known = keysOf(
+    input,
+    listed.map(({ Name }) => Name),
+  );
+  const names = [...keys, ...known].map((key) => volumeName(stack, loaded.project, key));
+  return surveyVolumes(client, listed, [...names, ...former]);
 }
 
 /** A Docker Engine would accept the labels, and start the tasks without their files. */
@@ -107,30 +130,28 @@ export async function carryPaths(
   const { project } = loaded;
   const client = context.client();
   const mounts = bindMountsOf(loaded).filter(({ isRelative }) => isRelative);
-  const volumes = mounts.length === 0 || input.choice === false ? [] : await listVolumes(client);
-  const isOn = input.choice ?? hasCarried(input, running, volumes);
-  if (!isOn || mounts.length === 0)
-    return { isOn, project, findings: [], unwritten: [], copies: [] };
+  const choice = input.choice ?? rememberedChoice(running);
+  const untouched = { isOn: choice, project, findings: [], unwritten: [], copies: [] };
+  if (choice === false || mounts.length === 0) return untouched;
+  const former = running.flatMap(carriedVolumesOf);
+  const survey = await surveyPaths(client, input, mounts, former);
+  const { volumes, copies } = survey;
+  const volumeKeys = keysOf(input, [...volumes.map(({ Name }) => Name), ...former]);
+  // After `stack rm`, or a deployment by a client that drops the label, the volumes show the choice.
+  const isInferred = choice === undefined;
+  if (isInferred && volumeKeys.length === 0) return untouched;
   await requireSupport(client);
+  await awaitReports(context, survey);
   const directory = loaded.document.source.resolvePath('.');
   const nameOf = (key: string): string => volumeName(stack, project, key);
-  const former = running.flatMap(carriedVolumesOf);
   const archiveKeys = running.flatMap(archiveKeysOf);
-  const layout = layOut({
-    ...{ directory, mounts, files },
-    volumeKeys: keysOf(input, [...volumes.map(({ Name }) => Name), ...former]),
-    archiveKeys,
-  });
+  const layout = layOut({ directory, mounts, files, volumeKeys, archiveKeys });
   const archives = new Map(
     [...layout.archives].map(([key, { source, entries }]) => [
       key,
       { path: pathText(directory, source), bytes: packArchive(entries) },
     ]),
   );
-  const names = layout.paths.flatMap(({ home }) =>
-    home.kind === 'volume' ? nameOf(home.key) : [],
-  );
-  const copies = await inspectCopies(client, volumes, [...names, ...former]);
   const formerPrint = (key: string): string | undefined =>
     running.flatMap(volumeEntriesOf).find(({ volume }) => volume === nameOf(key))?.fingerprint;
   const fingerprints = fingerprintsOf(layout, files, formerPrint);
@@ -157,5 +178,15 @@ export async function carryPaths(
     return own.length > 0 && own.every(({ state }) => state?.Written === false);
   });
   const rewritten = rewrite(stack, project, layout, archives, fingerprints);
-  return { isOn, project: rewritten, findings, unwritten, copies, volumes };
+  const changing = changingVolumes(outcome);
+  return {
+    isOn: true,
+    isInferred,
+    changing,
+    project: rewritten,
+    findings,
+    unwritten,
+    copies,
+    volumes,
+  };
 }

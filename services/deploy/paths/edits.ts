@@ -1,10 +1,13 @@
+/** Finds the edits of carried paths that a volume does not take, or takes too early. */
 import { pieceName } from '#proto/model/files/carried';
+import { releaseOf } from '#proto/model/levels/table';
+import { settings } from '#proto/model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, unlessRefused } from '#services/client/api';
 import type { DeployContext } from '../context.ts';
-import type { Finding } from '../plan/types.ts';
-import { type Copy, inspectCopies, listVolumes } from './inspect.ts';
-import { volumeEntriesOf } from './labels.ts';
+import { type Finding, named } from '../plan/types.ts';
+import { type Copy, listVolumes, surveyVolumes } from './inspect.ts';
+import { carriedVolumesOf, volumeEntriesOf } from './labels.ts';
 
 export function keptEditAdvice(isFile: boolean): string {
   const mount = isFile
@@ -13,16 +16,20 @@ export function keptEditAdvice(isFile: boolean): string {
   return `${mount}, or copy it in with "shoal service cp"`;
 }
 
-/** A volume that gets another archive. */
+/** A volume whose path has other files. */
 export interface Edit {
   readonly volume: string;
-  readonly archive: string;
+  /** Undefined if the path cannot travel, and was copied in. */
+  readonly archive: string | undefined;
 }
 
+type Version = Edit & { readonly ids: string };
+
 /** Other data gives a secret another id. */
-function versionsOf(spec: ServiceSpecJson): (Edit & { readonly ids: string })[] {
+function versionsOf(spec: ServiceSpecJson): Version[] {
   const secrets = spec.TaskTemplate.ContainerSpec.Secrets ?? [];
-  return volumeEntriesOf(spec).flatMap(({ volume, archive }) => {
+  return volumeEntriesOf(spec).flatMap(({ volume, archive, fingerprint }): Version | [] => {
+    if (fingerprint !== undefined) return { volume, archive, ids: `${volume}@${fingerprint}` };
     if (archive === undefined) return [];
     const names = secrets.map((_, index) => pieceName(archive, index + 1));
     const pieces = secrets.filter(({ File }) => names.includes(File?.Name ?? ''));
@@ -43,31 +50,72 @@ export function editsOf(
   updated: readonly ServiceSpecJson[],
 ): Edit[] {
   const known = new Set(running.flatMap(versionsOf).map(({ ids }) => ids));
-  const edits = updated.flatMap(versionsOf).filter(({ ids }) => !known.has(ids));
+  const mounted = running.flatMap(carriedVolumesOf);
+  const edits = updated
+    .flatMap(versionsOf)
+    .filter(({ ids }) => !known.has(ids))
+    .filter(({ volume, archive }) => archive !== undefined || mounted.includes(volume));
   return [...new Map(edits.map((edit) => [edit.volume, edit])).values()];
 }
 
 export async function copiesFor(client: Api, edits: readonly Edit[]): Promise<Copy[]> {
   const names = edits.map(({ volume }) => volume);
-  return names.length === 0 ? [] : inspectCopies(client, await listVolumes(client), names);
+  if (names.length === 0) return [];
+  return [...(await surveyVolumes(client, await listVolumes(client), names)).copies];
+}
+
+function lossOf({ archive }: Edit, copy: Copy): Pick<Finding, 'Text' | 'Remedy'> {
+  const { name, hostname, state } = copy;
+  if (copy.needsUpgrade && state === undefined)
+    return {
+      Text: `volume ${name} is on ${hostname}, whose version cannot carry paths`,
+      Remedy: `Upgrade that node to Shoal ${releaseOf('carriedFiles')} or newer`,
+    };
+  if (archive === undefined)
+    return {
+      Text: `volume ${name} keeps the files that were copied in on ${hostname}, although this deployment has other ones`,
+      Remedy: 'Copy those in with "shoal volume restore --force"',
+    };
+  if (state === undefined)
+    return {
+      Text: `volume ${name} may not take the project's files: ${hostname} has not said whether it has data`,
+      Remedy:
+        'Deploy again when that node answers: the "Path" line then says whether the volume lacks your edits',
+    };
+  return {
+    Text: `volume ${name} has data of its own on ${hostname}, and does not take the project's files`,
+    Remedy: keptEditAdvice(archive.startsWith('file.')),
+  };
 }
 
 /** The findings for those of the `copies` that are edited, each of which has data or a silent node. */
 export function lostEdits(edits: readonly Edit[], copies: readonly Copy[]): Finding[] {
-  return copies.flatMap(({ name: Name, hostname, state }) =>
+  return copies.flatMap((copy) =>
     edits
-      .filter(({ volume }) => volume === Name)
-      .map(({ archive }) => ({
-        Kind: 'edit-kept',
-        Name,
-        Text: state
-          ? `volume ${Name} has data of its own on ${hostname}, and does not take the project's files`
-          : `volume ${Name} may not take the project's files: ${hostname} has not said whether it has data`,
-        Remedy: state
-          ? keptEditAdvice(archive.startsWith('file.'))
-          : 'Deploy again when that node answers',
-      })),
+      .filter(({ volume }) => volume === copy.name)
+      .map((edit) => ({ Kind: 'edit-kept', Name: copy.name, ...lossOf(edit, copy) })),
   );
+}
+
+/** A release cannot hold back an edit of the `changing` volumes, because its tasks share them. */
+export function unstagedEdits(
+  running: readonly ServiceSpecJson[],
+  wanted: readonly ServiceSpecJson[],
+  changing: readonly string[],
+): Finding[] {
+  return wanted
+    .filter(({ Labels }) => Labels?.[settings.release.name])
+    .flatMap(({ Name }) => named(running, Name) ?? [])
+    .flatMap((spec) =>
+      carriedVolumesOf(spec)
+        .filter((volume) => changing.includes(volume))
+        .map((volume) => ({
+          Kind: 'data-shared',
+          Name: spec.Name,
+          Text: `the stable tasks of service ${spec.Name} get your edit at once, because they share volume ${volume} with the new ones`,
+          Remedy: 'Mount the path with ro, which gives each task its own files',
+        })),
+    );
 }
 
 /**

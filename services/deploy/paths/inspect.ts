@@ -1,14 +1,23 @@
 /** Asks the nodes which bind sources they lack, and what their carried volumes hold. */
+import { isDockerVersion } from '#proto/model/engine-version';
+import { levelFor, levelOfVersion } from '#proto/model/levels/table';
 import { inspectedMountsMax } from '#proto/model/limits';
+import type { NodeJson } from '#services/api-types/cluster';
 import type { NodeMountsJson, NodeVolumeJson } from '#services/api-types/node';
 import { type Api, unlessUnsupported } from '#services/client/api';
+import type { DeployContext } from '../context.ts';
 
 export const inspectPath = '/shoal/v1/mounts/inspect';
+/** A node reports a new volume within about two seconds, unless its report is cut off. */
+const reportMsMax = 5_000;
+const reportPauseMs = 250;
 
 /** A volume on one node. `state` is undefined if the node has not answered. */
 export interface Copy {
   readonly name: string;
   readonly hostname: string;
+  /** The node's version cannot carry paths. */
+  readonly needsUpgrade: boolean;
   readonly state: NodeMountsJson['Volumes'][number] | undefined;
 }
 
@@ -30,30 +39,66 @@ export async function inspectMounts(
   return answers;
 }
 
-/** The volumes of all nodes that count, also of nodes that are down or were removed. */
+/** Also those of nodes that are down or were removed. */
 export async function listVolumes(client: Api): Promise<NodeVolumeJson[]> {
   const answer = await unlessUnsupported(
     client.get<{ Volumes: NodeVolumeJson[] }>('/shoal/v1/volumes'),
   );
-  return (answer?.Volumes ?? []).filter(({ SetAside, Outdated }) => !SetAside && !Outdated);
+  return (answer?.Volumes ?? []).filter(({ SetAside }) => !SetAside);
 }
 
-export async function inspectCopies(
+export type VolumePlace = Pick<NodeVolumeJson, 'Name' | 'NodeID' | 'Hostname'>;
+
+export interface Survey {
+  /** The volumes of all nodes that count. */
+  readonly volumes: readonly VolumePlace[];
+  /** Those that their node has, but has not reported. */
+  readonly unlisted: readonly VolumePlace[];
+  readonly copies: readonly Copy[];
+}
+
+function isAmong(all: readonly VolumePlace[], { Name, NodeID }: VolumePlace): boolean {
+  return all.some((one) => one.Name === Name && one.NodeID === NodeID);
+}
+
+function isTooOld({ Description }: NodeJson): boolean {
+  const version = Description.Engine?.EngineVersion;
+  if (!version) return false;
+  return isDockerVersion(version) || levelOfVersion(version) < levelFor('carriedFiles');
+}
+
+/** Asks every node for the `names`, because its report in `listed` may be late or cut off. */
+export async function surveyVolumes(
   client: Api,
-  volumes: readonly NodeVolumeJson[],
+  listed: readonly NodeVolumeJson[],
   names: readonly string[],
-): Promise<Copy[]> {
-  const copies = volumes.filter(({ Name }) => names.includes(Name));
-  const distinct = (field: 'NodeID' | 'Name'): string[] => [
-    ...new Set(copies.map((copy) => copy[field])),
-  ];
-  const answers = await inspectMounts(client, distinct('NodeID'), 'Volumes', distinct('Name'));
-  return copies.map(({ Name, NodeID, Hostname }) => ({
-    name: Name,
-    hostname: Hostname,
-    state: answers
-      .filter((answer) => answer.NodeID === NodeID)
-      .flatMap(({ Volumes }) => Volumes)
-      .find((volume) => volume.Name === Name),
-  }));
+): Promise<Survey> {
+  const nodes = (await unlessUnsupported(client.get<NodeJson[]>('/nodes'))) ?? [];
+  const ids = nodes.map(({ ID }) => ID);
+  const answers = await inspectMounts(client, ids, 'Volumes', [...new Set(names)]);
+  const found = answers.flatMap(({ NodeID, Volumes }) => {
+    const Hostname = nodes.find(({ ID }) => ID === NodeID)?.Description.Hostname ?? '';
+    return Volumes.map((state) => ({ Name: state.Name, NodeID, Hostname, state }));
+  });
+  const unlisted = found.filter((one) => !isAmong(listed, one));
+  const volumes = [...listed.filter(({ Outdated }) => !Outdated), ...unlisted];
+  const copies = volumes
+    .filter(({ Name }) => names.includes(Name))
+    .map(({ Name, NodeID, Hostname }) => ({
+      name: Name,
+      hostname: Hostname,
+      needsUpgrade: nodes.some((node) => node.ID === NodeID && isTooOld(node)),
+      state: found.find((one) => one.Name === Name && one.NodeID === NodeID)?.state,
+    }));
+  return { volumes, unlisted, copies };
+}
+
+/** The scheduler knows only the reports, and would start a task away from an unlisted volume. */
+export async function awaitReports(context: DeployContext, { unlisted }: Survey): Promise<void> {
+  if (unlisted.length === 0) return;
+  for (let waitedMs = 0; waitedMs < reportMsMax; waitedMs += reportPauseMs) {
+    const listed = await listVolumes(context.client());
+    if (unlisted.every((one) => isAmong(listed, one))) return;
+    await context.sleep(reportPauseMs, new AbortController().signal);
+  }
 }

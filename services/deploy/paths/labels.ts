@@ -33,8 +33,10 @@ export function archiveKeysOf(spec: ServiceSpecJson): string[] {
   return [...mountedArchivesOf(spec), ...volumes.flatMap(({ archive }) => archive ?? [])];
 }
 
-export function remembersCarrying({ Labels }: ServiceSpecJson): boolean {
-  return Labels?.[carryLabel] === 'true';
+/** Undefined if no service has the label. */
+export function rememberedChoice(running: readonly ServiceSpecJson[]): boolean | undefined {
+  const values = running.flatMap(({ Labels }) => Labels?.[carryLabel] ?? []);
+  return values.length === 0 ? undefined : values.includes('true');
 }
 
 /** The volumes that tie a service to one node. A global service has other data on each. */
@@ -70,20 +72,24 @@ function groupsOf(specs: readonly ServiceSpecJson[]): Group[] {
  */
 export function withPathLabels(
   specs: readonly ServiceSpecJson[],
+  choice: boolean | undefined,
   remembers: boolean,
-): ServiceSpecJson[] {
+): readonly ServiceSpecJson[] {
+  if (choice === undefined) return specs;
   const carried = new Set(specs.flatMap(carriedVolumesOf));
   const groups = groupsOf(specs).filter(
     ({ members, volumes }) => members.length > 1 && [...volumes].some((name) => carried.has(name)),
   );
   return specs.map((spec) => {
-    const carries = carriedVolumesOf(spec).length + mountedArchivesOf(spec).length > 0;
+    const hasPath = choice
+      ? carriedVolumesOf(spec).length + mountedArchivesOf(spec).length > 0
+      : spec.TaskTemplate.ContainerSpec.Mounts?.some(({ Type }) => Type === 'bind');
     const near = [...(groups.find(({ members }) => members.includes(spec))?.volumes ?? [])];
     const Labels = {
       ...(near.length > 0 && {
         [settings.volumesNear.name]: near.sort().slice(0, shortListMax).join(','),
       }),
-      ...((carries || (remembers && !isJob({ Spec: spec }))) && { [carryLabel]: 'true' }),
+      ...((hasPath || (remembers && !isJob({ Spec: spec }))) && { [carryLabel]: String(choice) }),
       ...spec.Labels,
     };
     return { ...spec, Labels };

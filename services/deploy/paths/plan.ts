@@ -10,6 +10,7 @@ import type { Finding } from '../plan/types.ts';
 import { stackFilter } from '../stack/objects.ts';
 import { inspectSources } from './bind-sources.ts';
 import { type CarryInput, carryPaths } from './carry.ts';
+import { unstagedEdits } from './edits.ts';
 import type { Copy } from './inspect.ts';
 import { apartVolumes, leftBinds } from './stray-data.ts';
 
@@ -38,22 +39,20 @@ export async function planPaths(
   const client = context.client();
   const services = await client.list<ServiceJson>('/services', [stackFilter(stack)]);
   const running = services.map(({ Spec }) => Spec);
-  const { isOn, project, findings, unwritten, copies, volumes } = await carryPaths(
-    context,
-    input,
-    running,
-  );
+  const carrying = await carryPaths(context, input, running);
+  const { isOn, project, findings, unwritten, copies, volumes, changing = [] } = carrying;
+  const carries = isOn === true;
   const specs = specsOf(project);
   const wanted = specs.services;
-  const binds = await inspectSources(client, { stack, loaded, running, wanted, carries: isOn });
+  const binds = await inspectSources(client, { stack, loaded, running, wanted, carries });
   const nodes = volumes && (await unlessUnsupported(client.get<NodeJson[]>('/nodes')));
   const now = { running, wanted, volumes: volumes ?? [], nodes: nodes ?? [], absent: binds.absent };
-  const left = leftBinds(now);
+  const left = leftBinds({ ...now, mayBeStale: carrying.isInferred === true });
   const paths = {
     isOn,
     copies,
     findings: [
-      ...[...findings, ...binds.findings],
+      ...[...findings, ...binds.findings, ...unstagedEdits(running, wanted, changing)],
       ...[...apartVolumes(now), ...left.flatMap((bind) => bind.findings)],
     ],
     withoutData: [...binds.absent, ...unwritten, ...left.map(({ source }) => source)],

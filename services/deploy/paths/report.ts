@@ -10,7 +10,7 @@ import type { Project } from '#services/compose/load';
 import type { Finding } from '../plan/types.ts';
 import { keptEditAdvice } from './edits.ts';
 import type { Copy } from './inspect.ts';
-import { liesIn, pathText } from './names.ts';
+import { pathText } from './names.ts';
 import { homeMountsOf, type PackedArchive } from './rewrite.ts';
 import type { CarriedPath, Layout } from './types.ts';
 
@@ -32,6 +32,14 @@ export interface Outcome {
 
 function copiesOf({ copies, volumeName }: Outcome, { home }: CarriedPath): Copy[] {
   return home.kind === 'volume' ? copies.filter(({ name }) => name === volumeName(home.key)) : [];
+}
+
+/** The copies that are known not to have taken the archive. */
+function copiesWithout({ archives, copies, volumeName }: Outcome, key: string): Copy[] {
+  const digest = sha256Hex(archives.get(key)?.bytes ?? '');
+  return copies.filter(
+    ({ name, state }) => name === volumeName(key) && state && state.Taken !== digest,
+  );
 }
 
 /** A copy whose node does not answer may have data. */
@@ -58,8 +66,13 @@ function fateOf(outcome: Outcome, path: CarriedPath): string {
   if (silent !== undefined && content !== undefined) {
     return `${volume}, which may not take your edits: ${silent.hostname} has not said whether it has data`;
   }
+  const lacking = copiesWithout(outcome, home.key).filter(({ state }) => state?.Written);
+  if (lacking.length > 0 && content !== undefined) {
+    const nodes = lacking.map(({ hostname }) => hostname).join(', ');
+    return `${volume}, which keeps its data and lacks your edits on ${nodes}`;
+  }
   if (hasData(outcome, path)) {
-    return `${volume}, which keeps its data${content ? ' and takes no edits' : ''}`;
+    return `${volume}, which keeps its data${content ? ', has got your files, and takes no more edits' : ''}`;
   }
   if (content !== undefined) {
     return `${volume}, which gets your files and edits until a service writes to it (${content})`;
@@ -95,20 +108,22 @@ function unfitPaths(outcome: Outcome): Finding[] {
     const given = pathText(outcome.directory, path.source);
     const folder = subpath === '' ? given : given.slice(0, -subpath.length - 1) || '.';
     const copy = `tar -C ${shellWord(folder)} -c ${shellWord(subpath || '.')}`;
-    const force = copiesOf(outcome, path).length > 0 ? ' --force' : '';
-    const restore = `shoal volume restore --node NODE${force} ${outcome.volumeName(key)}`;
+    const places = copiesOf(outcome, path).map(({ hostname }) => `${shellWord(hostname)} --force`);
+    const restore = (places.length > 0 ? places : ['NODE'])
+      .map((place) => `${copy} | shoal volume restore --node ${place} ${outcome.volumeName(key)}`)
+      .join(' && ');
     // Inside another volume, a path that was an archive has left only an empty mount point.
     if (hasData(outcome, path) && (path.kind !== 'missing' || subpath === '')) {
       if (!outcome.editedKeys.includes(key)) return [];
       const Name = outcome.volumeName(key);
       const Text = `your edit of ${given} does not reach volume ${Name}, because the path ${reason}`;
-      const Remedy = `If the volume should have your copy in place of its own files, stop its services and run: ${copy} | ${restore}`;
+      const Remedy = `If the volume should have your copy in place of its own files, scale its services to 0 and run "${restore}". Then deploy without --strict, and accept this warning once`;
       return [{ Kind: 'edit-kept', Name, Text, Remedy }];
     }
     const Remedy =
       path.kind === 'missing'
         ? 'Put it back, create an empty folder there, or remove the mount'
-        : `Build it into the image, or copy it in once and deploy again: ${copy} | ${restore}`;
+        : `Build it into the image, or copy it in once and deploy again: ${restore}`;
     return refusal(outcome, path, reason, Remedy);
   });
 }
@@ -135,26 +150,19 @@ function oversized(outcome: Outcome): Finding[] {
   return excess(outcome, outcome.archives.keys(), stackBytesMax, 'the stack');
 }
 
-/** Whether a file of the folder gets a read-only mount, which changes the folder's archive, too. */
-function followsAdvice({ layout, archiveKeys }: Outcome, key: string): boolean {
-  const folder = layout.archives.get(key)?.source ?? '';
-  return layout.paths.some(
-    ({ source, home }) =>
-      home.kind === 'archive' && !archiveKeys.includes(home.key) && liesIn(source, folder),
-  );
+export function changingVolumes(outcome: Outcome): string[] {
+  return [...outcome.archives.keys()]
+    .flatMap((key) => copiesWithout(outcome, key))
+    .flatMap(({ name, state }) => (state?.Written ? [] : name));
 }
 
 /** An edit is questioned once: afterwards, the volume remembers that it has declined it. */
 function keptEdits(outcome: Outcome): Finding[] {
   return [...outcome.archives].flatMap(([key, { path: Name, bytes }]): Finding[] => {
     if (!hasFiles(outcome.layout.archives.get(key)?.entries ?? [])) return [];
-    if (outcome.archiveKeys.includes(key) && followsAdvice(outcome, key)) return [];
     const digest = sha256Hex(bytes);
-    const [volume, ...others] = outcome.copies.filter(
-      ({ name, state }) =>
-        name === outcome.volumeName(key) &&
-        state?.Written === true &&
-        ![state.Taken, state.Declined].includes(digest),
+    const [volume, ...others] = copiesWithout(outcome, key).filter(
+      ({ state }) => state?.Written && state.Declined !== digest,
     );
     if (volume === undefined) return [];
     const nodes = [volume, ...others].map(({ hostname }) => hostname).join(', ');

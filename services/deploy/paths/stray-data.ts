@@ -1,17 +1,19 @@
 /** Finds services that would get an empty carried volume while their data lies elsewhere. Pure. */
 import { shellWord } from '#lib/text/shell-quote';
 import type { NodeJson } from '#services/api-types/cluster';
-import type { NodeVolumeJson } from '#services/api-types/node';
 import type { MountJson, ServiceSpecJson } from '#services/api-types/specs';
 import { dataMounts, nodesFor } from '../plan/mounts.ts';
 import { exemption } from '../plan/new-data.ts';
 import { type Finding, named } from '../plan/types.ts';
+import type { VolumePlace } from './inspect.ts';
 import { carriedVolumesOf, mountedTargetsOf, tiesOf } from './labels.ts';
 
 export interface StrayInput {
   readonly running: readonly ServiceSpecJson[];
   readonly wanted: readonly ServiceSpecJson[];
-  readonly volumes: readonly NodeVolumeJson[];
+  readonly volumes: readonly VolumePlace[];
+  /** The user has not asked for the volumes, so they may be older than the bind mounts. */
+  readonly mayBeStale?: boolean;
   readonly nodes: readonly NodeJson[];
   /** The sources of bind mounts that no node has. */
   readonly absent: readonly string[];
@@ -76,7 +78,13 @@ function leftBind(input: StrayInput, spec: ServiceSpecJson, bind: MountJson): Le
   const { Source: volume = '', VolumeOptions } =
     mountsOf(spec).find((mount) => mount.Target === Target) ?? {};
   if (!carriedVolumesOf(spec).includes(volume)) return [];
-  if (input.volumes.some((one) => one.Name === volume)) return [{ source, findings: [] }];
+  if (input.volumes.some((one) => one.Name === volume)) {
+    if (!input.mayBeStale) return [{ source, findings: [] }];
+    return found(
+      `service ${Name} returns to volume ${volume} at ${Target}, and what it has written meanwhile stays in ${source}`,
+      'Add --carry-paths to use the volume, or --carry-paths=false to keep the bind mount',
+    );
+  }
   const subpath = VolumeOptions?.Subpath ?? '';
   const folder = subpath === '' ? source : source.slice(0, -subpath.length - 1);
   const copy = `tar -C ${shellWord(folder)} -c ${shellWord(subpath || '.')}`;
