@@ -8,7 +8,7 @@ import { withRouteSecrets } from '#services/compose/specs/route-secrets';
 import type { DeployContext, Step } from '../context.ts';
 import { readPast } from '../history/past.ts';
 import { editsOf, lostEdits } from '../paths/edits.ts';
-import { remembersCarrying, withPathLabels } from '../paths/labels.ts';
+import { rememberedChoice, withPathLabels } from '../paths/labels.ts';
 import type { PathPlan } from '../paths/plan.ts';
 import { observe } from '../plan/observe.ts';
 import { plan, planHandovers } from '../plan/plan.ts';
@@ -111,9 +111,9 @@ export async function prepare(context: DeployContext, given: Draft): Promise<Pre
   const past = await readPast(context.client(), stack);
   const running = past.services.map(({ service }) => service);
   const before = running.map(({ Spec }) => Spec);
-  const carries = paths.isOn ?? before.some(remembersCarrying);
+  const carries = paths.isOn ?? rememberedChoice(before);
   const wanted = given.specs.services;
-  const services = (carries ? withPathLabels(wanted, !flags.isFromGit) : wanted).map((spec) =>
+  const services = withPathLabels(wanted, carries, !flags.isFromGit).map((spec) =>
     withRouteSecrets(spec, source.loaded.project, named(before, spec.Name)),
   );
   const specs = { ...given.specs, services };
