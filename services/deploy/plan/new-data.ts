@@ -7,6 +7,7 @@ import { nearestWord } from '#lib/text/nearest-word';
 import { normalImageName } from '#proto/model/revision/lists';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
+import { volumeEntriesOf } from '../paths/labels.ts';
 import {
   commonData,
   type DataMount,
@@ -17,6 +18,7 @@ import {
   mayHoldData,
   nodesFor,
   nodesRunning,
+  nodesWith,
   replicasOf,
 } from './mounts.ts';
 import { type Comparison, type Finding, named } from './types.ts';
@@ -33,6 +35,17 @@ function spreadOf(now: Comparison, spec: ServiceSpecJson, data: string): number 
   return Math.min(replicasOf(spec) ?? 0, limit);
 }
 
+/** A read-only path that was copied in cannot split, but each node needs it. */
+function missingCopies(now: Comparison, spec: ServiceSpecJson, mount: DataMount): Finding[] {
+  const having = nodesWith(now, mount);
+  const lacking = nodesFor(now, spec).filter((node) => !having.includes(node));
+  if (lacking.length === 0) return [];
+  const nodes = lacking.map(({ Description }) => Description.Hostname).join(', ');
+  const Text = `service ${spec.Name} cannot run on ${nodes}, where volume ${mount.source} is missing`;
+  const Remedy = `Copy the path to each of them with "shoal volume restore --node NODE ${mount.source}"`;
+  return [{ Kind: 'volume-missing', Name: spec.Name, Text, Remedy }];
+}
+
 function placementFinding(now: Comparison, spec: ServiceSpecJson, mount: DataMount): Finding[] {
   const { Name } = spec;
   const { data, kind } = mount;
@@ -43,6 +56,8 @@ function placementFinding(now: Comparison, spec: ServiceSpecJson, mount: DataMou
   // Under a new name, replicas that happen to share a node are spread.
   const parts = old?.Name !== Name && new Set(nodesRunning(now, old)).size < spread;
   if (spread > 1 && (parts || !isSpreadAlready)) {
+    const entry = volumeEntriesOf(spec).find(({ volume }) => volume === mount.source);
+    if (entry?.fingerprint && !mount.writes) return missingCopies(now, spec, mount);
     const together = `add ${settings.volumesTogether.name}: "true" to deploy.labels; they then all stop if their node fails`;
     return [
       {
