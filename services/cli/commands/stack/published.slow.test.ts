@@ -5,6 +5,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { parseEnv, promisify } from 'node:util';
+import { listRevisions } from '#manager/state/history/revisions';
 import { Harness, type Loose } from '#services/api/testing/harness';
 import { publishedData } from '#test/support/published-data';
 import { shoal } from '../../testing/shoal.ts';
@@ -76,6 +77,15 @@ describe('published stack files, deployed twice', { skip }, () => {
         if (error !== '') {
           if (client === 'shoal') assert.equal(store.version, empty);
           return;
+        }
+        if (client === 'docker') {
+          // The first repetition is noted on each service, for Docker's clients, and changes nothing else.
+          const state = (): unknown[] => [
+            store.view.service.all().map(({ meta, repeatedSpecVersion, ...rest }) => rest),
+            store.view.service.all().map((one) => listRevisions(store.view, one).length),
+          ];
+          const before = state();
+          assert.deepEqual([await deploy(), state()], ['', before]);
         }
         const { version } = store;
         assert.deepEqual([await deploy(), store.version], ['', version]);
