@@ -1,6 +1,7 @@
 /** A stack takes its relative paths to nodes that cannot see them. */
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import { run } from '../support/command.ts';
 import { long } from '../support/long.ts';
 import { Checkout } from '../support/other-machine.ts';
 import { waitFor } from '../support/wait.ts';
@@ -117,4 +118,57 @@ export function carriedPathTests(): void {
       assert.equal(await inTask('app', 'cat /far/note /data/rows'), 'note\nrow\n');
     },
   );
+
+  test(
+    'an edit fails or is aborted → the files return, and later writes arrive',
+    long,
+    failedEdits,
+  );
+  test('a deployment right after a restore → its task starts at the data', long, restoredPath);
+}
+
+async function failedEdits(): Promise<void> {
+  const web = (labels: string): string => `${file}  web:
+    <<: *idle
+    volumes: ["./html:/html", "./rw:/rw:rw"]
+    healthcheck: {test: "test -e /ok || { ! grep bad /html/a && touch /ok; }", interval: 1s}
+    deploy:
+      placement: {constraints: [node.hostname==w1]}
+      update_config: {monitor: 1s, order: start-first, failure_action: rollback}
+      labels: {shoal.volumes.together: "true", ${labels}}
+`;
+  const shows = (text: string): Promise<unknown> =>
+    waitFor(
+      `the task reads ${text}`,
+      deadlineMs,
+      async () => (await inTask('web', 'cat /html/a /rw')) === text,
+    );
+  checkout.write({ 'compose.yml': web(''), 'html/a': '1', rw: '1' });
+  await deploy('--carry-paths');
+  const host = await inTask('web', 'hostname');
+  checkout.write({ 'html/a': 'bad', rw: 'bad' });
+  await deploy('', 1);
+  await shows('11');
+
+  checkout.write({ 'compose.yml': web('shoal.release: "50%:manual"'), 'html/a': '2', rw: '2' });
+  assert.match(await deploy('--detach'), /stable tasks of service paths_web get your edit/);
+  await shows('22');
+  await checkout.must('service abort paths_web');
+  await shows('11');
+  assert.equal(await inTask('web', 'printf row >>/rw; hostname'), host);
+  checkout.write({ 'compose.yml': web('') });
+  await deploy();
+  await shows('21row');
+}
+
+async function restoredPath(): Promise<void> {
+  checkout.write({
+    'compose.yml': `${file}  big: {<<: *idle, volumes: ["./big:/big"]}`,
+    'big/rows': Buffer.alloc(8_000_001),
+  });
+  const archive = `${checkout.directory}/big.tar`;
+  await run('tar', ['-C', `${checkout.directory}/big`, '-cf', archive, '.']);
+  await checkout.must(`volume restore --node w1 --input ${archive} paths_path.big`);
+  await deploy('--carry-paths');
+  assert.equal(await inTask('big', 'wc -c </big/rows'), '8000001\n');
 }

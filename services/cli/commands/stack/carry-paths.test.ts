@@ -6,7 +6,12 @@ import { afterEach, beforeEach, describe, test } from 'node:test';
 import { must } from '#lib/assert';
 import { sha256Hex } from '#lib/sha256';
 import type { CarriedVolumeState, InspectMountsRequest } from '#proto/gen/shoal';
-import { type ContainerSpec, NodeDescription, NodeVolume } from '#proto/gen/swarm';
+import {
+  type ContainerSpec,
+  EngineDescription,
+  NodeDescription,
+  NodeVolume,
+} from '#proto/gen/swarm';
 import { unpackArchive } from '#proto/model/files/archive';
 import { piecesOf } from '#proto/model/files/carried';
 import { ownLevelFields } from '#proto/model/levels/wire';
@@ -42,13 +47,17 @@ async function deploy(flags = '', checkout = 'one'): Promise<Outcome> {
   return { ...outcome, err: outcome.err.replaceAll(`${folder}/${checkout}/`, '') };
 }
 
-async function setVolumes(states: readonly Partial<CarriedVolumeState>[]): Promise<void> {
+async function setVolumes(
+  states: readonly Partial<CarriedVolumeState>[],
+  engineVersion = '',
+): Promise<void> {
   volumes = states.map((one) => ({ name: '', isWritten: true, taken: '', declined: '', ...one }));
   await harness.backend.store.update((tx) => {
     for (const node of tx.node.all()) {
       const own = node.id === workerId ? volumes : [];
       const description = NodeDescription.create({
         ...{ ...node.description, ...ownLevelFields },
+        engine: EngineDescription.create({ engineVersion }),
         volumes: own.map(({ name }) => NodeVolume.create({ name, nodeBound: true })),
       });
       tx.update('node', { ...node, description });
@@ -73,9 +82,9 @@ describe('stack deploy with relative paths', () => {
     write({ 'compose.yml': site, 'nginx.conf': 'one', 'html/index': 'hi', 'data/.gitkeep': '' });
     await setVolumes([]);
     for (const id of [managerId, workerId]) {
-      const inspectMounts = async ({ bindSources }: InspectMountsRequest) => ({
+      const inspectMounts = async ({ bindSources, volumes: names }: InspectMountsRequest) => ({
         missingSources: bindSources.filter((path) => !path.startsWith(`/${id}`)),
-        volumes: id === workerId ? volumes : [],
+        volumes: id === workerId ? volumes.filter(({ name }) => names.includes(name)) : [],
       });
       harness.backend.agents.set(id, { inspectMounts } as Loose);
     }
@@ -164,6 +173,7 @@ describe('stack deploy with relative paths', () => {
     await deploy();
     const declined = sha256Hex(archiveOf('s_web', 'path.html'));
     await setVolumes([{ name: 's_path.html', taken, declined }]);
+    assert.match((await deploy()).out, /s_path.html, which keeps its data and lacks your edits on/);
     assert.equal((await deploy('--strict')).code, 0);
   });
 
@@ -192,13 +202,52 @@ describe('stack deploy with relative paths', () => {
     write({ 'data/rows': Buffer.alloc(8_000_001, 1) });
     assert.match(
       (await deploy('--strict')).err,
-      /your edit of .\/data does not reach.*\n.*--force/,
+      /your edit of .\/data does not reach.*\n.*--node (?!NODE)\w+ --force.*Then deploy/,
     );
     await deploy();
     const before = version();
     assert.equal((await deploy('--strict')).code, 0);
     rmSync(join(folder, 'one', 'data'), { recursive: true });
     assert.deepEqual([(await deploy('--strict')).code, version()], [0, before]);
+    const { err } = await shoal(['stack', 'rollback', '-d', 's'], { socket: harness.socketPath });
+    assert.match(err, /s_path.data keeps the files that were copied in/);
+  });
+
+  test('a read-only path that was copied in gets replicas → the advice to copy it', async () => {
+    const file = 'services: {a: {image: a, volumes: ["./data:/d:ro"], deploy: {replicas: 2}}}';
+    write({ 'compose.yml': file, 'data/rows': Buffer.alloc(8_000_001) });
+    await setVolumes([{ name: 's_path.data' }]);
+    assert.match((await deploy()).err, /s_path.data is missing.\n.*volume restore/);
+  });
+
+  test('a node has not reported a volume above the path → the path lies in it', async () => {
+    write({ 'compose.yml': site.replace('./data:', './data/db:') });
+    volumes = [{ name: 's_path.data', isWritten: true, taken: '', declined: '' }];
+    assert.match((await deploy()).out, /db: in volume s_path.data, which keeps its data/);
+  });
+
+  test('services without the label, and a carried volume → carried, unless turned off', async () => {
+    await deploy();
+    await setVolumes([{ name: 's_path.data' }]);
+    assert.match((await deploy()).out, /^Path/);
+    await deploy('--carry-paths=false');
+    await deploy();
+    assert.doesNotMatch((await deploy()).out, /^Path/);
+  });
+
+  test('a release edits a writable folder → a finding that advises ro', async () => {
+    write({
+      'compose.yml': site.replace(
+        'image: a',
+        'image: a\n    deploy: {labels: {shoal.release: "50%:manual", shoal.volumes.together: "true"}}',
+      ),
+    });
+    await deploy('--carry-paths');
+    const taken = sha256Hex(archiveOf('s_web', 'path.html'));
+    await setVolumes([{ name: 's_path.html', taken, isWritten: false }]);
+    assert.equal((await deploy('--strict')).code, 0);
+    write({ 'html/index': 'new' });
+    assert.match((await deploy('--strict')).err, /stable tasks .* at once.*\n.*with ro/);
   });
 
   test('the node of a volume does not answer → a finding, but only for an edit', async () => {
@@ -209,6 +258,8 @@ describe('stack deploy with relative paths', () => {
     assert.equal((await deploy('--strict')).code, 0);
     write({ 'html/index': 'new' });
     assert.match((await deploy('--strict')).err, /s_path.html may not take the project's files/);
+    await setVolumes([{ name: 's_path.html' }], '0.5.0');
+    assert.match((await deploy('--strict')).err, /Upgrade that node/);
   });
 
   test('a rollback of a folder whose volume has got data → a finding before any change', async () => {
@@ -224,12 +275,12 @@ describe('stack deploy with relative paths', () => {
     assert.equal(version(), before);
   });
 
-  test('the edited file is mounted read-only on top, as the finding advises → --strict passes', async () => {
+  test('one file is mounted read-only on top, and another is edited → a finding', async () => {
     await deploy('--carry-paths');
     await setVolumes([{ name: 's_path.html', taken: sha256Hex(archiveOf('s_web', 'path.html')) }]);
     const covered = site.replace(':/html"', ':/html", "./html/index:/html/index:ro"');
-    write({ 'compose.yml': covered, 'html/index': 'new' });
-    assert.equal((await deploy('--strict')).code, 0);
+    write({ 'compose.yml': covered, 'html/other': 'new' });
+    assert.match((await deploy('--strict')).err, /files in .\/html do not reach/);
   });
 
   test('the last file of a folder is removed → its volume gets an empty archive', async () => {
