@@ -15,7 +15,7 @@ function formsOfValue(value: string): string[] {
     value,
     JSON.stringify(value).slice(1, -1),
     encodeURIComponent(bytes.toString()),
-    bytes.toString('base64').replace(/.?=+$/, ''),
+    bytes.toString('base64').replace(/[^=]={1,2}$/, ''),
   ];
 }
 

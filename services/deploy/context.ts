@@ -1,8 +1,9 @@
 /** What the caller of the library provides: the daemon, the time, and a receiver of progress. */
 
+import type { VersionName } from '#proto/model/revision/deployment';
+import type { DeploymentJson } from '#services/api-types/deployments';
 import type { Api } from '#services/client/api';
 import type { FieldChangeJson } from '#services/service-spec/changes';
-import type { Journal } from './history/journal.ts';
 import type { Finding } from './plan/types.ts';
 
 export interface LiveLine {
@@ -24,6 +25,28 @@ export interface LiveProgress {
   quote(head: string, line: string): void;
 }
 
+export type Progress = Partial<
+  Pick<DeploymentJson, 'Phase' | 'State' | 'Error' | 'Message' | 'Author' | 'Builds'>
+>;
+
+/** Keeps the log of a deployment, and its record until that has a number. */
+export interface DeployJournal {
+  /** Aborts if a user ends the deployment before its first change. */
+  readonly cancelled: AbortSignal;
+  /** Opens the record unless there is one. Returns its id; undefined if the managers are too old. */
+  open(client: Api, name: VersionName): Promise<string | undefined>;
+  /** Throws only if the deployment has been ended. */
+  report(progress: Progress): Promise<void>;
+  /** From now on, the `Run` with the deployment's number keeps the record. */
+  handOver(): void;
+  /** Keeps these texts out of the log, and out of what `masked` returns. */
+  hide(secrets: () => readonly string[]): void;
+  masked(text: string): string;
+  write(text: string): void;
+  /** Sends all whole lines. Call it before a result, at which readers stop following the log. */
+  flush(): Promise<void>;
+}
+
 export interface DeployContext {
   client(): Api;
   /** Receives results. */
@@ -41,7 +64,7 @@ export interface DeployContext {
   /** Receives what a rollback leaves undone, as a clause. */
   readonly onLeftOver?: ((text: string) => void) | undefined;
   /** Without it, a deployment has no log, and its record begins with its first change. */
-  readonly journal?: Journal | undefined;
+  readonly journal?: DeployJournal | undefined;
   /** Asks whether to go on despite the findings. Absent if nobody can answer. */
   readonly confirm?: (() => Promise<boolean>) | undefined;
   /** Receives the number of a deployment before its first change. */

@@ -1,6 +1,7 @@
 /**
  * The leader's loop for stacks that follow a repository. A check asks for the branch's commit, and opens
- * a deployment if it is new. A run carries that out, while the checks go on. No stack waits for another's server.
+ * a deployment if it is new. A run carries that out, while the checks go on. No stack waits for
+ * another's server.
  */
 
 import { explain, ShoalError } from '#lib/errors';

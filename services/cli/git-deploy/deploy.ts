@@ -1,12 +1,14 @@
 /** Fetches a commit and runs `stack deploy` on it, under the record that the leader has opened. */
+
 import { systemClock } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
 import { passwordsIn } from '#lib/git/registry-logins';
 import { own } from '#lib/objects';
 import { printable, shortened } from '#lib/text/printable';
+import { durationText } from '#lib/text/units';
 import { gitLimits } from '#proto/model/git/limits';
 import type { GitOrder, GitOutcome } from '#proto/model/git/order';
-import { secretNamesOf } from '#proto/model/git/spec';
+import { imageWaitMsOf, secretNamesOf } from '#proto/model/git/spec';
 import { hasStatus } from '#services/client/api';
 import { Journal } from '#services/deploy/history/journal';
 import { errorText } from '#services/deploy/history/run';
@@ -90,7 +92,8 @@ async function deployCheckout(
     }
     const result = resultOf(cause);
     const error = shortened(shown([...leftOvers, errorText(cause)].join('; ')));
-    if (result === 'no-image') print(`An image is missing: ${error}\n`);
+    const wait = durationText(imageWaitMsOf(order.spec) * 1e6);
+    if (result === 'no-image') print(`The commit waits up to ${wait} for its images: ${error}\n`);
     return { result, error };
   }
 }

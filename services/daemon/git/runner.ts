@@ -56,7 +56,7 @@ function outcomeOf({ code, isLate, stdout, stderr }: ProgramResult): GitOutcome 
   return { result: 'postponed', error: `the deployment has ended early: ${complaintOf(stderr)}` };
 }
 
-/** The names that a ref may have at the server, the preferred one first. `^{}` is the commit of an annotated tag. */
+/** The full names of a ref, the preferred one first. `^{}` is the commit of an annotated tag. */
 function namesOf(ref: string): string[] {
   if (ref === '') return ['HEAD'];
   if (isFullRef(ref)) return [`${ref}^{}`, ref];

@@ -8,9 +8,8 @@ import { Exit } from '#lib/process/exit';
 import { masked } from '#lib/text/mask';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { leaseMs, logLimits, type VersionName } from '#proto/model/revision/deployment';
-import type { DeploymentJson } from '#services/api-types/deployments';
 import { type Api, path, unlessUnsupported } from '#services/client/api';
-import type { DeployContext, LiveProgress } from '../context.ts';
+import type { DeployContext, DeployJournal, LiveProgress, Progress } from '../context.ts';
 import { writeOnce } from '../wait/elections.ts';
 import { errorText } from './run.ts';
 
@@ -25,17 +24,13 @@ export interface JournalDeps {
   readonly clock: Clock;
 }
 
-export type Progress = Partial<
-  Pick<DeploymentJson, 'Phase' | 'State' | 'Error' | 'Message' | 'Author' | 'Builds'>
->;
-
 const sendMs = 250;
 const renewalMs = leaseMs / 5;
 /** How long the end of a command waits for a daemon that does not take the log. */
 const flushMsMax = 5_000;
 const { headBytes, tailBytes, pieceChars } = logLimits;
 
-export class Journal {
+export class Journal implements DeployJournal {
   readonly #options: JournalOptions;
   readonly #deps: JournalDeps;
   readonly #cancel = new AbortController();
@@ -54,7 +49,6 @@ export class Journal {
     this.#id = options.id;
   }
 
-  /** Aborts if a user ends the deployment before its first change. */
   get cancelled(): AbortSignal {
     return this.#cancel.signal;
   }
@@ -97,7 +91,6 @@ export class Journal {
     };
   }
 
-  /** Opens the record unless there is one. Returns its id; undefined if the managers are too old. */
   async open(client: Api, { commit, message }: VersionName): Promise<string | undefined> {
     if (this.#id !== undefined) return this.#id;
     const body = { Commit: commit, Message: message };
@@ -109,7 +102,6 @@ export class Journal {
     return this.#id;
   }
 
-  /** Throws only if the deployment has been ended. */
   async report(body: Progress): Promise<void> {
     if (this.#id === undefined) return;
     try {
@@ -120,13 +112,11 @@ export class Journal {
     this.cancelled.throwIfAborted();
   }
 
-  /** From now on, the `Run` with the deployment's number keeps the record. */
   handOver(): void {
     this.#renewal?.cancel();
     this.#renewal = undefined;
   }
 
-  /** Sends all whole lines. Call it before a result, at which readers stop following the log. */
   async flush(): Promise<void> {
     await within(this.#deps.clock, flushMsMax, this.#send());
   }

@@ -1,3 +1,4 @@
+/** Finds the manual changes that a deployment would undo. Pure. */
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { ReferenceKind } from '#services/parse/reference';
 import {

@@ -3,7 +3,6 @@
 import { addCount } from '#lib/collections';
 import { sha256Hex } from '#lib/sha256';
 import { visible } from '#lib/text/visible';
-import type { PlanWarning } from '#proto/gen/swarm';
 import { lastingPrefix } from '#proto/model/revision/deployment';
 import type { DeployContext } from '../context.ts';
 import type { Finding } from './types.ts';
@@ -16,6 +15,11 @@ export interface ReviewFlags {
   readonly accepted?: readonly string[];
   /** Goes on without asking. */
   readonly yes?: boolean;
+}
+
+export interface PlanWarning {
+  readonly key: string;
+  readonly text: string;
 }
 
 export class StrictRefusal extends Error {

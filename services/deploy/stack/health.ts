@@ -5,15 +5,8 @@ import type { Past, PastService } from '../history/past.ts';
 import { hasFailed, isJob, mayComplete } from '../wait/convergence.ts';
 import { type Observation, Observer } from '../wait/observe.ts';
 import { standingOf } from '../wait/standing.ts';
+import type { Health } from './service-deployer.ts';
 import { awaitedBy } from './wait.ts';
-
-/** The names of services. */
-export interface Health {
-  /** They fail for a reason of their own. A deployment that leaves them alone does not answer for them. */
-  readonly sick: readonly string[];
-  /** Jobs and migrations whose run has failed, and which run again. */
-  readonly reruns: readonly string[];
-}
 
 /** A service that keeps crashing has a running task now and then. */
 const recentMs = 60_000;
@@ -34,7 +27,11 @@ function isUnproven({ records = [] }: Past, { revisions }: PastService): boolean
   );
   if (last?.Deployment === undefined || last.Deployment.Restored) return false;
   const since = last.Deployment.Number;
-  return !records.some((one) => one.Number >= since && !one.Restored && one.State === 'succeeded');
+  const tries = records.filter((one) => one.Number >= since && !one.Restored);
+  return (
+    tries[0]?.Number === since &&
+    tries.every(({ State }) => State === 'failed' || State === 'interrupted')
+  );
 }
 
 /** Without `excuses`, no service counts as sick. A migration never does, because others wait for it. */

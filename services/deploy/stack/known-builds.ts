@@ -85,7 +85,7 @@ export class KnownBuilds {
     );
   }
 
-  /** Call it after the build, which has brought its base images here. Their ONBUILD steps may copy any file. */
+  /** Call it after the build, which has pulled its bases. Their ONBUILD steps may copy any file. */
   async add(build: PlannedBuild, image: DistributionJson): Promise<void> {
     const entry = this.#entries.get(build);
     if (entry === undefined || entry.made !== undefined || entry.isVolatile) return;

@@ -25,7 +25,6 @@ import { createService, showWarnings, updateService } from '../service/send.ts';
 import type { WaitFlags } from '../wait/wait.ts';
 import { announce } from './announce.ts';
 import { DryRunClient } from './dry-run.ts';
-import type { Health } from './health.ts';
 import { withNetworkIds } from './networks.ts';
 import type { OwnImages } from './own-images.ts';
 import { settledServices } from './parts.ts';
@@ -75,6 +74,14 @@ function withoutJobNames(spec: ServiceSpecJson): ServiceSpecJson {
   const { [containerNameLabel]: _name, [linksLabel]: _links, ...Labels } = spec.Labels ?? {};
   const isJob = (spec.Mode?.ReplicatedJob ?? spec.Mode?.GlobalJob) !== undefined;
   return isJob && Labels[settings.schedule.name] === undefined ? { ...spec, Labels } : spec;
+}
+
+/** The names of the services that fail before the deployment. */
+export interface Health {
+  /** They fail for a reason of their own. A deployment that leaves them alone does not answer for them. */
+  readonly sick: readonly string[];
+  /** Jobs and migrations whose run has failed, and which run again. */
+  readonly reruns: readonly string[];
 }
 
 export interface DeployerOptions {

@@ -1,4 +1,4 @@
-/** The routes that know a deployment by its id: its phases before the rollout, its log, and its cancellation. */
+/** The routes that know a deployment by its id: its early phases, its log and its cancellation. */
 import { invalid } from '#proto/model/validate/common';
 import { deploymentJson, deploymentPhaseOf, deploymentStateOf } from '../../convert/deployment.ts';
 import { textMap } from '../../convert/values.ts';

@@ -101,7 +101,9 @@ export class Pushes {
   /** Gives each service one task of its present spec. `again` names one whose task is replaced. */
   runTasks(again = ''): Promise<void> {
     return this.site.api.backend.store.update((tx) => {
-      for (const { id: serviceId, spec, specVersion } of tx.service.all()) {
+      for (const service of tx.service.all()) {
+        const { id: serviceId, spec, specVersion, updateStatus } = service;
+        if (updateStatus) tx.update('service', { ...service, updateStatus: undefined });
         const [old] = tx.task.where('service', serviceId);
         const name = spec?.annotations?.name.replace('shop_', '') ?? '';
         if (old && old.specVersion?.index === specVersion?.index && name !== again) continue;

@@ -23,7 +23,7 @@ export async function dockerfileOf({ path, file, instructions }: BuildSettings):
   return instructions ?? (await readFirst(files)) ?? '';
 }
 
-/** The sorted byte strings of the paths that a build gets from the context with this name, or from its own. */
+/** The paths that a build gets from its own context or a named one, as sorted byte strings. */
 export async function contextPaths(
   { path, file, contexts }: BuildSettings,
   name = '',
