@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
+import { test } from 'node:test';
+import { abortable, deferred } from '#lib/signal';
+import { FakeClock } from '#lib/testing/fake-clock';
+import { leaseMs, logLimits } from '#proto/model/revision/deployment';
+import { type Answer, Api, ApiError, type CallOptions } from '#services/client/api';
+import { Journal } from './journal.ts';
+
+class Daemon extends Api {
+  readonly clock = new FakeClock();
+  readonly journal = new Journal({ stack: 's' }, { client: () => this, clock: this.clock });
+  log = '';
+  failure: ApiError | undefined;
+
+  override async open(
+    _method: string,
+    _target: string,
+    { body }: CallOptions = {},
+  ): Promise<Answer> {
+    if (this.failure) throw this.failure;
+    const { Text = '' } = body as { Text?: string };
+    assert.ok(Text.length <= logLimits.pieceChars);
+    this.log += Text;
+    return Object.assign(Readable.from([Buffer.from('{"ID":"a"}')]), { headers: {} });
+  }
+}
+
+test('journal: an election, and a secret in two pieces → each line arrives once, masked', async () => {
+  const daemon = new Daemon();
+  const { journal, clock } = daemon;
+  journal.hide(() => ['swordfish']);
+  await journal.keep(async () => {
+    journal.write('early\r\n\x1b[31msword');
+    await journal.open(daemon, {});
+    await clock.advanceAsync(1_000);
+    assert.equal(daemon.log, 'early\n');
+    daemon.failure = new ApiError(503, 'no leader');
+    journal.write('fish\nlast');
+    await clock.advanceAsync(1_000);
+    daemon.failure = undefined;
+  });
+  assert.equal(daemon.log, 'early\n***\nlast\n');
+});
+
+test('journal: a flood of output → bounded, with its beginning and its end', async () => {
+  const daemon = new Daemon();
+  await daemon.journal.keep(async () => {
+    await daemon.journal.open(daemon, {});
+    for (let piece = 0; piece < 100; piece++)
+      daemon.journal.write(`line ${piece}\n`.repeat(10_000));
+  });
+  assert.ok(daemon.log.length <= 2 * (logLimits.headBytes + logLimits.tailBytes));
+  assert.deepEqual([daemon.log.slice(0, 7), daemon.log.slice(-8)], ['line 0\n', 'line 99\n']);
+});
+
+test('journal: cancelled during a silent build → the command ends with that reason', async () => {
+  const daemon = new Daemon();
+  const { journal, clock } = daemon;
+  await journal.open(daemon, {});
+  const building = journal.keep(() => abortable(deferred().promise, journal.cancelled));
+  daemon.failure = new ApiError(400, 'ann has cancelled it', undefined, 'cancelled');
+  await Promise.all([assert.rejects(building, /ann has cancelled/), clock.advanceAsync(leaseMs)]);
+});
