@@ -138,3 +138,18 @@ test('a new leader has finished a commit under a second number → a rollback go
   });
   assert.equal(usualTarget(deploymentsOf([web], records)), 1);
 });
+
+test('a service was scaled to 0 by hand before a deployment → its rollback keeps the replicas', () => {
+  const [web = assert.fail()] = historiesOf('web');
+  const scaled = (New: string): Partial<RevisionJson> => ({
+    Changes: [{ Field: 'Replicas', Kind: 'changed', New }],
+  });
+  for (const [at, more] of [markOf(1), scaled('0'), { ...markOf(2), ...scaled('2') }].entries())
+    addRevision(web, at * 60_000, more);
+  const all = deploymentsOf([web]);
+  assert.deepEqual(returnOf(web, all.slice(0, 1), all.slice(1)), {
+    kind: 'changed',
+    revision: 2,
+    keepsReplicas: true,
+  });
+});

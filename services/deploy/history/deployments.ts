@@ -203,6 +203,10 @@ export function returnOf(
   const target = revisions[revisions.indexOf(first) - 1];
   if (target === undefined) return { kind: first.Cause === 'create' ? 'added' : 'dropped' };
   const fields = changes.flatMap(({ Changes }) => Changes ?? []);
-  const keepsReplicas = fields.every(({ Field }) => Field !== 'Replicas');
+  // A service that was stopped by hand for the next deployment must not be stopped again.
+  const wasStopped =
+    !isDeployed(target) &&
+    target.Changes?.some(({ Field, New }) => Field === 'Replicas' && New === '0');
+  const keepsReplicas = wasStopped || fields.every(({ Field }) => Field !== 'Replicas');
   return { kind: 'changed', revision: target.Revision, keepsReplicas };
 }
