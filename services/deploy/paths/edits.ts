@@ -112,7 +112,7 @@ export function unstagedEdits(
         .map((volume) => ({
           Kind: 'data-shared',
           Name: spec.Name,
-          Text: `the stable tasks of service ${spec.Name} get your edit at once, because they share volume ${volume} with the new ones`,
+          Text: `the stable tasks of service ${spec.Name} get your edit at once, because they share volume ${volume} with the new ones. Once a task has written there, an abort does not undo the edit`,
           Remedy: 'Mount the path with ro, which gives each task its own files',
         })),
     );

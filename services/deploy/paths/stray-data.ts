@@ -82,7 +82,7 @@ function leftBind(input: StrayInput, spec: ServiceSpecJson, bind: MountJson): Le
     if (!input.mayBeStale) return [{ source, findings: [] }];
     return found(
       `service ${Name} returns to volume ${volume} at ${Target}, and what it has written meanwhile stays in ${source}`,
-      'Add --carry-paths to use the volume, or --carry-paths=false to keep the bind mount',
+      'Go on to use the volume, or add --carry-paths=false to keep the bind mount',
     );
   }
   const subpath = VolumeOptions?.Subpath ?? '';

@@ -177,6 +177,7 @@ async function fail(
   } else if (to === undefined) {
     context.note(`Stack ${stack} has no earlier deployment to return to.\n`);
   } else {
+    const ending = isRefusedAs(error, 'cancelled') ? 'was cancelled' : 'has failed';
     const back = {
       ...definedFields({
         quiet: flags.quiet,
@@ -188,10 +189,10 @@ async function fail(
       keepProtections: true,
       yes: true,
       sick: health.sick,
-      message: `deployment ${run.number} has failed`,
+      message: `deployment ${run.number} ${ending}`,
       loginHeaders: flags.withRegistryAuth === true ? source.loginHeaders : undefined,
     };
-    context.journal?.write(`Deployment ${run.number} has failed: ${visible(errorText(error))}\n`);
+    context.journal?.write(`Deployment ${run.number} ${ending}: ${visible(errorText(error))}\n`);
     await rollback(context, stack, back).catch(async (cause: unknown) => {
       if (cause instanceof Exit) throw cause;
       context.note(`The rollback has failed, too: ${visible(errorText(cause))}\n`);
