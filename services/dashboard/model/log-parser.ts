@@ -1,12 +1,15 @@
 /** Parses the answer of `/services/{id}/logs?timestamps=1&details=1`, however it is cut into chunks. */
 
-export interface LogLine {
+export interface TextLine {
   /** Counts the lines of one stream. */
   readonly number: number;
+  readonly text: string;
+}
+
+export interface LogLine extends TextLine {
   readonly timeMs: number;
   readonly taskId: string;
   readonly isError: boolean;
-  readonly text: string;
 }
 
 /** Longer lines are cut, because their layout would stall the page. */
@@ -17,6 +20,11 @@ const headerBytes = 8;
 const newline = 10;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: matches the colour codes of terminals.
 const escapeSequence = /\x1b\[[\d;?]{0,64}[A-Za-z]/g;
+
+export function plainLine(line: string): string {
+  const text = line.replace(escapeSequence, '').trimEnd();
+  return text.length > lineCharsMax ? `${text.slice(0, lineCharsMax)}…` : text;
+}
 
 export class LogParser {
   readonly #isFramed: boolean;
@@ -54,13 +62,12 @@ export class LogParser {
 
   #parse(line: string, isError: boolean): LogLine {
     const [prefix = '', time = '', details = ''] = /^(\d\S+) (com\.docker\S+) /.exec(line) ?? [];
-    const text = line.slice(prefix.length).replace(escapeSequence, '').trimEnd();
     return {
       number: this.#count++,
       timeMs: Date.parse(time),
       taskId: /\.task\.id=(\w+)/.exec(details)?.[1] ?? '',
       isError,
-      text: text.length > lineCharsMax ? `${text.slice(0, lineCharsMax)}…` : text,
+      text: plainLine(line.slice(prefix.length)),
     };
   }
 }

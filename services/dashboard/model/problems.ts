@@ -20,6 +20,10 @@ export function kindText({ Kind }: SwarmProblemJson): string {
   return capitalized(Kind.includes('-') ? Kind.replaceAll('-', ' ') : `${Kind} problem`);
 }
 
+export function isOfCommit({ Kind }: SwarmProblemJson): boolean {
+  return Kind === 'commit-failed' || Kind === 'commit-refused';
+}
+
 /** Names the worst problem; undefined if there is none. */
 export function worstHealth(problems: Problems): Health | undefined {
   const worst = problems.find(({ Severity }) => Severity === 'critical') ?? problems[0];

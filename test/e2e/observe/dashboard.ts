@@ -205,7 +205,7 @@ export function dashboardTests(): void {
     await button('Roll back').click();
     await see('tier', 'dialog .changes');
     await confirm();
-    await see(/Rolled back to deployment 1.*Succeeded/, '.history');
+    await see(/Rollback to deployment 1.*Succeeded/, '.history');
     await section('Events');
     await see('deployment 3, a rollback to 1, succeeded');
     await section('Cluster');

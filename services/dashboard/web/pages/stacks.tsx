@@ -11,7 +11,8 @@ import { href } from '../data/route.ts';
 import { Empty, Filter, PageHead } from '../parts/layout.tsx';
 import { Badge } from '../parts/status.tsx';
 import { Table } from '../parts/table.tsx';
-import { LastCommit, useFollowed } from '../stack/repository.tsx';
+import { useFollowed } from '../stack/data.ts';
+import { LastCommit } from '../stack/repository.tsx';
 import { ServiceLinks } from './services.tsx';
 
 /** A stack that follows a repository may have no service yet. */

@@ -43,6 +43,8 @@ export function CloseFooter({ onClose }: Closable): VNode {
 
 interface ConfirmProps extends DialogProps {
   readonly verb: string;
+  /** The label of the button that changes nothing. */
+  readonly dismissal?: string;
   readonly isDanger?: boolean;
   readonly isDisabled?: boolean;
   /** The command line that does the same. */
@@ -54,6 +56,7 @@ interface ConfirmProps extends DialogProps {
 export function Confirm({
   title,
   verb,
+  dismissal = 'Cancel',
   isDanger,
   isDisabled,
   command,
@@ -87,7 +90,7 @@ export function Confirm({
         <Notice>{state.error}</Notice>
         <footer>
           <button type="button" onClick={onClose}>
-            {state.isBusy ? 'Close' : 'Cancel'}
+            {state.isBusy ? 'Close' : dismissal}
           </button>
           <button
             type="submit"

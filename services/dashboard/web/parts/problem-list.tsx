@@ -2,7 +2,14 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { SwarmProblemJson } from '#services/api-types/status';
-import { groupsOf, kindText, type Problems, severityHealth } from '../../model/problems.ts';
+import { lastFailure } from '../../model/deployments.ts';
+import {
+  groupsOf,
+  isOfCommit,
+  kindText,
+  type Problems,
+  severityHealth,
+} from '../../model/problems.ts';
 import { capitalized, numberText } from '../../model/text.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
@@ -41,7 +48,12 @@ function Problem({ problem }: { readonly problem: SwarmProblemJson }): VNode {
           )}
         </p>
         <p class="cause">{Cause}</p>
-        {Remedy + Command !== '' && (
+        {isOfCommit(problem) && (
+          <p class="row remedy">
+            <a href={href('stacks', object.Name, 'deployments', lastFailure)}>Read its log</a>
+          </p>
+        )}
+        {!isOfCommit(problem) && Remedy + Command !== '' && (
           <p class="row remedy">
             {Remedy && <span class="muted">{Remedy + (Command ? ':' : '.')}</span>}
             {Command && <code class="command">{Command}</code>}

@@ -1,23 +1,20 @@
-/** Follows the output of a stack, a service or one task. Scrolling up holds the view. */
+/** Follows the output of a stack, a service or one task. */
 import type { VNode } from 'preact';
-import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useCallback, useMemo } from 'preact/hooks';
 import { messageOf } from '#lib/errors';
 import type { Cluster } from '../../model/cluster.ts';
 import { type LogLine, LogParser } from '../../model/log-parser.ts';
 import { taskName } from '../../model/tasks.ts';
-import { matches } from '../../model/text.ts';
 import type { ServiceRow } from '../../overview.ts';
 import { open, readChunks } from '../data/api.ts';
 import { useRedraw, useStream } from '../data/hooks.ts';
 import { useLive } from '../data/live.ts';
-import { Filter, Notice, type Parent } from '../parts/layout.tsx';
+import type { Parent } from '../parts/layout.tsx';
+import { LogView } from '../parts/log-view.tsx';
 import { type OfTask, TaskSelect } from './task-select.tsx';
 
 /** The filter searches the kept lines. */
 const keptLinesMax = 5_000;
-const shownLinesMax = 500;
-/** Within this distance from the end, the view follows new lines. */
-const endPixels = 24;
 
 const timeFormat = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 
@@ -62,74 +59,28 @@ function useLog({ path, services }: LogSource): {
   return { lines: kept.lines, error };
 }
 
-function lineOf(cluster: Cluster, { number, timeMs, taskId, isError, text }: LogLine): VNode {
+function lineOf(cluster: Cluster, { timeMs, taskId, isError, text }: LogLine): VNode {
   const task = cluster.rows.task.get(taskId);
   return (
-    <div key={number} class="line">
+    <>
       <time>{Number.isNaN(timeMs) ? '' : timeFormat.format(timeMs)}</time>
       <span class="source">
         {task === undefined ? taskId.slice(0, 12) : taskName(cluster, task)}
       </span>
       <span class={isError ? 'text stderr' : 'text'}>{text}</span>
-    </div>
+    </>
   );
 }
 
 export function Logs(props: LogSource & Parent): VNode {
   const { cluster } = useLive();
   const { lines, error } = useLog(props);
-  const [query, setQuery] = useState('');
-  const [held, setHeld] = useState<readonly LogLine[] | undefined>(undefined);
-  const view = useRef<HTMLDivElement>(null);
-  const followedTop = useRef(0);
-  const source = held ?? lines;
-  const shown = useMemo(
-    () =>
-      source
-        .filter(({ text }) => matches(query, text))
-        .slice(-shownLinesMax)
-        .map((line) => lineOf(cluster, line)),
-    [source, query, cluster],
-  );
-  useLayoutEffect(() => setHeld(undefined), [props.path]);
-  useLayoutEffect(() => {
-    if (held !== undefined || view.current === null) return;
-    view.current.scrollTop = view.current.scrollHeight;
-    followedTop.current = view.current.scrollTop;
-  }, [shown, held]);
-  const onScroll = (): void => {
-    if ((view.current?.scrollTop ?? 0) < followedTop.current - endPixels) setHeld(source);
-  };
+  const draw = useCallback((line: LogLine): VNode => lineOf(cluster, line), [cluster]);
+  const failure = error === undefined ? undefined : messageOf(error);
   return (
-    <>
-      <div class="row">
-        {props.children}
-        <Filter label="Filter lines" value={query} onChange={setQuery} />
-        <button
-          type="button"
-          class={held && 'primary'}
-          onClick={() => setHeld(held ? undefined : lines)}
-        >
-          {held ? 'Follow' : 'Pause'}
-        </button>
-      </div>
-      {error !== undefined && <Notice>{messageOf(error)}</Notice>}
-      <div
-        ref={view}
-        class="screen log"
-        role="log"
-        aria-live="off"
-        // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
-        tabIndex={0}
-        onScroll={onScroll}
-      >
-        {shown.length > 0 ? (
-          shown
-        ) : (
-          <p>{source.length > 0 ? 'No line matches.' : 'Waiting for output…'}</p>
-        )}
-      </div>
-    </>
+    <LogView name={props.path} lines={lines} isGrowing error={failure} draw={draw}>
+      {props.children}
+    </LogView>
   );
 }
 

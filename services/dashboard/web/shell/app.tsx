@@ -32,7 +32,7 @@ const menuEntries = new Map([
   ['backups', 'volumes'],
 ]);
 
-function pageOf([section = '', name = '', tab = 'tasks', taskId = '']: readonly string[]): VNode {
+function pageOf([section = '', name = '', tab = 'tasks', id = '']: readonly string[]): VNode {
   switch (section) {
     case '':
     case 'status':
@@ -45,9 +45,9 @@ function pageOf([section = '', name = '', tab = 'tasks', taskId = '']: readonly 
     case 'volumes':
       return <Volumes />;
     case 'services':
-      return name === '' ? <ServicesPage /> : <ServicePage name={name} tab={tab} taskId={taskId} />;
+      return name === '' ? <ServicesPage /> : <ServicePage name={name} tab={tab} taskId={id} />;
     case 'stacks':
-      return name === '' ? <StacksPage /> : <StackPage name={name} tab={tab} />;
+      return name === '' ? <StacksPage /> : <StackPage name={name} tab={tab} deploymentId={id} />;
     case 'routes':
       return <RoutesPage />;
     case 'networks':

@@ -7,6 +7,7 @@ import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
 import { stackNames } from '../pages/stacks.tsx';
 import { type Closable, CloseFooter, Dialog } from '../parts/dialog.tsx';
+import { useFollowed } from '../stack/data.ts';
 import { sections } from './sections.ts';
 
 const resultsMax = 8;
@@ -17,12 +18,16 @@ interface Place {
   readonly link: string;
 }
 
-function findPlaces(cluster: Cluster, query: string): readonly Place[] {
+function findPlaces(cluster: Cluster, followed: Iterable<string>, query: string): readonly Place[] {
   return [
     ...cluster
       .list('service')
       .map(({ Name }) => ({ name: Name, kind: 'service', link: href('services', Name) })),
-    ...stackNames(cluster).map((name) => ({ name, kind: 'stack', link: href('stacks', name) })),
+    ...stackNames(cluster, followed).map((name) => ({
+      name,
+      kind: 'stack',
+      link: href('stacks', name),
+    })),
     ...cluster
       .list('node')
       .map(({ ID, Name }) => ({ name: Name, kind: 'node', link: href('nodes', ID) })),
@@ -36,7 +41,7 @@ function findPlaces(cluster: Cluster, query: string): readonly Place[] {
 
 export function GoTo({ onClose }: Closable): VNode {
   const [{ query, index }, setState] = useState({ query: '', index: 0 });
-  const places = findPlaces(useLive().cluster, query);
+  const places = findPlaces(useLive().cluster, useFollowed().value?.keys() ?? [], query);
   const onKeyDown = (event: KeyboardEvent): void => {
     const step = { ArrowDown: 1, ArrowUp: places.length - 1, Enter: 0 }[event.key];
     const place = places[index];

@@ -1,26 +1,58 @@
 /** The deployments of a stack, newest first, each with what it has changed. */
 import type { VNode } from 'preact';
-import type { DeploymentJson } from '#services/api-types/deployments';
+import { visible } from '#lib/text/visible';
 import type { PastDeploymentJson } from '#services/api-types/stacks';
-import { shortCommit } from '#services/service-spec/version-text';
+import {
+  deploymentHealth,
+  deploymentTitle,
+  type History,
+  isPush,
+  withId,
+} from '../../model/deployments.ts';
 import { capitalized } from '../../model/text.ts';
-import type { Health } from '../../model/tone.ts';
-import { Notice, type Parent } from '../parts/layout.tsx';
+import { href } from '../data/route.ts';
+import { Empty, Notice } from '../parts/layout.tsx';
 import { Age, Badge } from '../parts/status.tsx';
 import { RevisionChanges } from '../service/history.tsx';
+import { CancelAction } from './actions.tsx';
+import { CommitLink } from './commit.tsx';
+import type { OfStack } from './data.ts';
 import { RollbackAction } from './rollback.tsx';
 
-const results: Readonly<Record<DeploymentJson['State'], Health>> = {
-  running: { label: 'Under way', tone: 'busy' },
-  succeeded: { label: 'Succeeded', tone: 'good' },
-  failed: { label: 'Failed', tone: 'bad' },
-  detached: { label: 'Not waited for', tone: 'idle' },
-  interrupted: { label: 'Interrupted', tone: 'idle' },
-};
-const causes = { deploy: 'Deployed', rollback: 'Rolled back', other: 'Changed' };
+function Steps({ of }: { readonly of: PastDeploymentJson }): VNode {
+  const { Changes = [] } = of;
+  return (
+    <>
+      {of.Services.map((one) => (
+        <div key={`${one.Name} ${one.Revision}`} class="step">
+          <p>
+            {one.Name} <span class="muted">{one.Cause === 'create' ? 'created' : one.State}</span>
+          </p>
+          <RevisionChanges {...one} />
+        </div>
+      ))}
+      {of.Removed.map((name) => (
+        <p key={name} class="step">
+          {name} <span class="muted">removed</span>
+        </p>
+      ))}
+      {Changes.length > 0 && <p class="step muted">{capitalized(Changes.join(', '))}</p>}
+    </>
+  );
+}
 
-function Deployment({ of, children }: Parent & { readonly of: PastDeploymentJson }): VNode {
-  const { Cause, Restored, Commit, Message, CreatedAt, Actor, State, Changes = [] } = of;
+interface Props<Shown> extends OfStack {
+  readonly of: Shown;
+  /** Leaves out the changes, and the link to the log. */
+  readonly isAboveLog?: boolean;
+}
+
+function Deployment({ stack, of, isAboveLog }: Props<PastDeploymentJson>): VNode {
+  const { ID, Commit, Message, CreatedAt, State, Warnings = [] } = of;
+  const person = isPush(of) ? of.Author : of.Actor;
+  const isAutomatic =
+    ID !== undefined && withId(stack.history, ID)[0] !== of && of.Cause === 'rollback';
+  const current = stack.history.findLast((one) => one.Deployment || one.Services.length > 0);
   return (
     <li>
       <span class="number" title="Deployment">
@@ -29,49 +61,39 @@ function Deployment({ of, children }: Parent & { readonly of: PastDeploymentJson
       <div class="column">
         <div class="row spread">
           <span class="row links">
-            <b>{causes[Cause] + (Restored ? ` to deployment ${Restored}` : '')}</b>
-            {Commit && <code title={Commit}>{shortCommit(Commit)}</code>}
-            {State && <Badge {...results[State]} />}
-            <span class="muted">
+            <b>{deploymentTitle(of)}</b>
+            {Commit && <CommitLink stack={stack} commit={Commit} />}
+            {State && <Badge {...deploymentHealth(of)} />}
+            <span class="muted" title={of.Actor}>
               {CreatedAt && <Age ms={Date.parse(CreatedAt)} />}
-              {Actor && ` by ${Actor}`}
+              {isAutomatic ? ', automatic' : person && ` by ${visible(person)}`}
             </span>
           </span>
-          {children}
-        </div>
-        {Message && <p>{Message}</p>}
-        <Notice>{of.Error}</Notice>
-        {of.Services.map((one) => (
-          <div key={`${one.Name} ${one.Revision}`} class="step">
-            <p>
-              {one.Name} <span class="muted">{one.Cause === 'create' ? 'created' : one.State}</span>
-            </p>
-            <RevisionChanges {...one} />
+          <div class="row spread">
+            {ID && !isAboveLog && <a href={href('stacks', stack.name, 'deployments', ID)}>Log</a>}
+            <CancelAction stack={stack} of={of} />
+            {of !== current && <RollbackAction label="Restore" stack={stack} to={of.Deployment} />}
           </div>
-        ))}
-        {of.Removed.map((name) => (
-          <p key={name} class="step">
-            {name} <span class="muted">removed</span>
-          </p>
-        ))}
-        {Changes.length > 0 && <p class="step muted">{capitalized(Changes.join(', '))}</p>}
+        </div>
+        {Message && <p>{visible(Message)}</p>}
+        <Notice tone={deploymentHealth(of).tone}>{of.Error}</Notice>
+        <Notice tone="warn">{Warnings.map(capitalized).join('\n')}</Notice>
+        {!isAboveLog && <Steps of={of} />}
       </div>
     </li>
   );
 }
 
-interface DeploymentsProps {
-  readonly stack: string;
-  readonly all: readonly PastDeploymentJson[];
-}
-
-export function Deployments({ stack, all }: DeploymentsProps): VNode {
+export function Deployments({ of, ...rest }: Props<History>): VNode {
+  if (of.length === 0) return <Empty>No deployment to show.</Empty>;
   return (
     <ol class="card history">
-      {all.toReversed().map((each, at) => (
-        <Deployment key={each.Deployment ?? each.CreatedAt} of={each}>
-          {at > 0 && <RollbackAction label="Restore" stack={stack} to={each.Deployment} />}
-        </Deployment>
+      {of.toReversed().map((each) => (
+        <Deployment
+          key={`${each.ID ?? each.Deployment ?? each.CreatedAt} ${each.Cause}`}
+          of={each}
+          {...rest}
+        />
       ))}
     </ol>
   );

@@ -1,20 +1,15 @@
-/** The repository that a stack follows, with its last commit and "Sync now". */
+/** The repository that a stack follows, and which of its commits run and wait. */
 import type { VNode } from 'preact';
-import type { FollowedStackJson, FollowedStacksJson } from '#services/api-types/git';
+import type { FollowedStackJson } from '#services/api-types/git';
 import { shortCommit } from '#services/service-spec/version-text';
-import { capitalized, shellText } from '../../model/text.ts';
+import { deploymentHealth, withId } from '../../model/deployments.ts';
+import { capitalized } from '../../model/text.ts';
 import type { Health, Tone } from '../../model/tone.ts';
-import { get, post } from '../data/api.ts';
-import { type Loaded, useLoad } from '../data/hooks.ts';
-import { useLive } from '../data/live.ts';
-import { Action, Confirm } from '../parts/dialog.tsx';
+import { href } from '../data/route.ts';
 import { Facts, Notice } from '../parts/layout.tsx';
-import { Age, Badge } from '../parts/status.tsx';
-import { stackPath } from './rollback.tsx';
-
-interface Props {
-  readonly followed: FollowedStackJson;
-}
+import { Badge } from '../parts/status.tsx';
+import { CommitLine } from './commit.tsx';
+import type { OfFollowed, OfStack } from './data.ts';
 
 const tones: Readonly<Record<FollowedStackJson['State'], Tone>> = {
   waiting: 'idle',
@@ -26,24 +21,13 @@ const tones: Readonly<Record<FollowedStackJson['State'], Tone>> = {
   overridden: 'idle',
 };
 
-type ByStack = ReadonlyMap<string, FollowedStackJson>;
-
-async function load(path: string, signal: AbortSignal): Promise<ByStack> {
-  const { Stacks } = await get<FollowedStacksJson>(path, signal);
-  return new Map(Stacks.map((one) => [one.Stack, one]));
-}
-
-export function useFollowed(): Loaded<ByStack> {
-  return useLoad(load, '/shoal/v1/followed-stacks', [useLive().cluster.managers]);
-}
-
 function resultOf({ State, Syncing, Obstacle }: FollowedStackJson): Health {
   if (Syncing && State !== 'deploying') return { label: 'Syncing', tone: 'busy' };
   if (Obstacle) return { label: 'Cannot sync', tone: 'warn' };
   return { label: capitalized(State), tone: tones[State] };
 }
 
-export function LastCommit({ followed }: Props): VNode {
+export function LastCommit({ followed }: OfFollowed): VNode {
   const { URL, Ref, Commit, Subject } = followed;
   return (
     <span class="row links">
@@ -54,38 +38,38 @@ export function LastCommit({ followed }: Props): VNode {
   );
 }
 
-export function Repository({ followed }: Props): VNode {
-  const { URL, Subject, UpdatedAt, Owner, Obstacle, Warnings } = followed;
-  const reasons = [Obstacle, followed.Error, ...Warnings].filter(Boolean);
+export function Repository({ stack, followed }: OfStack & OfFollowed): VNode {
+  const { URL, Ref, Commit, RunningCommit, NextCommit, DeploymentID, Obstacle } = followed;
+  const line = (commit: string): VNode | false =>
+    commit !== '' && <CommitLine stack={stack} commit={commit} />;
+  const [row] = withId(stack.history, DeploymentID);
+  // A record knows the phase, and tells a cancellation from a rollback.
+  const isDetailed = row && !Obstacle && (row.State === 'running' || row.Ending === 'cancelled');
+  // The row of a deployment has its own reasons.
+  const hasRow = ['failed', 'refused'].includes(followed.State)
+    ? DeploymentID !== ''
+    : row?.Error === followed.Error;
+  const reasons = hasRow ? [] : [followed.Error, ...followed.Warnings];
+  const hasBegun = stack.history.some(({ Services }) => Services.length > 0);
   return (
     <>
       <Facts
         of={{
-          Repository: URL,
-          Commit: <LastCommit followed={followed} />,
-          Message: Subject,
-          'Last result': UpdatedAt && <Age ms={Date.parse(UpdatedAt)} />,
-          'Deploys as': Owner,
+          Running: line(RunningCommit) || (hasBegun ? 'No single known commit' : 'Nothing yet'),
+          'Last push': (
+            <span class="row links">
+              {Commit !== RunningCommit && line(Commit)}
+              <Badge {...(isDetailed ? deploymentHealth(row) : resultOf(followed))} />
+              {row && <a href={href('stacks', stack.name, 'deployments', DeploymentID)}>Log</a>}
+            </span>
+          ),
+          'Waits for its turn': line(NextCommit),
+          Repository: Ref ? `${URL} (${Ref})` : URL,
+          'Deploys as': followed.Owner,
         }}
       />
-      <Notice>{reasons.join('\n')}</Notice>
+      <Notice>{Obstacle}</Notice>
+      <Notice tone={tones[followed.State]}>{reasons.filter(Boolean).join('\n')}</Notice>
     </>
   );
-}
-
-/** Draws nothing for a viewer. */
-export function SyncAction({ followed: { Stack, URL } }: Props): VNode | null {
-  if (useLive().user.Role === 'viewer') return null;
-  const dialog = (onClose: () => void): VNode => (
-    <Confirm
-      title={`Sync ${Stack} now?`}
-      verb="Sync"
-      command={`shoal stack sync ${shellText([Stack])}`}
-      run={() => post(`${stackPath(Stack)}/sync`).then(() => [])}
-      onClose={onClose}
-    >
-      <p>The swarm looks at {URL}, and deploys the newest commit unless it runs already.</p>
-    </Confirm>
-  );
-  return <Action label="Sync now" dialog={dialog} />;
 }

@@ -2,6 +2,7 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { RollbackPlanJson } from '#services/api-types/stacks';
+import { isUnderWay } from '../../model/deployments.ts';
 import { capitalized, shellText } from '../../model/text.ts';
 import { post } from '../data/api.ts';
 import type { Warnings } from '../data/changes.ts';
@@ -9,8 +10,10 @@ import { useLoad } from '../data/hooks.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
 import { Action, type Closable, Confirm } from '../parts/dialog.tsx';
-import { Checkbox, Notice, Pending } from '../parts/layout.tsx';
+import { Checkbox, Facts, Notice, Pending } from '../parts/layout.tsx';
 import { Changes } from '../service/history.tsx';
+import { CommitLine } from './commit.tsx';
+import { type OfStack, stackPath } from './data.ts';
 
 const options = [
   { name: 'prune', flag: '--prune', text: 'Remove services that were added since' },
@@ -19,13 +22,36 @@ const options = [
   { name: 'replaceMissing', flag: '--replace-missing', text: 'Find removed objects by name' },
 ];
 
-interface Target {
-  readonly stack: string;
+interface Target extends OfStack {
   readonly to: number | undefined;
 }
 
-export function stackPath(stack: string): string {
-  return `/shoal/v1/stacks/${encodeURIComponent(stack)}`;
+/** The commits that the stack leaves and returns to, and what the rollback means for others. */
+function Course({ stack, to }: Target): VNode {
+  const { history, followed } = stack;
+  const from = followed?.RunningCommit || history.findLast((one) => one.Deployment)?.Commit;
+  const target = history.find((one) => one.Deployment === to)?.Commit;
+  return (
+    <>
+      {(from || target) && (
+        <Facts
+          of={{
+            From: from && <CommitLine stack={stack} commit={from} />,
+            To: target ? <CommitLine stack={stack} commit={target} /> : `Deployment ${to}`,
+          }}
+        />
+      )}
+      <Notice tone="warn">
+        {history.some(isUnderWay) && 'This ends the deployment that is under way.'}
+      </Notice>
+      {followed && (
+        <p>
+          Also run <code>git revert</code> in the repository, or a later commit can bring back what
+          you undo.
+        </p>
+      )}
+    </>
+  );
 }
 
 function Plan({ plan }: { readonly plan: RollbackPlanJson }): VNode {
@@ -50,26 +76,27 @@ function RollbackDialog({ stack, to: offered, onClose }: Target & Closable): VNo
   const [attempts, setAttempts] = useState(0);
   const [checked, setChecked] = useState<Readonly<Record<string, boolean>>>({});
   const chosen = options.filter(({ name }) => checked[name]);
-  const path = `${stackPath(stack)}/rollback`;
+  const path = `${stackPath(stack.name)}/rollback`;
   const query = `to=${to}${chosen.map(({ name }) => `&${name}=1`).join('')}`;
   const { value, error } = useLoad((url) => post<RollbackPlanJson>(url), `${path}/plan?${query}`, [
     attempts,
   ]);
   const run = async (): Promise<Warnings> => {
     await post(`${path}?${query}&plan=${value?.ID}`).finally(() => setAttempts(attempts + 1));
-    location.assign(href('stacks', stack, 'deployments'));
+    location.assign(href('stacks', stack.name, 'deployments'));
     return [];
   };
   return (
     <Confirm
-      title={`Roll back ${stack} to deployment ${to}?`}
+      title={`Roll back ${stack.name} to deployment ${to}?`}
       verb="Roll back"
       isDanger={Boolean(value?.Warnings.length)}
       isDisabled={!value?.Steps.length}
       onClose={onClose}
-      command={`shoal stack rollback --to ${to} ${shellText([...chosen.map(({ flag }) => flag), stack])}`}
+      command={`shoal stack rollback --to ${to} ${shellText([...chosen.map(({ flag }) => flag), stack.name])}`}
       run={run}
     >
+      <Course stack={stack} to={to} />
       {value === undefined ? <Pending error={error} /> : <Plan plan={value} />}
       <details>
         <summary>Options</summary>

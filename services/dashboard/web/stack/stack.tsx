@@ -1,12 +1,10 @@
 /** One stack: its state and its tabs. */
 
 import type { VNode } from 'preact';
-import type { DeploymentsJson } from '#services/api-types/deployments';
-import type { StackHistoryJson } from '#services/api-types/stacks';
+import { isUnderWay, latest, withId } from '../../model/deployments.ts';
 import { stackHealth } from '../../model/health.ts';
+import { isOfCommit } from '../../model/problems.ts';
 import { counted } from '../../model/text.ts';
-import { get } from '../data/api.ts';
-import { useLoad } from '../data/hooks.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
 import { DataTable } from '../pages/data.tsx';
@@ -19,35 +17,51 @@ import { NotFound, PageHead, Pending, Tabs } from '../parts/layout.tsx';
 import { ProblemCards } from '../parts/problem-list.tsx';
 import { Badge } from '../parts/status.tsx';
 import { Logs } from '../service/logs.tsx';
+import { SyncActions } from './actions.tsx';
+import { type OfStack, type Stack, stackPath, useFollowed, useHistory } from './data.ts';
 import { Deployments } from './deployments.tsx';
-import { Repository, SyncAction, useFollowed } from './repository.tsx';
-import { RollbackAction, stackPath } from './rollback.tsx';
+import { DeploymentLog } from './log.tsx';
+import { Repository } from './repository.tsx';
+import { RollbackAction } from './rollback.tsx';
 
 const tabs = ['services', 'deployments', 'logs', 'routes', 'volumes', 'resources'];
 
-export function StackPage({ name, tab }: { readonly name: string; readonly tab: string }): VNode {
+/** All deployments, or the one with `id` and its log. */
+function DeploymentsTab({ stack, id }: OfStack & { readonly id: string }): VNode {
+  if (id === '') return <Deployments stack={stack} of={stack.history} />;
+  const rows = withId(stack.history, id);
+  return (
+    <>
+      <Deployments stack={stack} of={rows} isAboveLog />
+      {rows[0]?.ID && (
+        <DeploymentLog stack={stack.name} id={rows[0].ID} isUnderWay={rows.some(isUnderWay)} />
+      )}
+    </>
+  );
+}
+
+interface Props {
+  readonly name: string;
+  readonly tab: string;
+  readonly deploymentId: string;
+}
+
+export function StackPage({ name, tab, deploymentId }: Props): VNode {
   const { cluster } = useLive();
   const services = membersOf(cluster, 'service', name);
-  const path = stackPath(name);
-  // The history costs a call for each service, so only the records are polled.
-  const records = useLoad(get<DeploymentsJson>, `${path}/deployments`, [cluster.managers]);
-  const { value, error } = useLoad(get<StackHistoryJson>, `${path}/history`, [
-    JSON.stringify(records.value?.Deployments.at(-1)),
-    services.map(({ Version }) => Version).join(),
-  ]);
+  const { value, error } = useHistory(name, services);
   const repositories = useFollowed();
   const followed = repositories.value?.get(name);
-  if (services.length === 0 && followed === undefined) {
-    const isKnown = repositories.value ?? repositories.error;
+  const stack: Stack = { name, followed, history: value?.Deployments ?? [] };
+  if (services.length + stack.history.length === 0 && followed === undefined) {
+    const isKnown = (repositories.value ?? repositories.error) && (value ?? error);
     return isKnown ? <NotFound what={`stack "${name}"`} /> : <Pending error={undefined} />;
   }
   const shown = tabs.includes(tab) ? tab : 'services';
-  const deployments = (from: number): VNode =>
-    value ? (
-      <Deployments stack={name} all={value.Deployments.slice(from)} />
-    ) : (
-      <Pending error={error} />
-    );
+  const pending = value === undefined && <Pending error={error} />;
+  const undeployed = followed?.Retryable ? followed.DeploymentID : undefined;
+  // The row of the commit says the same.
+  const problems = cluster.problems.ofStack(name).filter((one) => !isOfCommit(one));
   return (
     <>
       <PageHead
@@ -55,21 +69,21 @@ export function StackPage({ name, tab }: { readonly name: string; readonly tab: 
         badge={<Badge {...stackHealth(cluster, name)} />}
         note={`Stack of ${counted(services.length, 'service')}`}
       >
-        {followed && <SyncAction followed={followed} />}
-        <RollbackAction label="Roll back" stack={name} to={value?.RollbackTarget} />
+        <SyncActions stack={stack} />
+        <RollbackAction label="Roll back" stack={stack} to={value?.RollbackTarget} />
       </PageHead>
-      <ProblemCards problems={cluster.problems.ofStack(name)} />
-      {followed && <Repository followed={followed} />}
+      <ProblemCards problems={problems} />
+      {followed && <Repository stack={stack} followed={followed} />}
       <Tabs label="Stack" page={href('stacks', name)} tabs={tabs} shown={shown} />
       {shown === 'services' && (
         <>
-          <ServiceTable services={services} />
-          {services.length > 0 && <h2>Last deployment</h2>}
-          {services.length > 0 && deployments(-1)}
+          {services.length > 0 && <ServiceTable services={services} />}
+          <h2>{stack.history.some(isUnderWay) ? 'Under way' : 'Last deployment'}</h2>
+          {pending || <Deployments stack={stack} of={latest(stack.history, undeployed)} />}
         </>
       )}
-      {shown === 'deployments' && deployments(0)}
-      {shown === 'logs' && <Logs path={path} services={services} />}
+      {shown === 'deployments' && (pending || <DeploymentsTab stack={stack} id={deploymentId} />)}
+      {shown === 'logs' && <Logs path={stackPath(name)} services={services} />}
       {shown === 'routes' && <ServiceRoutes services={services} />}
       {shown === 'volumes' && <Volumes stack={name} />}
       {shown === 'resources' && (
