@@ -50,6 +50,13 @@ function press(name: string, within = 'body'): Promise<void> {
   return page.locator(within).getByRole('button', { name }).click();
 }
 
+async function confirm(name: string, ...texts: readonly (string | RegExp)[]): Promise<void> {
+  await press(name);
+  for (const text of texts) await see(text, 'dialog');
+  await page.locator('dialog [type=submit]').click();
+  await page.locator('dialog').waitFor({ state: 'detached' });
+}
+
 async function signIn(person: string): Promise<void> {
   await page.context().clearCookies();
   await press('Sign in with');
@@ -129,18 +136,65 @@ function accessTests(): void {
     await git.start();
     const first = await git.commit('Open the shop', { 'compose.yml': stackFile });
     await lab.mustShoal('m1', `secret create shop_git ${git.path('https')}`);
-    await lab.mustShoal('m1', `stack follow --git ${git.url} --git-secret shop_git shop`);
+    await lab.mustShoal('m1', `stack follow --build --git ${git.url} --git-secret shop_git shop`);
     await see(first.slice(0, 7), '[data-label=Follows]');
     await page.getByRole('link', { name: 'shop', exact: true }).click();
     await see('Deployed', '.facts');
     await git.commit('Break the file', { 'compose.yml': 'services: 7' });
-    await press('Sync now');
-    await press('Sync', 'dialog');
-    await page.locator('dialog').waitFor({ state: 'detached' });
+    await confirm('Sync now');
     await see('Break the file', '.facts');
     await see('Failed', '.facts');
     // The check of each minute would have found the commit, too.
     await awaitRecord('stack sync');
+  });
+}
+
+/** Pushes a second service with this setting, and a Dockerfile with this step. */
+async function push(subject: string, setting: string, step = 'true'): Promise<void> {
+  await git.commit(subject, {
+    Dockerfile: `FROM busybox\nRUN ${step}`,
+    'compose.yml': `${stackFile}
+  db: { command: sleep 3600, stop_signal: KILL, ${setting} }
+volumes: { data: {} }`,
+  });
+  await lab.mustShoal('m1', 'stack sync -d shop');
+}
+
+function pushTests(): void {
+  test('bad pushes → an operator finds the cause, cancels, retries, accepts and rolls back', async () => {
+    const [log, running] = ['[role=log]', '.facts > :first-child'];
+    const volume = "volumes: ['data:/data']";
+    await push('Keep <b>data</b>', `image: busybox, ${volume}`);
+    await see('Keep <b>data</b> by Ann', running);
+
+    const broken = 'seq 1000; echo "<i>error $((6*7))"; echo in line $((7*8)); seq 5000; false';
+    await push('Break the build', `build: ., ${volume}`, broken);
+    await see(/Break the build.*Failed/, '.facts');
+    await see('Keep <b>data</b>', running);
+    await page.locator('aside').getByText('Status').click();
+    await page.getByRole('link', { name: 'Read its log' }).click();
+    await see(/^5000$/, `${log} .text`);
+    await page.getByLabel('Filter lines').fill('error');
+    await press('Context', '.line:has-text("<i>error 42")');
+    await see('in line 56', log);
+    await press('Start');
+    await see('FROM busybox', log);
+
+    await push('Hang', `build: ., ${volume}`, 'echo step $((8*9)); sleep 3600');
+    await page.locator('.tabs').getByText('deployments').click();
+    await page.locator('li:has-text("Building")').getByRole('link', { name: 'Log' }).click();
+    await see('step 72', log);
+    await confirm('Cancel', 'changed nothing');
+    await see('Cancelled', '.history .badge');
+    await confirm('Retry', 'Hang');
+    await see('Building', '.history .badge');
+
+    await push('Drop the data', 'image: busybox');
+    await confirm('Accept', 'no longer mounts');
+    await see('Drop the data', running);
+    await see('Succeeded', '.history .badge');
+    await confirm('Roll back', /From.*Drop the data.*To.*Keep/, 'git revert');
+    await see('Keep <b>data</b> by Ann', running);
   });
 }
 
@@ -198,5 +252,6 @@ describe('the dashboard with "Sign in"', long, () => {
     await lab.down();
   });
   accessTests();
+  pushTests();
   sessionTests();
 });
