@@ -21,7 +21,7 @@ export const skip = !hasCommit && `the git history lacks ${commit}, the commit o
 export class MixedLab extends EdgeLab {
   readonly builds = new Map<string, Build>();
   readonly #release: Version;
-  #releaseDaemon = '';
+  #releasePrograms = '';
 
   constructor(managers: number, workers: number, older: Version = release) {
     super(managers, workers);
@@ -33,10 +33,16 @@ export class MixedLab extends EdgeLab {
     const directory = (
       await mustRun(script, [commits[this.#release]], { timeoutMs: buildMs })
     ).trim();
-    this.#releaseDaemon = `node ${directory}/dist/services/daemon/main.js`;
+    this.#releasePrograms = join(directory, 'dist', 'services');
     await this.buildCheckout();
     for (const host of this.hosts) this.#choose(host, build);
     await this.start();
+  }
+
+  /** Like `mustShoal`, with the client of the release. */
+  releaseShoal(host: string, line: string): Promise<string> {
+    const main = join(this.#releasePrograms, 'cli', 'main.js');
+    return mustRun('node', ['--', main, '-H', `unix://${this.socket(host)}`, ...line.split(' ')]);
   }
 
   /** Starts the daemon on its data directory. A leader that still runs hands over first. */
@@ -63,7 +69,8 @@ export class MixedLab extends EdgeLab {
 
   #choose(host: string, build: Build): void {
     this.builds.set(host, build);
-    if (build === 'release') this.environment.SHOALD = this.#releaseDaemon;
+    if (build === 'release')
+      this.environment.SHOALD = `node ${this.#releasePrograms}/daemon/main.js`;
     else delete this.environment.SHOALD;
     // The release has no choice of runtimes.
     const { SHOAL_LAB_RUNTIME = '' } = process.env;
