@@ -83,6 +83,15 @@ export const suites: Readonly<Record<string, Suite>> = {
     peers: ['buildah'],
     against: 'runs',
   },
+  push: {
+    about:
+      "from 'stack sync' to the answer of a changed line, compared with 'stack deploy --build'",
+    run: async (options) => (await import('./push.ts')).runPush(options),
+    rounds: 10,
+    quickRounds: 2,
+    peers: ['buildah'],
+    against: 'runs',
+  },
   events: {
     about: 'a consumer of events while the leader is killed every 10 s for 5 minutes',
     run: async (options) => (await import('./events.ts')).runEvents(options),
