@@ -22,3 +22,10 @@ test('masked: files of secrets → their lines and values are hidden, but no sho
   ];
   assert.equal(masked('hunter2 1 abcdef second-line swordfish', secrets), '*** 1 *** *** ***');
 });
+
+test('masked: base64 of several lines, and of a header with a user → hidden', () => {
+  const [file, password] = ['first-line\nsecond-line\n', 'correct-horse-battery'];
+  for (const plain of [file, `u:${password}`, `me:${password}`, `ann:${password}`])
+    assert.match(masked(btoa(plain), [file, password]), /^.{0,8}\*\*\*.{0,4}$/);
+  assert.equal(masked('production_web', ['MODE=production'], 'production'), 'production_web');
+});

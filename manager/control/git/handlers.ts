@@ -6,7 +6,7 @@ import { printable } from '#lib/text/printable';
 import { accessOf } from '#manager/sources/git/access';
 import { runningCommitOf, shown } from '#manager/sources/git/decide';
 import { changeFollowed, reopen, supersedePush } from '#manager/sources/git/pushes';
-import { releaseAborts } from '#manager/state/history/deployments';
+import { departuresOf } from '#manager/state/history/deployments';
 import { textFrom } from '#manager/state/history/logs/text';
 import { allDeployments, storedDeployments } from '#manager/state/history/records';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
@@ -111,7 +111,7 @@ function follow(tx: WriteTx, request: FollowStackRequest, id: string, nowMs: num
 function sync(tx: WriteTx, { stack, accept }: SyncStackRequest): void {
   const { status, asked } = requireFollowed(tx, stack);
   reopen(tx, stack, accept);
-  changeFollowed(tx, stack, { asked: asked + 1, heldBy: '' });
+  changeFollowed(tx, stack, { asked: asked + 1 });
   record(tx, 'sync', stack, accept === '' ? {} : { accepted: status?.commit ?? '' });
 }
 
@@ -124,14 +124,14 @@ function unfollow(tx: WriteTx, { stack, byAdmin }: UnfollowStackRequest, nowMs: 
 
 function listed(view: ReadTx, followed: FollowedStack): FollowedStack {
   const { stack } = followed;
-  const aborts = releaseAborts(view, stack);
+  const departures = departuresOf(view, stack);
   const status =
-    followed.status && shown(followed.status, storedDeployments(view, stack).at(-1), aborts);
+    followed.status && shown(followed.status, storedDeployments(view, stack).at(-1), departures);
   // A commit that has changed nothing has no record from 0.5.0.
   const isDeployed = status?.state === GitStatusState.DEPLOYED;
   const runningCommit = isDeployed
     ? status.commit
-    : runningCommitOf(allDeployments(view, stack), aborts);
+    : runningCommitOf(allDeployments(view, stack), departures);
   const { status: stored = GitStatus.create() } = followed;
   const isRetryable = !isOpen(stored) && stored.state !== GitStatusState.DEPLOYED;
   return { ...followed, status, runningCommit, isRetryable };

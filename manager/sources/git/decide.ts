@@ -1,7 +1,7 @@
 /** The decisions about the commits of a followed stack. Pure. */
 import { ShoalError } from '#lib/errors';
 import { printable, shortened } from '#lib/text/printable';
-import type { ReleaseAbort } from '#manager/state/history/deployments';
+import type { Departure } from '#manager/state/history/deployments';
 import {
   type Deployment,
   DeploymentEnding,
@@ -97,7 +97,7 @@ export function synced(
 export function shown(
   status: GitStatus,
   last: Deployment | undefined,
-  aborts: readonly ReleaseAbort[],
+  departures: readonly Departure[],
 ): GitStatus {
   if (status.state !== State.DEPLOYED) return status;
   if (last !== undefined && last.number > status.deployment) {
@@ -108,22 +108,25 @@ export function shown(
       error: `${last.actor} has ${verb} the stack since`,
     };
   }
-  return isAborted(aborts, status.commit, msOfTimestamp(status.updatedAt))
-    ? { ...status, state: State.OVERRIDDEN, error: 'its release was aborted' }
-    : status;
+  const error = departureFrom(departures, status.commit, msOfTimestamp(status.updatedAt))?.reason;
+  return error === undefined ? status : { ...status, state: State.OVERRIDDEN, error };
 }
 
-function isAborted(aborts: readonly ReleaseAbort[], commit: string, deployedMs: number): boolean {
-  return aborts.some((abort) => abort.commit === commit || abort.atMs > deployedMs);
+function departureFrom(
+  all: readonly Departure[],
+  commit: string,
+  deployedMs: number,
+): Departure | undefined {
+  return all.find((one) => one.commit === commit || one.atMs > deployedMs);
 }
 
 /** Empty unless the newest deployment that has changed or confirmed the services has succeeded. */
 export function runningCommitOf(
   records: readonly Deployment[],
-  aborts: readonly ReleaseAbort[],
+  departures: readonly Departure[],
 ): string {
   const hasSucceeded = ({ state }: Deployment): boolean => state === DeploymentState.SUCCEEDED;
   const last = records.findLast((one) => one.number > 0 || (one.push && hasSucceeded(one)));
   if (last === undefined || !hasSucceeded(last)) return '';
-  return isAborted(aborts, last.commit, msOfTimestamp(last.reportedAt)) ? '' : last.commit;
+  return departureFrom(departures, last.commit, msOfTimestamp(last.reportedAt)) ? '' : last.commit;
 }

@@ -96,9 +96,28 @@ test('pushes: an accepted warning about a file → stays accepted for later comm
   assert.deepEqual(world.runs.at(-1)?.order.accepted, [`${lastingPrefix}logo`]);
 });
 
+for (const [what, fields] of [
+  ['rollback', { restored: 1 }],
+  ['deployment', {}],
+] as const) {
+  test(`pushes: a user's ${what} during a build → ends it, and only --accept brings it back`, async () => {
+    const world = await following();
+    for (const number of [2, 3]) {
+      await world.record('user:ann', { number, ...fields }, SUCCEEDED);
+      await world.pass();
+      await world.sync();
+      await world.sync();
+      assert.deepEqual([live(world), world.problems], [[], ['commit-refused']]);
+      await world.sync(first);
+      assert.deepEqual(live(world), [first]);
+    }
+  });
+}
+
 test('pushes: many failed builds → take no number, and push out no deployment', async () => {
-  const world = await following();
+  const world = new World();
   await world.record('user:ann', { number: 1 }, SUCCEEDED);
+  await world.follow();
   for (let count = 0; count < 50; count++) {
     await world.end('failed');
     await world.sync();

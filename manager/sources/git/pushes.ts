@@ -85,20 +85,35 @@ function finishLostRollout(tx: WriteTx, { stack, runningId, nowMs }: Sighting): 
   putDeployment(tx, outcome ? ended(open, outcome, nowMs) : interrupted, true);
 }
 
+const overruledKey = 'overruled';
+
+/** A commit from before a user's own change needs consent. A sync is none: its pipeline may send that late. */
+function overruledText(view: ReadTx, { stack, commit }: Sighting): string | undefined {
+  const { status = GitStatus.create(), heldBy } = followedOf(view, stack);
+  if (heldBy !== '')
+    return `it may have been pushed before ${heldBy} rolled the stack back, and would undo that`;
+  const before = deploymentWithId(view, stack, status.deploymentId);
+  if (before?.commit !== commit) return undefined;
+  if (before.ending === DeploymentEnding.OVERRULED)
+    return `${before.error}, and this older commit would undo that`;
+  const isAccepted = status.accepted.includes(overruledKey);
+  return before.push?.warnings.find(({ key }) => key === overruledKey && !isAccepted)?.text;
+}
+
 function openCommit(tx: WriteTx, sighting: Sighting, superseded: number): void {
   const { stack, commit, nowMs } = sighting;
-  const { status, owner, heldBy } = followedOf(tx, stack);
+  const { status, owner } = followedOf(tx, stack);
+  const text = overruledText(tx, sighting);
   const id = sighting.newId();
   const accepted = (status?.accepted ?? []).filter(
-    (key) => status?.commit === commit || key.startsWith(lastingPrefix),
+    (key) => (status?.commit === commit && key !== overruledKey) || key.startsWith(lastingPrefix),
   );
   const push = Push.create({ superseded, accepted });
   changeFollowed(tx, stack, { openId: id, obstacle: '' });
   const fields = { stack, id, commit, push, actor: gitActor(owner), phase: Phase.WAITING };
   const record = openDeployment(tx, fields, nowMs);
-  if (heldBy === '') return;
-  const text = `it may have been pushed before ${heldBy} rolled the stack back, and would undo that`;
-  const warnings = [{ key: 'before-rollback', text }];
+  if (text === undefined) return;
+  const warnings = [{ key: overruledKey, text }];
   putDeployment(tx, ended(record, { result: 'refused', warnings }, nowMs), true);
 }
 

@@ -146,6 +146,20 @@ function overrule(tx: WriteTx, stack: string, nowMs: number): void {
   askForCheck(tx, stack, { heldBy: tx.actor });
 }
 
+/** A user's deployment ends a push that was asked for before it, and that would replace it later. */
+function overruleOlderPush(
+  tx: WriteTx,
+  stack: string,
+  own: Deployment | undefined,
+  nowMs: number,
+): void {
+  const push = unnumberedDeployments(tx, stack).find((one) => isOpenPush(tx, one));
+  if (push === undefined || push.rank > (own?.rank ?? Infinity)) return;
+  const why = { ending: Ending.OVERRULED, error: `${tx.actor} has deployed the stack since` };
+  interruptDeployment(tx, push, why, nowMs);
+  askForCheck(tx, stack);
+}
+
 export function beginDeployment(tx: WriteTx, request: BeginDeploymentRequest, nowMs: number): void {
   const { stack, id, number, restored } = request;
   const own = id === '' ? undefined : requireOwn(tx, stack, id, tx.actor);
@@ -166,7 +180,10 @@ export function beginDeployment(tx: WriteTx, request: BeginDeploymentRequest, no
   }
   for (const old of earlier.slice(0, 1 - deploymentsMax)) removeDeployment(tx, old);
   if (opened !== undefined) removeDeployment(tx, opened);
-  if (restored > 0 && !isAutomatic && !isGitActor(tx.actor)) overrule(tx, stack, nowMs);
+  if (!isAutomatic && !isGitActor(tx.actor)) {
+    if (restored > 0) overrule(tx, stack, nowMs);
+    else overruleOlderPush(tx, stack, opened, nowMs);
+  }
   const now = timestampOfMs(nowMs);
   const record = Deployment.create({
     startedAt: now,

@@ -3,11 +3,13 @@
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import {
   type DeploymentMark,
+  GitStatusState,
   ReleaseStatusState,
   type Service,
   type ServiceRevision,
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
+import { isClientActor } from '#proto/model/events/actor';
 import { followedStacks, paused } from '#proto/model/git/followed';
 import { msOfTimestamp } from '#proto/model/time';
 import {
@@ -18,7 +20,7 @@ import {
   storedDeployments,
 } from './records.ts';
 import { listRevisions } from './revisions.ts';
-import { putRevision, removeRevisions } from './storage.ts';
+import { putRevision, removeRevisions, serviceRevisions, storedRevisions } from './storage.ts';
 
 /**
  * Call after the removal of a service. If a deployment has removed it, its revisions stay for a
@@ -41,6 +43,11 @@ export function recordRemoval(tx: WriteTx, service: Service, mark?: DeploymentMa
   removeRevisions(tx, id);
   const records = allDeployments(tx, stack);
   const followed = followedStacks.get(tx, stack);
+  if (followed?.status?.state === GitStatusState.DEPLOYED) {
+    const error = `${tx.actor} has removed service ${spec?.annotations?.name}`;
+    const status = { ...followed.status, state: GitStatusState.OVERRIDDEN, error };
+    followedStacks.put(tx, stack, { ...followed, status });
+  }
   if ((records.length === 0 && !followed) || servicesOf(tx, stack).length > 0) return;
   // The next commit must not bring back what `docker stack rm` has removed.
   followedStacks.put(tx, stack, followed && paused(followed, 'its services were removed'));
@@ -53,23 +60,49 @@ export function isOfLastDeployment(view: ReadTx, service: Service): boolean {
   return last?.restored === 0 && listRevisions(view, service).at(-1)?.mark?.number === last.number;
 }
 
-export interface ReleaseAbort {
-  /** Of the deployment that began the release. */
-  readonly commit: string | undefined;
+/** A change outside a deployment after which a service runs another version than the stack's. */
+export interface Departure {
+  /** For an abort, that of the deployment which began the release. */
+  readonly commit?: string | undefined;
   readonly atMs: number;
+  readonly reason: string;
 }
 
-/** For each service, the last release that a deployment began, if it was aborted outside a deployment. */
-export function releaseAborts(view: ReadTx, stack: string): ReleaseAbort[] {
+/** The last release that a deployment began, if it was aborted outside a deployment. */
+function abortIn(view: ReadTx, stack: string, revisions: readonly ServiceRevision[]): Departure[] {
+  const { mark, release } = revisions.findLast((one) => one.mark && one.release) ?? {};
+  if (mark === undefined || release?.state !== ReleaseStatusState.ABORTED) return [];
+  const end = revisions.find((one) => one.specVersion >= (release.abortSpecVersion?.index ?? 0));
+  if (end === undefined || end.mark !== undefined) return [];
+  const commit = storedDeployment(view, stack, mark.number)?.commit;
+  return [{ commit, atMs: msOfTimestamp(end.createdAt), reason: 'its release was aborted' }];
+}
+
+/** A rollback or another image by a user. Scaling and a followed tag are no other version. */
+function changeIn(name: string, revisions: readonly ServiceRevision[]): Departure[] {
+  const deployed = revisions.findLastIndex(({ mark }) => mark);
+  const version = versionOf(revisions, deployed);
+  const change =
+    revisions[revisions.findLastIndex((_, at) => versionOf(revisions, at) === version) + 1];
+  if (deployed < 0 || change === undefined || !isClientActor(change.actor)) return [];
+  return [
+    {
+      atMs: msOfTimestamp(change.createdAt),
+      reason: `${change.actor} has given service ${name} another version`,
+    },
+  ];
+}
+
+export function departuresOf(view: ReadTx, stack: string): Departure[] {
   return servicesOf(view, stack).flatMap((service) => {
-    if (service.release === undefined) return [];
+    // Most services have had no change since their deployment, and their revisions need not be read.
+    const last = storedRevisions(view, service.id).at(-1);
+    if (service.release === undefined && (!last || serviceRevisions.of(last).mark)) return [];
     const revisions = listRevisions(view, service);
-    const { mark, release } = revisions.findLast((one) => one.mark && one.release) ?? {};
-    if (mark === undefined || release?.state !== ReleaseStatusState.ABORTED) return [];
-    const end = revisions.find((one) => one.specVersion >= (release.abortSpecVersion?.index ?? 0));
-    if (end === undefined || end.mark !== undefined) return [];
-    const commit = storedDeployment(view, stack, mark.number)?.commit;
-    return { commit, atMs: msOfTimestamp(end.createdAt) };
+    return [
+      ...abortIn(view, stack, revisions),
+      ...changeIn(service.spec?.annotations?.name ?? '', revisions),
+    ];
   });
 }
 

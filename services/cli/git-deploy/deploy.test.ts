@@ -177,3 +177,28 @@ test('a push: a build prints a secret and fails → the log has all else, for th
   }
   assert.deepEqual(statuses, [200, 404, 403, 404, 404, 403]);
 });
+
+test('a push: an image that was rolled back gets a new tag → refused', async (t) => {
+  const pushes = await Pushes.start(t);
+  await pushes.push(compose('web: {image: "a:$SHOAL_COMMIT"}'));
+  pushes.serve('bad');
+  await pushes.push({});
+  await pushes.run('stack rollback -d shop');
+  await expect(pushes.push({ README: '' }), 'refused', /image of revision 2/);
+});
+
+for (const [command, result] of [
+  ['scale -d shop_web=2', 'deployed'],
+  ['rollback -d shop_web', 'overridden'],
+  ['update -d --image b shop_web', 'overridden'],
+  ['rm shop_web', 'overridden'],
+]) {
+  test(`a push, and then service ${command} → ${result}`, async (t) => {
+    const pushes = await Pushes.start(t);
+    for (const tag of [1, 2])
+      await pushes.push(compose(`web: {image: "a:${tag}"}, db: {image: d}`));
+    pushes.site.clock.advance(1_000);
+    assert.equal((await pushes.run(`service ${command}`)).code, 0);
+    assert.equal((await pushes.run('stack ls --format {{.Result}}')).out, `${result}\n`);
+  });
+}

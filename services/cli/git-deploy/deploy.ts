@@ -45,16 +45,14 @@ function isUnavailable(error: unknown): boolean {
   return hasStatus(error, 503) || (error instanceof Error && isUnavailable(error.cause));
 }
 
-/** Whether missing images are all that is wrong. */
-function lacksImages(error: unknown): boolean {
-  if (error instanceof AggregateError) return error.errors.every(lacksImages);
-  if (isShoalError(error)) return error.details.refusal === 'no-image';
-  return error instanceof Error && lacksImages(error.cause);
-}
-
-function resultOf(error: unknown): GitOutcome['result'] {
-  if (lacksImages(error)) return 'no-image';
-  return isConnectionLoss(error) || isUnavailable(error) ? 'postponed' : 'failed';
+/** The errors about missing images. Empty unless those are all that is wrong. */
+function missingImages(error: unknown): string[] {
+  if (error instanceof AggregateError) {
+    const all = error.errors.map(missingImages);
+    return all.some(({ length }) => length === 0) ? [] : [...new Set(all.flat())];
+  }
+  if (isShoalError(error)) return error.details.refusal === 'no-image' ? [error.message] : [];
+  return error instanceof Error ? missingImages(error.cause) : [];
 }
 
 async function deployCheckout(
@@ -90,11 +88,15 @@ async function deployCheckout(
         warnings: some.map(({ key, text }) => ({ key, text: printable(shown(text)) })),
       };
     }
-    const result = resultOf(cause);
-    const error = shortened(shown([...leftOvers, errorText(cause)].join('; ')));
-    const wait = durationText(imageWaitMsOf(order.spec) * 1e6);
-    if (result === 'no-image') print(`The commit waits up to ${wait} for its images: ${error}\n`);
-    return { result, error };
+    const missing = shortened(shown(missingImages(cause).join('; ')));
+    if (missing !== '') {
+      print(
+        `The commit waits up to ${durationText(imageWaitMsOf(order.spec) * 1e6)}: ${missing}\n`,
+      );
+      return { result: 'no-image', error: missing };
+    }
+    const result = isConnectionLoss(cause) || isUnavailable(cause) ? 'postponed' : 'failed';
+    return { result, error: shortened(shown([...leftOvers, errorText(cause)].join('; '))) };
   }
 }
 

@@ -61,6 +61,7 @@ export class Journal implements DeployJournal {
     return masked(
       text,
       this.#secrets.flatMap((secrets) => secrets()),
+      this.#options.stack,
     );
   }
 

@@ -32,7 +32,7 @@ function revisionsOf(past: Past, name: string): RevisionJson[] {
 }
 
 /**
- * The last revision with this image, or with another build of the same sources, if a rollback or an
+ * The last revision with this image under any tag, or with another build of the same sources, if a rollback or an
  * abort has undone it.
  */
 export function rejectionOf(
@@ -45,7 +45,7 @@ export function rejectionOf(
   const builds = buildsOf(past);
   const sources = builds.filter(([, built]) => built === digestOf(image)).map(([source]) => source);
   const isSame = ({ Image }: RevisionJson): boolean =>
-    Image === image ||
+    digestOf(Image) === digestOf(image) ||
     builds.some(([source, built]) => built === digestOf(Image) && sources.includes(source));
   const revisions = revisionsOf(past, Name);
   const last = revisions.findLast(isSame);

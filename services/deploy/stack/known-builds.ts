@@ -49,19 +49,15 @@ export class KnownBuilds {
   async look(build: PlannedBuild): Promise<void> {
     const own = await this.#source.sourcesOf?.(build.settings);
     if (own === undefined) return;
-    const needed = [...this.#entries].filter(([other]) => uses(build, own, other));
-    const joined = (key: 'whole' | 'copied'): string =>
-      sha256Hex([key, own[key], ...needed.map(([, other]) => other[key])].join());
-    const needs = needed.map(([other]) => other);
-    const entry: Entry = { ...own, needs, whole: joined('whole'), copied: joined('copied') };
+    const needs = [...this.#entries.keys()].filter((other) => uses(build, own, other));
+    const entry: Entry = { ...own, needs };
     this.#entries.set(build, entry);
-    if (own.isVolatile || needed.some(([, other]) => other.made === undefined)) return;
+    if (own.isVolatile || needs.some((other) => this.imageOf(other) === undefined)) return;
+    const keys = [this.#keyOf(entry, 'whole'), this.#keyOf(entry, 'copied')];
     const running = this.#past.services.map(({ service }) =>
       digestOf(service.Spec.TaskTemplate.ContainerSpec.Image),
     );
-    const same = buildsOf(this.#past).filter(
-      ([one]) => one === entry.whole || one === entry.copied,
-    );
+    const same = buildsOf(this.#past).filter(([one]) => keys.includes(one));
     const [source, digest] =
       same.findLast(([, built]) => running.includes(built)) ?? same.at(-1) ?? [];
     if (source === undefined) return;
@@ -71,6 +67,11 @@ export class KnownBuilds {
       404,
     );
     if (image !== undefined) entry.made = { image, source };
+  }
+
+  #keyOf(entry: Entry, extent: 'whole' | 'copied'): string {
+    const bases = entry.needs.map((other) => this.#entries.get(other)?.made?.source);
+    return sha256Hex([extent, entry[extent], ...bases].join());
   }
 
   imageOf(build: PlannedBuild): DistributionJson | undefined {
@@ -88,13 +89,15 @@ export class KnownBuilds {
   /** Call it after the build, which has pulled its bases. Their ONBUILD steps may copy any file. */
   async add(build: PlannedBuild, image: DistributionJson): Promise<void> {
     const entry = this.#entries.get(build);
-    if (entry === undefined || entry.made !== undefined || entry.isVolatile) return;
-    let source = entry.needs.length === 0 ? entry.copied : entry.whole;
-    for (const name of source === entry.whole ? [] : entry.bases) {
+    // With a remote context, nothing is known of the sources.
+    if (entry?.needs.some((other) => this.imageOf(other) === undefined)) return;
+    if (entry === undefined || entry.made !== undefined || entry.whole === '') return;
+    let source = this.#keyOf(entry, 'copied');
+    for (const name of [...entry.bases, ...entry.needs.flatMap(({ tags }) => tags)]) {
       const base = await unlessRefused(
         this.#client.get<ImageJson>(`/images/${encodeURI(name)}/json`),
       );
-      if (base === undefined || base.Config.OnBuild?.length) source = entry.whole;
+      if (base === undefined || base.Config.OnBuild?.length) source = this.#keyOf(entry, 'whole');
     }
     entry.made = { image, source };
   }

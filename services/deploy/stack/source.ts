@@ -6,7 +6,7 @@ import type { Finding, VariableOrigin } from '../plan/types.ts';
 
 /** Digests of all that decides what a build makes. Equal checkouts give equal ones on every machine. */
 export interface BuildSources {
-  /** With all files of the build's contexts. */
+  /** With all files of the build's contexts. Empty if one is remote. */
   readonly whole: string;
   /** With only the files that the Dockerfile copies. */
   readonly copied: string;

@@ -82,6 +82,6 @@ test('logs: too much output → its first and last lines, and a reader that keep
   assert.deepEqual([lines[0], lines.at(-1)], ['größe 0', 'größe 39']);
   assert.match(
     lines.filter((line) => !/^größe \d+$/.test(line)).join(),
-    /^\[\d+ bytes are left out\]$/,
+    /^\[at least \d+ bytes are left out\]$/,
   );
 });

@@ -22,5 +22,6 @@ export function withoutSecrets(view: ReadTx, stack: string, text: string): strin
   return masked(
     text,
     secrets.map(({ data }) => Buffer.from(data).toString()),
+    stack,
   );
 }

@@ -27,5 +27,5 @@ export function textFrom({ bytes, data }: LogText, offset: number): string {
   const cut = data.subarray(offset, headBytes);
   const head = cut.subarray(0, cut.lastIndexOf('\n') + 1);
   const tail = data.subarray(Math.max(data.indexOf('\n', headBytes) + 1, headBytes));
-  return `${head}[${bytes - offset - head.length - tail.length} bytes are left out]\n${tail}`;
+  return `${head}[at least ${bytes - offset - head.length - tail.length} bytes are left out]\n${tail}`;
 }

@@ -100,6 +100,7 @@ export async function sendBuild(context: Context, order: BuildOrder): Promise<st
     });
     return await follow(context, answer, extras, order.isQuiet);
   } catch (error) {
+    context.journal?.cancelled.throwIfAborted();
     if (isClassic || !isUnknownPath(error)) throw error;
     const features = 'named contexts, ssh and --no-cache-filter';
     throw new Error(`the daemon is too old for ${features}: upgrade it`);

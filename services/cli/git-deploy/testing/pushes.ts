@@ -90,8 +90,23 @@ export class Pushes {
     };
   }
 
-  run(line: string): Promise<Outcome> {
-    return shoal(line.split(' '), { socket: this.site.api.socketPath });
+  async run(line: string): Promise<Outcome> {
+    const outcome = await shoal(line.split(' '), { socket: this.site.api.socketPath });
+    if (/^stack (sync|rollback)/.test(line)) await this.#checkBranch();
+    return outcome;
+  }
+
+  #checkBranch(): Promise<void> {
+    const { site, commit } = this;
+    const newId = (): string => `p${++this.#ids}`;
+    const sighting = {
+      stack: 'shop',
+      commit,
+      runningId: undefined,
+      nowMs: site.clock.now(),
+      newId,
+    };
+    return site.api.backend.store.update((tx) => followHead(tx, sighting));
   }
 
   async container(service: string): Promise<Loose> {
@@ -142,16 +157,6 @@ export class Pushes {
     const { backend, socketPath } = site.api;
     const { store, control } = backend;
     await this.run(`stack sync -d shop ${flags}`.trim());
-    const newId = (): string => `p${++this.#ids}`;
-    await store.update((tx) =>
-      followHead(tx, {
-        stack: 'shop',
-        commit,
-        runningId: undefined,
-        nowMs: site.clock.now(),
-        newId,
-      }),
-    );
     const { id, actor, push } = must(openPush(store.view, 'shop'), 'the commit is to be deployed');
     const calls = Object.entries(control).map(([name, call]) => [
       name,

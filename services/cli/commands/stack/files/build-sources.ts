@@ -82,6 +82,9 @@ export async function buildSourcesOf(settings: BuildSettings): Promise<BuildSour
     copied: digestWith(copiedAmong(files, dockerfile)),
     isVolatile:
       !usesCache || pulls || uncachedStages.length > 0 || addsRemotes(dockerfile, settings),
-    bases: [...basesOf(dockerfile, settings), ...images],
+    bases: [
+      ...basesOf(dockerfile, settings).filter((name) => !Object.hasOwn(contexts, name)),
+      ...images,
+    ],
   };
 }
