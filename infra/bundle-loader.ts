@@ -11,7 +11,7 @@ import { mainChunk, ProgramFile } from '../lib/code-cache/program-file.ts';
 /** By then a daemon has joined its cluster and started its tasks. */
 const daemonWarmMs = 20_000;
 /** Saving blocks a daemon for a tenth of a second. Commands differ more from run to run. */
-const daemonRounds = 3;
+const rounds: Readonly<Record<string, number>> = { daemon: 3, 'git-deploy': 1 };
 const commandRounds = 8;
 
 type Body = (require: (name: string) => unknown, module: object, meta: ImportMeta) => void;
@@ -23,13 +23,15 @@ const savesAtExit: (() => void)[] = [];
 function compile(program: string, source: Source): Record<string, Body> {
   const isDaemon = program === 'daemon';
   const { script, save } = compileScript({
-    name: program,
+    name: program.replace('-', ''),
     source,
     folder: cacheFolder(process.env, process.geteuid?.() ?? 0),
     flags: [...process.execArgv, process.env.NODE_OPTIONS ?? ''],
-    roundsMax: isDaemon ? daemonRounds : commandRounds,
+    roundsMax: rounds[program] ?? commandRounds,
   });
   if (save !== undefined && isDaemon) setTimeout(save, daemonWarmMs).unref();
+  // This program gives up root once it has loaded, and can then no longer write the cache.
+  else if (save !== undefined && program === 'git-deploy') queueMicrotask(save);
   else if (save !== undefined) savesAtExit.push(save);
   return script.runInThisContext();
 }

@@ -9,7 +9,7 @@ import { type Chunk, formatProgram, mainChunk } from '../lib/code-cache/program-
 import { bundleOptions, type Inputs, inputsOf } from './bundle-options.ts';
 
 const small = ['resolver', 'output', 'files'];
-const large = ['daemon', 'cli'];
+const large = ['daemon', 'cli', 'git-deploy'];
 /** The command line loads it on first use. */
 const library = 'takeover';
 
@@ -25,7 +25,7 @@ type Entries = readonly Entry[];
 const entryOf = (name: string): Entry => [name, `services/${name}/main.ts`];
 const helperOf = (name: string): Entry => [name, `services/helpers/${name}.ts`];
 
-/** One module, because it can read no more chunks once it has given up root. */
+/** One chunk, because it can read no more chunks once it has given up root. */
 const gitDeploy: Entry = ['git-deploy', 'services/cli/git-deploy/main.ts'];
 
 const separateTakeover: Plugin = {
@@ -106,11 +106,14 @@ export async function bundlePrograms(root: string): Promise<ProgramBundles> {
     return outputFiles.map(({ path, text }) => [basename(path, '.js'), text]);
   };
   const files = new Map<string, string>();
-  for (const [name, code] of await bundle([...small.map(helperOf), gitDeploy], {})) {
+  for (const [name, code] of await bundle(small.map(helperOf), {})) {
     files.set(join(name, 'main.js'), code);
   }
   const asScript = { ...commonJs, banner: {}, plugins: [separateTakeover] };
-  for (const [name, code] of await bundle([library, 'daemon'].map(entryOf), asScript)) {
+  for (const [name, code] of await bundle(
+    [entryOf(library), entryOf('daemon'), gitDeploy],
+    asScript,
+  )) {
     files.set(join(name, 'program.js'), toProgram([{ name: mainChunk, code, imports: [] }]));
   }
   files.set(join('cli', 'program.js'), toProgram(await commandLineChunks(root, inputs)));

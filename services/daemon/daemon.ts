@@ -127,6 +127,7 @@ export class Daemon {
         {
           directory: `${flags.execRoot}/git`,
           searchPath: deps.environment.PATH ?? '',
+          codeCache: deps.environment.SHOAL_CODE_CACHE,
           proxies: flags.registries.proxies,
         },
         { serveDelegate: (one) => must(this.#api, 'it starts before a leader').serveDelegate(one) },

@@ -11,12 +11,17 @@ import { makeContext } from '../context.ts';
 import { checkOut } from './checkout.ts';
 import { deployCommit } from './deploy.ts';
 
-process.setgroups?.([]);
-process.setgid?.(sandbox.userId);
-process.setuid?.(sandbox.userId);
-assert(process.getuid?.() === sandbox.userId, 'a commit is not deployed as root');
+async function main(): Promise<void> {
+  process.setgroups?.([]);
+  process.setgid?.(sandbox.userId);
+  process.setuid?.(sandbox.userId);
+  assert(process.getuid?.() === sandbox.userId, 'a commit is not deployed as root');
 
-const order = (await json(process.stdin)) as GitOrder;
-const context = await makeContext(new Command(), { SHOAL_HOST: `unix://${sandbox.socket}` });
-const outcome = await deployCommit(context, order, checkOut);
-process.stdout.write(JSON.stringify(outcome), () => process.exit(0));
+  const order = (await json(process.stdin)) as GitOrder;
+  const context = await makeContext(new Command(), { SHOAL_HOST: `unix://${sandbox.socket}` });
+  const outcome = await deployCommit(context, order, checkOut);
+  process.stdout.write(JSON.stringify(outcome), () => process.exit(0));
+}
+
+// The loader first saves the compiled code, for which it needs root.
+setImmediate(main);

@@ -23,6 +23,7 @@ export interface SystemGitOptions {
   /** For sockets. Only root can enter it. */
   readonly directory: string;
   readonly searchPath: string;
+  readonly codeCache?: string | undefined;
   readonly proxies: ProxySettings;
 }
 
@@ -103,7 +104,7 @@ export class SystemGit implements GitRunner {
   }
 
   async deploy({ order, remote, user, actor }: GitRun, signal: AbortSignal): Promise<GitOutcome> {
-    const { directory, searchPath } = this.#options;
+    const { directory, searchPath, codeCache } = this.#options;
     const socket = `${directory}/${this.#sockets++}.sock`;
     await mkdir(directory, { recursive: true, mode: 0o700 });
     const server = await this.#deps.serveDelegate({
@@ -118,7 +119,7 @@ export class SystemGit implements GitRunner {
       const result = await runInSandbox(
         [programAt('node', process.execPath), heap, ...deployProgram()],
         {
-          ...{ socket, searchPath, signal, deadlineMs: gitLimits.runMs },
+          ...{ socket, searchPath, codeCache, signal, deadlineMs: gitLimits.runMs },
           files: this.#filesFor(remote),
           input: JSON.stringify(order),
         },

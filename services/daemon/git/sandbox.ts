@@ -15,6 +15,8 @@ export interface SandboxOptions {
   readonly socket?: string;
   readonly input?: string;
   readonly searchPath: string;
+  /** The daemon's SHOAL_CODE_CACHE. */
+  readonly codeCache?: string | undefined;
   readonly deadlineMs: number;
   readonly signal: AbortSignal;
 }
@@ -72,7 +74,13 @@ export async function runInSandbox(
     ],
     {
       ...{ lifetime: 'with daemon', memory: 'ordinary', deadlineMs, signal },
-      env: { PATH: searchPath, HOME: home, GIT_CONFIG_NOSYSTEM: '1', GIT_TERMINAL_PROMPT: '0' },
+      env: {
+        PATH: searchPath,
+        HOME: home,
+        SHOAL_CODE_CACHE: options.codeCache ?? '',
+        GIT_CONFIG_NOSYSTEM: '1',
+        GIT_TERMINAL_PROMPT: '0',
+      },
       input: `${lines.join('')}\n${input}`,
     },
   );
