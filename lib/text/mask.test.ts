@@ -25,7 +25,10 @@ test('masked: files of secrets → their lines and values are hidden, but no sho
 
 test('masked: base64 of several lines, and of a header with a user → hidden', () => {
   const [file, password] = ['first-line\nsecond-line\n', 'correct-horse-battery'];
-  for (const plain of [file, `u:${password}`, `me:${password}`, `ann:${password}`])
+  for (const plain of [file, 'u:first-line', `u:${password}`, `me:${password}`, `ann:${password}`])
     assert.match(masked(btoa(plain), [file, password]), /^.{0,8}\*\*\*.{0,4}$/);
+  const token = Array.from({ length: 50 }, (_, at) => at).join('');
+  const wrapped = btoa(`user:${token}`).replace(/.{76}/, '$&\n');
+  assert.doesNotMatch(masked(wrapped, [token]), /\w{13}/);
   assert.equal(masked('production_web', ['MODE=production'], 'production'), 'production_web');
 });

@@ -9,7 +9,10 @@ const secretCharsMax = 32 * 1024;
 /** Each form costs one pass over the output. */
 const formsMax = 2_000;
 
-/** Base64 has three forms of a text, by the length of what stands before it. Tools wrap it at 76 columns. */
+/**
+ * Base64 has three forms of a text, by the length of what stands before it. They are cut into pieces,
+ * so that a line break in the output reveals at most one piece.
+ */
 function base64Of(text: string): string[] {
   const bytes = Buffer.from(text);
   const forms = [0, 1, 2].map((skipped) =>
@@ -18,29 +21,30 @@ function base64Of(text: string): string[] {
       .toString('base64')
       .replace(/[^=]={1,2}$/, ''),
   );
-  return forms.flatMap((form) => form.match(/.{5,76}/g) ?? []);
+  return forms
+    .flatMap((form) => [form, ...(form.match(/.{12}/g) ?? [])])
+    .filter(({ length }) => length > valueCharsMin);
 }
 
-/** A password may be printed in quotes, as a part of a URL, or in base64. */
-function formsOfValue(value: string): string[] {
-  if (value.length < valueCharsMin) return [];
-  const inUrl = encodeURIComponent(Buffer.from(value).toString());
-  return [value, JSON.stringify(value).slice(1, -1), inUrl, ...base64Of(value)];
+/** A password may be printed in quotes, or as a part of a URL. */
+function spellingsOf(text: string): string[] {
+  return [
+    text,
+    JSON.stringify(text).slice(1, -1),
+    encodeURIComponent(Buffer.from(text).toString()),
+  ];
 }
 
 /** Output is masked line by line, so each line of a secret counts, and each value that it sets. */
-function formsOf(secret: string): string[] {
-  const lines = secret
-    .trim()
-    .split(/[\r\n]+/)
-    .map((line) => line.trim());
+function partsOf(secret: string): string[] {
+  const whole = secret.slice(0, secretCharsMax).trim();
+  const lines = whole.split(/[\r\n]+/).map((line) => line.trim());
   const values = lines.flatMap(
     (line) => assignmentIn(line)?.value ?? /^"?[\w.-]+"?:(.*?),?$/.exec(line)?.[1] ?? [],
   );
   return [
-    ...formsOfValue(secret.trim()),
-    ...values.map(unwrapped).flatMap(formsOfValue),
-    ...lines.filter((line) => line.length >= lineCharsMin),
+    ...[whole, ...values.map(unwrapped)].filter(({ length }) => length >= valueCharsMin),
+    ...lines.filter(({ length }) => length >= lineCharsMin),
   ];
 }
 
@@ -48,12 +52,11 @@ function formsOf(secret: string): string[] {
 export function masked(text: string, secrets: readonly string[], known = ''): string {
   if (text === '') return text;
   // Passwords are short, and must not lose their place to the lines of a large file.
-  const forms = new Set(
-    secrets
-      .map((one) => one.slice(0, secretCharsMax))
-      .toSorted((a, b) => a.length - b.length)
-      .flatMap(formsOf),
-  );
+  const parts = secrets
+    .toSorted((a, b) => a.length - b.length)
+    .flatMap(partsOf)
+    .slice(0, formsMax);
+  const forms = new Set([...parts, ...parts.flatMap(spellingsOf), ...parts.flatMap(base64Of)]);
   forms.delete(known);
   return [...forms]
     .slice(0, formsMax)

@@ -87,7 +87,7 @@ function finishLostRollout(tx: WriteTx, { stack, runningId, nowMs }: Sighting): 
 
 const overruledKey = 'overruled';
 
-/** A commit from before a user's own change needs consent. A sync is none: its pipeline may send that late. */
+/** A commit from before a user's own change needs consent. A late pipeline may send a plain sync. */
 function overruledText(view: ReadTx, { stack, commit }: Sighting): string | undefined {
   const { status = GitStatus.create(), heldBy } = followedOf(view, stack);
   if (heldBy !== '')

@@ -202,3 +202,14 @@ for (const [command, result] of [
     assert.equal((await pushes.run('stack ls --format {{.Result}}')).out, `${result}\n`);
   });
 }
+
+test('a push: a user rolls its service back while it waits for its image → refused', async (t) => {
+  const pushes = await Pushes.start(t);
+  for (const tag of [1, 2]) await pushes.push(compose(`web: {image: "a:${tag}"}`));
+  pushes.serve(undefined);
+  await expect(pushes.push(compose('web: {image: "a:3"}')), 'no-image');
+  pushes.site.clock.advance(1_000);
+  await pushes.run('service rollback -d shop_web');
+  pushes.serve('third');
+  await expect(pushes.sync(), 'refused', /back since this commit was pushed/);
+});

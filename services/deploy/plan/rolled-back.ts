@@ -32,8 +32,8 @@ function revisionsOf(past: Past, name: string): RevisionJson[] {
 }
 
 /**
- * The last revision with this image under any tag, or with another build of the same sources, if a rollback or an
- * abort has undone it.
+ * The last revision with this image under any tag, or with another build of the same sources, if a
+ * rollback or an abort has undone it.
  */
 export function rejectionOf(
   past: Past,
@@ -91,6 +91,23 @@ function findingOf(
   return { Kind: 'repair-undone', Name, Detail: String(Revision), Text, Remedy };
 }
 
+/** A rollback of the whole stack would have ended this push. */
+function laterRollbacks({ unnumbered }: Past, { name, revisions }: PastService): Finding[] {
+  const push = unnumbered.find(({ State, Actor }) => State === 'running' && isGitActor(Actor));
+  return revisions
+    .filter(
+      ({ Cause, CreatedAt = '' }) =>
+        Cause === 'rollback' && Date.parse(CreatedAt) > Date.parse(push?.CreatedAt ?? ''),
+    )
+    .map(({ Revision, Actor }) => ({
+      Kind: 'repair-undone',
+      Name: name,
+      Detail: String(Revision),
+      Text: `${Actor} has rolled service ${name} back since this commit was pushed`,
+      Remedy: 'Push a correction',
+    }));
+}
+
 /**
  * `sent` are the specs as the daemon gets them. A person who deploys the same settings again means
  * them, but a push may be about any other file.
@@ -113,7 +130,8 @@ export async function undoneRollbacks(
       findings.push(findingOf(name, 'image', rejected, isPush ? revert : keep));
     } else if (isPush) {
       const same = await returningRevision(client, past, history, spec);
-      if (same !== undefined) findings.push(findingOf(name, 'settings and files', same, revert));
+      if (same === undefined) findings.push(...laterRollbacks(past, history));
+      else findings.push(findingOf(name, 'settings and files', same, revert));
     }
   }
   return findings;

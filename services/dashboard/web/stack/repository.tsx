@@ -55,7 +55,7 @@ export function Repository({ stack, followed }: OfStack & OfFollowed): VNode {
     <>
       <Facts
         of={{
-          Running: line(RunningCommit) || (hasBegun ? 'No single known commit' : 'Nothing yet'),
+          Running: line(RunningCommit) || (hasBegun ? 'No single known commit' : 'Nothing'),
           'Last push': (
             <span class="row links">
               {Commit !== RunningCommit && line(Commit)}
