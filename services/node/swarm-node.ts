@@ -11,7 +11,7 @@ import { must } from '#lib/assert';
 import type { Clock } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
 import type { Disks } from '#lib/disk/space';
-import { explain, isShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { DefaultsDeps } from '#machine/containers/defaults';
@@ -24,6 +24,7 @@ import { IssuanceStatusState, NodeRole, ResourceAllocatorService } from '#proto/
 import { localAddressOf } from './address.ts';
 import { networkAttachments } from './attachments.ts';
 import { Connections } from './connections.ts';
+import type { NodeCa } from './identity/ca-client.ts';
 import { CloneMark } from './identity/clone-mark.ts';
 import type { IdentityFiles } from './identity/files.ts';
 import { expiryProblem, type Material, tlsInfoOf } from './identity/material.ts';
@@ -107,6 +108,7 @@ export class SwarmNode {
     this.#renewer = new CertificateRenewer(material, {
       ...deps,
       managers: () => this.#addresses(),
+      soleAuthority: () => this.#soleAuthority(),
     });
     this.#connections = new Connections(
       () => this.#renewer.material,
@@ -225,6 +227,15 @@ export class SwarmNode {
     if (!isExpired && !this.#renewer.isNotValidYet) return;
     const { manager, self } = must(this.#manager.local, 'a node that leads has a manager');
     await this.#renewer.renewFrom(ownAuthority(manager.nodeCa, self));
+  }
+
+  #soleAuthority(): NodeCa | undefined {
+    const { local } = this.#manager;
+    if (local === undefined && this.isManager && this.state.managers.length === 1) {
+      throw new ShoalError('unavailable', 'the manager of this node has not started');
+    }
+    if (local?.manager.raft.status().members.length !== 1) return undefined;
+    return ownAuthority(local.manager.nodeCa, local.self);
   }
 
   /** Starts the manager, if the node is one, and the agent. Neither waits for the other. */

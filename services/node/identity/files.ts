@@ -71,6 +71,16 @@ export class IdentityFiles {
     return (await this.#disk.read(this.#certPath)) !== undefined;
   }
 
+  /** When the certificate was written. Undefined if the disk does not tell. */
+  async savedAtMs(): Promise<number | undefined> {
+    try {
+      return (await this.#disk.stat(this.#certPath))?.modifiedMs;
+    } catch (error) {
+      if (!isSystemError(error)) throw error;
+      return undefined;
+    }
+  }
+
   /** Replaces the saved identity. Rejects with `unavailable` if a file cannot be written. */
   save(pem: MaterialPem): Promise<void> {
     return this.#write(async () => {

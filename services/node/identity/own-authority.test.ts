@@ -34,11 +34,18 @@ test('own authority: the certificate of the only manager expired while it was of
     tx.create('node', Node.create({ id: 'n1', role: NodeRole.MANAGER }));
   });
   const files = new IdentityFiles(new MemoryDisk().mount(), '/data');
-  const renewer = new CertificateRenewer(old, { ...deps, files, managers: () => [] });
+  const renewer = new CertificateRenewer(old, {
+    ...deps,
+    files,
+    managers: () => [],
+    soleAuthority: () => ownAuthority(ca.nodeCaHandlers, self),
+  });
   assert.match(renewer.problem ?? '', /n1 expired on .*swarm init --force-new-cluster/);
   const ca = new CaService({ ...deps, store, leaderAddress: () => undefined });
   const self = { role: 'manager', nodeId: 'n1', organization, address: '' } as const;
-  await renewer.renewFrom(ownAuthority(ca.nodeCaHandlers, self));
+  renewer.start();
+  await deps.clock.advanceAsync(1_000);
+  await renewer.stop();
   assert.equal(renewer.problem, undefined);
   assert.equal(renewer.material.role, NodeRole.MANAGER);
   assert.deepEqual(await files.load(), renewer.material);

@@ -12,7 +12,7 @@ import { updatedRootCa } from '#manager/nodes/ca/rotation/next-root';
 import { createTestStore } from '#manager/state/store/testing/test-store';
 import { CAConfig, Cluster, Node, NodeRole } from '#proto/gen/swarm';
 import { bootstrapIdentity } from './bootstrap.ts';
-import { IdentityFiles } from './files.ts';
+import { certificateName, IdentityFiles } from './files.ts';
 import { type Material, tlsInfoOf } from './material.ts';
 import { ownAuthority } from './own-authority.ts';
 import { CertificateRenewer } from './renewer.ts';
@@ -176,5 +176,30 @@ test('renewal: requested during another → it follows, unless that one brings t
     await clock.advanceAsync(5_000);
     await renewer.stop();
     assert.equal(isAsked, isRenewedAgain);
+  }
+});
+
+test('renewal: a restart, under a root of three years → due by the age of the certificate', async () => {
+  const old = createClusterSecurity(systemRandom, nowMs - 1_100 * dayMs);
+  const own = bootstrapIdentity(old, 'n1', nowMs, systemRandom).material;
+  const disk = new MemoryDisk().mount();
+  const files = new IdentityFiles(disk, '/data');
+  await files.save(own);
+  await disk.setModified(`${files.directory}/${certificateName}`, nowMs);
+  for (const [days, isDue] of [
+    [44, false],
+    [73, true],
+  ] as const) {
+    const clock = new FakeClock(nowMs + days * dayMs);
+    let hasAsked = false;
+    const managers = (): string[] => {
+      hasAsked = true;
+      return [];
+    };
+    const renewer = new CertificateRenewer(own, { ...common, clock, files, managers });
+    renewer.start();
+    await clock.advanceAsync(1_000);
+    await renewer.stop();
+    assert.equal(hasAsked, isDue, `day ${days}`);
   }
 });

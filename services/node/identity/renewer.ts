@@ -40,9 +40,11 @@ export interface CertificateRenewerDeps {
   readonly files: IdentityFiles;
   /** `host:port` of the known managers, the likely leader first. */
   managers(): readonly string[];
+  /** The CA of this node, if it is the swarm's only manager. Throws while that manager starts. */
+  soleAuthority?(): NodeCa | undefined;
 }
 
-/** A random point in this part of the remaining lifetime, so that nodes do not renew together. */
+/** A random point in this part of the lifetime, so that nodes do not renew together. */
 const renewAfter = { from: 0.5, to: 0.8 };
 const retry = { firstMs: 1_000, capMs: 60_000 };
 /**
@@ -55,7 +57,7 @@ const atOnce = 0;
 /** For one renewal, with all managers together. */
 const attemptDeadlineMs = 20_000;
 
-/** When to renew a certificate that was just issued or loaded. Pure; `fraction` is in [0, 1). */
+/** When to renew a certificate that was issued at `nowMs`. Pure; `fraction` is in [0, 1). */
 export function renewalTimeMs(notAfterMs: number, nowMs: number, fraction: number): number {
   const leftMs = Math.max(0, notAfterMs - nowMs);
   return nowMs + leftMs * (renewAfter.from + (renewAfter.to - renewAfter.from) * fraction);
@@ -70,6 +72,8 @@ export class CertificateRenewer {
   #material: Material;
   /** On the wall clock, like the certificate's validity. */
   #renewAtMs: number;
+  /** The random point that was drawn for this certificate. */
+  #fraction = 0;
   /** Earliest next attempt after a failure, on the monotonic clock. */
   #retryAtMs = 0;
   /** Whether `renewNow` was called after the last renewal began. */
@@ -178,6 +182,7 @@ export class CertificateRenewer {
 
   async #run(): Promise<void> {
     const { signal } = this.#abort;
+    await this.#countFromIssue();
     while (!signal.aborted) {
       const { clock } = this.#deps;
       const dueAtMs = this.isNotValidYet ? atOnce : this.#renewAtMs;
@@ -185,6 +190,18 @@ export class CertificateRenewer {
       if (delayMs > 0) await this.#sleep(Math.min(delayMs, clockCheckMs));
       else await this.#attempt();
     }
+  }
+
+  /**
+   * Otherwise each restart would postpone the renewal. The file tells the time of the issue, because a
+   * manager's certificate begins with the root.
+   */
+  async #countFromIssue(): Promise<void> {
+    const savedAtMs = await this.#deps.files.savedAtMs();
+    if (savedAtMs === undefined) return;
+    const { notBeforeMs, notAfterMs } = this.#material;
+    const dueMs = renewalTimeMs(notAfterMs, Math.max(savedAtMs, notBeforeMs), this.#fraction);
+    this.#renewAtMs = Math.min(this.#renewAtMs, dueMs);
   }
 
   /** Returns early if a renewal is requested. */
@@ -228,6 +245,10 @@ export class CertificateRenewer {
   }
 
   async #renew(): Promise<void> {
+    // No connection works with an expired certificate, not even one to this node.
+    const isExpired = this.#deps.clock.now() > this.#material.notAfterMs;
+    const own = isExpired ? this.#deps.soleAuthority?.() : undefined;
+    if (own !== undefined) return this.renewFrom(own);
     const options = {
       purpose: 'renew the node certificate',
       addresses: () => this.#deps.managers(),
@@ -287,7 +308,8 @@ export class CertificateRenewer {
     const { notAfterMs } = this.#material;
     const nowMs = clock.now();
     if (this.#isRequested || nowMs >= notAfterMs) return atOnce;
-    return renewalTimeMs(notAfterMs, nowMs, random.fraction());
+    this.#fraction = random.fraction();
+    return renewalTimeMs(notAfterMs, nowMs, this.#fraction);
   }
 }
 
