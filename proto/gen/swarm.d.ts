@@ -5696,6 +5696,8 @@ export interface UserCertificate {
   readonly expiresAtMs: number;
   /** The id of the authority that signed it. It is valid only as long as that one. */
   readonly authorityId: string;
+  /** 0 if a version before 0.6.0 has stored it. */
+  readonly issuedAtMs: number;
 }
 export declare const UserCertificate: MessageType<UserCertificate>;
 export declare function createUserCertificate(init?: Partial<UserCertificate>): UserCertificate;

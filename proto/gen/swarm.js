@@ -15972,12 +15972,13 @@ export function readUserSpec(r, end) {
 export const UserSpec = messageType('docker.swarmkit.v1.UserSpec', createUserSpec, writeUserSpec, readUserSpec);
 
 export function createUserCertificate(init) {
-  return { fingerprint: '', expiresAtMs: 0, authorityId: '', ...init };
+  return { fingerprint: '', expiresAtMs: 0, authorityId: '', issuedAtMs: 0, ...init };
 }
 export function writeUserCertificate(m, w) {
   if (m.fingerprint !== '') w.uint32(10).string(m.fingerprint);
   if (m.expiresAtMs !== 0) writeUint64(w.uint32(16), m.expiresAtMs);
   if (m.authorityId !== '') w.uint32(26).string(m.authorityId);
+  if (m.issuedAtMs !== 0) writeUint64(w.uint32(32), m.issuedAtMs);
   return w;
 }
 export function readUserCertificate(r, end) {
@@ -15995,6 +15996,10 @@ export function readUserCertificate(r, end) {
       }
       case 3: {
         m.authorityId = r.string();
+        break;
+      }
+      case 4: {
+        m.issuedAtMs = readUint64(r);
         break;
       }
       default:

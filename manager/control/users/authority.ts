@@ -71,6 +71,11 @@ export function issueCertificate(
     deps.random,
   );
   const fingerprint = fingerprintOf(parseCertificate(certPem).raw);
-  const entry = { fingerprint, expiresAtMs, authorityId: authority.id };
+  const entry = {
+    fingerprint,
+    issuedAtMs: Math.floor(nowMs),
+    expiresAtMs,
+    authorityId: authority.id,
+  };
   return { entry, certPem, authorityPem: authority.certPem };
 }

@@ -3,6 +3,7 @@
  * so an idle swarm costs next to nothing, and a busy one at most a fixed share of the leader's time.
  * A change of a followed stack starts a round at once, because a user may wait for its result.
  */
+
 import { explain } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { slices } from '#lib/slices';
@@ -38,6 +39,7 @@ import {
   undecided,
 } from './symptom.ts';
 import { type Sightings, track } from './track.ts';
+import { judgeUsers } from './users.ts';
 
 export const roundMs = 3_000;
 /** The loop rests this many times as long as it has worked, but no longer than `restMsMax`. */
@@ -223,6 +225,7 @@ export class ProblemKeeper extends ReconcileLoop {
       ofRoutes,
       judgeAlerts(view),
       judgeFollowedStacks(view),
+      judgeUsers(view, nowMs),
     ].flat();
     const symptoms = withFaultsAsRoots(view, found, nowMs);
     const stored = problemRecords.all(store.view);

@@ -197,7 +197,7 @@ test('node problems: a ready node stays silent → listed, also beside a lost no
   assert.equal(list().filter((line) => line === 'warning network n2').length, silences.length);
 });
 
-test('node problems: a certificate of a year has 30 days left → listed until it is renewed; a damaged one is not', async (t) => {
+test('node problems: a certificate that began a year ago has 8 of 90 days left → listed until it is renewed; a damaged one is not', async (t) => {
   const [cluster, { list }] = await started(t);
   const listWith = async (pem: string): Promise<string[]> => {
     const certificate = Certificate.create({ certificate: new Uint8Array(Buffer.from(pem)) });
@@ -207,8 +207,8 @@ test('node problems: a certificate of a year has 30 days left → listed until i
   };
   const lasting = (days: number): string =>
     serverCertificate(['n1'], cluster.clock.now() + days * dayMs).leaf;
-  assert.deepEqual(await listWith(lasting(40)), []);
-  assert.deepEqual(await listWith(lasting(30)), ['warning node-certificate n1']);
+  assert.deepEqual(await listWith(lasting(18)), []);
+  assert.deepEqual(await listWith(lasting(8)), ['warning node-certificate n1']);
   assert.deepEqual(await listWith(lasting(365)), []);
   assert.deepEqual(await listWith('no certificate'), []);
 });

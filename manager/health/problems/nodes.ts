@@ -3,6 +3,7 @@
 import { unlessInvalid } from '#lib/errors';
 import { certificateInfo, type Validity } from '#lib/tls/certificate';
 import { type Hint, hint } from '#manager/health/explain/finding';
+import { nodeCertificateExpiryMs } from '#manager/nodes/ca/cluster-signer';
 import { restartMsOf } from '#manager/nodes/dispatcher/node-writes';
 import { originOf } from '#manager/sources/takeover/origins';
 import type { ReadTx } from '#manager/state/store/types';
@@ -180,7 +181,7 @@ function judgePresence(facts: NodeFacts, node: Node, isUnreachable: boolean): Sy
 
 const validities = new WeakMap<Uint8Array, Validity | undefined>();
 
-function judgeCertificate(node: Node, nowMs: number): Symptom[] {
+function judgeCertificate(node: Node, expiryMs: number, nowMs: number): Symptom[] {
   const pem = node.certificate?.certificate;
   if (pem === undefined || pem.length === 0) return [];
   if (!validities.has(pem)) {
@@ -190,7 +191,9 @@ function judgeCertificate(node: Node, nowMs: number): Symptom[] {
     );
   }
   const { notBeforeMs = 0, notAfterMs = Number.POSITIVE_INFINITY } = validities.get(pem) ?? {};
-  if (!(notAfterMs - nowMs < certificateLeftMin * (notAfterMs - notBeforeMs))) return [];
+  // A manager's certificate begins with the root, so its dates overstate its lifetime.
+  const lifetimeMs = Math.min(expiryMs, notAfterMs - notBeforeMs);
+  if (notAfterMs - nowMs >= certificateLeftMin * lifetimeMs) return [];
   const when = `${notAfterMs < nowMs ? 'expired' : 'expires'} at ${rfc3339(timestampOfMs(notAfterMs))}`;
   return [
     symptom(`certificate/${node.id}`, ofNode(node), {
@@ -259,13 +262,14 @@ export function judgeNodes(facts: NodeFacts): Symptom[] {
   const nodes = view.node.all().filter((node) => !isStillDockers(view, node));
   const unreachable = new Set(voters.flatMap((one) => (one.reachable ? [] : one.nodeId)));
   const presence = nodes.flatMap((node) => judgePresence(facts, node, unreachable.has(node.id)));
+  const expiryMs = nodeCertificateExpiryMs(view.cluster.all()[0]);
   const present = nodes.filter((node) => !isRetired(node));
   return [
     ...presence,
     ...judgeMajority(voters),
     ...judgeConditions(view, present),
     ...judgePaths(facts, present),
-    ...present.flatMap((node) => judgeCertificate(node, nowMs)),
+    ...present.flatMap((node) => judgeCertificate(node, expiryMs, nowMs)),
     ...present.flatMap((node) => judgePromotion(view, node, voters)),
     ...judgeClashes(view),
   ];

@@ -23,8 +23,8 @@ export function signerOf(cluster: Cluster): Signer {
   };
 }
 
-export function nodeCertificateExpiryMs(cluster: Cluster): number {
-  const expiry = cluster.spec?.caConfig?.nodeCertExpiry;
+export function nodeCertificateExpiryMs(cluster: Cluster | undefined): number {
+  const expiry = cluster?.spec?.caConfig?.nodeCertExpiry;
   if (expiry === undefined) return certificateExpiryMs.default;
   return Math.max(msOfDuration(expiry), certificateExpiryMs.min);
 }
