@@ -3882,6 +3882,8 @@ export interface Push {
   readonly superseded: number;
   /** Whether the files have `pull_policy: always`. */
   readonly pulls: boolean;
+  /** The names of the variables that the files have used, and that had a value. */
+  readonly variables: readonly string[];
 }
 export declare const Push: MessageType<Push>;
 export declare function createPush(init?: Partial<Push>): Push;

@@ -10591,7 +10591,7 @@ export function readDeployment(r, end) {
 export const Deployment = messageType('docker.swarmkit.v1.Deployment', createDeployment, writeDeployment, readDeployment);
 
 export function createPush(init) {
-  return { builds: emptyMap, warnings: emptyList, accepted: emptyList, superseded: 0, pulls: false, ...init };
+  return { builds: emptyMap, warnings: emptyList, accepted: emptyList, superseded: 0, pulls: false, variables: emptyList, ...init };
 }
 export function writePush(m, w) {
   if (m.builds !== emptyMap) for (const k of globalThis.Object.keys(m.builds)) {
@@ -10603,6 +10603,7 @@ export function writePush(m, w) {
   if (m.accepted !== emptyList) for (const v of m.accepted) w.uint32(26).string(v);
   if (m.superseded !== 0) w.uint32(32).uint32(m.superseded);
   if (m.pulls !== false) w.uint32(40).bool(m.pulls);
+  if (m.variables !== emptyList) for (const v of m.variables) w.uint32(50).string(v);
   return w;
 }
 export function readPush(r, end) {
@@ -10637,6 +10638,10 @@ export function readPush(r, end) {
       }
       case 5: {
         m.pulls = r.bool();
+        break;
+      }
+      case 6: {
+        m.variables = withElement(m.variables, r.string());
         break;
       }
       default:

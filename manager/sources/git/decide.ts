@@ -35,7 +35,10 @@ export function ended(record: Deployment, outcome: GitOutcome, nowMs: number): D
   const warnings = (outcome.warnings ?? [])
     .slice(0, gitLimits.warnings)
     .map(({ key, text }) => ({ key, text: printable(text) }));
-  const push = Push.create({ ...record.push, warnings, pulls });
+  const variables = (outcome.variables ?? [])
+    .filter(({ length }) => length <= gitLimits.nameChars)
+    .slice(0, gitLimits.variables);
+  const push = Push.create({ ...record.push, warnings, pulls, variables });
   const plain = { ...record, push, reportedAt: timestampOfMs(nowMs) };
   const { PLAIN, REFUSED, CANCELLED } = DeploymentEnding;
   if (result === 'deployed') {
@@ -44,6 +47,12 @@ export function ended(record: Deployment, outcome: GitOutcome, nowMs: number): D
   const failed = { ...plain, state: DeploymentState.FAILED };
   if (record.ending === CANCELLED) return failed;
   return { ...failed, ending: result === 'refused' ? REFUSED : PLAIN, error: shortened(error) };
+}
+
+/** Whether a rollout was cancelled, and has not been rolled back. `last` is the stack's newest deployment. */
+export function needsUndo(own: Deployment, last: Deployment): boolean {
+  const isBack = last.restored > 0 && last.state === DeploymentState.SUCCEEDED;
+  return own.ending === DeploymentEnding.CANCELLED && last.id === own.id && !isBack;
 }
 
 /**

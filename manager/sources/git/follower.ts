@@ -208,7 +208,8 @@ export class GitFollower extends ReconcileLoop {
     const { stack, id, commit, actor, push } = record;
     const { spec = GitSpec.create(), obstacle, asked } = followedOf(store.view, stack);
     const { remote, user, ...keys } = access;
-    const order = { stack, id, spec, commit, ...keys, accepted: push?.accepted ?? [] };
+    const isUndo = record.number > 0;
+    const order = { stack, id, spec, commit, ...keys, isUndo, accepted: push?.accepted ?? [] };
     const run = { id, abort: new AbortController() };
     const { signal } = run.abort;
     track.run?.abort.abort(cancelled);

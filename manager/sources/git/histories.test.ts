@@ -83,12 +83,25 @@ class History {
     if (await this.#report(number, SUCCEEDED)) this.running = this.codeOf(commit);
   }
 
-  async *#deploy({ order: { id, commit }, actor }: OpenRun): Work {
+  /** Returns whether it has begun. */
+  async *#undo(id: string, actor: string): AsyncGenerator<undefined, boolean> {
+    const before = this.#numbered.findLast(({ state }) => state === SUCCEEDED);
+    if (before === undefined) return false;
+    const back = await this.#begin(actor, { id, restored: before.number, commit: before.commit });
+    yield;
+    if (back > 0) await this.#finish(back, before.commit);
+    return back > 0;
+  }
+
+  async *#deploy({ order: { id, commit, isUndo }, actor }: OpenRun): Work {
+    if (isUndo) {
+      yield* this.#undo(id, actor);
+      return 'failed';
+    }
     const { kind } = this.commits.get(this.codeOf(commit)) ?? {};
     for (let turn = 0; kind === 'stuck' || (kind === 'slow' && turn < 4); turn++) yield;
     if (kind === 'broken') return 'failed';
     if (this.running === this.codeOf(commit)) return 'deployed';
-    const before = this.#numbered.findLast(({ state }) => state === SUCCEEDED);
     const number = await this.#begin(actor, { id, commit });
     if (number === 0) return 'postponed';
     yield;
@@ -99,12 +112,7 @@ class History {
     }
     if (!(await this.#report(number, RUNNING, 'it fails'))) return 'failed';
     yield;
-    const back =
-      before && (await this.#begin(actor, { id, restored: before.number, commit: before.commit }));
-    yield;
-    await (before && back
-      ? this.#finish(back, before.commit)
-      : this.#report(number, FAILED, 'it fails'));
+    if (!(yield* this.#undo(id, actor))) await this.#report(number, FAILED, 'it fails');
     return 'failed';
   }
 
@@ -193,6 +201,16 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 4, arbitrary: fc.constantFrom(...others) },
 );
 const start: readonly Step[] = ['work', 'work', 'work', 'good', 'minute', 'work', 'work', 'work'];
+
+test('followed stacks: the leader dies after a rollout was cancelled → the next one rolls it back', async () => {
+  const history = new History();
+  await history.world.follow();
+  const cutOff = ['good', 'minute', 'work', 'cancel', 'elect'] as const;
+  for (const one of ['work', 'work', 'work', ...cutOff] as const) await history.take(one);
+  assert.equal(history.running, '');
+  await history.settle();
+  assert.equal((await history.world.shown()).runningCommit, first);
+});
 
 test('followed stacks: any history → the shown commit runs, a rollback holds, the last good push arrives', () =>
   fc.assert(

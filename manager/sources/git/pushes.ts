@@ -23,7 +23,7 @@ import { imageWaitMsOf } from '#proto/model/git/spec';
 import { isOpen } from '#proto/model/git/status';
 import { lastingPrefix } from '#proto/model/revision/deployment';
 import { msOfTimestamp } from '#proto/model/time';
-import { ended, lostOutcome, maySupersede, synced } from './decide.ts';
+import { ended, lostOutcome, maySupersede, needsUndo, synced } from './decide.ts';
 
 /** What a check has found. */
 export interface Sighting {
@@ -76,11 +76,13 @@ function adoptRollout(tx: WriteTx, { stack, newId }: Sighting): void {
   putDeployment(tx, { ...own, id, push: own.push ?? Push.create() });
 }
 
-/** A deployment that has changed nothing goes on under its record. A rollout needs a new number. */
+/** A deployment goes on under its record if it has changed nothing, or must be undone. Else it gets a new one. */
 function finishLostRollout(tx: WriteTx, { stack, runningId, nowMs }: Sighting): void {
   const open = openPush(tx, stack);
   if (open === undefined || open.number === 0 || open.id === runningId) return;
-  const outcome = lostOutcome(open, storedDeployments(tx, stack).at(-1) ?? open);
+  const last = storedDeployments(tx, stack).at(-1) ?? open;
+  if (needsUndo(open, last)) return;
+  const outcome = lostOutcome(open, last);
   const interrupted = { ...open, state: DeploymentState.INTERRUPTED };
   putDeployment(tx, outcome ? ended(open, outcome, nowMs) : interrupted, true);
 }

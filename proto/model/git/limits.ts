@@ -11,6 +11,8 @@ export const gitLimits = {
   imageWaitMs: 1_800_000,
   imageWaitMsMax: 86_400_000,
   imagePeriodMs: 20_000,
+  /** The record of a commit keeps the names of this many variables. */
+  variables: 200,
   /** After this many superseded commits in a row, the next has time to finish. That doubles each time. */
   supersededFreely: 2,
   graceMs: 300_000,

@@ -9,6 +9,8 @@ export interface GitOrder {
   readonly commit: string;
   /** The keys of the warnings that do not stop the deployment. */
   readonly accepted: readonly string[];
+  /** The commit was cancelled in its rollout, and the process of a former leader has not undone it. */
+  readonly isUndo?: boolean;
   /** Empty if nothing is decrypted. */
   readonly ageKey: string;
   /** The logins at registries, as in Docker's config.json. May be empty. */
@@ -24,6 +26,8 @@ export interface GitOutcome {
   readonly after?: number;
   /** Whether the same commit can get other images later. */
   readonly pulls?: boolean;
+  /** The names of the variables that the files have used, and that had a value. */
+  readonly variables?: readonly string[];
 }
 
 /** The process's own files. No other process sees this directory. */

@@ -29,6 +29,8 @@ export function deploymentJson(record: Deployment) {
     ...ifSet('Ending', endings[record.ending]),
     ...ifSet('Error', record.error),
     ...(push && { Warnings: push.warnings.map(({ text }) => text), Builds: push.builds }),
+    // The names of the variables that had a value.
+    ...(push?.variables.length ? { Variables: push.variables } : {}),
     /** Those of networks, secrets and configs. The history of each service has its own. */
     Changes: record.changes,
     Removed: Object.entries(record.removed).map(([ID, Name]) => ({ ID, Name })),

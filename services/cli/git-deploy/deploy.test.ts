@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { dockerConfigOf } from '#lib/git/registry-logins';
+import { deferred } from '#lib/signal';
 import type { GitOutcome } from '#proto/model/git/order';
 import { digestOf, Pushes } from './testing/pushes.ts';
 
@@ -144,6 +145,31 @@ test('a push: cancelled in its rollout → rolled back, in one log', async (t) =
   assert.match((await pushes.run('stack ls')).out, new RegExp(`overridden .runs ${good}`));
   const { out, err } = await pushes.run('stack output shop');
   assert.match(out + err, /Updating service.*back at deployment 1.*Deployment 2 .*: cancelled/s);
+});
+
+test('a push: cancelled, and its process dies → the next one only rolls it back', async (t) => {
+  const pushes = await Pushes.start(t);
+  await pushes.push(compose('web: {image: "a:1"}'));
+  const died = deferred<void>();
+  void pushes.push(compose('web: {image: "a:2"}'), () => new Promise(() => died.resolve()));
+  await died.promise;
+  await pushes.run('stack cancel shop');
+  assert.match((await pushes.container('web')).Image, /^a:2@/);
+  await pushes.sync();
+  assert.match((await pushes.container('web')).Image, /^a:1@/);
+  assert.match((await pushes.run('stack ls')).out, /overridden .runs /);
+});
+
+test('a push: a build argument loses its variable → refused before the build, and only once', async (t) => {
+  const pushes = await Pushes.start(t);
+  pushes.envFiles = ['app.env'];
+  const file = compose('web: {build: {context: ., args: [URL=$API_URL, B=$NEVER_SET]}}');
+  await expect(pushes.push({ ...built, ...file, 'app.env': 'API_URL=/api' }), 'deployed');
+  await expect(pushes.push({ README: '' }), 'deployed');
+  await expect(pushes.push({ 'app.env': '' }), 'refused', /variable API_URL had a value/);
+  assert.equal(pushes.builds, 1);
+  await expect(pushes.sync(`--accept ${pushes.commit}`), 'deployed');
+  await expect(pushes.push({ README: '2' }), 'deployed');
 });
 
 test('a push: a build prints a secret and fails → the log has all else, for those who see the stack', async (t) => {

@@ -10,12 +10,15 @@ import { gitLimits } from '#proto/model/git/limits';
 import type { GitOrder, GitOutcome } from '#proto/model/git/order';
 import { imageWaitMsOf, secretNamesOf } from '#proto/model/git/spec';
 import { hasStatus } from '#services/client/api';
+import { registryHeaders } from '#services/client/registry-auth';
 import { Journal } from '#services/deploy/history/journal';
 import { errorText } from '#services/deploy/history/run';
 import { StrictRefusal } from '#services/deploy/plan/review';
+import { undoCancelledPush } from '#services/deploy/stack/undo';
 import { isConnectionLoss } from '#services/deploy/wait/lost-daemon';
 import { shortCommit } from '#services/service-spec/version-text';
 import { type DeployCommandFlags, deploy } from '../commands/stack/deploy.ts';
+import { deployContext } from '../commands/stack/progress.ts';
 import type { Context } from '../context.ts';
 import type { Checkout } from './checkout.ts';
 
@@ -100,6 +103,21 @@ async function deployCheckout(
   }
 }
 
+async function undo(plain: Context, journal: Journal, order: GitOrder): Promise<GitOutcome> {
+  const print = (text: string): void => journal.write(text);
+  const context = { ...plain, journal, print, note: print, dockerConfig: order.dockerConfig };
+  const flags = flagsOf(order, '');
+  try {
+    await undoCancelledPush(deployContext(context, flags), order.stack, flags, (image) =>
+      registryHeaders(context, image),
+    );
+    return { result: 'failed' };
+  } catch (cause) {
+    const result = isConnectionLoss(cause) || isUnavailable(cause) ? 'postponed' : 'failed';
+    return { result, error: shortened(journal.masked(errorText(cause))) };
+  }
+}
+
 export function deployCommit(
   plain: Context,
   order: GitOrder,
@@ -108,6 +126,7 @@ export function deployCommit(
   const journal = new Journal(order, { client: () => plain.client(), clock: systemClock });
   journal.hide(() => [order.ageKey, ...passwordsIn(order.dockerConfig)]);
   return journal.keep(async () => {
+    if (order.isUndo) return undo(plain, journal, order);
     journal.write(`Fetching commit ${shortCommit(order.commit)}\n`);
     const [found] = await Promise.all([checkOut(order), journal.report({ Phase: 'fetching' })]);
     if ('result' in found) return found;

@@ -10,7 +10,13 @@ export function causeOf(deployment: PastDeployment): PastDeploymentJson['Cause']
 export function pastJson(deployment: PastDeployment): PastDeploymentJson {
   const { number, mark, record, changes } = deployment;
   const { CreatedAt, Actor } = originOf(deployment);
-  const { Number: _number, After: _after, Builds: _builds, ...recorded } = record ?? {};
+  const {
+    Number: _number,
+    After: _after,
+    Builds: _builds,
+    Variables: _variables,
+    ...recorded
+  } = record ?? {};
   return {
     Deployment: number,
     ...recorded,

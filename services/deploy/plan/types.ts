@@ -38,6 +38,8 @@ export interface StackFiles {
 /** Where the files get their variables. */
 export interface VariableOrigin {
   readonly hasEnvFiles: boolean;
+  /** The names of those that the files use, and that have a value. */
+  readonly given?: ReadonlySet<string>;
   /** The `.env` that Compose would read, and this deployment does not. */
   readonly unread?: { readonly path: string; readonly values: ReadonlyMap<string, string> };
 }

@@ -22,6 +22,8 @@ export interface VariablesInput {
   /** Whether what runs may have had variables. If not, another default is an edit of the file. */
   readonly hadVariables: boolean;
   readonly changedSecrets: readonly string[];
+  /** The names of the variables that had a value in the push that runs. */
+  readonly former?: readonly string[] | undefined;
 }
 
 /** What the deployment does to a setting. `lost` means that its holes had other values. */
@@ -164,12 +166,30 @@ function ofObjects(input: VariablesInput, kind: 'volume' | 'secret' | 'config'):
   });
 }
 
+/** For the settings that cannot be compared with what runs, such as a build's arguments. */
+function lostVariables(
+  { loaded, former = [] }: VariablesInput,
+  found: readonly Finding[],
+): Finding[] {
+  return loaded.unset
+    .filter(
+      (name) => former.includes(name) && !found.some(({ Name }) => Name.endsWith(` $${name}`)),
+    )
+    .map((name) => ({
+      Kind: 'value-lost',
+      Name: `$${name}`,
+      Text: `the variable ${name} had a value in the last deployment, and is not set any more`,
+      Remedy: `Set it in an --env-file, or write \${${name}:-} if it may be empty`,
+    }));
+}
+
 export function missingValues(input: VariablesInput): Finding[] {
   const findings = [
     ...Object.keys(input.loaded.project.services).flatMap((key) => ofService(input, key)),
     ...(['volume', 'secret', 'config'] as const).flatMap((kind) => ofObjects(input, kind)),
   ];
-  return [...new Map(findings.map((finding) => [finding.Name, finding])).values()];
+  const distinct = new Map(findings.map((finding) => [finding.Name, finding]));
+  return [...distinct.values(), ...lostVariables(input, findings)];
 }
 
 /** The values that run as an env file writes them, which is now read in Compose's format. */

@@ -2,8 +2,9 @@
  * Deploys a stack: checks and plans all changes, builds images, makes the changes under one record,
  * and waits until every service of the files runs.
  */
-import { definedFields } from '#lib/objects';
+
 import { Exit } from '#lib/process/exit';
+import { capitalize } from '#lib/text/human';
 import { visible } from '#lib/text/visible';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { checkVersionName } from '#proto/model/revision/deployment';
@@ -14,9 +15,9 @@ import { type StackSpecs, stackSpecs } from '#services/compose/specs/stack-specs
 import { versionText } from '#services/service-spec/version-text';
 import type { DeployContext } from '../context.ts';
 import { isUnfinished } from '../history/deployments.ts';
-import { acceptOwnRollbacks, rollback } from '../history/rollback.ts';
+import { acceptOwnRollbacks } from '../history/rollback.ts';
 import { awaitTurn, errorText, type Intent, Run } from '../history/run.ts';
-import { noteWayBack, soundTarget } from '../history/way-back.ts';
+import { noteWayBack } from '../history/way-back.ts';
 import { editsOf, warnOfKeptEdits } from '../paths/edits.ts';
 import { planPaths } from '../paths/plan.ts';
 import { Review, refuseHarm } from '../plan/review.ts';
@@ -36,6 +37,7 @@ import { type Deployed, type DeployFlags, pullingServices } from './service-depl
 import type { StackSource } from './source.ts';
 import { applyStack } from './steps.ts';
 import { withSummary } from './summary.ts';
+import { undo } from './undo.ts';
 import { waitExcept, waitForStack } from './wait.ts';
 
 async function draftOf(
@@ -169,36 +171,14 @@ async function fail(
   if (error instanceof Exit || isConnectionLoss(error)) throw error;
   // This keeps the lease, so that no other deployment comes before the rollback.
   await run?.report('running', error);
-  const previous = past.deployments.findLast((one) => !(flags.isFromGit && isUnfinished(one)));
-  const sound = previous?.record?.State === 'failed' ? soundTarget(past, false) : undefined;
-  const to = sound ?? previous?.number;
   if (flags.rollbackOnFailure !== true || run === undefined) {
     await noteWayBack(context, stack, run !== undefined);
-  } else if (to === undefined) {
-    context.note(`Stack ${stack} has no earlier deployment to return to.\n`);
   } else {
     const ending = isRefusedAs(error, 'cancelled') ? 'was cancelled' : 'has failed';
-    const back = {
-      ...definedFields({
-        quiet: flags.quiet,
-        detach: flags.detach,
-        waitTimeout: flags.waitTimeout,
-      }),
-      to: String(to),
-      prune: true,
-      keepProtections: true,
-      yes: true,
-      sick: health.sick,
-      message: `deployment ${run.number} ${ending}`,
-      loginHeaders: flags.withRegistryAuth === true ? source.loginHeaders : undefined,
-    };
-    context.journal?.write(`Deployment ${run.number} ${ending}: ${visible(errorText(error))}\n`);
-    await rollback(context, stack, back).catch(async (cause: unknown) => {
-      if (cause instanceof Exit) throw cause;
-      context.note(`The rollback has failed, too: ${visible(errorText(cause))}\n`);
-      context.onLeftOver?.('its rollback has failed, too');
-      await noteWayBack(context, stack, true);
-    });
+    const message = `deployment ${run.number} ${ending}`;
+    context.journal?.write(`${capitalize(message)}: ${visible(errorText(error))}\n`);
+    const { loginHeaders } = source;
+    await undo(context, { stack, past, flags, message, loginHeaders, sick: health.sick });
   }
   throw error;
 }
@@ -221,6 +201,8 @@ export interface DeployResult {
   readonly after: number;
   /** Whether the same files can get other images later. */
   readonly pulls: boolean;
+  /** The names of the variables that the files use, and that have a value. */
+  readonly variables: readonly string[];
 }
 
 export async function deployStack(
@@ -240,7 +222,8 @@ export async function deployStack(
   const draft = await draftOf(plain, stack, source, flags);
   const work = await planImages(plain, stack, source, flags);
   await awaitRemovals(plain, draft.specs);
-  const result = { after: 0, pulls: pullingServices(stack, source).length > 0 };
+  const pulls = pullingServices(stack, source).length > 0;
+  const result = { after: 0, pulls, variables: [...(source.variables?.given ?? [])] };
   if (flags.dryRun === true) {
     await showPlan(plain, { ...draft, ownImages: await work.finish() }, new Review(plain, flags));
     return result;

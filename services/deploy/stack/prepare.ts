@@ -6,7 +6,7 @@ import type { Api } from '#services/client/api';
 import type { Loaded } from '#services/compose/load';
 import { withRouteSecrets } from '#services/compose/specs/route-secrets';
 import type { DeployContext, Step } from '../context.ts';
-import { readPast } from '../history/past.ts';
+import { readPast, wholeHistory } from '../history/past.ts';
 import { editsOf, lostEdits } from '../paths/edits.ts';
 import { rememberedChoice, withPathLabels } from '../paths/labels.ts';
 import type { PathPlan } from '../paths/plan.ts';
@@ -83,9 +83,13 @@ async function doubtsOf(context: DeployContext, prepared: Prepared): Promise<Fin
   const before = past.services.map(({ service }) => service.Spec);
   const last = past.records?.findLast(({ State }) => State === 'succeeded');
   const followsPerson = flags.isFromGit === true && !isGitActor(last?.Actor ?? '');
+  const lastPush = wholeHistory(past).findLast(
+    ({ record }) => record?.State === 'succeeded' && !record.Restored,
+  );
   const findings = missingValues({
     ...{ stack, loaded, before, wanted: specs.services, unread: variables?.unread },
     hadVariables: variables?.hasEnvFiles === true || followsPerson,
+    former: flags.isFromGit ? lastPush?.record?.Variables : undefined,
     changedSecrets: steps
       .filter(({ Action, Kind }) => Action === 'update' && Kind === 'secret')
       .map(({ Name }) => Name),

@@ -109,10 +109,11 @@ async function load(
     envFile.map((name) => textFile(read, name)),
     findings,
   );
-  const missing = new Set<string>();
+  const [missing, given] = [new Set<string>(), new Set<string>()];
   const variable: Lookup = (name) => {
     const value = lookup(name);
     if (value === undefined) missing.add(name);
+    else if (value !== '') given.add(name);
     return value;
   };
   const named = (): string[] => (variable('COMPOSE_PROFILES') ?? '').split(',');
@@ -129,6 +130,7 @@ async function load(
   const isUnread = !hasEnvFiles && existsSync(path) && statSync(path).isFile();
   const variables: VariableOrigin = {
     hasEnvFiles,
+    given,
     ...(isUnread && { unread: { path, values: readDotEnv(context, decrypt, path, findings) } }),
   };
   try {

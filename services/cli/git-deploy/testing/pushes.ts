@@ -30,6 +30,7 @@ export class Pushes {
   builds = 0;
   /** The services whose new tasks fail. */
   failing: readonly string[] = [];
+  envFiles: readonly string[] = [];
   dockerConfig = '';
   commit = '';
   #ids = 0;
@@ -157,7 +158,10 @@ export class Pushes {
     const { backend, socketPath } = site.api;
     const { store, control } = backend;
     await this.run(`stack sync -d shop ${flags}`.trim());
-    const { id, actor, push } = must(openPush(store.view, 'shop'), 'the commit is to be deployed');
+    const { id, actor, push, number } = must(
+      openPush(store.view, 'shop'),
+      'the commit is to be deployed',
+    );
     const calls = Object.entries(control).map(([name, call]) => [
       name,
       (request: Loose) => call(request, { actor }),
@@ -172,13 +176,18 @@ export class Pushes {
       },
     };
     const directory = this.#directory;
-    const spec = GitSpec.create({ composeFiles: [join(directory, 'compose.yml')], build: true });
+    const spec = GitSpec.create({
+      composeFiles: [join(directory, 'compose.yml')],
+      build: true,
+      envFiles: this.envFiles.map((name) => join(directory, name)),
+    });
     const order = {
       stack: 'shop',
       id,
       spec,
       commit,
       accepted: push?.accepted ?? [],
+      isUndo: number > 0,
       ageKey: '',
       dockerConfig,
     };
