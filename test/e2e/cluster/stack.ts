@@ -128,7 +128,7 @@ export function stack(): void {
     const web = { image: 'whoami:1', depends_on: needs };
     await writeFile(file, JSON.stringify({ services: { migrate, web } }));
     t.after(() => lab.shoal('m1', 'stack', 'rm', '--detach=false', 'broken'));
-    for (const output of [/Creating service/, /^$/]) {
+    for (const output of [/Creating service/, /^Updating service broken_migrate .*\n$/]) {
       const words = ['stack', 'deploy', '--resolve-image=never', '-c', file, 'broken'];
       const { code, stdout, stderr } = await lab.shoal('m1', ...words);
       assert.equal(code, 1, stderr);
