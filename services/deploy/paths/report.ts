@@ -61,7 +61,8 @@ function fateOf(outcome: Outcome, path: CarriedPath): string {
   if (home.kind === 'archive') return `read-only on every node (${content ?? 'no files'})`;
   const volume = `${home.subpath === '' ? '' : 'in '}volume ${outcome.volumeName(home.key)}`;
   const unfit = outcome.layout.unfit.get(source);
-  if (unfit !== undefined) return `${volume}, which keeps its data; your copy ${unfit}`;
+  if (unfit !== undefined)
+    return `${volume}, which keeps its data and takes no edits; your copy ${unfit}`;
   const silent = copiesOf(outcome, path).find(({ state }) => state === undefined);
   if (silent !== undefined && content !== undefined) {
     return `${volume}, which may not take your edits: ${silent.hostname} has not said whether it has data`;
@@ -116,7 +117,7 @@ function unfitPaths(outcome: Outcome): Finding[] {
     if (hasData(outcome, path) && (path.kind !== 'missing' || subpath === '')) {
       if (!outcome.editedKeys.includes(key)) return [];
       const Name = outcome.volumeName(key);
-      const Text = `your edit of ${given} does not reach volume ${Name}, because the path ${reason}`;
+      const Text = `${given} has changed, and no deployment brings that to volume ${Name}, because the path ${reason}`;
       const Remedy = `If the volume should have your copy in place of its own files, scale its services to 0 and run "${restore}". Then deploy without --strict, and accept this warning once`;
       return [{ Kind: 'edit-kept', Name, Text, Remedy }];
     }

@@ -42,11 +42,39 @@ function missingCopies(now: Comparison, spec: ServiceSpecJson, mount: DataMount)
   if (lacking.length === 0) return [];
   const nodes = lacking.map(({ Description }) => Description.Hostname).join(', ');
   const Text = `service ${spec.Name} cannot run on ${nodes}, where volume ${mount.source} is missing`;
-  const Remedy = `Copy the path to each of them with "shoal volume restore --node NODE ${mount.source}"`;
+  const Remedy = `Copy the path to each of them with "tar -C FOLDER -c . | shoal volume restore --node NODE ${mount.source}"`;
   return [{ Kind: 'volume-missing', Name: spec.Name, Text, Remedy }];
 }
 
+function isGlobal({ Mode }: ServiceSpecJson): boolean {
+  return (Mode?.Global ?? Mode?.GlobalJob) !== undefined;
+}
+
+/** A global service has its own volume on each node, but a carried path stands for one folder. */
+function globalFinding(now: Comparison, spec: ServiceSpecJson, mount: DataMount): Finding[] {
+  const entry = volumeEntriesOf(spec).find(({ volume }) => volume === mount.source);
+  if (entry === undefined || mount.isExempt || !mount.isLocal) return [];
+  const sharers = (all: readonly ServiceSpecJson[]): ServiceSpecJson[] =>
+    all.filter((one) => dataMounts(one).some(({ source }) => source === mount.source));
+  const before = sharers(now.before);
+  const wasGlobal = before.some((old) => old.Name === spec.Name && isGlobal(old));
+  if (entry.fingerprint && !mount.writes) return wasGlobal ? [] : missingCopies(now, spec, mount);
+  const other = sharers(now.wanted).find(
+    (one) => !isGlobal(one) && !(wasGlobal && named(before, one.Name)),
+  );
+  if (other === undefined || nodesFor(now, spec).length < 2) return [];
+  return [
+    {
+      Kind: 'data-split',
+      Name: spec.Name,
+      Text: `service ${spec.Name} is global, and sees the files of ${other.Name} in volume ${mount.source} on only one node`,
+      Remedy: `Make it a replicated service. ${exemption(mount)}`,
+    },
+  ];
+}
+
 function placementFinding(now: Comparison, spec: ServiceSpecJson, mount: DataMount): Finding[] {
+  if (isGlobal(spec)) return globalFinding(now, spec, mount);
   const { Name } = spec;
   const { data, kind } = mount;
   const old = predecessorOf(now, spec);

@@ -191,7 +191,7 @@ describe('stack deploy with relative paths', () => {
     // Only the volume shows that the stack carries its paths.
     assert.match(
       (await deploy('--strict')).out,
-      /s_path.data, which keeps its data; your copy has/,
+      /s_path.data, which keeps its data and takes no edits; your copy has/,
     );
   });
 
@@ -202,7 +202,7 @@ describe('stack deploy with relative paths', () => {
     write({ 'data/rows': Buffer.alloc(8_000_001, 1) });
     assert.match(
       (await deploy('--strict')).err,
-      /your edit of .\/data does not reach.*\n.*--node (?!NODE)\w+ --force.*Then deploy/,
+      /.\/data has changed, and no deployment brings.*\n.*--node (?!NODE)\w+ --force.*Then deploy/,
     );
     await deploy();
     const before = version();
@@ -218,6 +218,17 @@ describe('stack deploy with relative paths', () => {
     write({ 'compose.yml': file, 'data/rows': Buffer.alloc(8_000_001) });
     await setVolumes([{ name: 's_path.data' }]);
     assert.match((await deploy()).err, /s_path.data is missing.\n.*volume restore/);
+  });
+
+  test('a global service shares a data folder, or lacks copies → a finding, once', async () => {
+    const global = 'g: {image: a, volumes: ["./data:/d:ro"], deploy: {mode: global}}';
+    write({ 'compose.yml': `services: {${global}, db: {image: b, volumes: ["./data:/data"]}}` });
+    assert.match((await deploy('--carry-paths')).err, /s_g is global, and sees the files of s_db/);
+    assert.equal((await deploy('--strict')).code, 0);
+    write({ 'compose.yml': `services: {${global.replace('g', 'h')}}` });
+    write({ 'data/rows': Buffer.alloc(8_000_001) });
+    await setVolumes([{ name: 's_path.data' }]);
+    assert.match((await deploy('--prune')).err, /s_h cannot run on \w+, where volume s_path.data/);
   });
 
   test('a node has not reported a volume above the path → the path lies in it', async () => {
