@@ -233,7 +233,7 @@ export function cancelDeployments(
     const message =
       running.length === 0
         ? `nothing was cancelled: stack ${stack} has no ${id && 'such '}deployment under way`
-        : `stack ${stack} is being rolled back, which cannot be cancelled: another rollback takes over`;
+        : `stack ${stack} is being rolled back, which cannot be cancelled: wait, or roll back to another deployment`;
     throw new ShoalError('failed_precondition', message);
   }
   const why = { ending: Ending.CANCELLED, error: `${tx.actor} has cancelled the deployment` };

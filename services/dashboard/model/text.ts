@@ -11,8 +11,9 @@ export function counted(count: number, noun: string): string {
   return `${numberText(count)} ${noun}${count === 1 ? '' : 's'}`;
 }
 
+/** A first word that is a name or a path, such as `user:ann`, stays as it is. */
 export function capitalized(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
+  return /^\S*[:/._]\w/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 const byteUnits = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];

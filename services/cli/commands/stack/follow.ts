@@ -83,9 +83,10 @@ async function report(context: Context, stack: string, before?: FollowedStackJso
     throw new Error(`commit ${commit} is refused, and nothing was changed:\n${losses}${advice}`);
   }
   if (State === 'overridden') {
-    throw new Error(
-      `commit ${commit} is overridden: ${visible(followed.Error)}. That holds until the next commit or "shoal stack ${followed.Retryable ? 'sync' : 'follow'}"`,
-    );
+    const next = followed.Retryable
+      ? 'To deploy it after all, run "shoal stack sync", which may ask for --accept'
+      : 'That holds until the next commit or "shoal stack follow"';
+    throw new Error(`commit ${commit} is overridden: ${visible(followed.Error)}. ${next}`);
   }
   if (State === 'failed')
     throw new Error(`commit ${commit} has failed: ${visible(followed.Error)}`);

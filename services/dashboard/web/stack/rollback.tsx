@@ -41,9 +41,6 @@ function Course({ stack, to }: Target): VNode {
           }}
         />
       )}
-      <Notice tone="warn">
-        {history.some(isUnderWay) && 'This ends the deployment that is under way.'}
-      </Notice>
       {followed && (
         <p>
           Also run <code>git revert</code> in the repository, or a later commit can bring back what
@@ -81,6 +78,7 @@ function RollbackDialog({ stack, to: offered, onClose }: Target & Closable): VNo
   const { value, error } = useLoad((url) => post<RollbackPlanJson>(url), `${path}/plan?${query}`, [
     attempts,
   ]);
+  const endsOther = Boolean(value?.Steps.length) && stack.history.some(isUnderWay);
   const run = async (): Promise<Warnings> => {
     await post(`${path}?${query}&plan=${value?.ID}`).finally(() => setAttempts(attempts + 1));
     location.assign(href('stacks', stack.name, 'deployments'));
@@ -97,6 +95,7 @@ function RollbackDialog({ stack, to: offered, onClose }: Target & Closable): VNo
       run={run}
     >
       <Course stack={stack} to={to} />
+      <Notice tone="warn">{endsOther && 'This ends the deployment that is under way.'}</Notice>
       {value === undefined ? <Pending error={error} /> : <Plan plan={value} />}
       <details>
         <summary>Options</summary>

@@ -57,6 +57,7 @@ function run(
   if (program === 'sops' && status === sopsLacksKey) throw noKeyFits(source);
   const causes: Readonly<Record<string, string>> = {
     ENOENT: `install ${program} on ${source.checkout ? 'all managers' : 'this machine'}`,
+    EACCES: `${program} may not be run: install it in a directory that all users can read`,
     ETIMEDOUT: `${program} has not ended in ${decryptMsMax / 1000} s`,
     ENOBUFS: `it has more than ${textFileBytesMax} bytes`,
   };
