@@ -18,6 +18,7 @@ import { followedStacks } from '#proto/model/git/followed';
 import { problemRecords } from '#proto/model/problems';
 import { judgeAlerts } from './alerts.ts';
 import { judgeBackups } from './backups.ts';
+import { judgeRoots } from './certificates.ts';
 import { judgeDrains } from './drains.ts';
 import { judgeFloating } from './floating.ts';
 import { judgeFollowedStacks } from './git.ts';
@@ -226,6 +227,7 @@ export class ProblemKeeper extends ReconcileLoop {
       judgeAlerts(view),
       judgeFollowedStacks(view),
       judgeUsers(view, nowMs),
+      judgeRoots(view, nowMs),
     ].flat();
     const symptoms = withFaultsAsRoots(view, found, nowMs);
     const stored = problemRecords.all(store.view);

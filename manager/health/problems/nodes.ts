@@ -1,7 +1,5 @@
 /** Judges the nodes and the majority of managers. Pure. */
 
-import { unlessInvalid } from '#lib/errors';
-import { certificateInfo, type Validity } from '#lib/tls/certificate';
 import { type Hint, hint } from '#manager/health/explain/finding';
 import { nodeCertificateExpiryMs } from '#manager/nodes/ca/cluster-signer';
 import { restartMsOf } from '#manager/nodes/dispatcher/node-writes';
@@ -17,8 +15,8 @@ import { gatewayClaims, nodeClashes } from '#proto/model/node/claims';
 import { clashKind } from '#proto/model/node/clashes';
 import { isDrainedForReboot, isRebooting } from '#proto/model/node/reboot';
 import { problemRecords } from '#proto/model/problems';
-import { rfc3339, timestampOfMs } from '#proto/model/time';
 import { isDrained } from '#proto/model/volumes/drain';
+import { judgeCertificate } from './certificates.ts';
 import { diskFaultOf, judgeConditions } from './conditions.ts';
 import type { Unsteadiness } from './losses.ts';
 import { judgePaths, type PathFacts } from './paths.ts';
@@ -56,8 +54,6 @@ export const plannedRebootMs = 15 * minuteMs;
 export const announcedStopMs = 5 * minuteMs;
 /** A new manager needs time to receive a large state. */
 const promotionMs = 2 * minuteMs;
-/** A node renews its certificate after at most 80% of its life. */
-const certificateLeftMin = 0.1;
 
 /** A user has emptied the worker and turned it off. Managers are often drained for good. */
 export function isRetired(node: Node): boolean {
@@ -177,33 +173,6 @@ function judgePresence(facts: NodeFacts, node: Node, isUnreachable: boolean): Sy
   if (verdict !== undefined) return [symptom(id, ofNode(node), verdict)];
   const isKnown = node.status?.state === NodeStatusState.READY;
   return isKnown ? [] : [undecided(id)];
-}
-
-const validities = new WeakMap<Uint8Array, Validity | undefined>();
-
-function judgeCertificate(node: Node, expiryMs: number, nowMs: number): Symptom[] {
-  const pem = node.certificate?.certificate;
-  if (pem === undefined || pem.length === 0) return [];
-  if (!validities.has(pem)) {
-    validities.set(
-      pem,
-      unlessInvalid(() => certificateInfo(Buffer.from(pem).toString())),
-    );
-  }
-  const { notBeforeMs = 0, notAfterMs = Number.POSITIVE_INFINITY } = validities.get(pem) ?? {};
-  // A manager's certificate begins with the root, so its dates overstate its lifetime.
-  const lifetimeMs = Math.min(expiryMs, notAfterMs - notBeforeMs);
-  if (notAfterMs - nowMs >= certificateLeftMin * lifetimeMs) return [];
-  const when = `${notAfterMs < nowMs ? 'expired' : 'expires'} at ${rfc3339(timestampOfMs(notAfterMs))}`;
-  return [
-    symptom(`certificate/${node.id}`, ofNode(node), {
-      kind: 'node-certificate',
-      severity: WARNING,
-      cause: `has not renewed its certificate, which ${when}`,
-      hints: [hint('On that node, run', 'doctor')],
-      rootId: ids.node(node.id),
-    }),
-  ];
 }
 
 function judgeMajority(voters: readonly Voter[]): Symptom[] {

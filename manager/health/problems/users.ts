@@ -3,7 +3,7 @@ import { hint } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
 import { ProblemSeverity, type User } from '#proto/gen/swarm';
 import { userOf, users } from '#proto/model/access/users';
-import { rfc3339, timestampOfMs } from '#proto/model/time';
+import { endText } from './certificates.ts';
 import { type Symptom, symptom, theSwarm } from './symptom.ts';
 
 /** The problem begins this long before the end. As long after it, the user is taken to have left. */
@@ -17,12 +17,11 @@ export function judgeUser({ id, spec, certificates, createdAtMs }: User, nowMs: 
   const { issuedAtMs, expiresAtMs } = last;
   const isShort = expiresAtMs - (issuedAtMs || createdAtMs) < lifetimeMsMin;
   if (isShort || Math.abs(expiresAtMs - nowMs) > noticeMs) return [];
-  const when = `${expiresAtMs < nowMs ? 'expired' : 'expires'} at ${rfc3339(timestampOfMs(expiresAtMs))}`;
   return [
     symptom(`user-certificate/${id}`, theSwarm, {
       kind: 'user-certificate',
       severity: ProblemSeverity.WARNING,
-      cause: `the certificate of user ${spec.name} ${when}`,
+      cause: `the certificate of user ${spec.name} ${endText(expiresAtMs, nowMs)}`,
       hints: [hint('Remove the user, or hand out a new certificate', 'user', 'renew', spec.name)],
     }),
   ];
