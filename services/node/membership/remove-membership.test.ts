@@ -11,6 +11,8 @@ import { ModelProxy } from '#machine/edge/testing/model-proxy';
 import { ModelFloating } from '#machine/floating/testing/model-floating';
 import { FakeRuntime } from '#machine/runtime/testing/fake';
 import { LocalVolumes } from '#machine/volumes/volumes';
+import { taskIdLabel } from '#proto/model/task-name';
+import { makeContainer } from '#services/api/testing/objects';
 import { NodeLock } from '../lock/node-lock.ts';
 import { pathsOf } from '../paths.ts';
 import { removeSwarm } from './remove-membership.ts';
@@ -53,6 +55,17 @@ test('node: leaves with a damaged task file, then loses power → only standalon
     memory.powerCut(seededRandom(seed));
     assert.deepEqual(memory.paths(), ['/data/containers/own/hosts']);
   }
+});
+
+test('node: leaves → the anonymous volumes of its tasks go, and named ones stay', async () => {
+  const { machine, deps } = setUp();
+  const { runtime, volumes } = machine;
+  runtime.addContainers(makeContainer('c1', 'web.1', { labels: { [taskIdLabel]: 't1' } }));
+  await volumes.create({ name: 'anonymous', labels: {}, options: {}, ownerTaskId: 't1' });
+  await volumes.create({ name: 'named', labels: {}, options: {}, ownerTaskId: '' });
+  await removeSwarm(paths, deps, false);
+  const names = (await volumes.list()).map(({ name }) => name);
+  assert.deepEqual(names, ['named']);
 });
 
 test('node: leaves while containerd is away → fails and keeps its state, unless it may go on', async (t) => {

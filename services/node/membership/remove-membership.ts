@@ -25,7 +25,7 @@ function unfinishedLeave(what: string, error: unknown): ShoalError {
 }
 
 /**
- * Removes the containers of the swarm's tasks and their files in /etc, which a task may also have
+ * Removes the swarm's containers, their anonymous volumes, and the files in /etc that a task may have
  * without a container. After a failure it tries the others, and then rejects with `unavailable`.
  */
 async function removeTaskContainers(machine: RemoveSwarmDeps['machine']): Promise<void> {
@@ -37,7 +37,10 @@ async function removeTaskContainers(machine: RemoveSwarmDeps['machine']): Promis
   };
   const containers = await runtime.containers.list().catch(failed);
   const ours = containers.filter((container) => taskIdLabel in container.labels);
-  for (const { id } of ours) await runtime.containers.remove(id).catch(failed);
+  for (const { id, labels } of ours) {
+    const removeFiles = (): Promise<void> => taskFiles.remove(labels[taskIdLabel] ?? '', id);
+    await runtime.containers.remove(id).then(removeFiles).catch(failed);
+  }
   await taskFiles.removeStrays((id) => standalone.has(id)).catch(failed);
   if (failures.length === 0) return;
   throw unfinishedLeave('containers of the swarm may still run', failures[0]);
@@ -86,7 +89,7 @@ export interface RemoveSwarmDeps extends RemoveMembershipDeps {
       readonly runtime: Runtime;
       readonly edgeProxy: Pick<EdgeProxy, 'apply'>;
       readonly floating: Pick<FloatingHost, 'apply'>;
-      readonly taskFiles: Pick<TaskFiles, 'removeStrays'>;
+      readonly taskFiles: Pick<TaskFiles, 'remove' | 'removeStrays'>;
       readonly volumeWork: { releaseAll(): Promise<void> };
       readonly imageGate: { leave(): Promise<void> };
       readonly standalone: { has(id: string): boolean };
