@@ -14,6 +14,8 @@ import type { Problem } from '#proto/gen/swarm';
 import { type UpdateServiceRequest, WeightedPeer } from '#proto/gen/swarm';
 import { systemActor } from '#proto/model/events/actor';
 import { planOneOffTask } from './control/one-off.ts';
+import { imageBackups } from './data/backups/images/restore.ts';
+import type { ImageAccess } from './data/backups/images/types.ts';
 import { BackupKeeper } from './data/backups/keeper.ts';
 import { VolumeChores } from './data/volumes/chores/chores.ts';
 import { Drainer } from './data/volumes/drain/drainer.ts';
@@ -49,7 +51,7 @@ import { Attachments } from './tasks/attachments/attachments.ts';
 import { Autoscaler } from './tasks/autoscale/autoscaler.ts';
 import { JobSchedules } from './tasks/cron/job-schedules.ts';
 import type { SpareGrant } from './tasks/images/access.ts';
-import { SpareKeeper } from './tasks/images/spare-keeper.ts';
+import { type ImageBackups, SpareKeeper } from './tasks/images/spare-keeper.ts';
 import { Orchestrator } from './tasks/orchestrator/orchestrator.ts';
 import { settleLostTasks } from './tasks/orchestrator/restart/returned-node.ts';
 import { Judge } from './tasks/releases/judge.ts';
@@ -90,6 +92,7 @@ export interface LeaderDeps
   /** Absent where no backups can be made. */
   readonly repositories?: Repositories | undefined;
   readonly backUpState?: BackUpState | undefined;
+  readonly imageAccess?: ImageAccess | undefined;
   /** `UpdateService` of the control API, in the name of the store's actor. */
   updateServiceIn(store: Store, request: UpdateServiceRequest): Promise<unknown>;
 }
@@ -143,6 +146,10 @@ function backupKeeperOf(deps: LeaderDeps): BackupKeeper | undefined {
   return repositories && backUpState && new BackupKeeper({ ...deps, repositories, backUpState });
 }
 
+function imageBackupsOf(deps: LeaderDeps): ImageBackups | undefined {
+  return deps.imageAccess && imageBackups(deps.imageAccess, deps);
+}
+
 function alerterOf(nodeId: string, deps: LeaderDeps): Alerter | undefined {
   const { alertNetwork: network, raft, clock } = deps;
   const confirm = (signal: AbortSignal): Promise<void> =>
@@ -167,6 +174,7 @@ function volumeDepsOf(
       return repositories.forNodes(access, store.view.cluster.all()[0]?.id ?? '', signal);
     },
     targetIsFree: async (target, signal) => backups?.targetIsFree(target, signal),
+    stateIsSaved: async (target, signal) => backups?.stateIsSaved(target, signal),
     copy: (pass, signal, onProgress) =>
       copyPass(pass, { store, clock, agentOf }, signal, onProgress),
   };
@@ -244,7 +252,7 @@ export class Leader {
       new Autoscaler({ ...as('autoscaler'), agentOf, fetch, traffic: this.edge }),
       new Judge({ ...as('judge'), fetch, traffic: this.edge }),
       ...followerOf(deps),
-      new SpareKeeper({ ...deps, agentOf }),
+      new SpareKeeper({ ...deps, agentOf, backups: imageBackupsOf(deps) }),
       new LeaderLoop(new Rebalancer(deps), as('rebalancer')),
       new LeaderLoop(new AddressMover({ ...deps, planOneOffTask }), as('address')),
       new LeaderLoop(new RoleRecorder({ ...deps.raft.status(), nodeId }, deps), as('roles')),

@@ -46,6 +46,7 @@ import { joinsHandlers } from './control/node/withdrawal.ts';
 import { taskMemoryBytes } from './control/service/capacity.ts';
 import { updateService } from './control/service/update.ts';
 import type { ControlDeps } from './control/types.ts';
+import type { ImageFiles } from './data/backups/images/types.ts';
 import { keptFromPrune } from './data/volumes/guard.ts';
 import { Leader, type LeaderDeps } from './leader.ts';
 import { delegate, notLeader } from './leader-only.ts';
@@ -85,6 +86,8 @@ export type ManagerDeps = Omit<RaftDeps, 'stateMachine'> &
     notifyOwnAgent(notice: CallNotice): void;
     /** The images of its own node, which need no relay. */
     readonly ownImages: NodeImages;
+    /** Absent where no backups can be made. */
+    readonly imageFiles?: ImageFiles | undefined;
   };
 
 export class Manager {
@@ -365,8 +368,14 @@ export class Manager {
 
   #makeLeader(): Leader {
     this.#deps.log.info('this manager leads the swarm', { term: this.raft.status().term });
+    const { imageFiles: files } = this.#deps;
     const deps = {
       ...this.#deps,
+      imageAccess: files && {
+        files,
+        locate: (reference: string) => this.#images.resolve(reference),
+        holderOf: (nodeId: string) => this.#imagesOf(nodeId),
+      },
       store: this.store,
       raft: this.raft,
       releases: this.#releases,

@@ -99,7 +99,8 @@ export class ImageCopier {
       return this.locate(copy, avoided);
     };
     const source = new NodeSource(copy, location, { ...this.#deps, relocate });
-    const from = { source, isImported: location.image?.isImported === true };
+    const imported = copy.isBuilt ? 'deployment' : 'import';
+    const from = { source, origin: location.image?.isImported ? imported : 'registry' } as const;
     try {
       const onProgress = this.#progressOf(copy, source);
       const image = await images.pull(name, undefined, copy.signal, onProgress, { from });

@@ -1,10 +1,12 @@
 /**
  * Gets an image that this node lacks: from its registry, or else from another node. The registry
- * comes first, because it alone defines its tags and because copies load the managers.
+ * comes first, because it alone defines its tags and because copies load the managers. For an image
+ * that a deployment has built, the nodes come first.
  */
 import { type Clock, within } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { deferred, withEither } from '#lib/signal';
+import { repositoryOf } from '#machine/images/match';
 import type { RegistryAuth } from '#machine/images/registry-client/credentials';
 import type { ImageInfo, Images } from '#machine/images/types';
 import type { ImageLocation } from '#proto/gen/shoal';
@@ -29,6 +31,11 @@ const idPattern = /^(?:sha256:[0-9a-f]+|[0-9a-f]{12,64})$/;
 
 const isPinned = ({ reference }: Copy): boolean => reference.includes('@');
 
+/** A name without a registry or an account stands for Docker Hub's own images. */
+function mayBePushed(reference: string): boolean {
+  return !repositoryOf(reference).startsWith('docker.io/library/');
+}
+
 /** Throws the error of the registry if no node has the image. */
 export async function fetchMissingImage(
   wanted: Copy & { readonly stack: string },
@@ -40,6 +47,12 @@ export async function fetchMissingImage(
   const pull = (until: AbortSignal, onProgress?: () => void): Promise<ImageInfo> =>
     images.pull(reference, auth, until, onProgress, { stack });
   if (idPattern.test(reference)) return pull(signal);
+  if (wanted.isBuilt) {
+    const location = await copier.locate(wanted, [], silentNodeWaitMs);
+    if (location !== undefined) return copier.copy(wanted, location);
+    if (mayBePushed(reference)) return pull(signal);
+    throw new ShoalError('not_found', `no node has the built image ${reference}`);
+  }
   let search: Promise<ImageLocation | undefined> | undefined;
   const locate = (): Promise<ImageLocation | undefined> => {
     // Only the doubts of the last search belong into the error.

@@ -38,7 +38,7 @@ function bench(): {
     pulls,
     pull: (image, mountedImages, bindSources = []) =>
       calls.pullTaskImages(
-        { taskId: 't', image, mountedImages, registryAuth, bindSources, stack: '' },
+        { taskId: 't', image, mountedImages, registryAuth, bindSources, stack: '', isBuilt: false },
         context,
       ),
   };

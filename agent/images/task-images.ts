@@ -39,7 +39,8 @@ export function taskImageCalls(
       const waiter = { taskId, stack: request.stack, signal, onStatus: (): void => {} };
       for (const name of [image, ...mountedImages]) {
         const login = name === image || isSameRegistry(name, image) ? auth : undefined;
-        const found = await puller.ensure(name, login, waiter);
+        const isBuilt = name === image && request.isBuilt;
+        const found = await puller.ensure(name, login, { ...waiter, isBuilt });
         await deps.imageGate.admit(name, found, { ...waiter, login });
       }
       return {};

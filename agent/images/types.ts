@@ -10,6 +10,8 @@ import type {
 export interface WantedImage {
   /** As in the spec of the task. */
   readonly reference: string;
+  /** Whether a deployment has built it. */
+  readonly isBuilt?: boolean | undefined;
   /** The managers want a task that should run, and the tasks that wait for a copy come and go. */
   taskId(): string;
 }

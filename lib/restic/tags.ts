@@ -6,6 +6,9 @@ export const snapshotHost = 'shoal';
 /** The only file in a snapshot of the cluster's state. */
 export const stateFileName = 'cluster.backup';
 
+/** In place of a volume's id, for blobs of images. Versions before 0.6.0 ignore such snapshots. */
+export const imagesSeries = 'images';
+
 const stateTag = 'state';
 /** The volume had files with holes. */
 const holesTag = 'holes';
@@ -30,8 +33,9 @@ export function seriesTags({
   lineage,
   volumeId,
 }: Pick<Snapshot, 'clusterId' | 'lineage' | 'volumeId'>): string[] {
+  const ofData = volumeId === imagesSeries ? imagesSeries : tag('volume-id', volumeId);
   return [
-    volumeId === '' ? stateTag : tag('volume-id', volumeId),
+    volumeId === '' ? stateTag : ofData,
     tag('cluster', clusterId),
     tag('lineage', lineage || firstLineage),
   ];
@@ -67,7 +71,8 @@ export function storedSnapshotOf(entry: unknown): StoredSnapshot | undefined {
     return undefined;
   if (hostname !== snapshotHost || !Array.isArray(list)) return undefined;
   const tags = list.map(String);
-  const [clusterId, volumeId] = [valueIn(tags, 'cluster'), valueIn(tags, 'volume-id')];
+  const clusterId = valueIn(tags, 'cluster');
+  const volumeId = tags.includes(imagesSeries) ? imagesSeries : valueIn(tags, 'volume-id');
   if (clusterId === '' || tags.includes(stateTag) === (volumeId !== '')) return undefined;
   const [lineage, bytes] = [valueIn(tags, 'lineage'), valueIn(tags, 'bytes')];
   const snapshot: Snapshot = {

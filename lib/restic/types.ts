@@ -28,7 +28,7 @@ export interface Repository {
 /** What the tags of a snapshot say. */
 export interface SnapshotLabels {
   readonly clusterId: string;
-  /** Both are empty for the state of the cluster. */
+  /** Both are empty for the state of the cluster. For images, the id is `imagesSeries`. */
   readonly volumeId: string;
   readonly volumeName: string;
   /** Of the node that had the data. */

@@ -76,7 +76,8 @@ export async function runBuild(build: Build): Promise<Omit<BuiltImage, 'release'
       if ((await images.find(digest)) === undefined) {
         await buildah.push(id, await endpoint(), signal);
       }
-      for (const tag of tags) await images.tag(digest, tag);
+      const origin = request.isForDeployment ? 'deployment' : undefined;
+      for (const tag of tags) await images.tag(digest, tag, origin);
     },
     withFiles: (work, signal) => buildah.withFiles(id, work, signal),
   };

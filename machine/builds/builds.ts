@@ -50,6 +50,8 @@ export interface CacheUsage {
 }
 
 export class Builds {
+  /** Set by the daemon. Builds in close succession leave no other time to prune the cache. */
+  beforeBuild?: (signal: AbortSignal) => Promise<void>;
   readonly #options: BuildsOptions;
   readonly #deps: BuildsDeps & BuildDeps;
   readonly #cache: BuildCache;
@@ -95,6 +97,7 @@ export class Builds {
   /** Builds an image without giving it to the node. The caller must release it. */
   async prepare(request: BuildRequest, report: Report, signal: AbortSignal): Promise<BuiltImage> {
     await this.#buildah.requireVersion(signal);
+    await this.beforeBuild?.(signal);
     const workspace = new Workspace(this.#roots, newId(this.#deps.random));
     await this.#locked(async () => {
       this.#running++;

@@ -122,6 +122,8 @@ export interface BuildRequest {
   readonly client: BuildClient;
   /** Full names for the image. `Builds.prepare` leaves them to its caller. */
   readonly tags: readonly string[];
+  /** Whether the swarm owns the image. */
+  readonly isForDeployment?: boolean;
   /** The stage to build; empty for the last one. */
   readonly target: string;
   readonly args: ReadonlyMap<string, string>;

@@ -22,7 +22,7 @@ import { NamingTimes } from './naming-times.ts';
 import { type ImageConfig, parseImageConfig } from './registry-client/image-config.ts';
 import { type BlobDescriptor, mediaTypes, parseManifest } from './registry-client/manifest.ts';
 import { choosePlatform, type Platform, platformText } from './registry-client/platform.ts';
-import type { DamagedImage, ImageInfo, RemovedImage } from './types.ts';
+import type { DamagedImage, ImageInfo, ImageOrigin, RemovedImage } from './types.ts';
 
 /** The immutable data of an image: its digest determines all of it. */
 export interface ImageDetails {
@@ -45,6 +45,8 @@ const importedLabel = 'shoal/imported';
 const pulledLabel = 'shoal/pulled';
 /** Marks the imported images whose names a takeover has copied from a Docker Engine. */
 const takenOverLabel = 'shoal/taken-over';
+/** Marks the imported images that a deployment has built, and their copies. */
+const deploymentLabel = 'shoal/deployment';
 
 /** Adds the digest of the record's target, which is also set when `digest` is empty. */
 export interface LocalImage extends ImageInfo {
@@ -53,18 +55,12 @@ export interface LocalImage extends ImageInfo {
   readonly origin: ImageOrigin;
 }
 
-/**
- * `pull`: this node has pulled the image under this name. `registry`: a registry had its digest, as
- * for a copy from another node. `import`: no registry is known to have it. `takeover`: an import
- * that had this name in the node's Docker Engine.
- */
-export type ImageOrigin = 'pull' | 'registry' | 'import' | 'takeover';
-
 const originLabels: Readonly<Record<ImageOrigin, Readonly<Record<string, string>>>> = {
   pull: { [pulledLabel]: 'true' },
   registry: {},
   import: { [importedLabel]: 'true' },
   takeover: { [importedLabel]: 'true', [takenOverLabel]: 'true' },
+  deployment: { [importedLabel]: 'true', [deploymentLabel]: 'true' },
 };
 
 /** These errors are about the connection to containerd and say nothing about an image. */
@@ -85,6 +81,8 @@ export interface ImageStoreDeps {
 }
 
 export class ImageStore {
+  /** Set by the daemon. It is called when the node has got an image that a deployment has built. */
+  onBuilt?: () => void;
   readonly namingTimes: NamingTimes;
   readonly abandonedLeases: AbandonedLeases;
   readonly #options: ImageStoreOptions;
@@ -178,13 +176,11 @@ export class ImageStore {
     return this.#change(() => this.#put(name, target, origin));
   }
 
-  tag(reference: string, name: string): Promise<void> {
+  tag(reference: string, name: string, origin?: ImageOrigin): Promise<void> {
     return this.#change(async () => {
       const image = await this.require(reference);
       if ((await this.#get(name))?.configDigest === image.configDigest) return;
-      // Only the repository that the image came from is known to have its digest.
-      const isKnown = image.digest !== '' && repositoryOf(name) === repositoryOf(image.name);
-      await this.#put(name, image.target, isKnown ? 'registry' : 'import');
+      await this.#put(name, image.target, origin ?? originOfName(image, name));
     });
   }
 
@@ -213,14 +209,14 @@ export class ImageStore {
   }
 
   /**
-   * Removes an image with all its names, unless it was used within `idleMsMin` or has a record that
-   * was not pulled. Returns whether it did. A caller that has found an image has that long to use it.
+   * Removes an image with all its names, unless it was used within `idleMsMin` or has a record of
+   * another origin. Returns whether it did. A caller that has found an image has that long to use it.
    */
-  removeIfIdle(id: string, idleMsMin: number): Promise<boolean> {
+  removeIfIdle(id: string, origin: ImageOrigin, idleMsMin: number): Promise<boolean> {
     return this.#change(async () => {
       const records = (await this.list()).filter(({ configDigest }) => configDigest === id);
-      const isPulled = records.length > 0 && records.every(({ origin }) => origin === 'pull');
-      if (!isPulled || this.idleMs(id) < idleMsMin) return false;
+      const mayGo = records.length > 0 && records.every((record) => record.origin === origin);
+      if (!mayGo || this.idleMs(id) < idleMsMin) return false;
       this.#leavingId = id;
       try {
         for (const record of records) await this.delete(record.name, record === records.at(-1));
@@ -245,6 +241,7 @@ export class ImageStore {
     if (keep !== undefined) await this.#write(keep.name, keep.target, keep.origin);
     if (writes) await this.#write(name, target, origin);
     if (dropsId) await this.delete(id, false);
+    if (origin === 'deployment') this.onBuilt?.();
   }
 
   async #write(name: string, target: Descriptor, origin: ImageOrigin): Promise<void> {
@@ -289,7 +286,7 @@ export class ImageStore {
       const origin = originOf(image);
       return {
         name: image.name,
-        digest: origin === 'import' || origin === 'takeover' ? '' : digest,
+        digest: origin === 'pull' || origin === 'registry' ? digest : '',
         targetDigest: digest,
         target,
         origin,
@@ -367,7 +364,15 @@ export class ImageStore {
   }
 }
 
+/** A user's tag takes a built image from the swarm. Only the node names an image by its digest. */
+function originOfName({ name: known, digest, origin }: LocalImage, name: string): ImageOrigin {
+  if (origin === 'deployment' && name.includes('@')) return origin;
+  // Only the repository that the image came from is known to have its digest.
+  return digest !== '' && repositoryOf(name) === repositoryOf(known) ? 'registry' : 'import';
+}
+
 function originOf({ labels }: Image): ImageOrigin {
+  if (labels[deploymentLabel] !== undefined) return 'deployment';
   if (labels[takenOverLabel] !== undefined) return 'takeover';
   if (labels[importedLabel] !== undefined) return 'import';
   return labels[pulledLabel] === undefined ? 'registry' : 'pull';

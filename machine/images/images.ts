@@ -25,6 +25,7 @@ import { withRetries } from './registry-client/transport/retry.ts';
 import type {
   DamagedImage,
   ImageInfo,
+  ImageOrigin,
   Images,
   PullOptions,
   PullProgress,
@@ -147,8 +148,8 @@ export class ContainerdImages implements Images {
     return chainId;
   }
 
-  tag(reference: string, name: string): Promise<void> {
-    return this.store.tag(reference, name);
+  tag(reference: string, name: string, origin?: ImageOrigin): Promise<void> {
+    return this.store.tag(reference, name, origin);
   }
 
   remove(reference: string, keepsImage = false): Promise<RemovedImage> {
@@ -186,8 +187,7 @@ export class ContainerdImages implements Images {
     const { breaker, clock } = this.#deps;
     const fetch = options.isRefresh ? breaker.createFetch() : withRetries(this.#deps.fetch, clock);
     const access = { fetch, limits: options.stack === undefined ? undefined : this.#deps.limits };
-    const copied = options.from?.isImported ? 'import' : 'registry';
-    const origin = options.from === undefined ? 'pull' : copied;
+    const origin = options.from?.origin ?? 'pull';
     const repository =
       options.from?.source ?? openRepository(reference, auth, this.#options.registries, access);
     const current = options.isRefresh && (await this.#findCurrent(reference, repository, signal));

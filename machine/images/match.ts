@@ -76,6 +76,9 @@ export function isIdOf(image: ImageInfo, reference: string): boolean {
 }
 
 /** False for a record that is named by a digest or by the image's id. */
-export function isTagged({ name, configDigest }: ImageInfo): boolean {
+export function isTagged({
+  name,
+  configDigest,
+}: Pick<ImageInfo, 'name' | 'configDigest'>): boolean {
   return name !== configDigest && !name.includes('@');
 }

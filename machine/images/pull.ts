@@ -13,7 +13,7 @@ import { abortable, ignoreRejection } from '#lib/signal';
 import { isWasm } from '#proto/model/platform';
 import { type BlobWrite, ContentStore } from './content-store.ts';
 import { type Unpack, unpackEarly } from './early-unpack.ts';
-import { type ImageOrigin, targetOf } from './image-store.ts';
+import { targetOf } from './image-store.ts';
 import type { ImportDeps } from './import.ts';
 import { indexLabels, manifestLabels } from './layers.ts';
 import { type LeasedClients, withLease } from './lease.ts';
@@ -33,7 +33,7 @@ import {
 } from './registry-client/platform.ts';
 import { familiarName, type ImageReference, referenceName } from './registry-client/reference.ts';
 import type { FetchedManifest, ImageSource } from './registry-client/registry.ts';
-import type { PullProgress } from './types.ts';
+import type { ImageOrigin, PullProgress } from './types.ts';
 import { type UnpackInput, unpackLayers } from './unpack.ts';
 
 /** Docker's default. More downloads would only share the same bandwidth. */

@@ -87,6 +87,13 @@ export interface TagDigests {
   ): Promise<string>;
 }
 
+/**
+ * `pull`: this node has pulled the image under this name. `registry`: a registry had its digest, as
+ * for a copy from another node. `import`: no registry is known to have it. `takeover`: an import
+ * that had this name in the node's Docker Engine. `deployment`: an import that the swarm owns.
+ */
+export type ImageOrigin = 'pull' | 'registry' | 'import' | 'takeover' | 'deployment';
+
 export interface PullProgress {
   readonly id: string;
   readonly status: string;
@@ -107,8 +114,8 @@ export interface PullOptions {
    * pulls of services pause after a rate limit. They and copies do not wait for the sync of layers.
    */
   readonly stack?: string;
-  /** Replaces the registry. `isImported` says that no registry is known to have the image. */
-  readonly from?: { readonly source: ImageSource; readonly isImported: boolean };
+  /** Replaces the registry. */
+  readonly from?: { readonly source: ImageSource; readonly origin: ImageOrigin };
 }
 
 export interface Images {
@@ -152,7 +159,7 @@ export interface Images {
    * Gives an image another name, in full form. An image that had the name stays without it. Errors:
    * not_found.
    */
-  tag(reference: string, name: string): Promise<void>;
+  tag(reference: string, name: string, origin?: ImageOrigin): Promise<void>;
   /**
    * Removes a name or, for an id, all names. The image goes with its last name, unless `keepsImage`.
    * Errors: not_found.

@@ -847,6 +847,8 @@ export declare function writeAdmittedImages(message: AdmittedImages, writer: Wri
 
 export interface FindUnusedImagesRequest {
   readonly images: readonly ImageNames[];
+  /** The images of this many deployments of each stack count as used, too. */
+  readonly keptDeployments: number;
 }
 export declare const FindUnusedImagesRequest: MessageType<FindUnusedImagesRequest>;
 export declare function createFindUnusedImagesRequest(init?: Partial<FindUnusedImagesRequest>): FindUnusedImagesRequest;
@@ -869,6 +871,8 @@ export declare function writeImageNames(message: ImageNames, writer: Writer): Wr
 
 export interface UnusedImages {
   readonly ids: readonly string[];
+  /** That of the request. Versions before 0.6.0 ignore it, and leave this at 0. */
+  readonly keptDeployments: number;
 }
 export declare const UnusedImages: MessageType<UnusedImages>;
 export declare function createUnusedImages(init?: Partial<UnusedImages>): UnusedImages;
@@ -886,7 +890,7 @@ export interface ImageLocation {
   readonly managerAddress: string;
   /** For the user: why a tag may stand for another image than expected, or which nodes did not answer if none has a digest. */
   readonly warnings: readonly string[];
-  /** Only from `Resolve` for a tag: every node that is not down has answered that it lacks the tag. */
+  /** Only from `Resolve`: every node that is not down has answered that it lacks the image. */
   readonly isAbsent: boolean;
   /** Only from `Locate`: no node has offered the image, but one that is not down has not answered. */
   readonly isIncomplete: boolean;
@@ -973,6 +977,8 @@ export interface PullTaskImagesRequest {
   readonly bindSources: readonly string[];
   /** Of the task's service. It decides whether the node may ask a credential helper. */
   readonly stack: string;
+  /** Whether a deployment has built `image`. */
+  readonly isBuilt: boolean;
 }
 export declare const PullTaskImagesRequest: MessageType<PullTaskImagesRequest>;
 export declare function createPullTaskImagesRequest(init?: Partial<PullTaskImagesRequest>): PullTaskImagesRequest;

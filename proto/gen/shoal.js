@@ -2528,10 +2528,11 @@ export function readAdmittedImages(r, end) {
 export const AdmittedImages = messageType('shoal.v1.AdmittedImages', createAdmittedImages, writeAdmittedImages, readAdmittedImages);
 
 export function createFindUnusedImagesRequest(init) {
-  return { images: emptyList, ...init };
+  return { images: emptyList, keptDeployments: 0, ...init };
 }
 export function writeFindUnusedImagesRequest(m, w) {
   if (m.images !== emptyList) for (const v of m.images) writeImageNames(v, w.uint32(10).fork()).ldelim();
+  if (m.keptDeployments !== 0) w.uint32(16).uint32(m.keptDeployments);
   return w;
 }
 export function readFindUnusedImagesRequest(r, end) {
@@ -2541,6 +2542,10 @@ export function readFindUnusedImagesRequest(r, end) {
     switch (tag >>> 3) {
       case 1: {
         m.images = withElement(m.images, readImageNames(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        m.keptDeployments = r.uint32();
         break;
       }
       default:
@@ -2586,10 +2591,11 @@ export function readImageNames(r, end) {
 export const ImageNames = messageType('shoal.v1.ImageNames', createImageNames, writeImageNames, readImageNames);
 
 export function createUnusedImages(init) {
-  return { ids: emptyList, ...init };
+  return { ids: emptyList, keptDeployments: 0, ...init };
 }
 export function writeUnusedImages(m, w) {
   if (m.ids !== emptyList) for (const v of m.ids) w.uint32(10).string(v);
+  if (m.keptDeployments !== 0) w.uint32(16).uint32(m.keptDeployments);
   return w;
 }
 export function readUnusedImages(r, end) {
@@ -2599,6 +2605,10 @@ export function readUnusedImages(r, end) {
     switch (tag >>> 3) {
       case 1: {
         m.ids = withElement(m.ids, r.string());
+        break;
+      }
+      case 2: {
+        m.keptDeployments = r.uint32();
         break;
       }
       default:
@@ -2864,7 +2874,7 @@ export function readImageChunk(r, end) {
 export const ImageChunk = messageType('shoal.v1.ImageChunk', createImageChunk, writeImageChunk, readImageChunk);
 
 export function createPullTaskImagesRequest(init) {
-  return { taskId: '', image: '', mountedImages: emptyList, registryAuth: '', bindSources: emptyList, stack: '', ...init };
+  return { taskId: '', image: '', mountedImages: emptyList, registryAuth: '', bindSources: emptyList, stack: '', isBuilt: false, ...init };
 }
 export function writePullTaskImagesRequest(m, w) {
   if (m.taskId !== '') w.uint32(10).string(m.taskId);
@@ -2873,6 +2883,7 @@ export function writePullTaskImagesRequest(m, w) {
   if (m.registryAuth !== '') w.uint32(34).string(m.registryAuth);
   if (m.bindSources !== emptyList) for (const v of m.bindSources) w.uint32(42).string(v);
   if (m.stack !== '') w.uint32(50).string(m.stack);
+  if (m.isBuilt !== false) w.uint32(56).bool(m.isBuilt);
   return w;
 }
 export function readPullTaskImagesRequest(r, end) {
@@ -2902,6 +2913,10 @@ export function readPullTaskImagesRequest(r, end) {
       }
       case 6: {
         m.stack = r.string();
+        break;
+      }
+      case 7: {
+        m.isBuilt = r.bool();
         break;
       }
       default:

@@ -20,6 +20,15 @@ export declare const LossEffectOutcome: {
 };
 export type LossEffectOutcome = (typeof LossEffectOutcome)[keyof typeof LossEffectOutcome];
 
+export declare const BackupOmissionKind: {
+  readonly VOLUME: 0;
+  readonly IMAGE: 1;
+  readonly UNPINNED_IMAGE: 2;
+  readonly BIND: 3;
+  readonly PLUGIN_VOLUME: 4;
+};
+export type BackupOmissionKind = (typeof BackupOmissionKind)[keyof typeof BackupOmissionKind];
+
 export declare const TargetDamageKind: {
   readonly LOST: 0;
   readonly MISSING: 1;
@@ -794,11 +803,60 @@ export interface BackupTarget {
   readonly wantedCheck: TargetCheck | undefined;
   /** How many scheduled checks have come to a verdict. Each reads the next part of the data. */
   readonly checkCount: number;
+  /** The images that `last_state_backup` names, and that neither a registry nor this target has. */
+  readonly unsavedImages: readonly UnsavedImage[];
 }
 export declare const BackupTarget: MessageType<BackupTarget>;
 export declare function createBackupTarget(init?: Partial<BackupTarget>): BackupTarget;
 export declare function readBackupTarget(reader: Reader, end: number): BackupTarget;
 export declare function writeBackupTarget(message: BackupTarget, writer: Writer): Writer;
+
+export interface UnsavedImage {
+  readonly reference: string;
+  /** Why its upload has failed. Empty if the service has no digest, so that a copy would not help it. */
+  readonly error: string;
+}
+export declare const UnsavedImage: MessageType<UnsavedImage>;
+export declare function createUnsavedImage(init?: Partial<UnsavedImage>): UnsavedImage;
+export declare function readUnsavedImage(reader: Reader, end: number): UnsavedImage;
+export declare function writeUnsavedImage(message: UnsavedImage, writer: Writer): Writer;
+
+/** An image in a target. Stored as the payload of a Resource, so a state knows where its images are. */
+export interface SavedImage {
+  /** Those of the target when it got the image. */
+  readonly repositoryId: string;
+  readonly lineage: string;
+  /** A full name with the digest. */
+  readonly reference: string;
+  /** `os/architecture`. */
+  readonly platform: string;
+  /** Whether a deployment has built it. */
+  readonly isBuilt: boolean;
+  /** The id of the snapshot that has each blob, by the blob's digest. Images share blobs. */
+  readonly blobs: Readonly<Record<string, string>>;
+  /** The snapshots of earlier uploads, which earlier states name. */
+  readonly formerSnapshotIds: readonly string[];
+  readonly savedAt: Timestamp | undefined;
+  /** The backups of the state that name it lie between these times. */
+  readonly firstStateMs: number;
+  readonly lastStateMs: number;
+}
+export declare const SavedImage: MessageType<SavedImage>;
+export declare function createSavedImage(init?: Partial<SavedImage>): SavedImage;
+export declare function readSavedImage(reader: Reader, end: number): SavedImage;
+export declare function writeSavedImage(message: SavedImage, writer: Writer): Writer;
+
+/** Something that the services need, and that no target would bring back. */
+export interface BackupOmission {
+  readonly kind: BackupOmissionKind;
+  readonly name: string;
+  /** The node of a VOLUME, or the service that has a mount. */
+  readonly place: string;
+}
+export declare const BackupOmission: MessageType<BackupOmission>;
+export declare function createBackupOmission(init?: Partial<BackupOmission>): BackupOmission;
+export declare function readBackupOmission(reader: Reader, end: number): BackupOmission;
+export declare function writeBackupOmission(message: BackupOmission, writer: Writer): Writer;
 
 export interface TargetDamage {
   readonly kind: TargetDamageKind;
@@ -906,6 +964,7 @@ export interface BackupStatus {
   readonly targets: readonly BackupTargetStatus[];
   /** Each volume that has backups or should have some, also of nodes that are down or removed. */
   readonly volumes: readonly VolumeBackupStatus[];
+  readonly omissions: readonly BackupOmission[];
 }
 export declare const BackupStatus: MessageType<BackupStatus>;
 export declare function createBackupStatus(init?: Partial<BackupStatus>): BackupStatus;
@@ -3865,6 +3924,8 @@ export interface Deployment {
   readonly author: string;
   /** Set if the leader deploys a commit of the stack's repository. */
   readonly push: Push | undefined;
+  /** The digests of the images that it has built or chosen so far. They stay while it is under way. */
+  readonly images: readonly string[];
 }
 export declare const Deployment: MessageType<Deployment>;
 export declare function createDeployment(init?: Partial<Deployment>): Deployment;
@@ -3928,6 +3989,7 @@ export interface UpdateDeploymentRequest {
   readonly message: string;
   readonly author: string;
   readonly builds: Readonly<Record<string, string>>;
+  readonly images: readonly string[];
 }
 export declare const UpdateDeploymentRequest: MessageType<UpdateDeploymentRequest>;
 export declare function createUpdateDeploymentRequest(init?: Partial<UpdateDeploymentRequest>): UpdateDeploymentRequest;

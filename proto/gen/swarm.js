@@ -17,6 +17,14 @@ export const LossEffectOutcome = globalThis.Object.freeze({
   UNKNOWN: 3,
 });
 
+export const BackupOmissionKind = globalThis.Object.freeze({
+  VOLUME: 0,
+  IMAGE: 1,
+  UNPINNED_IMAGE: 2,
+  BIND: 3,
+  PLUGIN_VOLUME: 4,
+});
+
 export const TargetDamageKind = globalThis.Object.freeze({
   LOST: 0,
   MISSING: 1,
@@ -1307,7 +1315,7 @@ export function readLossEffect(r, end) {
 export const LossEffect = messageType('docker.swarmkit.v1.LossEffect', createLossEffect, writeLossEffect, readLossEffect);
 
 export function createBackupTarget(init) {
-  return { spec: undefined, repositoryId: '', createdAt: undefined, lastStateBackup: undefined, stateError: '', prunedAt: undefined, pruneError: '', lineage: '', stateDigest: '', ownersDigest: '', garbageSince: undefined, formerLineages: emptyList, checkedAt: undefined, checkError: '', damage: undefined, doubtedUntil: undefined, wantedCheck: undefined, checkCount: 0, ...init };
+  return { spec: undefined, repositoryId: '', createdAt: undefined, lastStateBackup: undefined, stateError: '', prunedAt: undefined, pruneError: '', lineage: '', stateDigest: '', ownersDigest: '', garbageSince: undefined, formerLineages: emptyList, checkedAt: undefined, checkError: '', damage: undefined, doubtedUntil: undefined, wantedCheck: undefined, checkCount: 0, unsavedImages: emptyList, ...init };
 }
 export function writeBackupTarget(m, w) {
   if (m.spec !== undefined) writeBackupTargetSpec(m.spec, w.uint32(10).fork()).ldelim();
@@ -1328,6 +1336,7 @@ export function writeBackupTarget(m, w) {
   if (m.doubtedUntil !== undefined) writeTimestamp(m.doubtedUntil, w.uint32(130).fork()).ldelim();
   if (m.wantedCheck !== undefined) writeTargetCheck(m.wantedCheck, w.uint32(138).fork()).ldelim();
   if (m.checkCount !== 0) w.uint32(144).uint32(m.checkCount);
+  if (m.unsavedImages !== emptyList) for (const v of m.unsavedImages) writeUnsavedImage(v, w.uint32(154).fork()).ldelim();
   return w;
 }
 export function readBackupTarget(r, end) {
@@ -1407,6 +1416,10 @@ export function readBackupTarget(r, end) {
         m.checkCount = r.uint32();
         break;
       }
+      case 19: {
+        m.unsavedImages = withElement(m.unsavedImages, readUnsavedImage(r, readEnd(r)));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -1414,6 +1427,151 @@ export function readBackupTarget(r, end) {
   return m;
 }
 export const BackupTarget = messageType('docker.swarmkit.v1.BackupTarget', createBackupTarget, writeBackupTarget, readBackupTarget);
+
+export function createUnsavedImage(init) {
+  return { reference: '', error: '', ...init };
+}
+export function writeUnsavedImage(m, w) {
+  if (m.reference !== '') w.uint32(10).string(m.reference);
+  if (m.error !== '') w.uint32(18).string(m.error);
+  return w;
+}
+export function readUnsavedImage(r, end) {
+  const m = createUnsavedImage();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.reference = r.string();
+        break;
+      }
+      case 2: {
+        m.error = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UnsavedImage = messageType('docker.swarmkit.v1.UnsavedImage', createUnsavedImage, writeUnsavedImage, readUnsavedImage);
+
+export function createSavedImage(init) {
+  return { repositoryId: '', lineage: '', reference: '', platform: '', isBuilt: false, blobs: emptyMap, formerSnapshotIds: emptyList, savedAt: undefined, firstStateMs: 0, lastStateMs: 0, ...init };
+}
+export function writeSavedImage(m, w) {
+  if (m.repositoryId !== '') w.uint32(10).string(m.repositoryId);
+  if (m.lineage !== '') w.uint32(18).string(m.lineage);
+  if (m.reference !== '') w.uint32(26).string(m.reference);
+  if (m.platform !== '') w.uint32(34).string(m.platform);
+  if (m.isBuilt !== false) w.uint32(40).bool(m.isBuilt);
+  if (m.blobs !== emptyMap) for (const k of globalThis.Object.keys(m.blobs)) {
+    w.uint32(50).fork().uint32(10).string(k);
+    w.uint32(18).string(m.blobs[k]);
+    w.ldelim();
+  }
+  if (m.formerSnapshotIds !== emptyList) for (const v of m.formerSnapshotIds) w.uint32(58).string(v);
+  if (m.savedAt !== undefined) writeTimestamp(m.savedAt, w.uint32(66).fork()).ldelim();
+  if (m.firstStateMs !== 0) writeUint64(w.uint32(72), m.firstStateMs);
+  if (m.lastStateMs !== 0) writeUint64(w.uint32(80), m.lastStateMs);
+  return w;
+}
+export function readSavedImage(r, end) {
+  const m = createSavedImage();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.repositoryId = r.string();
+        break;
+      }
+      case 2: {
+        m.lineage = r.string();
+        break;
+      }
+      case 3: {
+        m.reference = r.string();
+        break;
+      }
+      case 4: {
+        m.platform = r.string();
+        break;
+      }
+      case 5: {
+        m.isBuilt = r.bool();
+        break;
+      }
+      case 6: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.blobs = withEntry(m.blobs, key, value);
+        break;
+      }
+      case 7: {
+        m.formerSnapshotIds = withElement(m.formerSnapshotIds, r.string());
+        break;
+      }
+      case 8: {
+        m.savedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 9: {
+        m.firstStateMs = readUint64(r);
+        break;
+      }
+      case 10: {
+        m.lastStateMs = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const SavedImage = messageType('docker.swarmkit.v1.SavedImage', createSavedImage, writeSavedImage, readSavedImage);
+
+export function createBackupOmission(init) {
+  return { kind: 0, name: '', place: '', ...init };
+}
+export function writeBackupOmission(m, w) {
+  if (m.kind !== 0) w.uint32(8).int32(m.kind);
+  if (m.name !== '') w.uint32(18).string(m.name);
+  if (m.place !== '') w.uint32(26).string(m.place);
+  return w;
+}
+export function readBackupOmission(r, end) {
+  const m = createBackupOmission();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.kind = r.int32();
+        break;
+      }
+      case 2: {
+        m.name = r.string();
+        break;
+      }
+      case 3: {
+        m.place = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const BackupOmission = messageType('docker.swarmkit.v1.BackupOmission', createBackupOmission, writeBackupOmission, readBackupOmission);
 
 export function createTargetDamage(init) {
   return { kind: 0, detail: '', files: emptyList, backupIds: emptyList, ...init };
@@ -1716,11 +1874,12 @@ export function readGetBackupStatusRequest(r, end) {
 export const GetBackupStatusRequest = messageType('docker.swarmkit.v1.GetBackupStatusRequest', createGetBackupStatusRequest, writeGetBackupStatusRequest, readGetBackupStatusRequest);
 
 export function createBackupStatus(init) {
-  return { targets: emptyList, volumes: emptyList, ...init };
+  return { targets: emptyList, volumes: emptyList, omissions: emptyList, ...init };
 }
 export function writeBackupStatus(m, w) {
   if (m.targets !== emptyList) for (const v of m.targets) writeBackupTargetStatus(v, w.uint32(10).fork()).ldelim();
   if (m.volumes !== emptyList) for (const v of m.volumes) writeVolumeBackupStatus(v, w.uint32(18).fork()).ldelim();
+  if (m.omissions !== emptyList) for (const v of m.omissions) writeBackupOmission(v, w.uint32(26).fork()).ldelim();
   return w;
 }
 export function readBackupStatus(r, end) {
@@ -1734,6 +1893,10 @@ export function readBackupStatus(r, end) {
       }
       case 2: {
         m.volumes = withElement(m.volumes, readVolumeBackupStatus(r, readEnd(r)));
+        break;
+      }
+      case 3: {
+        m.omissions = withElement(m.omissions, readBackupOmission(r, readEnd(r)));
         break;
       }
       default:
@@ -10464,7 +10627,7 @@ export function readKeyRotation(r, end) {
 export const KeyRotation = messageType('docker.swarmkit.v1.KeyRotation', createKeyRotation, writeKeyRotation, readKeyRotation);
 
 export function createDeployment(init) {
-  return { stack: '', number: 0, restored: 0, actor: '', startedAt: undefined, reportedAt: undefined, commit: '', message: '', state: 0, error: '', changes: emptyList, removed: emptyMap, id: '', after: 0, rank: 0, phase: 0, ending: 0, author: '', push: undefined, ...init };
+  return { stack: '', number: 0, restored: 0, actor: '', startedAt: undefined, reportedAt: undefined, commit: '', message: '', state: 0, error: '', changes: emptyList, removed: emptyMap, id: '', after: 0, rank: 0, phase: 0, ending: 0, author: '', push: undefined, images: emptyList, ...init };
 }
 export function writeDeployment(m, w) {
   if (m.stack !== '') w.uint32(10).string(m.stack);
@@ -10490,6 +10653,7 @@ export function writeDeployment(m, w) {
   if (m.ending !== 0) w.uint32(136).int32(m.ending);
   if (m.author !== '') w.uint32(146).string(m.author);
   if (m.push !== undefined) writePush(m.push, w.uint32(154).fork()).ldelim();
+  if (m.images !== emptyList) for (const v of m.images) w.uint32(162).string(v);
   return w;
 }
 export function readDeployment(r, end) {
@@ -10580,6 +10744,10 @@ export function readDeployment(r, end) {
       }
       case 19: {
         m.push = readPush(r, readEnd(r));
+        break;
+      }
+      case 20: {
+        m.images = withElement(m.images, r.string());
         break;
       }
       default:
@@ -10740,7 +10908,7 @@ export function readOpenDeploymentResponse(r, end) {
 export const OpenDeploymentResponse = messageType('docker.swarmkit.v1.OpenDeploymentResponse', createOpenDeploymentResponse, writeOpenDeploymentResponse, readOpenDeploymentResponse);
 
 export function createUpdateDeploymentRequest(init) {
-  return { stack: '', id: '', phase: 0, state: 0, error: '', message: '', author: '', builds: emptyMap, ...init };
+  return { stack: '', id: '', phase: 0, state: 0, error: '', message: '', author: '', builds: emptyMap, images: emptyList, ...init };
 }
 export function writeUpdateDeploymentRequest(m, w) {
   if (m.stack !== '') w.uint32(10).string(m.stack);
@@ -10755,6 +10923,7 @@ export function writeUpdateDeploymentRequest(m, w) {
     w.uint32(18).string(m.builds[k]);
     w.ldelim();
   }
+  if (m.images !== emptyList) for (const v of m.images) w.uint32(74).string(v);
   return w;
 }
 export function readUpdateDeploymentRequest(r, end) {
@@ -10801,6 +10970,10 @@ export function readUpdateDeploymentRequest(r, end) {
           else r.skipType(entryTag & 7);
         }
         m.builds = withEntry(m.builds, key, value);
+        break;
+      }
+      case 9: {
+        m.images = withElement(m.images, r.string());
         break;
       }
       default:

@@ -264,10 +264,13 @@ export class Daemon {
       builds: machine.builds,
       events,
       tasks: () => machine.tasks(),
-      findUnused: (images, signal) => findUnused(swarm, images, signal),
+      findUnused: (images, signal, kept) => findUnused(swarm, images, signal, kept),
     };
-    this.#autoPrune = new AutoPrune({ dataRoot, thresholdPercent }, deps);
-    this.#autoPrune.start();
+    const pruning = new AutoPrune({ dataRoot, thresholdPercent }, deps);
+    machine.runtime.imageStore.onBuilt = () => pruning.noteBuild();
+    machine.builds.beforeBuild = (signal) => pruning.makeRoom(signal);
+    this.#autoPrune = pruning;
+    pruning.start();
   }
 
   #withWarnings(facts: EngineInfo, machine: Machine, swarm: SwarmBackend): EngineInfo {

@@ -26,7 +26,10 @@ export interface LiveProgress {
 }
 
 export type Progress = Partial<
-  Pick<DeploymentJson, 'Phase' | 'State' | 'Error' | 'Message' | 'Author' | 'Builds'>
+  Pick<DeploymentJson, 'Phase' | 'State' | 'Error' | 'Message' | 'Author' | 'Builds'> & {
+    /** The digests of the images that the nodes must keep for it. */
+    readonly Images: readonly string[];
+  }
 >;
 
 /** Keeps the log of a deployment, and its record until that has a number. */

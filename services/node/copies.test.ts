@@ -168,3 +168,18 @@ test('transfers: callers that do not read → bounded, and they lose their place
   await world.clock.advanceAsync(1);
   await waiting;
 });
+
+test('copies: a deployment has built the image → Docker Hub is not asked, even if no node has it', async () => {
+  const world = new ImageWorld();
+  const content = await world.addNode('w1');
+  const digest = content.seed('shop-web', 'layer');
+  let lookups = 0;
+  world.registry = () => Promise.reject(new ShoalError('not_found', `lookup ${++lookups}`));
+  await world.fetch(`shop-web@${digest}`, 10_000, true);
+  assert.deepEqual([world.layer, world.origin], ['layer', 'deployment']);
+  content.images.clear();
+  assert.equal((await world.resolve(`shop-web@${digest}`)).isAbsent, true);
+  await assert.rejects(world.fetch(`shop-web@${digest}`, 10_000, true), /no node has the built/);
+  assert.equal(lookups, 0);
+  await assert.rejects(world.fetch(`own.test/web@${digest}`, 10_000, true), /lookup 1/);
+});

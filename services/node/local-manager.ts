@@ -30,6 +30,7 @@ import type { LockSettings, NodeLock } from './lock/node-lock.ts';
 import { RaftKeys } from './lock/raft-keys.ts';
 import { ManagerPorts } from './manager-ports.ts';
 import type { Paths } from './paths.ts';
+import { TargetImages, type TargetImagesDeps } from './recovery/target-images.ts';
 import { stateSaver } from './recovery/target-state.ts';
 
 /** Time for running requests to finish when the daemon stops. */
@@ -77,6 +78,7 @@ export interface LocalManagerDeps extends OutsideDeps {
   /** Passes a call of this manager to the agent of this node. */
   readonly notifyOwnAgent: (notice: CallNotice) => void;
   readonly ownImages: ImageCalls;
+  readonly images: TargetImagesDeps['images'];
   readonly ownGatewayTable: ManagerDeps['ownGatewayTable'];
   /** The manager has stopped by itself, usually because of its disk. */
   readonly onFailed: (error: Error) => void;
@@ -145,6 +147,7 @@ export class LocalManager {
         alertNetwork: deps.alertNetwork,
         gitRunner: deps.gitRunner,
         ...{ repositories: deps.repositories, backUpState },
+        imageFiles: this.#imageFilesOf(paths, deps),
         notifyOwnAgent: deps.notifyOwnAgent,
       },
     );
@@ -169,6 +172,15 @@ export class LocalManager {
       certPem: () => deps.material().certPem,
       rewriteDisk: () => this.manager.raft.rewriteDisk(),
     });
+  }
+
+  #imageFilesOf(paths: Paths, deps: LocalManagerDeps): TargetImages | undefined {
+    const { repositories } = deps;
+    const { clusterId, nodeId } = deps.material();
+    const hostname = (): string =>
+      this.manager.store.view.node.get(nodeId)?.description?.hostname ?? nodeId;
+    const options = { clusterId, hostname, directory: paths.imagesInTransit };
+    return repositories && new TargetImages(options, { ...deps, repositories });
   }
 
   /**

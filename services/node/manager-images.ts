@@ -56,17 +56,24 @@ export class ManagerImages implements ImageManagers {
     return images;
   };
 
-  /** The ids of those images that no service names. Errors: unimplemented, deadline_exceeded. */
-  async findUnused(all: readonly ImageNames[], signal: AbortSignal): Promise<readonly string[]> {
+  /**
+   * The ids of those images that no service names, nor one of the last `keptDeployments` of a stack.
+   * Errors: unimplemented, deadline_exceeded.
+   */
+  async findUnused(
+    all: readonly ImageNames[],
+    signal: AbortSignal,
+    keptDeployments = 0,
+  ): Promise<readonly string[]> {
     const unused: string[] = [];
     try {
       for (const images of unusedQueries(all)) {
-        const { ids } = await this.#ask(
+        const answer = await this.#ask(
           'ask which images the services need',
           signal,
-          (leader, options) => leader.findUnused({ images }, options),
+          (leader, options) => leader.findUnused({ images, keptDeployments }, options),
         );
-        unused.push(...ids);
+        if (answer.keptDeployments === keptDeployments) unused.push(...answer.ids);
       }
     } catch (cause) {
       if (!isShoalError(cause, 'unimplemented')) throw cause;

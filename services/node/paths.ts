@@ -16,6 +16,8 @@ export interface Paths {
   readonly raft: string;
   readonly raftKey: string;
   readonly deploymentLogs: string;
+  /** Blobs of images on their way to or from a backup target. */
+  readonly imagesInTransit: string;
   /** Whether this node's secrets are sealed, and the sealed key for them. */
   readonly lock: string;
   /** Exists if this machine is a clone of another node. */
@@ -35,6 +37,7 @@ export function pathsOf(dataRoot: string, execRoot: string): Paths {
     raft: join(swarm, 'raft'),
     raftKey: join(swarm, 'raft.key'),
     deploymentLogs: join(swarm, 'deployment-logs'),
+    imagesInTransit: join(swarm, 'images-in-transit'),
     lock: join(swarm, 'lock.json'),
     cloneMark: join(swarm, 'clone'),
     daemonId: join(dataRoot, 'engine-id'),

@@ -396,6 +396,7 @@ export class SwarmNode {
       connections: this.#connections,
       material: () => this.#renewer.material,
       ownImages: imageCalls(this.#deps.machine.runtime.content, clock),
+      images: this.#deps.machine.runtime.images,
       ownGatewayTable: () => this.#agent.tables.recentGatewayTable(),
       notifyOwnAgent: (notice) => this.#agent.serveCall(notice),
       onFailed: (error) => {

@@ -5,6 +5,7 @@ import { type Fields, isObject, own } from '#lib/objects';
 import { humanMemory } from '#lib/text/memory';
 import { printable } from '#lib/text/printable';
 import { durationText } from '#lib/text/units';
+import { builtLabel } from '#proto/model/images/built';
 import { settings } from '#proto/model/settings/table';
 import type { MountJson, ReferenceFileJson, ServiceSpecJson } from '#services/api-types/specs';
 import { essential, modeOf, withNormalLists } from './compare.ts';
@@ -144,7 +145,7 @@ function dataReference(
 
 /** The command line sets these labels itself. */
 function withoutStackLabels(labels: Fields = {}): Fields {
-  const { [stackLabel]: _stack, [imageLabel]: _image, ...own } = labels;
+  const { [stackLabel]: _stack, [imageLabel]: _image, [builtLabel]: _built, ...own } = labels;
   return own;
 }
 

@@ -57,7 +57,9 @@ Files and cgroups:
                                              (default "/run/shoal/shoald.pid")
       --prune-threshold percent              Remove build cache and unused
                                              images when the disk is fuller;
-                                             0 never does (default 85)
+                                             0 never does, and also keeps the
+                                             images of old deployments
+                                             (default 85)
       --cgroup-parent string                 Cgroup that holds the containers
                                              (default "/shoal")
 

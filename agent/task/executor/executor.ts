@@ -46,6 +46,7 @@ import { stackOf } from '#proto/model/access/roles';
 import { isRouted } from '#proto/model/edge/routes';
 import type { Owner } from '#proto/model/files/archive';
 import { carriedOf, carriesFiles } from '#proto/model/files/carried';
+import { isBuilt } from '#proto/model/images/built';
 import { removedLogMs } from '#proto/model/logging/removed-log';
 import { hasPrimaryCheck } from '#proto/model/primary';
 import { unhealthyGraceMs } from '#proto/model/ready';
@@ -185,7 +186,8 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const waiter = { taskId: task.id, stack: stackOf(task.serviceAnnotations), signal, onStatus };
     const imageAndMounts = async (): Promise<[ImageInfo, MountRequest[], object]> => {
       const inherited = await taskFiles.inheritances.of(task);
-      const found = inherited.image ?? (await this.#images.ensure(spec.image, auth, waiter));
+      const own = { ...waiter, isBuilt: isBuilt(task.serviceAnnotations, spec.image) };
+      const found = inherited.image ?? (await this.#images.ensure(spec.image, auth, own));
       const admitted = await imageGate.admit(spec.image, found, { ...waiter, login: auth });
       const input = {
         mounts: inherited.mounts,

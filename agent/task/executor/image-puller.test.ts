@@ -72,6 +72,15 @@ test('image puller: many tasks need the same missing image → one pull for all'
   assert.deepEqual(await Promise.all(all), [info, info, info]);
 });
 
+test('image puller: a built image → the leader is asked at once, in the name of the task', async () => {
+  const { pulls, keeper } = bench({
+    locate: async ({ taskId }) => ImageLocation.create({ nodeId: taskId() }),
+    copy: async (_wanted, { nodeId }) => ({ ...info, name: nodeId }),
+  });
+  const image = await keeper.ensure('web@sha256:1', undefined, { ...calm, isBuilt: true });
+  assert.deepEqual([image.name, pulls], ['t', []]);
+});
+
 test('image puller: one of two tasks gives up → the pull continues; the last one → it is aborted', async () => {
   const { pulls, keeper } = bench();
   const first = new AbortController();

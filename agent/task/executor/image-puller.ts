@@ -27,6 +27,8 @@ export interface Waiter {
   readonly taskId: string;
   /** Of its service. It decides whether the node may ask a credential helper. */
   readonly stack: string;
+  /** Whether a deployment has built the image. */
+  readonly isBuilt?: boolean;
   readonly signal: AbortSignal;
   onStatus(message: string): void;
 }
@@ -60,8 +62,9 @@ export class ImagePuller {
     signal.throwIfAborted();
     const isRefresh = present !== undefined;
     const key = JSON.stringify([reference, auth, stack, isRefresh]);
-    const pull = this.#pulls.get(key) ?? this.#begin(key, { reference, stack }, auth, present);
-    pull.waiters.push(waiter);
+    const running = this.#pulls.get(key);
+    running?.waiters.push(waiter);
+    const pull = running ?? this.#begin(key, { reference, first: waiter }, auth, present);
     try {
       return await abortable(pull.done, signal);
     } catch (error) {
@@ -90,14 +93,15 @@ export class ImagePuller {
 
   #begin(
     key: string,
-    { reference, stack }: { readonly reference: string; readonly stack: string },
+    { reference, first }: { readonly reference: string; readonly first: Waiter },
     auth: RegistryAuth | undefined,
     present: ImageInfo | undefined,
   ): Pull {
+    const { stack, isBuilt } = first;
     const isRefresh = present !== undefined;
     const abort = new AbortController();
     const { signal } = abort;
-    const waiters: Waiter[] = [];
+    const waiters = [first];
     const taskId = (): string => waiters.at(-1)?.taskId ?? '';
     const onStatus = (message: string): void => {
       for (const waiter of waiters) waiter.onStatus(message);
@@ -110,7 +114,7 @@ export class ImagePuller {
     const fetching = isRefresh
       ? this.#deps.images.pull(reference, auth, signal, undefined, { isRefresh, stack })
       : fetchMissingImage(
-          { reference, stack, taskId, signal, onStatus, onDoubt },
+          { reference, stack, isBuilt, taskId, signal, onStatus, onDoubt },
           auth,
           this.#deps,
         );

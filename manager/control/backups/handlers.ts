@@ -1,11 +1,13 @@
 /** Backup targets, and the requests to list, make and restore backups. */
 import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { imagesSeries } from '#lib/restic/tags';
 import { Turns } from '#lib/restic/turns';
+import { omissionsOf } from '#manager/data/backups/omissions';
 import { type Found, flawOf } from '#manager/data/backups/restore/doubts';
 import { planRestore } from '#manager/data/backups/restore/plan';
 import { planRun } from '#manager/data/backups/run';
 import { backupOf } from '#manager/data/backups/snapshots';
-import { backupStatus } from '#manager/data/backups/status';
+import { backupStatus, imageWarning } from '#manager/data/backups/status';
 import { beginBackup, beginRestore } from '#manager/data/volumes/begin';
 import { unusedVolumeIds } from '#manager/data/volumes/guard';
 import type { ReadTx } from '#manager/state/store/types';
@@ -46,7 +48,10 @@ export function backupHandlers(deps: ControlDeps): Pick<ControlHandlers, BackupM
     },
     checkBackupTarget: ({ name, check }) =>
       checkTarget(deps, requireId('backup target', name), check),
-    getBackupStatus: async () => backupStatus(deps.store.view, deps.clock.now()),
+    getBackupStatus: async () => ({
+      ...backupStatus(deps.store.view, deps.clock.now()),
+      omissions: omissionsOf(deps.store.view),
+    }),
     listBackups: (request, { signal }) => listBackups(deps, listings, request, signal),
     runBackup: (request, { signal }) =>
       request.volumeName === ''
@@ -97,7 +102,9 @@ function readTargets(
   const { view } = deps.store;
   const read = async (target: BackupTarget): Promise<Found[]> => {
     const snapshots = await requireKeeper(deps).repositories.list(accessTo(view, target), signal);
-    return snapshots.map((snapshot) => ({ ...snapshot, target: targetName(target) }));
+    return snapshots
+      .filter(({ volumeId }) => volumeId !== imagesSeries)
+      .map((snapshot) => ({ ...snapshot, target: targetName(target) }));
   };
   return outcomesOf(targetsFor(view, name).map(read));
 }
@@ -135,7 +142,14 @@ async function backUpState(
   const names = targetsFor(deps.store.view, name).map(targetName);
   const keeper = requireKeeper(deps);
   const { results, errors } = await outcomesOf(names.map((one) => keeper.backUpState(one, signal)));
-  return RunBackupResponse.create({ stateBackups: results, errors: errors.map(explain) });
+  const gaps = results.flatMap(({ target }) => {
+    const gap = imageWarning(backupTargets.get(deps.store.view, target));
+    return gap === undefined ? [] : `backup target ${target}: ${gap}`;
+  });
+  return RunBackupResponse.create({
+    stateBackups: results,
+    errors: [...errors.map(explain), ...gaps],
+  });
 }
 
 /** Each operation has its own transaction, so that a node that is down keeps no other from its backup. */

@@ -13,6 +13,7 @@ import {
 } from '#proto/gen/swarm';
 import { mountsWithBackups } from '#proto/model/backups/labels';
 import { backupPolicyOf } from '#proto/model/backups/policy';
+import { imagesIn, removeSavedImage } from '#proto/model/backups/saved-images';
 import { backupTargetsMax, validateTargetSpec } from '#proto/model/backups/target-spec';
 import {
   accessTo,
@@ -150,7 +151,7 @@ export async function updateTarget(
 
 export function removeTarget({ store }: ControlDeps, name: string): Promise<void> {
   return store.update((tx) => {
-    requireTarget(tx, name);
+    const target = requireTarget(tx, name);
     const refusal = (why: string): ShoalError =>
       new ShoalError('failed_precondition', `cannot remove backup target ${name}: ${why}`);
     const users = servicesUsing(tx, name).join(', ');
@@ -163,6 +164,7 @@ export function removeTarget({ store }: ControlDeps, name: string): Promise<void
       const advice = `wait for it, or run "shoal volume cancel ${volume}"`;
       throw refusal(`a ${verbOf(operation)} of volume ${volume} has not ended; ${advice}`);
     }
+    for (const image of imagesIn(tx, target)) removeSavedImage(tx, image);
     backupTargets.put(tx, name, undefined);
   });
 }

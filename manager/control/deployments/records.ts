@@ -38,11 +38,10 @@ function validateBegin(request: BeginDeploymentRequest): void {
   }
 }
 
-function validateBuilds(builds: Readonly<Record<string, string>>): void {
-  const pairs = Object.entries(builds);
-  const areDigests = pairs.flat().every((text) => /^(\w{1,10}:)?[\da-f]{1,128}$/.test(text));
-  if (areDigests && pairs.length <= deploymentLimits.builds) return;
-  throw invalid('Builds', `want at most ${deploymentLimits.builds} pairs of digests`);
+function validateDigests(field: string, entries: readonly (string | readonly string[])[]): void {
+  const areDigests = entries.flat().every((text) => /^(\w{1,10}:)?[\da-f]{1,128}$/.test(text));
+  if (areDigests && entries.length <= deploymentLimits.builds) return;
+  throw invalid(field, `want at most ${deploymentLimits.builds} entries, all of digests`);
 }
 
 export function deploymentHandlers(deps: ControlDeps): Pick<ControlHandlers, Methods> {
@@ -58,7 +57,8 @@ export function deploymentHandlers(deps: ControlDeps): Pick<ControlHandlers, Met
     },
     updateDeployment: async (request) => {
       checkVersionName(request);
-      validateBuilds(request.builds);
+      validateDigests('Builds', Object.entries(request.builds));
+      validateDigests('Images', request.images);
       const author = printable(request.author, nameCharsMax);
       const update = { ...request, author, error: errorOf(request) };
       return write(store, (tx) => updateDeployment(tx, update, clock.now()));

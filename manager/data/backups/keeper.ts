@@ -1,8 +1,8 @@
 /** All that the leader does for backups by itself. It does nothing until the swarm has a target. */
 
 import { ShoalError } from '#lib/errors';
-import type { BackUpState, Repositories } from '#lib/restic/types';
-import { abortable } from '#lib/signal';
+import type { Repositories } from '#lib/restic/types';
+import { abortable, ignoreRejection } from '#lib/signal';
 import type { Commit } from '#manager/state/store/types';
 import type { Backup } from '#proto/gen/swarm';
 import { backupTargets, targetName, targetsUsing } from '#proto/model/backups/targets';
@@ -11,12 +11,10 @@ import { volumeOperations } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { Recoverer, type RecovererDeps } from './recovery/recoverer.ts';
 import { type Digests, digestsOf } from './state.ts';
-import { TargetUpkeep } from './upkeep.ts';
+import { TargetUpkeep, type UpkeepDeps } from './upkeep.ts';
 import { VolumeSchedules } from './volume-schedules.ts';
 
-export interface BackupKeeperDeps extends RecovererDeps {
-  readonly backUpState: BackUpState;
-}
+export type BackupKeeperDeps = RecovererDeps & Pick<UpkeepDeps, 'backUpState' | 'imageAccess'>;
 
 const watchedKinds = [backupTargets.kind, trackedVolumes.kind, volumeOperations.kind];
 
@@ -60,6 +58,12 @@ export class BackupKeeper {
   async targetIsFree(name: string, signal: AbortSignal): Promise<void> {
     const upkeep = this.#upkeeps.get(name);
     if (upkeep !== undefined) await abortable(upkeep.isFree(), signal);
+  }
+
+  /** A backup awaits this before each upload, so that the state is as new as the data. */
+  async stateIsSaved(name: string, signal: AbortSignal): Promise<void> {
+    const upkeep = this.#upkeeps.get(name);
+    if (upkeep !== undefined) await abortable(ignoreRejection(upkeep.catchUp()), signal);
   }
 
   async backUpState(name: string, signal: AbortSignal): Promise<Backup> {

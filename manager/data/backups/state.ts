@@ -4,6 +4,7 @@ import type { ReadTx } from '#manager/state/store/types';
 import { aheadMsMax } from '#manager/tasks/cron/decide';
 import type { BackupTarget, Meta } from '#proto/gen/swarm';
 import { alertFailures, alertLedgers } from '#proto/model/alerts/records';
+import { savedImages } from '#proto/model/backups/saved-images';
 import { statePolicyOf } from '#proto/model/backups/target-spec';
 import { backupTargets } from '#proto/model/backups/targets';
 import { roleChanges } from '#proto/model/events/role-changes';
@@ -21,7 +22,7 @@ export type Digests = Pick<BackupTarget, 'stateDigest' | 'ownersDigest'>;
 
 /** These need no new backup. Backups change most of them; one that fails becomes a problem. */
 const bookkeepingKinds = [
-  ...[backupTargets, trackedVolumes, volumeOperations, nodeOutages],
+  ...[backupTargets, savedImages, trackedVolumes, volumeOperations, nodeOutages],
   ...[problemRecords, alertLedgers, alertFailures, roleChanges],
 ].map(({ kind }) => kind);
 
@@ -42,9 +43,11 @@ export function digestsOf(view: ReadTx): Digests {
     .all(view)
     .filter(({ lastBackup, isRetired }) => lastBackup !== undefined && !isRetired)
     .map(({ id, nodeId, generation }) => [id, nodeId, generation]);
+  // A failed upload may have left a snapshot that lacks files, which a restored cluster must skip.
+  const failures = trackedVolumes.all(view).flatMap(({ failedUploadIds }) => failedUploadIds);
   return {
     stateDigest: sha256Hex(JSON.stringify(objects)),
-    ownersDigest: sha256Hex(JSON.stringify(owners)),
+    ownersDigest: sha256Hex(JSON.stringify([...owners, ...failures])),
   };
 }
 
@@ -59,12 +62,18 @@ export function stateDeadlineMs({ spec, lastStateBackup, createdAt }: BackupTarg
   return times.next(lastMs) ?? never;
 }
 
+/** Whether the data of a volume would be newer than the target's state, such as its password. */
+export function isStateBehind(target: BackupTarget, { stateDigest }: Digests): boolean {
+  return statePolicyOf(target.spec)?.times !== undefined && stateDigest !== target.stateDigest;
+}
+
 /** When the state is backed up next, unless it changes. The time may have passed. */
 export function stateDueMs(target: BackupTarget, present: Digests, nowMs: number): number {
   const times = statePolicyOf(target.spec)?.times;
   if (times === undefined) return never;
   const lastMs = msOfTimestamp(target.lastStateBackup?.time);
-  const isOwed = target.lastStateBackup === undefined || target.stateError !== '';
+  const lacksImage = target.unsavedImages.some(({ error }) => error !== '');
+  const isOwed = target.lastStateBackup === undefined || target.stateError !== '' || lacksImage;
   if (isOwed || lastMs > nowMs + aheadMsMax) return nowMs;
   const hasChanged = present.stateDigest !== target.stateDigest;
   return Math.min(

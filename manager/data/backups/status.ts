@@ -19,6 +19,7 @@ import { damageWarning, endangersBackups, isDamagedBackup } from '#proto/model/b
 import { parseBackupPolicy } from '#proto/model/backups/policy';
 import { backupTargets, targetName } from '#proto/model/backups/targets';
 import { isLost } from '#proto/model/node/basics';
+import { normalImageName } from '#proto/model/revision/lists';
 import { timestampOfMs } from '#proto/model/time';
 import { refusalOf } from '#proto/model/validate/common';
 import { verbOf } from '#proto/model/volumes/operations';
@@ -76,6 +77,11 @@ function withRecoveries(view: ReadTx, all: readonly VolumeBackupStatus[]): Volum
   });
 }
 
+export function imageWarning(target: BackupTarget | undefined): string | undefined {
+  const failed = target?.unsavedImages.find(({ error }) => error !== '');
+  return failed && `image ${normalImageName(failed.reference)} is not saved: ${failed.error}`;
+}
+
 function targetWarning(target: BackupTarget, nowMs: number): string {
   const { damage, stateError, checkError, pruneError } = target;
   if (damage !== undefined) return damageWarning(targetName(target), damage);
@@ -85,7 +91,7 @@ function targetWarning(target: BackupTarget, nowMs: number): string {
     return `the backup of the cluster's state is overdue since ${timeText(dueMs)}`;
   }
   if (checkError !== '') return `the repository cannot be checked: ${checkError}`;
-  return pruneError && `old backups cannot be removed: ${pruneError}`;
+  return imageWarning(target) ?? (pruneError && `old backups cannot be removed: ${pruneError}`);
 }
 
 function failureOf(record: TrackedVolume | undefined): string | undefined {

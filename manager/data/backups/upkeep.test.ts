@@ -4,7 +4,7 @@ import { ShoalError } from '#lib/errors';
 import { abortable, deferred } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import { context } from '#manager/control/testing/fixture';
-import { RestoreBackupRequest } from '#proto/gen/swarm';
+import { RestoreBackupRequest, VolumeOperationPhase } from '#proto/gen/swarm';
 import { BackupSite, hourMs, minuteMs } from './testing/site.ts';
 
 function fail(site: BackupSite, failing: string): void {
@@ -48,6 +48,28 @@ test("cluster's state: a volume's first backup → soon after; its second → no
     assert.equal(count(site, 'uploadState'), 2);
     await site.backUp('db');
     assert.equal(count(site, 'uploadState'), 2);
+  }));
+
+test("cluster's state: a secret has changed → it is saved before a volume's upload, and only then", () =>
+  BackupSite.with(async (site) => {
+    await site.addTarget();
+    await site.keeper.stateIsSaved('far', context.signal);
+    await site.putSecret('password', 'second');
+    assert.equal(count(site, 'uploadState'), 1);
+    await Promise.all([1, 2].map(() => site.keeper.stateIsSaved('far', context.signal)));
+    assert.equal(count(site, 'uploadState'), 2);
+  }));
+
+test("cluster's state: the upload of a volume fails → the target learns of that soon after", () =>
+  BackupSite.with(async (site) => {
+    await site.addTarget();
+    await site.deploy('db', { db: {} });
+    await site.backUp('db');
+    await site.run('db');
+    const uploading = site.open.map((one) => ({ ...one, phase: VolumeOperationPhase.UPLOADING }));
+    await site.finish('a file cannot be read', 0, uploading);
+    await site.pass(minuteMs);
+    assert.equal(count(site, 'uploadState'), 3);
   }));
 
 test("cluster's state: the target fails → a warning, slower retries; a new secret → at once", () =>

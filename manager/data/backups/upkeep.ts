@@ -1,9 +1,10 @@
 /**
- * The leader's work on one target: it backs up the cluster's state, removes the backups that
- * retention does not keep, prunes and repairs. Each target has its own loop, so a dead one delays no
- * other.
+ * The leader's work on one target: it backs up the cluster's images and state, removes the backups
+ * that retention does not keep, prunes and repairs. Each target has its own loop, so a dead one delays
+ * no other.
  */
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { explain, ignoreExpected, isShoalError, ShoalError } from '#lib/errors';
+import { KeyedMutex } from '#lib/keyed-mutex';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { shortId } from '#lib/restic/problems';
 import type { BackUpState, Repositories, Snapshot } from '#lib/restic/types';
@@ -23,17 +24,21 @@ import { timestampOfMs } from '#proto/model/time';
 import { volumeOperations } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { TargetChecks } from './checks.ts';
+import { ImageSaver } from './images/saver.ts';
+import type { ImageAccess } from './images/types.ts';
 import { repairTarget } from './repair.ts';
 import { isUnfinished } from './restore/doubts.ts';
 import { type KeptSeries, pruneDueMs, seriesToThin, surplusOf } from './retention.ts';
 import { Retries } from './retries.ts';
 import { never } from './schedule.ts';
 import { backupOf, clusterIdOf } from './snapshots.ts';
-import { type Digests, dayMs, stateDueMs } from './state.ts';
+import { type Digests, dayMs, isStateBehind, stateDueMs } from './state.ts';
 
 export interface UpkeepDeps extends LeaderLoopDeps {
   readonly repositories: Repositories;
   readonly backUpState: BackUpState;
+  /** Absent where nodes have no real images. */
+  readonly imageAccess?: ImageAccess | undefined;
   /** Of the committed state. */
   readonly digests: () => Digests;
   /** Called when `holdsBackups` may have become false. */
@@ -61,10 +66,12 @@ export class TargetUpkeep extends ReconcileLoop {
   readonly #name: string;
   readonly #deps: UpkeepDeps;
   readonly #checks: TargetChecks;
+  readonly #images: ImageSaver | undefined;
   readonly #stateRetries: Retries;
   readonly #cleaningRetries: Retries;
   /** By the id of a volume, or '' for the state: the backup after which retention last ran. */
   readonly #thinned = new Map<string, string>();
+  readonly #catchUps = new KeyedMutex();
   readonly #stopped = new AbortController();
   #cleaning: Cleaning | undefined;
   /** On the monotonic clock: since when some cleaning has been due. */
@@ -80,6 +87,7 @@ export class TargetUpkeep extends ReconcileLoop {
       isCleaning: () => this.#cleaning !== undefined,
       onEnd: () => this.wake(),
     });
+    this.#images = deps.imageAccess && new ImageSaver(deps.imageAccess, deps);
     this.#stateRetries = new Retries(deps.clock);
     this.#cleaningRetries = new Retries(deps.clock);
     // Retention follows a new backup. What an earlier leader has left is done after the next one.
@@ -138,8 +146,26 @@ export class TargetUpkeep extends ReconcileLoop {
     return result;
   }
 
+  /** Call it before the upload of a volume. A failure is stored, and does not keep the volume back. */
+  catchUp(): Promise<void> {
+    // Volumes that are due together share one backup of the state.
+    return this.#catchUps.run('state', async () => {
+      await this.#stateIsIdle();
+      const target = this.#target();
+      if (target !== undefined && isStateBehind(target, this.#deps.digests()))
+        await this.backUpState(this.#stopped.signal).catch(ignoreExpected);
+    });
+  }
+
   #interrupt(): void {
     this.#cleaning?.abort.abort(new ShoalError('cancelled', 'the repository is needed'));
+  }
+
+  async #stateIsIdle(): Promise<void> {
+    for (let turn: unknown; turn !== this.#stateTurn; ) {
+      turn = this.#stateTurn;
+      await turn;
+    }
   }
 
   #target(): BackupTarget | undefined {
@@ -160,13 +186,15 @@ export class TargetUpkeep extends ReconcileLoop {
 
   async #round(signal: AbortSignal): Promise<number> {
     const { clock } = this.#deps;
-    await this.#stateTurn;
+    await this.#stateIsIdle();
     if (this.#stateDueMs() <= clock.now()) {
       await this.backUpState(signal).catch((error: unknown) => {
         // The target has the error now, and `#stateRetries` has the time of the next attempt.
         if (!isShoalError(error)) throw error;
       });
     }
+    // The snapshot of an image counts as garbage until its record is stored.
+    await this.#stateIsIdle();
     const hasMore = await this.#clean(signal);
     if (this.#target()?.wantedCheck?.repairs === false) this.#checks.wake();
     if (hasMore) return clock.now();
@@ -175,14 +203,23 @@ export class TargetUpkeep extends ReconcileLoop {
 
   async #uploadState(signal: AbortSignal, isManual: boolean): Promise<Backup> {
     const { store, log, digests, backUpState } = this.#deps;
+    // An upload builds on snapshots that a cleaning may be about to remove.
+    await this.#cleaning?.ended;
     const target = requireTarget(store.view, this.#name);
     // Taken first, so that a change during the upload leads to another backup.
     const saved = digests();
     try {
+      const unsavedImages = (await this.#images?.save(target, signal)) ?? [];
       const snapshot = await backUpState(accessTo(store.view, target), signal, isManual);
       const backup = backupOf(snapshot, this.#name);
-      await this.#change(target, { ...saved, lastStateBackup: backup, stateError: '' });
-      this.#stateRetries.reset();
+      await this.#change(target, {
+        ...saved,
+        lastStateBackup: backup,
+        stateError: '',
+        unsavedImages,
+      });
+      if (unsavedImages.some(({ error }) => error !== '')) this.#stateRetries.failed();
+      else this.#stateRetries.reset();
       log.info("backed up the cluster's state", { target: this.#name, id: shortId(backup.id) });
       return backup;
     } catch (error) {
@@ -299,11 +336,23 @@ export class TargetUpkeep extends ReconcileLoop {
           isUnfinished: isUnfinished(store.view, one),
         }));
       const surplus = surplusOf(members, series);
-      if (surplus !== undefined) await this.#forget(present, surplus, signal);
-      else
+      if (surplus === undefined)
         log.warn('a target lacks the last backup', { target: this.#name, id: shortId(newestId) });
+      else {
+        await this.#forget(present, surplus, signal);
+        const staying = own.filter(({ id }) => !surplus.some((one) => one.id === id));
+        if (volumeId === '') await this.#thinImages(staying, signal);
+      }
       this.#thinned.set(volumeId, newestId);
     }
+  }
+
+  /** Call it after the states are gone, so that each state that stays has its images. */
+  async #thinImages(staying: readonly Snapshot[], signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    const target = this.#target();
+    const unused = target && (await this.#images?.release(target, staying));
+    if (target && unused?.length) await this.#forget(target, unused, signal);
   }
 
   async #forget(

@@ -25,6 +25,7 @@ import { stackOf } from '#proto/model/access/roles';
 import { warningPrefix } from '#proto/model/backups/command';
 import { noteDamage, reportedDamage, requireSoundTarget } from '#proto/model/backups/damage';
 import { accessOf } from '#proto/model/backups/targets';
+import { isBuilt } from '#proto/model/images/built';
 import { withCurrentLogin } from '#proto/model/images/login';
 import { msOfTimestamp } from '#proto/model/time';
 import { holderOf, isCopy, putOperation, volumeNamesOf } from '#proto/model/volumes/operations';
@@ -200,6 +201,7 @@ export class OperationCalls {
           mountedImages,
           bindSources,
           stack: stackOf(task.serviceAnnotations),
+          isBuilt: isBuilt(task.serviceAnnotations, image),
           registryAuth: pullOptions?.registryAuth ?? '',
         },
         { signal, deadlineMs: longCallMsMax },
@@ -254,8 +256,10 @@ export class OperationCalls {
   }
 
   async #upload(attempt: Attempt, volume: OperationVolume): Promise<void> {
-    const { operation, signal } = attempt;
+    const { operation, signal, onProgress } = attempt;
     const { store } = this.#deps;
+    onProgress(0, 0, "saving the cluster's state");
+    await this.#deps.stateIsSaved?.(operation.target, signal);
     const request = {
       work: this.#work(operation, [refOf(volume)]),
       repository: await this.#access(operation.target, attempt),

@@ -39,4 +39,6 @@ export interface OperationDeps extends VolumeDeps {
   forNodes(access: RepositoryAccess, signal: AbortSignal): Promise<RepositoryAccess>;
   /** Resolves once the leader neither forgets nor prunes in the target's repository. */
   targetIsFree?(target: string, signal: AbortSignal): Promise<void>;
+  /** Resolves once the target has the cluster's present state, or its backup has failed. */
+  stateIsSaved?(target: string, signal: AbortSignal): Promise<void>;
 }

@@ -113,6 +113,7 @@ export function updateDeployment(
     phase: update.phase || record.phase,
     message: update.message || record.message,
     author: update.author || record.author,
+    images: update.images.length > 0 ? update.images : record.images,
     push: record.push && hasBuilds ? { ...record.push, builds: update.builds } : record.push,
     reportedAt: timestampOfMs(nowMs),
   });

@@ -36,6 +36,7 @@ import {
   sourceRank,
   tagWarnings,
 } from './choose.ts';
+import { deployedImages } from './deployed.ts';
 import { findDeadlineMs, questionsMax } from './limits.ts';
 import { unusedImages } from './unused.ts';
 
@@ -67,25 +68,28 @@ export class ImageDirectory {
   }
 
   readonly handlers: Required<Omit<Handlers<typeof ImagesService>, 'fetch'>> = {
-    resolve: ({ reference }) => this.#resolve(reference),
+    resolve: ({ reference }) => this.resolve(reference),
     locate: async (request, { peer }) => this.#locate(request, peer.nodeId),
     findAdmitted: async (image) => ({
       images: admittedImages
         .all(this.#deps.store.view)
         .filter((one) => one.repository === image.repository && isImageOf(one, image)),
     }),
-    findUnused: async ({ images }) => ({
-      ids: unusedImages(this.#deps.store.view.service.all(), images),
-    }),
+    findUnused: async ({ images, keptDeployments }) => {
+      const { store, clock } = this.#deps;
+      const kept = deployedImages(store.view, keptDeployments, clock.now());
+      return { ids: unusedImages(store.view.service.all(), images, kept), keptDeployments };
+    },
   };
 
-  async #resolve(text: string): Promise<ImageLocation> {
+  async resolve(text: string): Promise<ImageLocation> {
     const reference = parseImageReference(text);
     const query = { reference: imageReferenceText(reference), platform: '' };
     if (reference.digest !== undefined) {
       const location = await this.#findDigest(query, []);
       // Clients expect the manifest of that digest, which an alias does not have.
-      return location.image?.digest === reference.digest ? location : ImageLocation.create();
+      if (location.image?.digest === reference.digest) return location;
+      return ImageLocation.create({ isAbsent: !location.image && !location.isIncomplete });
     }
     if (!this.#nodes().every(copiesImages)) return ImageLocation.create();
     const { holders, silent } = await this.#surveyTag(query);

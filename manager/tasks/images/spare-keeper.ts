@@ -1,7 +1,7 @@
 /**
  * The leader's loop that keeps each image of a service on two nodes, if no registry has it. It
  * stores nothing: it asks the nodes, and tells one to copy the image as it would for a task. One
- * copy runs at a time, and none is removed.
+ * copy runs at a time, and none is removed. An image that no node has comes from a backup target.
  */
 import { backoffMs } from '#lib/backoff';
 import type { Clock } from '#lib/clock';
@@ -13,6 +13,7 @@ import type { Client } from '#lib/rpc/types';
 import type { Change, Store } from '#manager/state/store/types';
 import { type AgentService, type NodeImage, PullTaskImagesRequest } from '#proto/gen/shoal';
 import { type Node, NodeRole, type Service } from '#proto/gen/swarm';
+import { isBuilt } from '#proto/model/images/built';
 import { hostnameOf } from '#proto/model/node/basics';
 import { isActive } from '#proto/model/task-state';
 import type { SpareGrant } from './access.ts';
@@ -37,7 +38,15 @@ const retry = { firstMs: 10_000, capMs: 30 * 60_000 };
 const copyDeadlineMs = 30 * 60_000;
 const never = Number.POSITIVE_INFINITY;
 
+export interface ImageBackups {
+  /** Whether the swarm was restored from a backup that has the image, and has not saved it since. */
+  isInherited(reference: string): boolean;
+  /** Returns whether a node has the image now. */
+  restore(reference: string, signal: AbortSignal): Promise<boolean>;
+}
+
 export interface SpareKeeperDeps {
+  readonly backups?: ImageBackups | undefined;
   readonly store: Pick<Store, 'view' | 'watch'>;
   readonly clock: Clock;
   readonly log: Logger;
@@ -110,7 +119,7 @@ export class SpareKeeper extends ReconcileLoop {
   }
 
   #scan(): void {
-    const { store, clock } = this.#deps;
+    const { store, clock, backups } = this.#deps;
     const uses = store.view.service.all().flatMap(imageUsesOf);
     const known = this.#tracked;
     const dueAtMs = clock.monotonic() + (this.#scanAtMs === 0 ? firstCheckMs : settleMs);
@@ -118,8 +127,9 @@ export class SpareKeeper extends ReconcileLoop {
     this.#scanAtMs = never;
     for (const [digest, group] of groupBy(uses, ({ reference }) => digestOf(reference))) {
       const services = group.map(({ service }) => service);
+      const reference = group[0]?.reference ?? '';
       const tracked = known.get(digest) ?? {
-        ...{ reference: group[0]?.reference ?? '', services, dueAtMs },
+        ...{ reference, services, dueAtMs: backups?.isInherited(reference) ? 0 : dueAtMs },
         ...{ holderIds: [], failures: 0, failuresByNode: new Map() },
       };
       tracked.services = services;
@@ -130,7 +140,7 @@ export class SpareKeeper extends ReconcileLoop {
   }
 
   async #attend(tracked: Tracked, signal: AbortSignal): Promise<void> {
-    const { clock } = this.#deps;
+    const { clock, backups } = this.#deps;
     if ((await this.#survey(tracked, signal)) === 'registry') {
       tracked.dueAtMs = never;
       return;
@@ -142,7 +152,9 @@ export class SpareKeeper extends ReconcileLoop {
       tracked.dueAtMs = clock.monotonic() + checkPeriodMs;
       return;
     }
-    const isCopied = target !== undefined && (await this.#copy(tracked, target, signal));
+    const isCopied = await (target === undefined
+      ? backups?.restore(tracked.reference, signal)
+      : this.#copy(tracked, target, signal));
     tracked.dueAtMs =
       clock.monotonic() + (isCopied ? settleMs : backoffMs(retry, tracked.failures));
     tracked.failures = isCopied ? 0 : tracked.failures + 1;
@@ -219,12 +231,15 @@ export class SpareKeeper extends ReconcileLoop {
   /** Returns whether the node has the image now. */
   async #copy(tracked: Tracked, node: Node, signal: AbortSignal): Promise<boolean> {
     const { agentOf, spareGrant, log } = this.#deps;
-    const { reference } = tracked;
+    const { reference, services } = tracked;
     const fields = { image: reference, node: hostnameOf(node) };
     const agent = agentOf(node.id);
     try {
       spareGrant.current = { nodeId: node.id, reference };
-      const request = PullTaskImagesRequest.create({ image: reference });
+      const request = PullTaskImagesRequest.create({
+        image: reference,
+        isBuilt: services.some(({ spec }) => isBuilt(spec?.annotations, reference)),
+      });
       await agent?.pullTaskImages(request, { signal, deadlineMs: copyDeadlineMs });
       if ((await this.#ask(node, tracked, signal)) !== undefined) {
         tracked.holderIds = [...tracked.holderIds, node.id];

@@ -50,10 +50,11 @@ function isNamed({ id, names, digests }: ImageNames, { keys, fragments }: Named)
   return [...fragments].some((fragment) => all.some((key) => key.includes(fragment)));
 }
 
-/** Returns their ids. Errors: invalid_argument if there are too many names. */
+/** Returns their ids. `kept` are further names or digests. Errors: invalid_argument if there are too many names. */
 export function unusedImages(
   services: readonly Service[],
   images: readonly ImageNames[],
+  kept: readonly string[] = [],
 ): readonly string[] {
   const count = images.reduce((sum, image) => sum + nameCountOf(image), 0);
   if (count > unusedQueryNamesMax) {
@@ -63,6 +64,6 @@ export function unusedImages(
   const specs = services.flatMap((one) => [one.spec, one.previousSpec, one.earlierRevision?.spec]);
   const named: Named = { keys: new Set(), fragments: new Set() };
   const references = specs.flatMap((spec) => imagesOf(spec?.task));
-  for (const text of new Set(references)) addReference(named, text);
+  for (const text of new Set([...references, ...kept])) addReference(named, text);
   return images.filter((image) => !isNamed(image, named)).map(({ id }) => id);
 }

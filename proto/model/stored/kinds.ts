@@ -36,6 +36,7 @@ const kinds = {
   'shoal.replica-volumes': { isPublic: true, hasEvents: true, needs: 'nothing' },
   'shoal.role-change': { hasEvents: true, needs: 'nothing' },
   'shoal.route-authority': { hasEvents: false, needs: 'nothing' },
+  'shoal.saved-image': { hasEvents: false, needs: 'nothing' },
   'shoal.service-revision': { isPublic: true, hasEvents: false, needs: 'nothing' },
   'shoal.spent-token': { hasEvents: false, needs: 'nothing' },
   'shoal.takeover': { isPublic: true, hasEvents: false, needs: 'takeover' },

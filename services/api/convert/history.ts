@@ -9,6 +9,7 @@ import {
   type ServiceSpec,
 } from '#proto/gen/swarm';
 import { updateStateText } from '#proto/model/events/state-texts';
+import { isBuilt } from '#proto/model/images/built';
 import { rfc3339 } from '#proto/model/time';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type FieldChangeJson, serviceChanges } from '#services/service-spec/changes';
@@ -75,6 +76,7 @@ export function revisionJson(revision: ServiceRevision, all: readonly ServiceRev
   const { createdAt, actor, restored } = revision;
   const isCurrent = revision === all.at(-1);
   const State = rolloutState(revision, isCurrent);
+  const Image = revision.spec?.task?.container?.image ?? '';
   const hasStopped = State === 'failed' || State === 'paused';
   return {
     /** Counts from 1 in each service. */
@@ -92,7 +94,9 @@ export function revisionJson(revision: ServiceRevision, all: readonly ServiceRev
     ...ifSet('Release', revision.release && releaseSummaryJson(revision.release)),
     // The run of `shoal stack deploy` or `rollback` that made the revision.
     ...ifSet('Deployment', revision.mark && markJson(revision.mark)),
-    Image: revision.spec?.task?.container?.image ?? '',
+    Image,
+    // A deployment has built the image.
+    ...ifSet('Built', isBuilt(revision.spec?.annotations, Image) || undefined),
     /** Null if the spec before it is not known. */
     Changes: changesOf(revision, all[all.indexOf(revision) - 1]),
   };

@@ -3,6 +3,7 @@ import { must } from '#lib/assert';
 import type { Timestamp } from '#proto/gen/google';
 import {
   type Backup,
+  type BackupOmission,
   type BackupStatus,
   BackupTargetSpec,
   type BackupTargetStatus,
@@ -127,11 +128,22 @@ function nodeSupportJson(node: Node) {
   };
 }
 
-export function backupStatusJson({ targets, volumes }: BackupStatus, nodes: readonly Node[]) {
+/** By the number of `BackupOmission.Kind`. */
+const omissionKinds = ['volume', 'image', 'unpinned-image', 'bind', 'plugin-volume'] as const;
+
+/** `Place` is the node of a `volume`, or the service that has a mount. */
+function omissionJson({ kind, name, place }: BackupOmission) {
+  return { Kind: omissionKinds[kind] ?? 'volume', Name: name, ...ifSet('Place', place) };
+}
+
+export function backupStatusJson(status: BackupStatus, nodes: readonly Node[]) {
+  const { targets, volumes, omissions } = status;
   const byId = new Map(nodes.map((node) => [node.id, node]));
   return {
     Targets: targets.map(targetJson),
-    Volumes: volumes.map((status) => volumeBackupJson(status, byId)),
+    Volumes: volumes.map((volume) => volumeBackupJson(volume, byId)),
+    // What the services need, and no target would bring back.
+    ...(omissions.length > 0 && { Omissions: omissions.map(omissionJson) }),
     Nodes: nodes.map(nodeSupportJson),
   };
 }

@@ -4,7 +4,8 @@ import fc from 'fast-check';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
-import type { ImageOrigin, LocalImage } from '#machine/images/image-store';
+import type { LocalImage } from '#machine/images/image-store';
+import type { ImageOrigin } from '#machine/images/types';
 import { ContainerSpec, Task, TaskSpec } from '#proto/gen/swarm';
 import type { LocalNodeState } from '#services/api/backend';
 import { makeImage } from '#services/api/testing/objects';
@@ -18,6 +19,9 @@ interface Image {
   readonly origins: readonly ImageOrigin[];
   readonly user: 'none' | 'task' | 'service';
   readonly idleMs: number;
+  /** For a built image: 1 if the stack's last deployment has it, 2 for the one before, and so on. */
+  readonly deployment?: number;
+  readonly isTagged?: boolean;
 }
 
 const imageBytes = 10;
@@ -31,6 +35,7 @@ class Node {
   readonly events: string[] = [];
   readonly warnings: string[] = [];
   cacheBytes = 0;
+  buildIdleMs = idleMsMin;
   hasLeader = true;
   readonly #images: readonly Image[];
 
@@ -42,8 +47,11 @@ class Node {
     return (this.#images.length - this.removed.length) * imageBytes + this.cacheBytes;
   }
 
-  async run(durationMs = 0): Promise<void> {
-    const pruning = new AutoPrune({ dataRoot: '/data', thresholdPercent }, this.#deps());
+  pruning(threshold = thresholdPercent): AutoPrune {
+    return new AutoPrune({ dataRoot: '/data', thresholdPercent: threshold }, this.#deps());
+  }
+
+  async run(durationMs = 0, pruning = this.pruning()): Promise<void> {
     pruning.start();
     await settle();
     await this.clock.advanceAsync(durationMs);
@@ -51,10 +59,11 @@ class Node {
   }
 
   #records(): readonly LocalImage[] {
-    return this.#images.flatMap(({ origins }, id) =>
+    return this.#images.flatMap(({ origins, deployment, isTagged }, id) =>
       (this.removed.includes(id) ? [] : origins).map((origin, tag) => {
-        const info = makeImage(`docker.io/library/app${id}:${tag}`);
-        return { ...info, configDigest: `${id}`, origin } as LocalImage;
+        const built = isTagged ? `docker.io/library/web:${id}` : `${id}`;
+        const info = makeImage(deployment ? built : `docker.io/library/app${id}:${tag}`);
+        return { ...info, configDigest: `${id}`, origin, createdAt: `${99 - id}` } as LocalImage;
       }),
     );
   }
@@ -81,7 +90,7 @@ class Node {
       },
       containers: { list: async () => [] },
       builds: {
-        idleMs: () => idleMsMin,
+        idleMs: () => this.buildIdleMs,
         cacheUsage: async () => ({ bytes: this.cacheBytes, isInUse: false, usedAtMs: 0 }),
         prune: async ({ keptBytes }) => {
           const freedBytes = this.cacheBytes - keptBytes;
@@ -92,11 +101,12 @@ class Node {
       events: { emit: ({ type, id }) => void this.events.push(`${type} ${id}`) },
       tasks: () =>
         this.#images.flatMap(({ user }, id) => (user === 'task' ? taskOf(`app${id}:0`) : [])),
-      findUnused: async (images) => {
+      findUnused: async (images, _signal, kept) => {
         if (!this.hasLeader) throw new ShoalError('unavailable', 'no leader');
         return images
           .map(({ id }) => id)
-          .filter((id) => this.#images[Number(id)]?.user !== 'service');
+          .filter((id) => this.#images[Number(id)]?.user !== 'service')
+          .filter((id) => (this.#images[Number(id)]?.deployment ?? Infinity) > kept);
       },
     };
   }
@@ -145,6 +155,53 @@ test('auto prune: a part of the build cache makes room → all images stay', asy
   node.cacheBytes = 40;
   await node.run();
   assert.deepEqual([node.cacheBytes, node.events], [25, ['builder ']]);
+});
+
+/** Newest first. */
+function builds(count: number, more: Partial<Image> = {}): Image[] {
+  const built = { ...unused, origins: ['deployment'], ...more } as const;
+  return Array.from({ length: count }, (_, at) => ({ ...built, deployment: at + 1 }));
+}
+
+async function removedAfterBuild(images: readonly Image[], threshold: number): Promise<number[]> {
+  const node = new Node(images);
+  const pruning = node.pruning(threshold);
+  pruning.noteBuild();
+  await node.run(0, pruning);
+  return node.removed;
+}
+
+test('auto prune: a new build → five deployments keep their images, or two on a full disk', async () => {
+  assert.deepEqual(await removedAfterBuild(builds(7), 99), [6, 5]);
+  assert.deepEqual(await removedAfterBuild(builds(7), 10), [6, 5, 4, 3, 2]);
+});
+
+test("auto prune: old builds → a user's tag keeps one, and the newest tags stay while there is room", async () => {
+  assert.deepEqual(
+    await removedAfterBuild(builds(7, { origins: ['deployment', 'import'] }), 10),
+    [],
+  );
+  const ofRemovedStack = builds(6, { isTagged: true }).map((one) => ({ ...one, deployment: 99 }));
+  assert.deepEqual(await removedAfterBuild(ofRemovedStack, 99), [5]);
+  assert.equal((await removedAfterBuild(ofRemovedStack, 5)).length, 6);
+});
+
+test('auto prune: a node returns with superseded builds → they go without a new one', async () => {
+  const node = new Node(builds(6));
+  await node.run(2 * retryPeriodMs, node.pruning(99));
+  assert.deepEqual(node.removed, [5]);
+});
+
+test('auto prune: builds follow each other → the cache shrinks before one, unless that is not enough', async () => {
+  for (const [images, left] of [
+    [2, 25],
+    [6, 40],
+  ] as const) {
+    const node = new Node(builds(images));
+    Object.assign(node, { cacheBytes: 40, buildIdleMs: 0 });
+    await node.pruning().makeRoom(new AbortController().signal);
+    assert.equal(node.cacheBytes, left);
+  }
 });
 
 test('auto prune: the leader does not answer → no image goes, and the log says so once', async () => {

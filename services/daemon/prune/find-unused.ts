@@ -14,10 +14,13 @@ export async function findUnused(
   swarm: Membership,
   images: readonly ImageNames[],
   signal: AbortSignal,
+  keptDeployments = 0,
 ): Promise<readonly string[]> {
-  if (swarm.node !== undefined) return swarm.node.images.findUnused(images, signal);
+  if (swarm.node !== undefined)
+    return swarm.node.images.findUnused(images, signal, keptDeployments);
   const { state } = swarm.membership();
-  if (state === 'inactive') return images.map(({ id }) => id);
+  // A machine that has left may have the last copy of a built image, and may join again.
+  if (state === 'inactive') return keptDeployments > 0 ? [] : images.map(({ id }) => id);
   const message = `it is not known which images the services need: the swarm's state is "${state}"`;
   throw new ShoalError('unavailable', message);
 }

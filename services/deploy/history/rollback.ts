@@ -34,6 +34,7 @@ import { patient } from '../wait/elections.ts';
 import { isConnectionLoss, repeatable } from '../wait/lost-daemon.ts';
 import { originOf } from './deployments.ts';
 import { type Past, requirePast } from './past.ts';
+import { requireImages } from './reach.ts';
 import { findTarget, planRollback } from './rollback-plan.ts';
 import { applyRollback, type Rollback, type RollbackFlags } from './rollback-steps.ts';
 import { changeRenewalMs, Run } from './run.ts';
@@ -106,11 +107,13 @@ export async function prepare(
     (one) => rehearse(silenced(context), { ...draft, handover: one }),
   );
   const shown = flags.dryRun === true ? context : silenced(context);
-  const tried = await rehearse(shown, { ...draft, handover }).catch((error: unknown) => {
+  const refuse = (error: unknown): never => {
     context.note('Nothing was changed.\n');
     throw error;
-  });
+  };
+  const tried = await rehearse(shown, { ...draft, handover }).catch(refuse);
   const changed = tried.filter(({ unchanged }) => !unchanged).map(({ spec }) => spec);
+  await requireImages(context.client(), past, changed).catch(refuse);
   const edits = editsOf(
     running.map(({ Spec }) => Spec),
     changed,

@@ -4,7 +4,7 @@
  */
 
 import { must } from '#lib/assert';
-import type { VersionName } from '#proto/model/revision/deployment';
+import { deploymentLimits, type VersionName } from '#proto/model/revision/deployment';
 import { normalImageName } from '#proto/model/revision/lists';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { DistributionJson } from '#services/api-types/node';
@@ -98,11 +98,18 @@ async function buildAll(
   const ids = new Map<string, string>();
   for (const build of builds)
     await attemptBuild(source.loaded, build, async () => known?.look(build));
+  const heldDigests = (): string[] => {
+    const all = [...images.values(), ...builds.flatMap((build) => known?.imageOf(build) ?? [])];
+    const digests = [...new Set(all.map(({ Descriptor }) => Descriptor.digest))];
+    return digests.slice(0, deploymentLimits.builds);
+  };
   for (const build of builds) {
     let found = known?.imageOf(build);
     if (known?.mustRun(build) === false) {
       context.print(`Keeping ${titleOf(build)}: its sources are unchanged\n`);
     } else {
+      // A node removes the images that no deployment needs, and this build may take long.
+      if (heldDigests().length > 0) await context.journal?.report({ Images: heldDigests() });
       context.print(`Building ${titleOf(build)}\n`);
       await attemptBuild(source.loaded, build, async () => {
         const id = await runBuild(source, build, ids);
@@ -114,7 +121,11 @@ async function buildAll(
     for (const tag of build.tags)
       images.set(normalImageName(tag), must(found, 'it is kept or built'));
   }
-  await context.journal?.report({ Phase: 'planning', ...(known && { Builds: known.digests() }) });
+  await context.journal?.report({
+    Phase: 'planning',
+    Images: heldDigests(),
+    ...(known && { Builds: known.digests() }),
+  });
   return images;
 }
 

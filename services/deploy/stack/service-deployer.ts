@@ -1,6 +1,7 @@
 /** Creates or updates one service of a stack. */
 
 import { containerNameLabel, linksLabel } from '#proto/model/compose-names';
+import { builtLabel } from '#proto/model/images/built';
 import type { VersionName } from '#proto/model/revision/deployment';
 import { normalImageName } from '#proto/model/revision/lists';
 import { settings } from '#proto/model/settings/table';
@@ -15,7 +16,7 @@ import { imageLabel } from '#services/service-spec/stack-labels';
 import type { DeployContext } from '../context.ts';
 import type { Past } from '../history/past.ts';
 import type { ReviewFlags } from '../plan/review.ts';
-import { rejectionOf } from '../plan/rolled-back.ts';
+import { digestOf, rejectionOf } from '../plan/rolled-back.ts';
 import { refuseFileWithoutFallback } from '../routes/fallback-file.ts';
 import { type KnownImages, needsNoImageYet, pinImage } from '../service/pin-image.ts';
 import { withReferenceIds } from '../service/reference-ids.ts';
@@ -67,6 +68,19 @@ function withImageOf(spec: ServiceSpecJson, before: ServiceSpecJson): ServiceSpe
   const Platforms = before.TaskTemplate.Placement?.Platforms;
   if (Platforms) copy.TaskTemplate.Placement = { ...copy.TaskTemplate.Placement, Platforms };
   return copy;
+}
+
+/** The label changes only with the image, so it alone updates no service and runs no job. */
+function withBuiltLabel(
+  spec: ServiceSpecJson,
+  before: ServiceSpecJson | undefined,
+  { ownImages }: DeployerOptions,
+): ServiceSpecJson {
+  const digest = digestOf(spec.TaskTemplate.ContainerSpec.Image);
+  const isOwn = [...ownImages.values()].some((image) => image?.Descriptor.digest === digest);
+  const isSame = digest === digestOf(before?.TaskTemplate.ContainerSpec.Image);
+  const built = isSame ? before?.Labels?.[builtLabel] : isOwn && digest;
+  return built ? { ...spec, Labels: { ...spec.Labels, [builtLabel]: built } } : spec;
 }
 
 /** Each update of a job without a schedule runs it again, which a mere name must not cause. */
@@ -170,7 +184,8 @@ export async function deployService(
   const headers = withRegistryAuth === true ? await deployment.source.loginHeaders(Image) : {};
   const complete = await withReferenceIds(client, withNetworkIds(spec, networkIds));
   const pinned = await withImage(context, deployment, complete, before, headers);
-  const body = withoutRejectedBuild(named, deployment, pinned);
+  const chosen = withoutRejectedBuild(named, deployment, pinned);
+  const body = withBuiltLabel(chosen, before?.Spec, deployment);
   if (before === undefined) {
     const answer = await createService(client, body, headers);
     announce(context, { Action: 'create', Kind: 'service', Name: spec.Name });

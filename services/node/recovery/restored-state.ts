@@ -18,12 +18,14 @@ import {
   type Resource,
   StoreSnapshot,
   Version,
+  VolumeOperationKind,
 } from '#proto/gen/swarm';
 import { backupTargets } from '#proto/model/backups/targets';
 import { addressMoves } from '#proto/model/edge/floating';
 import { followedStacks, paused } from '#proto/model/git/followed';
 import { gatewayRangeOf, ipv4Blocks, networksWithin } from '#proto/model/mesh/gateway-range';
 import { timestampOfMs } from '#proto/model/time';
+import { isOpen, volumeOperations } from '#proto/model/volumes/operations';
 import { type Bootstrapped, bootstrapIdentity } from '../identity/bootstrap.ts';
 import type { Material } from '../identity/material.ts';
 
@@ -79,6 +81,13 @@ function withPause(resource: Resource): Resource {
   return { ...resource, payload: followedStacks.resourceOf('', followed).payload };
 }
 
+/** Its upload may have ended after the state was saved. As a failed one, it would discredit that backup. */
+function isOpenBackup(resource: Resource): boolean {
+  if (resource.kind !== volumeOperations.kind) return false;
+  const operation = volumeOperations.of(resource);
+  return operation.kind === VolumeOperationKind.BACKUP && isOpen(operation);
+}
+
 /** Takes the blocks from the nodes that would hide this machine's networks: they get new ones. */
 function nodesClearOf({ nodes, networks }: StoreSnapshot, hostNetworks: readonly string[]): Node[] {
   const range = requireIpv4Block(gatewayRangeOf({ network: { all: () => networks } }));
@@ -118,9 +127,9 @@ export function restoredState(
     }),
   });
   const nodes = [...nodesClearOf(snapshot, joinNetworks), node];
-  const resources = snapshot.resources.map((resource) =>
-    withPause(withoutHolder(withLineage(resource, nodeId))),
-  );
+  const resources = snapshot.resources
+    .filter((resource) => !isOpenBackup(resource))
+    .map((resource) => withPause(withoutHolder(withLineage(resource, nodeId))));
   return { cluster, material, chunks: [StoreSnapshot.encode({ ...snapshot, nodes, resources })] };
 }
 

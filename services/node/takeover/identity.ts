@@ -35,7 +35,7 @@ async function probe(address: string, own: Material, transport: Transport): Prom
   const connections = new Connections(() => own, transport);
   try {
     const images = connections.client(ImagesService, address);
-    await images.findUnused({ images: [] }, { deadlineMs: probeDeadlineMs });
+    await images.findUnused({ images: [], keptDeployments: 0 }, { deadlineMs: probeDeadlineMs });
     return { kind: 'shoal' };
   } catch (error) {
     if (!isShoalError(error)) throw error;

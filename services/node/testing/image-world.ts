@@ -45,6 +45,7 @@ export class ImageWorld {
   readonly statuses: string[] = [];
   /** The last layer that the target has received. */
   layer = '';
+  origin = '';
   registry: () => Promise<ImageInfo> = () => Promise.reject(new ShoalError('not_found', 'unknown'));
   readonly #contents = new Map<string, MemoryContent>();
   readonly #deps = {
@@ -100,7 +101,7 @@ export class ImageWorld {
   }
 
   /** Gets the image for a new task of the target, while `durationMs` pass. */
-  async fetch(reference: string, durationMs = 10_000): Promise<ImageInfo> {
+  async fetch(reference: string, durationMs = 10_000, isBuilt = false): Promise<ImageInfo> {
     const id = await this.assign(reference);
     const deps = { clock: this.clock, images: { find: async () => undefined, pull: this.#pull } };
     const copier = new ImageCopier({
@@ -114,7 +115,9 @@ export class ImageWorld {
     });
     const onStatus = (message: string): void => void this.statuses.push(message);
     const wanted = { reference, stack: '', taskId: () => id, signal: context.signal, onStatus };
-    const result = ignoreRejection(fetchMissingImage(wanted, undefined, { ...deps, copier }));
+    const result = ignoreRejection(
+      fetchMissingImage({ ...wanted, isBuilt }, undefined, { ...deps, copier }),
+    );
     await settle();
     await this.clock.advanceAsync(durationMs);
     return result;
@@ -122,6 +125,7 @@ export class ImageWorld {
 
   readonly #pull: Images['pull'] = async (name, _auth, signal, _onProgress, { from } = {}) => {
     if (from === undefined) return this.registry();
+    this.origin = from.origin;
     const { bytes } = await from.source.manifest(name.split('@')[1] ?? '', signal);
     for (const { digest } of partsOf(parseManifest(bytes, name))) {
       this.layer = Buffer.from(await from.source.document(digest, signal)).toString();

@@ -1,10 +1,11 @@
-/** Hosts with small disks of their own: a power cut, and a disk above the prune threshold. */
+/** Hosts with small disks of their own: a power cut, old builds, and a disk above the prune threshold. */
 
-import { after, before, describe } from 'node:test';
+import { after, before, describe, test } from 'node:test';
 import { registryFlags } from '../support/lab.ts';
 import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 import { autoPrune } from './auto-prune.ts';
+import { deployMany } from './deployed-builds.ts';
 import { powerCuts } from './power-cuts.ts';
 
 describe('a manager and a worker with disks of their own', () => {
@@ -16,5 +17,7 @@ describe('a manager and a worker with disks of their own', () => {
   after(() => lab.down());
 
   describe('power cuts', long, powerCuts);
+  test('seven deployments build → five keep their images, and a rollback goes no further', () =>
+    deployMany(lab, 7, 1_000));
   describe('automatic prune', autoPrune);
 });

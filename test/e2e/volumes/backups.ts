@@ -1,7 +1,7 @@
 /** Backups of a database under writes to an S3 server, their failures, and the loss of its node. */
 
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
 import type { BackupStatusJson } from '#services/api-types/storage';
@@ -236,6 +236,24 @@ export function backupTests(): void {
     assert.doesNotMatch(await ledger.exec('w2', 'ls', '/data'), /mistake/);
     await ledger.assertWhole('w2', saved.rows);
     assert.match((await lab.volumeNames('w2')).join(), /db\.replaced-/);
-    await lab.mustShoal('m1', 'backup run --state');
+  });
+
+  test('a built image and a new secret → the backup of a volume takes both along', async () => {
+    const folder = join(outside, 'built');
+    mkdirSync(folder);
+    writeFileSync(join(folder, 'Dockerfile'), 'FROM busybox\nCOPY Dockerfile /mark');
+    const service = '{ build: ., command: sleep 3600, stop_signal: KILL, secrets: [late] }';
+    const file = `services: { web: ${service} }\nsecrets: { late: { content: second } }`;
+    writeFileSync(join(folder, 'compose.yml'), file);
+    await lab.loadBusybox(['m1']);
+    await lab.mustShoal('m1', `stack deploy --build -c ${folder}/compose.yml built`);
+    const omitted = async (): Promise<string[]> =>
+      ((await status()).Omissions ?? [])
+        .filter(({ Kind }) => Kind === 'image')
+        .map(({ Name }) => Name);
+    assert.match((await omitted()).join(), /built-web/);
+    await ledger.exec('w2', 'touch', '/data/last');
+    await lab.mustShoal('m1', 'backup run db');
+    assert.deepEqual(await omitted(), []);
   });
 }

@@ -34,7 +34,7 @@ export function disasterTests(): void {
     assertHasRows(await mustRun('sqlite3', [file, checkQuery]), saved.rows);
   });
 
-  test('the page brings back the service, its secret and its volume', async () => {
+  test('the page brings back the services, their secrets, a built image and a volume', async () => {
     await shell('m1', restore);
     const command = /\w+ swarm join --token .*/.exec(await shell('m1', joinToken))?.[0];
     await shell('w1', command);
@@ -45,6 +45,11 @@ export function disasterTests(): void {
     const host = await ledger.writesOn('m1', 'w1');
     await ledger.assertWhole(host, saved.rows);
     assert.equal(await ledger.exec(host, 'cat', '/run/secrets/token'), token);
+    await ledger.exec(host, 'ls', '/data/last');
+    await lab.awaitRunning('m1', 'built_web', 1);
+    const read = 'service exec built_web -- cat /run/secrets/late /mark';
+    assert.match(await lab.mustShoal('m1', read), /^secondFROM busybox/);
+    await lab.mustShoal('m1', `stack deploy -c ${outside}/built/compose.yml built`);
     await lab.mustShoal('m1', 'backup run db');
   });
 }

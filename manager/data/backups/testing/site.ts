@@ -2,6 +2,7 @@
  * For the tests of backups: the control API and the keeper on one store, with repositories in
  * memory. The test plays the nodes, and ends the operations.
  */
+
 import { must } from '#lib/assert';
 import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { nullLogger } from '#lib/log';
@@ -46,6 +47,7 @@ import {
 import { accessOf, requireTarget } from '#proto/model/backups/targets';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { openOperations } from '#proto/model/volumes/operations';
+import type { ImageAccess } from '../images/types.ts';
 import { BackupKeeper } from '../keeper.ts';
 import { backupOf } from '../snapshots.ts';
 import { backupStatus } from '../status.ts';
@@ -68,16 +70,18 @@ export function specWith(name: string, volumes: Volumes): ServiceSpec {
 
 export class BackupSite {
   readonly #fixture = createFixture({ backups: () => this.keeper });
-  readonly #disk = new MemoryDisk().mount();
+  readonly disk = new MemoryDisk().mount();
   readonly store = this.#fixture.store;
   readonly clock = this.#fixture.clock;
   readonly control = this.#fixture.control;
   readonly storage = new ModelStorage();
-  readonly repositories = this.storage.on(this.#disk);
+  readonly repositories = this.storage.on(this.disk);
   /** What the leader and the nodes have asked of restic. */
   readonly calls: ModelCall[] = [];
   /** Runs at the start of each call, and may delay or fail it. */
   onCall: ModelStorage['before'] = () => undefined;
+  /** For the next leader. */
+  imageAccess: ImageAccess | undefined;
   keeper = this.#newKeeper();
 
   /** Runs `body` with the nodes w1, w2 and w3, and the secret `key`. */
@@ -87,7 +91,7 @@ export class BackupSite {
       site.calls.push(call);
       return site.onCall(call, repository, signal);
     };
-    await site.#disk.makeDirectory('/data', 0o700);
+    await site.disk.makeDirectory('/data', 0o700);
     await addCluster(site.store);
     for (const id of ['w1', 'w2', 'w3']) await site.addNode(id);
     await site.putSecret('key', 'a long password');
@@ -104,6 +108,7 @@ export class BackupSite {
     const { repositories } = this;
     return new BackupKeeper({
       ...{ store, clock, random, repositories, log: nullLogger },
+      imageAccess: this.imageAccess,
       backUpState: (repository, signal, isManual = false) => {
         const content = Uint8Array.of(1);
         const state = { clusterId: 'cluster-1', hostname: 'm1', isManual, content };

@@ -62,7 +62,8 @@ function seesOperation(user: UserSpec, { operation }: VolumeOperationStatus): bo
 
 export function storageFilters({ user, isWholeSwarm }: Scope) {
   return {
-    getBackupStatus: ({ targets, volumes }: BackupStatus): BackupStatus => ({
+    getBackupStatus: ({ targets, volumes, omissions }: BackupStatus): BackupStatus => ({
+      omissions: isWholeSwarm ? omissions : [],
       targets: isWholeSwarm ? targets.map(withoutAccess) : [],
       volumes: volumes
         .filter(({ volume }) => seesVolume(user, volume?.name ?? ''))

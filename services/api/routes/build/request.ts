@@ -163,6 +163,7 @@ export async function buildRequestOf(
   const logins = credentialsByDomain(request);
   const settings = {
     tags: [...new Set(request.texts('t').filter(Boolean).map(tagOf))],
+    isForDeployment: request.flag('deployment'),
     target: request.text('target'),
     args: mapOf(request.text('buildargs'), 'buildargs'),
     labels: mapOf(request.text('labels'), 'labels'),

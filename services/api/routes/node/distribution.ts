@@ -207,7 +207,10 @@ async function inspectWithoutRegistry(deps: RouteDeps, request: ApiRequest): Pro
       size: 0,
       isImported: local.digest === '',
     });
-  if (image === undefined) throw new ShoalError('not_found', `no node has the image ${wanted}`);
+  if (image === undefined) {
+    const details = location?.isAbsent ? refusedAs('no-image') : {};
+    throw new ShoalError('not_found', `no node has the image ${wanted}`, { details });
+  }
   const { mediaType, digest, size, isImported } = image;
   deps.pinWarnings.set(digest, location?.warnings ?? []);
   return json(descriptorJson(mediaType, digest, size, platformsOf(image, isImported)));

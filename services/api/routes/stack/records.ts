@@ -33,6 +33,7 @@ async function update({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
     'Message',
     'Author',
     'Builds',
+    'Images',
   ]);
   const query = {
     ...recordOf(request),
@@ -42,6 +43,7 @@ async function update({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
     message: body.text('Message'),
     author: body.text('Author'),
     builds: body.get('Builds', textMap, {}),
+    images: body.texts('Images'),
   };
   await control.updateDeployment(query, callOptions(request));
   return empty();

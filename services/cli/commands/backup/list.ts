@@ -3,6 +3,8 @@
 import { Exit } from '#lib/process/exit';
 import { ago, humanSize } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
+import { visible } from '#lib/text/visible';
+import { normalImageName } from '#proto/model/revision/lists';
 import type {
   BackupJson,
   BackupStatusJson,
@@ -87,10 +89,26 @@ function statusColumns(nowMs: number): readonly Column<VolumeBackupJson>[] {
   ];
 }
 
+type OmissionJson = NonNullable<BackupStatusJson['Omissions']>[number];
+
+function omissionText({ Kind, Name, Place }: OmissionJson): string {
+  const image = `image ${normalImageName(Name.split('@')[0] ?? '')}`;
+  const texts = {
+    volume: `volume ${Name} on ${Place}: it has no backup`,
+    image: `${image}: it is not saved yet, which "shoal backup run --state" does`,
+    'unpinned-image': `${image}: its service has no digest, so load it again after a restore`,
+    bind: `the path ${Name} of service ${Place}: bind mounts get no backup`,
+    'plugin-volume': `volume ${Name} of service ${Place}: its plugin keeps the data`,
+  };
+  return visible(texts[Kind]);
+}
+
 async function status(context: Context, flags: ListOptions): Promise<void> {
-  const { Volumes, Targets } = await context
-    .client()
-    .get<BackupStatusJson>('/shoal/v1/backups/status');
+  const {
+    Volumes,
+    Targets,
+    Omissions = [],
+  } = await context.client().get<BackupStatusJson>('/shoal/v1/backups/status');
   const sorted = Volumes.toSorted(
     (a, b) => compareNatural(a.Name, b.Name) || compareNatural(a.Hostname, b.Hostname),
   );
@@ -100,6 +118,10 @@ async function status(context: Context, flags: ListOptions): Promise<void> {
   }
   // Scripts that read the warnings from the output rely on exit code 0.
   const isForScript = flags.quiet === true || flags.format !== undefined;
+  if (Omissions.length > 0 && !isForScript) {
+    const lines = Omissions.map((one) => `  ${omissionText(one)}\n`);
+    context.note(`A restore would not bring back:\n${lines.join('')}`);
+  }
   const hasWarning = [...Volumes, ...Targets].some(({ Warning }) => Warning !== undefined);
   if (hasWarning && !isForScript) throw new Exit(1);
 }

@@ -15,6 +15,8 @@ export interface BuildOrder extends Omit<BuildSettings, 'ulimits'> {
   readonly memoryBytes?: number | undefined;
   readonly ulimits?: BuildSettings['ulimits'];
   readonly isQuiet: boolean;
+  /** The swarm removes the image once no deployment needs it. */
+  readonly isForDeployment?: boolean;
 }
 
 interface MessageJson extends ProgressJson {
@@ -41,6 +43,7 @@ function queryOf(source: BuildSource, order: BuildOrder): URLSearchParams {
     q: String(order.isQuiet),
   });
   if (order.ulimits !== undefined) query.set('ulimits', JSON.stringify(order.ulimits));
+  if (order.isForDeployment) query.set('deployment', '1');
   for (const tag of order.tags) query.append('t', tag);
   for (const host of order.extraHosts) query.append('extrahosts', host);
   return query;

@@ -4,7 +4,8 @@ import { visible } from '#lib/text/visible';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { RollbackJson } from '#services/api-types/history';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import { path } from '#services/client/api';
+import { path, unlessRefused } from '#services/client/api';
+import { withoutImage } from '#services/deploy/history/reach';
 import { awaitProtections } from '#services/deploy/routes/protections';
 import { warnOfNewerData } from '#services/deploy/service/newer-data';
 import { showWarnings } from '#services/deploy/service/send';
@@ -30,6 +31,14 @@ async function run(context: Context, name: string, flags: RollbackFlags): Promis
   }
   const client = context.client();
   const { ID } = await client.get<ServiceJson>(path`/services/${name}`);
+  const revision = path`/shoal/v1/services/${ID}/history/${to}`;
+  // The rollback itself says why a revision or its spec is missing.
+  const { Spec } = (await unlessRefused(client.get<{ Spec?: ServiceSpecJson }>(revision))) ?? {};
+  const specs = Spec ? [Spec] : [];
+  if ((await withoutImage(client, specs)).length > 0) {
+    const advice = 'choose a later one, or deploy the earlier sources with --build';
+    throw new Error(`no node that is up has the image of revision ${to}: ${advice}`);
+  }
   const query = {
     to,
     dryRun: String(dryRun),
@@ -47,10 +56,8 @@ async function run(context: Context, name: string, flags: RollbackFlags): Promis
     context.print(`${name}\n`);
   }
   showWarnings(context, answer);
-  if (answer.Changes.some(({ Field }) => /^(Secrets|Configs)\./.test(Field))) {
-    const revision = path`/shoal/v1/services/${ID}/history/${to}`;
-    await warnOfNewerData(context, [(await client.get<{ Spec: ServiceSpecJson }>(revision)).Spec]);
-  }
+  if (answer.Changes.some(({ Field }) => /^(Secrets|Configs)\./.test(Field)))
+    await warnOfNewerData(context, specs);
   if (dryRun) return;
   const isUnchanged = answer.Unchanged === true;
   await waitFor(context, [{ id: ID, name, isRollback: true, isUnchanged }], flags);

@@ -6,6 +6,7 @@ import type { DeploymentJson } from '#services/api-types/deployments';
 import { originOf, type PastDeployment, removedBy } from '#services/deploy/history/deployments';
 import { causeOf, pastJson } from '#services/deploy/history/json';
 import { requirePast, wholeHistory } from '#services/deploy/history/past';
+import { findReach } from '#services/deploy/history/reach';
 import { resultText, shortCommit } from '#services/service-spec/version-text';
 import { printTable } from '#services/terminal/table';
 import type { ShoalCommand } from '../../command.ts';
@@ -70,6 +71,9 @@ async function history(context: Context, stack: string, flags: HistoryFlags): Pr
   }
   const rows = deployments.flatMap((each) => rowsOf(each, flags.trunc, context));
   printTable(context, heads, rows, flags);
+  const reach = await findReach(context.client(), past);
+  if (reach !== undefined)
+    context.note(`A rollback reaches back to deployment ${reach}: earlier images are gone.\n`);
 }
 
 export function addHistoryCommand(stack: ShoalCommand, context: Context): void {

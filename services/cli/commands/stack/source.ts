@@ -83,7 +83,12 @@ export async function sourceOf(
     loginHeaders: (image) => registryHeaders(context, image),
     build: async (settings, tags) => {
       if (checkout !== undefined) confineBuild(checkout, settings);
-      return sendBuild(context, { ...settings, tags, isQuiet: flags.quiet === true });
+      return sendBuild(context, {
+        ...settings,
+        tags,
+        isQuiet: flags.quiet === true,
+        isForDeployment: true,
+      });
     },
     sourcesOf: async (settings) => {
       if (checkout !== undefined) confineBuild(checkout, settings);

@@ -1,0 +1,59 @@
+/** Decides which images a target needs, and how long they stay there. Pure. */
+import type { Snapshot } from '#lib/restic/types';
+import type { ReadTx } from '#manager/state/store/types';
+import { imageUsesOf } from '#manager/tasks/images/spare-plan';
+import type { BackupTarget, SavedImage } from '#proto/gen/swarm';
+import { digestIn } from '#proto/model/backups/saved-images';
+import { isBuilt } from '#proto/model/images/built';
+import { imagesOf } from '#proto/model/images/signatures';
+import { msOfTimestamp } from '#proto/model/time';
+
+/** The time of a state is taken just after its images were noted. */
+const sealMsMax = 60_000;
+
+export interface NeededImage {
+  /** As a spec has it if there is no digest, and else in full. */
+  readonly reference: string;
+  readonly isBuilt: boolean;
+}
+
+/** One entry for each image from which a service may start tasks. A registry may have it. */
+export function neededImages(view: ReadTx): NeededImage[] {
+  const all = new Map<string, NeededImage>();
+  for (const stored of view.service.all().filter(({ isHeld }) => !isHeld)) {
+    for (const reference of imagesOf(stored.spec?.task).filter((one) => !/@|\{\{/.test(one)))
+      all.set(reference, { reference, isBuilt: false });
+    for (const { service, reference } of imageUsesOf(stored)) {
+      if (all.get(digestIn(reference))?.isBuilt) continue;
+      const built = isBuilt(service.spec?.annotations, reference);
+      all.set(digestIn(reference), { reference, isBuilt: built });
+    }
+  }
+  return [...all.values()];
+}
+
+/** The swarm of another lineage may remove its snapshots, and those from before a damage may lack data. */
+export function isReliable({ lineage, savedAt }: SavedImage, target: BackupTarget): boolean {
+  return lineage === target.lineage && msOfTimestamp(savedAt) > msOfTimestamp(target.doubtedUntil);
+}
+
+export function snapshotIdsOf({ blobs, formerSnapshotIds }: SavedImage): string[] {
+  return [...new Set([...Object.values(blobs), ...formerSnapshotIds])];
+}
+
+/** With the note that a state of this time names it. A clock may go back. */
+export function namedAt(image: SavedImage, nowMs: number): SavedImage {
+  const timeMs = Math.floor(nowMs);
+  return {
+    ...image,
+    firstStateMs: Math.min(image.firstStateMs || timeMs, timeMs),
+    lastStateMs: Math.max(image.lastStateMs, timeMs),
+  };
+}
+
+/** Whether one of the backups of the state may name the image. */
+export function isNamed(image: SavedImage, states: readonly Pick<Snapshot, 'timeMs'>[]): boolean {
+  // restic keeps whole seconds.
+  const [fromMs, toMs] = [image.firstStateMs - 1_000, image.lastStateMs + sealMsMax];
+  return states.some(({ timeMs }) => fromMs <= timeMs && timeMs <= toMs);
+}

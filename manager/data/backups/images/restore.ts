@@ -1,0 +1,47 @@
+/** Brings an image that no node has back from a backup target, onto the leader's node. */
+import { explain, isShoalError } from '#lib/errors';
+import type { LeaderLoopDeps } from '#manager/state/loop/leader-loop';
+import type { ReadTx } from '#manager/state/store/types';
+import type { ImageBackups } from '#manager/tasks/images/spare-keeper';
+import type { BackupTarget, SavedImage } from '#proto/gen/swarm';
+import { digestIn, imagesIn } from '#proto/model/backups/saved-images';
+import { accessTo, backupTargets, targetName } from '#proto/model/backups/targets';
+import type { ImageAccess } from './types.ts';
+
+function copiesOf(view: ReadTx, reference: string): (readonly [BackupTarget, SavedImage])[] {
+  return backupTargets.all(view).flatMap((target) =>
+    imagesIn(view, target)
+      .filter((image) => digestIn(image.reference) === digestIn(reference))
+      .map((image) => [target, image] as const),
+  );
+}
+
+export function imageBackups(images: ImageAccess, { store, log }: LeaderLoopDeps): ImageBackups {
+  /** A deployment without a build looks the tag up. Another node may have a newer image under it. */
+  async function freeTagOf(reference: string): Promise<string | undefined> {
+    const [name = ''] = reference.split('@');
+    return /:[^/]+$/.test(name) && (await images.locate(name)).image === undefined
+      ? name
+      : undefined;
+  }
+  return {
+    isInherited: (reference) =>
+      copiesOf(store.view, reference).some(([target, image]) => target.lineage !== image.lineage),
+    restore: async (reference, signal) => {
+      for (const [target, image] of copiesOf(store.view, reference)) {
+        const fields = { target: targetName(target), image: reference };
+        try {
+          const tag = await freeTagOf(image.reference);
+          await images.files.restore(accessTo(store.view, target), image, tag, signal);
+          log.info('restored an image from a backup target', fields);
+          return true;
+        } catch (error) {
+          signal.throwIfAborted();
+          if (!isShoalError(error)) throw error;
+          log.warn('cannot restore an image', { ...fields, reason: explain(error) });
+        }
+      }
+      return false;
+    },
+  };
+}

@@ -1,0 +1,145 @@
+/** Gives a target the images that no registry has, before the state that names them. */
+import { explain, isShoalError } from '#lib/errors';
+import { imagesSeries } from '#lib/restic/tags';
+import type { Snapshot } from '#lib/restic/types';
+import { printable } from '#lib/text/printable';
+import type { LeaderLoopDeps } from '#manager/state/loop/leader-loop';
+import { isInRegistry } from '#manager/tasks/images/spare-plan';
+import type { ImageLocation } from '#proto/gen/shoal';
+import { type BackupTarget, SavedImage, UnsavedImage } from '#proto/gen/swarm';
+import {
+  digestIn,
+  imagesIn,
+  putSavedImage,
+  removeSavedImage,
+} from '#proto/model/backups/saved-images';
+import { accessTo } from '#proto/model/backups/targets';
+import { timestampOfMs } from '#proto/model/time';
+import {
+  isNamed,
+  isReliable,
+  type NeededImage,
+  namedAt,
+  neededImages,
+  snapshotIdsOf,
+} from './plan.ts';
+import type { ImageAccess } from './types.ts';
+
+/** Deployments during an upload bring further images. They must not keep the state from its backup. */
+const passesMax = 3;
+/** The record of the target names this many. */
+const unsavedMax = 50;
+
+export class ImageSaver {
+  readonly #images: ImageAccess;
+  readonly #deps: LeaderLoopDeps;
+  /** The digests that a node has got from a registry. */
+  #public = new Set<string>();
+
+  constructor(images: ImageAccess, deps: LeaderLoopDeps) {
+    this.#images = images;
+    this.#deps = deps;
+  }
+
+  /** Call it right before a backup of the state. Returns the images that the target lacks. */
+  async save(target: BackupTarget, signal: AbortSignal): Promise<UnsavedImage[]> {
+    const { store, clock } = this.#deps;
+    const results = new Map<string, UnsavedImage | undefined>();
+    for (let pass = 0; pass < passesMax; pass++) {
+      for (const image of neededImages(store.view)) {
+        if (results.has(image.reference)) continue;
+        results.set(image.reference, await this.#attempt(target, image, signal));
+      }
+    }
+    const digests = new Set(neededImages(store.view).map(({ reference }) => digestIn(reference)));
+    this.#public = new Set([...this.#public].filter((digest) => digests.has(digest)));
+    await store.update((tx) => {
+      for (const image of imagesIn(tx, target)) {
+        if (digests.has(digestIn(image.reference))) putSavedImage(tx, namedAt(image, clock.now()));
+      }
+    });
+    return [...results.values()].flatMap((one) => one ?? []).slice(0, unsavedMax);
+  }
+
+  async #attempt(
+    target: BackupTarget,
+    image: NeededImage,
+    signal: AbortSignal,
+  ): Promise<UnsavedImage | undefined> {
+    const { reference } = image;
+    const digest = digestIn(reference);
+    const known = imagesIn(this.#deps.store.view, target).find(
+      (one) => digestIn(one.reference) === digest,
+    );
+    if (this.#public.has(digest) || (known && isReliable(known, target))) return undefined;
+    try {
+      const location = await this.#images.locate(reference);
+      if (location.image === undefined) {
+        const isLost = image.isBuilt && known === undefined;
+        return isLost ? { reference, error: 'no node that is up has it' } : undefined;
+      }
+      if (isInRegistry(location.image, reference)) {
+        if (digest !== '') this.#public.add(digest);
+      } else if (digest === '') return UnsavedImage.create({ reference });
+      else await this.#upload(target, image, location, known, signal);
+      return undefined;
+    } catch (error) {
+      signal.throwIfAborted();
+      if (!isShoalError(error)) throw error;
+      return { reference, error: printable(explain(error)) };
+    }
+  }
+
+  /** Uploads only the blobs that no other image of the target has. */
+  async #upload(
+    target: BackupTarget,
+    { reference, isBuilt }: NeededImage,
+    { nodeId, image: found }: ImageLocation,
+    known: SavedImage | undefined,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { store, clock, log } = this.#deps;
+    const { files, holderOf } = this.#images;
+    const held = { reference, holder: holderOf(nodeId) };
+    const all = await files.blobsOf(held, signal);
+    const reliable = imagesIn(store.view, target).filter((one) => isReliable(one, target));
+    const places = new Map(reliable.flatMap(({ blobs }) => Object.entries(blobs)));
+    const missing = all.filter(({ digest }) => !places.has(digest));
+    const id = await files.upload(accessTo(store.view, target), held, missing, signal);
+    // Earlier states name the snapshots of the record that this one replaces.
+    const earlier = known?.lineage === target.lineage ? known : undefined;
+    const saved = SavedImage.create({
+      ...earlier,
+      repositoryId: target.repositoryId,
+      lineage: target.lineage,
+      reference,
+      isBuilt,
+      platform: `${found?.os}/${found?.architecture}`,
+      blobs: Object.fromEntries(all.map(({ digest }) => [digest, places.get(digest) ?? id])),
+      formerSnapshotIds: earlier ? snapshotIdsOf(earlier) : [],
+      savedAt: timestampOfMs(clock.now()),
+    });
+    await store.update((tx) => putSavedImage(tx, saved));
+    log.info('saved an image in a backup target', { target: target.spec?.name, image: reference });
+  }
+
+  /**
+   * Drops the images that no kept state names, and those that have lost a snapshot. Returns the
+   * snapshots that nothing needs any more. `own` are all that stay of this lineage.
+   */
+  async release(target: BackupTarget, own: readonly Snapshot[]): Promise<Snapshot[]> {
+    const states = own.filter(({ volumeId }) => volumeId === '');
+    const ids = new Set(own.map(({ id }) => id));
+    const used = await this.#deps.store.update((tx) => {
+      const needed = new Set(neededImages(tx).map(({ reference }) => digestIn(reference)));
+      for (const image of imagesIn(tx, target)) {
+        const isOwn = image.lineage === target.lineage;
+        const isWanted = needed.has(digestIn(image.reference)) || (isOwn && isNamed(image, states));
+        const isBroken = isOwn && !Object.values(image.blobs).every((id) => ids.has(id));
+        if (isBroken || !isWanted) removeSavedImage(tx, image);
+      }
+      return new Set(imagesIn(tx, target).flatMap(snapshotIdsOf));
+    });
+    return own.filter(({ id, volumeId }) => volumeId === imagesSeries && !used.has(id));
+  }
+}

@@ -1,0 +1,46 @@
+/** Finds what the services need, and no backup target would bring back. Pure. */
+import { serviceVolumes } from '#manager/state/places/inventory';
+import type { ReadTx } from '#manager/state/store/types';
+import { type BackupOmission, BackupOmissionKind as Kind, MountType } from '#proto/gen/swarm';
+import { digestIn, savedImages } from '#proto/model/backups/saved-images';
+import { backupTargets } from '#proto/model/backups/targets';
+import { isDataPath } from '#proto/model/volumes/data-mounts';
+import { trackedVolumes } from '#proto/model/volumes/tracked';
+import { placeKey, serviceName } from './configured.ts';
+import { neededImages } from './images/plan.ts';
+
+function images(view: ReadTx): BackupOmission[] {
+  const saved = new Set(savedImages.all(view).map(({ reference }) => digestIn(reference)));
+  const unsaved = backupTargets.all(view).flatMap(({ unsavedImages }) => unsavedImages);
+  return neededImages(view).flatMap(({ reference: name, isBuilt }) => {
+    const isOwn = isBuilt || unsaved.some(({ reference }) => reference === name);
+    if (!isOwn || saved.has(digestIn(name))) return [];
+    return { kind: digestIn(name) ? Kind.IMAGE : Kind.UNPINNED_IMAGE, name, place: '' };
+  });
+}
+
+function volumes(view: ReadTx): BackupOmission[] {
+  const backedUp = trackedVolumes.all(view).filter(({ lastBackup }) => lastBackup);
+  const keys = new Set(backedUp.map(placeKey));
+  return serviceVolumes(view)
+    .filter((volume) => !keys.has(placeKey(volume)))
+    .map(({ name, hostname }) => ({ kind: Kind.VOLUME, name, place: hostname }));
+}
+
+function mounts(view: ReadTx): BackupOmission[] {
+  return view.service.all().flatMap((service) =>
+    (service.spec?.task?.container?.mounts ?? []).flatMap(({ type, source, volumeOptions }) => {
+      const fields = { name: source, place: serviceName(service) };
+      if (type === MountType.BIND && isDataPath(source)) return { ...fields, kind: Kind.BIND };
+      const driver = volumeOptions?.driverConfig?.name || 'local';
+      return driver === 'local' ? [] : { ...fields, kind: Kind.PLUGIN_VOLUME };
+    }),
+  );
+}
+
+/** Empty without a target, because nothing would come back then. */
+export function omissionsOf(view: ReadTx): BackupOmission[] {
+  if (backupTargets.resources(view).length === 0) return [];
+  const all = [...images(view), ...volumes(view), ...mounts(view)];
+  return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
+}
