@@ -76,7 +76,10 @@ function adoptRollout(tx: WriteTx, { stack, newId }: Sighting): void {
   putDeployment(tx, { ...own, id, push: own.push ?? Push.create() });
 }
 
-/** A deployment goes on under its record if it has changed nothing, or must be undone. Else it gets a new one. */
+/**
+ * A deployment goes on under its record if it has changed nothing, or must be undone. Else it gets a
+ * new one.
+ */
 function finishLostRollout(tx: WriteTx, { stack, runningId, nowMs }: Sighting): void {
   const open = openPush(tx, stack);
   if (open === undefined || open.number === 0 || open.id === runningId) return;
