@@ -22,7 +22,7 @@ export const mutants: readonly Mutant[] = [
     name: 'a node that leaves keeps the containers of its tasks',
     needs: ['leave'],
     path: 'services/node/membership/remove-membership.ts',
-    search: '  for (const { id } of ours) await runtime.containers.remove(id).catch(failed);\n',
+    search: '    await runtime.containers.remove(id).then(removeFiles).catch(failed);\n',
     replace: '',
     by: 'cluster',
   },
