@@ -50,7 +50,10 @@ function isNamed({ id, names, digests }: ImageNames, { keys, fragments }: Named)
   return [...fragments].some((fragment) => all.some((key) => key.includes(fragment)));
 }
 
-/** Returns their ids. `kept` are further names or digests. Errors: invalid_argument if there are too many names. */
+/**
+ * Returns their ids. `kept` are further names or digests.
+ * Errors: invalid_argument if there are too many names.
+ */
 export function unusedImages(
   services: readonly Service[],
   images: readonly ImageNames[],

@@ -2,7 +2,6 @@
  * Saves images in a backup target, and fetches them from one. A snapshot is a directory of blobs, each
  * named by its digest. It passes through the leader's disk, so no worker needs the target's password.
  */
-
 import { createHash } from 'node:crypto';
 import type { Clock } from '#lib/clock';
 import { type Disk, ownerOnly } from '#lib/disk/disk';
@@ -13,9 +12,10 @@ import { countSpentBuffer } from '#lib/memory/collector';
 import { readAtMost } from '#lib/read-at-most';
 import { imagesSeries } from '#lib/restic/tags';
 import type { Repositories, Repository } from '#lib/restic/types';
+import { sha256Hex } from '#lib/sha256';
 import { mediaTypeOf, partsOf } from '#machine/images/content/documents';
 import { documentBytesMax, parseManifest } from '#machine/images/registry-client/manifest';
-import { type ImageSource, sha256Digest } from '#machine/images/registry-client/registry';
+import type { ImageSource } from '#machine/images/registry-client/registry';
 import type { Images } from '#machine/images/types';
 import type { HeldImage, ImageBlob, ImageFiles } from '#manager/data/backups/images/types';
 import type { SavedImage } from '#proto/gen/swarm';
@@ -52,7 +52,7 @@ function fileNameOf(digest: string): string {
 
 async function documentOf(chunks: AsyncIterable<Uint8Array>, digest: string): Promise<Uint8Array> {
   const bytes = await readAtMost(chunks, documentBytesMax);
-  if (bytes === undefined || sha256Digest(bytes) !== digest) throw damaged(digest);
+  if (bytes === undefined || sha256Hex(bytes) !== fileNameOf(digest)) throw damaged(digest);
   return bytes;
 }
 

@@ -1,8 +1,8 @@
 /** The swarm removes the images of old deployments from both nodes, and a rollback knows that. */
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { systemRandom } from '#lib/random';
 import type { Lab } from '../support/lab.ts';
 import { waitFor } from '../support/wait.ts';
 
@@ -22,7 +22,7 @@ export async function deployMany(lab: Lab, count: number, changedBytes: number):
   const before = { m1: (await imagesOn('m1')).size, w1: (await imagesOn('w1')).size };
   for (let version = 1; version <= count; version++) {
     writeFileSync(join(folder, 'version'), `${version}`);
-    writeFileSync(join(folder, 'ballast'), randomBytes(changedBytes));
+    writeFileSync(join(folder, 'ballast'), systemRandom.bytes(changedBytes));
     await lab.mustShoal('m1', `stack deploy --build -c ${folder}/compose.yml many`);
     if (version === 1) await lab.mustDocker('m1', 'tag', 'many-web', 'first');
   }

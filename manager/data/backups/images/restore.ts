@@ -20,9 +20,8 @@ export function imageBackups(images: ImageAccess, { store, log }: LeaderLoopDeps
   /** A deployment without a build looks the tag up. Another node may have a newer image under it. */
   async function freeTagOf(reference: string): Promise<string | undefined> {
     const [name = ''] = reference.split('@');
-    return /:[^/]+$/.test(name) && (await images.locate(name)).image === undefined
-      ? name
-      : undefined;
+    const hasTag = name.lastIndexOf(':') > name.lastIndexOf('/');
+    return hasTag && (await images.locate(name)).image === undefined ? name : undefined;
   }
   return {
     isInherited: (reference) =>
