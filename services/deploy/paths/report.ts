@@ -118,13 +118,13 @@ function unfitPaths(outcome: Outcome): Finding[] {
       if (!outcome.editedKeys.includes(key)) return [];
       const Name = outcome.volumeName(key);
       const Text = `${given} has changed, and no deployment brings that to volume ${Name}, because the path ${reason}`;
-      const Remedy = `If the volume should have your copy in place of its own files, scale its services to 0 and run "${restore}". Then deploy without --strict, and accept this warning once`;
+      const Remedy = `If the volume should have your copy in place of its own files, scale its services to 0, or remove global ones, and run "${restore}". Then deploy without --strict, and accept this warning once`;
       return [{ Kind: 'edit-kept', Name, Text, Remedy }];
     }
     const Remedy =
       path.kind === 'missing'
         ? 'Put it back, create an empty folder there, or remove the mount'
-        : `Build it into the image, or copy it in once and deploy again: ${restore}`;
+        : `Build it into the image, or copy it in and deploy again: ${restore}`;
     return refusal(outcome, path, reason, Remedy);
   });
 }

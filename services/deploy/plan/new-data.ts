@@ -4,6 +4,7 @@
  */
 import { groupBy } from '#lib/collections';
 import { nearestWord } from '#lib/text/nearest-word';
+import { shellWord } from '#lib/text/shell-quote';
 import { normalImageName } from '#proto/model/revision/lists';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
@@ -40,9 +41,12 @@ function missingCopies(now: Comparison, spec: ServiceSpecJson, mount: DataMount)
   const having = nodesWith(now, mount);
   const lacking = nodesFor(now, spec).filter((node) => !having.includes(node));
   if (lacking.length === 0) return [];
-  const nodes = lacking.map(({ Description }) => Description.Hostname).join(', ');
-  const Text = `service ${spec.Name} cannot run on ${nodes}, where volume ${mount.source} is missing`;
-  const Remedy = `Copy the path to each of them with "tar -C FOLDER -c . | shoal volume restore --node NODE ${mount.source}"`;
+  const nodes = lacking.map(({ Description }) => Description.Hostname);
+  const Text = `service ${spec.Name} cannot run on ${nodes.join(', ')}, where volume ${mount.source} is missing`;
+  // A task that has failed there leaves an empty volume, which only --force replaces.
+  const copy = (node: string): string =>
+    `tar -C FOLDER -c . | shoal volume restore --node ${shellWord(node)} --force ${mount.source}`;
+  const Remedy = `Copy the path there with "${nodes.map(copy).join(' && ')}"`;
   return [{ Kind: 'volume-missing', Name: spec.Name, Text, Remedy }];
 }
 
@@ -68,7 +72,7 @@ function globalFinding(now: Comparison, spec: ServiceSpecJson, mount: DataMount)
       Kind: 'data-split',
       Name: spec.Name,
       Text: `service ${spec.Name} is global, and sees the files of ${other.Name} in volume ${mount.source} on only one node`,
-      Remedy: `Make it a replicated service. ${exemption(mount)}`,
+      Remedy: `Make it a replicated service; once it exists, that needs "shoal service rm ${spec.Name}" first. ${exemption(mount)} of ${spec.Name}`,
     },
   ];
 }

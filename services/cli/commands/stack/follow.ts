@@ -83,8 +83,9 @@ async function report(context: Context, stack: string, before?: FollowedStackJso
     throw new Error(`commit ${commit} is refused, and nothing was changed:\n${losses}${advice}`);
   }
   if (State === 'overridden') {
+    const again = before?.State === 'deploying' ? ' again, now that this attempt has ended' : '';
     const next = followed.Retryable
-      ? 'To deploy it after all, run "shoal stack sync", which may ask for --accept'
+      ? `To deploy it after all, run "shoal stack sync ${stack}"${again}`
       : 'That holds until the next commit or "shoal stack follow"';
     throw new Error(`commit ${commit} is overridden: ${visible(followed.Error)}. ${next}`);
   }
