@@ -151,8 +151,12 @@ export class LocalLink {
   }
 
   client<S extends Service>(service: S, handlers: Handlers<S>): Client<S> {
+    return createClient(service, this.channel(service, handlers));
+  }
+
+  channel<S extends Service>(service: S, handlers: Handlers<S>): CallChannel {
     const byName = handlers as Readonly<Record<string, unknown>>;
-    const channel: CallChannel = {
+    return {
       address: 'local',
       explainUnavailable: (details) => details,
       createCall: (path) => {
@@ -174,7 +178,6 @@ export class LocalLink {
         });
       },
     };
-    return createClient(service, channel);
   }
 
   /** The other machine lost its power: nothing arrives any more, and no connection closes. */
