@@ -50,6 +50,9 @@ export function disasterTests(): void {
     const read = 'service exec built_web -- cat /run/secrets/late /mark';
     assert.match(await lab.mustShoal('m1', read), /^secondFROM busybox/);
     await lab.mustShoal('m1', `stack deploy -c ${outside}/built/compose.yml built`);
+    // The former swarm may have ended during its retention, which locks the target.
+    const unlock = `restic --no-cache -r ${s3Url} -p password.txt unlock --remove-all`;
+    await shell('m1', `set -a; . ./s3.env; ${unlock}`);
     await lab.mustShoal('m1', 'backup run db');
   });
 }
