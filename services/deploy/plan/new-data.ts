@@ -41,7 +41,7 @@ function missingCopies(now: Comparison, spec: ServiceSpecJson, mount: DataMount)
   const having = nodesWith(now, mount);
   const lacking = nodesFor(now, spec).filter((node) => !having.includes(node));
   if (lacking.length === 0) return [];
-  const nodes = lacking.map(({ Description }) => Description.Hostname);
+  const nodes = lacking.map(({ ID, Description }) => Description.Hostname ?? ID);
   const Text = `service ${spec.Name} cannot run on ${nodes.join(', ')}, where volume ${mount.source} is missing`;
   // A task that has failed there leaves an empty volume, which only --force replaces.
   const copy = (node: string): string =>
