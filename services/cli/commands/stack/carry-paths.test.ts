@@ -217,7 +217,10 @@ describe('stack deploy with relative paths', () => {
     const file = 'services: {a: {image: a, volumes: ["./data:/d:ro"], deploy: {replicas: 2}}}';
     write({ 'compose.yml': file, 'data/rows': Buffer.alloc(8_000_001) });
     await setVolumes([{ name: 's_path.data' }]);
-    assert.match((await deploy()).err, /s_path.data is missing.\n.*volume restore --node \w+ --force /);
+    assert.match(
+      (await deploy()).err,
+      /s_path.data is missing.\n.*volume restore --node \w+ --force /,
+    );
   });
 
   test('a global service shares a data folder, or lacks copies → a finding, once', async () => {
