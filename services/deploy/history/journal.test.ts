@@ -43,6 +43,21 @@ test('journal: an election, and a secret in two pieces → each line arrives onc
   assert.equal(daemon.log, 'early\n***\nlast\n');
 });
 
+test('journal: the daemon stays away → the retries end, and the next output sends all lines', async () => {
+  const daemon = new Daemon();
+  const { journal, clock } = daemon;
+  await journal.open(daemon, {});
+  journal.handOver();
+  daemon.failure = new ApiError(503, 'no leader');
+  journal.write('first\n');
+  for (let second = 0; second < 150; second++) await clock.advanceAsync(1_000);
+  assert.equal(clock.pendingCount, 0);
+  daemon.failure = undefined;
+  journal.write('second\n');
+  await clock.advanceAsync(1_000);
+  assert.equal(daemon.log, 'first\nsecond\n');
+});
+
 test('journal: a flood of output → bounded, with its beginning and its end', async () => {
   const daemon = new Daemon();
   await daemon.journal.keep(async () => {

@@ -25,6 +25,8 @@ export interface JournalDeps {
 }
 
 const sendMs = 250;
+/** After this many failures in a row, the log waits for the next output or the end of the command. */
+const failuresMax = 120;
 const renewalMs = leaseMs / 5;
 /** How long the end of a command waits for a daemon that does not take the log. */
 const flushMsMax = 5_000;
@@ -41,6 +43,7 @@ export class Journal implements DeployJournal {
   #sendTimer: Timer | undefined;
   /** Set while this command has a record without a number. */
   #renewal: Timer | undefined;
+  #failures = 0;
   #isOver = false;
 
   constructor(options: JournalOptions, deps: JournalDeps) {
@@ -158,7 +161,7 @@ export class Journal implements DeployJournal {
     this.#sendTimer ??= this.#deps.clock.schedule(sendMs, () => {
       void this.#send().then(() => {
         this.#sendTimer = undefined;
-        if (this.#unsent.includes('\n')) this.#sendSoon();
+        if (this.#unsent.includes('\n') && this.#failures < failuresMax) this.#sendSoon();
       });
     });
   }
@@ -180,10 +183,12 @@ export class Journal implements DeployJournal {
         const Text = rest.slice(0, rest.lastIndexOf('\n', pieceChars - 1) + 1 || pieceChars);
         await this.#deps.client().post(`${this.#path()}/log`, { body: { Text } });
         rest = rest.slice(Text.length);
+        this.#failures = 0;
       }
     } catch {
       // The next leader takes it.
       this.#unsent = rest + this.#unsent;
+      this.#failures++;
     }
   }
 
