@@ -31,7 +31,7 @@ export async function withoutImage(
   return built.filter((spec) => gone.includes(imageOf(spec)));
 }
 
-/** The oldest deployment from which on all have their images. Undefined if none lacks one. */
+/** Returns the oldest deployment that a rollback can reach. Undefined if no image is gone. */
 export async function findReach(
   client: Api,
   { services, deployments }: Past,
@@ -46,7 +46,7 @@ export async function findReach(
     }),
   );
   const gone = await goneAmong(client, needs.flat());
-  // Nobody returns to a failed deployment, whose image goes first.
+  // Failed deployments do not count, because the nodes do not keep their images.
   const last = deployments.findLastIndex(
     ({ record }, at) => record?.State !== 'failed' && needs[at]?.some((one) => gone.includes(one)),
   );

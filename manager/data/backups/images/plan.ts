@@ -12,7 +12,7 @@ import { msOfTimestamp } from '#proto/model/time';
 const sealMsMax = 60_000;
 
 export interface NeededImage {
-  /** As a spec has it if there is no digest, and else in full. */
+  /** The full name with its digest, or the name in the spec if that has no digest. */
   readonly reference: string;
   readonly isBuilt: boolean;
 }
@@ -41,7 +41,7 @@ export function snapshotIdsOf({ blobs, formerSnapshotIds }: SavedImage): string[
   return [...new Set([...Object.values(blobs), ...formerSnapshotIds])];
 }
 
-/** With the note that a state of this time names it. A clock may go back. */
+/** Records that a backup of the state at `nowMs` names the image. The clock may have gone back. */
 export function namedAt(image: SavedImage, nowMs: number): SavedImage {
   const timeMs = Math.floor(nowMs);
   return {

@@ -27,7 +27,7 @@ import type { ImageAccess } from './types.ts';
 
 /** Deployments during an upload bring further images. They must not keep the state from its backup. */
 const passesMax = 3;
-/** The record of the target names this many. */
+/** The record of a target lists at most this many unsaved images. */
 const unsavedMax = 50;
 
 export class ImageSaver {
