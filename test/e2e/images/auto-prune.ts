@@ -13,7 +13,11 @@ const imageIds = async (): Promise<readonly string[]> =>
 
 export function autoPrune(): void {
   test('images of services, containers, loads and own tags stay → an unused one goes', async () => {
-    await w1('image', 'prune', '-af');
+    // A build of an earlier test would go, too. It stays while its container is being removed.
+    await waitFor('no image is left', 60_000, async () => {
+      await w1('image', 'prune', '-af');
+      return (await w1('images', '-qa')) === '';
+    });
     // Images of the same age go in the order of their names, so the unused one is the last.
     const names = ['previous', 'current', 'contained', 'renamed', 'unused'];
     const images = await Promise.all(names.map(publish));
