@@ -20,7 +20,7 @@ import { parseBackupPolicy } from '#proto/model/backups/policy';
 import { backupTargets, targetName } from '#proto/model/backups/targets';
 import { isLost } from '#proto/model/node/basics';
 import { normalImageName } from '#proto/model/revision/lists';
-import { timestampOfMs } from '#proto/model/time';
+import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { refusalOf } from '#proto/model/validate/common';
 import { verbOf } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
@@ -31,6 +31,7 @@ import {
   placeKey,
   serviceName,
 } from './configured.ts';
+import { globalSuccessors } from './restore/successors.ts';
 import { type Attempts, attemptsIn, busyPlaces, never, retryMs, scheduledMs } from './schedule.ts';
 import { timeText } from './snapshots.ts';
 import { stateDeadlineMs } from './state.ts';
@@ -68,9 +69,16 @@ export function backupStatus(view: ReadTx, nowMs: number): BackupStatus {
 function withRecoveries(view: ReadTx, all: readonly VolumeBackupStatus[]): VolumeBackupStatus[] {
   let inventory: readonly ServiceVolume[] | undefined;
   return all.map((status) => {
-    const { name = '', nodeId = '', lastBackup, isRetired } = status.volume ?? {};
+    const { name = '', nodeId = '', hostname = '', lastBackup, isRetired } = status.volume ?? {};
     if (lastBackup === undefined || isRetired || !isLost(view.node.get(nodeId))) return status;
     inventory ??= serviceVolumes(view);
+    const lost = { name, nodeId, hostname };
+    const [empty] = globalSuccessors(view, lost, msOfTimestamp(lastBackup.time), inventory);
+    if (empty !== undefined) {
+      const recovery = `shoal volume recover ${name} --from ${nodeId}`;
+      const warning = `service ${serviceName(empty.service)} has started empty on ${empty.hostname}: "${recovery}" brings this data there`;
+      return { ...status, warning, recovery };
+    }
     const found = recoveryOf(view, nodeId, [name], inventory);
     const recoveryCondition = found.condition.trim();
     return { ...status, recovery: recoveryCommand(found), recoveryCondition };

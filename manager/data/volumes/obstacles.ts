@@ -5,7 +5,7 @@ import { volumeGroup } from '#manager/state/places/inventory';
 import type { ReadTx } from '#manager/state/store/types';
 import { drainMsOf } from '#manager/tasks/orchestrator/task';
 import { isPaused } from '#manager/tasks/orchestrator/update/status';
-import { chooseDestination } from '#manager/tasks/scheduler/volumes/destination';
+import { chooseDestination, nodeTieOf } from '#manager/tasks/scheduler/volumes/destination';
 import { type Task, TaskState, type VolumeOperation, VolumeOperationKind } from '#proto/gen/swarm';
 import { hostnameOf, isLost } from '#proto/model/node/basics';
 import { oneOffOf, runsToItsEnd } from '#proto/model/one-off';
@@ -113,6 +113,7 @@ export function requireDestination(view: ReadTx, operation: VolumeOperation): vo
   const names = volumeNamesOf(operation);
   const isInPlace = fromNodeId === toNodeId;
   if (isInPlace && usersOf(view, operation).length === 0) return;
+  if (operation.isRecovery && nodeTieOf(view, fromNodeId, names) !== undefined) return;
   chooseDestination(view, { names, fromNodeId, toNodeId, mayReplace: kind !== MOVE });
   if (isInPlace || operation.isRecovery) return;
   const added = names

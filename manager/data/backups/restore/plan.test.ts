@@ -3,12 +3,18 @@ import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { context } from '#manager/control/testing/fixture';
-import { NodeVolume, RestoreBackupRequest, VolumeOperationPhase } from '#proto/gen/swarm';
+import {
+  CreateServiceRequest,
+  NodeVolume,
+  RestoreBackupRequest,
+  VolumeOperationPhase,
+} from '#proto/gen/swarm';
 import { putTarget } from '#proto/model/backups/targets';
 import { timestampOfMs } from '#proto/model/time';
 import { volumeOperations } from '#proto/model/volumes/operations';
 import { putTracked } from '#proto/model/volumes/tracked';
-import { BackupSite, hourMs, minuteMs } from '../testing/site.ts';
+import { backupStatus } from '../status.ts';
+import { BackupSite, hourMs, minuteMs, specWith } from '../testing/site.ts';
 
 const daily = { schedule: '@daily', keep: 'all' };
 const isRecovery = true;
@@ -368,6 +374,42 @@ withTarget(
     assert.match(
       await plan(site, { fromNode: 'w2' }),
       /^w2>w2 db=1 No task will use it: .*"shoal volume use db --node w2 --from w1"/,
+    );
+  },
+);
+
+withTarget(
+  'recover: a global service has started empty on new nodes → each gets one lost volume',
+  async (site) => {
+    const spec = specWith('agent', { db: daily });
+    const global = { ...spec, replicated: undefined, global: {} };
+    await site.control.createService(CreateServiceRequest.create({ spec: global }), context);
+    for (const id of ['w1', 'w2', 'w3']) await site.place('agent', id, ['db'], id);
+    await site.backUp('db');
+    for (const id of ['w1', 'w2']) await site.setState(id, 'DOWN');
+    await assert.rejects(plan(site, { isRecovery, fromNode: 'w1' }), /service agent is global/);
+    const warnings = (): string[] =>
+      backupStatus(site.store.view, site.clock.now()).volumes.flatMap(
+        ({ warning }) => warning || [],
+      );
+    assert.deepEqual(warnings(), []);
+
+    for (const [id, hostname] of [
+      ['n1', 'new'],
+      ['n2', 'w1'],
+    ] as const) {
+      await site.addNode(id, hostname);
+      await site.place('agent', id, ['db'], id);
+    }
+    assert.match(
+      warnings().join('\n'),
+      /^service agent has started empty on w1: "shoal volume recover db --from w1"/m,
+    );
+    const first = RestoreBackupRequest.create({ volumeName: 'db', isRecovery, fromNode: 'w1' });
+    assert.equal((await site.control.restoreBackup(first, context)).operation?.toNodeId, 'n2');
+    assert.match(
+      await plan(site, { isRecovery, fromNode: 'w2' }),
+      /^w2>n1 db=\d .*sets its own volume db aside/,
     );
   },
 );

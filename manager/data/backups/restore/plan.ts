@@ -18,6 +18,7 @@ import { backupOf } from '../snapshots.ts';
 import { cautionAbout, type Found, isUnfinished } from './doubts.ts';
 import { ambiguous, backupsUpTo, candidatesFor, type Listing, seriesNamed } from './series.ts';
 import { atMsOf, chooseSource, type RestoreFacts, refusal, type Source } from './source.ts';
+import { globalSuccessors } from './successors.ts';
 
 export interface RestorePlan {
   readonly request: RestoreRequest;
@@ -27,18 +28,33 @@ export interface RestorePlan {
 
 /** Throws an error that says what the user has to decide or do first. */
 export function planRestore(listing: Listing, request: RestoreBackupRequest): RestorePlan {
-  const { view, found } = listing;
+  const { view } = listing;
   const facts: RestoreFacts = { ...listing, request, inventory: serviceVolumes(view) };
   const source = chooseSource(facts);
   const planner = request.isRecovery ? planRecovery : planReturn;
   const plan = (request.newName === '' ? planner : planCopy)(facts, source);
-  const cautions = plan.request.volumes.flatMap(({ backup }) => {
-    const chosen = found.find(({ id, target }) => id === backup?.id && target === backup.target);
-    return (chosen && cautionAbout(view, chosen)) ?? [];
-  });
+  const cautions = cautionsAbout(listing, plan.request.volumes);
   const { fromNodeId, toNodeId } = plan.request;
   const unused = unusedNote(view, request.newName || request.volumeName, [fromNodeId, toNodeId]);
   return { ...plan, notes: [...source.notes, ...cautions, ...plan.notes, ...unused] };
+}
+
+function cautionsAbout({ view, found }: Listing, volumes: readonly RestoredVolume[]): string[] {
+  return volumes.flatMap(({ backup }) => {
+    const chosen = found.find(({ id, target }) => id === backup?.id && target === backup.target);
+    return (chosen && cautionAbout(view, chosen)) ?? [];
+  });
+}
+
+export interface ChosenBackups extends Pick<RestorePlan, 'notes'> {
+  readonly volumes: readonly RestoredVolume[];
+}
+
+/** The backups that a recovery would use, whichever node gets them. */
+export function chooseBackups(facts: RestoreFacts): ChosenBackups {
+  const source = chooseSource(facts);
+  const volumes = recoveredVolumes(facts, source, undefined);
+  return { volumes, notes: [...source.notes, ...cautionsAbout(facts, volumes)] };
 }
 
 function restored(name: string, backup: Found | undefined): RestoredVolume {
@@ -163,6 +179,27 @@ function successorsOf(facts: RestoreFacts, { place, backup }: Source): readonly 
   return [...new Set(successors.map(({ nodeId }) => nodeId))];
 }
 
+/** A global service's data goes to a node that has taken the lost one's place, if there is one. */
+function planGlobalRecovery(facts: RestoreFacts, source: Source): RestorePlan | undefined {
+  const { view, request, inventory } = facts;
+  const { place, backup } = source;
+  if (place === undefined) return undefined;
+  const lost = { ...place, name: request.volumeName };
+  const wanted = wantedNode(facts);
+  const to = globalSuccessors(view, lost, backup.timeMs, inventory).find(
+    ({ nodeId }) => nodeId === (wanted ?? nodeId),
+  );
+  if (to === undefined) return undefined;
+  const volumes = recoveredVolumes(facts, source, to.nodeId);
+  const [fromNodeId, toNodeId] = [place.nodeId, to.nodeId];
+  return {
+    request: { volumes, fromNodeId, toNodeId, isRecovery: true, target: backup.target },
+    notes: [
+      `Node ${to.hostname} sets its own ${volumesText(volumes.map(({ name }) => name))} aside.`,
+    ],
+  };
+}
+
 /** The owner is lost, and the volume comes back on another node with all that its tasks need. */
 function planRecovery(facts: RestoreFacts, source: Source): RestorePlan {
   const { view, request, inventory } = facts;
@@ -170,6 +207,8 @@ function planRecovery(facts: RestoreFacts, source: Source): RestorePlan {
   const fromNodeId = source.place?.nodeId ?? '';
   // Before the choice of a node, whose refusals would hide that the data is still there.
   refuseHeir(view, [name], fromNodeId, `cannot recover volume ${name}`);
+  const ofGlobal = planGlobalRecovery(facts, source);
+  if (ofGlobal !== undefined) return ofGlobal;
   const successors = successorsOf(facts, source);
   const toNodeId = wantedNode(facts) ?? successors[0];
   const hosts = successors.map((id) => hostnameOf(requireNode(view, id))).join(' or ');

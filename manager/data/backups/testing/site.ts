@@ -179,7 +179,12 @@ export class BackupSite {
   }
 
   /** The replica starts with new volumes on the node, and the store forgets any former ones. */
-  async place(serviceName: string, slot: number, names: string[], nodeId: string): Promise<void> {
+  async place(
+    serviceName: string,
+    slot: number | string,
+    names: string[],
+    nodeId: string,
+  ): Promise<void> {
     const { hostname = '', volumes = [] } = this.store.view.node.get(nodeId)?.description ?? {};
     const createdAt = timestampOfMs(this.clock.now());
     const added = names.map((name) => NodeVolume.create({ name, nodeBound: true, createdAt }));

@@ -109,7 +109,18 @@ export function tieOf(
       `and run "shoal volume use ${withOptions} --node NODE --from ${fromNodeId}"`
     );
   }
-  for (const { service, record } of volumes) {
+  return nodeTieOf(view, fromNodeId, names, inventory);
+}
+
+/** Why the volumes are those of one node. Only the successor of a lost node may get them. */
+export function nodeTieOf(
+  view: ReadTx,
+  fromNodeId: string,
+  names: readonly string[],
+  inventory: readonly ServiceVolume[] = serviceVolumes(view),
+): string | undefined {
+  const from = view.node.get(fromNodeId);
+  for (const { service, record } of volumesAt(inventory, fromNodeId, names)) {
     const name = service.spec?.annotations?.name;
     if (!isSlot(record)) return `service ${name} is global, and has its own data on each node`;
     const task = nextTaskOf(service, record);
