@@ -13,6 +13,7 @@ import { AgentService } from '#proto/gen/shoal';
 import type { Problem } from '#proto/gen/swarm';
 import { type UpdateServiceRequest, WeightedPeer } from '#proto/gen/swarm';
 import { systemActor } from '#proto/model/events/actor';
+import { holdsTasks, isHeldBack } from '#proto/model/rebuild';
 import { planOneOffTask } from './control/one-off.ts';
 import { imageBackups } from './data/backups/images/restore.ts';
 import type { ImageAccess } from './data/backups/images/types.ts';
@@ -42,6 +43,7 @@ import type { TagDigests } from './sources/image-tags/lookups.ts';
 import { createHoldKeeper } from './sources/takeover/holds.ts';
 import { DeploymentLogs } from './state/history/logs/keeper.ts';
 import { createHistorySweeper } from './state/history/sweeper.ts';
+import { DeferredLoops } from './state/loop/deferred.ts';
 import { LeaderLoop, type Loop, type RandomLoopDeps } from './state/loop/leader-loop.ts';
 import type { Raft } from './state/raft/types.ts';
 import { actingAs, type Store } from './state/store/types.ts';
@@ -106,7 +108,7 @@ function taskLoopsOf(deps: LeaderDeps): Loop[] {
   return [
     new Orchestrator(actingAsPart(deps, 'orchestrator')),
     new Allocator({}, actingAsPart(deps, 'allocator')),
-    new Scheduler(actingAsPart(deps, 'scheduler')),
+    new DeferredLoops([new Scheduler(actingAsPart(deps, 'scheduler'))], holdsTasks, deps.store),
   ];
 }
 
@@ -144,10 +146,6 @@ function deploymentLogsOf(deps: LeaderDeps, listeners: Listeners): DeploymentLog
 function backupKeeperOf(deps: LeaderDeps): BackupKeeper | undefined {
   const { repositories, backUpState } = deps;
   return repositories && backUpState && new BackupKeeper({ ...deps, repositories, backUpState });
-}
-
-function imageBackupsOf(deps: LeaderDeps): ImageBackups | undefined {
-  return deps.imageAccess && imageBackups(deps.imageAccess, deps);
 }
 
 function alerterOf(nodeId: string, deps: LeaderDeps): Alerter | undefined {
@@ -189,6 +187,7 @@ export class Leader {
   readonly edge: LeaderEdge;
   readonly volumeOperations: VolumeOperations;
   readonly backups: BackupKeeper | undefined;
+  readonly imageBackups: ImageBackups | undefined;
   readonly alerter: Alerter | undefined;
   readonly deploymentLogs: DeploymentLogs | undefined;
   readonly #deps: LeaderDeps;
@@ -235,6 +234,7 @@ export class Leader {
     this.deploymentLogs = deploymentLogsOf(deps, this.listeners);
     this.logBroker = new LogBroker(deps);
     this.backups = backupKeeperOf(as('backups'));
+    this.imageBackups = deps.imageAccess && imageBackups(deps.imageAccess, deps);
     const volumeDeps = volumeDepsOf(as('volumes'), this.backups);
     this.volumeOperations = new VolumeOperations(volumeDeps);
     this.alerter = alerterOf(nodeId, as('alerts'));
@@ -248,20 +248,13 @@ export class Leader {
       protections,
       fitness,
       ...taskLoopsOf(deps),
-      new JobSchedules(as('cron')),
-      new Autoscaler({ ...as('autoscaler'), agentOf, fetch, traffic: this.edge }),
-      new Judge({ ...as('judge'), fetch, traffic: this.edge }),
-      ...followerOf(deps),
-      new SpareKeeper({ ...deps, agentOf, backups: imageBackupsOf(deps) }),
+      new SpareKeeper({ ...deps, agentOf, backups: this.imageBackups }),
       new LeaderLoop(new Rebalancer(deps), as('rebalancer')),
-      new LeaderLoop(new AddressMover({ ...deps, planOneOffTask }), as('address')),
       new LeaderLoop(new RoleRecorder({ ...deps.raft.status(), nodeId }, deps), as('roles')),
       ...membershipLoopsOf(deps),
       new LeaderLoop(new CertificateKeeper(deps), as('certificates')),
-      new Orders({ ...as('certificates'), challenges: this.edge, network: deps.acmeNetwork }),
       createHistorySweeper(as('history')),
       createHoldKeeper(as('takeover')),
-      ...(this.backups ? [this.backups] : []),
       this.volumeOperations,
       new VolumeChores(volumeDeps),
       new Drainer(as('drain')),
@@ -271,7 +264,23 @@ export class Leader {
         edge: this.edge,
         voters: () => this.#voters(),
       }),
-      ...[this.alerter, this.deploymentLogs].filter((loop) => loop !== undefined),
+      ...(this.deploymentLogs ? [this.deploymentLogs] : []),
+      new DeferredLoops(this.#outwardLoops(agentOf), isHeldBack, deps.store),
+    ];
+  }
+
+  /** The loops that talk to other systems, or start work by the clock. A rehearsal runs none. */
+  #outwardLoops(agentOf: (id: string) => Client<typeof AgentService> | undefined): Loop[] {
+    const deps = this.#deps;
+    const as = (part: string): LeaderDeps => actingAsPart(deps, part);
+    return [
+      new JobSchedules(as('cron')),
+      new Autoscaler({ ...as('autoscaler'), agentOf, fetch, traffic: this.edge }),
+      new Judge({ ...as('judge'), fetch, traffic: this.edge }),
+      ...followerOf(deps),
+      new LeaderLoop(new AddressMover({ ...deps, planOneOffTask }), as('address')),
+      new Orders({ ...as('certificates'), challenges: this.edge, network: deps.acmeNetwork }),
+      ...[this.backups, this.alerter].filter((loop) => loop !== undefined),
       ...gitFollowerOf(as('git')),
     ];
   }

@@ -158,6 +158,7 @@ export class Manager {
       gitRunner: deps.gitRunner,
       writeProgress: () => this.raft.status(),
       backups: () => this.#serving?.backups,
+      imageBackups: () => this.#serving?.imageBackups,
       volumeOperations: () => this.#serving?.volumeOperations,
       newUnlockKey: () => newUnlockKey(random),
       updateRootCa: (rootCa, stored, requested) =>

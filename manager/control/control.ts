@@ -12,6 +12,7 @@ import { actorOf } from './actor.ts';
 import { alertHandlers } from './alerts/handlers.ts';
 import { auditHandlers } from './audit.ts';
 import { backupHandlers } from './backups/handlers.ts';
+import { rebuildHandlers } from './backups/rebuild.ts';
 import { clusterHandlers } from './clusters.ts';
 import { dataHandlers } from './data/handlers.ts';
 import { deploymentLogHandlers } from './deployments/logs.ts';
@@ -82,6 +83,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group(takeoverHandlers),
     ...group(volumeHandlers),
     ...group(backupHandlers),
+    ...group(rebuildHandlers),
     ...group(unimplementedHandlers),
   };
 }

@@ -14,6 +14,7 @@ import type { WriteProgress } from '#manager/health/problems/stalled-writes';
 import type { GitRunner } from '#manager/sources/git/follower';
 import type { DeploymentLogs } from '#manager/state/history/logs/keeper';
 import type { ReadTx, Store } from '#manager/state/store/types';
+import type { ImageBackups } from '#manager/tasks/images/spare-keeper';
 import type { EdgeObservations } from '#manager/traffic/edge/route-status';
 import type { AgentService } from '#proto/gen/shoal';
 import type {
@@ -77,6 +78,8 @@ export interface ControlDeps {
   readonly volumeOperations?: () => Pick<VolumeOperations, 'statusOf'> | undefined;
   /** The leader's access to backup targets; undefined while this manager does not lead. */
   readonly backups?: () => BackupKeeper | undefined;
+  /** Brings images back from targets; undefined while this manager does not lead. */
+  readonly imageBackups?: () => Pick<ImageBackups, 'restore'> | undefined;
   /** Sends alerts; undefined while this manager does not lead. */
   readonly alerter?: () => Pick<Alerter, 'test'> | undefined;
   /** Undefined while this manager does not lead. */

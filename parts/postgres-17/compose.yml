@@ -30,6 +30,8 @@ x-member: &member
   healthcheck: { interval: 10s, timeout: 10s, retries: 3, start_period: 5m, start_interval: 1s }
   deploy:
     replicas: 3
+    # After the loss of all machines, the members start empty and get the dump.
+    labels: { shoal.volumes.disposable: "true" }
     placement: { max_replicas_per_node: 1 }
     update_config: { failure_action: rollback, monitor: 10s }
 
@@ -64,7 +66,7 @@ services:
   dump:
     <<: *image
     command: [sleep, infinity]
-    secrets: [db-password]
+    secrets: [db-password, admin-password]
     volumes:
       - dump:/data
     deploy:
@@ -85,6 +87,7 @@ volumes:
       shoal.backup.schedule: "0 3 * * *"
       shoal.backup.quiesce: none
       shoal.backup.before: write-dump
+      shoal.backup.load: restore-dump /data/db.dump
 
 secrets:
   db-password: { name: "${COMPOSE_PROJECT_NAME?}_db-password", external: true }

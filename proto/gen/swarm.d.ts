@@ -421,6 +421,34 @@ export declare const EndedLogins: {
 };
 export type EndedLogins = (typeof EndedLogins)[keyof typeof EndedLogins];
 
+export declare const RebuildPhase: {
+  readonly RESTORING: 0;
+  readonly STARTING: 1;
+  readonly FINISHED: 2;
+};
+export type RebuildPhase = (typeof RebuildPhase)[keyof typeof RebuildPhase];
+
+export declare const RebuildVolumeOutcome: {
+  readonly DUE: 0;
+  readonly RESTORED: 1;
+  readonly KEPT: 2;
+  readonly DISPOSABLE: 3;
+  readonly LOST: 4;
+  readonly LEFT: 5;
+};
+export type RebuildVolumeOutcome = (typeof RebuildVolumeOutcome)[keyof typeof RebuildVolumeOutcome];
+
+export declare const AdvanceRebuildRequestStep: {
+  readonly PLAN: 0;
+  readonly REPLACE: 1;
+  readonly IMAGE: 2;
+  readonly RECOVER: 3;
+  readonly START: 4;
+  readonly LOADED: 5;
+  readonly FINISH: 6;
+};
+export type AdvanceRebuildRequestStep = (typeof AdvanceRebuildRequestStep)[keyof typeof AdvanceRebuildRequestStep];
+
 export declare const StoreActionKind: {
   readonly UNKNOWN: 0;
   readonly STORE_ACTION_CREATE: 1;
@@ -4524,6 +4552,8 @@ export interface Task {
   readonly stoppedFor: string;
   /** Shoal only. Set if a stop-first update prepares the task while the old one still runs. */
   readonly replacement: TaskReplacement | undefined;
+  /** Shoal only. Set with the assignment in a rehearsal. The container reaches only the swarm's overlays. */
+  readonly isIsolated: boolean;
 }
 export declare const Task: MessageType<Task>;
 export declare function createTask(init?: Partial<Task>): Task;
@@ -6081,6 +6111,110 @@ export declare function createEndSessionResponse(init?: Partial<EndSessionRespon
 export declare function readEndSessionResponse(reader: Reader, end: number): EndSessionResponse;
 export declare function writeEndSessionResponse(message: EndSessionResponse, writer: Writer): Writer;
 
+/** Stored as the payload of a Resource, from the moment at which the state is restored. */
+export interface Rebuild {
+  readonly phase: RebuildPhase;
+  readonly isRehearsal: boolean;
+  /** The target, and the backup of the state in it. */
+  readonly url: string;
+  readonly state: Backup | undefined;
+  readonly startedAt: Timestamp | undefined;
+  readonly finishedAt: Timestamp | undefined;
+  readonly nodes: readonly FormerNode[];
+  readonly volumes: readonly RebuildVolume[];
+  /** The labels of the floating addresses. The cluster gets them back at the end. */
+  readonly addressLabels: Readonly<Record<string, string>>;
+  /** What the rebuild has done differently from the former swarm, as sentences. */
+  readonly notes: readonly string[];
+}
+export declare const Rebuild: MessageType<Rebuild>;
+export declare function createRebuild(init?: Partial<Rebuild>): Rebuild;
+export declare function readRebuild(reader: Reader, end: number): Rebuild;
+export declare function writeRebuild(message: Rebuild, writer: Writer): Writer;
+
+/** A node of the lost swarm. */
+export interface FormerNode {
+  readonly id: string;
+  readonly hostname: string;
+  readonly address: string;
+  readonly isManager: boolean;
+  readonly labels: Readonly<Record<string, string>>;
+  /** It was down when the state was saved. */
+  readonly wasDown: boolean;
+  /** The user's name for the machine that replaces it, and the id of that machine once it has joined. */
+  readonly machine: string;
+  readonly successorId: string;
+}
+export declare const FormerNode: MessageType<FormerNode>;
+export declare function createFormerNode(init?: Partial<FormerNode>): FormerNode;
+export declare function readFormerNode(reader: Reader, end: number): FormerNode;
+export declare function writeFormerNode(message: FormerNode, writer: Writer): Writer;
+
+/** Data that a replica had on a former node. */
+export interface RebuildVolume {
+  /** The path, for the folder of a bind mount. */
+  readonly name: string;
+  readonly nodeId: string;
+  /** The same for volumes that must return together. */
+  readonly group: number;
+  readonly outcome: RebuildVolumeOutcome;
+  readonly backup: Backup | undefined;
+  /** Why it is LOST or LEFT. */
+  readonly reason: string;
+  readonly serviceNames: readonly string[];
+  readonly stack: string;
+  /** The node and the name that its last recovery has chosen. */
+  readonly toNodeId: string;
+  readonly toName: string;
+  /** From `shoal.backup.load`, with the service or replica that runs it. Empty once it has run. */
+  readonly loadCommand: string;
+  readonly loadTask: string;
+}
+export declare const RebuildVolume: MessageType<RebuildVolume>;
+export declare function createRebuildVolume(init?: Partial<RebuildVolume>): RebuildVolume;
+export declare function readRebuildVolume(reader: Reader, end: number): RebuildVolume;
+export declare function writeRebuildVolume(message: RebuildVolume, writer: Writer): Writer;
+
+export interface GetRebuildRequest {
+}
+export declare const GetRebuildRequest: MessageType<GetRebuildRequest>;
+export declare function createGetRebuildRequest(init?: Partial<GetRebuildRequest>): GetRebuildRequest;
+export declare function readGetRebuildRequest(reader: Reader, end: number): GetRebuildRequest;
+export declare function writeGetRebuildRequest(message: GetRebuildRequest, writer: Writer): Writer;
+
+/** Each step is safe to repeat. */
+export interface AdvanceRebuildRequest {
+  readonly step: AdvanceRebuildRequestStep;
+  /** For PLAN: machines by the name or id of a former node. For REPLACE: ids of nodes by machine. */
+  readonly machines: Readonly<Record<string, string>>;
+  /** For IMAGE and LOADED. */
+  readonly name: string;
+  /** For PLAN: the names of volumes that the user goes on without. */
+  readonly skippedVolumes: readonly string[];
+  /** For START: volumes without a backup may start empty. */
+  readonly allowsEmpty: boolean;
+}
+export declare const AdvanceRebuildRequest: MessageType<AdvanceRebuildRequest>;
+export declare function createAdvanceRebuildRequest(init?: Partial<AdvanceRebuildRequest>): AdvanceRebuildRequest;
+export declare function readAdvanceRebuildRequest(reader: Reader, end: number): AdvanceRebuildRequest;
+export declare function writeAdvanceRebuildRequest(message: AdvanceRebuildRequest, writer: Writer): Writer;
+
+export interface RebuildStatus {
+  readonly rebuild: Rebuild | undefined;
+  /** The images that return from a target, with their digests. */
+  readonly images: readonly string[];
+  /** The recoveries that are open. */
+  readonly operations: readonly VolumeOperationStatus[];
+  /** The volumes whose load commands must run before the rebuild finishes. */
+  readonly loads: readonly RebuildVolume[];
+  /** What only a person can do, as sentences. */
+  readonly nextSteps: readonly string[];
+}
+export declare const RebuildStatus: MessageType<RebuildStatus>;
+export declare function createRebuildStatus(init?: Partial<RebuildStatus>): RebuildStatus;
+export declare function readRebuildStatus(reader: Reader, end: number): RebuildStatus;
+export declare function writeRebuildStatus(message: RebuildStatus, writer: Writer): Writer;
+
 /** One entry of the managers' log. It contains the results of a leader's transactions, so that followers only need to copy them into their tables. */
 export interface InternalRaftRequest {
   /** Identifies this entry among those of the same proposer. */
@@ -6928,6 +7062,8 @@ export declare const ControlService: {
     readonly runBackup: Method<RunBackupRequest, RunBackupResponse, false, false>;
     readonly restoreBackup: Method<RestoreBackupRequest, VolumeOperationStatus, false, false>;
     readonly restoreBackupCopy: Method<RestoreBackupRequest, VolumeOperationStatus, false, false>;
+    readonly getRebuild: Method<GetRebuildRequest, RebuildStatus, false, false>;
+    readonly advanceRebuild: Method<AdvanceRebuildRequest, RebuildStatus, false, false>;
     readonly recordAudit: Method<RecordAuditRequest, RecordAuditResponse, false, false>;
   };
 };

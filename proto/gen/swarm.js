@@ -367,6 +367,31 @@ export const EndedLogins = globalThis.Object.freeze({
   ALL_FOR_LIMIT: 5,
 });
 
+export const RebuildPhase = globalThis.Object.freeze({
+  RESTORING: 0,
+  STARTING: 1,
+  FINISHED: 2,
+});
+
+export const RebuildVolumeOutcome = globalThis.Object.freeze({
+  DUE: 0,
+  RESTORED: 1,
+  KEPT: 2,
+  DISPOSABLE: 3,
+  LOST: 4,
+  LEFT: 5,
+});
+
+export const AdvanceRebuildRequestStep = globalThis.Object.freeze({
+  PLAN: 0,
+  REPLACE: 1,
+  IMAGE: 2,
+  RECOVER: 3,
+  START: 4,
+  LOADED: 5,
+  FINISH: 6,
+});
+
 export const StoreActionKind = globalThis.Object.freeze({
   UNKNOWN: 0,
   STORE_ACTION_CREATE: 1,
@@ -12399,7 +12424,7 @@ export function readEndpointVirtualIP(r, end) {
 export const EndpointVirtualIP = messageType('docker.swarmkit.v1.Endpoint.VirtualIP', createEndpointVirtualIP, writeEndpointVirtualIP, readEndpointVirtualIP);
 
 export function createTask(init) {
-  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: emptyList, endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: emptyList, jobIteration: undefined, volumes: emptyList, hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, probation: undefined, eviction: '', routePorts: emptyMap, departure: undefined, stoppedFor: '', replacement: undefined, ...init };
+  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: emptyList, endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: emptyList, jobIteration: undefined, volumes: emptyList, hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, probation: undefined, eviction: '', routePorts: emptyMap, departure: undefined, stoppedFor: '', replacement: undefined, isIsolated: false, ...init };
 }
 export function writeTask(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -12433,6 +12458,7 @@ export function writeTask(m, w) {
   if (m.departure !== undefined) writeTaskDeparture(m.departure, w.uint32(8882).fork()).ldelim();
   if (m.stoppedFor !== '') w.uint32(8962).string(m.stoppedFor);
   if (m.replacement !== undefined) writeTaskReplacement(m.replacement, w.uint32(8970).fork()).ldelim();
+  if (m.isIsolated !== false) w.uint32(9040).bool(m.isIsolated);
   return w;
 }
 export function readTask(r, end) {
@@ -12555,6 +12581,10 @@ export function readTask(r, end) {
       }
       case 1121: {
         m.replacement = readTaskReplacement(r, readEnd(r));
+        break;
+      }
+      case 1130: {
+        m.isIsolated = r.bool();
         break;
       }
       default:
@@ -17104,6 +17134,359 @@ export function readEndSessionResponse(r, end) {
 }
 export const EndSessionResponse = messageType('docker.swarmkit.v1.EndSessionResponse', createEndSessionResponse, writeEndSessionResponse, readEndSessionResponse);
 
+export function createRebuild(init) {
+  return { phase: 0, isRehearsal: false, url: '', state: undefined, startedAt: undefined, finishedAt: undefined, nodes: emptyList, volumes: emptyList, addressLabels: emptyMap, notes: emptyList, ...init };
+}
+export function writeRebuild(m, w) {
+  if (m.phase !== 0) w.uint32(8).int32(m.phase);
+  if (m.isRehearsal !== false) w.uint32(16).bool(m.isRehearsal);
+  if (m.url !== '') w.uint32(26).string(m.url);
+  if (m.state !== undefined) writeBackup(m.state, w.uint32(34).fork()).ldelim();
+  if (m.startedAt !== undefined) writeTimestamp(m.startedAt, w.uint32(42).fork()).ldelim();
+  if (m.finishedAt !== undefined) writeTimestamp(m.finishedAt, w.uint32(50).fork()).ldelim();
+  if (m.nodes !== emptyList) for (const v of m.nodes) writeFormerNode(v, w.uint32(58).fork()).ldelim();
+  if (m.volumes !== emptyList) for (const v of m.volumes) writeRebuildVolume(v, w.uint32(66).fork()).ldelim();
+  if (m.addressLabels !== emptyMap) for (const k of globalThis.Object.keys(m.addressLabels)) {
+    w.uint32(74).fork().uint32(10).string(k);
+    w.uint32(18).string(m.addressLabels[k]);
+    w.ldelim();
+  }
+  if (m.notes !== emptyList) for (const v of m.notes) w.uint32(82).string(v);
+  return w;
+}
+export function readRebuild(r, end) {
+  const m = createRebuild();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.phase = r.int32();
+        break;
+      }
+      case 2: {
+        m.isRehearsal = r.bool();
+        break;
+      }
+      case 3: {
+        m.url = r.string();
+        break;
+      }
+      case 4: {
+        m.state = readBackup(r, readEnd(r));
+        break;
+      }
+      case 5: {
+        m.startedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 6: {
+        m.finishedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 7: {
+        m.nodes = withElement(m.nodes, readFormerNode(r, readEnd(r)));
+        break;
+      }
+      case 8: {
+        m.volumes = withElement(m.volumes, readRebuildVolume(r, readEnd(r)));
+        break;
+      }
+      case 9: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.addressLabels = withEntry(m.addressLabels, key, value);
+        break;
+      }
+      case 10: {
+        m.notes = withElement(m.notes, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Rebuild = messageType('docker.swarmkit.v1.Rebuild', createRebuild, writeRebuild, readRebuild);
+
+export function createFormerNode(init) {
+  return { id: '', hostname: '', address: '', isManager: false, labels: emptyMap, wasDown: false, machine: '', successorId: '', ...init };
+}
+export function writeFormerNode(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  if (m.hostname !== '') w.uint32(18).string(m.hostname);
+  if (m.address !== '') w.uint32(26).string(m.address);
+  if (m.isManager !== false) w.uint32(32).bool(m.isManager);
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
+    w.uint32(42).fork().uint32(10).string(k);
+    w.uint32(18).string(m.labels[k]);
+    w.ldelim();
+  }
+  if (m.wasDown !== false) w.uint32(48).bool(m.wasDown);
+  if (m.machine !== '') w.uint32(58).string(m.machine);
+  if (m.successorId !== '') w.uint32(66).string(m.successorId);
+  return w;
+}
+export function readFormerNode(r, end) {
+  const m = createFormerNode();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      case 2: {
+        m.hostname = r.string();
+        break;
+      }
+      case 3: {
+        m.address = r.string();
+        break;
+      }
+      case 4: {
+        m.isManager = r.bool();
+        break;
+      }
+      case 5: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.labels = withEntry(m.labels, key, value);
+        break;
+      }
+      case 6: {
+        m.wasDown = r.bool();
+        break;
+      }
+      case 7: {
+        m.machine = r.string();
+        break;
+      }
+      case 8: {
+        m.successorId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FormerNode = messageType('docker.swarmkit.v1.FormerNode', createFormerNode, writeFormerNode, readFormerNode);
+
+export function createRebuildVolume(init) {
+  return { name: '', nodeId: '', group: 0, outcome: 0, backup: undefined, reason: '', serviceNames: emptyList, stack: '', toNodeId: '', toName: '', loadCommand: '', loadTask: '', ...init };
+}
+export function writeRebuildVolume(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.nodeId !== '') w.uint32(18).string(m.nodeId);
+  if (m.group !== 0) w.uint32(24).uint32(m.group);
+  if (m.outcome !== 0) w.uint32(32).int32(m.outcome);
+  if (m.backup !== undefined) writeBackup(m.backup, w.uint32(42).fork()).ldelim();
+  if (m.reason !== '') w.uint32(50).string(m.reason);
+  if (m.serviceNames !== emptyList) for (const v of m.serviceNames) w.uint32(58).string(v);
+  if (m.stack !== '') w.uint32(66).string(m.stack);
+  if (m.toNodeId !== '') w.uint32(74).string(m.toNodeId);
+  if (m.toName !== '') w.uint32(82).string(m.toName);
+  if (m.loadCommand !== '') w.uint32(90).string(m.loadCommand);
+  if (m.loadTask !== '') w.uint32(98).string(m.loadTask);
+  return w;
+}
+export function readRebuildVolume(r, end) {
+  const m = createRebuildVolume();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 3: {
+        m.group = r.uint32();
+        break;
+      }
+      case 4: {
+        m.outcome = r.int32();
+        break;
+      }
+      case 5: {
+        m.backup = readBackup(r, readEnd(r));
+        break;
+      }
+      case 6: {
+        m.reason = r.string();
+        break;
+      }
+      case 7: {
+        m.serviceNames = withElement(m.serviceNames, r.string());
+        break;
+      }
+      case 8: {
+        m.stack = r.string();
+        break;
+      }
+      case 9: {
+        m.toNodeId = r.string();
+        break;
+      }
+      case 10: {
+        m.toName = r.string();
+        break;
+      }
+      case 11: {
+        m.loadCommand = r.string();
+        break;
+      }
+      case 12: {
+        m.loadTask = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RebuildVolume = messageType('docker.swarmkit.v1.RebuildVolume', createRebuildVolume, writeRebuildVolume, readRebuildVolume);
+
+export function createGetRebuildRequest(init) {
+  return { ...init };
+}
+export function writeGetRebuildRequest(m, w) {
+  return w;
+}
+export function readGetRebuildRequest(r, end) {
+  const m = createGetRebuildRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetRebuildRequest = messageType('docker.swarmkit.v1.GetRebuildRequest', createGetRebuildRequest, writeGetRebuildRequest, readGetRebuildRequest);
+
+export function createAdvanceRebuildRequest(init) {
+  return { step: 0, machines: emptyMap, name: '', skippedVolumes: emptyList, allowsEmpty: false, ...init };
+}
+export function writeAdvanceRebuildRequest(m, w) {
+  if (m.step !== 0) w.uint32(8).int32(m.step);
+  if (m.machines !== emptyMap) for (const k of globalThis.Object.keys(m.machines)) {
+    w.uint32(18).fork().uint32(10).string(k);
+    w.uint32(18).string(m.machines[k]);
+    w.ldelim();
+  }
+  if (m.name !== '') w.uint32(26).string(m.name);
+  if (m.skippedVolumes !== emptyList) for (const v of m.skippedVolumes) w.uint32(34).string(v);
+  if (m.allowsEmpty !== false) w.uint32(40).bool(m.allowsEmpty);
+  return w;
+}
+export function readAdvanceRebuildRequest(r, end) {
+  const m = createAdvanceRebuildRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.step = r.int32();
+        break;
+      }
+      case 2: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.machines = withEntry(m.machines, key, value);
+        break;
+      }
+      case 3: {
+        m.name = r.string();
+        break;
+      }
+      case 4: {
+        m.skippedVolumes = withElement(m.skippedVolumes, r.string());
+        break;
+      }
+      case 5: {
+        m.allowsEmpty = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AdvanceRebuildRequest = messageType('docker.swarmkit.v1.AdvanceRebuildRequest', createAdvanceRebuildRequest, writeAdvanceRebuildRequest, readAdvanceRebuildRequest);
+
+export function createRebuildStatus(init) {
+  return { rebuild: undefined, images: emptyList, operations: emptyList, loads: emptyList, nextSteps: emptyList, ...init };
+}
+export function writeRebuildStatus(m, w) {
+  if (m.rebuild !== undefined) writeRebuild(m.rebuild, w.uint32(10).fork()).ldelim();
+  if (m.images !== emptyList) for (const v of m.images) w.uint32(18).string(v);
+  if (m.operations !== emptyList) for (const v of m.operations) writeVolumeOperationStatus(v, w.uint32(26).fork()).ldelim();
+  if (m.loads !== emptyList) for (const v of m.loads) writeRebuildVolume(v, w.uint32(34).fork()).ldelim();
+  if (m.nextSteps !== emptyList) for (const v of m.nextSteps) w.uint32(42).string(v);
+  return w;
+}
+export function readRebuildStatus(r, end) {
+  const m = createRebuildStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.rebuild = readRebuild(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.images = withElement(m.images, r.string());
+        break;
+      }
+      case 3: {
+        m.operations = withElement(m.operations, readVolumeOperationStatus(r, readEnd(r)));
+        break;
+      }
+      case 4: {
+        m.loads = withElement(m.loads, readRebuildVolume(r, readEnd(r)));
+        break;
+      }
+      case 5: {
+        m.nextSteps = withElement(m.nextSteps, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RebuildStatus = messageType('docker.swarmkit.v1.RebuildStatus', createRebuildStatus, writeRebuildStatus, readRebuildStatus);
+
 export function createInternalRaftRequest(init) {
   return { id: 0, action: emptyList, baseVersion: 0, transactions: emptyList, ...init };
 }
@@ -20232,6 +20615,23 @@ export const ControlService = {
       path: '/docker.swarmkit.v1.Control/RestoreBackupCopy',
       request: RestoreBackupRequest,
       response: VolumeOperationStatus,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    getRebuild: {
+      path: '/docker.swarmkit.v1.Control/GetRebuild',
+      request: GetRebuildRequest,
+      response: RebuildStatus,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    advanceRebuild: {
+      path: '/docker.swarmkit.v1.Control/AdvanceRebuild',
+      request: AdvanceRebuildRequest,
+      response: RebuildStatus,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

@@ -88,6 +88,9 @@ export const problemKinds = {
   'writes-lost':
     'a volume was [recovered without a command](backups.md#recovery-without-a-command). It is ' +
     'listed until you remove the old copy or its node',
+  rebuild:
+    'a [rebuild](rebuild.md) has not finished, or the swarm is a rehearsal. It makes no ' +
+    'backups, and sends no alerts',
   'alerts-failing': '[alerts or heartbeats](alerts.md#if-messages-do-not-arrive) do not arrive',
   'not-judged':
     "a bug keeps the leader from checking an object. That object's earlier problems stay listed",

@@ -35,7 +35,7 @@ import { readNodeState, writeNodeState } from './node-state.ts';
 import { backupOf } from './recovery/backup.ts';
 import { type Backup, openBackup } from './recovery/backup-file.ts';
 import { refuseNeedlessRestart } from './recovery/force-new-cluster.ts';
-import { fetchState } from './recovery/target-state.ts';
+import { restoreFromTarget } from './recovery/from-target.ts';
 import { SwarmEntry, type SwarmEntryDeps, type SwarmEntryOptions } from './swarm-entry.ts';
 import { SwarmNode } from './swarm-node.ts';
 import { confirmEntry } from './takeover/entry.ts';
@@ -258,8 +258,8 @@ export class SwarmBackend implements Swarm {
 
   async restoreFromTarget(request: TargetRestoreRequest, signal: AbortSignal) {
     this.#refuseWhenMember();
-    const { snapshot, warnings, ...backup } = await fetchState(request, this.#deps, signal);
-    return { snapshot, warnings, nodeId: await this.#restore(backup, request) };
+    const restore = (backup: Backup): Promise<string> => this.#restore(backup, request);
+    return restoreFromTarget(request, restore, this.#deps, signal);
   }
 
   #restore(backup: Backup, request: TargetRestoreRequest | RestoreRequest) {

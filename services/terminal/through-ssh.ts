@@ -84,12 +84,14 @@ export async function runScript(
   return context.runWith('ssh', args, inputOf(lines, flags.package), onOutput);
 }
 
-/** Returns whether the command has succeeded. Its output goes to the user's terminal. */
+/** Returns whether the command has succeeded. Without `onOutput`, it prints to the user's terminal. */
 export async function runThroughSsh(
   context: TerminalContext,
   target: string,
   { values, line }: RemoteCommand,
   flags: SshFlags,
+  onOutput?: (text: string) => void,
 ): Promise<boolean> {
-  return (await runScript(context, target, { values, line: sh`${setUp}\n${line}` }, flags)) === 0;
+  const command = { values, line: sh`${setUp}\n${line}` };
+  return (await runScript(context, target, command, flags, onOutput)) === 0;
 }

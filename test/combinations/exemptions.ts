@@ -23,6 +23,7 @@ export const exemptions: Readonly<Record<string, readonly (keyof typeof settings
     'primaryHttp',
     'primaryCmd',
   ],
+  'it acts only in a rebuild from a backup target': ['volumesDisposable', 'backupLoad'],
   'it makes a mount count as one without data': ['volumesShared'],
   'it acts only on a lost node, which the profile `losses` covers': ['recoverAfter', 'lossMax'],
   'it only starts an update, as the story does': ['imageFollow'],

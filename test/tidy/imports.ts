@@ -221,7 +221,7 @@ const managerGroups: Readonly<Record<string, Layers>> = {
     ['images', 'releases'],
   ],
   traffic: [['certificates', 'edge', 'network-tables'], ['fitness']],
-  data: [['volumes'], ['backups']],
+  data: [['volumes'], ['backups'], ['rebuild']],
   sources: [['git', 'image-tags', 'takeover']],
   health: [['alerts', 'explain', 'forecast', 'roles'], ['problems']],
 };

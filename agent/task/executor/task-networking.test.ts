@@ -152,3 +152,12 @@ test('task networking: predefined networks → by driver or by name', () => {
   const bridge = networkingOf(taskOn(attachment('bridge', 'bridge')));
   assert.deepEqual([bridge.kind, bridge.networks], ['own', []]);
 });
+
+test('task networking: an isolated task → only its overlays, and no way out', () => {
+  const ways = ['host', 'bridge', 'macvlan'].map((driver) => attachment(driver, driver));
+  for (const networks of [[], ways, [...ways, attachment('front', 'overlay')]]) {
+    const place = networkingOf({ ...taskOn(...networks), isIsolated: true });
+    assert.deepEqual([place.kind, place.isInternal, place.isBridged], ['own', true, false]);
+    assert.ok(place.networks.every(({ networkName }) => networkName === 'front'));
+  }
+});

@@ -22,14 +22,18 @@ const noneDrivers = new Set(['none', 'null']);
 const clusterDrivers = new Set([overlayDriver, macvlanDriver]);
 
 export function networkingOf(task: Task): ContainerNetworking {
-  const drivers = task.networks.map(driverOf);
+  // Any other network would lead to the node or to its LAN.
+  const attachments = task.isIsolated
+    ? task.networks.filter((attachment) => driverOf(attachment) === overlayDriver)
+    : task.networks;
+  const drivers = attachments.map(driverOf);
   const kind = drivers.includes(hostDriver)
     ? 'host'
     : drivers.some((driver) => noneDrivers.has(driver))
       ? 'none'
       : 'own';
   // Ports of the routing mesh arrive through the gateway network, which every container is on.
-  const networks = task.networks.filter(
+  const networks = attachments.filter(
     (attachment) =>
       clusterDrivers.has(driverOf(attachment)) && attachment.network?.spec?.ingress !== true,
   );
@@ -38,7 +42,7 @@ export function networkingOf(task: Task): ContainerNetworking {
     taskId: task.id,
     kind,
     networks: networks.map(networkOf),
-    isInternal: networks.length > 0 && networks.every(isInternal),
+    isInternal: task.isIsolated || (networks.length > 0 && networks.every(isInternal)),
     isBridged: drivers.includes('bridge'),
   };
 }

@@ -21,6 +21,7 @@ import {
   VolumeOperationStatus,
 } from '#proto/gen/swarm';
 import { accessTo, backupTargets, chooseTarget, targetName } from '#proto/model/backups/targets';
+import { refuseWhileHeldBack } from '#proto/model/rebuild';
 import { requireId } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { requireKeeper } from './keeper.ts';
@@ -53,10 +54,12 @@ export function backupHandlers(deps: ControlDeps): Pick<ControlHandlers, BackupM
       omissions: omissionsOf(deps.store.view),
     }),
     listBackups: (request, { signal }) => listBackups(deps, listings, request, signal),
-    runBackup: (request, { signal }) =>
-      request.volumeName === ''
+    runBackup: async (request, { signal }) => {
+      refuseWhileHeldBack(deps.store.view, 'make a backup');
+      return request.volumeName === ''
         ? backUpState(deps, request.target, signal)
-        : backUpVolumes(deps, request),
+        : backUpVolumes(deps, request);
+    },
     restoreBackup: (request, { signal }) =>
       restoreBackup(deps, { ...request, newName: '' }, signal),
     restoreBackupCopy: async (request, { signal }) => {

@@ -28,6 +28,7 @@ import {
 import { deepEqual } from '#proto/model/equal';
 import { requireOfManagers } from '#proto/model/levels/managers';
 import { hostnameOf } from '#proto/model/node/basics';
+import { refuseWhileHeldBack } from '#proto/model/rebuild';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { verbOf, volumeNamesOf } from '#proto/model/volumes/operations';
 import type { ControlDeps } from '../types.ts';
@@ -101,6 +102,7 @@ export function checkTarget(
 ): Promise<BackupTargetResponse> {
   return store.update((tx) => {
     const stored = requireTarget(tx, name);
+    refuseWhileHeldBack(tx, `check or repair backup target ${name}`);
     const { wantedCheck = check, damage } = stored;
     const refusal = (why: string): ShoalError => {
       const verb = check.repairs ? 'repair' : 'check';
@@ -182,6 +184,7 @@ function servicesUsing(view: ReadTx, name: string): string[] {
 
 function refuseFurther(view: ReadTx, spec: BackupTargetSpec): void {
   const what = `cannot create backup target ${spec.name}`;
+  refuseWhileHeldBack(view, `create backup target ${spec.name}`);
   const all = backupTargets.all(view);
   const namesake = all
     .map(targetName)

@@ -42,13 +42,18 @@ export async function removeNode(
         .where('node', id)
         .filter((task) => observedState(task) < TaskState.COMPLETE);
       if (orphan(tx, left, 'node was removed from the swarm', deps.clock.now())) return undefined;
-      const texts = leaveNode(tx, node);
-      blacklist(tx, node, deps.clock.now());
-      tx.remove('node', id);
-      return texts;
+      return dropNode(tx, node, deps.clock.now());
     });
     if (warnings !== undefined) return { warnings };
   }
+}
+
+/** Removes a node that has no tasks left. Returns the warnings for the user. */
+export function dropNode(tx: WriteTx, node: Node, nowMs: number): string[] {
+  const warnings = leaveNode(tx, node);
+  blacklist(tx, node, nowMs);
+  tx.remove('node', node.id);
+  return warnings;
 }
 
 function refuseUnlessRemovable(deps: ControlDeps, node: Node, force: boolean): void {

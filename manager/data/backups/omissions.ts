@@ -4,6 +4,7 @@ import type { ReadTx } from '#manager/state/store/types';
 import { type BackupOmission, BackupOmissionKind as Kind, MountType } from '#proto/gen/swarm';
 import { digestIn, savedImages } from '#proto/model/backups/saved-images';
 import { backupTargets } from '#proto/model/backups/targets';
+import { isDisposable } from '#proto/model/volumes/away';
 import { isDataPath } from '#proto/model/volumes/data-mounts';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { placeKey, serviceName } from './configured.ts';
@@ -23,7 +24,7 @@ function volumes(view: ReadTx): BackupOmission[] {
   const backedUp = trackedVolumes.all(view).filter(({ lastBackup }) => lastBackup);
   const keys = new Set(backedUp.map(placeKey));
   return serviceVolumes(view)
-    .filter((volume) => !keys.has(placeKey(volume)))
+    .filter((volume) => !keys.has(placeKey(volume)) && !isDisposable(volume.service.spec))
     .map(({ name, hostname }) => ({ kind: Kind.VOLUME, name, place: hostname }));
 }
 

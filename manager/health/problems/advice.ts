@@ -32,6 +32,7 @@ import { isJob } from '#proto/model/revision/iteration';
 import { lostExitCode } from '#proto/model/runtimes';
 import { settings } from '#proto/model/settings/table';
 import { isGlobal } from '#proto/model/spec-defaults';
+import { isDisposable } from '#proto/model/volumes/away';
 import { isDrained } from '#proto/model/volumes/drain';
 import { splitRemedy } from '#proto/model/volumes/split';
 import { hostPortGaps } from './host-ports.ts';
@@ -113,7 +114,7 @@ function aboutVolumes(view: ReadTx): Problem[] {
   const scheduled = configuredVolumes(view).filter(({ policy }) => policy?.times !== undefined);
   const covered = new Set(scheduled.map(placeKey));
   const bare = serviceVolumes(view).filter(
-    (one) => !covered.has(placeKey(one)) && !one.mount.readonly,
+    (one) => !covered.has(placeKey(one)) && !one.mount.readonly && !isDisposable(one.service.spec),
   );
   const dumped = new Set(scheduled.map(({ service }) => programOf(service)));
   return [...groupBy(bare, ({ service }) => service)].flatMap(([service, volumes]) => {

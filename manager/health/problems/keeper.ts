@@ -26,6 +26,7 @@ import { NodeLosses } from './losses.ts';
 import { judgeNodes, type NodeFacts, type Voter } from './nodes.ts';
 import { type FindAgent, PortJudge } from './ports.ts';
 import { ReapedTasks } from './reaped.ts';
+import { judgeRebuild } from './rebuild.ts';
 import { withFaultsAsRoots } from './roots.ts';
 import { judgeRoutes } from './routes.ts';
 import { judgeService } from './services.ts';
@@ -225,6 +226,7 @@ export class ProblemKeeper extends ReconcileLoop {
       ofServices,
       ofRoutes,
       judgeAlerts(view),
+      judgeRebuild(view),
       judgeFollowedStacks(view),
       judgeUsers(view, nowMs),
       judgeRoots(view, nowMs),

@@ -41,8 +41,8 @@ const never = Number.POSITIVE_INFINITY;
 export interface ImageBackups {
   /** Whether the swarm was restored from a backup that has the image, and has not saved it since. */
   isInherited(reference: string): boolean;
-  /** Returns whether a node has the image now. */
-  restore(reference: string, signal: AbortSignal): Promise<boolean>;
+  /** Gives the leader's node the image. Throws `not_found` if no target has it. */
+  restore(reference: string, signal: AbortSignal): Promise<void>;
 }
 
 export interface SpareKeeperDeps {
@@ -140,7 +140,7 @@ export class SpareKeeper extends ReconcileLoop {
   }
 
   async #attend(tracked: Tracked, signal: AbortSignal): Promise<void> {
-    const { clock, backups } = this.#deps;
+    const { clock } = this.#deps;
     if ((await this.#survey(tracked, signal)) === 'registry') {
       tracked.dueAtMs = never;
       return;
@@ -153,11 +153,25 @@ export class SpareKeeper extends ReconcileLoop {
       return;
     }
     const isCopied = await (target === undefined
-      ? backups?.restore(tracked.reference, signal)
+      ? this.#restore(tracked, signal)
       : this.#copy(tracked, target, signal));
     tracked.dueAtMs =
       clock.monotonic() + (isCopied ? settleMs : backoffMs(retry, tracked.failures));
     tracked.failures = isCopied ? 0 : tracked.failures + 1;
+  }
+
+  /** Returns whether a node has the image now. */
+  async #restore({ reference }: Tracked, signal: AbortSignal): Promise<boolean> {
+    const { backups, log } = this.#deps;
+    try {
+      await backups?.restore(reference, signal);
+      return backups !== undefined;
+    } catch (error) {
+      signal.throwIfAborted();
+      if (!isShoalError(error)) throw error;
+      if (error.code !== 'not_found') log.warn(error.message);
+      return false;
+    }
   }
 
   /** Asks the likely holders first, and ends as soon as it knows enough. */

@@ -27,6 +27,7 @@ import { deepEqual } from '#proto/model/equal';
 import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
 import { occupies } from '#proto/model/node/occupancy';
 import { statusFor } from '#proto/model/reasons/task';
+import { isRehearsal } from '#proto/model/rebuild';
 import { timestampOfMs } from '#proto/model/time';
 import { VolumeHolds } from '#proto/model/volumes/holds';
 import type { Decision } from './decision.ts';
@@ -183,6 +184,7 @@ export class Scheduler implements Planner {
       nodeId: step.nodeId,
       assignedGenericResources: step.generic,
       hostAccessAllowed: grantHostAccess(tx, task),
+      isIsolated: isRehearsal(tx),
       localVolumes: claimVolumes(tx, task, node),
       status: this.#status(task, {
         state: TaskState.ASSIGNED,

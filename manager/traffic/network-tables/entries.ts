@@ -254,10 +254,13 @@ export function nodeOf(
   if (node === undefined || node.number === 0 || !followsTables(node)) return undefined;
   const gateway = isGateway(network);
   if (!hosts && !(gateway && node.gatewaySubnet !== '')) return undefined;
+  const address = dataPathOf(node) ?? withoutIpv4Mapping(node.status?.addr ?? '');
+  // A rebuild takes the addresses from the former nodes, so that nothing is sent to those machines.
+  if (address === '' && isDown(node)) return undefined;
   return TableNode.create({
     nodeId,
     hostname: node.description?.hostname ?? '',
-    address: dataPathOf(node) ?? withoutIpv4Mapping(node.status?.addr ?? ''),
+    address,
     number: node.number,
     // Other tables need no keys, so they stay the same while nodes report to a new leader.
     wireguardKey: gateway || isEncrypted(network.spec) ? reports.of(nodeId).wireguardKey : '',

@@ -20,6 +20,8 @@ export interface BackupPolicy {
   readonly before: string;
   /** The service that runs it, with or without its stack's name. Empty for the default. */
   readonly service: string;
+  /** What loads the data after a rebuild. Empty for no command. */
+  readonly load: string;
 }
 
 /** Throws an `Error` that says what is wrong. */
@@ -51,6 +53,7 @@ export function parseBackupPolicy(mount: Mount): BackupPolicy | undefined {
     quiesce: read(labels, settings.backupQuiesce),
     before: read(labels, settings.backupBefore) ?? '',
     service: read(labels, settings.backupService) ?? '',
+    load: read(labels, settings.backupLoad) ?? '',
   };
 }
 

@@ -11,6 +11,7 @@ import { hasNewOptions } from '../git/spec.ts';
 import { allowedIn, needsHostAccess, type PolicyView } from '../host-access/policy.ts';
 import { rulesIn } from '../images/signatures.ts';
 import { defaultGatewayRange, gatewayRangeOf, type NetworkView } from '../mesh/gateway-range.ts';
+import { isHeldBack } from '../rebuild.ts';
 import type { NeededFeature } from '../stored/kinds.ts';
 import type { ResourceView } from '../stored/stored-kind.ts';
 import { isTakingOver } from '../takeover.ts';
@@ -51,6 +52,7 @@ const obstacles: Record<NeededFeature, Obstacle> & Partial<Record<Feature, Obsta
     ' during a takeover: its version would start a second copy of the services that run in Docker',
   backups: (view) => backupTargets.all(view).length > 0 && ignored('the swarm has a backup target'),
   volumeOperations: ofVolumes,
+  rebuilds: (view) => isHeldBack(view) && ignored('the swarm is being rebuilt, or is a rehearsal'),
   alerts: (view) => hasAlerts(swarmLabels(view)) && ignored('the swarm has alerts'),
   signatures: (view) => rulesIn(view).size > 0 && ignored('the swarm requires signatures'),
   cloudflareDns: (view) =>

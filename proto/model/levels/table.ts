@@ -85,6 +85,8 @@ const levels = {
   /** `--only-scopes` and `--redirect-host`. */
   loginOverrides: 6,
   readyChecks: 6,
+  /** The leader holds a swarm that is being rebuilt, and a node isolates the tasks of a rehearsal. */
+  rebuilds: 6,
 } as const satisfies Record<string, Level>;
 
 export type Feature = keyof typeof levels;

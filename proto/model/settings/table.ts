@@ -216,6 +216,10 @@ export const settings = {
     initial: '',
     help: 'Targets of mounts whose data needs no care: a shared file system, or a cache of each node',
   }),
+  volumesDisposable: data('shoal.volumes.disposable', word('true', 'false'), {
+    initial: 'false',
+    help: 'The volumes of the service need no backup, and a rebuild starts those without one empty',
+  }),
   volumesNear: data('shoal.volumes.near', list(text('the name of a volume')), {
     initial: '',
     help: 'Volumes of the stack on whose node a replica starts if it has no data yet',
@@ -250,6 +254,9 @@ export const settings = {
   backupService: backups('shoal.backup.service', values.objectName('service'), {
     needs: 'shoal.backup.before',
     help: 'Which of the services that share the volume runs that command',
+  }),
+  backupLoad: backups('shoal.backup.load', values.shellCommand, {
+    help: 'Run this in a task after a rebuild has restored the volume, to load a dump into its database',
   }),
   secretEnv: secrets('shoal.secret-env', list(secretVariable), {
     initial: '',

@@ -32,6 +32,7 @@ const kinds = {
   'shoal.node-outage': { hasEvents: false, needs: 'nothing' },
   'shoal.problem': { hasEvents: false, needs: 'nothing' },
   'shoal.protected-service': { hasEvents: false, needs: 'nothing' },
+  'shoal.rebuild': { hasEvents: false, needs: 'rebuilds' },
   'shoal.replica-folders': { isPublic: true, hasEvents: false, needs: 'nothing' },
   'shoal.replica-volumes': { isPublic: true, hasEvents: true, needs: 'nothing' },
   'shoal.role-change': { hasEvents: true, needs: 'nothing' },

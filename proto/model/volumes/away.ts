@@ -16,6 +16,11 @@ export function awayLabelsOf(spec: ServiceSpec | undefined): Labels | undefined 
   return own?.[settings.volumesAway.name] === undefined ? spec?.annotations?.labels : own;
 }
 
+/** Whether the service says that it can do without the data of its volumes. */
+export function isDisposable(spec: ServiceSpec | undefined): boolean {
+  return readStored(spec?.annotations?.labels, settings.volumesDisposable) === 'true';
+}
+
 export interface RecoveryPolicy {
   readonly afterMs: number;
   readonly lossMsMax: number;

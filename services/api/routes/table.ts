@@ -13,6 +13,7 @@ import { mountRoutes } from './cluster/mounts.ts';
 import { nodeRoutes } from './cluster/nodes.ts';
 import { oneOffRoutes } from './cluster/one-off.ts';
 import { portForwardRoutes } from './cluster/port-forward.ts';
+import { rebuildRoutes } from './cluster/rebuild.ts';
 import { routeLogRoutes } from './cluster/route-logs.ts';
 import { secretAndConfigRoutes } from './cluster/secrets-and-configs.ts';
 import { serviceRoutes } from './cluster/services.ts';
@@ -61,6 +62,7 @@ export const routeTable: Routes = withAudit([
   ...pluginRoutes,
   ...swarmRoutes,
   ...backupRoutes,
+  ...rebuildRoutes,
   ...takeoverMemberRoutes,
   ...takeoverRecordRoutes,
   ...userRoutes,

@@ -3,6 +3,7 @@ import { createReadStream } from 'node:fs';
 import { readAtMost } from '#lib/read-at-most';
 import { shortId } from '#lib/restic/problems';
 import { humanDuration } from '#lib/text/human-duration';
+import { visible } from '#lib/text/visible';
 import type { TargetRestoredJson, TargetRestoreJson } from '#services/api-types/target-restore';
 import type { Context } from '../context.ts';
 import { parseAt } from './backup/at.ts';
@@ -19,11 +20,12 @@ export interface TargetFlags {
 /** The files were the data of secrets, which have this limit. */
 const fileBytesMax = 500 * 1024;
 
-const nextSteps = `Next:
-  1. Let the other machines join: shoal swarm join-token worker
-  2. Bring the volumes back:      shoal volume recover --all
-  3. Remove the lost nodes:       shoal node ls, shoal node rm NODE
-`;
+/** For a daemon that does not derive them from the state. */
+const usualSteps = [
+  'Let the other machines join: shoal swarm join-token worker',
+  'Bring the volumes back: shoal volume recover --all',
+  'Remove the lost nodes: shoal node ls, shoal node rm NODE',
+];
 
 async function base64Of(context: Context, file: string): Promise<string> {
   const source = file === '-' ? context.input() : createReadStream(file);
@@ -32,19 +34,20 @@ async function base64Of(context: Context, file: string): Promise<string> {
   return Buffer.from(bytes).toString('base64');
 }
 
-export async function restoreFromTarget(
+/** Reads the files that the flags name. */
+export async function targetRequestOf(
   context: Context,
   url: string,
-  { passwordFile, secretFile, at, id, advertiseAddr, listenAddr }: TargetFlags,
+  { passwordFile, secretFile, at, id }: TargetFlags,
   passphrase: string | undefined,
-): Promise<void> {
+): Promise<TargetRestoreJson> {
   if (passwordFile === undefined) {
     throw new Error("--from-target needs --password-file with the repository's password");
   }
   if (passwordFile === '-' && secretFile === '-') {
     throw new Error('only one of --password-file and --secret-file can read the standard input');
   }
-  const body: TargetRestoreJson = {
+  return {
     URL: url,
     At: at === undefined ? undefined : parseAt(at, context.nowMs()),
     BackupID: id,
@@ -52,17 +55,38 @@ export async function restoreFromTarget(
     Credentials: secretFile === undefined ? undefined : await base64Of(context, secretFile),
     Passphrase: passphrase,
   };
-  const { NodeID, ClusterID, BackupID, Time, Warnings } = await context
-    .client()
-    .post<TargetRestoredJson>('/shoal/v1/cluster/restore', {
-      query: { from: 'target', advertiseAddr, listenAddr },
-      body,
-    });
-  const age = humanDuration(Math.max(0, context.nowMs() - Date.parse(Time))).toLowerCase();
+}
+
+export function postRestore(
+  context: Context,
+  body: TargetRestoreJson,
+  { advertiseAddr, listenAddr }: TargetFlags,
+): Promise<TargetRestoredJson> {
+  const query = { from: 'target', advertiseAddr, listenAddr };
+  return context.client().post<TargetRestoredJson>('/shoal/v1/cluster/restore', { query, body });
+}
+
+export function ageOf(time: string, nowMs: number): string {
+  return humanDuration(Math.max(0, nowMs - Date.parse(time))).toLowerCase();
+}
+
+export function noteSteps(context: Context, heading: string, steps: readonly string[]): void {
+  const lines = steps.map((step, index) => `  ${index + 1}. ${visible(step)}\n`);
+  if (lines.length > 0) context.note(`${heading}\n${lines.join('')}`);
+}
+
+export async function restoreFromTarget(
+  context: Context,
+  body: TargetRestoreJson,
+  flags: TargetFlags,
+): Promise<void> {
+  const restored = await postRestore(context, body, flags);
+  const { NodeID, ClusterID, BackupID, Time, Warnings, NextSteps = usualSteps } = restored;
+  const age = ageOf(Time, context.nowMs());
   context.print(
     `Backup ${shortId(BackupID)} of cluster ${ClusterID} is from ${Time}, ${age} ago.\n`,
   );
   context.print(`Swarm restored: current node (${NodeID}) is now its only manager.\n`);
   for (const warning of Warnings) context.note(`WARNING: ${warning}\n`);
-  context.note(nextSteps);
+  noteSteps(context, 'Next:', NextSteps);
 }

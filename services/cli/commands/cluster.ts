@@ -7,13 +7,15 @@ import { hasStatus } from '#services/client/api';
 import { saveFile } from '#services/client/save-file';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
-import { restoreFromTarget, type TargetFlags } from './cluster-from-target.ts';
+import { restoreFromTarget, targetRequestOf } from './cluster-from-target.ts';
 import {
   newPassphrase,
   type PassphraseFlags,
   passphraseSpellings,
   passphraseVariable,
 } from './cluster-passphrase.ts';
+import { addRebuildOptions, isRebuild, type RebuildFlags } from './rebuild/flags.ts';
+import { rebuild } from './rebuild/rebuild.ts';
 import { unlockKeyOption } from './takeover/flags.ts';
 import { loadTakeover } from './takeover/load.ts';
 
@@ -21,7 +23,7 @@ interface BackupFlags extends PassphraseFlags {
   readonly force?: boolean;
 }
 
-interface RestoreFlags extends PassphraseFlags, TargetFlags {
+interface RestoreFlags extends PassphraseFlags, RebuildFlags {
   readonly fromTarget?: string;
   readonly fromDocker?: string;
   readonly unlockKeyFile?: string;
@@ -99,13 +101,18 @@ async function restore(
   if (fromTarget === undefined && targetFlags.some((flag) => flag !== undefined)) {
     throw new Error('--password-file, --secret-file, --at and --id need --from-target');
   }
+  if (isRebuild(flags) && fromTarget === undefined) {
+    throw new Error('--replace, --rehearse and --dry-run need --from-target');
+  }
   if (fromDocker !== undefined) return restoreDocker(context, source, flags);
   if (unlockKeyFile !== undefined || force === true) {
     throw new Error('--unlock-key-file and --force need --from-docker');
   }
   if (fromTarget === undefined) return restoreFile(context, source, flags);
   const former = passphraseFile === undefined ? undefined : await readFile(passphraseFile);
-  return restoreFromTarget(context, source, flags, former && decodeLoosely(former).trim());
+  const passphrase = former && decodeLoosely(former).trim();
+  const request = await targetRequestOf(context, source, flags, passphrase);
+  return (isRebuild(flags) ? rebuild : restoreFromTarget)(context, request, flags);
 }
 
 export function clusterCommand(context: Context): Command {
@@ -119,12 +126,14 @@ export function clusterCommand(context: Context): Command {
     .option('-f, --force', 'Overwrite an existing file')
     .examples('shoal cluster backup --passphrase-file secret.txt swarm.backup')
     .action((file: string, flags: BackupFlags) => backup(context, file, flags));
-  cluster
+  const restoring = cluster
     .command('restore')
     .summary('Restore a backup on this node')
     .description(
       'Restore a backup on this node, which becomes the only manager of the cluster. ' +
-        'The node must not be part of a swarm.',
+        'The node must not be part of a swarm. With --replace, the command also joins the other ' +
+        'machines, restores images and volumes, and waits for the services. Repeat it to go on ' +
+        'after a failure.',
     )
     .argument('[file]')
     .option('--passphrase-file <file>', passphrase)
@@ -150,10 +159,12 @@ export function clusterCommand(context: Context): Command {
     .option(
       '--listen-addr <string>',
       'Where a manager accepts other nodes (IP or interface, optional :PORT)',
-    )
+    );
+  addRebuildOptions(restoring)
     .examples(
       'shoal cluster restore --passphrase-file secret.txt swarm.backup',
-      'shoal cluster restore --from-target /mnt/backups --password-file password.txt',
+      'shoal cluster restore --from-target /mnt/backups --password-file password.txt --replace w1=ssh://root@192.168.1.12',
+      'shoal cluster restore --from-target /mnt/backups --password-file password.txt --rehearse',
       'shoal cluster restore --from-docker /backup/swarm',
     )
     .action((file: string | undefined, flags: RestoreFlags) => restore(context, file, flags));

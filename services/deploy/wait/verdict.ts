@@ -12,7 +12,7 @@ export interface Goal {
   readonly isUnchanged?: boolean;
   /** The service's update is paused, and should go on if the tasks that it has made now run. */
   readonly resumes?: boolean;
-  /** Another service waits for this one. Only its tasks matter, not how its update went. */
+  /** Another service or a rebuild waits for it. Only its tasks matter, not how its update went. */
   readonly isDependency?: boolean;
   /** Another service waits for this one to complete, as for a migration. To run is not enough. */
   readonly mustComplete?: boolean;

@@ -42,7 +42,7 @@ export interface WaitFlags {
   readonly waitMsMax?: number;
 }
 
-export interface Target extends Omit<Goal, 'resumes' | 'isDependency'> {
+export interface Target extends Omit<Goal, 'resumes'> {
   readonly id: string;
   readonly name: string;
   /** Its name begins each line, also if it is the only target, and its error says what failed. */

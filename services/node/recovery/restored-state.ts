@@ -15,6 +15,7 @@ import {
   NodeSpec,
   NodeSpecAvailability,
   NodeSpecMembership,
+  RebuildPhase,
   type Resource,
   StoreSnapshot,
   Version,
@@ -24,6 +25,7 @@ import { backupTargets } from '#proto/model/backups/targets';
 import { addressMoves } from '#proto/model/edge/floating';
 import { followedStacks, paused } from '#proto/model/git/followed';
 import { gatewayRangeOf, ipv4Blocks, networksWithin } from '#proto/model/mesh/gateway-range';
+import { rebuilds } from '#proto/model/rebuild';
 import { timestampOfMs } from '#proto/model/time';
 import { isOpen, volumeOperations } from '#proto/model/volumes/operations';
 import { type Bootstrapped, bootstrapIdentity } from '../identity/bootstrap.ts';
@@ -88,6 +90,13 @@ function isOpenBackup(resource: Resource): boolean {
   return operation.kind === VolumeOperationKind.BACKUP && isOpen(operation);
 }
 
+/** The former swarm had been rebuilt itself. */
+function isEarlierRebuild(resource: Resource): boolean {
+  if (resource.kind !== rebuilds.kind) return false;
+  const { phase, isRehearsal } = rebuilds.of(resource);
+  return phase === RebuildPhase.FINISHED && !isRehearsal;
+}
+
 /** Takes the blocks from the nodes that would hide this machine's networks: they get new ones. */
 function nodesClearOf({ nodes, networks }: StoreSnapshot, hostNetworks: readonly string[]): Node[] {
   const range = requireIpv4Block(gatewayRangeOf({ network: { all: () => networks } }));
@@ -128,7 +137,7 @@ export function restoredState(
   });
   const nodes = [...nodesClearOf(snapshot, joinNetworks), node];
   const resources = snapshot.resources
-    .filter((resource) => !isOpenBackup(resource))
+    .filter((resource) => !isOpenBackup(resource) && !isEarlierRebuild(resource))
     .map((resource) => withPause(withoutHolder(withLineage(resource, nodeId))));
   return { cluster, material, chunks: [StoreSnapshot.encode({ ...snapshot, nodes, resources })] };
 }

@@ -104,7 +104,7 @@ class World {
     return errors;
   }
 
-  restore(reference: string): Promise<boolean> {
+  restore(reference: string): Promise<void> {
     const access = must(this.site.imageAccess, 'it is set');
     const backups = imageBackups(access, { ...this.site, log: nullLogger });
     return backups.restore(reference, context.signal);
@@ -134,7 +134,7 @@ test('images in a target: two builds → only new blobs are uploaded, and a lost
     await world.backUp();
     assert.deepEqual([world.uploads, await world.omissions()], [[3, 2], []]);
     world.node.images.clear();
-    assert.equal(await world.restore(second), true);
+    await world.restore(second);
     assert.deepEqual(world.restored, ['two', 'deployment', 'docker.io/library/app:two']);
     const request = { target: '', volumeName: '' };
     assert.equal((await world.site.control.listBackups(request, context)).backups.length, 4);

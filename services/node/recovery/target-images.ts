@@ -108,8 +108,8 @@ export class TargetImages implements ImageFiles {
   ): Promise<void> {
     const { repositories, images } = this.#deps;
     const origin = isBuilt ? 'deployment' : 'import';
-    if ((await images.find(reference)) !== undefined) return;
     await this.#inDirectory('from', async (parent) => {
+      if ((await images.find(reference)) !== undefined) return;
       for (const snapshotId of new Set(Object.values(blobs))) {
         const directory = `${parent}/${snapshotId}`;
         await repositories.download(repository, { snapshotId, directory }, signal);
@@ -117,8 +117,8 @@ export class TargetImages implements ImageFiles {
       const source = this.#sourceOf((digest) => `${parent}/${blobs[digest]}/${fileNameOf(digest)}`);
       const options = { platform, from: { source, origin } } as const;
       await images.pull(reference, undefined, signal, undefined, options);
+      if (tag !== undefined) await images.tag(reference, tag, origin);
     });
-    if (tag !== undefined) await images.tag(reference, tag, origin);
   }
 
   /** The directory is empty before the work, also after a crash, and is removed afterwards. */

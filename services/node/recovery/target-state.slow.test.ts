@@ -7,7 +7,7 @@ import { ModelStorage } from '#lib/restic/testing/model';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { Manager } from '#manager/manager';
 import { Cluster, StoreSnapshot } from '#proto/gen/swarm';
-import { fetchState, stateSaver } from './target-state.ts';
+import { fetchState, stateSaver, warningsOf } from './target-state.ts';
 
 test('state in a target: saved → fetched; after a change of password, only with the former one', async () => {
   const state = StoreSnapshot.encode(
@@ -33,5 +33,5 @@ test('state in a target: saved → fetched; after a change of password, only wit
   await assert.rejects(fetchState(request, deps, signal), /had then with --passphrase-file/);
   const fetched = await fetchState({ ...request, passphrase: 'test-password' }, deps, signal);
   assert.deepEqual([fetched.snapshot, Buffer.from(fetched.state)], [saved, Buffer.from(state)]);
-  assert.match(fetched.warnings.join(), /no backup target has this URL/);
+  assert.match(warningsOf(fetched.state, '/mnt').join(), /no backup target has this URL/);
 });

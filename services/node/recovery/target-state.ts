@@ -122,7 +122,8 @@ export function refuseRelabelled(snapshot: Snapshot, { clusterId, createdAt }: B
 
 export interface FetchedState extends Backup {
   readonly snapshot: Snapshot;
-  readonly warnings: readonly string[];
+  /** All snapshots of the target, oldest first. */
+  readonly listed: readonly Snapshot[];
 }
 
 export async function fetchState(
@@ -133,12 +134,13 @@ export async function fetchState(
   if (repositories === undefined) throw missingRestic();
   const { url, password, credentials, passphrase } = request;
   const repository: Repository = { target: '', url, repositoryId: '', password, credentials };
-  const snapshot = chooseState(await repositories.list(repository, signal), request, clock.now());
+  const listed = await repositories.list(repository, signal);
+  const snapshot = chooseState(listed, request, clock.now());
   const file = await repositories.downloadState(repository, snapshot.id, signal);
   try {
     const backup = await openBackup(file, passphrase || passwordOf(repository));
     refuseRelabelled(snapshot, backup.head);
-    return { ...backup, snapshot, warnings: warningsOf(backup.state, url) };
+    return { ...backup, snapshot, listed };
   } catch (error) {
     if (!isShoalError(error, 'invalid_argument')) throw error;
     const former = 'give the password that the repository had then with --passphrase-file, or ';
@@ -149,7 +151,7 @@ export async function fetchState(
 }
 
 /** What the user must know about a cluster that was restored from `url`. */
-function warningsOf(state: Uint8Array, url: string): string[] {
+export function warningsOf(state: Uint8Array, url: string): string[] {
   const { clusters, resources } = StoreSnapshot.decode(state);
   const targets = resources
     .filter(({ kind }) => kind === backupTargets.kind)

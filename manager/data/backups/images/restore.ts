@@ -1,11 +1,11 @@
 /** Brings an image that no node has back from a backup target, onto the leader's node. */
-import { explain, isShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { LeaderLoopDeps } from '#manager/state/loop/leader-loop';
 import type { ReadTx } from '#manager/state/store/types';
 import type { ImageBackups } from '#manager/tasks/images/spare-keeper';
 import type { BackupTarget, SavedImage } from '#proto/gen/swarm';
 import { digestIn, imagesIn } from '#proto/model/backups/saved-images';
-import { accessTo, backupTargets, targetName } from '#proto/model/backups/targets';
+import { accessTo, backupTargets } from '#proto/model/backups/targets';
 import type { ImageAccess } from './types.ts';
 
 function copiesOf(view: ReadTx, reference: string): (readonly [BackupTarget, SavedImage])[] {
@@ -27,20 +27,24 @@ export function imageBackups(images: ImageAccess, { store, log }: LeaderLoopDeps
     isInherited: (reference) =>
       copiesOf(store.view, reference).some(([target, image]) => target.lineage !== image.lineage),
     restore: async (reference, signal) => {
+      const reasons: string[] = [];
       for (const [target, image] of copiesOf(store.view, reference)) {
-        const fields = { target: targetName(target), image: reference };
         try {
           const tag = await freeTagOf(image.reference);
           await images.files.restore(accessTo(store.view, target), image, tag, signal);
-          log.info('restored an image from a backup target', fields);
-          return true;
+          log.info('a node has an image of a backup target', { image: reference });
+          return;
         } catch (error) {
           signal.throwIfAborted();
           if (!isShoalError(error)) throw error;
-          log.warn('cannot restore an image', { ...fields, reason: explain(error) });
+          reasons.push(explain(error));
         }
       }
-      return false;
+      const [code, why] =
+        reasons.length === 0
+          ? (['not_found', 'no backup target has it'] as const)
+          : (['failed_precondition', reasons.join('; ')] as const);
+      throw new ShoalError(code, `cannot restore image ${reference}: ${why}`);
     },
   };
 }

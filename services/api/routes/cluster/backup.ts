@@ -7,11 +7,14 @@ import { msOfTimestamp, parseRfc3339 } from '#proto/model/time';
 import type { TargetRestoredJson } from '#services/api-types/target-restore';
 import { invalidJson } from '../../convert/codec.ts';
 import type { Reader } from '../../convert/reader.ts';
+import { rebuildJson } from '../../convert/rebuild.ts';
 import { type Answer, fileStream, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { backupBytesMax } from '../../limits.ts';
+import type { RebuildOptions } from '../../target-restore.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { readFields } from '../storage/calls.ts';
+import { machinesIn } from './rebuild.ts';
 
 /** Carries the passphrase in base64, because a header cannot hold every character. */
 const passphraseHeader = 'shoal-passphrase';
@@ -50,9 +53,27 @@ function timeIn(body: Reader): number | undefined {
   return msOfTimestamp(time);
 }
 
+const rebuildFields = ['Rebuild', 'Rehearsal', 'Machines', 'SkipVolumes', 'AllowEmpty', 'DryRun'];
+
+function rebuildOptionsIn(body: Reader, backend: RouteDeps['backend']): RebuildOptions | undefined {
+  if (!body.flag('Rebuild')) {
+    const stray = rebuildFields.slice(1).find((field) => body.has(field));
+    if (stray !== undefined) throw invalidJson(stray, 'it needs Rebuild');
+    return undefined;
+  }
+  return {
+    isRehearsal: body.flag('Rehearsal'),
+    machines: machinesIn(body),
+    skippedVolumes: body.texts('SkipVolumes'),
+    allowsEmpty: body.flag('AllowEmpty'),
+    isDryRun: body.flag('DryRun'),
+    hostname: backend.machine().hostname,
+  };
+}
+
 async function restoreFromTarget({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const fields = ['URL', 'Password', 'Credentials', 'Passphrase', 'At', 'BackupID'];
-  const body = await readFields(request, fields);
+  const body = await readFields(request, [...fields, ...rebuildFields]);
   if (body.has('BackupID') && !/^[0-9a-f]{1,64}$/.test(body.text('BackupID'))) {
     throw invalidJson('BackupID', 'want the id of a snapshot or its beginning, such as 4f1c09ab');
   }
@@ -65,8 +86,9 @@ async function restoreFromTarget({ backend }: RouteDeps, request: ApiRequest): P
     passphrase: body.text('Passphrase'),
     atMs: timeIn(body),
     backupId: body.text('BackupID'),
+    rebuild: rebuildOptionsIn(body, backend),
   };
-  const { nodeId, snapshot, warnings } = await backend.swarm.restoreFromTarget(
+  const { nodeId, snapshot, warnings, nextSteps, plan } = await backend.swarm.restoreFromTarget(
     wanted,
     request.signal,
   );
@@ -76,6 +98,8 @@ async function restoreFromTarget({ backend }: RouteDeps, request: ApiRequest): P
     BackupID: snapshot.id,
     Time: new Date(snapshot.timeMs).toISOString(),
     Warnings: warnings,
+    NextSteps: nextSteps,
+    Plan: plan && rebuildJson(plan),
   } satisfies TargetRestoredJson);
 }
 

@@ -18,7 +18,7 @@ interface AddFlags extends SshFlags {
   readonly availability: string;
 }
 
-async function readManagers(client: Client): Promise<string> {
+export async function readManagers(client: Client): Promise<string> {
   const nodes = await client.get<readonly NodeJson[]>('/nodes');
   const managers = nodes.flatMap(({ ManagerStatus }) => ManagerStatus ?? []);
   return managers

@@ -16,8 +16,18 @@ export function throughStandIns(
   line: string,
   redirection: '' | '2>&1' = '',
 ): Promise<CommandResult> {
+  return shoalWithSsh(lab, 'm1', `node ${line}`, redirection);
+}
+
+/** Runs `shoal LINE` against a host. Its ssh reaches the hosts that `recordPackage` has prepared. */
+export function shoalWithSsh(
+  lab: Lab,
+  host: string,
+  line: string,
+  redirection: '' | '2>&1' = '2>&1',
+): Promise<CommandResult> {
   const main = join(root, 'dist', 'services', 'cli', 'main.js');
-  const words = `-H unix://${lab.socket('m1')} node ${line}`.split(' ');
+  const words = `-H unix://${lab.socket(host)} ${line}`.split(' ');
   const PATH = `${join(import.meta.dirname, 'client')}:${process.env.PATH}`;
   const shell = ['-c', `exec node "$0" "$@" ${redirection}`];
   return run('sh', [...shell, main, ...words], { env: { ...lab.environment, PATH }, timeoutMs });

@@ -1,0 +1,272 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { must } from '#lib/assert';
+import { isShoalError } from '#lib/errors';
+import { withClusterLabels } from '#manager/data/rebuild/prepare';
+import {
+  DataCluster,
+  type Settings,
+  type Start,
+} from '#manager/tasks/scheduler/volumes/testing/data-cluster';
+import {
+  Annotations,
+  NodeRole,
+  RebuildVolumeOutcome as Outcome,
+  RunBackupRequest,
+} from '#proto/gen/swarm';
+import { holdsTasks, isHeldBack, putRebuild, rebuildIn } from '#proto/model/rebuild';
+import { runs } from '#test/support/runs';
+import { context, errorWith } from '../testing/fixture.ts';
+import { LostSwarm, restoredOffset } from '../testing/lost-swarm.ts';
+
+type Services = Readonly<Record<string, Partial<Settings>>>;
+
+async function withSwarm(services: Services, body: (swarm: LostSwarm) => Promise<void>) {
+  const data = await DataCluster.start();
+  try {
+    await data.changeNode('b', {
+      desiredRole: NodeRole.MANAGER,
+      annotations: Annotations.create({ labels: { zone: 'b' } }),
+    });
+    for (const [name, settings] of Object.entries(services))
+      await data.deploy({ sources: [name], ...settings }, name);
+    await data.run();
+    await body(new LostSwarm(data));
+  } finally {
+    await data.stop();
+  }
+}
+
+async function replaceAll(swarm: LostSwarm): Promise<void> {
+  for (const id of ['x', 'y', 'z']) await swarm.join(id);
+  await swarm.replace({ a: 'x', b: 'y', c: 'z' });
+}
+
+const nodesOf = ({ data }: LostSwarm, name: string): string[] =>
+  data
+    .wanted(name)
+    .map(({ nodeId }) => nodeId)
+    .sort();
+
+const disposable = { 'shoal.volumes.disposable': 'true' };
+
+test('rebuild: three new machines → they get roles, labels and constraints, and replicas are spread', () =>
+  withSwarm(
+    {
+      db: { constraints: ['node.labels.zone==b', 'node.hostname == B'] },
+      web: { sources: [], replicas: 3, restarts: false },
+    },
+    async (swarm) => {
+      await swarm.backUp('db');
+      await swarm.lose();
+      await replaceAll(swarm);
+      await assert.rejects(swarm.step('START'), /cannot start before the recovery of volume db/);
+      await swarm.recover();
+      const { nextSteps } = await swarm.step('START');
+      const { view } = swarm.data.store;
+      assert.deepEqual(
+        view.node
+          .all()
+          .map(({ id }) => id)
+          .sort(),
+        ['x', 'y', 'z'],
+      );
+      assert.equal(view.node.get('y')?.spec?.desiredRole, NodeRole.MANAGER);
+      assert.deepEqual([nodesOf(swarm, 'db'), nodesOf(swarm, 'web')], [['y'], ['x', 'y', 'z']]);
+      assert.match(nextSteps[0] ?? '', /db now has the constraint node.hostname==y in place of/);
+    },
+  ));
+
+test('rebuild: a volume without a backup → it starts empty only if the user or its service agrees', async () => {
+  await withSwarm({ db: {} }, async (swarm) => {
+    await swarm.lose();
+    await replaceAll(swarm);
+    await assert.rejects(swarm.step('START'), /volume db would start empty: add --allow-empty/);
+    await swarm.step('START', { allowsEmpty: true });
+    assert.equal(swarm.data.starts.length, 1);
+  });
+  await withSwarm({ cache: { labels: disposable } }, async (swarm) => {
+    await swarm.lose();
+    await replaceAll(swarm);
+    await swarm.step('START');
+    assert.equal(swarm.data.starts.length, 1);
+  });
+});
+
+test('rebuild: a skipped volume → its replica waits, also with --allow-empty', () =>
+  withSwarm({ db: {} }, async (swarm) => {
+    await swarm.backUp('db');
+    await swarm.lose();
+    await replaceAll(swarm);
+    await assert.rejects(swarm.step('PLAN', { skippedVolumes: ['bd'] }), /has a volume bd/);
+    await swarm.step('PLAN', { skippedVolumes: ['db'] });
+    const { nextSteps } = await swarm.step('START', { allowsEmpty: true });
+    assert.deepEqual(swarm.data.starts, []);
+    assert.match(nextSteps[0] ?? '', /volume db of \w is not restored: you have skipped it/);
+  }));
+
+test('rebuild: a new machine has another volume of that name → refused, and nothing begins', () =>
+  withSwarm({ db: {} }, async (swarm) => {
+    await swarm.backUp('db');
+    await swarm.lose();
+    await replaceAll(swarm);
+    swarm.data.host('z').volumes.set('db', 500);
+    await swarm.data.run(1);
+    await assert.rejects(swarm.step('RECOVER'), /node z already has volume db with other data/);
+  }));
+
+test('rebuild: machines that do not fit the plan → refused', () =>
+  withSwarm({}, async (swarm) => {
+    await swarm.lose();
+    await assert.rejects(swarm.step('PLAN', { machines: { d: 'x' } }), /its nodes are a, b, c/);
+    await assert.rejects(swarm.replace({ a: 'b' }), /b cannot replace a node: .* another swarm/);
+    await replaceAll(swarm);
+    await assert.rejects(swarm.step('PLAN', { machines: { a: 'y' } }), /x replaces node a already/);
+    await swarm.data.removeNode('x');
+    await swarm.replace({ a: 'y' });
+  }));
+
+/** Gives the volume `dump` a load command, as the label `shoal.backup.load` does. */
+function addLoad({ data }: LostSwarm): Promise<void> {
+  return data.store.update((tx) => {
+    const rebuild = must(rebuildIn(tx), 'the swarm was lost');
+    const volumes = rebuild.volumes.map((one) =>
+      one.name === 'dump' ? { ...one, loadCommand: 'load', loadTask: 'dump.1' } : one,
+    );
+    putRebuild(tx, { ...rebuild, volumes });
+  });
+}
+
+const withDump = { sql: { labels: disposable }, dump: {} };
+
+test('rebuild: a dump → the swarm gets its address and its backups only after the load', () =>
+  withSwarm(withDump, async (swarm) => {
+    const { store } = swarm.data;
+    const labels = { 'shoal.edge.address': '192.0.2.9' };
+    const labelsNow = () => store.view.cluster.get('c')?.spec?.annotations?.labels;
+    await store.update((tx) =>
+      tx.update('cluster', withClusterLabels(must(tx.cluster.get('c'), 'it exists'), labels)),
+    );
+    await swarm.backUp('dump');
+    await swarm.lose();
+    await addLoad(swarm);
+    await replaceAll(swarm);
+    await swarm.recover();
+    assert.equal((await swarm.step('START')).loads.length, 1);
+    await assert.rejects(swarm.step('FINISH'), /before volume dump is loaded/);
+    await assert.rejects(
+      swarm.control.runBackup(RunBackupRequest.create(), context),
+      errorWith('failed_precondition', 'the rebuild of this swarm has not finished'),
+    );
+    assert.deepEqual(labelsNow(), {});
+    assert.deepEqual((await swarm.step('LOADED', { name: 'dump.1' })).loads, []);
+    await swarm.step('FINISH');
+    assert.deepEqual([labelsNow(), isHeldBack(store.view)], [labels, false]);
+  }));
+
+test("rebuild: the database's machine has survived → its data stays, and no dump replaces it", () =>
+  withSwarm(withDump, async (swarm) => {
+    const { task, volume } = must(
+      swarm.data.starts.find(({ name }) => name === 'sql'),
+      'it has run',
+    );
+    await swarm.backUp('dump');
+    await swarm.lose();
+    await addLoad(swarm);
+    await swarm.data.rejoin(task.nodeId, 'x');
+    await swarm.data.run(1);
+    await swarm.replace({ [task.nodeId]: 'x' });
+    await swarm.recover();
+    const { loads, rebuild } = await swarm.step('START');
+    assert.equal(rebuild?.volumes.find(({ name }) => name === 'sql')?.outcome, Outcome.KEPT);
+    assert.deepEqual(
+      [loads, swarm.data.starts.find(({ name }) => name === 'sql')?.volume],
+      [[], volume],
+    );
+  }));
+
+test('rehearsal: → its tasks are isolated, its volumes get other ids, and it stays held back', () =>
+  withSwarm({ db: {} }, async (swarm) => {
+    await swarm.backUp('db');
+    await swarm.lose({ isRehearsal: true });
+    await replaceAll(swarm);
+    const { operations, rebuild } = await swarm.step('RECOVER');
+    const [id, original] = [operations[0]?.operation?.volumes[0]?.id, rebuild?.volumes[0]?.backup];
+    assert.ok(id && original && id !== original.volumeId);
+    await swarm.endRecoveries();
+    await swarm.step('START');
+    await swarm.step('FINISH');
+    assert.deepEqual(
+      swarm.data.starts.map(({ task }) => task.isIsolated),
+      [true],
+    );
+    assert.equal(isHeldBack(swarm.data.store.view), true);
+    await assert.rejects(swarm.control.testAlerts({}, context), /this swarm is a rehearsal/);
+  }));
+
+const service = fc.record({
+  mode: fc.constantFrom<Settings['mode']>('replicated', 'replicated', 'global'),
+  replicas: fc.integer({ min: 1, max: 3 }),
+  suffix: fc.constantFrom('', '-{{.Task.Slot}}', '-{{.Node.Hostname}}'),
+  hasBackup: fc.constantFrom(true, true, false),
+});
+const machine = fc.constantFrom('x', 'y', 'z', undefined);
+const acts = ['replace', 'recover', 'succeed', 'fail', 'start'] as const;
+
+/** A replica of a global service is named by the machine that has taken the place of its node. */
+function replicaOf({ task }: Start, successors: Readonly<Record<string, string>> = {}): string {
+  return `${task.serviceId} ${task.slot || (successors[task.nodeId] ?? task.nodeId)}`;
+}
+
+test('rebuild: any machines, failures and repeated steps → no replica starts without its backup', async () => {
+  const property = fc.asyncProperty(
+    fc.array(service, { minLength: 1, maxLength: 2 }),
+    fc.tuple(fc.constant('x'), machine, machine),
+    fc.array(fc.constantFrom(...acts), { maxLength: 8 }),
+    async (services, machines, history) => {
+      const specs = services.map(({ mode, replicas, suffix }, at) => [
+        `s${at}`,
+        { mode, replicas, sources: [`s${at}${suffix}`] },
+      ]);
+      const pairs = ['a', 'b', 'c'].flatMap((id, at) => (machines[at] ? [[id, machines[at]]] : []));
+      const successors = Object.fromEntries(pairs);
+      await withSwarm(Object.fromEntries(specs), async (swarm) => {
+        const saved = services.flatMap(({ hasBackup }, at) => (hasBackup ? `s${at}` : []));
+        const hadBackup = swarm.data.starts.filter(({ name }) => saved.includes(name.slice(0, 2)));
+        await swarm.backUp(...saved);
+        await swarm.lose();
+        for (const id of new Set(machines)) if (id) await swarm.join(id);
+        const act = {
+          replace: () => swarm.replace(successors),
+          recover: () => swarm.step('RECOVER'),
+          succeed: () => swarm.endRecoveries(),
+          fail: () => swarm.endRecoveries('the storage does not answer'),
+          start: () => swarm.step('START', { allowsEmpty: true }),
+        };
+        for (const name of ['replace', ...history, 'recover', 'succeed', 'start'] as const) {
+          await act[name]().catch((error) =>
+            assert.ok(isShoalError(error, 'failed_precondition'), error),
+          );
+        }
+        for (const start of swarm.data.starts) {
+          const own = hadBackup.filter((old) => replicaOf(old, successors) === replicaOf(start));
+          const volumes = own.map(({ volume }) => volume + restoredOffset);
+          assert.ok(
+            own.length === 0 || volumes.includes(start.volume),
+            `${start.name} lacks its data`,
+          );
+        }
+        if (new Set(machines).size === 3 && !machines.includes(undefined)) {
+          assert.equal(
+            holdsTasks(swarm.data.store.view),
+            false,
+            'each node has a machine of its own',
+          );
+          assert.ok(swarm.data.starts.length >= hadBackup.length);
+        }
+      });
+    },
+  );
+  await fc.assert(property, { seed: 1, numRuns: runs(300, 25) });
+});

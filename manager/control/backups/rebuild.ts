@@ -1,0 +1,102 @@
+/** The steps of `shoal cluster restore` that follow the restore of the state. */
+import { ShoalError } from '#lib/errors';
+import { withoutEffect } from '#lib/rpc/leader-client';
+import { replaceNodes, withMachines } from '#manager/data/rebuild/machines';
+import { finish, startTasks, withLoaded } from '#manager/data/rebuild/phases';
+import { beginRecoveries, withoutVolumes } from '#manager/data/rebuild/recover';
+import { statusOfRebuild } from '#manager/data/rebuild/status';
+import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import {
+  type AdvanceRebuildRequest,
+  type Rebuild,
+  RebuildPhase,
+  type RebuildStatus,
+  AdvanceRebuildRequestStep as Step,
+} from '#proto/gen/swarm';
+import { putRebuild, rebuildIn } from '#proto/model/rebuild';
+import { openOperations } from '#proto/model/volumes/operations';
+import { dropNode } from '../node/removal.ts';
+import type { ControlDeps, ControlHandlers } from '../types.ts';
+import { statusOf } from '../volumes/status.ts';
+
+const { RESTORING, STARTING } = RebuildPhase;
+
+function requireRebuild(view: ReadTx): Rebuild {
+  const rebuild = rebuildIn(view);
+  if (rebuild !== undefined) return rebuild;
+  throw new ShoalError('not_found', 'no rebuild from a backup target has made this swarm');
+}
+
+function start(tx: WriteTx, rebuild: Rebuild, allowsEmpty: boolean, nowMs: number): Rebuild {
+  const started = startTasks(tx, rebuild, allowsEmpty);
+  for (const node of rebuild.nodes.flatMap(({ id }) => tx.node.get(id) ?? []))
+    dropNode(tx, node, nowMs);
+  return started;
+}
+
+/** The user may remove a new machine that has failed, and name another. */
+function withoutRemoved(view: ReadTx, rebuild: Rebuild): Rebuild {
+  const nodes = rebuild.nodes.map((node) =>
+    view.node.get(node.successorId) ? node : { ...node, successorId: '' },
+  );
+  return { ...rebuild, nodes };
+}
+
+/** A step whose phase is over changes nothing, so that a repeated command can make all steps again. */
+function advance(
+  { clock, random }: ControlDeps,
+  tx: WriteTx,
+  request: AdvanceRebuildRequest,
+): Rebuild {
+  const { step, machines, name, skippedVolumes, allowsEmpty } = request;
+  const [rebuild, nowMs] = [requireRebuild(tx), clock.now()];
+  const isRestoring = rebuild.phase === RESTORING;
+  if (isRestoring && (step === Step.LOADED || step === Step.FINISH)) {
+    throw new ShoalError('failed_precondition', 'the tasks of the rebuild have not started yet');
+  }
+  switch (step) {
+    case Step.PLAN:
+      return withoutVolumes(
+        isRestoring ? withMachines(withoutRemoved(tx, rebuild), machines) : rebuild,
+        skippedVolumes,
+      );
+    case Step.REPLACE:
+      return isRestoring ? replaceNodes(tx, rebuild, machines) : rebuild;
+    case Step.IMAGE:
+      return rebuild;
+    case Step.RECOVER:
+      return isRestoring ? beginRecoveries(tx, rebuild, { nowMs, random }) : rebuild;
+    case Step.START:
+      return isRestoring ? start(tx, rebuild, allowsEmpty, nowMs) : rebuild;
+    case Step.LOADED:
+      return withLoaded(rebuild, name);
+    case Step.FINISH:
+      return rebuild.phase === STARTING ? finish(tx, rebuild, nowMs) : rebuild;
+  }
+}
+
+export function rebuildHandlers(
+  deps: ControlDeps,
+): Pick<ControlHandlers, 'getRebuild' | 'advanceRebuild'> {
+  const { store } = deps;
+  const status = (): RebuildStatus => {
+    const { view } = store;
+    const rebuild = requireRebuild(view);
+    const operations = rebuild.phase === RESTORING ? openOperations(view) : [];
+    const shown = operations.map((operation) => statusOf(deps, operation));
+    return { ...statusOfRebuild(view, rebuild), operations: shown };
+  };
+  return {
+    getRebuild: async () => status(),
+    advanceRebuild: async (request, { signal }) => {
+      if (request.step === Step.IMAGE) {
+        const images = deps.imageBackups?.();
+        if (images === undefined)
+          throw withoutEffect(new ShoalError('unavailable', 'the leader is not ready: try again'));
+        await images.restore(request.name, signal);
+      }
+      await store.update((tx) => putRebuild(tx, advance(deps, tx, request)));
+      return status();
+    },
+  };
+}

@@ -1,0 +1,220 @@
+/** Decides which new machine replaces which former node, and gives it that node's place. */
+import { groupBy } from '#lib/collections';
+import { ShoalError, unlessInvalid } from '#lib/errors';
+import { printable } from '#lib/text/printable';
+import { serviceName } from '#manager/data/backups/configured';
+import { isReady } from '#manager/data/volumes/nodes';
+import type { WriteTx } from '#manager/state/store/types';
+import {
+  Annotations,
+  FormerNode,
+  type Node,
+  NodeRole,
+  NodeSpec,
+  NodeSpecAvailability,
+  type Rebuild,
+  type TaskSpec,
+} from '#proto/gen/swarm';
+import { parseConstraint } from '#proto/model/constraint';
+import { deepEqual } from '#proto/model/equal';
+import { supports } from '#proto/model/levels/nodes';
+import { releaseOf } from '#proto/model/levels/table';
+import { hostnameOf, isDown } from '#proto/model/node/basics';
+import { ownMachine } from '#proto/model/rebuild-machines';
+import { settings } from '#proto/model/settings/table';
+import { withClusterLabels, withTaskSpecs } from './prepare.ts';
+
+/** Shorter texts are more often the beginning of a host name than of an id. */
+const idPrefixLengthMin = 4;
+
+export function formerNodeOf(node: Node): FormerNode {
+  return FormerNode.create({
+    id: node.id,
+    hostname: hostnameOf(node),
+    address: node.status?.addr ?? '',
+    isManager: node.spec?.desiredRole === NodeRole.MANAGER,
+    labels: node.spec?.annotations?.labels ?? {},
+    wasDown: isDown(node),
+  });
+}
+
+/** A machine that had joined again has left an entry with its name, which was down. */
+function findFormer(nodes: readonly FormerNode[], name: string): FormerNode {
+  const called = nodes.filter(
+    ({ id, hostname }) =>
+      hostname === name || (name.length >= idPrefixLengthMin && id.startsWith(name)),
+  );
+  const live = called.filter(({ wasDown }) => !wasDown);
+  const [first, second] = live.length > 0 ? live : called;
+  if (first !== undefined && second === undefined) return first;
+  const message =
+    first === undefined
+      ? `the backup has no node ${printable(name, 80)}: its nodes are ${nodes.map(({ hostname }) => hostname).join(', ')}`
+      : `the backup has several nodes ${name}: write one of ${called.map(({ id }) => id).join(', ')}`;
+  throw new ShoalError('invalid_argument', message);
+}
+
+/** Notes the machines that the user has named, by the names of former nodes. */
+export function withMachines(
+  rebuild: Rebuild,
+  machines: Readonly<Record<string, string>>,
+): Rebuild {
+  const wanted = new Map<string, string>();
+  for (const [name, machine] of Object.entries(machines)) {
+    const { id, hostname, successorId, machine: before } = findFormer(rebuild.nodes, name);
+    const other = wanted.get(id) ?? (successorId === '' ? machine : before);
+    if (other !== machine) {
+      const message = `${other} replaces node ${hostname} already, so ${printable(machine, 200)} cannot`;
+      throw new ShoalError('invalid_argument', message);
+    }
+    wanted.set(id, machine);
+  }
+  const nodes = rebuild.nodes.map((one) => ({
+    ...one,
+    machine: wanted.get(one.id) ?? one.machine,
+  }));
+  return { ...rebuild, nodes };
+}
+
+/**
+ * Gives the machine that restores the state a former node, unless the user has: its namesake, or
+ * else a manager. In a rehearsal it replaces all nodes that have no machine.
+ */
+export function withOwnMachine(rebuild: Rebuild, ownHostname: string): Rebuild {
+  const open = rebuild.nodes.filter(({ machine }) => machine === '');
+  const live = open.filter(({ wasDown }) => !wasDown);
+  const preferred = [
+    ...live.filter(({ hostname }) => hostname === ownHostname),
+    ...live.filter(({ hostname }) => hostname === rebuild.state?.hostname),
+    ...live.filter(({ isManager }) => isManager),
+    ...live,
+  ];
+  const isNamed = rebuild.nodes.some(({ machine }) => machine === ownMachine);
+  const chosen = rebuild.isRehearsal ? open : preferred.slice(0, isNamed ? 0 : 1);
+  const nodes = rebuild.nodes.map((node) =>
+    chosen.includes(node) ? { ...node, machine: ownMachine } : node,
+  );
+  return { ...rebuild, nodes };
+}
+
+function requireSuccessor(tx: WriteTx, { nodes }: Rebuild, machine: string, id: string): Node {
+  const node = tx.node.get(id);
+  const refuse = (why: string): ShoalError =>
+    new ShoalError(
+      'failed_precondition',
+      `${printable(machine, 200)} cannot replace a node: ${why}`,
+    );
+  if (node === undefined || nodes.some((former) => former.id === id)) {
+    throw refuse('it is a member of another swarm; choose a machine that is in none');
+  }
+  if (!isReady(node)) throw refuse('it is not ready');
+  if (!supports(node, 'rebuilds')) throw refuse(`it needs Shoal ${releaseOf('rebuilds')} or newer`);
+  return node;
+}
+
+/** A drained or paused node stays so only if each former node has a machine of its own. */
+function inherit(
+  tx: WriteTx,
+  node: Node,
+  formers: readonly FormerNode[],
+  isOneForOne: boolean,
+): void {
+  const spec = node.spec ?? NodeSpec.create();
+  const labels = Object.assign({}, ...formers.map((one) => one.labels), spec.annotations?.labels);
+  const former = isOneForOne ? tx.node.get(formers[0]?.id ?? '') : undefined;
+  tx.update('node', {
+    ...node,
+    spec: {
+      ...spec,
+      annotations: Annotations.create({ ...spec.annotations, labels }),
+      desiredRole: formers.some(({ isManager }) => isManager) ? NodeRole.MANAGER : spec.desiredRole,
+      availability: former?.spec?.availability ?? NodeSpecAvailability.ACTIVE,
+    },
+  });
+}
+
+type Pair = readonly [former: FormerNode, successor: Node];
+
+/** The constraint with the successor in place of the former node that it names, if it names one. */
+function forSuccessor(text: string, pairs: readonly Pair[]): string {
+  const constraint = unlessInvalid(() => parseConstraint(text));
+  if (constraint === undefined) return text;
+  const { key, equal, value } = constraint;
+  for (const [former, node] of pairs) {
+    const names: Record<string, readonly [string, string]> = {
+      'node.id': [former.id, node.id],
+      'node.hostname': [former.hostname, hostnameOf(node)],
+      'node.ip': [former.address, node.status?.addr ?? ''],
+    };
+    const [before, after] = names[key.toLowerCase()] ?? [];
+    if (before?.toLowerCase() !== value.toLowerCase()) continue;
+    return after === before ? text : `${key}${equal ? '==' : '!='}${after}`;
+  }
+  return text;
+}
+
+/** Changes the specs in place, because an update would run jobs again. Returns notes for the user. */
+function moveConstraints(tx: WriteTx, pairs: readonly Pair[]): string[] {
+  const moved = (spec: TaskSpec): TaskSpec => {
+    const { placement } = spec;
+    const constraints = placement?.constraints.map((text) => forSuccessor(text, pairs)) ?? [];
+    return { ...spec, placement: placement && { ...placement, constraints } };
+  };
+  return tx.service.all().flatMap((service) => {
+    const next = withTaskSpecs(service, moved);
+    if (deepEqual(next, service)) return [];
+    tx.update('service', next);
+    for (const task of tx.task.where('service', service.id))
+      tx.update('task', { ...task, spec: task.spec && moved(task.spec) });
+    return (service.spec?.task?.placement?.constraints ?? []).flatMap((before) => {
+      const after = forSuccessor(before, pairs);
+      if (after === before) return [];
+      return `Service ${serviceName(service)} now has the constraint ${after} in place of ${before}: change that in its stack file, too.`;
+    });
+  });
+}
+
+function moveEdgeConstraint(tx: WriteTx, pairs: readonly Pair[]): void {
+  const { name } = settings.edgeConstraint;
+  for (const cluster of tx.cluster.all()) {
+    const labels = cluster.spec?.annotations?.labels ?? {};
+    const texts = labels[name]?.split(',').map((text) => forSuccessor(text, pairs));
+    if (texts === undefined) continue;
+    tx.update('cluster', withClusterLabels(cluster, { ...labels, [name]: texts.join() }));
+  }
+}
+
+function platformNotes(tx: WriteTx, pairs: readonly Pair[]): string[] {
+  return pairs.flatMap(([{ id, hostname }, node]) => {
+    const [before, after] = [tx.node.get(id), node].map((one) => one?.description?.platform);
+    if (!before || before.architecture === after?.architecture) return [];
+    return `Node ${hostnameOf(node)} has the architecture ${after?.architecture}, and ${hostname} had ${before.architecture}: build your images for it.`;
+  });
+}
+
+/** `nodeIds` has the ids of the machines that have joined. Earlier replacements stay as they are. */
+export function replaceNodes(
+  tx: WriteTx,
+  rebuild: Rebuild,
+  nodeIds: Readonly<Record<string, string>>,
+): Rebuild {
+  const joined = new Map(Object.entries(nodeIds));
+  const pairs = rebuild.nodes.flatMap((former): Pair[] => {
+    const id = joined.get(former.machine);
+    if (id === undefined || former.successorId !== '') return [];
+    return [[former, requireSuccessor(tx, rebuild, former.machine, id)]];
+  });
+  const nodes = rebuild.nodes.map((former) => {
+    const [, node] = pairs.find(([{ id }]) => id === former.id) ?? [];
+    return node ? { ...former, successorId: node.id } : former;
+  });
+  const live = nodes.filter(({ wasDown }) => !wasDown).map(({ successorId }) => successorId);
+  const isOneForOne = !live.includes('') && new Set(live).size === live.length;
+  for (const [node, own] of groupBy(pairs, ([, successor]) => successor)) {
+    const formers = own.map(([former]) => former);
+    inherit(tx, node, formers, isOneForOne);
+  }
+  moveEdgeConstraint(tx, pairs);
+  const notes = [...rebuild.notes, ...moveConstraints(tx, pairs), ...platformNotes(tx, pairs)];
+  return { ...rebuild, nodes, notes };
+}

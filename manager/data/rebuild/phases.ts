@@ -1,0 +1,103 @@
+/** Ends the phases of a rebuild: lets the tasks start, and then lets the swarm act on the world. */
+import { ShoalError } from '#lib/errors';
+import { volumesText } from '#manager/data/volumes/nodes';
+import { replicaFolders } from '#manager/state/places/folders';
+import { placeOn } from '#manager/state/places/places';
+import { allRecords, isSlot, putRecord } from '#manager/state/places/records';
+import type { WriteTx } from '#manager/state/store/types';
+import {
+  RebuildVolumeOutcome as Outcome,
+  type Rebuild,
+  RebuildPhase,
+  type RebuildVolume,
+  type VolumePlace,
+  VolumePlaceState,
+} from '#proto/gen/swarm';
+import { hostnameOf } from '#proto/model/node/basics';
+import { asSet } from '#proto/model/revision/lists';
+import { timestampOfMs } from '#proto/model/time';
+import { replicaVolumesKey } from '#proto/model/volumes/replica-volumes';
+import { addressLabelsOf, withClusterLabels } from './prepare.ts';
+import { withOutcomes } from './recover.ts';
+
+function refuseAny(volumes: readonly RebuildVolume[], why: (what: string) => string): void {
+  if (volumes.length === 0) return;
+  const what = volumesText(asSet(volumes.map(({ name }) => name)));
+  throw new ShoalError('failed_precondition', why(what));
+}
+
+function startsEmpty({ outcome }: RebuildVolume): boolean {
+  return outcome === Outcome.DISPOSABLE || outcome === Outcome.LOST;
+}
+
+/** Frees the replicas that start empty, and ties those whose volume has got another name to that. */
+function settlePlaces(tx: WriteTx, { volumes }: Rebuild): void {
+  const settled = (place: VolumePlace): VolumePlace[] => {
+    const volume = volumes.find(
+      ({ name, nodeId }) => name === place.name && nodeId === place.nodeId,
+    );
+    // The task had not started there yet.
+    if (volume === undefined) return place.state === VolumePlaceState.ASSIGNED ? [] : [place];
+    const to = tx.node.get(volume.toNodeId);
+    if (volume.outcome === Outcome.RESTORED && to) return [placeOn(to, volume.toName)];
+    return startsEmpty(volume) ? [] : [place];
+  };
+  for (const record of allRecords(tx).filter(isSlot))
+    putRecord(tx, { ...record, places: record.places.flatMap(settled) });
+}
+
+/** A replica looks for its folders on the successor of their node, where the user has put them. */
+function settleFolders(tx: WriteTx, { nodes }: Rebuild): void {
+  for (const record of replicaFolders.all(tx)) {
+    const former = nodes.find(({ id }) => id === record.places[0]?.nodeId);
+    const to = tx.node.get(former?.successorId ?? '');
+    const moved = to && {
+      ...record,
+      places: record.places.map((one) => ({ ...one, nodeId: to.id, hostname: hostnameOf(to) })),
+    };
+    replicaFolders.put(tx, replicaVolumesKey(record), moved);
+  }
+}
+
+/** The caller removes the former nodes. Throws `failed_precondition` if a replica would lack data. */
+export function startTasks(tx: WriteTx, stored: Rebuild, allowsEmpty: boolean): Rebuild {
+  const rebuild = withOutcomes(tx, stored);
+  const having = (wanted: Outcome): RebuildVolume[] =>
+    rebuild.volumes.filter(({ outcome }) => outcome === wanted);
+  refuseAny(having(Outcome.DUE), (what) => `the tasks cannot start before the recovery of ${what}`);
+  if (!allowsEmpty)
+    refuseAny(having(Outcome.LOST), (what) => `${what} would start empty: add --allow-empty`);
+  settlePlaces(tx, rebuild);
+  settleFolders(tx, rebuild);
+  return { ...rebuild, phase: RebuildPhase.STARTING };
+}
+
+/**
+ * The volumes whose load commands must run. A dump replaces what its database has, so it is loaded
+ * only if a volume of its stack starts empty, and none has survived with newer data.
+ */
+export function dueLoads({ volumes }: Rebuild): RebuildVolume[] {
+  return volumes.filter(({ loadCommand, outcome, stack }) => {
+    if (loadCommand === '' || (outcome !== Outcome.DUE && outcome !== Outcome.RESTORED))
+      return false;
+    const ofStack = volumes.filter((one) => one.stack === stack);
+    return ofStack.some(startsEmpty) && !ofStack.some((one) => one.outcome === Outcome.KEPT);
+  });
+}
+
+export function withLoaded(rebuild: Rebuild, task: string): Rebuild {
+  const due = dueLoads(rebuild).find(({ loadTask }) => loadTask === task);
+  const volumes = rebuild.volumes.map((one) => (one === due ? { ...one, loadCommand: '' } : one));
+  return { ...rebuild, volumes };
+}
+
+/** Gives the swarm its floating addresses back, unless the user has set others meanwhile. */
+export function finish(tx: WriteTx, rebuild: Rebuild, nowMs: number): Rebuild {
+  refuseAny(dueLoads(rebuild), (what) => `the rebuild cannot finish before ${what} is loaded`);
+  for (const cluster of rebuild.isRehearsal ? [] : tx.cluster.all()) {
+    if (Object.keys(addressLabelsOf(cluster)).length > 0) continue;
+    const labels = { ...rebuild.addressLabels, ...cluster.spec?.annotations?.labels };
+    tx.update('cluster', withClusterLabels(cluster, labels));
+  }
+  return { ...rebuild, phase: RebuildPhase.FINISHED, finishedAt: timestampOfMs(nowMs) };
+}

@@ -1,0 +1,151 @@
+/** Decides, before anything changes, what becomes of the data of each replica in a rebuild. Pure. */
+import { groupBy } from '#lib/collections';
+import { isShoalError } from '#lib/errors';
+import { configuredVolumes, placeKey, serviceName } from '#manager/data/backups/configured';
+import { placesOf } from '#manager/data/backups/places';
+import { type ChosenBackups, chooseBackups } from '#manager/data/backups/restore/plan';
+import { candidatesFor, type Listing, seriesNamed } from '#manager/data/backups/restore/series';
+import { replicaFolders } from '#manager/state/places/folders';
+import { type ServiceVolume, serviceVolumes, volumeGroup } from '#manager/state/places/inventory';
+import { isSlot } from '#manager/state/places/records';
+import type { ReadTx } from '#manager/state/store/types';
+import type { Timestamp } from '#proto/gen/google';
+import {
+  RebuildVolumeOutcome as Outcome,
+  RebuildVolume,
+  RestoreBackupRequest,
+  type Service,
+} from '#proto/gen/swarm';
+import { stackOf } from '#proto/model/access/roles';
+import { asSet } from '#proto/model/revision/lists';
+import { readStored } from '#proto/model/settings/read';
+import { settings } from '#proto/model/settings/table';
+import { awayLabelsOf, isDisposable } from '#proto/model/volumes/away';
+import { driverOptionsOf, namedVolumeMounts } from '#proto/model/volumes/mounts';
+import { nodeBoundSources } from '#proto/model/volumes/node-bound';
+
+export interface DataPlan {
+  readonly volumes: readonly RebuildVolume[];
+  /** About the chosen backups. */
+  readonly notes: readonly string[];
+}
+
+interface Facts extends Listing {
+  readonly inventory: readonly ServiceVolume[];
+  readonly at: Timestamp | undefined;
+}
+
+interface Choice extends ChosenBackups {
+  /** Why a person must restore the group, although it has backups. */
+  readonly obstacle?: string;
+}
+
+function hasBackups(facts: Facts, nodeId: string, name: string): boolean {
+  const places = placesOf(facts.view, name, facts.inventory);
+  const place = places.find((one) => one.nodeId === nodeId);
+  return candidatesFor(facts.view, seriesNamed(facts, name), place, places).length > 0;
+}
+
+function choose(facts: Facts, fromNode: string, names: readonly string[]): Choice {
+  const volumeName = names.find((name) => hasBackups(facts, fromNode, name));
+  if (volumeName === undefined) return { volumes: [], notes: [] };
+  const wanted = { volumeName, fromNode, at: facts.at, isRecovery: true, allowsEmpty: true };
+  try {
+    return chooseBackups({ ...facts, request: RestoreBackupRequest.create(wanted) });
+  } catch (error) {
+    if (!isShoalError(error)) throw error;
+    return { volumes: [], notes: [], obstacle: error.message };
+  }
+}
+
+function needsNoData({ spec }: Service): boolean {
+  return isDisposable(spec) || readStored(awayLabelsOf(spec), settings.volumesAway) === 'move';
+}
+
+function usedBy(services: readonly Service[]): Partial<RebuildVolume> {
+  const stack = stackOf(services[0]?.spec?.annotations);
+  return { serviceNames: asSet(services.map(serviceName)), stack };
+}
+
+function withoutBackup(services: readonly Service[], reason: string): Partial<RebuildVolume> {
+  const outcome = services.every(needsNoData) ? Outcome.DISPOSABLE : Outcome.LOST;
+  return { ...usedBy(services), outcome, reason };
+}
+
+function planVolumes(facts: Facts): DataPlan {
+  const { view, inventory } = facts;
+  const claims = groupBy(inventory, placeKey);
+  const configured = new Map(configuredVolumes(view).map((one) => [placeKey(one), one]));
+  const planned = new Map<string, RebuildVolume>();
+  const notes: string[] = [];
+  for (const first of inventory) {
+    if (planned.has(placeKey(first))) continue;
+    const [{ nodeId }, group] = [first, planned.size];
+    const names = volumeGroup(view, nodeId, first.name, inventory);
+    const { obstacle, ...chosen } = choose(facts, nodeId, names);
+    notes.push(...chosen.notes);
+    for (const name of names) {
+      const key = placeKey({ nodeId, name });
+      const services = (claims.get(key) ?? []).map(({ service }) => service);
+      const backup = chosen.volumes.find((one) => one.name === name)?.backup;
+      const fate = backup
+        ? { backup, ...loadOf(configured.get(key)) }
+        : obstacle && hasBackups(facts, nodeId, name)
+          ? { outcome: Outcome.LEFT, reason: obstacle }
+          : withoutBackup(services, 'it has no backup');
+      planned.set(key, RebuildVolume.create({ name, nodeId, group, ...usedBy(services), ...fate }));
+    }
+  }
+  return { volumes: [...planned.values()], notes };
+}
+
+function loadOf(volume: ReturnType<typeof configuredVolumes>[number] | undefined) {
+  if (!volume?.policy?.load) return {};
+  const slot = isSlot(volume.record) ? `.${volume.record.replica}` : '';
+  return { loadCommand: volume.policy.load, loadTask: `${serviceName(volume.service)}${slot}` };
+}
+
+/** The folders to which replicas have written through bind mounts. */
+function planFolders(view: ReadTx): Partial<RebuildVolume>[] {
+  const reason = 'bind mounts get no backup, so copy the folder to the new machine';
+  return replicaFolders.all(view).flatMap((record) => {
+    const services = view.service.where('name', record.serviceName);
+    if (services.length === 0) return [];
+    const fate = withoutBackup(services, reason);
+    return record.places.map(({ name, nodeId }) => ({ name, nodeId, ...fate }));
+  });
+}
+
+/** A new node would give the task an empty volume in place of a share that it mounts by its name. */
+function planShares(view: ReadTx): Partial<RebuildVolume>[] {
+  const reason = 'it is a share that was created by hand, so create it on the new machines';
+  const users = (name: string): Service[] =>
+    view.service.all().filter(({ spec }) => {
+      const mount = namedVolumeMounts(spec?.task).find(({ source }) => source === name);
+      const isPlain = mount && Object.keys(driverOptionsOf(mount)).length === 0;
+      return isPlain && nodeBoundSources(spec?.task).includes(name);
+    });
+  return view.node
+    .all()
+    .flatMap(({ id: nodeId, description }) =>
+      (description?.volumes ?? [])
+        .filter(({ name, nodeBound }) => !nodeBound && users(name).length > 0)
+        .map(({ name }) => ({ name, nodeId, ...withoutBackup(users(name), reason) })),
+    );
+}
+
+/** The former nodes must be down in the view. With `at`, no later backup is chosen. */
+export function planData(
+  listing: Listing,
+  at: Timestamp | undefined,
+  isRehearsal: boolean,
+): DataPlan {
+  const { view } = listing;
+  const { volumes, notes } = planVolumes({ ...listing, at, inventory: serviceVolumes(view) });
+  // A rehearsal has made empty volumes of all shares.
+  const others = [...planFolders(view), ...(isRehearsal ? [] : planShares(view))];
+  const numbered = others.map((one, index) =>
+    RebuildVolume.create({ ...one, group: volumes.length + index }),
+  );
+  return { volumes: [...volumes, ...numbered], notes: asSet(notes) };
+}

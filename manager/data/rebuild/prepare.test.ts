@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  ContainerSpec,
+  Driver,
+  Mount,
+  MountVolumeOptions,
+  Node,
+  NodeDescription,
+  NodeStatus,
+  NodeStatusState,
+  Placement,
+  Service,
+  ServiceSpec,
+  StoreSnapshot,
+  Task,
+  TaskSpec,
+  TaskState,
+  TaskStatus,
+} from '#proto/gen/swarm';
+import { forRebuild, forRehearsal } from './prepare.ts';
+
+test('rebuild: the saved state → no node has an address, and only ended slots keep their tasks', () => {
+  const task = (id: string, slot: number, state: TaskState): Task =>
+    Task.create({ id, slot, desiredState: TaskState.RUNNING, status: TaskStatus.create({ state }) });
+  const { FAILED, RUNNING, COMPLETE } = TaskState;
+  const tasks = [task('failed', 1, FAILED), task('runs', 1, RUNNING), task('done', 2, COMPLETE)];
+  const node = Node.create({
+    status: NodeStatus.create({ state: NodeStatusState.READY, addr: '192.0.2.1' }),
+    description: NodeDescription.create({ dataPathAddress: '192.0.2.2' }),
+  });
+  const held = forRebuild(StoreSnapshot.create({ tasks, nodes: [node] }));
+  assert.deepEqual(held.tasks.map(({ id }) => id), ['done']);
+  assert.equal(held.nodes[0]?.status?.state, NodeStatusState.DOWN);
+  assert.doesNotMatch(JSON.stringify(held), /192\.0\.2/);
+});
+
+test('rehearsal: a share, a log server and constraints → no revision of the service has them', () => {
+  const driverConfig = Driver.create({ options: { type: 'nfs', o: 'addr=production' } });
+  const mounts = [Mount.create({ source: 'files', volumeOptions: MountVolumeOptions.create({ driverConfig }) })];
+  const task = TaskSpec.create({
+    container: ContainerSpec.create({ mounts }),
+    placement: Placement.create({ constraints: ['node.hostname==production'] }),
+    logDriver: Driver.create({ name: 'syslog', options: { 'syslog-address': 'udp://production' } }),
+  });
+  const spec = ServiceSpec.create({ task });
+  const earlierRevision = { spec, specVersion: undefined, number: 1 };
+  const services = [Service.create({ spec, previousSpec: spec, earlierRevision })];
+  const text = JSON.stringify(forRehearsal(StoreSnapshot.create({ services })));
+  assert.doesNotMatch(text, /production/);
+  assert.match(text, /"source":"files"/);
+});

@@ -1,0 +1,189 @@
+/** Begins the recoveries of a rebuild, and notes which volumes are back. */
+import { groupBy } from '#lib/collections';
+import { isShoalError, ShoalError } from '#lib/errors';
+import { lacksRestic } from '#manager/data/backups/restore/plan';
+import { beginRestore } from '#manager/data/volumes/begin';
+import type { Moment } from '#manager/data/volumes/identity';
+import { openOperationsMax } from '#manager/data/volumes/limits';
+import { volumesText } from '#manager/data/volumes/nodes';
+import { Heirs } from '#manager/state/places/heirs';
+import { nextTaskOf, type ServiceVolume, serviceVolumes } from '#manager/state/places/inventory';
+import { isSlot } from '#manager/state/places/records';
+import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { Destinations, nodeTieOf } from '#manager/tasks/scheduler/volumes/destination';
+import {
+  type Node,
+  RebuildVolumeOutcome as Outcome,
+  type Rebuild,
+  type RebuildVolume,
+} from '#proto/gen/swarm';
+import { hostnameOf, isLost } from '#proto/model/node/basics';
+import { namesOn } from '#proto/model/volumes/names';
+import { openOperations, operationOn } from '#proto/model/volumes/operations';
+import { reportedVolume } from '#proto/model/volumes/report';
+import { trackedOn } from '#proto/model/volumes/tracked';
+
+/** Volumes of one former node that return together. */
+type Group = readonly RebuildVolume[];
+
+function refusal(message: string): ShoalError {
+  return new ShoalError('failed_precondition', message);
+}
+
+function claimOf(inventory: readonly ServiceVolume[], { nodeId, name }: RebuildVolume) {
+  return inventory.find((one) => one.nodeId === nodeId && one.name === name);
+}
+
+/** The member that is the former machine itself, with the volume still on its disk. */
+function heirOf(view: ReadTx, claim: ServiceVolume | undefined): Node | undefined {
+  const place = claim?.record.places.find(
+    ({ name, nodeId }) => name === claim.name && nodeId === claim.nodeId,
+  );
+  return place && new Heirs(view).of(place);
+}
+
+/** Notes the volumes that have come back since the last step, also by a command of the user. */
+export function withOutcomes(view: ReadTx, rebuild: Rebuild): Rebuild {
+  const inventory = serviceVolumes(view);
+  const volumes = rebuild.volumes.map((volume): RebuildVolume => {
+    const { outcome, nodeId, name, toNodeId, toName } = volume;
+    if (outcome === Outcome.RESTORED || outcome === Outcome.KEPT) return volume;
+    if (operationOn(view, nodeId, toName || name) !== undefined) return volume;
+    const claim = claimOf(inventory, volume);
+    const isBack = claim === undefined || trackedOn(view, toNodeId, toName) !== undefined;
+    const hadBackup = outcome === Outcome.DUE || outcome === Outcome.LEFT;
+    if (isBack) return hadBackup ? { ...volume, outcome: Outcome.RESTORED } : volume;
+    const heir = heirOf(view, claim);
+    return heir ? { ...volume, outcome: Outcome.KEPT, toNodeId: heir.id, toName: name } : volume;
+  });
+  return { ...rebuild, volumes };
+}
+
+/** A task would take such a volume for its data. It may be what a rehearsal has left there. */
+function refuseStrangers(view: ReadTx, { volumes }: Rebuild): void {
+  const names = new Set(volumes.filter(({ toNodeId }) => toNodeId === '').map(({ name }) => name));
+  for (const node of view.node.all().filter((one) => !isLost(one))) {
+    const found = [...names].filter(
+      (name) =>
+        reportedVolume(node, name)?.nodeBound === true &&
+        !volumes.some(({ toNodeId, toName }) => toNodeId === node.id && toName === name) &&
+        trackedOn(view, node.id, name) === undefined &&
+        operationOn(view, node.id, name) === undefined,
+    );
+    if (found.length === 0) continue;
+    throw refusal(
+      `node ${hostnameOf(node)} already has ${volumesText(found)} with other data: ` +
+        `if you do not need that, run "shoal volume rm ${found.join(' ')}" on that machine`,
+    );
+  }
+}
+
+interface Way {
+  readonly to: Node;
+  /** In the order of the group. */
+  readonly names: readonly string[];
+}
+
+class Recoveries {
+  readonly #tx: WriteTx;
+  readonly #rebuild: Rebuild;
+  readonly #moment: Moment;
+  readonly #inventory: readonly ServiceVolume[];
+
+  constructor(tx: WriteTx, rebuild: Rebuild, moment: Moment) {
+    this.#tx = tx;
+    this.#rebuild = rebuild;
+    this.#moment = moment;
+    this.#inventory = serviceVolumes(tx);
+  }
+
+  /** Returns the group with its destination, or as it was if its turn has not come. */
+  begin(group: Group): Group {
+    const tx = this.#tx;
+    const [due] = group.filter(({ outcome }) => outcome === Outcome.DUE);
+    if (due === undefined || openOperations(tx).length >= openOperationsMax) return group;
+    const { nodeId: fromNodeId, toName, name } = due;
+    if (operationOn(tx, fromNodeId, toName || name) !== undefined) return group;
+    const way = this.#wayOf(group, fromNodeId);
+    if (way === undefined) return group.map(asSurplus);
+    const volumes = group.map(({ backup }, at) => ({
+      name: way.names[at] ?? '',
+      // With an id of its own, a rehearsal's copy can never pass for production's data.
+      backup: backup && this.#rebuild.isRehearsal ? { ...backup, volumeId: '' } : backup,
+    }));
+    const request = { volumes, fromNodeId, toNodeId: way.to.id, isRecovery: true };
+    beginRestore(tx, { ...request, target: due.backup?.target ?? '' }, this.#moment);
+    return group.map((one, at) => ({ ...one, toNodeId: way.to.id, toName: way.names[at] ?? '' }));
+  }
+
+  /** Undefined for the volumes of a global service whose node has no machine of its own. */
+  #wayOf(group: Group, fromNodeId: string): Way | undefined {
+    const tx = this.#tx;
+    const former = this.#rebuild.nodes.find(({ id }) => id === fromNodeId);
+    const successor = tx.node.get(former?.successorId ?? '');
+    const names = group.map(({ name }) => name);
+    if (nodeTieOf(tx, fromNodeId, names, this.#inventory) === undefined) {
+      return { to: this.#destination(names, fromNodeId, successor), names };
+    }
+    const claims = group.map((volume) => claimOf(this.#inventory, volume));
+    const there = claims.map((claim, at) => {
+      if (claim === undefined) return names[at] ?? '';
+      return (
+        namesOn(nextTaskOf(claim.service, claim.record), [claim.mount.source], successor)[0] ?? ''
+      );
+    });
+    const isTaken = (to: Node): boolean =>
+      there.some((name) => trackedOn(tx, to.id, name) ?? operationOn(tx, to.id, name));
+    if (successor !== undefined && !isTaken(successor)) return { to: successor, names: there };
+    if (claims.some((claim) => claim && !isSlot(claim.record))) return undefined;
+    const advice = `give it a machine of its own with --replace ${former?.hostname}=MACHINE`;
+    throw refusal(`the name of ${volumesText(names)} depends on its node: ${advice}`);
+  }
+
+  /** The successor, unless it cannot run the tasks. */
+  #destination(names: readonly string[], fromNodeId: string, successor: Node | undefined): Node {
+    const destinations = new Destinations(this.#tx, this.#inventory);
+    const request = { names, fromNodeId, objection: lacksRestic };
+    try {
+      return destinations.choose({ ...request, toNodeId: successor?.id });
+    } catch (error) {
+      if (!isShoalError(error) || successor === undefined) throw error;
+      return destinations.choose(request);
+    }
+  }
+}
+
+function asSurplus(volume: RebuildVolume): RebuildVolume {
+  if (volume.outcome !== Outcome.DUE) return volume;
+  const reason = 'its service is global, and its node has no machine of its own';
+  return { ...volume, outcome: Outcome.LEFT, reason };
+}
+
+/** Throws `failed_precondition` if a volume fits on no node. Nothing has begun then. */
+export function beginRecoveries(tx: WriteTx, stored: Rebuild, moment: Moment): Rebuild {
+  const rebuild = withOutcomes(tx, stored);
+  refuseStrangers(tx, rebuild);
+  const recoveries = new Recoveries(tx, rebuild, moment);
+  const volumes = [...groupBy(rebuild.volumes, ({ group }) => group).values()].flatMap((group) => {
+    const wanted = group.filter(({ outcome }) => !staysBehind.includes(outcome));
+    return [...recoveries.begin(wanted), ...group.filter((one) => !wanted.includes(one))];
+  });
+  return { ...rebuild, volumes };
+}
+
+const staysBehind: readonly Outcome[] = [Outcome.RESTORED, Outcome.KEPT, Outcome.LEFT];
+
+/** Leaves the backups of these volumes in the target, with those of the same tasks, and loads none. */
+export function withoutVolumes(rebuild: Rebuild, names: readonly string[]): Rebuild {
+  const unknown = names.find((name) => !rebuild.volumes.some((one) => one.name === name));
+  if (unknown !== undefined) {
+    throw new ShoalError('invalid_argument', `no service in the backup has a volume ${unknown}`);
+  }
+  const named = rebuild.volumes.filter(({ name }) => names.includes(name));
+  const volumes = rebuild.volumes.map((volume): RebuildVolume => {
+    if (!named.some(({ group }) => group === volume.group)) return volume;
+    if (volume.outcome !== Outcome.DUE) return { ...volume, loadCommand: '' };
+    return { ...volume, outcome: Outcome.LEFT, reason: 'you have skipped it', loadCommand: '' };
+  });
+  return { ...rebuild, volumes };
+}

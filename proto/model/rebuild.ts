@@ -1,0 +1,39 @@
+/** The record of a swarm that is rebuilt from a backup target, and what it keeps the swarm from doing. */
+import { ShoalError } from '#lib/errors';
+import { Rebuild, RebuildPhase } from '#proto/gen/swarm';
+import { type ResourceLookup, type ResourceWriter, StoredKind } from './stored/stored-kind.ts';
+
+export const rebuilds = new StoredKind('shoal.rebuild', Rebuild);
+export const rebuildKey = 'swarm';
+
+export function rebuildIn(view: ResourceLookup): Rebuild | undefined {
+  return rebuilds.get(view, rebuildKey);
+}
+
+export function putRebuild(tx: ResourceWriter, rebuild: Rebuild): void {
+  rebuilds.put(tx, rebuildKey, rebuild);
+}
+
+/** Whether no task may start, because the volumes are not back yet. */
+export function holdsTasks(view: ResourceLookup): boolean {
+  return rebuildIn(view)?.phase === RebuildPhase.RESTORING;
+}
+
+export function isRehearsal(view: ResourceLookup): boolean {
+  return rebuildIn(view)?.isRehearsal === true;
+}
+
+/** Whether the swarm must not act on the world: no backups, alerts, schedules or addresses. */
+export function isHeldBack(view: ResourceLookup): boolean {
+  const rebuild = rebuildIn(view);
+  return rebuild !== undefined && (rebuild.isRehearsal || rebuild.phase !== RebuildPhase.FINISHED);
+}
+
+/** Throws `failed_precondition` for a request that would act on the world. */
+export function refuseWhileHeldBack(view: ResourceLookup, what: string): void {
+  if (!isHeldBack(view)) return;
+  const why = isRehearsal(view)
+    ? 'this swarm is a rehearsal, which changes nothing outside itself'
+    : 'the rebuild of this swarm has not finished: repeat "shoal cluster restore"';
+  throw new ShoalError('failed_precondition', `cannot ${what}: ${why}`);
+}

@@ -1,0 +1,72 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { shoal } from '../../testing/shoal.ts';
+
+const plan = {
+  Phase: 'restoring',
+  Rehearsal: false,
+  URL: '/mnt',
+  State: { ID: '1a2b3c4d5e', Time: '2025-12-31T22:00:00Z' },
+  StartedAt: '2026-01-01T00:00:00Z',
+  Nodes: [{ ID: 'old', Hostname: 'm1', Role: 'manager', Labels: { zone: 'a' }, Machine: 'self' }],
+  Images: [],
+  Volumes: [{ Name: 'cache', NodeID: 'old', Outcome: 'lost', Reason: 'it has no backup' }],
+  Operations: [],
+  Loads: [],
+  NextSteps: ['Point the DNS records.'],
+};
+
+/** `found` is the rebuild of the swarm that the node is in; null if that has none. */
+function restore(flags: string, found?: object | null) {
+  const Swarm = { NodeID: found === undefined ? '' : 'n1', ControlAvailable: true };
+  const answers = {
+    'GET /info': { body: { Swarm } },
+    'POST /shoal/v1/cluster/restore': { body: { NodeID: '', Plan: plan, Warnings: [] } },
+    'GET /shoal/v1/cluster/rebuild': found ? { body: found } : { status: 404, body: { message: 'no' } },
+  };
+  const line = `cluster restore --from-target /mnt --password-file - ${flags}`;
+  return shoal(line.split(' '), { answers, input: Buffer.from('secret') });
+}
+
+test('rebuild --dry-run: → prints the plan and what is left for the user', async () => {
+  const { out, err } = await restore('--dry-run');
+  assert.match(out, /^ {2}m1 \(manager, zone=a\): replaced by self$/m);
+  assert.match(out, /^ {2}cache of m1: STARTS EMPTY, because it has no backup$/m);
+  assert.equal(err, 'Afterwards:\n  1. Point the DNS records.\n');
+});
+
+test('rebuild: a volume would start empty, and nobody agrees → no second request', async () => {
+  const { err, seen } = await restore('--replace m1=self');
+  assert.match(err, /add --allow-empty/);
+  assert.equal(seen.filter(({ request }) => request.startsWith('POST')).length, 1);
+});
+
+test('rebuild: the node is in another swarm or restore → refused, and nothing is sent', async () => {
+  const rehearsal = { ...plan, Rehearsal: true };
+  const cases = [
+    ['--rehearse', null, /already part of a swarm/],
+    ['--rehearse', { ...plan, Phase: 'finished' }, /already part of a swarm/],
+    ['--rehearse', plan, /has begun another restore/],
+    ['--rehearse', { ...rehearsal, Phase: 'finished' }, /has the rehearsal of/],
+    ['--replace m1=self', rehearsal, /has the rehearsal of/],
+    ['--replace m1=self --id ffff', plan, /has begun another restore/],
+    ['--replace m1=self', { ...plan, URL: '/other' }, /another restore, from \/other/],
+  ] as const;
+  for (const [flags, found, message] of cases) {
+    const { err, seen } = await restore(flags, found);
+    assert.match(err, message);
+    assert.ok(seen.every(({ request }) => !request.startsWith('POST')));
+  }
+});
+
+test('rebuild: flags that make no sense → refused', async () => {
+  const cases = {
+    '--replace m1': /write NODE=ssh:/,
+    '--replace m1=root@host': /write NODE=ssh:/,
+    '--replace m1=a --replace m1=b': /names node m1 twice/,
+    '--allow-empty': /need --replace or --rehearse/,
+    '--rehearse --package shoal.zip': /neither a .deb/,
+  };
+  for (const [flags, message] of Object.entries(cases))
+    assert.match((await restore(flags)).err, message);
+});

@@ -1,0 +1,172 @@
+/**
+ * `shoal cluster restore --replace` and `--rehearse`: joins the machines, restores images and volumes,
+ * and waits for the services. The leader stores how far that is, so a repeated command goes on.
+ */
+import { Exit, interruptedCode } from '#lib/process/exit';
+import { durationText } from '#lib/text/units';
+import { visible } from '#lib/text/visible';
+import type { ServiceJson } from '#services/api-types/cluster';
+import type { Item } from '#services/api-types/derive';
+import type { RebuildJson, TargetRestoreJson } from '#services/api-types/target-restore';
+import { ApiError, path } from '#services/client/api';
+import { patient, writeOnce } from '#services/deploy/wait/elections';
+import { waitFor } from '#services/deploy/wait/wait';
+import { packageKind } from '#services/terminal/through-ssh';
+import type { Context } from '../../context.ts';
+import { failureText } from '../../output/operations.ts';
+import { following, throwAll } from '../await-operations.ts';
+import { noteSteps } from '../cluster-from-target.ts';
+import { runCommand } from '../container/exec.ts';
+import { type Begun, begin, endRehearsal, rebuildPath } from './begin.ts';
+import type { RebuildFlags } from './flags.ts';
+import { joinMachines } from './join.ts';
+import { dataAgeText, imageName, volumeLine } from './plan-text.ts';
+
+const nsPerSecond = 1e9;
+
+class Run {
+  readonly #context: Context;
+  readonly #flags: RebuildFlags;
+  #rebuild: RebuildJson;
+
+  constructor(context: Context, flags: RebuildFlags, rebuild: RebuildJson) {
+    this.#context = context;
+    this.#flags = flags;
+    this.#rebuild = rebuild;
+  }
+
+  get rebuild(): RebuildJson {
+    return this.#rebuild;
+  }
+
+  async restore({ ownId, allowsEmpty }: Begun): Promise<void> {
+    const Machines = await joinMachines(this.#context, this.#rebuild, ownId, this.#flags);
+    await this.#step('replace', { Machines });
+    await this.#restoreImages();
+    await this.#recoverVolumes();
+    await this.#step('start', { AllowEmpty: allowsEmpty });
+  }
+
+  /** Loads each dump once its task runs, and the services of its stack whose volumes are empty. */
+  async loadDumps(): Promise<void> {
+    for (const load of this.#rebuild.Loads) {
+      const names = this.#rebuild.Volumes.filter(
+        ({ Name, Stack, Outcome }) =>
+          Name === load.Volume ||
+          (Stack === load.Stack && (Outcome === 'disposable' || Outcome === 'lost')),
+      ).flatMap(({ Services }) => Services);
+      await this.awaitServices(({ Spec }) => names.includes(Spec.Name));
+      await this.#load(load);
+      await this.#step('loaded', { Name: load.Task });
+    }
+  }
+
+  /** Jobs have either completed before the backup, or wait for their schedules. */
+  async awaitServices(isWanted: (service: ServiceJson) => boolean = () => true): Promise<void> {
+    const services = await this.#context.client().get<readonly ServiceJson[]>('/services');
+    const targets = services
+      .filter((service) => service.JobStatus === undefined && isWanted(service))
+      .map(({ ID, Spec }) => ({ id: ID, name: Spec.Name, isUnchanged: true, isDependency: true }));
+    await waitFor(this.#context, targets, this.#flags);
+  }
+
+  finish(): Promise<void> {
+    return this.#step('finish');
+  }
+
+  async #step(Step: string, fields: object = {}): Promise<void> {
+    const body = { Step, ...fields };
+    const client = patient(this.#context, {}).client();
+    this.#rebuild = await writeOnce(() => client.post<RebuildJson>(rebuildPath, { body }));
+  }
+
+  /** A registry or a new build may still bring an image, so a failure stops only its services. */
+  async #restoreImages(): Promise<void> {
+    for (const Name of this.#rebuild.Images) {
+      this.#context.note(`Restoring image ${visible(imageName(Name))}\n`);
+      await this.#step('image', { Name }).catch((error: unknown) => {
+        if (!(error instanceof ApiError)) throw error;
+        this.#context.note(`WARNING: ${visible(error.message)}\n`);
+      });
+    }
+  }
+
+  async #recoverVolumes(): Promise<void> {
+    const context = this.#context;
+    await following(context, {}, 'The managers go on with the downloads.', async (follower) => {
+      for (await this.#step('recover'); this.#rebuild.Operations.length > 0; ) {
+        const ended = await follower.awaitEnds(this.#rebuild.Operations);
+        // The former swarm may have left operations, which fail now.
+        const failed = ended.filter(
+          ({ Phase, CreatedAt }) =>
+            Phase === 'failed' && Date.parse(CreatedAt) >= Date.parse(this.#rebuild.StartedAt),
+        );
+        throwAll(failed.map((operation) => new Error(failureText(operation))));
+        await this.#step('recover');
+      }
+    });
+    for (const volume of this.#rebuild.Volumes.filter(({ Outcome }) => Outcome === 'kept'))
+      context.print(`${volumeLine(this.#rebuild, volume, context.nowMs())}\n`);
+  }
+
+  async #load({ Volume, Task, Command }: Item<RebuildJson['Loads']>): Promise<void> {
+    this.#context.note(`Loading ${visible(Volume)} in ${visible(Task)}\n`);
+    const url = path`/shoal/v1/services/${Task}/exec`;
+    const flags = { env: [], envFile: [] };
+    await runCommand(this.#context, url, ['/bin/sh', '-c', Command], flags).catch(
+      (error: unknown) => {
+        if (!(error instanceof Exit) || error.code === interruptedCode) throw error;
+        throw new Error(
+          `the load of volume ${visible(Volume)} has failed with exit code ${error.code}`,
+        );
+      },
+    );
+  }
+}
+
+function secondsOf({ StartedAt, FinishedAt = StartedAt }: RebuildJson): string {
+  const seconds = Math.round((Date.parse(FinishedAt) - Date.parse(StartedAt)) / 1_000);
+  return durationText(Math.max(1, seconds) * nsPerSecond);
+}
+
+/** Returns why not all services run. A real swarm is released all the same, for the sake of the others. */
+async function carryOut(run: Run, begun: Begun): Promise<readonly unknown[]> {
+  if (run.rebuild.Phase === 'restoring') await run.restore(begun);
+  await run.loadDumps();
+  const failures = await run.awaitServices().then(
+    () => [],
+    (error: unknown) => {
+      if (!(error instanceof AggregateError) || run.rebuild.Rehearsal) throw error;
+      return error.errors;
+    },
+  );
+  await run.finish();
+  return failures;
+}
+
+export async function rebuild(
+  context: Context,
+  request: TargetRestoreJson,
+  flags: RebuildFlags,
+): Promise<void> {
+  await packageKind(flags.package);
+  const begun = await begin(context, request, flags);
+  if (begun === undefined) return;
+  const run = new Run(context, flags, begun.rebuild);
+  const what = begun.rebuild.Rehearsal ? 'rehearsal' : 'rebuild';
+  const failures = await carryOut(run, begun).catch((error: unknown) => {
+    const { Phase, Operations, Loads } = run.rebuild;
+    const skip = Phase === 'restoring' ? Operations.length > 0 : Loads.length > 0;
+    const advice = skip ? ' --skip-volume NAME goes on without a volume that cannot return.' : '';
+    context.note(`The ${what} has not finished. Repeat the command to go on.${advice}\n`);
+    throw error;
+  });
+  const outcome = failures.length === 0 ? 'All services run.' : 'Not all services run.';
+  context.print(
+    `${outcome} The ${what} took ${secondsOf(run.rebuild)}.\n${dataAgeText(run.rebuild)}\n`,
+  );
+  const { NextSteps, Rehearsal } = run.rebuild;
+  noteSteps(context, Rehearsal ? 'Keep in mind:' : 'Left for you:', NextSteps);
+  if (Rehearsal) context.note(`To end the rehearsal, run ${endRehearsal}.\n`);
+  throwAll(failures);
+}

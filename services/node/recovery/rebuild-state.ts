@@ -1,0 +1,141 @@
+/** Plans a rebuild from the state in a backup target, before this node is a member of any swarm. */
+import { must } from '#lib/assert';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { imagesSeries } from '#lib/restic/tags';
+import type { Snapshot } from '#lib/restic/types';
+import type { Found } from '#manager/data/backups/restore/doubts';
+import { backupOf } from '#manager/data/backups/snapshots';
+import { formerNodeOf, withMachines, withOwnMachine } from '#manager/data/rebuild/machines';
+import { planData } from '#manager/data/rebuild/plan';
+import { addressLabelsOf, forRebuild, forRehearsal } from '#manager/data/rebuild/prepare';
+import { withoutVolumes } from '#manager/data/rebuild/recover';
+import { statusOfRebuild, stepsAfterRestore } from '#manager/data/rebuild/status';
+import { decodeSnapshot } from '#manager/state/store/snapshot';
+import { emptyState, readers } from '#manager/state/store/state';
+import type { ReadTx } from '#manager/state/store/types';
+import { Meta, Rebuild, type RebuildStatus, StoreSnapshot, Version } from '#proto/gen/swarm';
+import { accessTo, backupTargets, targetName } from '#proto/model/backups/targets';
+import { rebuildKey, rebuilds } from '#proto/model/rebuild';
+import { timestampOfMs } from '#proto/model/time';
+import { trackedVolumes } from '#proto/model/volumes/tracked';
+import type { RebuildOptions, TargetRestoreRequest } from '#services/api/target-restore';
+import { restoredState } from './restored-state.ts';
+import { withAccess } from './target-access.ts';
+import type { FetchedState, TargetStateDeps } from './target-state.ts';
+
+export interface PlannedRebuild {
+  /** The state to restore, with the record of the rebuild. */
+  readonly state: Uint8Array;
+  readonly plan: RebuildStatus;
+  readonly warnings: readonly string[];
+}
+
+async function viewOf(chunks: readonly Uint8Array[]): Promise<ReadTx> {
+  const { tables } = await decodeSnapshot(chunks, emptyState());
+  return readers(() => tables);
+}
+
+/** What the user must do after a restore that is no rebuild. */
+export async function stepsAfter(state: Uint8Array): Promise<string[]> {
+  return stepsAfterRestore(await viewOf([state]));
+}
+
+/** A state that was chosen by its id gets the data that was saved before the next state. */
+function dataUntilMs({ snapshot, listed }: FetchedState, request: TargetRestoreRequest) {
+  if (request.backupId === '') return request.atMs;
+  const { clusterId, lineage, timeMs } = snapshot;
+  const isNext = (one: Snapshot): boolean =>
+    one.volumeId === '' &&
+    one.clusterId === clusterId &&
+    one.lineage === lineage &&
+    one.timeMs > timeMs;
+  const next = listed.find(isNext);
+  // Backups are compared by whole seconds.
+  return next && Math.max(timeMs, next.timeMs - 1_000);
+}
+
+interface Listed {
+  readonly found: readonly Found[];
+  readonly warnings: readonly string[];
+}
+
+/** Reads the other targets, too, if volumes have their backups there. */
+async function listTargets(
+  view: ReadTx,
+  opened: { readonly name: string | undefined; readonly listed: readonly Snapshot[] },
+  { repositories }: TargetStateDeps,
+  signal: AbortSignal,
+): Promise<Listed> {
+  const used = new Set(trackedVolumes.all(view).map(({ lastBackup }) => lastBackup?.target));
+  const [found, warnings]: [Found[], string[]] = [[], []];
+  for (const stored of backupTargets.all(view)) {
+    const target = targetName(stored);
+    if (target !== opened.name && !used.has(target)) continue;
+    try {
+      const snapshots =
+        target === opened.name
+          ? opened.listed
+          : await must(repositories, 'a target was read').list(accessTo(view, stored), signal);
+      for (const one of snapshots)
+        if (one.volumeId !== imagesSeries) found.push({ ...one, target });
+    } catch (error) {
+      signal.throwIfAborted();
+      if (!isShoalError(error)) throw error;
+      warnings.push(`the backups in target ${target} are not used: ${explain(error)}`);
+    }
+  }
+  return { found, warnings };
+}
+
+export async function planRebuild(
+  fetched: FetchedState,
+  request: TargetRestoreRequest,
+  options: RebuildOptions,
+  deps: TargetStateDeps,
+  signal: AbortSignal,
+): Promise<PlannedRebuild> {
+  const [{ isRehearsal }, { random }, nowMs] = [options, deps, deps.clock.now()];
+  const saved = StoreSnapshot.decode(fetched.state);
+  if (saved.services.some(({ isHeld }) => isHeld)) {
+    const why =
+      'the swarm was taking over a Docker Swarm; restore it without --replace and --rehearse';
+    throw new ShoalError('failed_precondition', `cannot rebuild from this backup: ${why}`);
+  }
+  const { name, notes, ...opened } = withAccess(saved, request, fetched.listed, { nowMs, random });
+  const held = forRebuild(opened.snapshot);
+  const snapshot = isRehearsal ? forRehearsal(held) : held;
+  // The plan must judge the backups as the restored swarm will, which has a lineage of its own.
+  const view = await viewOf(
+    restoredState(StoreSnapshot.encode(snapshot), 'planned', nowMs, random).chunks,
+  );
+  const { found, warnings } = await listTargets(
+    view,
+    { name, listed: fetched.listed },
+    deps,
+    signal,
+  );
+  const untilMs = dataUntilMs(fetched, request);
+  const until = untilMs === undefined ? undefined : timestampOfMs(untilMs);
+  const data = planData({ view, found, nowMs }, until, isRehearsal);
+  const now = timestampOfMs(nowMs);
+  const begun = Rebuild.create({
+    ...{ isRehearsal, url: request.url, startedAt: now, volumes: data.volumes },
+    notes: isRehearsal ? [] : notes,
+    state: backupOf(fetched.snapshot, name ?? ''),
+    nodes: saved.nodes.map(formerNodeOf),
+    addressLabels: addressLabelsOf(saved.clusters[0]),
+  });
+  const manned = withOwnMachine(withMachines(begun, options.machines), options.hostname);
+  const rebuild = withoutVolumes(manned, options.skippedVolumes);
+  const version = Version.create({ index: snapshot.version });
+  const meta = Meta.create({ version, createdAt: now, updatedAt: now });
+  const resources = [
+    ...snapshot.resources.filter(({ kind }) => kind !== rebuilds.kind),
+    rebuilds.resourceOf(rebuildKey, rebuild, { meta }),
+  ];
+  return {
+    state: StoreSnapshot.encode({ ...snapshot, resources }),
+    plan: statusOfRebuild(view, rebuild),
+    warnings: [...warnings, ...data.notes],
+  };
+}
