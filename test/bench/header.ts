@@ -15,11 +15,13 @@ export type Peer =
   | 'dockerd'
   | 'etcd'
   | 'nomad'
+  | 'restic'
   | 'rsync'
   | 'traefik';
 
 async function commandOf(peer: Peer): Promise<readonly string[]> {
   if (peer === 'nomad') return [(await findNomad()) ?? peer, '--version'];
+  if (peer === 'restic') return [peer, 'version'];
   return peer === 'traefik' ? [clientPath(peer), 'version'] : [peer, '--version'];
 }
 

@@ -135,6 +135,12 @@ export const suites: Readonly<Record<string, Suite>> = {
     peers: ['rsync'],
     against: 'runs',
   },
+  rebuild: {
+    about: "the rebuild of a stack with 2 GB from its target, compared with 'restic restore'",
+    run: async (options) => (await import('./volumes/rebuild.ts')).runRebuild(options),
+    rounds: 3,
+    peers: ['restic'],
+  },
   scheduler: {
     about: 'placement of many tasks on many nodes, in memory',
     run: async (options) => (await import('./scheduler/suite.ts')).runScheduler(options),

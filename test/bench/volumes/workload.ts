@@ -21,6 +21,16 @@ while :; do
   sleep 1 & wait $!
 done`;
 
+/** Writes files of random bytes, with the numbers from `first` to before `end`. */
+export function writeFiles(root: string, first: number, end: number): void {
+  const content = Buffer.alloc(fileBytes);
+  for (let number = first; number < end; number++) {
+    const directory = join(root, `${Math.floor(number / filesPerDirectory)}`);
+    mkdirSync(directory, { recursive: true });
+    writeFileSync(join(directory, `${number % filesPerDirectory}`), randomFillSync(content));
+  }
+}
+
 export class Workload {
   readonly #lab: EdgeLab;
   #files = 0;
@@ -54,12 +64,8 @@ export class Workload {
   /** Adds files of random bytes until the volume has this many. */
   async growTo(files: number): Promise<void> {
     const root = await this.directory();
-    const content = Buffer.alloc(fileBytes);
-    for (; this.#files < files; this.#files++) {
-      const directory = join(root, `${Math.floor(this.#files / filesPerDirectory)}`);
-      mkdirSync(directory, { recursive: true });
-      writeFileSync(join(directory, `${this.#files % filesPerDirectory}`), randomFillSync(content));
-    }
+    writeFiles(root, this.#files, files);
+    this.#files = files;
     await this.#lab.mustExec(this.owner, 'sync', '-f', root);
   }
 
