@@ -1,17 +1,19 @@
 /** Answers `shoal route ls` and `shoal route ca`. */
 import { listRoutes } from '#manager/traffic/edge/route-status';
 import { routeAuthorityOf } from '#proto/model/edge/certificates';
-import { ensureRouteAuthority } from '#proto/model/edge/route-authority';
+import { ensureRouteAuthority, renewRouteAuthority } from '#proto/model/edge/route-authority';
 import { systemActor } from '#proto/model/events/actor';
 import { statusOf } from './service/status.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
+
+type RouteMethods = 'listRoutes' | 'getRouteAuthority' | 'renewRouteAuthority';
 
 export function routeListHandlers({
   store,
   clock,
   random,
   edge,
-}: ControlDeps): Pick<ControlHandlers, 'listRoutes' | 'getRouteAuthority'> {
+}: ControlDeps): Pick<ControlHandlers, RouteMethods> {
   return {
     listRoutes: async () => {
       const { view } = store;
@@ -29,6 +31,10 @@ export function routeListHandlers({
           (tx) => ensureRouteAuthority(tx, clock.now(), random),
           systemActor('certificates'),
         ));
+      return { certificate: certPem };
+    },
+    renewRouteAuthority: async () => {
+      const { certPem } = await store.update((tx) => renewRouteAuthority(tx, clock.now(), random));
       return { certificate: certPem };
     },
   };

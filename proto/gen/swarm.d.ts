@@ -5575,6 +5575,13 @@ export declare function createGetRouteAuthorityRequest(init?: Partial<GetRouteAu
 export declare function readGetRouteAuthorityRequest(reader: Reader, end: number): GetRouteAuthorityRequest;
 export declare function writeGetRouteAuthorityRequest(message: GetRouteAuthorityRequest, writer: Writer): Writer;
 
+export interface RenewRouteAuthorityRequest {
+}
+export declare const RenewRouteAuthorityRequest: MessageType<RenewRouteAuthorityRequest>;
+export declare function createRenewRouteAuthorityRequest(init?: Partial<RenewRouteAuthorityRequest>): RenewRouteAuthorityRequest;
+export declare function readRenewRouteAuthorityRequest(reader: Reader, end: number): RenewRouteAuthorityRequest;
+export declare function writeRenewRouteAuthorityRequest(message: RenewRouteAuthorityRequest, writer: Writer): Writer;
+
 export interface GetRouteAuthorityResponse {
   /** The root of the swarm's authority for routes, PEM. */
   readonly certificate: string;
@@ -7008,6 +7015,7 @@ export declare const ControlService: {
     readonly listRoutes: Method<ListRoutesRequest, ListRoutesResponse, false, false>;
     readonly moveRoutes: Method<MoveRoutesRequest, MoveRoutesResponse, false, false>;
     readonly getRouteAuthority: Method<GetRouteAuthorityRequest, GetRouteAuthorityResponse, false, false>;
+    readonly renewRouteAuthority: Method<RenewRouteAuthorityRequest, GetRouteAuthorityResponse, false, false>;
     readonly removeService: Method<RemoveServiceRequest, RemoveServiceResponse, false, false>;
     readonly listServiceStatuses: Method<ListServiceStatusesRequest, ListServiceStatusesResponse, false, false>;
     readonly getNetwork: Method<GetNetworkRequest, GetNetworkResponse, false, false>;

@@ -15569,6 +15569,25 @@ export function readGetRouteAuthorityRequest(r, end) {
 }
 export const GetRouteAuthorityRequest = messageType('docker.swarmkit.v1.GetRouteAuthorityRequest', createGetRouteAuthorityRequest, writeGetRouteAuthorityRequest, readGetRouteAuthorityRequest);
 
+export function createRenewRouteAuthorityRequest(init) {
+  return { ...init };
+}
+export function writeRenewRouteAuthorityRequest(m, w) {
+  return w;
+}
+export function readRenewRouteAuthorityRequest(r, end) {
+  const m = createRenewRouteAuthorityRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RenewRouteAuthorityRequest = messageType('docker.swarmkit.v1.RenewRouteAuthorityRequest', createRenewRouteAuthorityRequest, writeRenewRouteAuthorityRequest, readRenewRouteAuthorityRequest);
+
 export function createGetRouteAuthorityResponse(init) {
   return { certificate: '', ...init };
 }
@@ -20165,6 +20184,14 @@ export const ControlService = {
       responseStream: false,
       roles: ["manager"],
       isReadOnly: true,
+    },
+    renewRouteAuthority: {
+      path: '/docker.swarmkit.v1.Control/RenewRouteAuthority',
+      request: RenewRouteAuthorityRequest,
+      response: GetRouteAuthorityResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
     },
     removeService: {
       path: '/docker.swarmkit.v1.Control/RemoveService',

@@ -14,7 +14,8 @@ export const problemKinds = {
   'manager-unreachable': 'the leader cannot reach a manager, so that manager cannot vote',
   'node-certificate':
     "a node has not renewed its certificate, and only 10% of the certificate's lifetime is left",
-  'root-certificate': 'the root certificate of the nodes or of the users ends within eight weeks',
+  'root-certificate':
+    'the root certificate of the nodes, the users or the routes ends within eight weeks',
   'user-certificate':
     "a user's certificate of eight weeks or more ends within four weeks, or has ended in the last four",
   'reboot-unfinished': 'a node is still drained for `shoal node reboot`',

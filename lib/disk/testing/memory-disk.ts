@@ -36,6 +36,8 @@ export interface MemoryDiskOptions {
   readonly refusal?: (change: DiskChange) => string | undefined;
   /** Sees the bytes of each write that was not refused. */
   readonly onWrite?: (path: string, bytes: Uint8Array) => void;
+  /** The time that a write gives its file. Without it, writes leave the time alone. */
+  readonly nowMs?: () => number;
   /** A directory that is a tmpfs: a power cut empties it. Default: `/run`. */
   readonly tmpfs?: string;
 }
@@ -89,6 +91,7 @@ export class MemoryDisk {
   readonly #delay: (operation: DiskOperation, path: string) => Promise<void>;
   readonly #refusal: MemoryDiskOptions['refusal'];
   readonly #onWrite: MemoryDiskOptions['onWrite'];
+  readonly #nowMs: MemoryDiskOptions['nowMs'];
   readonly #tmpfs: string;
   capacityBytes: number;
   /** `powerCut` tears writes at any byte. A test that damages files by hand may claim more. */
@@ -100,6 +103,7 @@ export class MemoryDisk {
     this.capacityBytes = options.capacityBytes ?? Number.POSITIVE_INFINITY;
     this.#refusal = options.refusal;
     this.#onWrite = options.onWrite;
+    this.#nowMs = options.nowMs;
     this.#tmpfs = options.tmpfs ?? '/run';
     this.#delay = options.delay ?? (() => Promise.resolve());
   }
@@ -429,6 +433,7 @@ export class MemoryDisk {
           throw error;
         }
         this.#onWrite?.(path, bytes);
+        if (this.#nowMs) inode.status = { ...inode.status, modifiedMs: this.#nowMs() };
         const confirm = inode.write(offset, bytes);
         await this.#perform('write', path);
         alive();

@@ -3,15 +3,16 @@ import { unlessInvalid } from '#lib/errors';
 import { certificateInfo, type Validity } from '#lib/tls/certificate';
 import { type Hint, hint } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
-import { type Node, ProblemSeverity } from '#proto/gen/swarm';
+import { HostCertificateIssuer, type Node, ProblemSeverity } from '#proto/gen/swarm';
 import { userAuthorities } from '#proto/model/access/users';
+import { hostCertificates, routeAuthorities } from '#proto/model/edge/certificates';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
 import { ids, ofNode, type Symptom, symptom, theSwarm } from './symptom.ts';
 
 const { WARNING } = ProblemSeverity;
 /** A node renews its certificate with at least twice this share of its lifetime left. */
 const certificateLeftMin = 0.1;
-/** A rotation waits for all nodes, and all users need new files. */
+/** A rotation waits for all nodes, and all users or clients need new files. */
 const rootNoticeMs = 56 * 86_400_000;
 const endless: Validity = { notBeforeMs: 0, notAfterMs: Number.POSITIVE_INFINITY };
 
@@ -62,10 +63,21 @@ export function judgeRoots(view: ReadTx, nowMs: number): Symptom[] {
   const roots = view.cluster.all().flatMap(({ rootCa }) => rootCa?.caCert ?? []);
   const rotate = hint('Replace it', 'swarm', 'ca', '--rotate');
   const renew = hint('Replace it, and then renew each user', 'user', 'rotate-ca');
+  const handOut = hint('Renew it, and give it to the clients', 'route', 'ca', '--renew');
+  const ofRoutes = routeAuthorities
+    .all(view)
+    .flatMap((authority) => judge('routes', validityOf(authority, authority.certPem), handOut))
+    .filter(() => signsRoutes(view));
   return [
     ...roots.flatMap((pem) => judge('nodes', validityOf(pem, pem), rotate)),
     ...userAuthorities
       .all(view)
       .flatMap((authority) => judge('users', validityOf(authority, authority.certPem), renew)),
+    ...ofRoutes,
   ];
+}
+
+/** Without such a route, no client depends on the root of the routes. */
+function signsRoutes(view: ReadTx): boolean {
+  return hostCertificates.all(view).some(({ issuer }) => issuer === HostCertificateIssuer.SWARM);
 }

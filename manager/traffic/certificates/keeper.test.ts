@@ -2,13 +2,17 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { seededRandom } from '#lib/random';
 import { parseCertificate } from '#lib/tls/certificate';
 import { serverCertificate } from '#lib/tls/testing/server-certificate';
 import { chainProblem, isKeyOf } from '#lib/tls/verify';
+import { judgeRoots } from '#manager/health/problems/certificates';
 import { judgeDashboard } from '#manager/health/problems/edge';
 import { servingStateOf } from '#manager/traffic/edge/updates';
 import { HostCertificateIssuer } from '#proto/gen/swarm';
 import { hostCertificates, routeAuthorityOf } from '#proto/model/edge/certificates';
+import { renewRouteAuthority } from '#proto/model/edge/route-authority';
+import { usersKeyOf } from '#proto/model/edge/users';
 import { setAcme, setRoutes, setSecret, setTopic, World } from './testing/world.ts';
 
 const dayMs = 86_400_000;
@@ -57,6 +61,36 @@ test("certificates: two thirds of the swarm's have passed, or it begins later �
   const second = world.certificate(host).chain;
   await world.skip(-2 * dayMs);
   assert.equal(new Set([first, second, world.certificate(host).chain]).size, 3);
+});
+
+test("certificates: the swarm's authority ends → a problem until it is renewed; both roots work", async () => {
+  const world = new World();
+  const { store, clock } = world;
+  const problems = (): string =>
+    judgeRoots(store.view, clock.now())
+      .map(({ problem }) => `${problem?.cause}: ${problem?.command}`)
+      .join();
+  await setRoutes(store, host);
+  await world.run();
+  await world.skip((20 * 365 - 57) * dayMs);
+  assert.equal(problems(), '');
+  await world.skip(2 * dayMs);
+  assert.match(problems(), /^the root certificate of the routes expires .*shoal route ca --renew$/);
+  await setRoutes(store, '');
+  await world.run();
+  assert.equal(problems(), '', 'no client depends on it');
+
+  await setRoutes(store, host);
+  await world.run();
+  const [former, usersKey] = [routeAuthorityOf(store.view)?.certPem ?? '', usersKeyOf(store.view)];
+  const earlier = world.certificate(host).chain;
+  const renewed = await store.update((tx) => renewRouteAuthority(tx, clock.now(), seededRandom(1)));
+  assert.deepEqual([problems(), usersKeyOf(store.view)], ['', usersKey]);
+  await world.skip(61 * dayMs);
+  const later = world.certificate(host).chain;
+  assert.notEqual(later, earlier);
+  assert.equal(chainProblem(earlier, renewed.certPem), undefined);
+  assert.equal(chainProblem(later, former), undefined);
 });
 
 test('certificates: a secret → served, followed, and kept if a new version is unusable', async () => {

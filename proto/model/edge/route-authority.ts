@@ -1,10 +1,10 @@
 /**
- * Creates the swarm's authority for routes. It is not the swarm's root, so the certificate of a
- * route means nothing between nodes, and a rotation of that root changes nothing for browsers.
+ * Creates and renews the swarm's authority for routes. It is not the swarm's root, so the certificate
+ * of a route means nothing between nodes, and a rotation of that root changes nothing for browsers.
  */
 import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
-import { createRoot } from '#lib/tls/certificate';
+import { certificateInfo, createRoot } from '#lib/tls/certificate';
 import { generateKey } from '#lib/tls/keys';
 import type { RouteAuthority } from '#proto/gen/swarm';
 import type { ResourceWriter } from '../stored/stored-kind.ts';
@@ -20,12 +20,25 @@ export function ensureRouteAuthority(
   nowMs: number,
   random: Random,
 ): RouteAuthority {
+  return routeAuthorityOf(tx) ?? renewRouteAuthority(tx, nowMs, random);
+}
+
+/**
+ * Gives the authority a new root certificate, or creates it. The key and the name stay, so clients
+ * accept the routes' certificates with the former root or the new one, and can change at any time.
+ */
+export function renewRouteAuthority(
+  tx: ResourceWriter,
+  nowMs: number,
+  random: Random,
+): RouteAuthority {
   const stored = routeAuthorityOf(tx);
-  if (stored !== undefined) return stored;
   // Clients find a root by its name, and may trust those of several swarms.
-  const subject = { commonName: `Shoal routes ${newId(random)}` };
+  const commonName = stored
+    ? certificateInfo(stored.certPem).commonName
+    : `Shoal routes ${newId(random)}`;
   const validity = { notBeforeMs: nowMs - dayMs, notAfterMs: nowMs + validMs };
-  const authority = createRoot(generateKey(), subject, validity, random);
+  const authority = createRoot(stored?.keyPem ?? generateKey(), { commonName }, validity, random);
   routeAuthorities.put(tx, routeAuthorities.kind, authority);
   return authority;
 }

@@ -18,6 +18,7 @@ import { cloneConditions } from './clones.ts';
 import type { Feature } from './features.ts';
 
 export type ConditionType =
+  | 'api-certificate'
   | 'clone'
   | 'containerd-downgraded'
   | 'containerd-hung'

@@ -28,6 +28,7 @@ export const auditedRoutes: Readonly<Record<string, Kind>> = {
   'PUT /shoal/v1/volumes/{name}/archive': ['volume', 'restore'],
   'POST /shoal/v1/cluster/backup': ['cluster', 'backup'],
   'POST /shoal/v1/cluster/restore': ['cluster', 'restore'],
+  'POST /shoal/v1/routes/ca/renew': ['cluster', 'renew-route-ca'],
   'GET /shoal/v1/takeover': ['takeover', 'read'],
   'POST /shoal/v1/takeover/sync': ['takeover', 'sync'],
   'POST /shoal/v1/takeover/compare': ['takeover', 'compare'],

@@ -20,7 +20,8 @@ export async function joinSwarm(host: SimHost, joinToken: string, through: SimHo
   await host.call((swarm) => swarm.join(request));
 }
 
-export async function formSwarm(cluster: SimCluster, managers: number): Promise<void> {
+/** Starts all hosts, and makes the first one a swarm. */
+export async function initSwarm(cluster: SimCluster): Promise<void> {
   const { hosts } = cluster;
   const first = must(hosts[0], 'a swarm has a node');
   for (const host of hosts) host.start();
@@ -33,9 +34,19 @@ export async function formSwarm(cluster: SimCluster, managers: number): Promise<
     ...{ forceNewCluster: false, autoLockManagers: false },
   };
   await first.call((swarm) => swarm.init(request));
+}
+
+export async function joinOthers(cluster: SimCluster, managers: number): Promise<void> {
+  const { hosts } = cluster;
+  const first = must(hosts[0], 'a swarm has a node');
   const tokenAt = (at: number): string =>
     joinTokenOf(cluster, at + 1 < managers ? 'manager' : 'worker');
   await Promise.all(hosts.slice(1).map((host, at) => joinSwarm(host, tokenAt(at), first)));
   const names = hosts.map(({ name }, at) => (at < managers ? `${name} (manager)` : name));
   cluster.tell(`the swarm has formed: ${names.join(', ')}`);
+}
+
+export async function formSwarm(cluster: SimCluster, managers: number): Promise<void> {
+  await initSwarm(cluster);
+  await joinOthers(cluster, managers);
 }

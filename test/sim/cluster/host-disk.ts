@@ -13,6 +13,8 @@ const slowOneIn = 200;
 export interface HostDiskDeps {
   readonly random: Random;
   readonly tmpfs: string;
+  /** The host's wall clock. */
+  nowMs(): number;
   process(): SimProcess | undefined;
   /** Called right before an operation takes effect. */
   onEffect(operation: DiskOperation, path: string): void;
@@ -47,6 +49,7 @@ export class HostDisk {
       tmpfs: deps.tmpfs,
       delay: (kind, path) => this.#delay(kind, path),
       onWrite: deps.onWrite,
+      nowMs: deps.nowMs,
       refusal: (change) => this.admit(change),
     });
   }

@@ -64,14 +64,15 @@ export class SimHost {
     this.random = random;
     this.kernel = bootKernel(this.address, random);
     this.clockError = { offsetMs: random.integer(4_000) - 2_000, rate: 1 };
+    const { clock } = new SimProcess('containerd', world.scheduler, random, this.clockError);
     this.disk = new HostDisk({
       random,
+      nowMs: () => clock.now(),
       tmpfs: modelPlaces.execRoot,
       process: () => this.daemon?.process,
       onEffect: (operation, path) => events.emit('effect', this, `disk.${operation}`, [path]),
       onWrite: (path, bytes) => events.emit('write', this, path, bytes),
     });
-    const { clock } = new SimProcess('containerd', world.scheduler, random, this.clockError);
     const program = (request: ContainerRequest): FakeProgram => deps.program(request, this);
     this.runtime = new FakeRuntime({ program, pullMs: 300 }, { clock });
     this.runtime.watch((event) => {

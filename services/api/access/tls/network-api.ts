@@ -9,6 +9,7 @@ import { type AddressInfo, isIP, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { explain, ShoalError } from '#lib/errors';
+import type { ReconcileLoop } from '#lib/reconcile-loop';
 import { authorityIn, type UserView } from '#proto/model/access/users';
 import { closeServer } from '../../http/listener.ts';
 import { HttpServer, type HttpServerDeps, serverOptions } from '../../http/server.ts';
@@ -25,6 +26,7 @@ import {
   issueServerPair,
   readGivenFiles,
 } from './credentials.ts';
+import { expiryWatch } from './expiry-watch.ts';
 import { isLoginPath, loginRoutes, publicRouter } from './login-routes.ts';
 import type { NetworkOptions, Reachability, TcpAddress } from './options.ts';
 import { Strangers } from './strangers.ts';
@@ -50,6 +52,7 @@ export class NetworkApi {
   readonly #bound: TcpAddress[] = [];
   #given: GivenFiles = { caPem: '', pair: undefined };
   #context: { readonly key: string; readonly options: SecureContextOptions } | undefined;
+  #expiryWatch: ReconcileLoop | undefined;
   #warnedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: NetworkOptions, deps: NetworkApiDeps) {
@@ -73,13 +76,15 @@ export class NetworkApi {
 
   async start(): Promise<void> {
     this.#given = await readGivenFiles(this.#options);
+    this.#expiryWatch = expiryWatch(this.#given, this.#deps);
+    this.#expiryWatch.start();
     for (const address of this.#options.addresses) await this.#listen(address);
     this.#deps.log.info('serving the API with TLS', { addresses: this.#bound.map(urlOf) });
   }
 
   async stop(): Promise<void> {
     this.#strangers.closeAll();
-    await this.#http.stop();
+    await Promise.all([this.#http.stop(), this.#expiryWatch?.stop()]);
   }
 
   reachability(): Reachability {

@@ -53,6 +53,14 @@ async function authority({ backend }: RouteDeps, request: ApiRequest): Promise<A
   return json({ Certificate: certificate } satisfies RouteAuthorityJson);
 }
 
+async function renewAuthority({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const { certificate } = await backend.swarm
+    .control()
+    .renewRouteAuthority({}, callOptions(request))
+    .catch(olderLeader('that cannot renew the authority for routes'));
+  return json({ Certificate: certificate } satisfies RouteAuthorityJson);
+}
+
 async function move({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const body = await readBody(request);
@@ -120,5 +128,9 @@ export const edgeRoutes: Routes = [
   route('GET', '/shoal/v1/routes/ca', authority, {
     role: 'viewer',
     description: "Returns the root certificate of the swarm's CA for routes.",
+  }),
+  route('POST', '/shoal/v1/routes/ca/renew', renewAuthority, {
+    role: 'admin',
+    description: 'Renews that root certificate with the same key, and returns it.',
   }),
 ];

@@ -101,6 +101,14 @@ describe('route ls', () => {
     assert.match((await run('route ca', missing('page not found'))).err, /need Shoal 0\.3\.0/);
     assert.match((await run('route ca', missing('no route yet'))).err, /no route yet/);
   });
+
+  test('ca --renew → prints the new root; an older daemon is named', async () => {
+    const request = 'POST /shoal/v1/routes/ca/renew';
+    const { out } = await run('route ca --renew', { [request]: { body: { Certificate: 'PEM' } } });
+    assert.equal(out, 'PEM\n');
+    const older = { [request]: { status: 404, body: { message: 'page not found' } } };
+    assert.match((await run('route ca --renew', older)).err, /Shoal 0\.6\.0/);
+  });
 });
 
 async function updated(Labels: object, flags: string): Promise<[ServiceSpecJson, string]> {

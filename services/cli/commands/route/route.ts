@@ -94,6 +94,12 @@ function explainUnknownPath(error: unknown): never {
   throw new Error('this daemon has no routes: they need Shoal 0.3.0 or newer', { cause: error });
 }
 
+function explainNoRenewal(error: unknown): never {
+  if (!isUnknownPath(error)) throw error;
+  const message = 'this daemon cannot renew the root certificate: it needs Shoal 0.6.0 or newer';
+  throw new Error(message, { cause: error });
+}
+
 async function list(context: Context, flags: FilterFlags): Promise<void> {
   const { Routes, Nodes } = await context
     .client()
@@ -110,11 +116,11 @@ async function list(context: Context, flags: FilterFlags): Promise<void> {
   for (const note of [...errors, ...ofNodes]) context.note(`${visible(note)}\n`);
 }
 
-async function printAuthority(context: Context): Promise<void> {
-  const { Certificate } = await context
-    .client()
-    .get<RouteAuthorityJson>('/shoal/v1/routes/ca')
-    .catch(explainUnknownPath);
+async function printAuthority(context: Context, flags: { readonly renew?: true }): Promise<void> {
+  const client = context.client();
+  const { Certificate } = flags.renew
+    ? await client.post<RouteAuthorityJson>('/shoal/v1/routes/ca/renew').catch(explainNoRenewal)
+    : await client.get<RouteAuthorityJson>('/shoal/v1/routes/ca').catch(explainUnknownPath);
   context.print(`${Certificate.trimEnd()}\n`);
 }
 
@@ -136,8 +142,9 @@ export function routeCommand(context: Context): Command {
       "Print the root certificate of the swarm's authority for routes. It signs private " +
         'names, and all names until "swarm update --acme-email" is set.',
     )
-    .examples('shoal route ca > routes-ca.pem')
-    .action(() => printAuthority(context));
+    .option('--renew', 'Renew it first, for 20 years. Clients accept the former one until it ends')
+    .examples('shoal route ca > routes-ca.pem', 'shoal route ca --renew > routes-ca.pem')
+    .action((flags: { readonly renew?: true }) => printAuthority(context, flags));
   addRouteLogsCommand(route, context);
   addMoveCommand(route, context);
   route
