@@ -22,6 +22,7 @@ import { observedState } from '#proto/model/task-state';
 import { msOfDuration, msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { requireId, requireStored } from '../request.ts';
 import type { ControlDeps } from '../types.ts';
+import { passLabelsOn } from './labels.ts';
 
 /** Clocks differ, and managers may learn late of a removal. A week covers both amply. */
 const blacklistSlackMs = 7 * 24 * 60 * 60 * 1000;
@@ -50,7 +51,8 @@ export async function removeNode(
 
 /** Removes a node that has no tasks left. Returns the warnings for the user. */
 export function dropNode(tx: WriteTx, node: Node, nowMs: number): string[] {
-  const warnings = leaveNode(tx, node);
+  // The labels come first, because the warnings about volumes check the constraints.
+  const warnings = [...passLabelsOn(tx, node), ...leaveNode(tx, node)];
   blacklist(tx, node, nowMs);
   tx.remove('node', node.id);
   return warnings;

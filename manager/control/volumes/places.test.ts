@@ -8,7 +8,14 @@ import { explainPending } from '#manager/health/explain/placement';
 import { changeNode } from '#manager/health/problems/testing/watch';
 import type { DataCluster } from '#manager/tasks/scheduler/volumes/testing/data-cluster';
 import { outcome, story } from '#manager/tasks/scheduler/volumes/testing/stories';
-import { Backup, NodeDescription, NodeVolume, TrackedVolume } from '#proto/gen/swarm';
+import {
+  Annotations,
+  Backup,
+  NodeDescription,
+  NodeSpec,
+  NodeVolume,
+  TrackedVolume,
+} from '#proto/gen/swarm';
 import { putTracked } from '#proto/model/volumes/tracked';
 import { removeNode } from '../node/removal.ts';
 import { context, createFixture } from '../testing/fixture.ts';
@@ -49,6 +56,62 @@ async function report(
   const description = NodeDescription.create({ hostname: id, ...init });
   await changeNode(cluster.store, id, { description });
 }
+
+async function label(cluster: DataCluster, id: string, labels: Record<string, string>) {
+  const { spec } = must(cluster.store.view.node.get(id), 'the node exists');
+  const annotations = Annotations.create({ labels });
+  await changeNode(cluster.store, id, { spec: NodeSpec.create({ ...spec, annotations }) });
+}
+
+function labelsOf({ store }: DataCluster, id: string): Record<string, string> {
+  return { ...store.view.node.get(id)?.spec?.annotations?.labels };
+}
+
+describe('node rm: labels', () => {
+  story('the machine has joined again → it gets those that it lacks', async (cluster) => {
+    const upkeep = { 'shoal.edge.health': 'fail', 'shoal.volumes.drain': 'keep' };
+    await label(cluster, 'a', { db: 'yes', zone: 'old', 'shoal.image-tags': 'ignored', ...upkeep });
+    await cluster.deploy({ constraints: ['node.labels.db==yes'] });
+    await cluster.run();
+    await cluster.rejoin('a', 'a2');
+    await label(cluster, 'a2', { zone: 'new' });
+    await cluster.run();
+    assert.match(
+      await remove(cluster, 'a'),
+      /^node a \(a2\) .* gets its labels: db, shoal.image-tags\n.* with it on node a \(a2\)$/,
+    );
+    const expected = { db: 'yes', zone: 'new', 'shoal.image-tags': 'ignored' };
+    assert.deepEqual([labelsOf(cluster, 'a2'), await outcome(cluster)], [expected, 'a2']);
+  });
+
+  story('its image tags were trusted → only the user trusts them again', async (cluster) => {
+    await label(cluster, 'a', { 'shoal.image-tags': 'trusted' });
+    await cluster.rejoin('a', 'a2');
+    await cluster.run();
+    assert.match(await remove(cluster, 'a'), /--label-add shoal.image-tags=trusted a2"/);
+    assert.deepEqual(labelsOf(cluster, 'a2'), {});
+  });
+
+  story('a new machine has only the host name → it gets none', async (cluster) => {
+    await label(cluster, 'a', { db: 'yes' });
+    await cluster.rejoin('a', 'a2');
+    cluster.host('a2').volumes.clear();
+    await cluster.run();
+    await remove(cluster, 'a');
+    assert.deepEqual(labelsOf(cluster, 'a2'), {});
+  });
+
+  story('the disk has gone to a node that is no newer → it gets none', async (cluster) => {
+    await label(cluster, 'a', { db: 'yes' });
+    await cluster.rejoin('a', 'a2');
+    await cluster.run();
+    const former = must(cluster.store.view.node.get('a'), 'the node exists');
+    await cluster.store.update((tx) => tx.remove('node', 'a'));
+    await cluster.store.update((tx) => tx.create('node', { ...former, meta: undefined }));
+    assert.match(await remove(cluster, 'a'), /continues with it/);
+    assert.deepEqual(labelsOf(cluster, 'a2'), {});
+  });
+});
 
 describe('node rm', () => {
   story(
