@@ -37,6 +37,7 @@ export interface GroupMember {
   readonly reachable: boolean;
   /** A learner receives the log but does not vote yet. */
   readonly learner?: boolean;
+  readonly isBehind?: boolean;
 }
 
 /** The Raft group as the leader currently sees it. */

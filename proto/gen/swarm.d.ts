@@ -4934,6 +4934,8 @@ export interface ManagerStatus {
   readonly addr: string;
   readonly leader: boolean;
   readonly reachability: RaftMemberStatusReachability;
+  /** Shoal only. The leader reaches the manager, which still lacks entries that were committed a while ago. Leaders before 0.6.0 never set it. */
+  readonly isCatchingUp: boolean;
 }
 export declare const ManagerStatus: MessageType<ManagerStatus>;
 export declare function createManagerStatus(init?: Partial<ManagerStatus>): ManagerStatus;

@@ -13666,13 +13666,14 @@ export function readRootCA(r, end) {
 export const RootCA = messageType('docker.swarmkit.v1.RootCA', createRootCA, writeRootCA, readRootCA);
 
 export function createManagerStatus(init) {
-  return { raftId: 0, addr: '', leader: false, reachability: 0, ...init };
+  return { raftId: 0, addr: '', leader: false, reachability: 0, isCatchingUp: false, ...init };
 }
 export function writeManagerStatus(m, w) {
   if (m.raftId !== 0) writeUint64(w.uint32(8), m.raftId);
   if (m.addr !== '') w.uint32(18).string(m.addr);
   if (m.leader !== false) w.uint32(24).bool(m.leader);
   if (m.reachability !== 0) w.uint32(32).int32(m.reachability);
+  if (m.isCatchingUp !== false) w.uint32(8000).bool(m.isCatchingUp);
   return w;
 }
 export function readManagerStatus(r, end) {
@@ -13694,6 +13695,10 @@ export function readManagerStatus(r, end) {
       }
       case 4: {
         m.reachability = r.int32();
+        break;
+      }
+      case 1000: {
+        m.isCatchingUp = r.bool();
         break;
       }
       default:

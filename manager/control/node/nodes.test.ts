@@ -80,6 +80,18 @@ describe('control: reading nodes', () => {
     await assert.rejects(get(fixture, 'x'), errorWith('not_found', 'node x not found'));
   });
 
+  it('managers that are behind → those that the leader reaches are catching up', async () => {
+    const fixture = await managers(3, ['m3']);
+    fixture.members.forEach((member, index) => {
+      fixture.members[index] = { ...member, isBehind: index > 0 };
+    });
+    const nodes = await Promise.all(['m1', 'm2', 'm3'].map((id) => get(fixture, id)));
+    assert.deepEqual(
+      nodes.map(({ managerStatus }) => managerStatus?.isCatchingUp),
+      [false, true, false],
+    );
+  });
+
   it('list → filtered by host name, role, engine and node labels', async () => {
     const fixture = await managers(1);
     const worker = await addNode(fixture, 'w1');

@@ -51,6 +51,7 @@ function withManagerStatus(node: Node, { leader, members }: Membership): Node {
     addr: member.address,
     leader: leader === node.id,
     reachability: reachabilityOf(member),
+    isCatchingUp: member.reachable && member.isBehind === true,
   });
   return { ...node, managerStatus };
 }

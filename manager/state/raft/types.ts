@@ -54,6 +54,8 @@ export interface MemberStatus extends Member {
   readonly reachable: boolean;
   /** Last log index known to be on the member's disk. Only the leader knows it. */
   readonly matchIndex?: number;
+  /** The member lacks entries that were committed a while ago. Only the leader knows it. */
+  readonly isBehind?: boolean;
 }
 
 export type RaftRole = RoleName;

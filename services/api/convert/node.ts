@@ -111,6 +111,7 @@ function managerStatusJson(status: ManagerStatus) {
     ...ifSet('Leader', status.leader),
     Reachability: reachabilityText(status),
     ...ifSet('Addr', status.addr),
+    ...ifSet('CatchingUp', status.isCatchingUp),
   };
 }
 

@@ -44,11 +44,17 @@ export class Feed implements Peer {
   #isStalled = false;
   #silentTicks = 0;
   #excusedTicks = 0;
+  /** A commit index that the member is to reach, and the ticks since it was the newest. */
+  #goal: number;
+  #goalTicks = 0;
+  /** The age of the last goal that the member has reached. */
+  #lagTicks = Number.POSITIVE_INFINITY;
 
   constructor(id: number, office: Office, cursor: number) {
     this.id = id;
     this.#office = office;
     this.#cursor = cursor;
+    this.#goal = cursor;
   }
 
   get match(): number {
@@ -76,7 +82,23 @@ export class Feed implements Peer {
     return this.isHeard && this.#match > 0 && this.#doubt === undefined;
   }
 
+  get isCaughtUp(): boolean {
+    const { log, settings } = this.#office;
+    // A member that needs an election timeout for each goal is up to two of them behind.
+    return this.#match >= log.commit || this.#lagTicks <= 2 * settings.electionTicks;
+  }
+
+  #measureLag(): void {
+    this.#goalTicks++;
+    this.#lagTicks++;
+    if (this.#match < this.#goal) return;
+    this.#lagTicks = this.#goalTicks;
+    this.#goal = this.#office.log.commit;
+    this.#goalTicks = 0;
+  }
+
   tick(isHeartbeatDue: boolean): void {
+    this.#measureLag();
     this.#silentTicks++;
     if (this.#excusedTicks > 0) this.#excusedTicks--;
     if (isHeartbeatDue) this.#isStalled = true;

@@ -110,6 +110,36 @@ describe('consensus replication', () => {
     assert.equal(group.core(1).peers[0]?.isKeepingUp, true);
   });
 
+  it('member answers, but stores nothing for a while → caught up only once it has the log', () => {
+    const group = Group.led(3);
+    const isCaughtUp = () => group.core(1).peers.find(({ id }) => id === 3)?.isCaughtUp;
+    group.tick(1, 1);
+    group.at(3).isDiskHeld = true;
+    group.propose(1, 'a');
+    assert.equal(isCaughtUp(), true, 'a recent entry may be under way');
+    group.tick(3 * electionTicks, 1);
+    assert.equal(isCaughtUp(), false);
+    group.propose(1, 'b');
+    group.at(3).endWrite();
+    group.tick(heartbeatTicks, 1);
+    assert.equal(isCaughtUp(), false, 'it has only the old entry');
+    group.at(3).isDiskHeld = false;
+    group.tick(heartbeatTicks, 1);
+    assert.equal(isCaughtUp(), true);
+  });
+
+  it('member is always one write behind a busy leader → stays caught up', () => {
+    const group = Group.led(3);
+    group.at(3).isDiskHeld = true;
+    for (let tick = 0; tick < 5 * electionTicks; tick++) {
+      if (group.at(3).write !== undefined) group.at(3).endWrite();
+      group.propose(1, 'a');
+      group.tick(1, 1);
+      const peer = group.core(1).peers.find(({ id }) => id === 3);
+      assert.ok(peer?.isCaughtUp && peer.match < group.core(1).log.commit);
+    }
+  });
+
   it('heartbeat commits beyond the log → the loss is reported, and not answered', () => {
     const member = new Group([[], [], []]).at(3);
     member.core.receive({

@@ -214,6 +214,8 @@ export interface Peer {
   readonly neededAfter: number;
   /** It has answered within an election timeout, and gets new entries without delay. */
   readonly isKeepingUp: boolean;
+  /** It has all committed entries but the most recent ones, which a busy group always has under way. */
+  readonly isCaughtUp: boolean;
 }
 
 export const noBytes: Uint8Array = new Uint8Array(0);

@@ -45,9 +45,10 @@ function memberStatuses({ core, membership, transport }: Driver): MemberStatus[]
     const learner = isLearner(core.configuration, raftId);
     const reachable = transport.isReachable(raftId);
     const matchIndex = core.matchOf(raftId);
+    const isBehind = core.peers.some(({ id, isCaughtUp }) => id === raftId && !isCaughtUp);
     return matchIndex === undefined
       ? { raftId, nodeId, address, learner, reachable }
-      : { raftId, nodeId, address, learner, reachable, matchIndex };
+      : { raftId, nodeId, address, learner, reachable, matchIndex, isBehind };
   });
 }
 

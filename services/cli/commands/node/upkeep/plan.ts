@@ -26,6 +26,11 @@ function isMissing({ ManagerStatus }: NodeJson): boolean {
   return ManagerStatus !== undefined && ManagerStatus.Reachability !== 'reachable';
 }
 
+/** A leader or a daemon before 0.6.0 says so of no manager. */
+export function isCatchingUp({ ManagerStatus }: NodeJson): boolean {
+  return ManagerStatus?.CatchingUp === true;
+}
+
 export function isUp(node: NodeJson): boolean {
   return node.Status.State === 'ready' && !isMissing(node);
 }

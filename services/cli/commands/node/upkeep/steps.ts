@@ -4,12 +4,24 @@ import { Exit } from '#lib/process/exit';
 import { durationText } from '#lib/text/units';
 import type { NodeJson } from '#services/api-types/cluster';
 import { versionOf } from '../../../output/engine-version.ts';
-import { type Counts, isSameAs, isUp, majorityProblem, nameOf, shortages } from './plan.ts';
+import {
+  type Counts,
+  isCatchingUp,
+  isManager,
+  isSameAs,
+  isUp,
+  majorityProblem,
+  nameOf,
+  shortages,
+} from './plan.ts';
 import type { Member, Upkeep } from './types.ts';
 
 const pollMs = 1_000;
 const nsPerMs = 1e6;
-/** A daemon that cannot work mostly ends within seconds, and a manager catches up meanwhile. */
+/**
+ * A daemon that cannot work mostly ends within seconds. Under a leader that does not tell whether a
+ * manager has caught up, this is also its time for that.
+ */
 const steadyMs = 3_000;
 
 export function refuse(problems: readonly string[]): void {
@@ -62,8 +74,15 @@ export async function until(
   }
 }
 
-export async function requireMajority({ swarm }: Upkeep, node: NodeJson): Promise<void> {
-  const problem = majorityProblem(await swarm.nodes(), node);
+/** Without this manager, commits could wait for one that is behind. So that one catches up first. */
+export async function requireMajority(upkeep: Upkeep, node: NodeJson): Promise<void> {
+  let nodes: readonly NodeJson[] = [];
+  await until(upkeep, node, 'the other managers', async () => {
+    nodes = await upkeep.swarm.nodes();
+    const behind = nodes.find((one) => isManager(node) && one.ID !== node.ID && isCatchingUp(one));
+    return behind && `${nameOf(behind)} has not caught up with the leader`;
+  });
+  const problem = majorityProblem(nodes, node);
   if (problem !== undefined) throw new Error(problem);
 }
 
@@ -82,6 +101,7 @@ export function awaitReturn(
     if (state !== 'active') return `its state is ${state}`;
     const now = (await swarm.nodes()).find(isSameAs(node));
     if (now === undefined || !isUp(now)) return 'the managers do not reach it';
+    if (isCatchingUp(now)) return 'it has not caught up with the leader';
     if (goal.version === undefined || versionOf(now) === goal.version) return undefined;
     return `it runs ${versionOf(now)}, not ${goal.version}`;
   };

@@ -250,3 +250,21 @@ test('node reboot: the floating address does not move → the node does not rebo
   );
   assert.deepEqual(model.restarted, []);
 });
+
+for (const [name, run] of Object.entries({ upgrade, reboot })) {
+  test(`node ${name}: managers catch up slowly → the next node waits for each`, async () => {
+    const model = five();
+    for (const one of ['m1', 'm2', 'm3']) model.host(one).catchUpMs = 50_000;
+    model.rest(50_000);
+    assert.deepEqual([await run(model), model.violations], ['', []]);
+    assert.equal(model.restarted.length, 5);
+  });
+
+  test(`node ${name}: a manager stays behind → stops, also when it is repeated`, async () => {
+    const model = five();
+    model.host('m3').catchUpMs = Number.POSITIVE_INFINITY;
+    assert.match(await run(model), /m3 has not caught up with the leader\nstopped at node m2/);
+    assert.match(await run(model), /m3 has not caught up/);
+    assert.deepEqual(model.restarted, []);
+  });
+}

@@ -23,6 +23,8 @@ export class Host {
   awayUntilMs = 0;
   /** The machine is off until then. */
   offUntilMs = 0;
+  /** How long its manager needs to catch up after its daemon is back. */
+  catchUpMs = 0;
   isLocked = false;
   /** Whether a task with a volume belongs here. */
   hasDatabase = false;
@@ -111,9 +113,14 @@ export class Model {
     return this.#nowMs >= awayUntilMs && !isLocked;
   }
 
+  #isBehind(host: Host): boolean {
+    return this.#isUp(host) && this.#nowMs < host.awayUntilMs + host.catchUpMs;
+  }
+
   #nodeOf(host: Host): NodeJson {
     const Reachability = this.#isUp(host) ? 'reachable' : 'unreachable';
-    const ManagerStatus = { Reachability, Leader: host.name === 'm1' };
+    const lag = this.#isBehind(host) ? { CatchingUp: true } : {};
+    const ManagerStatus = { Reachability, Leader: host.name === 'm1', ...lag };
     return {
       ID: host.name,
       Spec: host.spec,
@@ -183,6 +190,8 @@ export class Model {
   #restart(host: Host): void {
     const away = this.hosts.filter((other) => other !== host && !this.#isUp(other));
     if (away.length > 0 && this.#isUp(host)) this.violations.push(`${host.name} is not alone`);
+    const behind = this.hosts.find((other) => other !== host && this.#isBehind(other));
+    if (behind) this.violations.push(`${host.name} restarts while ${behind.name} is behind`);
     this.restarted.push(host.name);
     host.awayUntilMs = this.#nowMs + restartMs;
     host.isLocked = this.hasAutolock && host.spec.Role === 'manager';
