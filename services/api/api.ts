@@ -9,6 +9,7 @@ import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { Caller } from '#proto/model/access/callers';
+import { withClaim } from './access/claims.ts';
 import { SignInKeeper } from './access/sign-in/keeper.ts';
 import type { NetworkApi, NetworkApiDeps } from './access/tls/network-api.ts';
 import type { NetworkOptions } from './access/tls/options.ts';
@@ -93,7 +94,14 @@ export class ApiServer {
       server: `Shoal/${options.version} (linux)`,
     };
     const router = new Router(withFullDisk(deps.backend.disk, afterManagerStart(routeTable)));
-    this.#http = new HttpServer({ ...deps, headers, router, routeDeps });
+    this.#http = new HttpServer({
+      ...deps,
+      headers,
+      router: {
+        find: (verb, path, message) => withClaim(router.find(verb, path), message.headers),
+      },
+      routeDeps,
+    });
     const listeners = options.network?.addresses ?? [];
     this.#networkDeps = { ...deps, headers, router, routeDeps, listeners };
     this.#signIn = new SignInKeeper(options.signIn?.host, this.#networkDeps);

@@ -9,6 +9,7 @@ import { refusedHeader } from '#proto/model/reasons/refusals';
 import { Api, apiError, type CallOptions, ownUserAgent, pathOf } from './api.ts';
 import type { Endpoint } from './contexts.ts';
 import { connectionError, dialerOf } from './dial.ts';
+import { claimHeaders } from './ssh.ts';
 
 /** Request header that accepts an outdated answer, and response header that marks one. */
 export const staleHeader = 'shoal-stale';
@@ -31,6 +32,8 @@ export class Client extends Api {
   readonly endpoint: Endpoint;
   /** Opens a connection of its own to the daemon. */
   readonly connect: () => Duplex;
+  /** What each request on such a connection should say about the user. */
+  readonly claim: Readonly<Record<string, string>>;
   readonly #agent = new Agent({ keepAlive: true, timeout: idleMs });
   readonly #onStale: ((note: string) => void) | undefined;
   #silence: Error | undefined;
@@ -44,6 +47,7 @@ export class Client extends Api {
     this.endpoint = typeof daemon === 'string' ? { host: daemon } : daemon;
     this.host = this.endpoint.host;
     this.connect = dialerOf(this.endpoint);
+    this.claim = claimHeaders(this.host, process.env.USER ?? process.env.USERNAME);
     Object.assign(this.#agent, { createConnection: this.connect });
     this.#onStale = onStale;
   }
@@ -114,6 +118,7 @@ export class Client extends Api {
     const headers: Record<string, string> = {
       host: 'shoal',
       'user-agent': ownUserAgent,
+      ...this.claim,
       ...stale,
       ...options.headers,
     };

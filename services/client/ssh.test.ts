@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { dialerOf } from './dial.ts';
-import { SshConnection, sshArguments } from './ssh.ts';
+import { claimHeaders, SshConnection, sshArguments } from './ssh.ts';
 
 test('ssh: the input ends first → all output arrives', async () => {
   const data = 'x'.repeat(1_000_000);
@@ -21,4 +21,13 @@ test('ssh: the parts of the address → stay arguments', () => {
     "-l ana -p 2222 -o ConnectTimeout=30 -T -- m1 shoal --host 'unix:///it'\\''s here' system dial-stdio",
   );
   assert.throws(() => dialerOf({ host: 'ssh://ana:secret@m1' }), /must not contain a password$/);
+});
+
+test("ssh: the user → the address's, or this machine's in place of root", () => {
+  const claimed = (host: string, own?: string) => Object.values(claimHeaders(host, own)).join();
+  assert.equal(claimed('ssh://ana@m1', 'bob'), 'ana');
+  assert.equal(claimed('ssh://root@m1', 'bob'), 'bob');
+  assert.equal(claimed('ssh://m1', 'Zoë:\n'), 'Zo___');
+  assert.equal(claimed('ssh://root@m1'), 'root');
+  assert.equal(claimed('ssh://m1') + claimed('tcp://m1', 'bob') + claimed('unix:///s', 'bob'), '');
 });

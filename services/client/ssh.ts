@@ -2,6 +2,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
+import { claimHeader, claimText } from '#proto/model/events/actor';
 
 /** The last lines of ssh say why it failed. */
 const errorCharsMax = 2_000;
@@ -15,6 +16,17 @@ export function sshArguments({ username, port, pathname }: URL, host: string): s
     ...(socket.length > 1 ? ['--host', `'unix://${socket}'`] : []),
     ...['system', 'dial-stdio'],
   ];
+}
+
+/**
+ * Names the user for the history and the audit log, because the daemon sees only its socket. Many
+ * people share `root`, so the account on this machine says more. Empty for other kinds of addresses.
+ */
+export function claimHeaders(host: string, ownAccount = ''): Readonly<Record<string, string>> {
+  if (!host.startsWith('ssh://')) return {};
+  const login = decodeURIComponent(new URL(host).username);
+  const name = login === '' || login === 'root' ? ownAccount || login : login;
+  return name === '' ? {} : { [claimHeader]: claimText(name) };
 }
 
 /** Has the methods of a socket that an HTTP agent calls to keep it for the next request. */

@@ -16,7 +16,7 @@ import {
   DeploymentState as State,
   type UpdateDeploymentRequest,
 } from '#proto/gen/swarm';
-import { isGitActor } from '#proto/model/events/actor';
+import { isGitActor, withoutClaim } from '#proto/model/events/actor';
 import { followedStacks } from '#proto/model/git/followed';
 import { refusedAs } from '#proto/model/reasons/refusals';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
@@ -87,7 +87,7 @@ export function openDeployment(
 export function requireOwn(view: ReadTx, stack: string, id: string, actor: string): Deployment {
   const record = deploymentWithId(view, stack, id);
   if (record === undefined) throw cancelled(record);
-  if (record.actor === actor) return record;
+  if (withoutClaim(record.actor) === withoutClaim(actor)) return record;
   throw new ShoalError('permission_denied', `this deployment belongs to ${record.actor}`);
 }
 

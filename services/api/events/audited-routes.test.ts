@@ -17,7 +17,7 @@ test('audit: a user changes a node through the routes of a takeover → recorded
   const options = { role: 'admin', description: '' } as const;
   const routes = paths.map((path) => route('POST', path, async () => empty(), options));
   for (const { handle, pattern: path } of withAudit(routes)) {
-    for (const actor of [{ name: 'ana' }, undefined]) {
+    for (const actor of ['user:ana', 'local:m1:claimed:ana', undefined]) {
       await handle(deps, { actor, path, param: () => '', text: () => '' } as unknown as ApiRequest);
     }
   }

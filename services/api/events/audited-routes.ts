@@ -2,6 +2,7 @@
  * Records the requests that reach into containers or take data out of the swarm. Changes of the
  * cluster's objects need no entry here: their commits name the actor.
  */
+import { isLocalActor } from '#proto/model/events/actor';
 import type { Answer } from '../http/answer.ts';
 import type { ApiRequest } from '../http/request.ts';
 import type { Route } from '../http/router.ts';
@@ -49,12 +50,13 @@ function changesNode({ verb, pattern }: Route): boolean {
 function record(deps: RouteDeps, route: Route, request: ApiRequest): void {
   const { actor } = request;
   const kind = auditedRoutes[`${route.verb} ${route.pattern}`];
-  if (kind === undefined && actor === undefined) return;
+  const isLocal = actor === undefined || isLocalActor(actor);
+  if (kind === undefined && isLocal) return;
   const [type, action] = kind ?? ['request', 'allow'];
   const object =
     request.param('id') || request.param('name') || deps.backend.swarm.membership().clusterId;
   const attributes = {
-    via: actor === undefined ? '' : deps.backend.machine().hostname,
+    via: isLocal ? '' : deps.backend.machine().hostname,
     path: request.text('path'),
     node: request.text('node'),
     ...request.audited,

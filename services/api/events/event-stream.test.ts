@@ -6,6 +6,7 @@ import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { WatchEventsRequest, WatchEventsResponse } from '#proto/gen/shoal';
 import { Annotations, Task } from '#proto/gen/swarm';
+import { claimHeader } from '#proto/model/events/actor';
 import { roleCheckPeriodMs } from '../limits.ts';
 import { Harness, type Loose } from '../testing/harness.ts';
 import { makeContainer, webSpec, workerId } from '../testing/objects.ts';
@@ -70,6 +71,17 @@ function addTasks(count: number): Promise<void> {
 
 describe('events of the cluster', () => {
   useHarness();
+
+  test('a name that a client claims → in the audit log, but no filter takes it for a user', async () => {
+    const body = { Name: 'key', Data: 'eQ==' };
+    await harness.call('POST', '/secrets/create', { body, headers: { [claimHeader]: 'ana' } });
+    const by = async (name: string): Promise<unknown[]> =>
+      (await past(`audit=1&${filters({ type: ['secret'], by: [name] })}`)).map((one) => one.by);
+    for (const name of ['claimed:ana', 'local:m1', 'local', 'm1']) {
+      assert.deepEqual(await by(name), ['local:m1:claimed:ana'], name);
+    }
+    for (const name of ['ana', 'user:ana']) assert.deepEqual(await by(name), [], name);
+  });
 
   test('tasks → only for clients that ask, also by service, node, stack and actor', async () => {
     await addTasks(1);

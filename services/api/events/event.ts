@@ -3,6 +3,7 @@ import { hasPrefixOf } from '#lib/text/text-lists';
 import { cursorOf } from '#manager/state/events/cursor';
 import type { StoreEvent } from '#proto/gen/swarm';
 import { stackLabel } from '#proto/model/access/roles';
+import { withoutClaim } from '#proto/model/events/actor';
 import type { Filters } from '../http/filters.ts';
 
 export interface ApiEvent {
@@ -112,10 +113,15 @@ function namesOf({ Type, Actor, scope }: ApiEvent, type: string): Names {
   return scope === 'swarm' ? [Attributes[`${type}.id`], Attributes[`${type}.name`]] : [];
 }
 
-/** `user:ann` matches itself, `user` and `ann`. */
+/** `user:ann` matches itself, `user` and `ann`. A mere claim matches `claimed:ann`, never `ann`. */
 function actorNames({ by = '' }: ApiEvent): Names {
-  const colons = [...by.matchAll(/:/g)];
-  return [by, ...colons.flatMap(({ index }) => [by.slice(0, index), by.slice(index + 1)])];
+  const known = withoutClaim(by);
+  const colons = [...known.matchAll(/:/g)];
+  return [
+    by,
+    ...(known === by ? [] : [known, by.slice(known.length + 1)]),
+    ...colons.flatMap(({ index }) => [known.slice(0, index), known.slice(index + 1)]),
+  ];
 }
 
 function withoutTag(image: string): string {

@@ -6,6 +6,7 @@ import { json, text } from 'node:stream/consumers';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { WebSocket, WebSocketServer } from 'ws';
 import { seededRandom } from '#lib/random';
+import { claimHeader } from '#proto/model/events/actor';
 import { sessionPath, socketProtocol, tokenFragment } from '../protocol.ts';
 import { DashboardProxy } from './proxy.ts';
 
@@ -51,6 +52,7 @@ describe('dashboard proxy', () => {
     proxy = new DashboardProxy({
       random: seededRandom(1),
       connect: () => connect(port, '127.0.0.1'),
+      claim: { [claimHeader]: 'ana' },
       onSignIn: () => {},
     });
     await proxy.listen(0);
@@ -72,6 +74,11 @@ describe('dashboard proxy', () => {
     assert.equal(await status('GET', '/nodes', headers), 401);
     assert.equal(await status('POST', sessionPath, headers), 200);
     assert.equal(await status('POST', sessionPath, headers), 401);
+  });
+
+  it("a request → names the client's user, whatever the browser says", async () => {
+    await status('GET', '/nodes', { ...bearer(session), [claimHeader]: 'bob' });
+    assert.equal(seen[0]?.headers[claimHeader], 'ana');
   });
 
   it('no session → only the files of the page', async () => {
@@ -107,6 +114,7 @@ describe('dashboard proxy', () => {
       'connection',
       'content-length',
       'host',
+      claimHeader,
     ]);
   });
 

@@ -29,6 +29,8 @@ export interface ProxyDeps {
   readonly random: Random;
   /** Opens a connection to the daemon. */
   connect(): Duplex;
+  /** Headers that name the user to the daemon. */
+  readonly claim?: IncomingHttpHeaders;
   /** A browser has used a link. */
   onSignIn(): void;
 }
@@ -139,7 +141,7 @@ export class DashboardProxy {
       agent: this.#agent,
       method,
       path: url,
-      headers: { ...headers, host: 'shoal' },
+      headers: { ...headers, ...this.#deps.claim, host: 'shoal' },
     });
   }
 

@@ -29,5 +29,5 @@ export function clientOf(host: SimHost): Api {
     findRoute: (method, path) => bind(router.find(method, path), deps),
     stopping: new AbortController().signal,
   };
-  return new LocalClient(deps.stopping, deps);
+  return new LocalClient(deps.stopping, undefined, deps);
 }

@@ -23,12 +23,14 @@ const callEnded = new HttpError(499, 'the call has ended');
 export class LocalClient extends Api {
   readonly #deps: Deps;
   readonly #signal: AbortSignal;
+  readonly #actor: string | undefined;
 
   /** `signal` ends the open calls, and refuses further ones. */
-  constructor(signal: AbortSignal, deps: Deps) {
+  constructor(signal: AbortSignal, actor: string | undefined, deps: Deps) {
     super();
     setMaxListeners(0, signal);
     this.#signal = signal;
+    this.#actor = actor;
     this.#deps = deps;
   }
 
@@ -58,6 +60,7 @@ export class LocalClient extends Api {
         // The gate closes it when the user's rights change.
         connection: new PassThrough().on('close', end),
       });
+      request.actor = this.#actor;
       const answer = await handle(request);
       assert(answer.kind !== 'connection', 'a deployment upgrades no connection');
       return {

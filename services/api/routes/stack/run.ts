@@ -32,7 +32,7 @@ export function answerWith(
   if (request.signal.aborted) stop();
   let deployment: number | undefined;
   withEither([stopping, cutOff.signal], (signal) => {
-    const client = new LocalClient(signal, deps);
+    const client = new LocalClient(signal, request.actor, deps);
     return work({
       client: () => client,
       print: () => {},

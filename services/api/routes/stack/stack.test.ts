@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Agent } from 'node:https';
 import { afterEach, beforeEach, describe, test } from 'node:test';
+import { claimHeader } from '#proto/model/events/actor';
 import { leaseMs } from '#proto/model/revision/deployment';
 import { markHeader } from '#services/service-spec/deployment-mark';
 import { Site, serviceOf, type Visitor } from '../../access/testing/site.ts';
@@ -69,6 +70,33 @@ describe('rollback in the daemon', () => {
     assert.equal(await stateAfterLease(), 'succeeded');
     const { Actor, Restored, Commit, Removed } = await last();
     assert.deepEqual([Actor, Restored, Commit, Removed], ['user:olga', 1, 'c1', ['shop_new']]);
+  });
+
+  test('a client of the socket names its user → recorded as a claim', async () => {
+    await deploy(1);
+    await deploy(2);
+    const { ID } = await site.post(`${shop}/rollback/plan?to=1`);
+    const headers = { [claimHeader]: 'user:olga' };
+    await site.api.call('POST', `${shop}/rollback?to=1&plan=${ID}`, { headers });
+    await stateAfterLease();
+    const { Actor, Services } = await last();
+    assert.equal(Actor, 'local:m1:claimed:user_olga');
+    assert.equal(Services[0].Actor, Actor);
+  });
+
+  test("a claim → opens no user's record, and does not replace a certificate's name", async () => {
+    const claim = (name: string) => ({ [claimHeader]: name });
+    const write = async (id: string, name: string): Promise<number> => {
+      const init = { body: { Phase: 'rollout' }, headers: claim(name) };
+      return (await site.api.call('POST', `${shop}/records/${id}`, init)).status;
+    };
+    const init = { body: {}, headers: claim('a') };
+    const local: Loose = (await site.api.call('POST', `${shop}/records`, init)).value;
+    assert.equal(await write(local.ID, 'b'), 200, 'the clients of a socket have the same rights');
+    const { ID } = await olga.ok(`POST ${shop}/records`, {}, claim('ana'));
+    assert.equal(await write(ID, 'olga'), 403);
+    await olga.ok(`POST ${shop}/records/${ID}`, { Phase: 'rollout' });
+    await olga.refused(403, /belongs to local/, `POST ${shop}/records/${local.ID}`, {}, claim('a'));
   });
 
   test('no plan, or a deployment after it → refused', async () => {

@@ -54,6 +54,7 @@ async function dashboard(context: Context, flags: DashboardFlags): Promise<void>
   const proxy = new DashboardProxy({
     random: systemRandom,
     connect: () => client.connect(),
+    claim: client.claim,
     onSignIn: () => {
       cleanUp();
       context.note('A browser has signed in. For another one, use:\n');
