@@ -6,12 +6,9 @@ import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import { Annotations, type Node } from '#proto/gen/swarm';
 import { compareCreation } from '#proto/model/clocks/creation-order';
 import { hostnameOf } from '#proto/model/node/basics';
+import { upkeepLabels } from '#proto/model/node/reboot';
 import { settings } from '#proto/model/settings/table';
 
-/** These belong to a drain or a reboot of the former node, which ends with it. */
-const ofUpkeep = [settings.volumesDrain, settings.reboot, settings.edgeHealth].map(
-  ({ name }) => name,
-);
 const listCharsMax = 500;
 
 /** The one node that has the volumes of this one, if it has joined later. */
@@ -34,7 +31,7 @@ export function passLabelsOn(tx: WriteTx, node: Node): string[] {
   if (heir?.spec === undefined) return [];
   const own = heir.spec.annotations?.labels ?? {};
   const lacking = Object.entries(node.spec?.annotations?.labels ?? {}).filter(
-    ([name]) => !Object.hasOwn(own, name) && !ofUpkeep.includes(name),
+    ([name]) => !Object.hasOwn(own, name) && !upkeepLabels.includes(name),
   );
   const who = `node ${hostnameOf(heir)} (${heir.id})`;
   const withheld = lacking.filter(grantsTrust).map((label) => {

@@ -20,6 +20,7 @@ import { deepEqual } from '#proto/model/equal';
 import { supports } from '#proto/model/levels/nodes';
 import { releaseOf } from '#proto/model/levels/table';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
+import { isRebooting, upkeepLabels } from '#proto/model/node/reboot';
 import { ownMachine } from '#proto/model/rebuild-machines';
 import { settings } from '#proto/model/settings/table';
 import { withClusterLabels, withTaskSpecs } from './prepare.ts';
@@ -28,12 +29,13 @@ import { withClusterLabels, withTaskSpecs } from './prepare.ts';
 const idPrefixLengthMin = 4;
 
 export function formerNodeOf(node: Node): FormerNode {
+  const labels = Object.entries(node.spec?.annotations?.labels ?? {});
   return FormerNode.create({
     id: node.id,
     hostname: hostnameOf(node),
     address: node.status?.addr ?? '',
     isManager: node.spec?.desiredRole === NodeRole.MANAGER,
-    labels: node.spec?.annotations?.labels ?? {},
+    labels: Object.fromEntries(labels.filter(([name]) => !upkeepLabels.includes(name))),
     wasDown: isDown(node),
   });
 }
@@ -128,7 +130,10 @@ function inherit(
       ...spec,
       annotations: Annotations.create({ ...spec.annotations, labels }),
       desiredRole: formers.some(({ isManager }) => isManager) ? NodeRole.MANAGER : spec.desiredRole,
-      availability: former?.spec?.availability ?? NodeSpecAvailability.ACTIVE,
+      availability:
+        former?.spec && !isRebooting(former)
+          ? former.spec.availability
+          : NodeSpecAvailability.ACTIVE,
     },
   });
 }

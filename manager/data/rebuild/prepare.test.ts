@@ -22,7 +22,12 @@ import { forRebuild, forRehearsal } from './prepare.ts';
 
 test('rebuild: the saved state → no node has an address, and only ended slots keep their tasks', () => {
   const task = (id: string, slot: number, state: TaskState): Task =>
-    Task.create({ id, slot, desiredState: TaskState.RUNNING, status: TaskStatus.create({ state }) });
+    Task.create({
+      id,
+      slot,
+      desiredState: TaskState.RUNNING,
+      status: TaskStatus.create({ state }),
+    });
   const { FAILED, RUNNING, COMPLETE } = TaskState;
   const tasks = [task('failed', 1, FAILED), task('runs', 1, RUNNING), task('done', 2, COMPLETE)];
   const node = Node.create({
@@ -30,14 +35,19 @@ test('rebuild: the saved state → no node has an address, and only ended slots 
     description: NodeDescription.create({ dataPathAddress: '192.0.2.2' }),
   });
   const held = forRebuild(StoreSnapshot.create({ tasks, nodes: [node] }));
-  assert.deepEqual(held.tasks.map(({ id }) => id), ['done']);
+  assert.deepEqual(
+    held.tasks.map(({ id }) => id),
+    ['done'],
+  );
   assert.equal(held.nodes[0]?.status?.state, NodeStatusState.DOWN);
   assert.doesNotMatch(JSON.stringify(held), /192\.0\.2/);
 });
 
 test('rehearsal: a share, a log server and constraints → no revision of the service has them', () => {
   const driverConfig = Driver.create({ options: { type: 'nfs', o: 'addr=production' } });
-  const mounts = [Mount.create({ source: 'files', volumeOptions: MountVolumeOptions.create({ driverConfig }) })];
+  const mounts = [
+    Mount.create({ source: 'files', volumeOptions: MountVolumeOptions.create({ driverConfig }) }),
+  ];
   const task = TaskSpec.create({
     container: ContainerSpec.create({ mounts }),
     placement: Placement.create({ constraints: ['node.hostname==production'] }),

@@ -5,6 +5,13 @@ import { type Labels, settings } from '../settings/table.ts';
 /** Updates of Debian and Ubuntu create this file if they take effect only after a reboot. */
 export const rebootRequiredFile = '/run/reboot-required';
 
+/** These labels belong to a drain or a reboot of a node, so its successor does not get them. */
+export const upkeepLabels: readonly string[] = [
+  settings.volumesDrain.name,
+  settings.reboot.name,
+  settings.edgeHealth.name,
+];
+
 export type RebootMark =
   /** The node had this availability and this boot id when its turn began. */
   | { readonly kind: 'open'; readonly availability: string; readonly bootId: string }
