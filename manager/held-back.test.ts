@@ -11,7 +11,13 @@ import {
 } from '#proto/gen/swarm';
 import { openProblems } from '#proto/model/problems';
 import { putRebuild } from '#proto/model/rebuild';
-import { addCluster, addNode, context, createFixture, serviceSpec } from './control/testing/fixture.ts';
+import {
+  addCluster,
+  addNode,
+  context,
+  createFixture,
+  serviceSpec,
+} from './control/testing/fixture.ts';
 import { Leader, type LeaderDeps } from './leader.ts';
 import { Releases } from './tasks/allocator/releases.ts';
 
@@ -30,7 +36,8 @@ async function activityIn(isRehearsal: boolean): Promise<string[]> {
   const { store, clock, deps, control } = fixture;
   await addCluster(store);
   await store.update((tx) => putRebuild(tx, Rebuild.create({ isRehearsal })));
-  for (const spec of specs) await control.createService(CreateServiceRequest.create({ spec }), context);
+  for (const spec of specs)
+    await control.createService(CreateServiceRequest.create({ spec }), context);
   const leader = new Leader('m1', {
     ...deps,
     log: nullLogger,

@@ -10,7 +10,7 @@ const exceptions = new Set([
   // These scripts run in containers, with the programs of their images.
   'machine/builds/dockerfile/settings.ts',
   'machine/containers/health.ts',
-  'machine/volumes/work/before.ts',
+  'proto/model/backups/shell.ts',
   'proto/model/checks.ts',
   'services/api/convert/run/image-changes.ts',
   'services/dashboard/web/service/terminal-session.ts',

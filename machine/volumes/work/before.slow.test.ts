@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
-import { shellFor } from './before.ts';
+import { shellFor } from '#proto/model/backups/shell';
 
 function run(command: string, PATH = '/usr/bin:/bin') {
   const [program = '', ...args] = shellFor(command);

@@ -3,7 +3,7 @@ import { within } from '#lib/clock';
 import { isShoalError, messageOf, ShoalError } from '#lib/errors';
 import { abortable, ignoreRejection } from '#lib/signal';
 import { printable } from '#lib/text/printable';
-import { hasPipe } from '#proto/model/backups/command';
+import { hasPipe, noPipefail, shellFor } from '#proto/model/backups/shell';
 import { taskIdLabel } from '#proto/model/task-name';
 import type { ContainerProcess } from '../../runtime/process.ts';
 import type { ContainerInfo } from '../../runtime/types.ts';
@@ -15,22 +15,6 @@ export const beforeMsMax = 60 * 60_000;
 const outputBytesMax = 400;
 /** A child that the command has left running may keep its output open. */
 const outputWaitMs = 1_000;
-
-const noPipefail = 'shoal: no pipefail\n';
-/**
- * Runs `$1` so that a pipe fails if any of its programs does. Debian 12's sh cannot do that, but its
- * images have bash, whose `echo` is told to act like that of sh.
- */
-const withPipefail = `
-(set -o pipefail) 2>/dev/null && exec /bin/sh -c "set -o pipefail; $1"
-command -v bash >/dev/null && exec bash --norc --posix -O xpg_echo -o pipefail -c "$1"
-printf '${noPipefail}' >&2
-exec /bin/sh -c "$1"`;
-
-/** The arguments of the process that runs the command. */
-export function shellFor(command: string): string[] {
-  return ['/bin/sh', '-c', ...(hasPipe(command) ? [withPipefail, 'sh'] : []), command];
-}
 
 type Deps = Pick<WorkDeps, 'clock' | 'runtime' | 'volumeHost'>;
 

@@ -10,10 +10,6 @@ import { mountsWithBackups } from './labels.ts';
 /** Begins the notes of a node that outlast the step which they are about. */
 export const warningPrefix = 'warning: ';
 
-export function hasPipe(command: string): boolean {
-  return command.replace(/\\.|'[^']*'|"(?:\\.|[^"\\])*"|\|\|/gs, '').includes('|');
-}
-
 /** The line breaks end a comment, and the subshell confines an `exit` or a `cd`. */
 function enclosed(command: string): string {
   return `(\n${command}\n)`;

@@ -18,8 +18,9 @@ import type { Labels } from '../settings/table.ts';
 import { refuseUnknownLabels } from '../settings/validate.ts';
 import { validateServiceSpec } from '../validate/service.ts';
 import { serviceWarnings } from '../validate/warnings.ts';
-import { hasPipe, joinCommands, taskForCommand } from './command.ts';
+import { joinCommands, taskForCommand } from './command.ts';
 import { backupPolicyOf } from './policy.ts';
+import { hasPipe } from './shell.ts';
 
 function mount(settings: Labels, init: Partial<Mount> = {}, driver?: Partial<Driver>): Mount {
   const entries = Object.entries(settings).map(([key, value]) => [`shoal.backup.${key}`, value]);

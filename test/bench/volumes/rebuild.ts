@@ -34,7 +34,11 @@ function metricsOf([small, large, image]: readonly Size[]): Metric[] {
   const goal = valueAtMost(noiseMB);
   return [
     { id: 'time', what: `rebuild with ${text(large)}`, unit: 's', goal: ratioAtMost(1.5) },
-    { id: 'runs', what: '  until its task starts, without the 5 s for which it is watched', unit: 's' },
+    {
+      id: 'runs',
+      what: '  until its task starts, without the 5 s for which it is watched',
+      unit: 's',
+    },
     { id: 'fixed', what: `  with ${text(small)}`, unit: 's' },
     { id: 'small', what: `peak memory of the daemon, ${text(small)}`, unit: 'MB' },
     { id: 'large', what: `  more with ${text(large)}`, unit: 'MB', goal },

@@ -22,7 +22,9 @@ function restore(flags: string, found?: object | null) {
   const answers = {
     'GET /info': { body: { Swarm } },
     'POST /shoal/v1/cluster/restore': { body: { NodeID: '', Plan: plan, Warnings: [] } },
-    'GET /shoal/v1/cluster/rebuild': found ? { body: found } : { status: 404, body: { message: 'no' } },
+    'GET /shoal/v1/cluster/rebuild': found
+      ? { body: found }
+      : { status: 404, body: { message: 'no' } },
   };
   const line = `cluster restore --from-target /mnt --password-file - ${flags}`;
   return shoal(line.split(' '), { answers, input: Buffer.from('secret') });

@@ -2,12 +2,13 @@
  * `shoal cluster restore --replace` and `--rehearse`: joins the machines, restores images and volumes,
  * and waits for the services. The leader stores how far that is, so a repeated command goes on.
  */
-import { Exit, interruptedCode } from '#lib/process/exit';
 import { durationText } from '#lib/text/units';
 import { visible } from '#lib/text/visible';
+import { shellFor } from '#proto/model/backups/shell';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { Item } from '#services/api-types/derive';
 import type { RebuildJson, TargetRestoreJson } from '#services/api-types/target-restore';
+import type { ExecJson } from '#services/api-types/tasks';
 import { ApiError, path } from '#services/client/api';
 import { patient, writeOnce } from '#services/deploy/wait/elections';
 import { waitFor } from '#services/deploy/wait/wait';
@@ -16,7 +17,7 @@ import type { Context } from '../../context.ts';
 import { failureText } from '../../output/operations.ts';
 import { following, throwAll } from '../await-operations.ts';
 import { noteSteps } from '../cluster-from-target.ts';
-import { runCommand } from '../container/exec.ts';
+import { attachExec } from '../container/exec.ts';
 import { type Begun, begin, endRehearsal, rebuildPath } from './begin.ts';
 import type { RebuildFlags } from './flags.ts';
 import { joinMachines } from './join.ts';
@@ -111,16 +112,14 @@ class Run {
 
   async #load({ Volume, Task, Command }: Item<RebuildJson['Loads']>): Promise<void> {
     this.#context.note(`Loading ${visible(Volume)} in ${visible(Task)}\n`);
+    const body = { Cmd: shellFor(Command), AttachStdout: true, AttachStderr: true };
     const url = path`/shoal/v1/services/${Task}/exec`;
-    const flags = { env: [], envFile: [] };
-    await runCommand(this.#context, url, ['/bin/sh', '-c', Command], flags).catch(
-      (error: unknown) => {
-        if (!(error instanceof Exit) || error.code === interruptedCode) throw error;
-        throw new Error(
-          `the load of volume ${visible(Volume)} has failed with exit code ${error.code}`,
-        );
-      },
-    );
+    const { Id } = await this.#context.client().post<ExecJson>(url, { body });
+    const code = await attachExec(this.#context, Id, { hasTerminal: false, hasInput: false });
+    if (code === 0) return;
+    const how =
+      code === null ? 'was cut off, and may still run' : `has failed with exit code ${code}`;
+    throw new Error(`the load of volume ${visible(Volume)} ${how}`);
   }
 }
 

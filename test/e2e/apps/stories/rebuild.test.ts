@@ -7,6 +7,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { ServiceJson } from '#services/api-types/cluster';
+import type { StatusJson } from '#services/api-types/status';
 import { ask } from '../../edge/client.ts';
 import { switchAddress } from '../../edge/edge-lab.ts';
 import { mustRun } from '../../support/command.ts';
@@ -182,7 +183,12 @@ test('all machines are lost → one command, and both shops serve their orders',
     const addresses = await Promise.all(spare.map((host) => lab.mustExec(host, 'ip', 'address')));
     assert.ok(addresses.some((text) => text.includes(floatingAddress)));
     assert.ok(callers().has(lab.address('w2')));
-    return lab.mustShoal('w1', 'status');
+    const { Problems } = await lab.get<StatusJson>('w1', '/shoal/v1/status');
+    assert.deepEqual(
+      Problems.map(({ Kind }) => Kind),
+      ['update-aborted'],
+    );
+    return true;
   });
   await lab.mustShoal('w1', 'backup run ha_dump');
 
