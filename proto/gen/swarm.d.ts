@@ -6178,6 +6178,12 @@ export interface RebuildVolume {
   /** From `shoal.backup.load`, with the service or replica that runs it. Empty once it has run. */
   readonly loadCommand: string;
   readonly loadTask: string;
+  /** Only the successor of its node can use it: its service is global, or its name has that node. */
+  readonly isTied: boolean;
+  /** Its name on a node with a fixed name. Two volumes with the same one need two machines. */
+  readonly commonName: string;
+  /** It is LEFT only because there are too few machines. */
+  readonly isSurplus: boolean;
 }
 export declare const RebuildVolume: MessageType<RebuildVolume>;
 export declare function createRebuildVolume(init?: Partial<RebuildVolume>): RebuildVolume;

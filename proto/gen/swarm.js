@@ -17313,7 +17313,7 @@ export function readFormerNode(r, end) {
 export const FormerNode = messageType('docker.swarmkit.v1.FormerNode', createFormerNode, writeFormerNode, readFormerNode);
 
 export function createRebuildVolume(init) {
-  return { name: '', nodeId: '', group: 0, outcome: 0, backup: undefined, reason: '', serviceNames: emptyList, stack: '', toNodeId: '', toName: '', loadCommand: '', loadTask: '', ...init };
+  return { name: '', nodeId: '', group: 0, outcome: 0, backup: undefined, reason: '', serviceNames: emptyList, stack: '', toNodeId: '', toName: '', loadCommand: '', loadTask: '', isTied: false, commonName: '', isSurplus: false, ...init };
 }
 export function writeRebuildVolume(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
@@ -17328,6 +17328,9 @@ export function writeRebuildVolume(m, w) {
   if (m.toName !== '') w.uint32(82).string(m.toName);
   if (m.loadCommand !== '') w.uint32(90).string(m.loadCommand);
   if (m.loadTask !== '') w.uint32(98).string(m.loadTask);
+  if (m.isTied !== false) w.uint32(104).bool(m.isTied);
+  if (m.commonName !== '') w.uint32(114).string(m.commonName);
+  if (m.isSurplus !== false) w.uint32(120).bool(m.isSurplus);
   return w;
 }
 export function readRebuildVolume(r, end) {
@@ -17381,6 +17384,18 @@ export function readRebuildVolume(r, end) {
       }
       case 12: {
         m.loadTask = r.string();
+        break;
+      }
+      case 13: {
+        m.isTied = r.bool();
+        break;
+      }
+      case 14: {
+        m.commonName = r.string();
+        break;
+      }
+      case 15: {
+        m.isSurplus = r.bool();
         break;
       }
       default:

@@ -116,13 +116,29 @@ test('rebuild: a new machine has another volume of that name → refused, and no
     await assert.rejects(swarm.step('RECOVER'), /node z already has volume db with other data/);
   }));
 
+test('rebuild: two replicas with one name of a volume, and one machine → the plan leaves one out', () =>
+  withSwarm({ db: { replicas: 2 } }, async (swarm) => {
+    await swarm.backUp('db');
+    await swarm.lose();
+    const outcomesWith = async (machines: Record<string, string>): Promise<Outcome[]> => {
+      const { rebuild } = await swarm.step('PLAN', { machines });
+      return rebuild?.volumes.map(({ outcome }) => outcome).sort() ?? [];
+    };
+    const alone = { a: 'self', b: 'self', c: 'self' };
+    assert.deepEqual(await outcomesWith(alone), [Outcome.DUE, Outcome.LEFT]);
+    assert.deepEqual(await outcomesWith({ c: 'x' }), [Outcome.DUE, Outcome.DUE]);
+  }));
+
 test('rebuild: machines that do not fit the plan → refused', () =>
   withSwarm({}, async (swarm) => {
     await swarm.lose();
     await assert.rejects(swarm.step('PLAN', { machines: { d: 'x' } }), /its nodes are a, b, c/);
     await assert.rejects(swarm.replace({ a: 'b' }), /b cannot replace a node: .* another swarm/);
     await replaceAll(swarm);
-    await assert.rejects(swarm.step('PLAN', { machines: { a: 'y' } }), /x replaces node a already/);
+    await assert.rejects(
+      swarm.step('PLAN', { machines: { a: 'y' } }),
+      /self replaces node a already/,
+    );
     await swarm.data.removeNode('x');
     await swarm.replace({ a: 'y' });
   }));
@@ -257,14 +273,9 @@ test('rebuild: any machines, failures and repeated steps → no replica starts w
             `${start.name} lacks its data`,
           );
         }
-        if (new Set(machines).size === 3 && !machines.includes(undefined)) {
-          assert.equal(
-            holdsTasks(swarm.data.store.view),
-            false,
-            'each node has a machine of its own',
-          );
-          assert.ok(swarm.data.starts.length >= hadBackup.length);
-        }
+        assert.equal(holdsTasks(swarm.data.store.view), false, 'the rebuild gets to its end');
+        const hasAll = new Set(machines).size === 3 && !machines.includes(undefined);
+        assert.ok(!hasAll || swarm.data.starts.length >= hadBackup.length);
       });
     },
   );

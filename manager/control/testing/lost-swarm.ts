@@ -24,6 +24,7 @@ import {
   StoreSnapshot,
 } from '#proto/gen/swarm';
 import { holdsTasks, putRebuild } from '#proto/model/rebuild';
+import { ownMachine } from '#proto/model/rebuild-machines';
 import { openOperations } from '#proto/model/volumes/operations';
 import { putTracked } from '#proto/model/volumes/tracked';
 import { context, createFixture, type Fixture } from './fixture.ts';
@@ -111,10 +112,13 @@ export class LostSwarm {
     return status;
   }
 
-  /** `machines` has the ids of the new nodes by those of the former ones. */
+  /** `machines` has the ids of the new nodes by those of the former ones. `x` restores the state. */
   async replace(machines: Readonly<Record<string, string>>): Promise<RebuildStatus> {
-    await this.step('PLAN', { machines });
-    const ids = Object.values(machines).map((id) => [id, id]);
+    const nameOf = (id: string): string => (id === 'x' ? ownMachine : id);
+    const entries = Object.entries(machines);
+    const named = entries.map(([former, id]) => [former, nameOf(id)]);
+    await this.step('PLAN', { machines: Object.fromEntries(named) });
+    const ids = entries.map(([, id]) => [nameOf(id), id]);
     return this.step('REPLACE', { machines: Object.fromEntries(ids) });
   }
 

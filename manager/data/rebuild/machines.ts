@@ -24,6 +24,7 @@ import { isRebooting, upkeepLabels } from '#proto/model/node/reboot';
 import { ownMachine } from '#proto/model/rebuild-machines';
 import { settings } from '#proto/model/settings/table';
 import { withClusterLabels, withTaskSpecs } from './prepare.ts';
+import { withSurplus } from './surplus.ts';
 
 /** Shorter texts are more often the beginning of a host name than of an id. */
 const idPrefixLengthMin = 4;
@@ -66,7 +67,7 @@ export function withMachines(
     const { id, hostname, successorId, machine: before } = findFormer(rebuild.nodes, name);
     const other = wanted.get(id) ?? (successorId === '' ? machine : before);
     if (other !== machine) {
-      const message = `${other} replaces node ${hostname} already, so ${printable(machine, 200)} cannot`;
+      const message = `${other} replaces node ${hostname} already, so ${printable(machine, 200)} cannot: to start over, run "shoal swarm leave --force" on the new machines`;
       throw new ShoalError('invalid_argument', message);
     }
     wanted.set(id, machine);
@@ -75,7 +76,7 @@ export function withMachines(
     ...one,
     machine: wanted.get(one.id) ?? one.machine,
   }));
-  return { ...rebuild, nodes };
+  return withSurplus({ ...rebuild, nodes });
 }
 
 /**
@@ -96,7 +97,7 @@ export function withOwnMachine(rebuild: Rebuild, ownHostname: string): Rebuild {
   const nodes = rebuild.nodes.map((node) =>
     chosen.includes(node) ? { ...node, machine: ownMachine } : node,
   );
-  return { ...rebuild, nodes };
+  return withSurplus({ ...rebuild, nodes });
 }
 
 function requireSuccessor(tx: WriteTx, { nodes }: Rebuild, machine: string, id: string): Node {

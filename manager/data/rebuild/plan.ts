@@ -4,13 +4,25 @@ import { isShoalError } from '#lib/errors';
 import { configuredVolumes, placeKey, serviceName } from '#manager/data/backups/configured';
 import { placesOf } from '#manager/data/backups/places';
 import { type ChosenBackups, chooseBackups } from '#manager/data/backups/restore/plan';
-import { candidatesFor, type Listing, seriesNamed } from '#manager/data/backups/restore/series';
+import {
+  backupsUpTo,
+  candidatesFor,
+  type Listing,
+  seriesNamed,
+} from '#manager/data/backups/restore/series';
 import { replicaFolders } from '#manager/state/places/folders';
-import { type ServiceVolume, serviceVolumes, volumeGroup } from '#manager/state/places/inventory';
+import {
+  nextTaskOf,
+  type ServiceVolume,
+  serviceVolumes,
+  volumeGroup,
+} from '#manager/state/places/inventory';
 import { isSlot } from '#manager/state/places/records';
 import type { ReadTx } from '#manager/state/store/types';
+import { nodeTieOf } from '#manager/tasks/scheduler/volumes/destination';
 import type { Timestamp } from '#proto/gen/google';
 import {
+  NodeDescription,
   RebuildVolumeOutcome as Outcome,
   RebuildVolume,
   RestoreBackupRequest,
@@ -20,8 +32,10 @@ import { stackOf } from '#proto/model/access/roles';
 import { asSet } from '#proto/model/revision/lists';
 import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
+import { msOfTimestamp } from '#proto/model/time';
 import { awayLabelsOf, isDisposable } from '#proto/model/volumes/away';
 import { driverOptionsOf, namedVolumeMounts } from '#proto/model/volumes/mounts';
+import { type Host, namesOn } from '#proto/model/volumes/names';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 
 export interface DataPlan {
@@ -40,10 +54,19 @@ interface Choice extends ChosenBackups {
   readonly obstacle?: string;
 }
 
+const anyNode: Host = { id: 'node', description: NodeDescription.create({ hostname: 'node' }) };
+
+/** The name that the replica would give the volume on this node. */
+export function nameOn({ service, record, mount, name }: ServiceVolume, node: Host): string {
+  return namesOn(nextTaskOf(service, record), [mount.source], node)[0] ?? name;
+}
+
 function hasBackups(facts: Facts, nodeId: string, name: string): boolean {
   const places = placesOf(facts.view, name, facts.inventory);
   const place = places.find((one) => one.nodeId === nodeId);
-  return candidatesFor(facts.view, seriesNamed(facts, name), place, places).length > 0;
+  const candidates = candidatesFor(facts.view, seriesNamed(facts, name), place, places);
+  const atMs = facts.at && msOfTimestamp(facts.at);
+  return candidates.some((series) => backupsUpTo(series, atMs).length > 0);
 }
 
 function choose(facts: Facts, fromNode: string, names: readonly string[]): Choice {
@@ -84,16 +107,20 @@ function planVolumes(facts: Facts): DataPlan {
     const names = volumeGroup(view, nodeId, first.name, inventory);
     const { obstacle, ...chosen } = choose(facts, nodeId, names);
     notes.push(...chosen.notes);
+    const isTied = nodeTieOf(view, nodeId, names, inventory) !== undefined;
     for (const name of names) {
       const key = placeKey({ nodeId, name });
-      const services = (claims.get(key) ?? []).map(({ service }) => service);
+      const own = claims.get(key) ?? [];
+      const services = own.map(({ service }) => service);
+      const commonName = own[0] ? nameOn(own[0], anyNode) : name;
       const backup = chosen.volumes.find((one) => one.name === name)?.backup;
       const fate = backup
         ? { backup, ...loadOf(configured.get(key)) }
         : obstacle && hasBackups(facts, nodeId, name)
           ? { outcome: Outcome.LEFT, reason: obstacle }
           : withoutBackup(services, 'it has no backup');
-      planned.set(key, RebuildVolume.create({ name, nodeId, group, ...usedBy(services), ...fate }));
+      const fields = { name, nodeId, group, isTied, commonName, ...usedBy(services) };
+      planned.set(key, RebuildVolume.create({ ...fields, ...fate }));
     }
   }
   return { volumes: [...planned.values()], notes };

@@ -7,10 +7,9 @@ import type { Moment } from '#manager/data/volumes/identity';
 import { openOperationsMax } from '#manager/data/volumes/limits';
 import { volumesText } from '#manager/data/volumes/nodes';
 import { Heirs } from '#manager/state/places/heirs';
-import { nextTaskOf, type ServiceVolume, serviceVolumes } from '#manager/state/places/inventory';
-import { isSlot } from '#manager/state/places/records';
+import { type ServiceVolume, serviceVolumes } from '#manager/state/places/inventory';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
-import { Destinations, nodeTieOf } from '#manager/tasks/scheduler/volumes/destination';
+import { Destinations } from '#manager/tasks/scheduler/volumes/destination';
 import {
   type Node,
   RebuildVolumeOutcome as Outcome,
@@ -18,10 +17,10 @@ import {
   type RebuildVolume,
 } from '#proto/gen/swarm';
 import { hostnameOf, isLost } from '#proto/model/node/basics';
-import { namesOn } from '#proto/model/volumes/names';
 import { openOperations, operationOn } from '#proto/model/volumes/operations';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { trackedOn } from '#proto/model/volumes/tracked';
+import { nameOn } from './plan.ts';
 
 /** Volumes of one former node that return together. */
 type Group = readonly RebuildVolume[];
@@ -52,9 +51,11 @@ export function withOutcomes(view: ReadTx, rebuild: Rebuild): Rebuild {
     const claim = claimOf(inventory, volume);
     const isBack = claim === undefined || trackedOn(view, toNodeId, toName) !== undefined;
     const hadBackup = outcome === Outcome.DUE || outcome === Outcome.LEFT;
-    if (isBack) return hadBackup ? { ...volume, outcome: Outcome.RESTORED } : volume;
+    if (isBack)
+      return hadBackup ? { ...volume, outcome: Outcome.RESTORED, isSurplus: false } : volume;
     const heir = heirOf(view, claim);
-    return heir ? { ...volume, outcome: Outcome.KEPT, toNodeId: heir.id, toName: name } : volume;
+    if (heir === undefined) return volume;
+    return { ...volume, outcome: Outcome.KEPT, isSurplus: false, toNodeId: heir.id, toName: name };
   });
   return { ...rebuild, volumes };
 }
@@ -105,7 +106,6 @@ class Recoveries {
     const { nodeId: fromNodeId, toName, name } = due;
     if (operationOn(tx, fromNodeId, toName || name) !== undefined) return group;
     const way = this.#wayOf(group, fromNodeId);
-    if (way === undefined) return group.map(asSurplus);
     const volumes = group.map(({ backup }, at) => ({
       name: way.names[at] ?? '',
       // With an id of its own, a rehearsal's copy can never pass for production's data.
@@ -116,28 +116,19 @@ class Recoveries {
     return group.map((one, at) => ({ ...one, toNodeId: way.to.id, toName: way.names[at] ?? '' }));
   }
 
-  /** Undefined for the volumes of a global service whose node has no machine of its own. */
-  #wayOf(group: Group, fromNodeId: string): Way | undefined {
-    const tx = this.#tx;
+  #wayOf(group: Group, fromNodeId: string): Way {
     const former = this.#rebuild.nodes.find(({ id }) => id === fromNodeId);
-    const successor = tx.node.get(former?.successorId ?? '');
+    const successor = this.#tx.node.get(former?.successorId ?? '');
     const names = group.map(({ name }) => name);
-    if (nodeTieOf(tx, fromNodeId, names, this.#inventory) === undefined) {
-      return { to: this.#destination(names, fromNodeId, successor), names };
+    if (!group[0]?.isTied) return { to: this.#destination(names, fromNodeId, successor), names };
+    if (successor === undefined) {
+      throw refusal(`${volumesText(names)} must wait for the successor of ${former?.hostname}`);
     }
-    const claims = group.map((volume) => claimOf(this.#inventory, volume));
-    const there = claims.map((claim, at) => {
-      if (claim === undefined) return names[at] ?? '';
-      return (
-        namesOn(nextTaskOf(claim.service, claim.record), [claim.mount.source], successor)[0] ?? ''
-      );
+    const there = group.map((volume) => {
+      const claim = claimOf(this.#inventory, volume);
+      return claim ? nameOn(claim, successor) : volume.name;
     });
-    const isTaken = (to: Node): boolean =>
-      there.some((name) => trackedOn(tx, to.id, name) ?? operationOn(tx, to.id, name));
-    if (successor !== undefined && !isTaken(successor)) return { to: successor, names: there };
-    if (claims.some((claim) => claim && !isSlot(claim.record))) return undefined;
-    const advice = `give it a machine of its own with --replace ${former?.hostname}=MACHINE`;
-    throw refusal(`the name of ${volumesText(names)} depends on its node: ${advice}`);
+    return { to: successor, names: there };
   }
 
   /** The successor, unless it cannot run the tasks. */
@@ -151,12 +142,6 @@ class Recoveries {
       return destinations.choose(request);
     }
   }
-}
-
-function asSurplus(volume: RebuildVolume): RebuildVolume {
-  if (volume.outcome !== Outcome.DUE) return volume;
-  const reason = 'its service is global, and its node has no machine of its own';
-  return { ...volume, outcome: Outcome.LEFT, reason };
 }
 
 /** Throws `failed_precondition` if a volume fits on no node. Nothing has begun then. */
@@ -182,8 +167,9 @@ export function withoutVolumes(rebuild: Rebuild, names: readonly string[]): Rebu
   const named = rebuild.volumes.filter(({ name }) => names.includes(name));
   const volumes = rebuild.volumes.map((volume): RebuildVolume => {
     if (!named.some(({ group }) => group === volume.group)) return volume;
-    if (volume.outcome !== Outcome.DUE) return { ...volume, loadCommand: '' };
-    return { ...volume, outcome: Outcome.LEFT, reason: 'you have skipped it', loadCommand: '' };
+    const skipped = { ...volume, loadCommand: '', isSurplus: false };
+    if (volume.outcome !== Outcome.DUE) return skipped;
+    return { ...skipped, outcome: Outcome.LEFT, reason: 'you have skipped it' };
   });
   return { ...rebuild, volumes };
 }

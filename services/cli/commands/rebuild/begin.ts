@@ -47,7 +47,7 @@ async function restoreState(
   };
   const { Plan, NodeID, BackupID, Warnings } = await postRestore(context, body, flags);
   const rebuild = must(Plan, 'a daemon that accepts Rebuild returns the plan');
-  context.print(planText(rebuild, context.nowMs()));
+  context.print(planText(rebuild));
   for (const warning of Warnings) context.note(`WARNING: ${visible(warning)}\n`);
   if (flags.dryRun === true) {
     noteSteps(context, 'Afterwards:', rebuild.NextSteps);
@@ -102,7 +102,7 @@ async function resume(
   const body = { Step: 'plan', Machines: machinesOf(flags), SkipVolumes: flags.skipVolume };
   const rebuild = flags.dryRun ? found : await client.post<RebuildJson>(rebuildPath, { body });
   context.print(`This swarm was restored at ${rebuild.StartedAt}.\n`);
-  context.print(planText(rebuild, context.nowMs()));
+  context.print(planText(rebuild));
   if (flags.dryRun === true) return undefined;
   return { rebuild, ownId, allowsEmpty: await agreesToLoss(context, rebuild, flags) };
 }

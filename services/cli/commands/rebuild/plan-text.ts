@@ -25,7 +25,7 @@ function fateOf({ Outcome, Backup, Reason }: VolumeJson, nowMs: number): string 
     kept: 'its machine has joined with newer data, which stays',
     disposable: 'starts empty, as its service allows',
     lost: `STARTS EMPTY, because ${Reason}`,
-    left: `is NOT RESTORED, because ${Reason}`,
+    left: `is NOT RESTORED: ${Reason}`,
   };
   return texts[Outcome] ?? '';
 }
@@ -44,7 +44,8 @@ export function imageName(reference: string): string {
   return reference.replace(/^docker\.io\/(library\/)?/, '').replace(/(?<=@sha256:.{12}).*/, '');
 }
 
-export function planText(plan: RebuildJson, nowMs: number): string {
+export function planText(plan: RebuildJson): string {
+  const nowMs = Date.parse(plan.StartedAt);
   const { State, Nodes, Images, Volumes, Loads } = plan;
   const sorted = <T>(items: readonly T[], lineOf: (item: T) => string): string[] =>
     items.map(lineOf).sort();

@@ -43,8 +43,11 @@ class Run {
   async restore({ ownId, allowsEmpty }: Begun): Promise<void> {
     const Machines = await joinMachines(this.#context, this.#rebuild, ownId, this.#flags);
     await this.#step('replace', { Machines });
+    // The nodes download volumes while the leader restores images.
+    await this.#step('recover');
+    const begun = this.#rebuild.Operations;
     await this.#restoreImages();
-    await this.#recoverVolumes();
+    await this.#awaitVolumes(begun);
     await this.#step('start', { AllowEmpty: allowsEmpty });
   }
 
@@ -92,11 +95,11 @@ class Run {
     }
   }
 
-  async #recoverVolumes(): Promise<void> {
+  async #awaitVolumes(begun: RebuildJson['Operations']): Promise<void> {
     const context = this.#context;
     await following(context, {}, 'The managers go on with the downloads.', async (follower) => {
-      for (await this.#step('recover'); this.#rebuild.Operations.length > 0; ) {
-        const ended = await follower.awaitEnds(this.#rebuild.Operations);
+      for (let open = begun; open.length > 0; open = this.#rebuild.Operations) {
+        const ended = await follower.awaitEnds(open);
         // The former swarm may have left operations, which fail now.
         const failed = ended.filter(
           ({ Phase, CreatedAt }) =>
