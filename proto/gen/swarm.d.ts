@@ -446,6 +446,7 @@ export declare const AdvanceRebuildRequestStep: {
   readonly START: 4;
   readonly LOADED: 5;
   readonly FINISH: 6;
+  readonly LOAD: 7;
 };
 export type AdvanceRebuildRequestStep = (typeof AdvanceRebuildRequestStep)[keyof typeof AdvanceRebuildRequestStep];
 
@@ -6184,6 +6185,8 @@ export interface RebuildVolume {
   readonly commonName: string;
   /** It is LEFT only because there are too few machines. */
   readonly isSurplus: boolean;
+  /** The exec of its load command, from before its start. A repeated command asks for its result. */
+  readonly loadExecId: string;
 }
 export declare const RebuildVolume: MessageType<RebuildVolume>;
 export declare function createRebuildVolume(init?: Partial<RebuildVolume>): RebuildVolume;
@@ -6202,12 +6205,15 @@ export interface AdvanceRebuildRequest {
   readonly step: AdvanceRebuildRequestStep;
   /** For PLAN: machines by the name or id of a former node. For REPLACE: ids of nodes by machine. */
   readonly machines: Readonly<Record<string, string>>;
-  /** For IMAGE and LOADED. */
+  /** For IMAGE, LOAD and LOADED. */
   readonly name: string;
   /** For PLAN: the names of volumes that the user goes on without. */
   readonly skippedVolumes: readonly string[];
   /** For START: volumes without a backup may start empty. */
   readonly allowsEmpty: boolean;
+  /** For LOAD, which is refused unless the volume still has the former exec. Either may be empty. */
+  readonly execId: string;
+  readonly formerExecId: string;
 }
 export declare const AdvanceRebuildRequest: MessageType<AdvanceRebuildRequest>;
 export declare function createAdvanceRebuildRequest(init?: Partial<AdvanceRebuildRequest>): AdvanceRebuildRequest;

@@ -390,6 +390,7 @@ export const AdvanceRebuildRequestStep = globalThis.Object.freeze({
   START: 4,
   LOADED: 5,
   FINISH: 6,
+  LOAD: 7,
 });
 
 export const StoreActionKind = globalThis.Object.freeze({
@@ -17313,7 +17314,7 @@ export function readFormerNode(r, end) {
 export const FormerNode = messageType('docker.swarmkit.v1.FormerNode', createFormerNode, writeFormerNode, readFormerNode);
 
 export function createRebuildVolume(init) {
-  return { name: '', nodeId: '', group: 0, outcome: 0, backup: undefined, reason: '', serviceNames: emptyList, stack: '', toNodeId: '', toName: '', loadCommand: '', loadTask: '', isTied: false, commonName: '', isSurplus: false, ...init };
+  return { name: '', nodeId: '', group: 0, outcome: 0, backup: undefined, reason: '', serviceNames: emptyList, stack: '', toNodeId: '', toName: '', loadCommand: '', loadTask: '', isTied: false, commonName: '', isSurplus: false, loadExecId: '', ...init };
 }
 export function writeRebuildVolume(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
@@ -17331,6 +17332,7 @@ export function writeRebuildVolume(m, w) {
   if (m.isTied !== false) w.uint32(104).bool(m.isTied);
   if (m.commonName !== '') w.uint32(114).string(m.commonName);
   if (m.isSurplus !== false) w.uint32(120).bool(m.isSurplus);
+  if (m.loadExecId !== '') w.uint32(130).string(m.loadExecId);
   return w;
 }
 export function readRebuildVolume(r, end) {
@@ -17398,6 +17400,10 @@ export function readRebuildVolume(r, end) {
         m.isSurplus = r.bool();
         break;
       }
+      case 16: {
+        m.loadExecId = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -17426,7 +17432,7 @@ export function readGetRebuildRequest(r, end) {
 export const GetRebuildRequest = messageType('docker.swarmkit.v1.GetRebuildRequest', createGetRebuildRequest, writeGetRebuildRequest, readGetRebuildRequest);
 
 export function createAdvanceRebuildRequest(init) {
-  return { step: 0, machines: emptyMap, name: '', skippedVolumes: emptyList, allowsEmpty: false, ...init };
+  return { step: 0, machines: emptyMap, name: '', skippedVolumes: emptyList, allowsEmpty: false, execId: '', formerExecId: '', ...init };
 }
 export function writeAdvanceRebuildRequest(m, w) {
   if (m.step !== 0) w.uint32(8).int32(m.step);
@@ -17438,6 +17444,8 @@ export function writeAdvanceRebuildRequest(m, w) {
   if (m.name !== '') w.uint32(26).string(m.name);
   if (m.skippedVolumes !== emptyList) for (const v of m.skippedVolumes) w.uint32(34).string(v);
   if (m.allowsEmpty !== false) w.uint32(40).bool(m.allowsEmpty);
+  if (m.execId !== '') w.uint32(50).string(m.execId);
+  if (m.formerExecId !== '') w.uint32(58).string(m.formerExecId);
   return w;
 }
 export function readAdvanceRebuildRequest(r, end) {
@@ -17472,6 +17480,14 @@ export function readAdvanceRebuildRequest(r, end) {
       }
       case 5: {
         m.allowsEmpty = r.bool();
+        break;
+      }
+      case 6: {
+        m.execId = r.string();
+        break;
+      }
+      case 7: {
+        m.formerExecId = r.string();
         break;
       }
       default:

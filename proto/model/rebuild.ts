@@ -1,6 +1,6 @@
 /** The record of a swarm that is rebuilt from a backup target, and what it keeps the swarm from doing. */
 import { ShoalError } from '#lib/errors';
-import { Rebuild, RebuildPhase } from '#proto/gen/swarm';
+import { Rebuild, RebuildPhase, type RebuildVolume } from '#proto/gen/swarm';
 import { type ResourceLookup, type ResourceWriter, StoredKind } from './stored/stored-kind.ts';
 
 export const rebuilds = new StoredKind('shoal.rebuild', Rebuild);
@@ -12,6 +12,11 @@ export function rebuildIn(view: ResourceLookup): Rebuild | undefined {
 
 export function putRebuild(tx: ResourceWriter, rebuild: Rebuild): void {
   rebuilds.put(tx, rebuildKey, rebuild);
+}
+
+/** Names a load in requests. Replicas may have volumes of one name, and a task may have two dumps. */
+export function loadKeyOf({ nodeId, name }: RebuildVolume): string {
+  return `${nodeId}/${name}`;
 }
 
 /** Whether no task may start, because the volumes are not back yet. */

@@ -15,7 +15,7 @@ import {
   RebuildVolumeOutcome as Outcome,
   RunBackupRequest,
 } from '#proto/gen/swarm';
-import { holdsTasks, isHeldBack, putRebuild, rebuildIn } from '#proto/model/rebuild';
+import { holdsTasks, isHeldBack, loadKeyOf, putRebuild, rebuildIn } from '#proto/model/rebuild';
 import { runs } from '#test/support/runs';
 import { context, errorWith } from '../testing/fixture.ts';
 import { LostSwarm, restoredOffset } from '../testing/lost-swarm.ts';
@@ -169,14 +169,16 @@ test('rebuild: a dump → the swarm gets its address and its backups only after 
     await addLoad(swarm);
     await replaceAll(swarm);
     await swarm.recover();
-    assert.equal((await swarm.step('START')).loads.length, 1);
+    const [name = ''] = (await swarm.step('START')).loads.map(loadKeyOf);
+    for (const _ of [1, 2]) await swarm.step('LOAD', { name, execId: 'first' });
+    await assert.rejects(swarm.step('LOAD', { name, execId: 'second' }), /has begun this load/);
     await assert.rejects(swarm.step('FINISH'), /before volume dump is loaded/);
     await assert.rejects(
       swarm.control.runBackup(RunBackupRequest.create(), context),
       errorWith('failed_precondition', 'the rebuild of this swarm has not finished'),
     );
     assert.deepEqual(labelsNow(), {});
-    assert.deepEqual((await swarm.step('LOADED', { name: 'dump.1' })).loads, []);
+    assert.deepEqual((await swarm.step('LOADED', { name })).loads, []);
     await swarm.step('FINISH');
     assert.deepEqual([labelsNow(), isHeldBack(store.view)], [labels, false]);
   }));

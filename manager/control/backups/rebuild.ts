@@ -2,7 +2,7 @@
 import { ShoalError } from '#lib/errors';
 import { withoutEffect } from '#lib/rpc/leader-client';
 import { replaceNodes, withMachines } from '#manager/data/rebuild/machines';
-import { finish, startTasks, withLoaded } from '#manager/data/rebuild/phases';
+import { finish, startTasks, withLoadExec, withLoaded } from '#manager/data/rebuild/phases';
 import { beginRecoveries, withoutVolumes } from '#manager/data/rebuild/recover';
 import { statusOfRebuild } from '#manager/data/rebuild/status';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
@@ -20,6 +20,7 @@ import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { statusOf } from '../volumes/status.ts';
 
 const { RESTORING, STARTING } = RebuildPhase;
+const afterStart: readonly Step[] = [Step.LOAD, Step.LOADED, Step.FINISH];
 
 function requireRebuild(view: ReadTx): Rebuild {
   const rebuild = rebuildIn(view);
@@ -51,7 +52,7 @@ function advance(
   const { step, machines, name, skippedVolumes, allowsEmpty } = request;
   const [rebuild, nowMs] = [requireRebuild(tx), clock.now()];
   const isRestoring = rebuild.phase === RESTORING;
-  if (isRestoring && (step === Step.LOADED || step === Step.FINISH)) {
+  if (isRestoring && afterStart.includes(step)) {
     throw new ShoalError('failed_precondition', 'the tasks of the rebuild have not started yet');
   }
   switch (step) {
@@ -68,6 +69,8 @@ function advance(
       return isRestoring ? beginRecoveries(tx, rebuild, { nowMs, random }) : rebuild;
     case Step.START:
       return isRestoring ? start(tx, rebuild, allowsEmpty, nowMs) : rebuild;
+    case Step.LOAD:
+      return withLoadExec(rebuild, request);
     case Step.LOADED:
       return withLoaded(rebuild, name);
     case Step.FINISH:

@@ -6,6 +6,7 @@ import { placeOn } from '#manager/state/places/places';
 import { allRecords, isSlot, putRecord } from '#manager/state/places/records';
 import type { WriteTx } from '#manager/state/store/types';
 import {
+  type AdvanceRebuildRequest,
   RebuildVolumeOutcome as Outcome,
   type Rebuild,
   RebuildPhase,
@@ -14,6 +15,7 @@ import {
   VolumePlaceState,
 } from '#proto/gen/swarm';
 import { hostnameOf } from '#proto/model/node/basics';
+import { loadKeyOf } from '#proto/model/rebuild';
 import { asSet } from '#proto/model/revision/lists';
 import { timestampOfMs } from '#proto/model/time';
 import { replicaVolumesKey } from '#proto/model/volumes/replica-volumes';
@@ -85,10 +87,27 @@ export function dueLoads({ volumes }: Rebuild): RebuildVolume[] {
   });
 }
 
-export function withLoaded(rebuild: Rebuild, task: string): Rebuild {
-  const due = dueLoads(rebuild).find(({ loadTask }) => loadTask === task);
-  const volumes = rebuild.volumes.map((one) => (one === due ? { ...one, loadCommand: '' } : one));
+function withLoad(rebuild: Rebuild, key: string, change: Partial<RebuildVolume>): Rebuild {
+  const volumes = rebuild.volumes.map((one) =>
+    loadKeyOf(one) === key ? { ...one, ...change } : one,
+  );
   return { ...rebuild, volumes };
+}
+
+/** Of two commands that want to run a load, only the first may. */
+export function withLoadExec(
+  rebuild: Rebuild,
+  { name, execId, formerExecId }: Pick<AdvanceRebuildRequest, 'name' | 'execId' | 'formerExecId'>,
+): Rebuild {
+  const due = dueLoads(rebuild).find((one) => loadKeyOf(one) === name);
+  if (due === undefined || ![formerExecId, execId].includes(due.loadExecId)) {
+    throw new ShoalError('aborted', 'another "shoal cluster restore" has begun this load');
+  }
+  return withLoad(rebuild, name, { loadExecId: execId });
+}
+
+export function withLoaded(rebuild: Rebuild, key: string): Rebuild {
+  return withLoad(rebuild, key, { loadCommand: '' });
 }
 
 /** Gives the swarm its floating addresses back, unless the user has set others meanwhile. */

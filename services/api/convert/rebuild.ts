@@ -7,6 +7,7 @@ import {
   type RebuildStatus,
   type RebuildVolume,
 } from '#proto/gen/swarm';
+import { loadKeyOf } from '#proto/model/rebuild';
 import { rfc3339 } from '#proto/model/time';
 import { ifSet } from './meta.ts';
 import { backupJson, operationJson } from './storage.ts';
@@ -51,6 +52,18 @@ function volumeJson(volume: RebuildVolume) {
   };
 }
 
+function loadJson(volume: RebuildVolume) {
+  return {
+    Key: loadKeyOf(volume),
+    Volume: volume.name,
+    Stack: volume.stack,
+    Task: volume.loadTask,
+    Command: volume.loadCommand,
+    // Empty unless a command has begun it.
+    ExecID: volume.loadExecId,
+  };
+}
+
 export function rebuildJson({
   rebuild: stored,
   images,
@@ -71,12 +84,7 @@ export function rebuildJson({
     Volumes: rebuild.volumes.map(volumeJson),
     Operations: operations.map(operationJson),
     // The commands of `shoal.backup.load` that have yet to run.
-    Loads: loads.map(({ name, stack, loadTask, loadCommand }) => ({
-      Volume: name,
-      Stack: stack,
-      Task: loadTask,
-      Command: loadCommand,
-    })),
+    Loads: loads.map(loadJson),
     NextSteps: nextSteps,
   };
 }

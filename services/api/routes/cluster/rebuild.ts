@@ -15,6 +15,7 @@ const steps: ReadonlyMap<string, Step> = new Map([
   ['image', Step.IMAGE],
   ['recover', Step.RECOVER],
   ['start', Step.START],
+  ['load', Step.LOAD],
   ['loaded', Step.LOADED],
   ['finish', Step.FINISH],
 ]);
@@ -39,7 +40,15 @@ async function show({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
 
 async function advance({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
-  const body = await readFields(request, ['Step', 'Machines', 'Name', 'SkipVolumes', 'AllowEmpty']);
+  const body = await readFields(request, [
+    'Step',
+    'Machines',
+    'Name',
+    'SkipVolumes',
+    'AllowEmpty',
+    'ExecID',
+    'FormerExecID',
+  ]);
   const step = steps.get(body.text('Step'));
   if (step === undefined) throw invalidJson('Step', `want ${[...steps.keys()].join(', ')}`);
   const query = AdvanceRebuildRequest.create({
@@ -48,6 +57,8 @@ async function advance({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
     name: body.text('Name'),
     skippedVolumes: body.texts('SkipVolumes'),
     allowsEmpty: body.flag('AllowEmpty'),
+    execId: body.text('ExecID'),
+    formerExecId: body.text('FormerExecID'),
   });
   const deadline = step === Step.IMAGE ? { deadlineMs: imageDeadlineMs } : {};
   const status = await control.advanceRebuild(query, { ...callOptions(request), ...deadline });

@@ -17,9 +17,10 @@ const plan = {
 };
 
 /** `found` is the rebuild of the swarm that the node is in; null if that has none. */
-function restore(flags: string, found?: object | null) {
+function restore(flags: string, found?: object | null, more: object = {}) {
   const Swarm = { NodeID: found === undefined ? '' : 'n1', ControlAvailable: true };
   const answers = {
+    ...more,
     'GET /info': { body: { Swarm } },
     'POST /shoal/v1/cluster/restore': { body: { NodeID: '', Plan: plan, Warnings: [] } },
     'GET /shoal/v1/cluster/rebuild': found
@@ -71,4 +72,25 @@ test('rebuild: flags that make no sense → refused', async () => {
   };
   for (const [flags, message] of Object.entries(cases))
     assert.match((await restore(flags)).err, message);
+});
+
+test('rebuild: an earlier command has begun a load → its result counts, and it does not run again', async () => {
+  const load = { Key: 'old/dump', Volume: 'dump', Task: 'db.1', Command: 'load', ExecID: 'e1' };
+  const body = { ...plan, Phase: 'starting', Loads: [load] };
+  const cases = [
+    [{ body: { Running: false, ExitCode: 0 } }, 'plan loaded finish', /^Waiting for the load/],
+    [{ body: { Running: false, ExitCode: 3 } }, 'plan load', /failed with exit code 3/],
+    [{ status: 404, body: { message: 'gone' } }, 'plan load', /its result is not known/],
+  ] as const;
+  for (const [exec, steps, message] of cases) {
+    const more = {
+      'POST /shoal/v1/cluster/rebuild': { body },
+      'GET /services': { body: [] },
+      'GET /exec/e1/json': exec,
+    };
+    const { err, seen } = await restore('--replace m1=self', body, more);
+    const posts = seen.filter(({ request }) => request.startsWith('POST'));
+    assert.equal(posts.map((one) => (one.body as { Step: string }).Step).join(' '), steps);
+    assert.match(err, message);
+  }
 });

@@ -4,12 +4,9 @@
  */
 import { durationText } from '#lib/text/units';
 import { visible } from '#lib/text/visible';
-import { shellFor } from '#proto/model/backups/shell';
 import type { ServiceJson } from '#services/api-types/cluster';
-import type { Item } from '#services/api-types/derive';
 import type { RebuildJson, TargetRestoreJson } from '#services/api-types/target-restore';
-import type { ExecJson } from '#services/api-types/tasks';
-import { ApiError, path } from '#services/client/api';
+import { ApiError } from '#services/client/api';
 import { patient, writeOnce } from '#services/deploy/wait/elections';
 import { waitFor } from '#services/deploy/wait/wait';
 import { packageKind } from '#services/terminal/through-ssh';
@@ -17,10 +14,10 @@ import type { Context } from '../../context.ts';
 import { failureText } from '../../output/operations.ts';
 import { following, throwAll } from '../await-operations.ts';
 import { noteSteps } from '../cluster-from-target.ts';
-import { attachExec } from '../container/exec.ts';
 import { type Begun, begin, endRehearsal, rebuildPath } from './begin.ts';
 import type { RebuildFlags } from './flags.ts';
 import { joinMachines } from './join.ts';
+import { load } from './load.ts';
 import { dataAgeText, imageName, volumeLine } from './plan-text.ts';
 
 const nsPerSecond = 1e9;
@@ -53,15 +50,14 @@ class Run {
 
   /** Loads each dump once its task runs, and the services of its stack whose volumes are empty. */
   async loadDumps(): Promise<void> {
-    for (const load of this.#rebuild.Loads) {
+    for (const dump of this.#rebuild.Loads) {
       const names = this.#rebuild.Volumes.filter(
         ({ Name, Stack, Outcome }) =>
-          Name === load.Volume ||
-          (Stack === load.Stack && (Outcome === 'disposable' || Outcome === 'lost')),
+          Name === dump.Volume ||
+          (Stack === dump.Stack && (Outcome === 'disposable' || Outcome === 'lost')),
       ).flatMap(({ Services }) => Services);
       await this.awaitServices(({ Spec }) => names.includes(Spec.Name));
-      await this.#load(load);
-      await this.#step('loaded', { Name: load.Task });
+      await this.#load(dump.Key);
     }
   }
 
@@ -82,6 +78,17 @@ class Run {
     const body = { Step, ...fields };
     const client = patient(this.#context, {}).client();
     this.#rebuild = await writeOnce(() => client.post<RebuildJson>(rebuildPath, { body }));
+  }
+
+  /** Reads the load again, because another command may have come further during the wait. */
+  async #load(Name: string): Promise<void> {
+    this.#rebuild = await this.#context.client().get<RebuildJson>(rebuildPath);
+    const due = this.#rebuild.Loads.find(({ Key }) => Key === Name);
+    if (due === undefined) return;
+    const note = (ExecID: string, FormerExecID: string): Promise<void> =>
+      this.#step('load', { Name, ExecID, FormerExecID });
+    await load(this.#context, due, note);
+    await this.#step('loaded', { Name });
   }
 
   /** A registry or a new build may still bring an image, so a failure stops only its services. */
@@ -112,22 +119,11 @@ class Run {
     for (const volume of this.#rebuild.Volumes.filter(({ Outcome }) => Outcome === 'kept'))
       context.print(`${volumeLine(this.#rebuild, volume, context.nowMs())}\n`);
   }
-
-  async #load({ Volume, Task, Command }: Item<RebuildJson['Loads']>): Promise<void> {
-    this.#context.note(`Loading ${visible(Volume)} in ${visible(Task)}\n`);
-    const body = { Cmd: shellFor(Command), AttachStdout: true, AttachStderr: true };
-    const url = path`/shoal/v1/services/${Task}/exec`;
-    const { Id } = await this.#context.client().post<ExecJson>(url, { body });
-    const code = await attachExec(this.#context, Id, { hasTerminal: false, hasInput: false });
-    if (code === 0) return;
-    const how =
-      code === null ? 'was cut off, and may still run' : `has failed with exit code ${code}`;
-    throw new Error(`the load of volume ${visible(Volume)} ${how}`);
-  }
 }
 
-function secondsOf({ StartedAt, FinishedAt = StartedAt }: RebuildJson): string {
-  const seconds = Math.round((Date.parse(FinishedAt) - Date.parse(StartedAt)) / 1_000);
+function secondsOf({ StartedAt, FinishedAt }: RebuildJson, nowMs: number): string {
+  const endMs = FinishedAt === undefined ? nowMs : Date.parse(FinishedAt);
+  const seconds = Math.round((endMs - Date.parse(StartedAt)) / 1_000);
   return durationText(Math.max(1, seconds) * nsPerSecond);
 }
 
@@ -138,11 +134,12 @@ async function carryOut(run: Run, begun: Begun): Promise<readonly unknown[]> {
   const failures = await run.awaitServices().then(
     () => [],
     (error: unknown) => {
-      if (!(error instanceof AggregateError) || run.rebuild.Rehearsal) throw error;
+      if (!(error instanceof AggregateError)) throw error;
       return error.errors;
     },
   );
-  await run.finish();
+  // A rehearsal that has failed stays open, so that the user can repair it and repeat the command.
+  if (failures.length === 0 || !run.rebuild.Rehearsal) await run.finish();
   return failures;
 }
 
@@ -165,7 +162,7 @@ export async function rebuild(
   });
   const outcome = failures.length === 0 ? 'All services run.' : 'Not all services run.';
   context.print(
-    `${outcome} The ${what} took ${secondsOf(run.rebuild)}.\n${dataAgeText(run.rebuild)}\n`,
+    `${outcome} The ${what} took ${secondsOf(run.rebuild, context.nowMs())}.\n${dataAgeText(run.rebuild)}\n`,
   );
   const { NextSteps, Rehearsal } = run.rebuild;
   noteSteps(context, Rehearsal ? 'Keep in mind:' : 'Left for you:', NextSteps);

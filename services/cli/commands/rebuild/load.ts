@@ -1,0 +1,59 @@
+/** Runs the load command of a dump once. It goes on in its task if the client dies. */
+import { visible } from '#lib/text/visible';
+import { shellFor } from '#proto/model/backups/shell';
+import type { Item } from '#services/api-types/derive';
+import type { RebuildJson } from '#services/api-types/target-restore';
+import type { ExecJson } from '#services/api-types/tasks';
+import { hasStatus, path } from '#services/client/api';
+import type { Context } from '../../context.ts';
+import { attachExec } from '../container/exec.ts';
+
+type LoadJson = Item<RebuildJson['Loads']>;
+/** Stores the exec in place of the one that the load had. */
+type Note = (execId: string, formerId: string) => Promise<void>;
+
+const pollMs = 500;
+/** Another command notes its exec just before it starts it. */
+const startMsMax = 5_000;
+
+/** Waits for an exec of another command. Returns null if the daemon cannot tell how it has ended. */
+async function exitCodeOf(context: Context, id: string): Promise<number | null> {
+  const startMs = context.nowMs();
+  for (;;) {
+    const exec = await context
+      .client()
+      .get<{ Running: boolean; ExitCode: number | null }>(path`/exec/${id}/json`)
+      .catch((error: unknown) => (hasStatus(error, 404) ? undefined : Promise.reject(error)));
+    if (exec === undefined) return null;
+    const isOver = exec.ExitCode !== null || context.nowMs() - startMs >= startMsMax;
+    if (!exec.Running && isOver) return exec.ExitCode;
+    await context.sleep(pollMs, new AbortController().signal);
+  }
+}
+
+async function run(context: Context, { Task, Command }: LoadJson, note: Note) {
+  const body = { Cmd: shellFor(Command), AttachStdout: true, AttachStderr: true };
+  const url = path`/shoal/v1/services/${Task}/exec`;
+  const { Id } = await context.client().post<ExecJson>(url, { body });
+  await note(Id, '');
+  const code = await attachExec(context, Id, { hasTerminal: false, hasInput: false });
+  return { id: Id, code: code ?? (await exitCodeOf(context, Id)) };
+}
+
+/** Throws unless the load has succeeded. Only a command that is repeated after that runs it again. */
+export async function load(context: Context, wanted: LoadJson, note: Note): Promise<void> {
+  const [volume, task, { ExecID }] = [visible(wanted.Volume), visible(wanted.Task), wanted];
+  context.note(`${ExecID === '' ? 'Loading' : 'Waiting for the load of'} ${volume} in ${task}\n`);
+  const { id, code } =
+    ExecID === ''
+      ? await run(context, wanted, note)
+      : { id: ExecID, code: await exitCodeOf(context, ExecID) };
+  if (code === 0) return;
+  await note('', id);
+  if (code !== null)
+    throw new Error(`the load of volume ${volume} has failed with exit code ${code}`);
+  throw new Error(
+    `the load of volume ${volume} was cut off, and its result is not known. Wait until "shoal service top ${task}" ` +
+      `does not list it. Then repeat the command to load it again, or add --skip-volume ${volume} if the data is there`,
+  );
+}
