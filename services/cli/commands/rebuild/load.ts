@@ -12,6 +12,8 @@ type LoadJson = Item<RebuildJson['Loads']>;
 /** Stores the exec in place of the one that the load had. */
 type Note = (execId: string, formerId: string) => Promise<void>;
 
+/** The daemon also gives this code to a process on another node that has lost its client, and runs on. */
+const killedCode = 137;
 const pollMs = 500;
 /** Another command notes its exec just before it starts it. */
 const startMsMax = 5_000;
@@ -50,7 +52,7 @@ export async function load(context: Context, wanted: LoadJson, note: Note): Prom
       : { id: ExecID, code: await exitCodeOf(context, ExecID) };
   if (code === 0) return;
   await note('', id);
-  if (code !== null)
+  if (code !== null && code !== killedCode)
     throw new Error(`the load of volume ${volume} has failed with exit code ${code}`);
   throw new Error(
     `the load of volume ${volume} was cut off, and its result is not known. Wait until "shoal service top ${task}" ` +

@@ -80,6 +80,7 @@ test('rebuild: an earlier command has begun a load → its result counts, and it
   const cases = [
     [{ body: { Running: false, ExitCode: 0 } }, 'plan loaded finish', /^Waiting for the load/],
     [{ body: { Running: false, ExitCode: 3 } }, 'plan load', /failed with exit code 3/],
+    [{ body: { Running: false, ExitCode: 137 } }, 'plan load', /its result is not known/],
     [{ status: 404, body: { message: 'gone' } }, 'plan load', /its result is not known/],
   ] as const;
   for (const [exec, steps, message] of cases) {
