@@ -211,6 +211,61 @@ describe('restic: data', { skip }, () => {
   });
 });
 
+describe('restic: receipts', { skip }, () => {
+  after(removeBenches);
+  const lacking = async ({ restic, repository }: Bench): Promise<boolean[]> =>
+    (await restic.list(repository, signal)).map(({ lacksReceipt }) => lacksReceipt === true);
+
+  test('restic saves a part, and the storage then refuses the node → only that lacks a receipt', async () => {
+    const bench = newBench();
+    await bench.restic.upload(bench.repository, bench.upload(), signal);
+    bench.sh(`mkdir bin; cat >bin/restic <<'END'
+#!/bin/sh
+[ "$1" != forget ] || exit 1
+PATH=${environment.PATH} restic "$@" || exit
+[ "$1" != backup ] || exit 3
+END
+      chmod +x bin/restic`);
+    const node = bench.daemon({}, `${bench.directory}/bin:${environment.PATH}`);
+    const next = bench.upload({ timeMs: 2_000 });
+    await assert.rejects(node.upload(bench.repository, next, signal), /remove the partial backup/);
+    assert.deepEqual(await lacking(bench), [false, true]);
+  });
+
+  test('a backup of 0.5.0, and one that a user has tagged → both count as whole', async () => {
+    const bench = newBench();
+    const { id } = await bench.restic.upload(bench.repository, bench.upload(), signal);
+    bench.sh(`restic --no-cache tag --add mine ${id}; cd db
+      restic --no-cache backup --host shoal --tag volume=db,volume-id=v1,cluster=c1 _data`);
+    assert.deepEqual(await lacking(bench), [false, false]);
+  });
+
+  test("forget → their receipts go, and the cluster's own whose backups are gone", async () => {
+    const bench = newBench();
+    const { restic, repository } = bench;
+    const upload = async (clusterId: string): Promise<string> =>
+      (await restic.upload(repository, bench.upload({ clusterId }), signal)).id;
+    const [removed, gone, kept] = [await upload('c1'), await upload('c1'), await upload('c1')];
+    const foreign = await upload('c2');
+    bench.sh(`restic --no-cache forget ${gone} ${foreign}`);
+    await restic.forget(repository, 'c1', [removed], signal);
+    const named = bench.sh('restic --no-cache snapshots --json').match(/(?<=receipt=)\w+/g);
+    assert.deepEqual(named?.sort(), [kept, foreign].sort());
+  });
+
+  test('the data of a receipt is lost → a new index mends it', async () => {
+    const bench = newBench();
+    const { restic, repository } = bench;
+    await restic.upload(repository, bench.upload(), signal);
+    bench.sh('rm $(ls -t repository/data/*/* | head -n 1)');
+    const kind = async () =>
+      (await restic.findDamage(repository, { index: 0, count: 1 }, signal))?.kind;
+    assert.equal(await kind(), 'missing');
+    await restic.rebuildIndex(repository, 'c1', signal);
+    assert.deepEqual([await kind(), await lacking(bench)], [undefined, [false]]);
+  });
+});
+
 describe('restic: damage', { skip }, () => {
   after(removeBenches);
   const [none, all] = [0, 1].map((index) => ({ index, count: 1 })) as [Part, Part];

@@ -16,11 +16,11 @@ import { sha256Hex } from '../sha256.ts';
 import { connect, type Environment, NamelessFiles } from './connection.ts';
 import { checkRepository } from './credentials.ts';
 import { downloadState, downloadVolume } from './download.ts';
-import { hasForgotten } from './failure.ts';
 import { lockGraceMs, underHostname, withoutOtherProcesses } from './locks.ts';
 import { addNodeKey, currentKeyOf, nodePasswordOf } from './node-key.ts';
 import { missingRestic, problem } from './problems.ts';
 import { newFormatSince, type Program, repairSince, resticFinder, versionMin } from './program.ts';
+import { backupsIn, forgetBackups, mendReceipts } from './receipts.ts';
 import { Session } from './session.ts';
 import { Turns } from './turns.ts';
 import type {
@@ -35,7 +35,7 @@ import type {
   Upload,
 } from './types.ts';
 import { uploadState, uploadVolume } from './upload.ts';
-import { findDamage, idsPerRunMax, incompleteOf } from './verify.ts';
+import { findDamage, incompleteOf } from './verify.ts';
 
 const defaults = {
   /** How long the storage may be silent. */
@@ -164,9 +164,7 @@ export class Restic implements Repositories {
   }
 
   list(repository: Repository, signal: AbortSignal): Promise<Snapshot[]> {
-    return this.#open(repository, signal, async (session) =>
-      (await session.snapshots()).map(({ snapshot }) => snapshot),
-    );
+    return this.#open(repository, signal, async (session) => backupsIn(await session.listing()));
   }
 
   upload(
@@ -212,13 +210,9 @@ export class Restic implements Repositories {
     ids: readonly string[],
     signal: AbortSignal,
   ): Promise<void> {
-    return this.#inTurn(repository, true, signal, async (session) => {
-      for (let at = 0; at < ids.length; at += idsPerRunMax) {
-        const args = ['forget', ...ids.slice(at, at + idsPerRunMax)];
-        const exit = await session.runLocking(clusterId, args);
-        if (!hasForgotten(exit)) throw session.failureOf(exit);
-      }
-    });
+    return this.#inTurn(repository, true, signal, (session) =>
+      forgetBackups(session, clusterId, ids),
+    );
   }
 
   prune(repository: Repository, clusterId: string, signal: AbortSignal): Promise<void> {
@@ -246,6 +240,7 @@ export class Restic implements Repositories {
         ? ['repair', 'index']
         : ['rebuild-index'];
       session.outputOf(await session.runLocking(clusterId, command, { onLine: () => undefined }));
+      await mendReceipts(session, clusterId);
     });
   }
 

@@ -10,11 +10,17 @@ import { detailCharsMax, failureOf, isMissingRepository, isVainRetry } from './f
 import { type Marks, marksOf, pastLocks, underHostname, withoutOtherProcesses } from './locks.ts';
 import { noRepository, otherRepository, problem } from './problems.ts';
 import type { Program } from './program.ts';
-import { type StoredSnapshot, snapshotHost, storedSnapshotOf } from './tags.ts';
+import {
+  type Listing,
+  receiptOf,
+  type StoredSnapshot,
+  snapshotHost,
+  storedSnapshotOf,
+} from './tags.ts';
 import type { Repository } from './types.ts';
 
-/** The list of about 100,000 snapshots. */
-const answerBytesMax = 64 * 1024 * 1024;
+/** The list of about 100,000 backups with their receipts. */
+const answerBytesMax = 128 * 1024 * 1024;
 
 export interface SessionOptions {
   readonly repository: Repository;
@@ -159,13 +165,19 @@ export class Session {
     return id;
   }
 
-  /** Returns Shoal's snapshots with all of the tags, oldest first. */
-  async snapshots(tags: readonly string[] = []): Promise<StoredSnapshot[]> {
+  /** Returns Shoal's backups with all of the tags, oldest first. */
+  async snapshots(tags: readonly string[] = []): Promise<readonly StoredSnapshot[]> {
+    return (await this.listing(tags)).snapshots;
+  }
+
+  async listing(tags: readonly string[] = []): Promise<Listing> {
     const filter = ['--host', snapshotHost, ...(tags.length > 0 ? ['--tag', tags.join(',')] : [])];
     const args = ['snapshots', '--json', '--no-lock', ...filter];
     const list = this.jsonOf(await this.run(args, { isUrgent: true }));
-    return (Array.isArray(list) ? list : [])
+    const entries: unknown[] = Array.isArray(list) ? list : [];
+    const snapshots = entries
       .flatMap((entry) => storedSnapshotOf(entry) ?? [])
       .sort((a, b) => a.snapshot.timeMs - b.snapshot.timeMs);
+    return { snapshots, receipts: entries.flatMap((entry) => receiptOf(entry) ?? []) };
   }
 }

@@ -5,6 +5,8 @@ import type { Snapshot } from './types.ts';
 export const snapshotHost = 'shoal';
 /** The only file in a snapshot of the cluster's state. */
 export const stateFileName = 'cluster.backup';
+/** The only file in a receipt. */
+export const receiptFileName = 'receipt.txt';
 
 /** In place of a volume's id, for blobs of images. Versions before 0.6.0 ignore such snapshots. */
 export const imagesSeries = 'images';
@@ -13,12 +15,27 @@ const stateTag = 'state';
 /** The volume had files with holes. */
 const holesTag = 'holes';
 const manualTag = 'manual';
+/** The snapshot counts as whole only with a receipt. Nodes before 0.6.0 write neither. */
+const needsReceiptTag = 'needs-receipt';
 /** A filter cannot ask for a missing tag, so the empty lineage has a name. */
 const firstLineage = 'first';
 
 export interface StoredSnapshot {
   readonly snapshot: Snapshot;
   readonly hasHoles: boolean;
+  /** The id that its receipt must name, if it needs one. */
+  readonly receiptFor?: string;
+}
+
+/** Says that a snapshot has all files of its volume. Versions before 0.6.0 ignore receipts. */
+export interface Receipt extends Pick<Snapshot, 'id' | 'clusterId' | 'lineage' | 'timeMs'> {
+  readonly backupId: string;
+}
+
+export interface Listing {
+  /** Oldest first. */
+  readonly snapshots: readonly StoredSnapshot[];
+  readonly receipts: readonly Receipt[];
 }
 
 /** restic splits tags at commas and trims them. */
@@ -34,11 +51,26 @@ export function seriesTags({
   volumeId,
 }: Pick<Snapshot, 'clusterId' | 'lineage' | 'volumeId'>): string[] {
   const ofData = volumeId === imagesSeries ? imagesSeries : tag('volume-id', volumeId);
-  return [
-    volumeId === '' ? stateTag : ofData,
-    tag('cluster', clusterId),
-    tag('lineage', lineage || firstLineage),
-  ];
+  return [volumeId === '' ? stateTag : ofData, ...authorTags({ clusterId, lineage })];
+}
+
+function authorTags({ clusterId, lineage }: Pick<Snapshot, 'clusterId' | 'lineage'>): string[] {
+  return [tag('cluster', clusterId), tag('lineage', lineage || firstLineage)];
+}
+
+/** The state is a single file, and only a state that is saved after their upload names images. */
+export function needsReceipt({ volumeId }: Pick<Snapshot, 'volumeId'>): boolean {
+  return volumeId !== '' && volumeId !== imagesSeries;
+}
+
+export function receiptTags(receipt: Omit<Receipt, 'id'>): string[] {
+  return [tag('receipt', receipt.backupId), ...authorTags(receipt)];
+}
+
+/** The beginning of the command that makes a snapshot. */
+export function backupArgs(timeMs: number, tags: readonly string[]): string[] {
+  const time = new Date(timeMs).toISOString().replace('T', ' ').replace('Z', '');
+  return ['backup', '--json', '--host', snapshotHost, '--time', time, '--tag', tags.join(',')];
 }
 
 export function tagsOf(snapshot: Omit<Snapshot, 'id'>, hasHoles: boolean): string[] {
@@ -51,6 +83,7 @@ export function tagsOf(snapshot: Omit<Snapshot, 'id'>, hasHoles: boolean): strin
     tag('bytes', String(sizeBytes)),
     ...(hasHoles ? [holesTag] : []),
     ...(snapshot.isManual === true ? [manualTag] : []),
+    ...(needsReceipt(snapshot) ? [needsReceiptTag] : []),
   ];
 }
 
@@ -64,25 +97,43 @@ function valueIn(tags: readonly string[], name: string): string {
 }
 
 /** Reads an entry of `restic snapshots --json`. Returns undefined unless Shoal has made it. */
-export function storedSnapshotOf(entry: unknown): StoredSnapshot | undefined {
-  const { id, time, hostname, tags: list } = (entry ?? {}) as Record<string, unknown>;
+function entryOf(entry: unknown) {
+  const { id, original, time, hostname, tags: list } = (entry ?? {}) as Record<string, unknown>;
   const timeMs = Date.parse(String(time));
   if (typeof id !== 'string' || !/^[0-9a-f]{64}$/.test(id) || Number.isNaN(timeMs))
     return undefined;
   if (hostname !== snapshotHost || !Array.isArray(list)) return undefined;
   const tags = list.map(String);
-  const clusterId = valueIn(tags, 'cluster');
+  const [clusterId, lineage] = [valueIn(tags, 'cluster'), valueIn(tags, 'lineage')];
+  if (clusterId === '') return undefined;
+  const head = { id, timeMs, clusterId, lineage: lineage === firstLineage ? '' : lineage };
+  // `restic copy` and `restic tag` give a snapshot a new id, and keep its first one.
+  return { head, tags, firstId: typeof original === 'string' ? original : id };
+}
+
+export function receiptOf(entry: unknown): Receipt | undefined {
+  const { head, tags = [] } = entryOf(entry) ?? {};
+  const backupId = valueIn(tags, 'receipt');
+  return head === undefined || backupId === '' ? undefined : { ...head, backupId };
+}
+
+/** Returns undefined unless the entry is a backup of a volume, of images or of the state. */
+export function storedSnapshotOf(entry: unknown): StoredSnapshot | undefined {
+  const read = entryOf(entry);
+  if (read === undefined) return undefined;
+  const { head, tags, firstId } = read;
   const volumeId = tags.includes(imagesSeries) ? imagesSeries : valueIn(tags, 'volume-id');
-  if (clusterId === '' || tags.includes(stateTag) === (volumeId !== '')) return undefined;
-  const [lineage, bytes] = [valueIn(tags, 'lineage'), valueIn(tags, 'bytes')];
+  if (tags.includes(stateTag) === (volumeId !== '')) return undefined;
+  const bytes = valueIn(tags, 'bytes');
   const snapshot: Snapshot = {
-    ...{ id, timeMs, clusterId, volumeId },
+    ...head,
+    volumeId,
     volumeName: valueIn(tags, 'volume'),
     hostname: valueIn(tags, 'node'),
     operationId: valueIn(tags, 'operation'),
-    lineage: lineage === firstLineage ? '' : lineage,
     sizeBytes: /^\d{1,15}$/.test(bytes) ? Number(bytes) : 0,
     ...(tags.includes(manualTag) && { isManual: true }),
   };
-  return { snapshot, hasHoles: tags.includes(holesTag) };
+  const hasHoles = tags.includes(holesTag);
+  return { snapshot, hasHoles, ...(tags.includes(needsReceiptTag) && { receiptFor: firstId }) };
 }

@@ -46,6 +46,8 @@ export interface Snapshot extends SnapshotLabels {
   readonly sizeBytes: number;
   /** Of the `Repository` that made it. */
   readonly lineage: string;
+  /** Only from `list`: its node has not confirmed that it has all files. See receipts.ts. */
+  readonly lacksReceipt?: boolean;
 }
 
 export interface Upload extends SnapshotLabels {
@@ -131,7 +133,7 @@ export interface Repositories {
     clusterId: string,
     signal: AbortSignal,
   ): Promise<Required<Repository>>;
-  /** Returns the snapshots that Shoal has made, in any cluster, oldest first. It takes no lock. */
+  /** Returns the backups that Shoal has made, in any cluster, oldest first. It takes no lock. */
   list(repository: Repository, signal: AbortSignal): Promise<Snapshot[]>;
   /**
    * Returns the existing snapshot if this process has completed the same upload before. Rejects
@@ -151,6 +153,7 @@ export interface Repositories {
   ): Promise<void>;
   uploadState(repository: Repository, state: StateUpload, signal: AbortSignal): Promise<Snapshot>;
   downloadState(repository: Repository, snapshotId: string, signal: AbortSignal): Promise<Buffer>;
+  /** Also removes their receipts. */
   forget(
     repository: Repository,
     clusterId: string,
@@ -167,7 +170,10 @@ export interface Repositories {
     snapshotIds: readonly string[],
     signal: AbortSignal,
   ): Promise<string[]>;
-  /** Makes the index say what the storage has, so that uploads store lost data again. */
+  /**
+   * Makes the index say what the storage has, so that uploads store lost data again. Writes damaged
+   * receipts again.
+   */
   rebuildIndex(repository: Repository, clusterId: string, signal: AbortSignal): Promise<void>;
 }
 

@@ -10,8 +10,9 @@ import { visible } from '../text/visible.ts';
 import { hasForgotten, messageIn, type UnreadFile, unreadFileIn } from './failure.ts';
 import { hasHoles } from './holes.ts';
 import { problem, shortId } from './problems.ts';
+import { writeReceipt } from './receipts.ts';
 import type { RunOptions, Session } from './session.ts';
-import { seriesTags, snapshotHost, stateFileName, tagsOf } from './tags.ts';
+import { backupArgs, needsReceipt, seriesTags, stateFileName, tagsOf } from './tags.ts';
 import type { OnProgress, Snapshot, StateUpload, Upload } from './types.ts';
 import { requireIndexedFiles } from './verify.ts';
 
@@ -19,12 +20,6 @@ import { requireIndexedFiles } from './verify.ts';
 const exitIncomplete = 3;
 
 type Wanted = Omit<Snapshot, 'id'>;
-
-function backupArgs(wanted: Wanted, withHoles: boolean): string[] {
-  const time = new Date(wanted.timeMs).toISOString().replace('T', ' ').replace('Z', '');
-  const tags = tagsOf(wanted, withHoles).join(',');
-  return ['backup', '--json', '--host', snapshotHost, '--time', time, '--tag', tags];
-}
 
 /** Runs `restic backup`. `savedId` may be short, and is empty if no snapshot was made. */
 async function backUp(
@@ -112,7 +107,7 @@ export async function uploadVolume(
   // A parent that lacks data would make restic report its files as unreadable.
   const parent = series.findLast((one) => one.timeMs > (session.repository.doubtedUntilMs || -1));
   const args = [
-    ...backupArgs(wanted, await hasHoles(directory, session.signal)),
+    ...backupArgs(timeMs, tagsOf(wanted, await hasHoles(directory, session.signal))),
     '--one-file-system',
     ...(parent === undefined ? ['--force'] : ['--parent', parent.id]),
     // With a relative path, the snapshot has none of the directories above.
@@ -138,7 +133,10 @@ export async function uploadVolume(
   if (unread !== undefined) return refuseIncomplete(session, wanted, unread, series);
   if (exit.code !== exitIncomplete) session.outputOf(exit);
   onProgress?.(wanted.sizeBytes, wanted.sizeBytes);
-  return saved(session, wanted, savedId);
+  const snapshot = await saved(session, wanted, savedId);
+  const receipt = { clusterId, lineage, timeMs, backupId: snapshot.id };
+  if (needsReceipt(snapshot)) await writeReceipt(session, clusterId, receipt);
+  return snapshot;
 }
 
 export async function uploadState(session: Session, state: StateUpload): Promise<Snapshot> {
@@ -148,7 +146,12 @@ export async function uploadState(session: Session, state: StateUpload): Promise
     lineage: session.repository.lineage ?? '',
     sizeBytes: content.length,
   };
-  const args = [...backupArgs(wanted, false), '--stdin', '--stdin-filename', stateFileName];
+  const args = [
+    ...backupArgs(timeMs, tagsOf(wanted, false)),
+    '--stdin',
+    '--stdin-filename',
+    stateFileName,
+  ];
   // The input is a file: a pipe would end early if the daemon died, and restic would save a part.
   const { exit, savedId } = await backUp(session, wanted, args, { input: content });
   session.outputOf(exit);

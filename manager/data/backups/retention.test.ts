@@ -53,6 +53,17 @@ test('retention: any backups by hand or unfinished → no scheduled one is displ
   );
 });
 
+test('retention: backups without a receipt → they displace none, and stay as whole ones would', () => {
+  const members = membersOf(Array.from({ length: 6 }, () => [240, 'scheduled'])).map((one, at) => ({
+    ...one,
+    lacksReceipt: at >= 2 && at <= 4,
+  }));
+  assert.deepEqual(
+    kept(members, { daily: 2 }).map(({ id }) => id),
+    ['1', '4', '5'],
+  );
+});
+
 test('retention: the volume has become empty → the last backup with data stays', () => {
   const sizes = [5, 7, 0, 0, 0];
   const members = membersOf(sizes.map(() => [24, 'scheduled'])).map((one, at) => ({

@@ -86,6 +86,24 @@ export interface Member extends Snapshot {
   readonly isUnfinished: boolean;
 }
 
+/** `isHeld` tells whether a backup by hand is still young. */
+function keptOf(
+  keep: Keep,
+  oldestFirst: readonly Snapshot[],
+  isHeld: (snapshot: Snapshot) => boolean,
+): Snapshot[] {
+  const manual = oldestFirst.filter((one) => one.isManual === true && isHeld(one));
+  const scheduled = oldestFirst.filter(({ isManual }) => isManual !== true);
+  // Who sets nothing but `last` has asked for a number of backups, and not for a time.
+  const isCount = Object.keys(keep).join() === 'last';
+  return [
+    ...keptBy(keep, oldestFirst),
+    ...keptBy(keep, scheduled),
+    ...oldestFirst.filter(({ sizeBytes }) => sizeBytes > 0).slice(-1),
+    ...(isCount ? keptBy(keep, manual) : manual),
+  ];
+}
+
 /**
  * The backups of a series that go. A backup by hand never displaces a scheduled one, and an
  * unfinished one displaces none. Both are held for a time, counted from the newest backup. Those
@@ -99,17 +117,13 @@ export function surplusOf(
   const newest = oldestFirst.find(({ id }) => id === newestId);
   if (newest === undefined) return undefined;
   const earlier = oldestFirst.filter(({ timeMs }) => timeMs < newest.timeMs);
-  const whole = [...earlier.filter(({ isUnfinished }) => !isUnfinished), newest];
+  const finished = earlier.filter(({ isUnfinished }) => !isUnfinished);
+  const confirmed = finished.filter(({ lacksReceipt }) => lacksReceipt !== true);
   const isHeld = ({ timeMs }: Snapshot): boolean => newest.timeMs - timeMs < heldMs;
-  const manual = whole.filter((one) => one.isManual === true && isHeld(one));
-  const scheduled = whole.filter(({ isManual }) => isManual !== true);
-  // Who sets nothing but `last` has asked for a number of backups, and not for a time.
-  const isCount = Object.keys(keep).join() === 'last';
   const kept = new Set([
-    ...keptBy(keep, whole),
-    ...keptBy(keep, scheduled),
-    ...whole.filter(({ sizeBytes }) => sizeBytes > 0).slice(-1),
-    ...(isCount ? keptBy(keep, manual) : manual),
+    ...keptOf(keep, [...confirmed, newest], isHeld),
+    // A backup without a receipt displaces none. But it may be whole: a user can remove receipts.
+    ...keptOf(keep, [...finished, newest], isHeld),
     ...earlier.filter((one) => one.isUnfinished && isHeld(one)),
   ]);
   return earlier.filter((one) => !kept.has(one));

@@ -27,7 +27,7 @@ import { TargetChecks } from './checks.ts';
 import { ImageSaver } from './images/saver.ts';
 import type { ImageAccess } from './images/types.ts';
 import { repairTarget } from './repair.ts';
-import { isUnfinished } from './restore/doubts.ts';
+import { hasFailed } from './restore/doubts.ts';
 import { type KeptSeries, pruneDueMs, seriesToThin, surplusOf } from './retention.ts';
 import { Retries } from './retries.ts';
 import { never } from './schedule.ts';
@@ -333,7 +333,7 @@ export class TargetUpkeep extends ReconcileLoop {
           // Nodes of version 0.3.0 do not tag it.
           isManual:
             one.isManual ?? volumeOperations.get(store.view, one.operationId)?.isManual ?? false,
-          isUnfinished: isUnfinished(store.view, one),
+          isUnfinished: hasFailed(store.view, one),
         }));
       const surplus = surplusOf(members, series);
       if (surplus === undefined)

@@ -24,14 +24,15 @@ export interface Doubted {
   readonly reason: string;
 }
 
-const unfinished = 'its upload has failed, so it may lack files';
+const failed = 'its upload has failed, so it may lack files';
+const unconfirmed = 'its node has not confirmed the upload, so it may lack files';
 const damaged = 'it is damaged';
 
 /**
  * restic keeps a snapshot that lacks files if the node dies, or cannot delete it. The store forgets
  * operations soon, so the record of the volume remembers those whose upload has failed.
  */
-export function isUnfinished(view: ReadTx, { id, operationId, volumeId }: Snapshot): boolean {
+export function hasFailed(view: ReadTx, { id, operationId, volumeId }: Snapshot): boolean {
   const operation = volumeOperations.get(view, operationId);
   if (operation === undefined) {
     return trackedVolumes.get(view, volumeId)?.failedUploadIds.includes(operationId) === true;
@@ -39,10 +40,21 @@ export function isUnfinished(view: ReadTx, { id, operationId, volumeId }: Snapsh
   return !isOpen(operation) && !operation.volumes.some(({ backup }) => backup?.id === id);
 }
 
+/** The receipt in the target also tells a swarm whose state is older than the upload. */
+function gapIn(view: ReadTx, snapshot: Snapshot): string | undefined {
+  if (hasFailed(view, snapshot)) return failed;
+  const isLast = trackedVolumes.get(view, snapshot.volumeId)?.lastBackup?.id === snapshot.id;
+  return snapshot.lacksReceipt === true && !isLast ? unconfirmed : undefined;
+}
+
+export function isUnfinished(view: ReadTx, snapshot: Snapshot): boolean {
+  return gapIn(view, snapshot) !== undefined;
+}
+
 /** Why the backup may not restore in full. Completes "because …". */
 export function flawOf(view: ReadTx, backup: Found): string | undefined {
   if (isDamagedBackup(view, backup.target, backup.id)) return damaged;
-  return isUnfinished(view, backup) ? unfinished : undefined;
+  return gapIn(view, backup);
 }
 
 /** The lineages that have led to this swarm, and then its own. Empty for another swarm's backup. */
@@ -78,7 +90,7 @@ export function doubtsAbout(view: ReadTx, oldestFirst: readonly Found[], nowMs: 
     if (trackedVolumes.get(view, backup.volumeId)?.lastBackup?.id === backup.id) return undefined;
     if (others.has(backup)) return 'another copy of this swarm has made it';
     if (backup.timeMs > nowMs + aheadMsMax) return 'it is dated in the future';
-    return isUnfinished(view, backup) ? unfinished : undefined;
+    return gapIn(view, backup);
   };
   return oldestFirst.flatMap((backup) => {
     const reason = reasonOf(backup);

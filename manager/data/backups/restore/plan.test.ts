@@ -261,6 +261,27 @@ withTarget(
   },
 );
 
+withTarget(
+  'recovery: only the target knows of a failed upload → the backup before',
+  async (site) => {
+    await site.deploy('db', { db: daily });
+    await site.backUp('db');
+    const volumeId = site.status('db').volume?.id ?? '';
+    const { id } = await site.upload('far', { volumeId, operationId: 'after the last state' });
+    site.dropReceipt(id);
+    await site.setState('w1', 'DOWN');
+    assert.match(await plan(site, { isRecovery }), /^w1>w2 db=1 The newer backup .* not confirmed/);
+    assert.match(await plan(site, { isRecovery, backupId: id }), /^w1>w2 db=2 Be careful /);
+  },
+);
+
+withTarget('restore: a user has removed a receipt → the managers know better', async (site) => {
+  await site.deploy('db', { db: daily });
+  await site.backUp('db');
+  site.dropReceipt(site.snapshots('db')[0]?.id ?? '');
+  assert.equal(await plan(site), 'w1>w1 db=1');
+});
+
 withTarget('restore: a worker has added a snapshot → a note', async (site) => {
   await site.deploy('db', { db: daily });
   await site.backUp('db');

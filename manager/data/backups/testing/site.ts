@@ -239,6 +239,17 @@ export class BackupSite {
     );
   }
 
+  /** As if its node had not got as far as the receipt. */
+  dropReceipt(id: string): void {
+    for (const repository of this.storage.repositories.values()) {
+      repository.snapshots = repository.snapshots.map((one) =>
+        one.snapshot.id === id
+          ? { ...one, snapshot: { ...one.snapshot, lacksReceipt: true } }
+          : one,
+      );
+    }
+  }
+
   async run(volumeName: string, more: Partial<RunBackupRequest> = {}): Promise<VolumeOperation[]> {
     const request = RunBackupRequest.create({ volumeName, ...more });
     const { operations } = await this.control.runBackup(request, context);
