@@ -1143,7 +1143,7 @@ export interface TrackedVolume {
   readonly abandonedGeneration: number;
   /** The newest operations whose upload has failed. A snapshot that one has left may lack files. */
   readonly failedUploadIds: readonly string[];
-  /** The other nodes that reported the volume when the owner finished its last backup. They are not the owner's machine under a new id, and their data is older than that backup. */
+  /** The other nodes that reported the volume before the owner answered a call or finished a backup. They are not the owner's machine under a new id, and their data is older than the owner's. */
   readonly twinNodeIds: readonly string[];
 }
 export declare const TrackedVolume: MessageType<TrackedVolume>;

@@ -86,7 +86,7 @@ export function requireOwnCopy(view: ReadTx, node: Node, name: string): void {
     const { hostname, nodeId } = stored;
     const command = removalCommand(nodeId, view.node.get(nodeId)?.role === NodeRole.MANAGER);
     const advice = isTwin(view, node.id, stored)
-      ? `it is older than the last backup, and "shoal volume use ${name} --node ${node.id} --from ${nodeId}" chooses it all the same`
+      ? `it is the older copy of a clone, and "shoal volume use ${name} --node ${node.id} --from ${nodeId}" chooses it all the same`
       : `if that node, ${nodeId}, has joined again or is gone for good, run "${command}"`;
     throw refuse(`is a copy of the one that node ${hostname} owns: ${advice}`);
   }

@@ -123,6 +123,69 @@ test('report: the original of a clone is removed → the replica waits until the
   assert.deepEqual([cluster.record().nodeId, cluster.runningOn()], ['c', ['c']]);
 });
 
+/** Node c reports the volume of node a. Without a backup, the volume has no id. */
+async function copyDisk(cluster: StorageCluster, hasBackup: boolean): Promise<void> {
+  if (hasBackup) {
+    await backUp(cluster);
+    plant(cluster, 'c', 'db', 1);
+    return;
+  }
+  cluster.data.host('c').volumes.set('db', 777);
+  await cluster.data.store.update((tx) => {
+    const node = must(tx.node.get('c'), 'the node exists');
+    const description = NodeDescription.create({ ...node.description, hostname: 'a' });
+    tx.update('node', { ...node, description });
+  });
+}
+
+async function loseAndRemove(cluster: StorageCluster, id: string): Promise<void> {
+  await cluster.data.connect(id, false);
+  await cluster.data.store.update((tx) => leaveNode(tx, must(tx.node.get(id), 'the node exists')));
+  await cluster.data.removeNode(id);
+  await cluster.run(4);
+}
+
+for (const hasBackup of [true, false]) {
+  const volume = hasBackup ? 'a volume with an earlier backup' : 'a volume without backups';
+
+  test(`report: a clone has ${volume}, and the original is lost → the replica waits for the user`, async (t) => {
+    const cluster = await started(t);
+    await copyDisk(cluster, hasBackup);
+    await cluster.run(2);
+    await cluster.changeLeader();
+    await loseAndRemove(cluster, 'a');
+    assert.deepEqual(cluster.runningOn(), []);
+    const request = { name: 'db', node: 'c', fromNode: '' };
+    const clone = must(cluster.view.node.get('c'), 'the node exists');
+    await cluster.data.store.update((tx) => useVolume(tx, request, clone));
+    await cluster.run(4);
+    assert.deepEqual(cluster.runningOn(), ['c']);
+    assert.equal((await cluster.finish(cluster.backUp('c'))).error, '');
+  });
+
+  test(`report: a machine with ${volume} joins again while it still counts as ready → the replica follows`, async (t) => {
+    const cluster = await started(t);
+    await copyDisk(cluster, hasBackup);
+    cluster.data.host('a').isConnected = false;
+    await cluster.run(4);
+    await loseAndRemove(cluster, 'a');
+    assert.deepEqual(cluster.runningOn(), ['c']);
+  });
+}
+
+test('report: the user chooses a clone while its original runs → the clone owns the volume later', async (t) => {
+  const cluster = await started(t);
+  await copyDisk(cluster, true);
+  await cluster.run(2);
+  const clone = must(cluster.view.node.get('c'), 'the node exists');
+  await cluster.data.store.update((tx) =>
+    useVolume(tx, { name: 'db', node: 'c', fromNode: 'a' }, clone),
+  );
+  await cluster.run(8);
+  await loseAndRemove(cluster, 'a');
+  assert.deepEqual([cluster.record().nodeId, cluster.runningOn()], ['c', ['c']]);
+});
+
 test('report: the user chooses the clone for another volume → the recovery still takes the backup', async (t) => {
   const { cluster } = await withClone(t);
   await cluster.data.connect('a', true);

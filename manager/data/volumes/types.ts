@@ -24,11 +24,11 @@ export type VolumeAgent = Pick<
 export interface VolumeDeps extends LeaderLoopDeps {
   /** Of this leader. */
   readonly term: number;
+  readonly random: Random;
   agentOf(nodeId: string): VolumeAgent;
 }
 
 export interface OperationDeps extends VolumeDeps {
-  readonly random: Random;
   /** See `copyPass`. */
   copy(
     pass: PassRequest,

@@ -1,8 +1,10 @@
 /** A host starts with a copy of a worker's identity, tasks and volumes, as a cloned machine does. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 import { bareLab as lab, leaveAll } from '../support/bare-lab.ts';
 import { mustRun } from '../support/command.ts';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import { awaitNode, deadlineMs, idOf, info, joinSwarm } from './swarm.ts';
 
@@ -39,4 +41,32 @@ export function clones(): void {
       [[task?.ID, 'running', 'running']],
     );
   });
+
+  test(
+    "a clone joins with the original's volume, and the original goes → the replica waits",
+    long,
+    async () => {
+      const id = await idOf(lab, 'w1');
+      await lab.mustDocker('w2', 'swarm', 'leave');
+      await lab.lab('stop', 'w2');
+      await mustRun('cp', ['-a', lab.path('w1', 'data', 'volumes'), lab.path('w2', 'data')]);
+      await lab.lab('start', 'w2');
+      await waitFor('w2 answers', deadlineMs, () => info(lab, 'w2'));
+      await joinSwarm(lab, 'w2', 'worker', 'm1');
+      await waitFor('the leader knows the clone', deadlineMs, async () =>
+        readFileSync(lab.path('m1', 'shoald.log'), 'utf8').includes('volumes of a clone'),
+      );
+      await lab.mustDocker('w1', 'swarm', 'leave');
+      await awaitNode(lab, 'm1', id, 'w1 is down', ({ Status }) => Status.State === 'down');
+      await lab.mustShoal('m1', 'node rm --force', id);
+      await waitFor('the task waits', deadlineMs, async () =>
+        (await lab.tasks('m1', 'db')).some(({ Status }) =>
+          /was removed from/.test(Status.Err ?? ''),
+        ),
+      );
+      await lab.mustShoal('m1', `volume use rows --node ${await idOf(lab, 'w2')} --from`, id);
+      const [task] = await lab.awaitRunning('m1', 'db', 1, deadlineMs);
+      assert.equal(task?.NodeID, await idOf(lab, 'w2'));
+    },
+  );
 }

@@ -1,14 +1,17 @@
 /**
  * The leader's loop for what is left after operations: it has outdated copies set aside and expired
- * ones removed, lifts forgotten fences, and corrects the records. It does not poll.
+ * ones removed, lifts forgotten fences, notes the copies of clones, and corrects the records. It does
+ * not poll.
  */
 import { backoffMs } from '#lib/backoff';
 import { isShoalError } from '#lib/errors';
+import { newId } from '#lib/ids';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { printable } from '#lib/text/printable';
 import { changesPerTransactionMax, wakeOn } from '#manager/state/loop/leader-loop';
 import type { Change, ReadTx } from '#manager/state/store/types';
 import type { Node } from '#proto/gen/swarm';
+import { deepEqual } from '#proto/model/equal';
 import { volumeOperations } from '#proto/model/volumes/operations';
 import { movedCopyKeptMs, trackedVolumes } from '#proto/model/volumes/tracked';
 import * as limits from '../limits.ts';
@@ -22,6 +25,7 @@ import {
   planCorrections,
   planSurplus,
 } from './records.ts';
+import { noteTwin } from './twins.ts';
 
 const never = Number.POSITIVE_INFINITY;
 /** The delays of this many attempts add up to about a minute. */
@@ -39,13 +43,23 @@ function hasVolumeWork({ description }: Node): boolean {
   return hasOperations || volumes.some(({ trackedId }) => trackedId !== '');
 }
 
+/** A clone may also have volumes of which there is no record. */
+function mayShowTwin({ kind, object, previous }: Change & { table: 'node' }): boolean {
+  const volumes = object.description?.volumes ?? [];
+  if (volumes.length === 0) return false;
+  if (kind === 'remove' || object.status?.state !== previous?.status?.state) return true;
+  return !deepEqual(volumes, previous?.description?.volumes);
+}
+
 function matters(change: Change, view: ReadTx): boolean {
   if (change.table === 'resource') {
     return [trackedVolumes.kind, volumeOperations.kind].includes(change.object.kind);
   }
   if (change.table !== 'node') return false;
   return (
-    hasVolumeWork(change.object) || view.resource.where('kind', trackedVolumes.kind).length > 0
+    hasVolumeWork(change.object) ||
+    mayShowTwin(change) ||
+    view.resource.where('kind', trackedVolumes.kind).length > 0
   );
 }
 
@@ -123,12 +137,19 @@ export class VolumeChores extends ReconcileLoop {
   }
 
   async #do(chore: Chore, signal: AbortSignal): Promise<void> {
-    const { store, clock, term } = this.#deps;
+    const { store, clock, log, random, term } = this.#deps;
     const agent = this.#deps.agentOf(chore.nodeId);
     const options = { signal, deadlineMs: limits.callMsMax };
     if (chore.kind === 'release') {
       const { operationId, keepsCopies } = chore;
       await agent.releaseVolumes({ operationId, term, volumes: [], keepsCopies }, options);
+    } else if (chore.kind === 'note-twin') {
+      // Without volumes this call changes nothing, and every node that has operations answers it.
+      const work = { operationId: newId(random), term, volumes: [], keepsCopies: false };
+      await agent.adoptVolumes({ work, newIds: [], isExclusive: false }, options);
+      await store.update((tx) => noteTwin(tx, chore, { nowMs: clock.now(), random }));
+      const fields = { node: chore.twinId, owner: chore.nodeId, volumes: chore.names.join() };
+      log.warn('the volumes of a clone are old copies, and no replica continues with them', fields);
     } else if (chore.kind === 'set-aside') {
       const { volume, isMoved } = chore;
       const { asideName } = await agent.setAsideVolume({ term, volume, isMoved }, options);

@@ -19,6 +19,7 @@ import {
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { needsMovedCopy } from '../guard.ts';
 import { isReady } from '../nodes.ts';
+import { type NoteTwin, planTwins } from './twins.ts';
 
 export interface SetAside {
   readonly kind: 'set-aside';
@@ -41,9 +42,10 @@ export interface Release {
   readonly keepsCopies: boolean;
 }
 
-export type Chore = SetAside | RemoveCopy | Release;
+export type Chore = SetAside | RemoveCopy | Release | NoteTwin;
 
 export function choreKey(chore: Chore): string {
+  if (chore.kind === 'note-twin') return `${chore.kind}/${chore.nodeId}/${chore.twinId}`;
   const subject =
     chore.kind === 'release' ? chore.operationId : `${chore.volume.id}/${chore.volume.generation}`;
   return `${chore.kind}/${chore.nodeId}/${subject}`;
@@ -113,7 +115,7 @@ export function planChores(view: ReadTx): Chore[] {
   );
   const isAble = (node: Node | undefined): node is Node =>
     isReady(node) && supports(node, 'volumeOperations');
-  const chores: Chore[] = [];
+  const chores: Chore[] = planTwins(view);
   for (const node of view.node.all().filter(isAble)) {
     const outdated = outdatedCopies(view, node, pending);
     chores.push(...outdated.filter(({ volume }) => !undecided.has(volume.id)));
