@@ -834,6 +834,8 @@ export interface BackupTarget {
   readonly checkCount: number;
   /** The images that `last_state_backup` names, and that neither a registry nor this target has. */
   readonly unsavedImages: readonly UnsavedImage[];
+  /** When the state was saved from which this cluster was last restored. */
+  readonly restoredStateTime: Timestamp | undefined;
 }
 export declare const BackupTarget: MessageType<BackupTarget>;
 export declare function createBackupTarget(init?: Partial<BackupTarget>): BackupTarget;

@@ -111,6 +111,7 @@ export class SwarmEntry {
       clock.now(),
       random,
       networks,
+      Date.parse(head.createdAt),
     );
     const addresses = this.#newState({ ...request, dataPathAddr: '' });
     const managers = [{ nodeId, addr: addresses.advertiseAddr }];

@@ -71,11 +71,12 @@ describe('state of a restored cluster', () => {
       Resource.create({ kind, payload }),
     );
     const state = stateOf({ clusters: [cluster], resources });
-    const { chunks } = restoredState(state, 'node-1', nowMs, random);
+    const { chunks } = restoredState(state, 'node-1', nowMs, random, [], 5_000);
     const restored = StoreSnapshot.decode(Buffer.concat(chunks)).resources;
+    const restoredStateTime = { seconds: 5, nanos: 0 };
     assert.deepEqual(
       restored.map((resource) => backupTargets.of(resource)),
-      [{ ...target, lineage: 'node-1', formerLineages: ['earlier'] }, target],
+      [{ ...target, lineage: 'node-1', formerLineages: ['earlier'], restoredStateTime }, target],
     );
   });
 

@@ -61,11 +61,13 @@ function identityIn(cluster: Cluster, nodeId: string, nowMs: number, random: Ran
 const formerLineagesMax = 100;
 
 /** With a lineage of its own, the cluster never removes the backups or locks of its original. */
-function withLineage(resource: Resource, lineage: string): Resource {
+function withLineage(resource: Resource, lineage: string, savedMs: number): Resource {
   if (resource.kind !== backupTargets.kind) return resource;
   const target = backupTargets.of(resource);
   const formerLineages = [...target.formerLineages, target.lineage].slice(-formerLineagesMax);
-  const { payload } = backupTargets.resourceOf('', { ...target, lineage, formerLineages });
+  const restoredStateTime = savedMs > 0 ? timestampOfMs(savedMs) : undefined;
+  const restored = { ...target, lineage, formerLineages, restoredStateTime };
+  const { payload } = backupTargets.resourceOf('', restored);
   return { ...resource, payload };
 }
 
@@ -113,6 +115,7 @@ export function restoredState(
   nowMs: number,
   random: Random,
   joinNetworks: readonly string[] = [],
+  savedMs = 0,
 ): Restored {
   const snapshot = StoreSnapshot.decode(state);
   const cluster = clusterOf(snapshot);
@@ -138,7 +141,7 @@ export function restoredState(
   const nodes = [...nodesClearOf(snapshot, joinNetworks), node];
   const resources = snapshot.resources
     .filter((resource) => !isOpenBackup(resource) && !isEarlierRebuild(resource))
-    .map((resource) => withPause(withoutHolder(withLineage(resource, nodeId))));
+    .map((resource) => withPause(withoutHolder(withLineage(resource, nodeId, savedMs))));
   return { cluster, material, chunks: [StoreSnapshot.encode({ ...snapshot, nodes, resources })] };
 }
 

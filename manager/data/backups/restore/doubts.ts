@@ -12,7 +12,7 @@ import { backupTargets } from '#proto/model/backups/targets';
 import { msOfTimestamp } from '#proto/model/time';
 import { isOpen, volumeOperations } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
-import { clusterIdOf } from '../snapshots.ts';
+import { clusterIdOf, timeText } from '../snapshots.ts';
 
 export interface Found extends Snapshot {
   readonly target: string;
@@ -98,6 +98,16 @@ export function doubtsAbout(view: ReadTx, oldestFirst: readonly Found[], nowMs: 
   });
 }
 
+/** The swarm that made the backup may have changed its services or secrets after it saved the state. */
+function newerThanState(view: ReadTx, { target, volumeName, timeMs }: Found): string | undefined {
+  const stateTime = backupTargets.get(view, target)?.restoredStateTime;
+  if (stateTime === undefined || timeMs <= msOfTimestamp(stateTime)) return undefined;
+  return (
+    `The backup of ${volumeName} is newer than the state of ${timeText(msOfTimestamp(stateTime))}, ` +
+    'from which this swarm was restored. If a secret or a service changed in between, repeat that change.'
+  );
+}
+
 /** What the user should know before this backup is restored. */
 export function cautionAbout(view: ReadTx, backup: Found): string | undefined {
   const { id, clusterId, lineage, volumeId, volumeName, timeMs } = backup;
@@ -109,9 +119,10 @@ export function cautionAbout(view: ReadTx, backup: Found): string | undefined {
   if (flaw !== undefined) return `Be careful with ${subject}: ${flaw}.`;
   const ancestry = ancestryOf(view, backup);
   if (!ancestry.includes(lineage)) return `Another copy of this swarm may have made ${subject}.`;
+  // A restored state has no record of its ancestor's last backups.
+  if (lineage !== ancestry.at(-1)) return newerThanState(view, backup);
   const last = trackedVolumes.get(view, volumeId)?.lastBackup;
-  // The state from which a swarm was restored is older than its ancestor's last backups.
-  if (last === undefined || last.id === id || lineage !== ancestry.at(-1)) return undefined;
+  if (last === undefined || last.id === id) return undefined;
   if (timeMs <= msOfTimestamp(last.time)) return undefined;
   return `The managers have no record of ${subject}; the last that they know is ${shortId(last.id)}.`;
 }

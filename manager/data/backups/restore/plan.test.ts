@@ -223,6 +223,24 @@ withTarget('recovery: a rehearsal has added backups → they do not count', asyn
   assert.match(await plan(site, { isRecovery }), passedOver);
 });
 
+withTarget('recovery: a backup is newer than the restored state → a note', async (site) => {
+  await site.deploy('db', { db: { keep: 'all' } });
+  await site.backUp('db');
+  const restoredStateTime = timestampOfMs(site.clock.now());
+  await site.pass(minuteMs);
+  await site.backUp('db');
+  const restored = { ...site.target(), lineage: 'real', formerLineages: [''], restoredStateTime };
+  await site.store.update((tx) => putTarget(tx, restored));
+  const note = 'The backup of db is newer than the state of \\S+Z, from which .* a secret';
+  assert.match(await plan(site), new RegExp(`^w1>w1 db=2 ${note}`));
+  assert.equal(await plan(site, { at: restoredStateTime }), 'w1>w1 db=1');
+  await site.setState('w1', 'DOWN');
+  assert.match(await plan(site, { isRecovery }), new RegExp(`^w1>w2 db=2 ${note}`));
+  await site.setState('w1', 'READY');
+  await site.backUp('db');
+  assert.equal(await plan(site), 'w1>w1 db=3');
+});
+
 withTarget('recovery: another swarm was restored once → its newest backup', async (site) => {
   for (const lineage of ['', 'second']) {
     await site.upload('far', { clusterId: 'x', lineage });
