@@ -1,6 +1,7 @@
 /** This version's daemons start on the data of each released version. See testdata/README.md. */
 import assert from 'node:assert/strict';
-import { cpSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { assertKept } from '../../upgrade/assert-kept.ts';
 import { mustRun } from '../support/command.ts';
@@ -239,6 +240,41 @@ function lastTests(): void {
   });
 }
 
+/** The archive's target is all that is left. It lacks images, so a user loads the image again. */
+function disasterTests(version: Version): void {
+  before(async () => {
+    await lab.onAllHosts('power-off');
+    for (const name of archived) rmSync(lab.path(name), { recursive: true, force: true });
+    await mustRun('tar', ['-xzf', archiveOf(version), '-C', lab.path('.'), 'backups', 'user']);
+    for (const host of lab.hosts) mkdirSync(lab.path(host, 'data'));
+    saved = JSON.parse(readFileSync(lab.path('user', 'saved.json'), 'utf8'), lasting);
+    lab.useDaemon(root, saved.timeMs);
+    await lab.onAllHosts('power-on');
+    for (const host of lab.hosts) await waitFor(host, deadlineMs, () => lab.get(host, '/info'));
+  });
+
+  test('the steps of that release → bring back a service with the data of its volume', async () => {
+    const password = lab.path('user', 'passphrase');
+    await lab.mustShoal(
+      'm1',
+      'cluster restore --from-target /run/backups --password-file',
+      password,
+    );
+    const token = (await lab.mustShoal('m1', 'swarm join-token -q worker')).trim();
+    await lab.mustShoal('w1', `swarm join --token ${token} ${lab.address('m1')}:2377`);
+    const image = join(lab.directory, 'files.tar');
+    await mustRun(join(import.meta.dirname, 'image.sh'), [image]);
+    for (const host of lab.hosts) await lab.mustDocker(host, 'load', '-qi', image);
+    // With the archive's heartbeat of 20 s, that takes longer than `volume recover` waits.
+    await waitFor('the former nodes are down', 2 * deadlineMs, async () => {
+      return (await lab.nodes('m1')).filter(({ Status }) => Status.State === 'down').length === 2;
+    });
+    await lab.mustShoal('m1', 'volume recover --all --yes');
+    assert.equal(await lab.read('moved', '/data/note'), 'in the backup');
+    assert.equal(await lab.read('front', '/run/secrets/token'), 'a secret');
+  });
+}
+
 const skip = process.arch !== 'x64' && 'the saved image is for x86-64';
 
 describe('released data', { skip }, () => {
@@ -257,5 +293,8 @@ describe('released data', { skip }, () => {
       }
       lastTests();
     });
+
+    if (!isAtLeast(version, '0.5.0')) continue;
+    describe(`only the backup target of ${version}`, long, () => disasterTests(version));
   }
 });
