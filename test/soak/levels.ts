@@ -13,6 +13,8 @@ interface Resource {
   readonly isSummed?: boolean;
   /** The use rises for a while after the daemon starts, so a restarted one is compared with its peer. */
   readonly warmsUp?: boolean;
+  /** How much more than its peer a restarted daemon uses. */
+  readonly ofRestart?: number;
   /** How much more a daemon uses once it has led the swarm. */
   readonly ofLeader?: number;
   /** How much more than a new host an emptied host may use. Without it, this is not judged. */
@@ -21,7 +23,10 @@ interface Resource {
 
 /** The names are those of `measure.sh`. Each slack is less than a leak of one for each task. */
 const resources: Readonly<Record<string, Resource>> = {
-  'shoald-memory': { unit: 'MiB', slack: 10, warmsUp: true, ofLeader: 25 },
+  // After a collection. Events that a manager has read from a snapshot share no strings.
+  'shoald-heap': { unit: 'MiB', slack: 5, warmsUp: true, ofRestart: 8, ofLeader: 10 },
+  // This finds leaks outside the heap. The buffers of the Raft log alone swing by 27 MiB.
+  'shoald-memory': { unit: 'MiB', slack: 30, warmsUp: true, ofLeader: 25 },
   'containerd-memory': { unit: 'MiB', slack: 10 },
   'haproxy-memory': { unit: 'MiB', slack: 10 },
   'keepalived-memory': { unit: 'MiB', slack: 2 },
@@ -44,8 +49,8 @@ const resources: Readonly<Record<string, Resource>> = {
   'block-routes': { unit: '', slack: 0, leftoverMax: 0 },
   cgroups: { unit: '', slack: 20, isSummed: true, leftoverMax: 0 },
   'run-disk': { unit: 'KiB', slack: 400, isSummed: true, leftoverMax: 100 },
-  // The log reaches back two snapshots, of which one is made for each 16 MiB.
-  'raft-disk': { unit: 'KiB', slack: 0, ceiling: 40 * 1024 },
+  // Two full snapshots, the 32 MiB of log since the older one, and a segment of 64 MiB before that.
+  'raft-disk': { unit: 'KiB', slack: 0, ceiling: 140 * 1024 },
   'logs-disk': { unit: 'KiB', slack: 4_000, isSummed: true },
   'state-disk': { unit: 'KiB', slack: 2_000 },
   'data-disk': { unit: 'KiB', slack: 0, leftoverMax: 20_000 },
@@ -94,11 +99,12 @@ function useOf(samples: readonly Sample[], name: string, hosts: readonly string[
  */
 function expectedUse(thirds: Thirds, name: string, host: string, peer?: string): number {
   const [first, second, last] = thirds;
-  const { warmsUp, ofLeader = 0 } = resources[name] ?? {};
+  const { warmsUp, ofRestart = 0, ofLeader = 0 } = resources[name] ?? {};
   const leads = (sample: Sample): boolean => sample[host]?.leads === 1;
   const ofRole = [...second, ...last].some(leads) ? ofLeader : 0;
   if (warmsUp && peer !== undefined) {
-    return useOf(last, name, [peer]) + (useOf(last, 'leads', [peer]) === 0 ? ofRole : 0);
+    const ofPeer = useOf(last, name, [peer]) + ofRestart;
+    return ofPeer + (useOf(last, 'leads', [peer]) === 0 ? ofRole : 0);
   }
   const asLeader = [...first, ...second].filter(leads).slice(-second.length);
   if (ofRole > 0 && asLeader.length === second.length) return useOf(asLeader, name, [host]);
@@ -107,7 +113,7 @@ function expectedUse(thirds: Thirds, name: string, host: string, peer?: string):
 
 /**
  * Returns the median of each third of the run. The last must not exceed the expected use by more
- * than the slack. The first is not judged, because caches and histories fill then.
+ * than the slack. The first is not judged, because caches and small histories fill then.
  *
  * `peers` maps each host whose daemon is restarted to a host of the same role whose daemon is not.
  */

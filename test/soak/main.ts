@@ -1,7 +1,8 @@
 /**
  * `npm run soak [-- --minutes N] [--seed N] [--keep]`: the examples serve clients while deployments,
- * releases, backups, drains and faults follow each other at random. Then it judges what the hosts
- * use. `--keep` leaves the lab of a failed run up until Ctrl-C. Needs root.
+ * releases, backups, drains and faults follow each other at random. It first fills the managers'
+ * bounded stores, and at the end judges what the hosts use. `--keep` leaves the lab of a failed run
+ * up until Ctrl-C. Needs root.
  */
 import assert from 'node:assert/strict';
 import { appendFileSync, mkdirSync, rmSync } from 'node:fs';
@@ -16,6 +17,7 @@ import { environmentOf, errorLines, logFolder } from '../e2e/support/daemon-logs
 import { waitFor } from '../e2e/support/wait.ts';
 import { renderTable } from '../measure/table.ts';
 import { Examples, images } from './examples.ts';
+import { fillStores } from './fill.ts';
 import { type Level, leftoversOf, levelsOf, type Sample } from './levels.ts';
 import { peersOfRestarted, type Step, shuffled, steps, taskHosts } from './steps.ts';
 
@@ -48,6 +50,7 @@ mkdirSync(logs, { recursive: true });
 Object.assign(process.env, environmentOf(logs));
 
 const lab = new AppsLab(2, 3);
+lab.environment.NODE_OPTIONS = `--import=${new URL('testdata/heap-probe.mjs', import.meta.url)}`;
 const examples = new Examples(lab);
 const findings: string[] = [];
 
@@ -149,6 +152,7 @@ async function emptyHosts(empty: Sample): Promise<Sample> {
 async function soak(): Promise<void> {
   await lab.start();
   const empty = await measureNewHosts();
+  say(`filled the bounded stores: ${await fillStores(lab)}`);
   await lab.loadApps(...images);
   await examples.deploy();
   await examples.startClients();

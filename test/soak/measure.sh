@@ -29,6 +29,12 @@ disk() { printf '%s %s\n' "$1" "$(du -skcx "${@:2}" 2>/dev/null | tail -n 1 | cu
 
 shoald=$(pgrep --oldest --full "^\S*node .* --data-root $data") || exit
 use shoald "$shoald"
+# testdata/heap-probe.mjs answers.
+heap=/run/shoald-heap
+rm -f "$heap"
+kill -USR2 "$shoald"
+timeout 60 sh -c "until [ -e $heap ]; do sleep 0.05; done" || exit
+echo "shoald-heap $(($(<"$heap") / 1024))"
 # shellcheck disable=SC2046 # one argument for each process
 use containerd $(pgrep --exact --ns "$shoald" --nslist pid containerd)
 # shellcheck disable=SC2046
