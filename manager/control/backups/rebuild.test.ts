@@ -133,7 +133,7 @@ test('rebuild: machines that do not fit the plan → refused', () =>
   withSwarm({}, async (swarm) => {
     await swarm.lose();
     await assert.rejects(swarm.step('PLAN', { machines: { d: 'x' } }), /its nodes are a, b, c/);
-    await assert.rejects(swarm.replace({ a: 'b' }), /b cannot replace a node: .* another swarm/);
+    await assert.rejects(swarm.replace({ a: 'b' }), /b cannot replace node a: .* another swarm/);
     await replaceAll(swarm);
     await assert.rejects(
       swarm.step('PLAN', { machines: { a: 'y' } }),
@@ -202,6 +202,51 @@ test("rebuild: the database's machine has survived → its data stays, and no du
       [loads, swarm.data.starts.find(({ name }) => name === 'sql')?.volume],
       [[], volume],
     );
+  }));
+
+test('rebuild: a former node returns under its own id → it stays, with its data', () =>
+  withSwarm({ sql: {} }, async (swarm) => {
+    const { task, volume } = must(swarm.data.starts[0], 'it has run');
+    await swarm.backUp('sql');
+    await swarm.lose();
+    await swarm.join('x');
+    await swarm.data.connect(task.nodeId, true);
+    await swarm.replace({ [task.nodeId]: task.nodeId });
+    assert.deepEqual((await swarm.step('RECOVER')).operations, []);
+    await swarm.step('START');
+    assert.equal(swarm.data.store.view.node.all().length, 2);
+    assert.deepEqual(
+      swarm.data.starts.map((start) => start.volume),
+      [volume],
+    );
+  }));
+
+test('rebuild: a new machine is lost with its restored volume → no task starts', () =>
+  withSwarm({ log: { mode: 'global' } }, async (swarm) => {
+    await swarm.backUp('log');
+    await swarm.lose();
+    await replaceAll(swarm);
+    await swarm.recover();
+    await swarm.step('RECOVER');
+    await swarm.data.removeNode('y');
+    for (const step of ['PLAN', 'RECOVER', 'START'] as const)
+      await assert.rejects(
+        swarm.step(step),
+        /a new machine is down or removed, and it has volume log/,
+      );
+  }));
+
+test('rebuild: the load of a dump is skipped → the next steps say how to load it', () =>
+  withSwarm(withDump, async (swarm) => {
+    await swarm.backUp('dump');
+    await swarm.lose();
+    await addLoad(swarm);
+    await replaceAll(swarm);
+    await swarm.recover();
+    await swarm.step('START');
+    await swarm.step('PLAN', { skippedVolumes: ['dump'] });
+    const { nextSteps } = await swarm.step('FINISH');
+    assert.match(nextSteps[0] ?? '', /NOT LOADED.*: shoal service exec dump.1 -- sh -c '?load'?$/);
   }));
 
 test('rehearsal: → its tasks are isolated, its volumes get other ids, and it stays held back', () =>

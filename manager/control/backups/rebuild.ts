@@ -3,7 +3,7 @@ import { ShoalError } from '#lib/errors';
 import { withoutEffect } from '#lib/rpc/leader-client';
 import { replaceNodes, withMachines } from '#manager/data/rebuild/machines';
 import { finish, startTasks, withLoadExec, withLoaded } from '#manager/data/rebuild/phases';
-import { beginRecoveries, withoutVolumes } from '#manager/data/rebuild/recover';
+import { beginRecoveries, withOutcomes, withoutVolumes } from '#manager/data/rebuild/recover';
 import { statusOfRebuild } from '#manager/data/rebuild/status';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import {
@@ -13,7 +13,9 @@ import {
   type RebuildStatus,
   AdvanceRebuildRequestStep as Step,
 } from '#proto/gen/swarm';
+import { isLost } from '#proto/model/node/basics';
 import { putRebuild, rebuildIn } from '#proto/model/rebuild';
+import { ownMachine } from '#proto/model/rebuild-machines';
 import { openOperations } from '#proto/model/volumes/operations';
 import { dropNode } from '../node/removal.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
@@ -30,17 +32,18 @@ function requireRebuild(view: ReadTx): Rebuild {
 
 function start(tx: WriteTx, rebuild: Rebuild, allowsEmpty: boolean, nowMs: number): Rebuild {
   const started = startTasks(tx, rebuild, allowsEmpty);
-  for (const node of rebuild.nodes.flatMap(({ id }) => tx.node.get(id) ?? []))
+  for (const node of rebuild.nodes.flatMap(({ id }) => tx.node.get(id) ?? []).filter(isLost))
     dropNode(tx, node, nowMs);
   return started;
 }
 
-/** The user may remove a new machine that has failed, and name another. */
-function withoutRemoved(view: ReadTx, rebuild: Rebuild): Rebuild {
-  const nodes = rebuild.nodes.map((node) =>
-    view.node.get(node.successorId) ? node : { ...node, successorId: '' },
-  );
-  return { ...rebuild, nodes };
+/** Forgets the machines that have not joined or were removed, so that the user can name others. */
+function replanned(view: ReadTx, rebuild: Rebuild, machines: Record<string, string>): Rebuild {
+  const nodes = rebuild.nodes.map((node) => {
+    if (view.node.get(node.successorId) !== undefined) return node;
+    return { ...node, successorId: '', machine: node.machine === ownMachine ? ownMachine : '' };
+  });
+  return withMachines(withOutcomes(view, { ...rebuild, nodes }), machines);
 }
 
 /** A step whose phase is over changes nothing, so that a repeated command can make all steps again. */
@@ -58,7 +61,7 @@ function advance(
   switch (step) {
     case Step.PLAN:
       return withoutVolumes(
-        isRestoring ? withMachines(withoutRemoved(tx, rebuild), machines) : rebuild,
+        isRestoring ? replanned(tx, rebuild, machines) : rebuild,
         skippedVolumes,
       );
     case Step.REPLACE:

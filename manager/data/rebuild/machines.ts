@@ -67,7 +67,7 @@ export function withMachines(
     const { id, hostname, successorId, machine: before } = findFormer(rebuild.nodes, name);
     const other = wanted.get(id) ?? (successorId === '' ? machine : before);
     if (other !== machine) {
-      const message = `${other} replaces node ${hostname} already, so ${printable(machine, 200)} cannot: to start over, run "shoal swarm leave --force" on the new machines`;
+      const message = `${other} replaces node ${hostname} already, so ${printable(machine, 200)} cannot: if that machine has failed, remove it with "shoal node rm --force"`;
       throw new ShoalError('invalid_argument', message);
     }
     wanted.set(id, machine);
@@ -100,15 +100,20 @@ export function withOwnMachine(rebuild: Rebuild, ownHostname: string): Rebuild {
   return withSurplus({ ...rebuild, nodes });
 }
 
-function requireSuccessor(tx: WriteTx, { nodes }: Rebuild, machine: string, id: string): Node {
+/** A node that has survived, and has found this manager, may be its own successor. */
+function requireSuccessor(tx: WriteTx, rebuild: Rebuild, former: FormerNode, id: string): Node {
   const node = tx.node.get(id);
-  const refuse = (why: string): ShoalError =>
-    new ShoalError(
-      'failed_precondition',
-      `${printable(machine, 200)} cannot replace a node: ${why}`,
-    );
-  if (node === undefined || nodes.some((former) => former.id === id)) {
-    throw refuse('it is a member of another swarm; choose a machine that is in none');
+  const refuse = (why: string): ShoalError => {
+    const what = `${printable(former.machine, 200)} cannot replace node ${former.hostname}`;
+    return new ShoalError('failed_precondition', `${what}: ${why}`);
+  };
+  const isFormer = rebuild.nodes.some((one) => one.id === id);
+  if (node === undefined || (isFormer && !isReady(node))) {
+    const advice =
+      isFormer && !rebuild.isRehearsal
+        ? 'if it has survived the loss, run "shoal swarm leave --force" there, which keeps its volumes'
+        : 'choose a machine that is in none';
+    throw refuse(`it is a member of another swarm; ${advice}`);
   }
   if (!isReady(node)) throw refuse('it is not ready');
   if (!supports(node, 'rebuilds')) throw refuse(`it needs Shoal ${releaseOf('rebuilds')} or newer`);
@@ -208,7 +213,7 @@ export function replaceNodes(
   const pairs = rebuild.nodes.flatMap((former): Pair[] => {
     const id = joined.get(former.machine);
     if (id === undefined || former.successorId !== '') return [];
-    return [[former, requireSuccessor(tx, rebuild, former.machine, id)]];
+    return [[former, requireSuccessor(tx, rebuild, former, id)]];
   });
   const nodes = rebuild.nodes.map((former) => {
     const [, node] = pairs.find(([{ id }]) => id === former.id) ?? [];

@@ -14,7 +14,7 @@ import {
   type VolumePlace,
   VolumePlaceState,
 } from '#proto/gen/swarm';
-import { hostnameOf } from '#proto/model/node/basics';
+import { hostnameOf, isLost } from '#proto/model/node/basics';
 import { loadKeyOf } from '#proto/model/rebuild';
 import { asSet } from '#proto/model/revision/lists';
 import { timestampOfMs } from '#proto/model/time';
@@ -52,6 +52,7 @@ function settlePlaces(tx: WriteTx, { volumes }: Rebuild): void {
 function settleFolders(tx: WriteTx, { nodes }: Rebuild): void {
   for (const record of replicaFolders.all(tx)) {
     const former = nodes.find(({ id }) => id === record.places[0]?.nodeId);
+    if (!isLost(tx.node.get(former?.id ?? ''))) continue;
     const to = tx.node.get(former?.successorId ?? '');
     const moved = to && {
       ...record,
@@ -61,7 +62,7 @@ function settleFolders(tx: WriteTx, { nodes }: Rebuild): void {
   }
 }
 
-/** The caller removes the former nodes. Throws `failed_precondition` if a replica would lack data. */
+/** The caller removes the former nodes that have not returned. Throws `failed_precondition` if a replica would lack data. */
 export function startTasks(tx: WriteTx, stored: Rebuild, allowsEmpty: boolean): Rebuild {
   const rebuild = withOutcomes(tx, stored);
   const having = (wanted: Outcome): RebuildVolume[] =>

@@ -95,6 +95,9 @@ function withoutBackup(services: readonly Service[], reason: string): Partial<Re
   return { ...usedBy(services), outcome, reason };
 }
 
+/** Whatever its service allows: a database may be disposable only because this volume has its dump. */
+const missingBackup = { outcome: Outcome.LOST, reason: 'it should have a backup, but has none' };
+
 function planVolumes(facts: Facts): DataPlan {
   const { view, inventory } = facts;
   const claims = groupBy(inventory, placeKey);
@@ -118,7 +121,9 @@ function planVolumes(facts: Facts): DataPlan {
         ? { backup, ...loadOf(configured.get(key)) }
         : obstacle && hasBackups(facts, nodeId, name)
           ? { outcome: Outcome.LEFT, reason: obstacle }
-          : withoutBackup(services, 'it has no backup');
+          : configured.has(key)
+            ? missingBackup
+            : withoutBackup(services, 'it has no backup');
       const fields = { name, nodeId, group, isTied, commonName, ...usedBy(services) };
       planned.set(key, RebuildVolume.create({ ...fields, ...fate }));
     }

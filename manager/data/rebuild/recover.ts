@@ -1,6 +1,8 @@
 /** Begins the recoveries of a rebuild, and notes which volumes are back. */
 import { groupBy } from '#lib/collections';
 import { isShoalError, ShoalError } from '#lib/errors';
+import { shortId } from '#lib/restic/problems';
+import { quote } from '#lib/text/shell-quote';
 import { lacksRestic } from '#manager/data/backups/restore/plan';
 import { beginRestore } from '#manager/data/volumes/begin';
 import type { Moment } from '#manager/data/volumes/identity';
@@ -41,7 +43,10 @@ function heirOf(view: ReadTx, claim: ServiceVolume | undefined): Node | undefine
   return place && new Heirs(view).of(place);
 }
 
-/** Notes the volumes that have come back since the last step, also by a command of the user. */
+/**
+ * Notes the volumes that have come back since the last step, also by a command of the user. Throws
+ * `failed_precondition` if a machine that has got some is gone.
+ */
 export function withOutcomes(view: ReadTx, rebuild: Rebuild): Rebuild {
   const inventory = serviceVolumes(view);
   const volumes = rebuild.volumes.map((volume): RebuildVolume => {
@@ -49,15 +54,37 @@ export function withOutcomes(view: ReadTx, rebuild: Rebuild): Rebuild {
     if (outcome === Outcome.RESTORED || outcome === Outcome.KEPT) return volume;
     if (operationOn(view, nodeId, toName || name) !== undefined) return volume;
     const claim = claimOf(inventory, volume);
-    const isBack = claim === undefined || trackedOn(view, toNodeId, toName) !== undefined;
+    const hasArrived = trackedOn(view, toNodeId, toName) !== undefined;
     const hadBackup = outcome === Outcome.DUE || outcome === Outcome.LEFT;
-    if (isBack)
-      return hadBackup ? { ...volume, outcome: Outcome.RESTORED, isSurplus: false } : volume;
-    const heir = heirOf(view, claim);
-    if (heir === undefined) return volume;
-    return { ...volume, outcome: Outcome.KEPT, isSurplus: false, toNodeId: heir.id, toName: name };
+    if (hadBackup && (hasArrived || claim === undefined))
+      return { ...volume, outcome: Outcome.RESTORED, isSurplus: false };
+    // A node that has survived finds the new manager by itself if that has the former address.
+    const former = view.node.get(nodeId);
+    const keeper = isLost(former) ? heirOf(view, claim) : former;
+    if (keeper === undefined || hasArrived) return volume;
+    return {
+      ...volume,
+      outcome: Outcome.KEPT,
+      isSurplus: false,
+      toNodeId: keeper.id,
+      toName: name,
+    };
   });
+  refuseLostHolders(view, volumes);
   return { ...rebuild, volumes };
+}
+
+/** No task has run yet, so starting over loses nothing but time. */
+function refuseLostHolders(view: ReadTx, volumes: readonly RebuildVolume[]): void {
+  const isHeld = ({ outcome, toNodeId, toName }: RebuildVolume): boolean =>
+    outcome === Outcome.KEPT || trackedOn(view, toNodeId, toName) !== undefined;
+  const away = volumes.filter((one) => isHeld(one) && isLost(view.node.get(one.toNodeId)));
+  if (away.length === 0) return;
+  const what = volumesText([...new Set(away.map(({ toName }) => toName))]);
+  throw refusal(
+    `a new machine is down or removed, and it has ${what}: bring it back, or start over after ` +
+      '"shoal swarm leave --force" and the removal of the restored volumes on the other machines',
+  );
 }
 
 /** A task would take such a volume for its data. It may be what a rehearsal has left there. */
@@ -158,6 +185,22 @@ export function beginRecoveries(tx: WriteTx, stored: Rebuild, moment: Moment): R
 
 const staysBehind: readonly Outcome[] = [Outcome.RESTORED, Outcome.KEPT, Outcome.LEFT];
 
+export function loadCommandText({
+  loadTask,
+  loadCommand,
+}: Pick<RebuildVolume, 'loadTask' | 'loadCommand'>): string {
+  return `shoal service exec ${loadTask} -- sh -c ${quote(loadCommand)}`;
+}
+
+function unloadedNote(volume: RebuildVolume): string {
+  const { name, backup } = volume;
+  return (
+    `The dump in volume ${name} was NOT LOADED, so its database may be empty. The next backup ` +
+    `overwrites it, and "shoal backup restore ${name} --id ${shortId(backup?.id ?? '')}" brings it ` +
+    `back. To load it, run: ${loadCommandText(volume)}`
+  );
+}
+
 /** Leaves the backups of these volumes in the target, with those of the same tasks, and loads none. */
 export function withoutVolumes(rebuild: Rebuild, names: readonly string[]): Rebuild {
   const unknown = names.find((name) => !rebuild.volumes.some((one) => one.name === name));
@@ -171,5 +214,9 @@ export function withoutVolumes(rebuild: Rebuild, names: readonly string[]): Rebu
     if (volume.outcome !== Outcome.DUE) return skipped;
     return { ...skipped, outcome: Outcome.LEFT, reason: 'you have skipped it' };
   });
-  return { ...rebuild, volumes };
+  const unloaded = rebuild.volumes.filter(
+    ({ loadCommand, outcome }, at) =>
+      outcome === Outcome.RESTORED && loadCommand !== volumes[at]?.loadCommand,
+  );
+  return { ...rebuild, volumes, notes: [...rebuild.notes, ...unloaded.map(unloadedNote)] };
 }

@@ -1,4 +1,5 @@
 /** Describes a rebuild, and derives from the state what only a person can do after a restore. Pure. */
+import { configuredVolumes, serviceName } from '#manager/data/backups/configured';
 import { neededImages } from '#manager/data/backups/images/plan';
 import { omissionsOf } from '#manager/data/backups/omissions';
 import type { ReadTx } from '#manager/state/store/types';
@@ -19,6 +20,7 @@ import { settings } from '#proto/model/settings/table';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { dueLoads } from './phases.ts';
 import { addressLabelsOf } from './prepare.ts';
+import { loadCommandText } from './recover.ts';
 
 /** How many names a sentence lists. */
 const namesMax = 8;
@@ -79,11 +81,16 @@ export function stepsAfterRestore(view: ReadTx): string[] {
     const text = listOf(labels.map((label) => label.join('=')));
     return text === '' ? [] : `Give the successor of ${hostnameOf(node)} its labels: ${text}.`;
   });
+  const dumps = configuredVolumes(view).flatMap(({ name, service, policy }) => {
+    const load = { loadTask: serviceName(service), loadCommand: policy?.load ?? '' };
+    return load.loadCommand && `Load the dump in volume ${name}: ${loadCommandText(load)}`;
+  });
   const hasBackups = trackedVolumes.all(view).some(({ lastBackup }) => lastBackup !== undefined);
   return [
     ...(nodes.length > 1 ? ['Let the other machines join: shoal swarm join-token worker'] : []),
     ...labelled,
     ...(hasBackups ? ['Bring the volumes back: shoal volume recover --all'] : []),
+    ...dumps.filter((text) => text !== ''),
     'Remove the lost nodes: shoal node ls, shoal node rm NODE',
     ...(nodes.length > 1 ? ['Spread the replicas: shoal service rebalance SERVICE'] : []),
     ...personalSteps(view, addressLabelsOf(view.cluster.all()[0])),

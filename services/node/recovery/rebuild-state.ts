@@ -15,6 +15,7 @@ import { emptyState, readers } from '#manager/state/store/state';
 import type { ReadTx } from '#manager/state/store/types';
 import { Meta, Rebuild, type RebuildStatus, StoreSnapshot, Version } from '#proto/gen/swarm';
 import { accessTo, backupTargets, targetName } from '#proto/model/backups/targets';
+import { levelFor, levelOfVersion } from '#proto/model/levels/table';
 import { rebuildKey, rebuilds } from '#proto/model/rebuild';
 import { timestampOfMs } from '#proto/model/time';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
@@ -52,6 +53,11 @@ function dataUntilMs({ snapshot, listed }: FetchedState, request: TargetRestoreR
   const next = listed.find(isNext);
   // Backups are compared by whole seconds.
   return next && Math.max(timeMs, next.timeMs - 1_000);
+}
+
+/** The time of a state after which changes may have gone unsaved; 0 if its leader saved each first. */
+function doubtedMsOf({ head }: FetchedState): number {
+  return levelOfVersion(head.shoal) < levelFor('rebuilds') ? Date.parse(head.createdAt) : 0;
 }
 
 interface Listed {
@@ -105,9 +111,9 @@ export async function planRebuild(
   const held = forRebuild(opened.snapshot);
   const snapshot = isRehearsal ? forRehearsal(held) : held;
   // The plan must judge the backups as the restored swarm will, which has a lineage of its own.
-  const view = await viewOf(
-    restoredState(StoreSnapshot.encode(snapshot), 'planned', nowMs, random).chunks,
-  );
+  const bytes = StoreSnapshot.encode(snapshot);
+  const { chunks } = restoredState(bytes, 'planned', nowMs, random, [], doubtedMsOf(fetched));
+  const view = await viewOf(chunks);
   const { found, warnings } = await listTargets(
     view,
     { name, listed: fetched.listed },

@@ -253,6 +253,17 @@ function disasterTests(version: Version): void {
     for (const host of lab.hosts) await waitFor(host, deadlineMs, () => lab.get(host, '/info'));
   });
 
+  test('a rehearsal → brings back a service with the data of its volume', async () => {
+    const image = join(lab.directory, 'files.tar');
+    await mustRun(join(import.meta.dirname, 'image.sh'), [image]);
+    for (const host of lab.hosts) await lab.mustDocker(host, 'load', '-qi', image);
+    const from = `--from-target /run/backups --password-file ${lab.path('user', 'passphrase')}`;
+    await lab.mustShoal('m1', `cluster restore ${from} --rehearse --allow-empty`);
+    assert.equal(await lab.read('moved', '/data/note'), 'in the backup');
+    for (const line of ['swarm leave --force', 'volume prune --all --force'])
+      await lab.mustShoal('m1', line);
+  });
+
   test('the steps of that release → bring back a service with the data of its volume', async () => {
     const password = lab.path('user', 'passphrase');
     await lab.mustShoal(
@@ -262,9 +273,6 @@ function disasterTests(version: Version): void {
     );
     const token = (await lab.mustShoal('m1', 'swarm join-token -q worker')).trim();
     await lab.mustShoal('w1', `swarm join --token ${token} ${lab.address('m1')}:2377`);
-    const image = join(lab.directory, 'files.tar');
-    await mustRun(join(import.meta.dirname, 'image.sh'), [image]);
-    for (const host of lab.hosts) await lab.mustDocker(host, 'load', '-qi', image);
     // With the archive's heartbeat of 20 s, that takes longer than `volume recover` waits.
     await waitFor('the former nodes are down', 2 * deadlineMs, async () => {
       return (await lab.nodes('m1')).filter(({ Status }) => Status.State === 'down').length === 2;

@@ -49,6 +49,8 @@ async function restoreState(
   const rebuild = must(Plan, 'a daemon that accepts Rebuild returns the plan');
   context.print(planText(rebuild));
   for (const warning of Warnings) context.note(`WARNING: ${visible(warning)}\n`);
+  if (!rebuild.Rehearsal)
+    context.note('The former swarm must not run any more. Beside one that does, use --rehearse.\n');
   if (flags.dryRun === true) {
     noteSteps(context, 'Afterwards:', rebuild.NextSteps);
     return undefined;

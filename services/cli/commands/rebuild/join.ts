@@ -35,11 +35,11 @@ async function joinThroughSsh(
   throw new Error(`${url} has not joined: see above`);
 }
 
-async function findJoined(context: Context, name: string, { Nodes }: RebuildJson): Promise<string> {
+async function findJoined(context: Context, name: string): Promise<string> {
   const [first, second] = (await context.client().get<readonly NodeJson[]>('/nodes'))
-    .filter(({ ID }) => !Nodes.some((former) => former.ID === ID))
+    .filter(({ Status }) => Status.State !== 'down')
     .filter(({ ID, Description }) => ID === name || Description.Hostname === name);
-  if (second !== undefined) throw new Error(`several new nodes are named ${name}: write an id`);
+  if (second !== undefined) throw new Error(`several nodes are named ${name}: write an id`);
   if (first !== undefined) return first.ID;
   const advice = `join it with the command of "shoal swarm join-token worker", or write ssh://USER@${name}`;
   throw new Error(`no machine named ${name} has joined: ${advice}`);
@@ -62,7 +62,7 @@ export async function joinMachines(
     const isManager = open.some(({ Machine, Role }) => Machine === machine && Role === 'manager');
     const id = machine.startsWith('ssh://')
       ? await joinThroughSsh(context, machine, isManager, flags)
-      : await findJoined(context, machine, rebuild);
+      : await findJoined(context, machine);
     ids.set(machine, id);
   }
   return Object.fromEntries(ids);

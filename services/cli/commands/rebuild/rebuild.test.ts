@@ -35,7 +35,7 @@ test('rebuild --dry-run: → prints the plan and what is left for the user', asy
   const { out, err } = await restore('--dry-run');
   assert.match(out, /^ {2}m1 \(manager, zone=a\): replaced by self$/m);
   assert.match(out, /^ {2}cache of m1: STARTS EMPTY, because it has no backup$/m);
-  assert.equal(err, 'Afterwards:\n  1. Point the DNS records.\n');
+  assert.match(err, /must not run any more.*\nAfterwards:\n {2}1. Point the DNS records.\n$/);
 });
 
 test('rebuild: a volume would start empty, and nobody agrees → no second request', async () => {
@@ -87,6 +87,7 @@ test('rebuild: an earlier command has begun a load → its result counts, and it
     const more = {
       'POST /shoal/v1/cluster/rebuild': { body },
       'GET /services': { body: [] },
+      'GET /tasks': { body: [] },
       'GET /exec/e1/json': exec,
     };
     const { err, seen } = await restore('--replace m1=self', body, more);

@@ -4,11 +4,9 @@
  */
 import { durationText } from '#lib/text/units';
 import { visible } from '#lib/text/visible';
-import type { ServiceJson } from '#services/api-types/cluster';
 import type { RebuildJson, TargetRestoreJson } from '#services/api-types/target-restore';
 import { ApiError } from '#services/client/api';
 import { patient, writeOnce } from '#services/deploy/wait/elections';
-import { waitFor } from '#services/deploy/wait/wait';
 import { packageKind } from '#services/terminal/through-ssh';
 import type { Context } from '../../context.ts';
 import { failureText } from '../../output/operations.ts';
@@ -19,6 +17,7 @@ import type { RebuildFlags } from './flags.ts';
 import { joinMachines } from './join.ts';
 import { load } from './load.ts';
 import { dataAgeText, imageName, volumeLine } from './plan-text.ts';
+import { awaitServices, awaitSteady } from './services.ts';
 
 const nsPerSecond = 1e9;
 
@@ -56,18 +55,13 @@ class Run {
           Name === dump.Volume ||
           (Stack === dump.Stack && (Outcome === 'disposable' || Outcome === 'lost')),
       ).flatMap(({ Services }) => Services);
-      await this.awaitServices(({ Spec }) => names.includes(Spec.Name));
+      await awaitServices(this.#context, this.#flags, names);
       await this.#load(dump.Key);
     }
   }
 
-  /** Jobs have either completed before the backup, or wait for their schedules. */
-  async awaitServices(isWanted: (service: ServiceJson) => boolean = () => true): Promise<void> {
-    const services = await this.#context.client().get<readonly ServiceJson[]>('/services');
-    const targets = services
-      .filter((service) => service.JobStatus === undefined && isWanted(service))
-      .map(({ ID, Spec }) => ({ id: ID, name: Spec.Name, isUnchanged: true, isDependency: true }));
-    await waitFor(this.#context, targets, this.#flags);
+  awaitServices(): Promise<void> {
+    return awaitSteady(this.#context, this.#flags, this.#rebuild.StartedAt);
   }
 
   finish(): Promise<void> {
