@@ -6138,6 +6138,8 @@ export interface Rebuild {
   readonly addressLabels: Readonly<Record<string, string>>;
   /** What the rebuild has done differently from the former swarm, as sentences. */
   readonly notes: readonly string[];
+  /** The backups of volumes that the user has gone back behind. The next rebuild skips them, too. */
+  readonly undoneBackupIds: readonly string[];
 }
 export declare const Rebuild: MessageType<Rebuild>;
 export declare function createRebuild(init?: Partial<Rebuild>): Rebuild;

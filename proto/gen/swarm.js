@@ -17165,7 +17165,7 @@ export function readEndSessionResponse(r, end) {
 export const EndSessionResponse = messageType('docker.swarmkit.v1.EndSessionResponse', createEndSessionResponse, writeEndSessionResponse, readEndSessionResponse);
 
 export function createRebuild(init) {
-  return { phase: 0, isRehearsal: false, url: '', state: undefined, startedAt: undefined, finishedAt: undefined, nodes: emptyList, volumes: emptyList, addressLabels: emptyMap, notes: emptyList, ...init };
+  return { phase: 0, isRehearsal: false, url: '', state: undefined, startedAt: undefined, finishedAt: undefined, nodes: emptyList, volumes: emptyList, addressLabels: emptyMap, notes: emptyList, undoneBackupIds: emptyList, ...init };
 }
 export function writeRebuild(m, w) {
   if (m.phase !== 0) w.uint32(8).int32(m.phase);
@@ -17182,6 +17182,7 @@ export function writeRebuild(m, w) {
     w.ldelim();
   }
   if (m.notes !== emptyList) for (const v of m.notes) w.uint32(82).string(v);
+  if (m.undoneBackupIds !== emptyList) for (const v of m.undoneBackupIds) w.uint32(90).string(v);
   return w;
 }
 export function readRebuild(r, end) {
@@ -17236,6 +17237,10 @@ export function readRebuild(r, end) {
       }
       case 10: {
         m.notes = withElement(m.notes, r.string());
+        break;
+      }
+      case 11: {
+        m.undoneBackupIds = withElement(m.undoneBackupIds, r.string());
         break;
       }
       default:

@@ -3,10 +3,12 @@ import { groupBy } from '#lib/collections';
 import { isShoalError } from '#lib/errors';
 import { configuredVolumes, placeKey, serviceName } from '#manager/data/backups/configured';
 import { placesOf } from '#manager/data/backups/places';
+import type { Found } from '#manager/data/backups/restore/doubts';
 import { type ChosenBackups, chooseBackups } from '#manager/data/backups/restore/plan';
 import {
   backupsUpTo,
   candidatesFor,
+  isUpTo,
   type Listing,
   seriesNamed,
 } from '#manager/data/backups/restore/series';
@@ -27,8 +29,10 @@ import {
   RebuildVolume,
   RestoreBackupRequest,
   type Service,
+  type StoreSnapshot,
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
+import { rebuilds } from '#proto/model/rebuild';
 import { asSet } from '#proto/model/revision/lists';
 import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
@@ -43,6 +47,9 @@ export interface DataPlan {
   /** About the chosen backups. */
   readonly notes: readonly string[];
 }
+
+/** The record of a rebuild must fit into a log entry. */
+const undoneMax = 5_000;
 
 interface Facts extends Listing {
   readonly inventory: readonly ServiceVolume[];
@@ -164,6 +171,32 @@ function planShares(view: ReadTx): Partial<RebuildVolume>[] {
         .filter(({ name, nodeBound }) => !nodeBound && users(name).length > 0)
         .map(({ name }) => ({ name, nodeId, ...withoutBackup(users(name), reason) })),
     );
+}
+
+interface Sorted {
+  readonly usable: readonly Found[];
+  readonly undoneBackupIds: readonly string[];
+}
+
+/**
+ * A swarm that was rebuilt from an earlier time may be lost again before its next backup. The backups
+ * after that time then have the very mistake that the user has undone.
+ */
+export function withoutUndone(
+  found: readonly Found[],
+  { resources }: StoreSnapshot,
+  untilMs: number | undefined,
+): Sorted {
+  const earlier = resources.filter(({ kind }) => kind === rebuilds.kind);
+  const undone = new Set(earlier.flatMap((resource) => rebuilds.of(resource).undoneBackupIds));
+  const isUndone = (one: Found): boolean => undone.has(one.id) || !isUpTo(one, untilMs);
+  return {
+    usable: found.filter(({ id }) => !undone.has(id)),
+    undoneBackupIds: found
+      .filter((one) => one.volumeId !== '' && isUndone(one))
+      .slice(-undoneMax)
+      .map(({ id }) => id),
+  };
 }
 
 /** The former nodes must be down in the view. With `at`, no later backup is chosen. */

@@ -6,7 +6,7 @@ import type { Snapshot } from '#lib/restic/types';
 import type { Found } from '#manager/data/backups/restore/doubts';
 import { backupOf } from '#manager/data/backups/snapshots';
 import { formerNodeOf, withMachines, withOwnMachine } from '#manager/data/rebuild/machines';
-import { planData } from '#manager/data/rebuild/plan';
+import { planData, withoutUndone } from '#manager/data/rebuild/plan';
 import { addressLabelsOf, forRebuild, forRehearsal } from '#manager/data/rebuild/prepare';
 import { withoutVolumes } from '#manager/data/rebuild/recover';
 import { statusOfRebuild, stepsAfterRestore } from '#manager/data/rebuild/status';
@@ -122,10 +122,11 @@ export async function planRebuild(
   );
   const untilMs = dataUntilMs(fetched, request);
   const until = untilMs === undefined ? undefined : timestampOfMs(untilMs);
-  const data = planData({ view, found, nowMs }, until, isRehearsal);
+  const { usable, undoneBackupIds } = withoutUndone(found, saved, untilMs);
+  const data = planData({ view, found: usable, nowMs }, until, isRehearsal);
   const now = timestampOfMs(nowMs);
   const begun = Rebuild.create({
-    ...{ isRehearsal, url: request.url, startedAt: now, volumes: data.volumes },
+    ...{ isRehearsal, url: request.url, startedAt: now, volumes: data.volumes, undoneBackupIds },
     notes: isRehearsal ? [] : notes,
     state: backupOf(fetched.snapshot, name ?? ''),
     nodes: saved.nodes.map(formerNodeOf),

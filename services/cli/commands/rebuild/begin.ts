@@ -10,7 +10,8 @@ import { machinesOf, type RebuildFlags } from './flags.ts';
 import { planText } from './plan-text.ts';
 
 export const rebuildPath = '/shoal/v1/cluster/rebuild';
-export const endRehearsal = '"shoal swarm leave --force" and "shoal volume prune --all"';
+export const endRehearsal =
+  '"shoal swarm leave --force" and "shoal volume prune --all" on each of its machines';
 
 export interface Begun {
   readonly rebuild: RebuildJson;
