@@ -1,7 +1,7 @@
 /**
  * Keeps the stored list of problems. Every few seconds it judges what has changed or was not sound,
  * so an idle swarm costs next to nothing, and a busy one at most a fixed share of the leader's time.
- * A change of a followed stack starts a round at once, because a user may wait for its result.
+ * A change of a followed stack or a rebuild starts a round at once, because a user may wait for it.
  */
 
 import { explain } from '#lib/errors';
@@ -16,6 +16,7 @@ import { Timeline } from '#proto/model/clocks/timeline';
 import { deepEqual } from '#proto/model/equal';
 import { followedStacks } from '#proto/model/git/followed';
 import { problemRecords } from '#proto/model/problems';
+import { rebuilds } from '#proto/model/rebuild';
 import { judgeAlerts } from './alerts.ts';
 import { judgeBackups } from './backups.ts';
 import { judgeRoots } from './certificates.ts';
@@ -56,6 +57,7 @@ const allAgainMs = 10 * minuteMs;
 const servicesPerTurn = 20;
 /** The texts of a problem take at most about 20 KiB, and a log entry holds 1.5 MiB. */
 const problemsPerTransaction = 50;
+const awaitedKinds: readonly string[] = [followedStacks.kind, rebuilds.kind];
 
 export interface ProblemKeeperDeps extends LeaderLoopDeps {
   readonly edge: EdgeObservations;
@@ -125,7 +127,7 @@ export class ProblemKeeper extends ReconcileLoop {
       return;
     }
     if (table === 'service') this.#changed.add(object.id);
-    if (table === 'resource' && object.kind === followedStacks.kind) this.wake();
+    if (table === 'resource' && awaitedKinds.includes(object.kind)) this.wake();
     if (table !== 'resource' || object.kind !== problemRecords.kind) {
       this.#backupsAtMs = Number.NEGATIVE_INFINITY;
     }

@@ -136,6 +136,13 @@ test('track: only the wording changes → it is written again after a while; a w
   assert.equal(causeAfter(stepMs, { cause: '9%', severity: ProblemSeverity.CRITICAL }), '9%');
 });
 
+test('track: a rebuild finishes under a new leader → its problem ends at once', () => {
+  const leader = new Leader();
+  leader.see(30_000, seen('rebuild', { kind: 'rebuild' }), seen('other'));
+  leader.change();
+  assert.deepEqual(leader.see(stepMs), ['other']);
+});
+
 test('track: the result of a stack ends → exactly the followers that are gone end with it', () => {
   const fate = fc.constantFrom('gone', 'holds', 'undecided', 'lingers');
   fc.assert(

@@ -104,11 +104,11 @@ function sight(
 }
 
 /**
- * Whether the problem reports the stored result of a followed stack. Such a result does not flap,
- * and a delay would contradict what `stack sync` has just printed.
+ * Whether the problem reports the stored result of a followed stack or of a rebuild. Such a result
+ * does not flap, and a delay would contradict what the command has just printed.
  */
-function isResult({ objectType }: Problem): boolean {
-  return objectType === 'stack';
+function isResult({ objectType, kind }: Problem): boolean {
+  return objectType === 'stack' || kind === 'rebuild';
 }
 
 function isReworded(stored: Problem, next: Problem): boolean {
@@ -145,7 +145,8 @@ export function track(before: Tracked, symptoms: readonly Symptom[], moment: Mom
     const root = stored.get(problem.rootId) ?? problem;
     return isResult(root) && isGone(root) ? isGone(problem) : !sightings.has(problem.id);
   };
-  const open = new Map([...stored].filter(([, one]) => !hasEnded(one) || leadsForMs < newLeaderMs));
+  const mayBeUnseen = (problem: Problem): boolean => leadsForMs < newLeaderMs && !isResult(problem);
+  const open = new Map([...stored].filter(([, one]) => !hasEnded(one) || mayBeUnseen(one)));
   const ageOf = (id: string): number => atMs - (sightings.get(id)?.firstMs ?? atMs);
   const hasLasted = ({ id }: Problem): boolean => atMs >= (sightings.get(id)?.dueMs ?? atMs);
   const ripe: Problem[] = [];

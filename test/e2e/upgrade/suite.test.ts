@@ -259,7 +259,10 @@ function disasterTests(version: Version): void {
     for (const host of lab.hosts) await lab.mustDocker(host, 'load', '-qi', image);
     const from = `--from-target /run/backups --password-file ${lab.path('user', 'passphrase')}`;
     await lab.mustShoal('m1', `cluster restore ${from} --rehearse --allow-empty`);
-    assert.equal(await lab.read('moved', '/data/note'), 'in the backup');
+    assert.equal(
+      await lab.mustShoal('m1', 'service exec moved -- cat /data/note'),
+      'in the backup',
+    );
     for (const line of ['swarm leave --force', 'volume prune --all --force'])
       await lab.mustShoal('m1', line);
   });

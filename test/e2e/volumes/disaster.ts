@@ -56,9 +56,7 @@ export function disasterTests(): void {
   });
 
   test('a rehearsal → the services run with their data, and reach nothing outside', async () => {
-    // The ledger writes to a bind mount.
-    await assert.rejects(shell('m1', rehearse), /STARTS EMPTY.*add --allow-empty/s);
-    assert.match(await shell('m1', `${rehearse?.trim()} --allow-empty`), /All services run/);
+    assert.match(await shell('m1', rehearse), /All services run/);
     await assertIsBack();
     assert.equal(await reachesOutside(), false);
     assert.match((await lab.shoal('m1', 'backup', 'run', 'db')).stderr, /is a rehearsal/);
@@ -70,7 +68,7 @@ export function disasterTests(): void {
     assert.match(await shell('m1', dryRun), /^ {2}db of w2: backup \w+, .* old$/m);
     recordPackage(lab, 'w1', root, version);
     const files = `--password-file ${outside}/password.txt --secret-file ${outside}/s3.env`;
-    const line = `cluster restore --from-target ${s3Url} ${files} --allow-empty --replace w2=ssh://root@10.77.0.21`;
+    const line = `cluster restore --from-target ${s3Url} ${files} --replace w2=ssh://root@10.77.0.21`;
     const { code, stdout } = await shoalWithSsh(lab, 'm1', line);
     assert.equal(code, 0, stdout);
     assert.equal((await lab.nodes('m1')).length, 2);
