@@ -96,3 +96,16 @@ test('rebuild: an earlier command has begun a load → its result counts, and it
     assert.match(err, message);
   }
 });
+
+test('rebuild: a replica lacks its volume → the command names it without a wait, and fails', async () => {
+  const Volumes = [{ Name: 'data', NodeID: 'old', Outcome: 'left', Services: ['db'] }];
+  const body = { ...plan, Phase: 'starting', Rehearsal: true, Volumes };
+  const task = { ServiceID: 's1', DesiredState: 'running', Status: { State: 'pending' } };
+  const { out, err } = await restore('--rehearse', body, {
+    'POST /shoal/v1/cluster/rebuild': { body },
+    'GET /services': { body: [{ ID: 's1', Spec: { Name: 'db' } }] },
+    'GET /tasks': { body: [task] },
+  });
+  assert.match(out, /Not all services run/);
+  assert.match(err, /db waits for volume data, which is not restored/);
+});

@@ -55,13 +55,13 @@ class Run {
           Name === dump.Volume ||
           (Stack === dump.Stack && (Outcome === 'disposable' || Outcome === 'lost')),
       ).flatMap(({ Services }) => Services);
-      await awaitServices(this.#context, this.#flags, names);
+      await awaitServices(this.#context, this.#flags, (name) => names.includes(name));
       await this.#load(dump.Key);
     }
   }
 
   awaitServices(): Promise<void> {
-    return awaitSteady(this.#context, this.#flags, this.#rebuild.StartedAt);
+    return awaitSteady(this.#context, this.#flags, this.#rebuild);
   }
 
   finish(): Promise<void> {

@@ -1,6 +1,7 @@
 /** Waits until the services of a rebuild run. */
 import { visible } from '#lib/text/visible';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
+import type { RebuildJson } from '#services/api-types/target-restore';
 import { patient } from '#services/deploy/wait/elections';
 import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
 import type { Context } from '../../context.ts';
@@ -15,32 +16,68 @@ async function lastingServices(context: Context): Promise<ServiceJson[]> {
   return services.filter(({ JobStatus }) => JobStatus === undefined);
 }
 
-/** Throws an `AggregateError` with an error for each service that does not run. */
+function tasksOf(context: Context): Promise<readonly TaskJson[]> {
+  return patient(context, {}).client().get<readonly TaskJson[]>('/tasks');
+}
+
+/** Throws an `AggregateError` with an error for each of the chosen services that does not run. */
 export async function awaitServices(
   context: Context,
   flags: WaitFlags,
-  names?: readonly string[],
+  isChosen: (name: string) => boolean,
 ): Promise<void> {
   const targets = (await lastingServices(context))
-    .filter(({ Spec }) => names?.includes(Spec.Name) ?? true)
+    .filter(({ Spec }) => isChosen(Spec.Name))
     .map(({ ID, Spec }) => ({ id: ID, name: Spec.Name, isUnchanged: true, isDependency: true }));
   await waitFor(context, targets, flags);
 }
 
-/** Like `awaitServices` for all, but also throws if a service that has failed since `since` fails again. */
+/**
+ * Waits for all services. It throws without a wait for a replica whose volume is not restored,
+ * because only the user can help that.
+ */
+async function awaitAll(
+  context: Context,
+  flags: WaitFlags,
+  { Volumes }: RebuildJson,
+): Promise<void> {
+  const left = Volumes.filter(({ Outcome }) => Outcome === 'left');
+  const volumeOf = new Map(
+    left.flatMap(({ Name, Services }) => Services.map((one) => [one, Name])),
+  );
+  await awaitServices(context, flags, (name) => !volumeOf.has(name));
+  if (volumeOf.size === 0) return;
+  const pending = (await tasksOf(context)).filter(
+    ({ Status, DesiredState }) => Status.State === 'pending' && DesiredState === 'running',
+  );
+  const errors = (await lastingServices(context))
+    .filter(
+      ({ ID, Spec }) =>
+        volumeOf.has(Spec.Name) && pending.some(({ ServiceID }) => ServiceID === ID),
+    )
+    .map(
+      ({ Spec: { Name } }) =>
+        `${Name} waits for volume ${volumeOf.get(Name)}, which is not restored`,
+    )
+    .map((message) => new Error(visible(message)));
+  if (errors.length > 0) throw new AggregateError(errors, 'not all services run');
+  await awaitServices(context, flags, (name) => volumeOf.has(name));
+}
+
+/** Like `awaitAll`, but also throws if a service that has failed in the rebuild fails again. */
 export async function awaitSteady(
   context: Context,
   flags: WaitFlags,
-  since: string,
+  rebuild: RebuildJson,
 ): Promise<void> {
-  await awaitServices(context, flags);
+  await awaitAll(context, flags, rebuild);
   const names = new Map((await lastingServices(context)).map(({ ID, Spec }) => [ID, Spec.Name]));
   const failed = async (): Promise<TaskJson[]> =>
-    (await patient(context, {}).client().get<readonly TaskJson[]>('/tasks')).filter(
+    (await tasksOf(context)).filter(
       ({ ServiceID = '', Status, CreatedAt }) =>
         Status.State === 'failed' &&
         names.has(ServiceID) &&
-        Date.parse(CreatedAt) >= Date.parse(since),
+        Date.parse(CreatedAt) >= Date.parse(rebuild.StartedAt),
     );
   const known = new Set((await failed()).map(({ ID }) => ID));
   if (known.size === 0) return;
