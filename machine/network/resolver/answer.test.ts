@@ -184,6 +184,13 @@ describe('resolve', () => {
     );
   });
 
+  test('an isolated task → nothing is forwarded, also without a network', () => {
+    for (const networkIds of [[], ['net1']]) {
+      const answer = ask('example.com', 'A', { isIsolated: true, networkIds }, [makeTable({})]);
+      assert.equal(resultOf(answer), 'no such name');
+    }
+  });
+
   test('table missing → names without a dot must wait, others are forwarded', () => {
     assert.equal(resultOf(ask('later', 'A', {}, [])), 'not known yet');
     assert.equal(resultOf(ask('example.com', 'A', {}, [])), 'forward');

@@ -32,7 +32,7 @@ export function resolve(
     .sort(byName)
     .map((table) => ({ table, names: namesOf(table) }));
   const name = question.name.toLowerCase();
-  const outside = isComplete || name.includes('.') ? unknownName(networks) : notKnownYet;
+  const outside = isComplete || name.includes('.') ? unknownName(client, networks) : notKnownYet;
   const address = addressOfReverseName(name);
   if (address !== undefined) return resolveAddress(question, address, networks, outside);
   const service = /^_([^.]+)\._(?:tcp|udp|sctp)\.(.+)$/.exec(name);
@@ -80,9 +80,9 @@ function answer(records: readonly ResolvedRecord[]): Resolution {
 }
 
 /** Containers on internal networks only must not reach other servers through DNS either. */
-function unknownName(networks: readonly NamedNetwork[]): Resolution {
+function unknownName({ isIsolated }: DnsClient, networks: readonly NamedNetwork[]): Resolution {
   const hasOutside = networks.length === 0 || networks.some(({ table }) => !table.internal);
-  return hasOutside ? forward : noSuchName;
+  return hasOutside && !isIsolated ? forward : noSuchName;
 }
 
 function isType({ type }: DnsQuestion, wanted: string): boolean {

@@ -14,6 +14,8 @@ export interface DnsClient {
   readonly links?: readonly NameLink[];
   /** Only for tasks. An older daemon does not send it. */
   readonly service?: ClientService;
+  /** The task of a rehearsal reaches no other server, whatever its networks allow. */
+  readonly isIsolated?: true;
 }
 
 /** The service whose settings a task has. */

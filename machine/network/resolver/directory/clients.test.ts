@@ -44,6 +44,10 @@ function clientOf(tasks: Task[], more: Partial<ClientAttachment> = {}): DnsClien
   return clientsOf([attachment], tasks, (id) => `c-${id}`).clients.get(address.v4);
 }
 
+test('clients: the task of a rehearsal → is isolated', () => {
+  assert.equal(clientOf([{ ...taskOf(), isIsolated: true }])?.isIsolated, true);
+});
+
 test('clients: a task → its networks without the gateway network and predefined ones', () => {
   assert.deepEqual(clientOf([taskOf({ hostname: 'box' })]), {
     taskId: '0123456789abcdef',

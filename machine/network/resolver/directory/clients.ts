@@ -112,6 +112,7 @@ function clientOfTask(task: Task, nameservers: readonly string[]): DnsClient {
       stack: stackOf(task.serviceAnnotations) || (container?.labels[stackLabel] ?? ''),
       checkedNames: checkedNamesOf(container),
     },
+    ...(task.isIsolated && { isIsolated: true }),
   };
 }
 
