@@ -260,7 +260,7 @@ function disasterTests(version: Version): void {
     const from = `--from-target /run/backups --password-file ${lab.path('user', 'passphrase')}`;
     await lab.mustShoal('m1', `cluster restore ${from} --rehearse --allow-empty`);
     assert.equal(
-      await lab.mustShoal('m1', 'service exec moved -- cat /data/note'),
+      await lab.mustShoal('m1', 'service exec moved -- /busybox cat /data/note'),
       'in the backup',
     );
     for (const line of ['swarm leave --force', 'volume prune --all --force'])
