@@ -104,6 +104,8 @@ test('rebuild: a skipped volume → its replica waits, also with --allow-empty',
     const { nextSteps } = await swarm.step('START', { allowsEmpty: true });
     assert.deepEqual(swarm.data.starts, []);
     assert.match(nextSteps[0] ?? '', /volume db of \w is not restored: you have skipped it/);
+    const late = swarm.step('PLAN', { machines: { a: 'ssh://late' } });
+    await assert.rejects(late, /too late for ssh:..late to replace node a/);
   }));
 
 test('rebuild: a new machine has another volume of that name → refused, and nothing begins', () =>
@@ -246,7 +248,7 @@ test('rebuild: the load of a dump is skipped → the next steps say how to load 
     await swarm.step('START');
     await swarm.step('PLAN', { skippedVolumes: ['dump'] });
     const { nextSteps } = await swarm.step('FINISH');
-    assert.match(nextSteps[0] ?? '', /NOT LOADED.*: shoal service exec dump.1 -- sh -c '?load'?$/);
+    assert.match(nextSteps[0] ?? '', /SKIPPED.*: shoal service exec dump.1 -- sh -c '?load'?$/);
   }));
 
 test('rehearsal: → its tasks are isolated, its volumes get other ids, and it stays held back', () =>

@@ -1,7 +1,7 @@
 /** The steps of `shoal cluster restore` that follow the restore of the state. */
 import { ShoalError } from '#lib/errors';
 import { withoutEffect } from '#lib/rpc/leader-client';
-import { replaceNodes, withMachines } from '#manager/data/rebuild/machines';
+import { refuseLateMachines, replaceNodes, withMachines } from '#manager/data/rebuild/machines';
 import { finish, startTasks, withLoadExec, withLoaded } from '#manager/data/rebuild/phases';
 import { beginRecoveries, withOutcomes, withoutVolumes } from '#manager/data/rebuild/recover';
 import { statusOfRebuild } from '#manager/data/rebuild/status';
@@ -60,6 +60,7 @@ function advance(
   }
   switch (step) {
     case Step.PLAN:
+      if (!isRestoring) refuseLateMachines(rebuild, machines);
       return withoutVolumes(
         isRestoring ? replanned(tx, rebuild, machines) : rebuild,
         skippedVolumes,

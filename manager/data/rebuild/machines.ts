@@ -79,6 +79,22 @@ export function withMachines(
   return withSurplus({ ...rebuild, nodes });
 }
 
+/** Throws if the user names a machine that the plan lacks. It could get no volumes any more. */
+export function refuseLateMachines(
+  { nodes }: Rebuild,
+  machines: Readonly<Record<string, string>>,
+): void {
+  for (const [name, machine] of Object.entries(machines)) {
+    const former = findFormer(nodes, name);
+    if (former.machine === machine) continue;
+    throw new ShoalError(
+      'failed_precondition',
+      `the tasks have started, so it is too late for ${printable(machine, 200)} to replace node ${former.hostname}: ` +
+        'repeat the command without that, or start over after "shoal swarm leave --force" and the removal of the restored volumes',
+    );
+  }
+}
+
 /**
  * Gives the machine that restores the state a former node, unless the user has: its namesake, or
  * else a manager. In a rehearsal it replaces all nodes that have no machine.

@@ -17,7 +17,10 @@ import {
   TaskSpec,
   TaskState,
   TaskStatus,
+  VolumeOperation,
+  VolumeOperationPhase,
 } from '#proto/gen/swarm';
+import { volumeOperations } from '#proto/model/volumes/operations';
 import { forRebuild, forRehearsal } from './prepare.ts';
 
 test('rebuild: the saved state → no node has an address, and only ended slots keep their tasks', () => {
@@ -41,6 +44,14 @@ test('rebuild: the saved state → no node has an address, and only ended slots 
   );
   assert.equal(held.nodes[0]?.status?.state, NodeStatusState.DOWN);
   assert.doesNotMatch(JSON.stringify(held), /192\.0\.2/);
+});
+
+test('rebuild: the state was saved during a restore → only the ended operations stay', () => {
+  const { COPYING, COMMITTED, SUCCEEDED } = VolumeOperationPhase;
+  const resources = [COPYING, COMMITTED, SUCCEEDED].map((phase) =>
+    volumeOperations.resourceOf(`${phase}`, VolumeOperation.create({ phase })),
+  );
+  assert.deepEqual(forRebuild(StoreSnapshot.create({ resources })).resources, resources.slice(2));
 });
 
 test('rehearsal: a share, a log server and constraints → no revision of the service has them', () => {

@@ -5,6 +5,7 @@ import {
   type Node,
   NodeStatus,
   NodeStatusState,
+  type Resource,
   type Service,
   type ServiceSpec,
   type StoreSnapshot,
@@ -13,6 +14,7 @@ import {
 } from '#proto/gen/swarm';
 import { settings } from '#proto/model/settings/table';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
+import { isOpen, volumeOperations } from '#proto/model/volumes/operations';
 
 const addressLabels: readonly string[] = [settings.edgeAddress.name, settings.edgeAddressJob.name];
 
@@ -67,12 +69,18 @@ function endedTasks(tasks: readonly Task[]): Task[] {
   return tasks.filter((task) => hasEnded(task) && !live.has(slotOf(task)));
 }
 
+/** It would wait for a node that is lost. The records of its volumes name their owner either way. */
+function isOpenOperation(resource: Resource): boolean {
+  return resource.kind === volumeOperations.kind && isOpen(volumeOperations.of(resource));
+}
+
 export function forRebuild(snapshot: StoreSnapshot): StoreSnapshot {
   return {
     ...snapshot,
     clusters: snapshot.clusters.map((cluster) => withoutLabels(cluster, addressLabels)),
     nodes: snapshot.nodes.map(asLost),
     tasks: endedTasks(snapshot.tasks),
+    resources: snapshot.resources.filter((resource) => !isOpenOperation(resource)),
   };
 }
 

@@ -195,9 +195,9 @@ export function loadCommandText({
 function unloadedNote(volume: RebuildVolume): string {
   const { name, backup } = volume;
   return (
-    `The dump in volume ${name} was NOT LOADED, so its database may be empty. The next backup ` +
-    `overwrites it, and "shoal backup restore ${name} --id ${shortId(backup?.id ?? '')}" brings it ` +
-    `back. To load it, run: ${loadCommandText(volume)}`
+    `The load of the dump in volume ${name} was SKIPPED, so check its database. The next backup ` +
+    `overwrites the dump, and "shoal backup restore ${name} --id ${shortId(backup?.id ?? '')}" brings ` +
+    `it back. Only if the data is missing, run: ${loadCommandText(volume)}`
   );
 }
 

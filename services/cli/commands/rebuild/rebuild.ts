@@ -101,11 +101,7 @@ class Run {
     await following(context, {}, 'The managers go on with the downloads.', async (follower) => {
       for (let open = begun; open.length > 0; open = this.#rebuild.Operations) {
         const ended = await follower.awaitEnds(open);
-        // The former swarm may have left operations, which fail now.
-        const failed = ended.filter(
-          ({ Phase, CreatedAt }) =>
-            Phase === 'failed' && Date.parse(CreatedAt) >= Date.parse(this.#rebuild.StartedAt),
-        );
+        const failed = ended.filter(({ Phase }) => Phase === 'failed');
         throwAll(failed.map((operation) => new Error(failureText(operation))));
         await this.#step('recover');
       }
