@@ -10,6 +10,7 @@ const exceptions = new Set([
   // These scripts run in containers, with the programs of their images.
   'machine/builds/dockerfile/settings.ts',
   'machine/containers/health.ts',
+  'manager/data/rebuild/recover.ts',
   'proto/model/backups/shell.ts',
   'proto/model/checks.ts',
   'services/api/convert/run/image-changes.ts',

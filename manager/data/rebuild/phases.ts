@@ -62,7 +62,10 @@ function settleFolders(tx: WriteTx, { nodes }: Rebuild): void {
   }
 }
 
-/** The caller removes the former nodes that have not returned. Throws `failed_precondition` if a replica would lack data. */
+/**
+ * The caller removes the former nodes that have not returned. Throws `failed_precondition` if a
+ * replica would lack data.
+ */
 export function startTasks(tx: WriteTx, stored: Rebuild, allowsEmpty: boolean): Rebuild {
   const rebuild = withOutcomes(tx, stored);
   const having = (wanted: Outcome): RebuildVolume[] =>

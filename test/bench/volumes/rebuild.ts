@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { must } from '#lib/assert';
 import { EdgeLab } from '../../e2e/edge/edge-lab.ts';
 import { labScript } from '../../e2e/support/lab-folder.ts';
+import { waitFor } from '../../e2e/support/wait.ts';
 import { ratioAtMost, valueAtMost } from '../../measure/goal.ts';
 import type { BenchOptions } from '../../measure/options.ts';
 import { type Metric, renderReport } from '../../measure/report.ts';
@@ -82,6 +83,7 @@ class Bench {
   async rebuild({ name }: Size): Promise<Record<'seconds' | 'runs' | 'peakMB', number>> {
     const { lab } = this;
     for (const command of ['stop', 'start']) await lab.lab(command, host);
+    await waitFor('the daemon', 60_000, () => lab.get(host, '/info'));
     const { pid } = must((await lab.status())[0], 'the lab has a host');
     const [before, growth] = [daemonBytes(pid), watchDaemonBytes(pid)];
     const startMs = Date.now();
