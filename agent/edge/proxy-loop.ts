@@ -251,7 +251,7 @@ export class ProxyLoop extends ReconcileLoop {
   /** In doubt the tasks are busy; the leader ends their drain at its deadline. */
   async #busyOf(taskIds: readonly string[]): Promise<readonly string[]> {
     if (!this.#mayRun || taskIds.length === 0) return [];
-    return this.#deps.proxy.busyTasks(taskIds).catch(() => taskIds);
+    return this.#deps.proxy.busyTasks(taskIds, this.#outcome?.plan.hurried).catch(() => taskIds);
   }
 
   async #takeTraffic(): Promise<void> {

@@ -58,8 +58,10 @@ export function accept(desired: EdgeDesired, hasLua: boolean): Accepted {
     if (closure !== undefined) omit(key, `is closed: ${closure}`);
     const isClosed = closure !== undefined || options?.isClosed === true;
     const hasAll = !isClosed && backends.length === route.backends.length;
+    const mayHold = hasLua && idPattern.test(route.hold?.taskId ?? '');
     routes.set(key, {
       ...route,
+      hold: mayHold ? route.hold : undefined,
       ...(hasAll ? {} : { backends, lots: [], previewLots: [] }),
       ...(isClosed && { backends: [], options: RouteOptions.create({ isClosed }) }),
     });

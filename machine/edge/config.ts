@@ -3,6 +3,7 @@
 import { sha256Hex } from '#lib/sha256';
 import { accessLogDefaults, accessLogSection } from './access-log.ts';
 import { filterFile, filterSource, noteAnswer, useFilter } from './answer-filter.ts';
+import { holdFile, holdSource, holdsStore, holdsTable, retryAfter } from './holds.ts';
 import { type Layout, type Link, mapFiles, parseServerName } from './layout.ts';
 import { loginFile, loginSocket, loginSource, passedBytesMax } from './login.ts';
 import { limitsStore, limitsTable, responseHeaderRules, useServer } from './option-rules.ts';
@@ -31,6 +32,8 @@ const tlsSocket = 'tls.sock';
 
 /** Counts the requests of each server whose answer has begun and not yet ended. */
 export const streamsTable = 'streams';
+/** Follows the name of the server in that table, for WebSockets, event streams and gRPC. */
+export const endlessMark = '/endless';
 
 const schemes: readonly Scheme[] = ['http', 'https'];
 /** The room in a buffer for the headers that options add. */
@@ -148,11 +151,12 @@ function fixedSections(settings: Settings): string[] {
       'stick-table type string len 128 size 100k expire 10s store conn_cur',
     ]),
     ...section(`backend ${limitsTable}`, [limitsStore]),
+    ...section(`backend ${holdsTable}`, [holdsStore]),
     ...accessLogSection,
     ...schemes.flatMap((scheme) => schemeSections(scheme, settings)),
     ...section('frontend login', [
       `bind ${jailSocket(loginSocket, settings)}`,
-      ...questionRules(),
+      ...questionRules(settings),
       trackStream,
       useSlot,
     ]),
@@ -191,14 +195,15 @@ const noAnswerText =
 const scripts: readonly [string, string][] = [
   [filterFile, filterSource(noAnswerText)],
   [loginFile, loginSource],
+  [holdFile, holdSource],
 ];
-const errorTexts = [
+const errorTexts: readonly [status: number, text: string, header?: string][] = [
   [400, 'The request is invalid.'],
   [408, 'The request took too long to arrive.'],
   [502, noAnswerText],
-  [503, 'The service has no task that is ready.'],
+  [503, 'The service has no task that is ready.', retryAfter],
   [504, 'The service did not answer in time.'],
-] as const;
+];
 
 const connectionLines = [
   'balance roundrobin',
@@ -236,12 +241,16 @@ function defaultLines({ hasIdleClose }: Settings): string[] {
     '.endif',
     // Longer than the 60 s after which most balancers close their idle connections.
     'timeout http-keep-alive 75s',
-    ...errorTexts.map(
-      ([status, text]) => `http-error status ${status} content-type text/plain string "${text}\\n"`,
+    ...errorTexts.map(([status, text, header = '']) =>
+      `http-error status ${status} content-type text/plain string "${text}\\n" ${header}`.trimEnd(),
     ),
   ];
 }
 
+/** Marks the answers that have no foreseeable end. A request counts by the first rule that tracks it. */
+const trackEndless =
+  `http-response track-sc0 srv_name,concat(${endlessMark}/,txn.target) table ${streamsTable} ` +
+  'if { status 101 } || { res.fhdr(content-type) -i -m beg text/event-stream application/grpc }';
 const trackStream = `http-response track-sc0 srv_name,concat(/,txn.target) table ${streamsTable}`;
 const useSlot = 'use_backend %[var(txn.target),field(1,:)]';
 
@@ -284,6 +293,7 @@ function schemeSections(scheme: Scheme, settings: Settings): string[] {
       'http-request allow if { stopping }',
       ...requestRules(scheme, settings),
       'http-response set-var(txn.target) var(txn.safe)',
+      trackEndless,
       trackStream,
       closeWhileLeaving,
       ...responseHeaderRules(),

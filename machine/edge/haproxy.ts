@@ -35,7 +35,15 @@ import {
 } from './config.ts';
 import { ProxyFiles, type Served } from './files.ts';
 import { HangWatch } from './hang-watch.ts';
-import { freshLayout, isNearlyFull, type Layout, nextLayout, serversOf } from './layout.ts';
+import { HoldDeadlines } from './holds.ts';
+import {
+  freshLayout,
+  isNearlyFull,
+  type Layout,
+  nextLayout,
+  serversOf,
+  type Wanted,
+} from './layout.ts';
 import { Master } from './master.ts';
 import { probeTask } from './probe.ts';
 import { type MachineSettings, Program, programPaths, readMachineSettings } from './program.ts';
@@ -79,6 +87,8 @@ export interface HaproxyDeps extends AccessReaderDeps {
   readonly log: Logger;
 }
 
+type Input = Accepted & Pick<Wanted, 'holds'>;
+
 export class Haproxy implements EdgeProxy {
   readonly #options: HaproxyOptions;
   readonly #deps: HaproxyDeps;
@@ -87,6 +97,7 @@ export class Haproxy implements EdgeProxy {
   readonly #workers: Workers;
   readonly #accessLog: AccessReader;
   readonly #hangs: HangWatch;
+  readonly #holds = new HoldDeadlines();
   readonly #turns = new Limiter(1);
   readonly #exitListeners = new Set<() => void>();
   #files: ProxyFiles;
@@ -123,7 +134,9 @@ export class Haproxy implements EdgeProxy {
       }
       const { path, version: _, ...features } = await this.#program.require(isRunning);
       this.#machine ??= await readMachineSettings(this.#options.listen);
-      const accepted = accept(desired, features.hasFilters);
+      const checked = accept(desired, features.hasFilters);
+      const holds = this.#holds.follow(checked.routes, this.#deps.clock.now());
+      const accepted = { ...checked, holds };
       const { trustedProxies } = accepted;
       const hasFallback = accepted.routes.some(isFallback);
       const settings = { ...this.#machine, ...features, trustedProxies, hasFallback };
@@ -146,10 +159,13 @@ export class Haproxy implements EdgeProxy {
     return this.#inTurn(async (isRunning) => isRunning);
   }
 
-  busyTasks(taskIds: readonly string[]): Promise<readonly string[]> {
+  busyTasks(
+    taskIds: readonly string[],
+    hurried: readonly string[] = [],
+  ): Promise<readonly string[]> {
     return this.#inTurn(async (isRunning) => {
       if (!isRunning || taskIds.length === 0) return [];
-      const busy = await this.#workers.busyTasks();
+      const busy = await this.#workers.busyTasks(new Set(hurried));
       return taskIds.filter((id) => busy.has(id));
     });
   }
@@ -209,6 +225,7 @@ export class Haproxy implements EdgeProxy {
     const served = await this.#files.readServed();
     if (served === undefined || served.worker !== (await this.#master.currentWorker())) return;
     this.#workers.learn(served.worker, served.layout);
+    this.#holds.adopt(served.layout);
     // The earlier daemon has reported these requests.
     await this.#workers.read(served.worker);
     this.#workers.takeTraffic();
@@ -222,7 +239,7 @@ export class Haproxy implements EdgeProxy {
   /** Resolves to the failure of a reload, if the old worker serves the routes all the same. */
   async #converge(
     desired: EdgeDesired,
-    accepted: Accepted,
+    accepted: Input,
     settings: Settings,
     program: string,
   ): Promise<Omission[]> {
@@ -236,8 +253,10 @@ export class Haproxy implements EdgeProxy {
       const layout = await this.#change(served, accepted, pems, settings);
       if (layout !== undefined) {
         await this.#setServed({ ...served, layout });
-        const isCurrent = served.settingsDigest === digest && !(await this.#master.isOutdated());
-        if (isCurrent && !isNearlyFull(layout)) return [];
+        const isDue = isNearlyFull(layout) || (await this.#master.isOutdated());
+        // A reload would refuse the requests that wait.
+        const mayStay = !isDue || this.#holds.isAnyInForce(this.#deps.clock.now());
+        if (served.settingsDigest === digest && mayStay) return [];
       }
     }
     try {
@@ -254,7 +273,7 @@ export class Haproxy implements EdgeProxy {
   /** Changes the running worker. Resolves to undefined if that takes a reload. */
   async #change(
     { worker, layout: served }: Omit<Served, 'retired'>,
-    accepted: Accepted,
+    accepted: Input,
     pems: ReadonlyMap<string, string>,
     settings: Settings,
   ): Promise<Layout | undefined> {
@@ -284,7 +303,7 @@ export class Haproxy implements EdgeProxy {
   }
 
   /** The worker serves an earlier state, in which these routes may be open. */
-  async #closeProtected(accepted: Accepted): Promise<void> {
+  async #closeProtected(accepted: Input): Promise<void> {
     const shown = await this.#send({ line: showRoutes });
     const commands = closingCommands({ ...accepted, certificates: new Map() }, shown);
     if (commands.length > 0) this.#served = undefined;
@@ -293,7 +312,7 @@ export class Haproxy implements EdgeProxy {
 
   /** Starts or reloads HAProxy. One bad certificate fails that, so it tries again without. */
   async #load(
-    accepted: Accepted,
+    accepted: Input,
     settings: Settings,
     program: string,
   ): Promise<Pick<Served, 'worker' | 'layout'>> {

@@ -53,6 +53,8 @@ export interface Layout {
 
 export interface Wanted extends Pick<Accepted, 'routes' | 'challenges' | 'usersKey' | 'isLeaving'> {
   readonly certificates: Layout['certificates'];
+  /** The entries of `HoldDeadlines`. */
+  readonly holds?: ReadonlyMap<string, string>;
 }
 
 /** The layout for a new worker. */
@@ -126,9 +128,11 @@ function safeKindOf({ mayRepeat }: EdgeRoute, link: Link, kind: SlotKind): SlotK
 /** Returns a function that gives a route its slots for one use, and returns the name of the first. */
 function poolAdder(
   pools: Map<string, Pool>,
-  entries: Map<string, string>,
+  maps: Readonly<Record<MapFile, Map<string, string>>>,
+  holds: Wanted['holds'],
   slotFor: (key: string, kind: SlotKind) => number,
 ): (route: EdgeRoute, link: Link, use?: Use) => string {
+  const entries = maps['options.map'];
   return (route, link, use = 'requests') => {
     const servers = new Map(route.backends.map((one) => [serverName(one, link), one.weight]));
     const take = (kind: SlotKind): string => {
@@ -143,18 +147,20 @@ function poolAdder(
     for (const [lot, backend] of route.lots.entries())
       entries.set(`${lot}:${name}`, serverName(backend, link));
     if (safeKind !== undefined) entries.set(`${name}:safe`, take(safeKind));
+    const hold = route.hold && holds?.get(route.owner);
+    if (hold !== undefined) maps['node.map'].set(name, hold);
     return name;
   };
 }
 
 function place(
-  { routes, challenges, certificates, isLeaving, usersKey }: Wanted,
+  { routes, challenges, certificates, isLeaving, usersKey, holds }: Wanted,
   slotFor: (key: string, kind: SlotKind) => number,
 ): Omit<Layout, 'slots'> {
   const pools = new Map<string, Pool>();
   const empty = mapFiles.map((file) => [file, new Map()]);
   const maps: Record<MapFile, Map<string, string>> = Object.fromEntries(empty);
-  const addPool = poolAdder(pools, maps['options.map'], slotFor);
+  const addPool = poolAdder(pools, maps, holds, slotFor);
   const logins = loginsAmong(routes);
   const written = new Set<string>();
   for (const { route, key, guardedPaths } of addressesOf(routes)) {

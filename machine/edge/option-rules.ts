@@ -5,6 +5,7 @@
 
 import { burstSeconds, responseHeaders } from '#proto/model/edge/option-values';
 import { answer } from './answer.ts';
+import { isHeld } from './holds.ts';
 import { cookiesMax } from './login.ts';
 import { deniedBytesMax, letters, type Option } from './option-entries.ts';
 import { lotCount } from './types.ts';
@@ -44,11 +45,11 @@ export const readOptions = 'set-var(txn.options) var(txn.target),field(3,:,0)';
 export const hasAny = '{ var(txn.options) -m len 1: }';
 
 /**
- * Ends the rules of a request without options. Also reads the values that are needed after a login,
- * because the options may change while a request waits for it.
+ * Ends the rules of a request without options or a hold. Also reads the values that are needed after a
+ * login, because the options may change while a request waits for it.
  */
 export const beginOptions: readonly string[] = [
-  `allow unless ${hasAny}`,
+  `allow unless ${hasAny} || ${isHeld}`,
   'set-var(txn.flags) var(txn.options),field(1,:)',
   'set-var(txn.id) var(txn.options),field(2,:)',
   'set-var(txn.owner) var(txn.options),field(3,:)',

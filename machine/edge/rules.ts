@@ -5,6 +5,7 @@
  */
 import { accessLogRules } from './access-log.ts';
 import { answer } from './answer.ts';
+import { holdRules } from './holds.ts';
 import type { Link } from './layout.ts';
 import * as options from './option-rules.ts';
 
@@ -105,6 +106,7 @@ export function requestRules(scheme: Scheme, settings: RuleSettings): string[] {
       `add-header connection upgrade if ${asksForUser} { req.fhdr(upgrade) -m found }`,
       announceClose(),
       ...options.stripRules(),
+      ...(settings.hasFilters ? holdRules() : []),
       ...options.affinityRules(),
     ].map((rule) => `http-request ${rule}`),
   ];
@@ -114,7 +116,7 @@ export function requestRules(scheme: Scheme, settings: RuleSettings): string[] {
  * The rules for the questions of `login.ts`. They pass the protections of the login's route, because
  * any service can name any route as its login.
  */
-export function questionRules(): string[] {
+export function questionRules({ hasFilters }: RuleSettings): string[] {
   const loginSlot = 'var(txn.target),concat(:login),map(options.map)';
   return [
     routedAcl,
@@ -129,6 +131,7 @@ export function questionRules(): string[] {
       ...options.beginOptions,
       ...options.admissionRules(),
       ...options.stripRules(),
+      ...(hasFilters ? holdRules() : []),
       ...options.affinityRules(),
     ].map((rule) => `http-request ${rule}`),
   ];

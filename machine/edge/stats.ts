@@ -2,7 +2,7 @@
 
 import { ShoalError } from '#lib/errors';
 import { noCounts, sumOf, type TrafficCounts } from '#proto/model/edge/traffic-counts';
-import { streamsTable } from './config.ts';
+import { endlessMark, streamsTable } from './config.ts';
 import { type Layout, parseServerName } from './layout.ts';
 import { isRepeating, slotOf } from './slots.ts';
 import type { BackendTraffic } from './types.ts';
@@ -104,10 +104,12 @@ export function parseRequestCount(csv: string): number {
 /** The answers under way, by `SLOT/SERVER`. Undefined for a worker that Shoal 0.3 has started. */
 export type Streams = ReadonlyMap<string, number> | undefined;
 
-export function parseStreams(text: string): Streams {
+export function parseStreams(text: string, counted: 'all' | 'endless' = 'all'): Streams {
   if (!text.startsWith('# table:')) return undefined;
   const streams = new Map<string, number>();
-  for (const [, server, slot, count] of text.matchAll(/ key=(\S+)\/r(\d+).* conn_cur=(\d+)/g)) {
+  const entries = text.matchAll(/ key=([^/]+)(\/[a-z]+)?\/r(\d+).* conn_cur=(\d+)/g);
+  for (const [, server, mark, slot, count] of entries) {
+    if (counted === 'endless' && mark !== endlessMark) continue;
     const key = `${slot}/${server}`;
     streams.set(key, (streams.get(key) ?? 0) + Number(count));
   }

@@ -1,5 +1,5 @@
 /** What the edge of a node should serve, and the proxy that serves it. */
-import type { RouteOptions } from '#proto/gen/shoal';
+import type { RouteOptions, TableHold } from '#proto/gen/shoal';
 import type { TrafficCounts } from '#proto/model/edge/traffic-counts';
 
 export interface EdgeBackend {
@@ -38,6 +38,8 @@ export interface EdgeRoute {
   readonly lots: readonly EdgeBackend[];
   /** The same for requests with the preview token. */
   readonly previewLots: readonly EdgeBackend[];
+  /** While it is set, new requests wait, for at most `waitMs` from when the proxy first gets it. */
+  readonly hold: TableHold | undefined;
 }
 
 export interface EdgeDesired {
@@ -74,7 +76,6 @@ export interface ProbeTarget
 /** `silent`: the task has accepted the connection. `answers` includes errors and a close. */
 export type ProbeResult = 'answers' | 'silent' | 'tls' | 'unreachable';
 
-/** The proxy outlives the daemon: a new daemon takes it over without disturbing a connection. */
 /** Something that the proxy has left out or closed. */
 export interface Omission {
   readonly message: string;
@@ -83,6 +84,7 @@ export interface Omission {
   readonly host?: string;
 }
 
+/** The proxy outlives the daemon: a new daemon takes it over without disturbing a connection. */
 export interface EdgeProxy {
   /** Empty if the program is not installed. */
   version(): Promise<string>;
@@ -96,8 +98,11 @@ export interface EdgeProxy {
   apply(desired: EdgeDesired): Promise<readonly Omission[]>;
   /** Whether a process of the proxy may accept requests. */
   isRunning(): Promise<boolean>;
-  /** Those of the tasks that have a request in flight, also in a worker from before a reload. */
-  busyTasks(taskIds: readonly string[]): Promise<readonly string[]>;
+  /**
+   * Those of the tasks that have a request in flight, also in a worker from before a reload. For the
+   * tasks in `hurried`, WebSockets and event streams do not count.
+   */
+  busyTasks(taskIds: readonly string[], hurried?: readonly string[]): Promise<readonly string[]>;
   /** Ends the requests, streams and WebSockets that have reached other tasks, also in old workers. */
   endRequestsExcept(taskIds: ReadonlySet<string>): Promise<void>;
   /** The requests since the previous call, including those of backends that have gone since. */

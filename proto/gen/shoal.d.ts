@@ -1476,11 +1476,24 @@ export interface TableService {
   readonly promotedPercent: number;
   /** Absent if the service has neither a stack nor such names. Older managers set this only for a service with a container name or links, or never. */
   readonly compose: TableComposeNames | undefined;
+  /** On the gateway network: set while the requests of the service's routes should wait. */
+  readonly hold: TableHold | undefined;
 }
 export declare const TableService: MessageType<TableService>;
 export declare function createTableService(init?: Partial<TableService>): TableService;
 export declare function readTableService(reader: Reader, end: number): TableService;
 export declare function writeTableService(message: TableService, writer: Writer): Writer;
+
+/** Planned work has stopped the last task of a service, or of a database that it uses. */
+export interface TableHold {
+  /** The stopped task. A node counts the time from when it first sees this id, so neither a new leader nor the difference of clocks prolongs the hold. */
+  readonly taskId: string;
+  readonly waitMs: number;
+}
+export declare const TableHold: MessageType<TableHold>;
+export declare function createTableHold(init?: Partial<TableHold>): TableHold;
+export declare function readTableHold(reader: Reader, end: number): TableHold;
+export declare function writeTableHold(message: TableHold, writer: Writer): Writer;
 
 /** The stack of a service, and the further names from its Compose file, which are in lower case. */
 export interface TableComposeNames {

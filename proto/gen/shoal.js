@@ -4334,7 +4334,7 @@ export function readTableEndpoint(r, end) {
 export const TableEndpoint = messageType('shoal.v1.TableEndpoint', createTableEndpoint, writeTableEndpoint, readTableEndpoint);
 
 export function createTableService(init) {
-  return { serviceId: '', name: '', virtualIps: emptyList, aliases: emptyList, affinity: false, ports: emptyList, routes: emptyList, release: undefined, drainMs: 0, routeOptions: undefined, promotedPercent: 0, compose: undefined, ...init };
+  return { serviceId: '', name: '', virtualIps: emptyList, aliases: emptyList, affinity: false, ports: emptyList, routes: emptyList, release: undefined, drainMs: 0, routeOptions: undefined, promotedPercent: 0, compose: undefined, hold: undefined, ...init };
 }
 export function writeTableService(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
@@ -4349,6 +4349,7 @@ export function writeTableService(m, w) {
   if (m.routeOptions !== undefined) writeRouteOptions(m.routeOptions, w.uint32(82).fork()).ldelim();
   if (m.promotedPercent !== 0) w.uint32(88).uint32(m.promotedPercent);
   if (m.compose !== undefined) writeTableComposeNames(m.compose, w.uint32(98).fork()).ldelim();
+  if (m.hold !== undefined) writeTableHold(m.hold, w.uint32(106).fork()).ldelim();
   return w;
 }
 export function readTableService(r, end) {
@@ -4404,6 +4405,10 @@ export function readTableService(r, end) {
         m.compose = readTableComposeNames(r, readEnd(r));
         break;
       }
+      case 13: {
+        m.hold = readTableHold(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -4411,6 +4416,35 @@ export function readTableService(r, end) {
   return m;
 }
 export const TableService = messageType('shoal.v1.TableService', createTableService, writeTableService, readTableService);
+
+export function createTableHold(init) {
+  return { taskId: '', waitMs: 0, ...init };
+}
+export function writeTableHold(m, w) {
+  if (m.taskId !== '') w.uint32(10).string(m.taskId);
+  if (m.waitMs !== 0) w.uint32(16).uint32(m.waitMs);
+  return w;
+}
+export function readTableHold(r, end) {
+  const m = createTableHold();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.taskId = r.string();
+        break;
+      }
+      case 2: {
+        m.waitMs = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TableHold = messageType('shoal.v1.TableHold', createTableHold, writeTableHold, readTableHold);
 
 export function createTableComposeNames(init) {
   return { stack: '', containerName: '', links: emptyList, taskNames: emptyList, ...init };

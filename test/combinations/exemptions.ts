@@ -35,6 +35,8 @@ export const exemptions: Readonly<Record<string, readonly (keyof typeof settings
     'routeRepeat',
     'routeCertificate',
     'routeDrain',
+    'routeWait',
+    'holdRoutes',
     'routeAllow',
     'routeDenyPaths',
     'routeUsers',

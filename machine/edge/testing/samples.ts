@@ -22,7 +22,13 @@ export function routeOf(
 ): EdgeRoute {
   const [host = ''] = key.split('/');
   const usual = { isH2c: false, allowsHttp: false, mayRepeat: true, previewToken: '' };
-  const plain = { owner: 'service', options: undefined, lots: [], previewLots: [] };
+  const plain = {
+    owner: 'service',
+    options: undefined,
+    lots: [],
+    previewLots: [],
+    hold: undefined,
+  };
   return { host, path: key.slice(host.length), backends, ...usual, ...plain, ...rest };
 }
 

@@ -5,6 +5,7 @@
 import { setMaxListeners } from 'node:events';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { holdOf } from '#manager/traffic/holds/holds';
 import { AutoscaleStatus, type Service } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
@@ -13,6 +14,7 @@ import { timestampOfMs } from '#proto/model/time';
 import { decide, newTrend, periodMs, type Trend, unknownDemand } from './damping.ts';
 import type { Measurement } from './demand.ts';
 import { type MeasureDeps, Meter, type Subject } from './measure.ts';
+import { windowMs } from './request-meter.ts';
 
 /** A problem that comes and goes is written at most this often. */
 const problemPeriodMs = 30_000;
@@ -28,6 +30,8 @@ interface Tracked extends Subject {
   trend: Trend;
   isNew: boolean;
   problemAtMs: number;
+  /** The last hold of the service's routes, and until when it distorts the measurements. */
+  hold?: { readonly taskId: string; readonly endMs: number; readonly calmAtMs: number };
 }
 
 export class Autoscaler extends ReconcileLoop {
@@ -109,6 +113,17 @@ export class Autoscaler extends ReconcileLoop {
     else if (problem !== '') log.warn('a service cannot follow its load', { ...fields, problem });
   }
 
+  /** While requests wait, the tasks have no load. Afterwards they get those requests all at once. */
+  #isDistorted(tracked: Tracked, service: Service, nowMs: number): boolean {
+    const hold = holdOf(this.#deps.store.view, service);
+    if (hold !== undefined) {
+      const { taskId, waitMs } = hold;
+      const endMs = tracked.hold?.taskId === taskId ? tracked.hold.endMs : nowMs + waitMs;
+      tracked.hold = { taskId, endMs, calmAtMs: Math.min(endMs, nowMs + periodMs) + windowMs };
+    }
+    return nowMs < (tracked.hold?.calmAtMs ?? nowMs);
+  }
+
   #nextStatus(tracked: Tracked, service: Service, load: Measurement): AutoscaleStatus {
     const { clock } = this.#deps;
     const { policy } = tracked;
@@ -116,7 +131,8 @@ export class Autoscaler extends ReconcileLoop {
     const before = desiredReplicas(service);
     // New tasks that do not work use little, and removing slots could take the last good ones.
     const demand = isUpdateOpen(service) ? { ...load, high: unknownDemand.high } : load;
-    const observation = { demand, replicas: before, nowMs };
+    const isDistorted = this.#isDistorted(tracked, service, nowMs);
+    const observation = { demand: isDistorted ? unknownDemand : demand, replicas: before, nowMs };
     const { trend, replicas, isCapped } = decide(tracked.trend, observation, policy);
     tracked.trend = trend;
     const capped = isCapped ? `the load needs more than the maximum of ${policy.max} replicas` : '';

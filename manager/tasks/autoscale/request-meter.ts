@@ -8,7 +8,7 @@ import { growthOf, readingOf, type TrafficReading } from '#proto/model/edge/traf
  * Nodes report every 2 s, so a window can have one report too many or too few. In one of this length
  * that stays within the tolerance of the damping.
  */
-const windowMs = 20_000;
+export const windowMs = 20_000;
 /** Timers are late by different amounts. */
 const slackMs = 1_000;
 const msPerSecond = 1_000;

@@ -8,6 +8,7 @@ import { withoutIpv4Mapping } from '#lib/ip/ip-address';
 import { parseIp } from '#lib/ip/ip-block';
 import type { ReadTx } from '#manager/state/store/types';
 import { yieldsToOthers } from '#manager/tasks/orchestrator/serving';
+import { holdOf } from '#manager/traffic/holds/holds';
 import {
   EndpointRole,
   EndpointState,
@@ -214,6 +215,7 @@ function stateOf(
   service: Service | undefined,
   reports: NodeReports,
 ): EndpointState {
+  if (reports.databaseStops.keeps(task)) return EndpointState.ENDPOINT_READY;
   if (!isActive(task.desiredState)) return EndpointState.ENDPOINT_DRAINING;
   const isReady =
     observedState(task) === TaskState.RUNNING &&
@@ -294,7 +296,7 @@ export function serviceOf(
     const release = tableReleaseOf(service);
     const routeOptions = tableOptionsOf(view, service);
     const promotedPercent = release === undefined ? (openRelease(service)?.percent ?? 0) : 0;
-    const routed = { routes, release, routeOptions, promotedPercent };
+    const routed = { routes, release, routeOptions, promotedPercent, hold: holdOf(view, service) };
     return TableService.create({ ...commonPart(service), ports, ...routed });
   }
   const virtualIps = (endpoint?.virtualIps ?? [])

@@ -6,6 +6,11 @@
  * small cluster, this is long enough to elect a new leader and to declare a silent node down.
  */
 export const drainDeadlineMs = 10_000;
+/**
+ * A database waits this long for the running requests of its users. Its node stops it after
+ * `drainDeadlineMs` in any case, and the rest of that time is for its own drain.
+ */
+export const usersDeadlineMs = 5_000;
 /** Changes kept per table for slow streams. Streams further behind get the whole table. */
 export const changesKeptMax = 256;
 /** They have at most this many rows for each row of the table: an endpoint starts in three steps. */

@@ -250,8 +250,20 @@ export class NetworkTables implements Sights {
       const watcher = this.#watchers.get(id);
       if (watcher !== undefined) this.#sendQueue.prefer(watcher);
     }
-    const delayMs = this.#drains.nextDueMs(nowMs) - nowMs;
+    this.#completeDatabaseStops(nowMs);
+    const { nextDueMs } = this.#reports.databaseStops;
+    const delayMs = Math.min(this.#drains.nextDueMs(nowMs), nextDueMs) - nowMs;
     return this.#deps.clock.now() + Math.min(delayMs, joinsDueMs - nowMs, idleMs);
+  }
+
+  #completeDatabaseStops(nowMs: number): void {
+    const { databaseStops } = this.#reports;
+    if (!databaseStops.isWaiting) return;
+    const id = this.#tables.gatewayTableId ?? '';
+    const gateway = { id, version: this.#tables.get(id)?.version ?? 0 };
+    const { view } = this.#deps.store;
+    this.#tables.markTasks(databaseStops.complete(view, gateway, this.#drainProgress(), nowMs));
+    if (this.#tables.isStale) this.#loop.wake();
   }
 
   #announce(networkId: string, nodeIds: readonly string[]): void {
@@ -265,7 +277,7 @@ export class NetworkTables implements Sights {
     const networkIds = [networkId];
     for (const id of told) this.#watchers.get(id)?.markChanged(networkIds);
     // Users expect that a service answers once its task is shown as running.
-    if (table?.servesMore) this.#hurry(told);
+    if (table?.servesMore || table?.changesHolds) this.#hurry(told);
   }
 
   /** Returns when it has to be called again, on the monotonic clock. */
@@ -432,7 +444,8 @@ export class NetworkTables implements Sights {
       this.#takePrimaryChecks(nodeId, request);
       this.#takeSight(nodeId, request);
     }
-    if (this.#tables.isStale || this.#drains.isWaiting) this.#loop.wake();
+    const isAwaited = this.#drains.isWaiting || this.#reports.databaseStops.isWaiting;
+    if (this.#tables.isStale || isAwaited) this.#loop.wake();
     return reportResponse;
   }
 

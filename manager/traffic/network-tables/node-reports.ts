@@ -5,6 +5,7 @@
 import { ipBlockHas, parseIp, parseIpBlock } from '#lib/ip/ip-block';
 import type { ReadTx } from '#manager/state/store/types';
 import type { ReportTablesRequest, WatchTablesRequest } from '#proto/gen/shoal';
+import { DatabaseStops } from './database-stops.ts';
 import type { Inherited } from './inheritance.ts';
 import { textLengthMax } from './limits.ts';
 
@@ -45,6 +46,8 @@ const noReport: NodeReport = {
 const doubtedMax = 32;
 
 export class NodeReports {
+  /** How far the nodes have come in holding the routes of the databases that are to stop. */
+  readonly databaseStops = new DatabaseStops();
   #doubted: readonly string[] = [];
   readonly #nodes = new Map<string, NodeReport>();
   /** Node ids by WireGuard key. The first node that reports a key owns it. */

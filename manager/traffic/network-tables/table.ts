@@ -62,6 +62,8 @@ export class Table {
   #buckets: Buckets | undefined;
   /** Whether the newest version lets a service be reached that could not be before. */
   servesMore = false;
+  /** Whether the newest version makes requests wait, or lets them go on. */
+  changesHolds = false;
   /** Whether the newest version has only set rows of nodes, as when they join or reconnect. */
   hasOnlyJoins = false;
   #network: Network;
@@ -195,8 +197,10 @@ export class Table {
     }
     const setServices: TableService[] = [];
     const removedServices: string[] = [];
+    this.changesHolds = false;
     for (const id of services) {
       const now = serviceOf(view, network, id, this.hasTasksOf(id));
+      this.changesHolds ||= now?.hold?.taskId !== this.services.get(id)?.hold?.taskId;
       this.#replace(this.services, id, now, setServices, removedServices);
     }
     return {

@@ -5,6 +5,7 @@
 
 import { getOrCreate, SetMap } from '#lib/collections';
 import type { Change, Commit, ReadTx, Store } from '#manager/state/store/types';
+import { holdsRoutes, usersOf } from '#manager/traffic/holds/holds';
 import type { Cluster, Network, Node, Service } from '#proto/gen/swarm';
 import { hostCertificates, routeAuthorities } from '#proto/model/edge/certificates';
 import { edgeSettingsOf } from '#proto/model/edge/edge-settings';
@@ -58,6 +59,8 @@ export class Tables {
   #version: number;
   /** The services that lack a route because another one has it, or because it waits. */
   #outranked: readonly string[] = [];
+  /** The databases that hold routes, and whose tasks or spec have changed. */
+  readonly #staleDatabases = new Set<string>();
   #areUsersStale = false;
   #areRoutesStale = false;
 
@@ -74,7 +77,11 @@ export class Tables {
 
   /** Whether `refresh` has anything to do. */
   get isStale(): boolean {
-    return this.#stale.size > 0 || this.#areRoutesStale || this.#areUsersStale;
+    return (
+      this.#stale.size + this.#staleDatabases.size > 0 ||
+      this.#areRoutesStale ||
+      this.#areUsersStale
+    );
   }
 
   get(networkId: string): Table | undefined {
@@ -100,6 +107,7 @@ export class Tables {
   markAllStale(): void {
     for (const task of this.#view.task.all()) this.#unready.note(task);
     this.#areRoutesStale = true;
+    for (const { id } of this.#view.service.all().filter(holdsRoutes)) this.#staleDatabases.add(id);
     for (const network of this.#view.network.all()) {
       if (hasTable(network)) this.#stale.set(network.id, possibleRows(this.#view, network));
     }
@@ -138,6 +146,7 @@ export class Tables {
   refresh(): RefreshResult {
     if (this.#areRoutesStale) this.#markOutranked();
     if (this.#areUsersStale) this.#markUsers();
+    if (this.#staleDatabases.size > 0) this.#markHolds();
     this.markTasks(this.#unready.takeStale(this.#view));
     const stale = this.#stale;
     this.#stale = new Map();
@@ -206,6 +215,7 @@ export class Tables {
           for (const id of networksOfTask(task, gatewayId)) this.#staleOf(id).tasks.add(task.id);
         }
         this.markTasks(retiredMatesOf(this.#view, change.object).map(({ id }) => id));
+        this.#markStops(this.#view.service.get(change.object.serviceId), gatewayId);
         return;
       case 'service':
         this.#markService(change.object, gatewayId);
@@ -252,10 +262,33 @@ export class Tables {
     }
     for (const networkId of networks) this.#staleOf(networkId).services.add(id);
     if (hasRoutes(spec)) this.#areRoutesStale = true;
+    this.#markStops(service, gatewayId);
     // The rows of such tasks have their revision, their side of a release, or their role.
     if (hasRoutes(spec) || service.release !== undefined || service.primary !== undefined) {
       this.markTasks(this.#view.task.where('service', id).map((task) => task.id));
     }
+  }
+
+  /** A hold also depends on tasks that have no row. */
+  #markStops(service: Service | undefined, gatewayId: string | undefined): void {
+    if (service === undefined || gatewayId === undefined) return;
+    if (hasRoutes(service.spec)) this.#staleOf(gatewayId).services.add(service.id);
+    if (holdsRoutes(service)) this.#staleDatabases.add(service.id);
+  }
+
+  /** Marks the users of the stale databases, and the services that may have been their users. */
+  #markHolds(): void {
+    const view = this.#view;
+    const gatewayId = this.#gatewayId() ?? '';
+    const rows = [...(this.#tables.get(gatewayId)?.services.values() ?? [])];
+    const users = rows.filter(({ hold }) => hold !== undefined).map(({ serviceId }) => serviceId);
+    for (const id of this.#staleDatabases) {
+      this.markTasks(this.#reports.databaseStops.follow(view, id));
+      const database = view.service.get(id);
+      if (holdsRoutes(database)) users.push(...usersOf(view, database).map((user) => user.id));
+    }
+    this.#staleDatabases.clear();
+    for (const id of users) this.#staleOf(gatewayId).services.add(id);
   }
 
   /** A service may gain or lose a route through the change of another one. */

@@ -2,13 +2,14 @@
 import { readStored } from '../settings/read.ts';
 import { type Labels, type Setting, settings, topicOf } from '../settings/table.ts';
 
-/** Shoal 0.3 has these, except for the protocol `https`. */
+/** Any node may serve a route with these, except for the protocol `https`. */
 const basics: readonly Setting[] = [
   settings.route,
   settings.routeProtocol,
   settings.routeHttp,
   settings.routeCertificate,
   settings.routeDrain,
+  settings.routeWait,
 ];
 
 /** In the order of the manual. */

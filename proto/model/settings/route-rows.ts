@@ -38,6 +38,12 @@ export const routeSettings = {
     flag: '--route-drain <duration>',
     help: 'How long a stopping task has to finish its requests',
   }),
+  routeWait: routes('shoal.route.wait', duration('0s', '5m'), {
+    initial: '30s',
+    needs: 'shoal.route',
+    flag: '--route-wait <duration>',
+    help: 'How long requests wait while planned work has stopped the last task; 0s for not at all',
+  }),
   routeRepeat: routes('shoal.route.repeat', word('safe', 'never'), {
     initial: 'safe',
     needs: 'shoal.route',

@@ -302,6 +302,11 @@ export const settings = {
     flag: '--ready-timeout <duration>',
     help: 'How long an update waits for a running task to pass its ready check',
   }),
+  holdRoutes: updates('shoal.hold-routes', word('true', 'false'), {
+    initial: 'false',
+    flag: '--hold-routes',
+    help: "Make requests to the stack's routes wait while planned work stops this database",
+  }),
   runtime: runtimes('shoal.runtime', runtimeName, {
     initial: '',
     flag: '--runtime <string>',

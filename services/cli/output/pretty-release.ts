@@ -20,13 +20,14 @@ export function prettyRoutes({ Spec: { Labels = {} } }: ServiceJson): string {
     ],
   ]);
   if (routes.length === 0) return fallback;
-  const { routeProtocol, routeHttp, routeCertificate, routeDrain } = settings;
+  const { routeProtocol, routeHttp, routeCertificate, routeDrain, routeWait } = settings;
   const details = lines(
     [
       ['Protocol', Labels[routeProtocol.name] ?? routeProtocol.initial],
       ['Without TLS', Labels[routeHttp.name] ?? routeHttp.initial],
       ['Certificate', Labels[routeCertificate.name] && `secret ${Labels[routeCertificate.name]}`],
       ['Drain', Labels[routeDrain.name] ?? routeDrain.initial],
+      ['Wait', Labels[routeWait.name] ?? routeWait.initial],
       ...optionSettings.map((setting) => optionLine(setting, Labels[setting.name])),
     ],
     ' ',

@@ -147,6 +147,13 @@ export class Edge {
     return Buffer.concat(await socket.toArray()).toString();
   }
 
+  /** Sends a command to the current worker. */
+  async ask(command: string): Promise<string> {
+    const socket = net.connect(join(this.directory, 'worker.sock'));
+    socket.write(`${command}\n`);
+    return Buffer.concat(await socket.toArray()).toString();
+  }
+
   async commonNameFor(servername: string): Promise<string> {
     const socket = this.#tls(servername);
     await once(socket, 'secureConnect');

@@ -1,0 +1,66 @@
+/** Decides which routes hold their requests, and for which stopped task. Pure. */
+import { contentKeyOf } from '#manager/state/store/store';
+import type { ReadTx } from '#manager/state/store/types';
+import type { TableHold } from '#proto/gen/shoal';
+import type { Service, Task } from '#proto/gen/swarm';
+import { stackOf } from '#proto/model/access/roles';
+import { specInForce } from '#proto/model/depends-on';
+import { isRoutedService } from '#proto/model/edge/routes';
+import { attachmentsOf } from '#proto/model/network';
+import { readStored } from '#proto/model/settings/read';
+import { settings } from '#proto/model/settings/table';
+import { isRunning } from '#proto/model/task-state';
+import { plannedStopsOf } from './planned-stops.ts';
+
+/** Whether the service is a database that holds the routes of its users. */
+export function holdsRoutes(service: Service | undefined): service is Service {
+  return readStored(service?.spec?.annotations?.labels, settings.holdRoutes) === 'true';
+}
+
+function waitMsOf(service: Service): number {
+  if (!isRoutedService(service)) return 0;
+  return Math.round(readStored(service.spec?.annotations?.labels, settings.routeWait));
+}
+
+function networksOf(service: Service): string[] {
+  const spec = specInForce(service);
+  return attachmentsOf(spec?.task, spec).map(({ target }) => target);
+}
+
+/** Other stacks do not count: a user who may change one stack must not delay the requests of another. */
+function uses(user: Service, database: Service): boolean {
+  if (user.id === database.id) return false;
+  if (stackOf(user.spec?.annotations) !== stackOf(database.spec?.annotations)) return false;
+  const shared = networksOf(database);
+  return networksOf(user).some((id) => shared.includes(id));
+}
+
+/** The services whose requests wait for the database. */
+export function usersOf(view: ReadTx, database: Service): Service[] {
+  return view.service.all().filter((user) => waitMsOf(user) > 0 && uses(user, database));
+}
+
+/** Each change of a routed task asks for them, and the search reads all services. */
+const databases = new WeakMap<object, readonly Service[]>();
+
+function databasesIn(view: ReadTx): readonly Service[] {
+  const key = contentKeyOf(view);
+  const found = databases.get(key) ?? view.service.all().filter(holdsRoutes);
+  databases.set(key, found);
+  return found;
+}
+
+/** Undefined if the requests of the service's routes need not wait. */
+export function holdOf(view: ReadTx, service: Service): TableHold | undefined {
+  const waitMs = waitMsOf(service);
+  if (waitMs === 0) return undefined;
+  const needed = [service, ...databasesIn(view).filter((database) => uses(service, database))];
+  const [stopped] = needed.flatMap((one) => plannedStopsOf(view, one));
+  return stopped && { taskId: stopped.id, waitMs };
+}
+
+/** The running tasks of the database that are to stop once the requests of its users have ended. */
+export function tasksAwaitingUsers(view: ReadTx, database: Service): Task[] {
+  const stopping = plannedStopsOf(view, database).filter(isRunning);
+  return stopping.length > 0 && usersOf(view, database).length > 0 ? stopping : [];
+}

@@ -1,0 +1,203 @@
+/** Requests wait while their route is held. Needs root and the program haproxy. */
+
+import assert from 'node:assert/strict';
+import { Agent } from 'node:http';
+import { test } from 'node:test';
+import { waitingMax } from '#machine/edge/holds';
+import { desiredOf, routeOf } from '#machine/edge/testing/samples';
+import type { EdgeBackend, EdgeDesired, EdgeRoute } from '#machine/edge/types';
+import { RouteOptions } from '#proto/gen/shoal';
+import { waitFor } from '../support/wait.ts';
+import { type Answer, Edge, startApp } from './edge-fixture.ts';
+
+const options = { skip: process.getuid?.() === 0 ? false : 'needs root', timeout: 120_000 };
+const hold = { taskId: 'old', waitMs: 300_000 };
+
+function serving(backends: readonly EdgeBackend[], rest: Partial<EdgeRoute> = {}): EdgeDesired {
+  return desiredOf([routeOf('a.test', backends, { allowsHttp: true, ...rest })]);
+}
+
+function untilWaiting(edge: Edge, count: number): Promise<unknown> {
+  return waitFor(`${count} waiting requests`, 60_000, async () => {
+    const counts = [...(await edge.ask('show table holds')).matchAll(/conn_cur=(\d+)/g)];
+    return counts.reduce((sum, [, each]) => sum + Number(each), 0) === count || undefined;
+  });
+}
+
+function refusalOf({ status, headers }: Answer): unknown[] {
+  return [status, headers['retry-after']];
+}
+
+test(
+  'hold: a new task is ready → each request runs once, and none counts as failed',
+  options,
+  async (t) => {
+    const edge = await Edge.open(t);
+    const [old, next] = [await startApp(t, 'old'), await startApp(t, 'next')];
+    await edge.proxy.apply(serving([old.backend]));
+    const running = edge.who('a.test/hold', { method: 'POST' });
+    const finish = await old.held();
+    await edge.proxy.apply(serving([{ ...old.backend, weight: 0 }], { hold }));
+    const upload = { method: 'PUT', body: 'x'.repeat(1_000_000) };
+    const answers = [
+      edge.call('a.test/a'),
+      edge.call('a.test/b', { method: 'POST', isPlain: true }),
+      edge.call('a.test/c', upload),
+      edge.call2('a.test/d'),
+      edge.call2('a.test/e', { method: 'POST', body: 'data' }),
+      edge.call2('a.test/f', upload),
+    ];
+    const socket = edge.webSocket(t, 'a.test');
+    await untilWaiting(edge, 7);
+    finish();
+    assert.equal(await running, 'old');
+    await edge.proxy.apply(serving([], { hold }));
+    await edge.proxy.apply(serving([next.backend]));
+    for (const { headers } of await Promise.all(answers)) assert.equal(headers['x-task'], 'next');
+    assert.equal(await (await socket)('echo'), 'echo');
+    assert.deepEqual(next.seen.sort(), [
+      'GET /a',
+      'GET /d',
+      'POST /b',
+      'POST /e',
+      'PUT /c',
+      'PUT /f',
+    ]);
+    const traffic = await edge.proxy.takeTraffic();
+    assert.deepEqual(
+      traffic.filter(({ errors, abandoned }) => errors + abandoned > 0),
+      [],
+    );
+    assert.equal(edge.reloads, 0);
+  },
+);
+
+test('hold: the client leaves → its request never runs', options, async (t) => {
+  const edge = await Edge.open(t);
+  const { backend, seen } = await startApp(t, 'app');
+  await edge.proxy.apply(serving([backend], { hold }));
+  const agent = new Agent({ keepAlive: true });
+  await edge.call('a.test/.shoal/health', { isPlain: true, agent });
+  const left = new AbortController();
+  const gone = [{}, { isPlain: true }, { isPlain: true, agent }].flatMap((how) =>
+    ['POST', 'GET'].map((method) =>
+      assert.rejects(edge.call('a.test/gone', { ...how, method, signal: left.signal })),
+    ),
+  );
+  const [reset, closed] = [edge.http2('a.test'), edge.http2('a.test')];
+  t.after(() => reset.destroy());
+  const [stream] = [reset, closed].map((session) =>
+    session.request({ ':method': 'POST', ':path': '/gone' }).end('data'),
+  );
+  const stays = edge.who('a.test/stays');
+  await untilWaiting(edge, 9);
+  left.abort();
+  stream?.close(8);
+  closed.destroy();
+  await Promise.all(gone);
+  await untilWaiting(edge, 1);
+  await edge.proxy.apply(serving([backend]));
+  assert.equal(await stays, 'app');
+  assert.deepEqual(seen, ['GET /stays']);
+});
+
+test('hold: protections → they refuse without a wait', options, async (t) => {
+  const edge = await Edge.open(t);
+  const { backend, seen } = await startApp(t, 'app');
+  const guarded = RouteOptions.create({ allow: ['127.0.0.1/32'], denyPaths: ['/admin'] });
+  await edge.proxy.apply(serving([], { hold, options: guarded }));
+  assert.equal(await edge.who('a.test/', { localAddress: '127.0.0.2' }), 403);
+  assert.equal(await edge.who('a.test/admin'), 404);
+  const admitted = edge.who('a.test/');
+  await untilWaiting(edge, 1);
+  await edge.proxy.apply(serving([backend], { options: guarded }));
+  assert.equal(await admitted, 'app');
+  assert.deepEqual(seen, ['GET /']);
+});
+
+test(
+  'hold: a login service is held → the requests that it protects wait too',
+  options,
+  async (t) => {
+    const edge = await Edge.open(t);
+    const [app, login] = [await startApp(t, 'app'), await startApp(t, 'login')];
+    const options = RouteOptions.create({ authHost: 'a.test', authPath: '/check' });
+    const withSite = ({ routes }: EdgeDesired): EdgeDesired =>
+      desiredOf([...routes, routeOf('site.test', [app.backend], { owner: 'site', options })]);
+    await edge.proxy.apply(withSite(serving([], { hold })));
+    const answer = edge.who('site.test/');
+    await untilWaiting(edge, 1);
+    await edge.proxy.apply(withSite(serving([login.backend])));
+    assert.equal(await answer, 'app');
+  },
+);
+
+test(
+  'hold: it expires without a daemon → 503, and a new daemon does not renew it',
+  options,
+  async (t) => {
+    const edge = await Edge.open(t);
+    const { backend, seen } = await startApp(t, 'app');
+    await edge.proxy.apply(serving([backend]));
+    const short = { ...hold, waitMs: 3_000 };
+    await edge.proxy.apply(serving([backend], { hold: short }));
+    const waiting = edge.call('a.test/', { method: 'POST' });
+    await edge.proxy.close();
+    assert.deepEqual(refusalOf(await waiting), [503, '5']);
+    await edge.restartDaemon();
+    await edge.proxy.apply(serving([backend], { hold: short }));
+    assert.equal(await edge.who('a.test/'), 'app');
+    assert.deepEqual(seen, ['GET /']);
+    await edge.proxy.apply(serving([], { hold: short }));
+    assert.deepEqual(refusalOf(await edge.call('a.test/')), [503, '5']);
+  },
+);
+
+test(
+  'hold: too many requests wait → further ones get 503, and other routes serve',
+  options,
+  async (t) => {
+    const edge = await Edge.open(t);
+    const { backend } = await startApp(t, 'app');
+    const other = routeOf('other.test', [backend], { owner: 'other' });
+    const withOther = ({ routes }: EdgeDesired): EdgeDesired => desiredOf([...routes, other]);
+    await edge.proxy.apply(withOther(serving([], { hold })));
+    const all = Array.from({ length: waitingMax }, () => edge.who('a.test/', { isPlain: true }));
+    await untilWaiting(edge, waitingMax);
+    assert.deepEqual(refusalOf(await edge.call('a.test/')), [503, '5']);
+    assert.equal(await edge.who('other.test/'), 'app');
+    await edge.proxy.apply(withOther(serving([backend])));
+    assert.deepEqual(new Set(await Promise.all(all)), new Set(['app']));
+  },
+);
+
+test(
+  'hold: HAProxy must be reloaded → the waiting requests get 503 at once',
+  options,
+  async (t) => {
+    const edge = await Edge.open(t);
+    await edge.proxy.apply(serving([], { hold }));
+    const waiting = edge.call('a.test/');
+    await untilWaiting(edge, 1);
+    await edge.proxy.apply({ ...serving([], { hold }), trustedProxies: ['192.0.2.1'] });
+    assert.deepEqual(refusalOf(await waiting), [503, '5']);
+  },
+);
+
+test(
+  'hold: a WebSocket is open → only other requests keep a hurried task busy',
+  options,
+  async (t) => {
+    const edge = await Edge.open(t);
+    const app = await startApp(t, 'app');
+    await edge.proxy.apply(serving([app.backend]));
+    await edge.webSocket(t, 'a.test');
+    assert.deepEqual(await edge.proxy.busyTasks(['app']), ['app']);
+    assert.deepEqual(await edge.proxy.busyTasks(['app'], ['app']), []);
+    const running = edge.call('a.test/hold');
+    const finish = await app.held();
+    assert.deepEqual(await edge.proxy.busyTasks(['app'], ['app']), ['app']);
+    finish();
+    await running;
+  },
+);
