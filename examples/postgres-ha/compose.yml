@@ -34,5 +34,8 @@ services:
       restart_policy: { condition: on-failure, max_attempts: 3 }
 
   # Names the user and its database, which would otherwise be `app`.
-  db: { environment: { POSTGRES_USER: shop } }
   dump: { environment: { POSTGRES_USER: shop } }
+  db:
+    environment: { POSTGRES_USER: shop }
+    # Requests to the site wait during a planned change of the primary.
+    deploy: { labels: { shoal.hold-routes: "true" } }

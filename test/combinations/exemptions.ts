@@ -97,6 +97,7 @@ export const exemptions: Readonly<Record<string, readonly (keyof typeof settings
     'alertFormat',
     'alertHeartbeatSecret',
     'reboot',
+    'handOver',
     'edgeHealth',
     'imageTags',
     'versionOf',

@@ -129,6 +129,20 @@ describe('autoscaling by requests', () => {
     await cluster.stop();
   });
 
+  test('requests wait for a planned stop, and then arrive together → the replicas stay', async () => {
+    const cluster = await startRouted();
+    assert.equal(await load(cluster, 100, 30), 2);
+    cluster.behave = () => 'slow';
+    await cluster.store.update((tx) => {
+      for (const task of cluster.running('web')) tx.update('task', { ...task, stoppedFor: 'move' });
+    });
+    await cluster.run(26_000, 1_000);
+    cluster.behave = () => 'healthy';
+    cluster.traffic.add('web', { revision: 1, requests: 2_600 });
+    assert.equal(await load(cluster, 100, 40), 2);
+    await cluster.stop();
+  });
+
   test('the requests rise and fall → the replicas follow, and stay while the load does', async () => {
     const cluster = await startRouted();
     assert.equal(await load(cluster, 270, 40), 6);

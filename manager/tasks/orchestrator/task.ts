@@ -6,6 +6,7 @@
 
 import { type Node, type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { isDown, isLost } from '#proto/model/node/basics';
+import { handsOverPrimaries } from '#proto/model/node/reboot';
 import { isJob } from '#proto/model/revision/iteration';
 import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
@@ -65,6 +66,7 @@ export function mustDrain(node: Node | undefined): boolean {
  */
 export function isDrivenOut(task: Task, service: Service, node: Node | undefined): boolean {
   if (!mustDrain(node)) return false;
+  if (handsOverPrimaries(node) && service.primary?.taskId === task.id) return true;
   return isLost(node) || !(awaitsMove(task, service, node) || awaitsSuccessor(task, service, node));
 }
 

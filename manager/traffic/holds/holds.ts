@@ -1,21 +1,16 @@
 /** Decides which routes hold their requests, and for which stopped task. Pure. */
 import { contentKeyOf } from '#manager/state/store/store';
 import type { ReadTx } from '#manager/state/store/types';
+import { plannedStopsOf } from '#manager/tasks/orchestrator/planned-stops';
 import type { TableHold } from '#proto/gen/shoal';
 import type { Service, Task } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { specInForce } from '#proto/model/depends-on';
-import { isRoutedService } from '#proto/model/edge/routes';
+import { holdsRoutes, isRoutedService } from '#proto/model/edge/routes';
 import { attachmentsOf } from '#proto/model/network';
 import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 import { isRunning } from '#proto/model/task-state';
-import { plannedStopsOf } from './planned-stops.ts';
-
-/** Whether the service is a database that holds the routes of its users. */
-export function holdsRoutes(service: Service | undefined): service is Service {
-  return readStored(service?.spec?.annotations?.labels, settings.holdRoutes) === 'true';
-}
 
 function waitMsOf(service: Service): number {
   if (!isRoutedService(service)) return 0;
@@ -61,6 +56,7 @@ export function holdOf(view: ReadTx, service: Service): TableHold | undefined {
 
 /** The running tasks of the database that are to stop once the requests of its users have ended. */
 export function tasksAwaitingUsers(view: ReadTx, database: Service): Task[] {
+  if (!holdsRoutes(database)) return [];
   const stopping = plannedStopsOf(view, database).filter(isRunning);
   return stopping.length > 0 && usersOf(view, database).length > 0 ? stopping : [];
 }

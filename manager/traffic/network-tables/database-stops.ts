@@ -4,7 +4,7 @@
  * may need new connections.
  */
 import type { ReadTx } from '#manager/state/store/types';
-import { holdsRoutes, tasksAwaitingUsers, usersOf } from '#manager/traffic/holds/holds';
+import { tasksAwaitingUsers, usersOf } from '#manager/traffic/holds/holds';
 import type { Task } from '#proto/gen/swarm';
 import type { DrainProgress } from './drains.ts';
 import { usersDeadlineMs } from './limits.ts';
@@ -38,7 +38,7 @@ export class DatabaseStops {
   /** Call this when the service or its tasks have changed. Returns the tasks whose rows change. */
   follow(view: ReadTx, serviceId: string): string[] {
     const database = view.service.get(serviceId);
-    const ids = holdsRoutes(database) ? tasksAwaitingUsers(view, database).map(({ id }) => id) : [];
+    const ids = (database ? tasksAwaitingUsers(view, database) : []).map(({ id }) => id);
     const ended = [...this.#stops.keys()].filter(
       (id) => this.#stops.get(id)?.serviceId === serviceId && !ids.includes(id),
     );

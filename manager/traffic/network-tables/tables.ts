@@ -5,13 +5,13 @@
 
 import { getOrCreate, SetMap } from '#lib/collections';
 import type { Change, Commit, ReadTx, Store } from '#manager/state/store/types';
-import { holdsRoutes, usersOf } from '#manager/traffic/holds/holds';
+import { usersOf } from '#manager/traffic/holds/holds';
 import type { Cluster, Network, Node, Service } from '#proto/gen/swarm';
 import { hostCertificates, routeAuthorities } from '#proto/model/edge/certificates';
 import { edgeSettingsOf } from '#proto/model/edge/edge-settings';
 import { floatingPolicyOf } from '#proto/model/edge/floating';
 import { optionsOf } from '#proto/model/edge/options';
-import { hasRoutes, routingOf } from '#proto/model/edge/routes';
+import { hasRoutes, holdsRoutes, routingOf } from '#proto/model/edge/routes';
 import { servicesThatWait } from '#proto/model/edge/waits';
 import { deepEqual } from '#proto/model/equal';
 import { attachmentsOf } from '#proto/model/network';
@@ -285,7 +285,8 @@ export class Tables {
     for (const id of this.#staleDatabases) {
       this.markTasks(this.#reports.databaseStops.follow(view, id));
       const database = view.service.get(id);
-      if (holdsRoutes(database)) users.push(...usersOf(view, database).map((user) => user.id));
+      if (database && holdsRoutes(database))
+        users.push(...usersOf(view, database).map((user) => user.id));
     }
     this.#staleDatabases.clear();
     for (const id of users) this.#staleOf(gatewayId).services.add(id);

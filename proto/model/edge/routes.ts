@@ -89,6 +89,11 @@ export function drainMsOf(spec: ServiceSpec | undefined): number {
   return Math.round(readStored(labels, settings.routeDrain));
 }
 
+/** Whether the service is a database that holds the routes of its users. */
+export function holdsRoutes({ spec }: Service): boolean {
+  return readStored(spec?.annotations?.labels, settings.holdRoutes) === 'true';
+}
+
 /** The `Task.route_ports` for a task of the spec. */
 export function routePortsOf(spec: ServiceSpec | undefined): Record<string, number> {
   return Object.fromEntries(routesOf(spec).map(({ key, port }) => [key, port]));

@@ -84,6 +84,8 @@ const levels = {
   lastingExclusions: 6,
   /** `--only-scopes` and `--redirect-host`. */
   loginOverrides: 6,
+  /** The leader stops the primaries of a node that is to reboot before its other tasks. */
+  primaryHandOvers: 6,
   readyChecks: 6,
   /** The leader holds a swarm that is being rebuilt, and a node isolates the tasks of a rehearsal. */
   rebuilds: 6,

@@ -9,6 +9,7 @@ export const rebootRequiredFile = '/run/reboot-required';
 export const upkeepLabels: readonly string[] = [
   settings.volumesDrain.name,
   settings.reboot.name,
+  settings.handOver.name,
   settings.edgeHealth.name,
 ];
 
@@ -28,8 +29,13 @@ export function rebootMarkOf(labels: Labels | undefined): RebootMark | undefined
   return { kind: 'done', batch, atMs: Date.parse(time.join(':')) };
 }
 
+/** Also ends a hand-over. */
 export function withRebootMark(labels: Labels | undefined, mark: RebootMark | undefined): Labels {
-  const { [settings.reboot.name]: _former, ...others } = labels ?? {};
+  const {
+    [settings.reboot.name]: _former,
+    [settings.handOver.name]: _ended,
+    ...others
+  } = labels ?? {};
   if (mark === undefined) return others;
   const text =
     mark.kind === 'done'
@@ -41,6 +47,12 @@ export function withRebootMark(labels: Labels | undefined, mark: RebootMark | un
 /** A drain alone does not count, because drained managers often serve routes for good. */
 export function isDrainedForReboot(node: Node | undefined): boolean {
   return node?.spec?.availability === NodeSpecAvailability.DRAIN && isRebooting(node);
+}
+
+/** Whether the node's primaries must stop, while its other tasks run on and help to elect new ones. */
+export function handsOverPrimaries(node: Node | undefined): boolean {
+  const isAsked = node?.spec?.annotations?.labels[settings.handOver.name] === 'true';
+  return isAsked && isDrainedForReboot(node);
 }
 
 export function isRebooting({ spec }: Node): boolean {

@@ -452,6 +452,10 @@ export const settings = {
   reboot: reboots('shoal.reboot', text('AVAILABILITY:BOOT_ID or done:BATCH:TIME'), {
     help: 'How far "shoal node reboot" has come with the node. That command sets and removes it',
   }),
+  handOver: reboots('shoal.reboot.hand-over', word('true', 'false'), {
+    initial: 'false',
+    help: 'Whether primaries stop before the other tasks of the node. "shoal node reboot" sets and removes it',
+  }),
   edgeHealth: balancers('shoal.edge.health', word('pass', 'fail'), {
     initial: 'pass',
     help: 'Whether the node fails /.shoal/health, so that load balancers take it out. Its routes keep serving',

@@ -7,6 +7,7 @@ import { deployments } from './deployments.ts';
 import { healthChecks } from './health.ts';
 import { pgbench, postgresAway } from './postgres.ts';
 import { registry } from './registry.ts';
+import { volumeUpdates } from './volume-updates.ts';
 
 function deploymentMetrics(name: string): Metric[] {
   return [
@@ -25,9 +26,17 @@ function deploymentMetrics(name: string): Metric[] {
 const metrics: readonly Metric[] = [
   ...deploymentMetrics('shop'),
   ...deploymentMetrics('wordpress'),
+  {
+    id: 'volumeFailed',
+    what: 'failed requests in 20 updates of one replica with a volume',
+    unit: '',
+    goal: valueAtMost(0),
+  },
+  { id: 'volumeSent', what: '  of', unit: '' },
+  { id: 'volumeWait', what: '  the slowest answer', unit: 's' },
   { id: 'away', what: 'PostgreSQL away in an update', unit: 's' },
   { id: 'awayOwn', what: '  its own stop and start', unit: 's', isControl: true },
-  { id: 'awayMore', what: '  the rest', unit: 's', goal: valueAtMost(1) },
+  { id: 'awayMore', what: '  the rest', unit: 's', goal: valueAtMost(0.4) },
   { id: 'pgbenchRate', what: 'pgbench by a service on another node', unit: '/s' },
   { id: 'pgbench', what: '  against node to node', unit: '×', goal: valueAtLeast(0.9) },
   { id: 'pgbenchSelectRate', what: 'the same with --select-only', unit: '/s' },
@@ -44,10 +53,11 @@ const metrics: readonly Metric[] = [
 const differences = `Both sides pull from the same registry into empty image stores, and get the same stack files.
 These use host ports and dnsrr, because Docker's mesh and service addresses need IPVS. The sides differ here:
 - The clients of PostgreSQL use a service address on Shoal, and the task's address on Docker.
+- The replica with a volume has a route on Shoal, and Traefik in front of it on Docker.
 - The health check is --health-http on Shoal, and busybox's wget on Docker.`;
 
 export function runApps(options: BenchOptions): Promise<boolean> {
-  const measurements = [...deployments, postgresAway, pgbench, healthChecks];
+  const measurements = [...deployments, volumeUpdates, postgresAway, pgbench, healthChecks];
   const labSettings = {
     SHOAL_LAB_ROOT: 'debian13',
     SHOALD_ARGS: `--insecure-registry ${registry}`,

@@ -6,6 +6,7 @@ import { long } from '../support/long.ts';
 import { accessLogTests } from './access-logs.ts';
 import { certificateTests } from './certificates.ts';
 import { floatingTests } from './floating.ts';
+import { holdTests } from './holds.ts';
 import { lab } from './lab.ts';
 import { optionTests } from './options.ts';
 import { problemTests } from './problems.ts';
@@ -18,6 +19,7 @@ describe('three managers and a worker', () => {
   after(() => lab.down());
 
   describe('routes', routeTests);
+  describe('holds', holdTests);
   describe('access logs', accessLogTests);
   describe('problems', long, problemTests);
   describe('a floating address', floatingTests);

@@ -19,7 +19,7 @@ import { msOfTimestamp } from '#proto/model/time';
 import { lastWithContainer, nodeBoundSources } from '#proto/model/volumes/node-bound';
 import { predecessorOf } from '../restart/delay.ts';
 import { compareAge } from '../slot.ts';
-import { endedByItself, isActive, isFinal, type NodeLookup, specVersionOf } from '../task.ts';
+import { endedByItself, isFinal, type NodeLookup, specVersionOf } from '../task.ts';
 import { isUnderWay } from '../update/status.ts';
 
 export interface Reaping {
@@ -104,9 +104,8 @@ export function firstAttempt(service: Service, tasks: readonly Task[]): Task | u
 /**
  * Returns the oldest ended tasks of a slot beyond the limit. Always keeps the newest task, which
  * shows whether the slot is finished, and tasks that an orchestrator has yet to handle. A held task
- * keeps its predecessor, whose end decides the restart delay. So does a task that starts after a
- * planned stop, because requests wait for it. While the newest task has no node, also keeps the last
- * one with a container, from which a leader of version 0.2.0 finds the volumes.
+ * keeps its predecessor, whose end decides the restart delay. While the newest task has no node, also
+ * keeps the last one with a container, from which a leader of version 0.2.0 finds the volumes.
  */
 export function planHistory(tasks: readonly Task[], limit: number, nodeOf: NodeLookup): Task[] {
   const surplus = tasks.length - limit;
@@ -116,12 +115,9 @@ export function planHistory(tasks: readonly Task[], limit: number, nodeOf: NodeL
   const isWaiting = newest !== undefined && observedState(newest) < TaskState.ASSIGNED;
   const atVolumes =
     isWaiting && nodeBoundSources(newest.spec).length > 0 ? lastWithContainer(tasks) : undefined;
-  const predecessors = sorted.filter(isActive).flatMap((next) => {
-    const last = predecessorOf(next, sorted);
-    if (last === undefined || next.desiredState === TaskState.READY) return last ?? [];
-    const isStarting = observedState(next) < TaskState.RUNNING;
-    return isStarting && observedState(last) === TaskState.SHUTDOWN ? last : [];
-  });
+  const predecessors = sorted
+    .filter(({ desiredState }) => desiredState === TaskState.READY)
+    .map((held) => predecessorOf(held, sorted));
   // No younger task goes in place of an old one that must stay: the restart policy counts them.
   const oldest = new Set(sorted.slice(0, surplus));
   return sorted

@@ -11,11 +11,14 @@ import {
   type WriteTx,
 } from '#manager/state/store/types';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
+import { hasRoutes, holdsRoutes } from '#proto/model/edge/routes';
 import { isUnattended } from '#proto/model/one-off';
+import { runsReady } from '#proto/model/ready';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
+import { plannedStopsOf } from '../planned-stops.ts';
 import {
   firstAttempt,
   historyLimit,
@@ -39,6 +42,11 @@ function hasFoundVolumes(task: Task, previous: Task | undefined): boolean {
   const wasPending = previous?.status?.state === TaskState.PENDING;
   const isAssigned = task.status?.state === TaskState.ASSIGNED;
   return wasPending && isAssigned && nodeBoundSources(task.spec).length > 0;
+}
+
+/** While requests wait for a task of such a service, the task whose stop they wait for stays. */
+function causesHolds(service: Service | undefined): boolean {
+  return service !== undefined && (hasRoutes(service.spec) || holdsRoutes(service));
 }
 
 export class TaskReaper implements Planner {
@@ -82,7 +90,11 @@ export class TaskReaper implements Planner {
       // A task that is no longer held does not need its predecessor any more.
       const isReleased =
         previous?.desiredState === TaskState.READY && task.desiredState !== TaskState.READY;
-      this.#noteTask(task, view.service, isReleased || hasFoundVolumes(task, previous));
+      const endsHold =
+        runsReady(task) &&
+        !(previous && runsReady(previous)) &&
+        causesHolds(view.service.get(task.serviceId));
+      this.#noteTask(task, view.service, isReleased || endsHold || hasFoundVolumes(task, previous));
     }
     if (change.table === 'node' && change.kind === 'remove') {
       for (const task of view.task.where('node', change.object.id))
@@ -176,8 +188,9 @@ export class TaskReaper implements Planner {
       (task) => task.desiredState !== TaskState.REMOVE && !isResult(service, task),
     );
     const surplus = planHistory(history, historyLimit(service, tx.cluster.all()[0]), nodeOf);
-    const kept = firstAttempt(service, history);
-    removed.push(...surplus.filter((task) => task !== kept));
+    const stops = surplus.length > 0 && causesHolds(service) ? plannedStopsOf(tx, service) : [];
+    const kept = [firstAttempt(service, history), ...stops];
+    removed.push(...surplus.filter((task) => !kept.includes(task)));
     for (const task of removed) tx.remove('task', task.id);
     return removed.length;
   }

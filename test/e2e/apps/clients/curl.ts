@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { type AppsLab, deadlineMs, domain } from '../lab.ts';
-import type { Write, Writer } from './writers.ts';
+import { type Write, type Writer, Writers } from './writers.ts';
 
 export const protocols = ['--http1.1', '--http2'] as const;
 type Protocol = (typeof protocols)[number];
@@ -21,13 +21,39 @@ export interface Form {
   readonly status: number;
   /** The file with the cookies of a login. */
   readonly cookies?: string;
+  /** Sends the fields as the query of a GET. */
+  readonly isGet?: boolean;
 }
+
+export type Visitors = Pick<Writers, 'acknowledged' | 'failuresIn' | 'stop'>;
 
 /** The options of one request. */
 export function request(lab: AppsLab, path: string, site = domain): string[] {
   const target = `--noproxy * --resolve ${site}:443:${lab.address('m1')}`;
   const options = `-sS --max-time ${deadlineMs / 2_000} ${target}`.split(' ');
   return [...options, '--cacert', lab.rootFile, `https://${site}${path}`];
+}
+
+/** For each protocol, a client that posts the form, and one that reads `page`. */
+export async function startVisitors(lab: AppsLab, form: Form, page: string): Promise<Visitors> {
+  const [posts, gets] = [new Writers('post'), new Writers('get')];
+  const reading = { ...form, path: page, fields: 'visit=', status: 200, isGet: true };
+  await posts.start(...protocols.map((protocol) => postingWriter(lab, protocol, form, 5)));
+  await gets.start(...protocols.map((protocol) => postingWriter(lab, protocol, reading, 5)));
+  return {
+    acknowledged: () => posts.acknowledged(),
+    failuresIn: async (work) => {
+      let ofGets: string[] = [];
+      const ofPosts = await posts.failuresIn(async () => {
+        ofGets = await gets.failuresIn(work);
+      });
+      return [...ofPosts, ...ofGets];
+    },
+    stop: () => {
+      posts.stop();
+      gets.stop();
+    },
+  };
 }
 
 /** Posts one form after the other on a kept-alive connection. */
@@ -39,7 +65,8 @@ export function postingWriter(
 ): Writer {
   const report = ['-o', '/dev/null', '-w', '%{exitcode} %{http_code} %{errormsg}\n'];
   const target = request(lab, form.path, form.site);
-  const options = [...target, protocol, '--cookie', form.cookies ?? '', ...report];
+  const method = form.isGet ? ['--get'] : [];
+  const options = [...target, protocol, '--cookie', form.cookies ?? '', ...method, ...report];
   return async (nextItem) => {
     const items = Array.from({ length: requestsPerConnection }, nextItem);
     const posts = items.flatMap((item) => ['--next', ...options, '-d', form.fields + item]);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { waitFor } from '../../support/wait.ts';
-import { postingWriter, protocols } from '../clients/curl.ts';
+import { postingWriter, protocols, startVisitors } from '../clients/curl.ts';
 import { listenTo } from '../clients/listeners.ts';
 import { psql, query, Session } from '../clients/session.ts';
 import { assertEachOnce, pooledWriter, Writers } from '../clients/writers.ts';
@@ -46,11 +46,14 @@ function awaitSessions(count: number, condition: string): Promise<unknown> {
   });
 }
 
-/** PostgreSQL ends its sessions itself, and then waits for the last answer of its replica. */
+/**
+ * PostgreSQL ends its sessions itself, and then waits for the last answer of its replica. Requests to
+ * the site wait meanwhile.
+ */
 async function assertDatabaseStopsCleanly(work: () => Promise<unknown>): Promise<void> {
   await awaitSessions(1, `backend_type = 'walsender'`);
   const { http, sql } = await failuresIn(() => lab.planned(work));
-  assertAllMatch(http, /status 500/);
+  assert.deepEqual(http, []);
   assertAllMatch(sql, /administrator command|Connection refused|system is shutting down/);
 }
 
@@ -104,6 +107,20 @@ describe('a web application with PostgreSQL', () => {
     await lab.changeImage('postgres:17');
     await assertDatabaseStopsCleanly(() => lab.deploy('shop', 'shop'));
     for (const listener of listeners) await listener.sender();
+  });
+
+  test('ten updates of the database → no request to the site fails', async () => {
+    const visitors = await startVisitors(
+      lab,
+      { path: '/orders', fields: 'also-', status: 201 },
+      '/',
+    );
+    const updates = async (): Promise<void> => {
+      for (let round = 0; round < 10; round++) {
+        await assertDatabaseStopsCleanly(() => lab.cli('service update --force shop_db'));
+      }
+    };
+    assert.deepEqual(await visitors.failuresIn(updates).finally(() => visitors.stop()), []);
   });
 
   test('the daemons of the workers restart → no client notices', async () => {

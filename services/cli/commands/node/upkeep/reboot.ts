@@ -8,6 +8,7 @@ import { routeLabel } from '#proto/model/edge/route';
 import { type RebootMark, withRebootMark } from '#proto/model/node/reboot';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
+import { handOverPrimaries } from './hand-over.ts';
 import {
   batchOf,
   type Counts,
@@ -215,6 +216,7 @@ class Reboot {
     await this.#awaitOtherReplicas(node);
     await requireMajority(upkeep, node);
     if (isEmpty && mark.availability === 'drain') return;
+    await handOverPrimaries(upkeep, node);
     // Without this label, the drain stops the tasks that are left.
     await swarm.update(node, (spec) => {
       const { [settings.volumesDrain.name]: _ended, ...Labels } = spec.Labels ?? {};

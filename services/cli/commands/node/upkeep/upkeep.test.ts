@@ -236,6 +236,35 @@ test('reboot: a replica is not ready → only its own node may reboot', async ()
   }
 });
 
+test('reboot: a primary has standbys → it stops before the other tasks, also if none takes over', async () => {
+  for (const takesOver of [true, false]) {
+    const model = withPrimary(0);
+    for (const host of model.hosts) host.version = '0.6.0';
+    const [upkeep, host] = [model.upkeep(), model.host('m2')];
+    const [seen, printed]: [Set<string>, string[]] = [new Set(), []];
+    const services: typeof upkeep.swarm.services = async () => {
+      const { 'shoal.reboot.hand-over': isAsked, 'shoal.volumes.drain': drain } =
+        host.spec.Labels ?? {};
+      if (isAsked) seen.add(drain ?? 'all stop');
+      const ServiceStatus = { DesiredTasks: 3, RunningTasks: 3, CompletedTasks: 0 };
+      const elected = takesOver ? { TaskID: 'u', NodeID: 'm3' } : {};
+      return (await upkeep.swarm.services()).map((it) =>
+        it.PrimaryStatus
+          ? { ...it, ServiceStatus, ...(isAsked && { PrimaryStatus: elected }) }
+          : it,
+      );
+    };
+    const print = (text: string): void => void printed.push(text);
+    const nodes = model.nodes().filter(({ ID }) => ID === 'm2');
+    await rebootNodes({ ...upkeep, print, swarm: { ...upkeep.swarm, services } }, nodes, usual);
+    assert.deepEqual(
+      [[...seen][0], model.restarted, host.spec.Labels],
+      ['keep', ['m2'], { zone: 'a' }],
+    );
+    assert.equal(/without a new primary for db-m2/.test(printed.join()), !takesOver);
+  }
+});
+
 test('reboot: the tasks return, but no primary → the command stops', async () => {
   assert.match(await reboot(withPrimary(600_000)), /service db-m2 has no primary/);
 });

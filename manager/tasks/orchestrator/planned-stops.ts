@@ -1,9 +1,5 @@
 /** Finds the tasks whose planned stop has left their service without a task that serves. Pure. */
 import type { ReadTx } from '#manager/state/store/types';
-import { groupSlots, type Slot } from '#manager/tasks/orchestrator/slot';
-import { endedByItself, isActive, specVersionOf } from '#manager/tasks/orchestrator/task';
-import { isRollback } from '#manager/tasks/orchestrator/update/config';
-import { isUnderWay } from '#manager/tasks/orchestrator/update/status';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { isPassedOver } from '#proto/model/primary';
 import { isUnready } from '#proto/model/ready';
@@ -11,6 +7,10 @@ import { isStandby } from '#proto/model/release/release';
 import { isServing } from '#proto/model/release/transitions';
 import { isGlobal } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
+import { groupSlots, type Slot } from './slot.ts';
+import { endedByItself, isActive, specVersionOf } from './task.ts';
+import { isRollback } from './update/config.ts';
+import { isUnderWay } from './update/status.ts';
 
 /** Oldest slot first. Empty if a task serves, or if the service has crashed or is scaled to zero. */
 export function plannedStopsOf(view: ReadTx, service: Service): Task[] {

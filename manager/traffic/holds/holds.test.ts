@@ -1,0 +1,203 @@
+/** Which work makes requests wait. The real orchestrators stop and start the tasks. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { must } from '#lib/assert';
+import { type ServiceChange, TestCluster } from '#manager/tasks/orchestrator/testing/test-cluster';
+import {
+  Annotations,
+  Cluster,
+  ClusterSpec,
+  ContainerSpec,
+  Mount,
+  MountType,
+  NetworkAttachmentConfig,
+  NodeDescription,
+  NodeSpec,
+  NodeSpecAvailability,
+  NodeStatusState,
+  OrchestrationConfig,
+  PrimaryStatus,
+  UpdateConfig,
+  UpdateConfigFailureAction,
+  UpdateConfigUpdateOrder,
+} from '#proto/gen/swarm';
+import { ownLevel } from '#proto/model/levels/table';
+import { holdOf } from './holds.ts';
+
+const { ROLLBACK, PAUSE } = UpdateConfigFailureAction;
+const route = { 'shoal.route': 'a.test' };
+const database = { 'shoal.hold-routes': 'true' };
+
+function specOf(
+  labels: Record<string, string>,
+  network = 'a',
+  failureAction: UpdateConfigFailureAction = ROLLBACK,
+): ServiceChange {
+  const update = UpdateConfig.create({ order: UpdateConfigUpdateOrder.STOP_FIRST, failureAction });
+  const networks = [NetworkAttachmentConfig.create({ target: network })];
+  const spec = { annotations: Annotations.create({ labels }), update, rollback: update };
+  return { replicas: 1, image: 'good', spec, task: { networks } };
+}
+
+class Site extends TestCluster {
+  /** The services that were held, and those that were neither held nor running, after any commit. */
+  readonly held = new Set<string>();
+  readonly failing = new Set<string>();
+
+  static async with(services: Record<string, ServiceChange>, historyLimit = 5): Promise<Site> {
+    const site = new Site();
+    const orchestration = OrchestrationConfig.create({ taskHistoryRetentionLimit: historyLimit });
+    const cluster = Cluster.create({ id: 'c', spec: ClusterSpec.create({ orchestration }) });
+    await site.store.update((tx) => tx.create('cluster', cluster));
+    await site.addNodes('n1', 'n2');
+    await site.store.update((tx) => {
+      for (const node of tx.node.all()) {
+        tx.update('node', { ...node, description: NodeDescription.create({ level: ownLevel }) });
+      }
+    });
+    site.behave = ({ spec }) => (spec?.container?.image === 'bad' ? 'rejects' : 'healthy');
+    for (const [id, change] of Object.entries(services)) await site.createService(id, change);
+    await site.settle();
+    site.store.watch(() => {
+      for (const id of Object.keys(services)) {
+        if (site.isHeld(id)) site.held.add(id);
+        else if (site.running(id).length === 0) site.failing.add(id);
+      }
+    });
+    return site;
+  }
+
+  isHeld(id: string): boolean {
+    return holdOf(this.store.view, this.service(id)) !== undefined;
+  }
+
+  settle(): Promise<void> {
+    return this.run(20_000, 500);
+  }
+
+  /** As an operation on its volumes does. */
+  async interrupt(id: string): Promise<void> {
+    const task = must(this.running(id)[0], 'a task runs');
+    await this.store.update((tx) => tx.update('task', { ...task, stoppedFor: 'move' }));
+  }
+
+  async crash(id: string): Promise<void> {
+    const [usual, [victim]] = [this.behave, this.running(id)];
+    this.behave = (task) => (task.id === victim?.id ? 'fails' : usual(task));
+    await this.step();
+  }
+}
+
+const work = {
+  update: (site: Site, at: number) => site.updateService('web', { image: `v${at}` }),
+  'rejected update': (site: Site) => site.updateService('web', { image: 'bad' }),
+  move: (site: Site) => site.interrupt('web'),
+  crash: (site: Site) => site.crash('web'),
+  'lost node': async (site: Site) => {
+    const { nodeId } = must(site.running('web')[0], 'a task runs');
+    await site.setNode(nodeId, { state: NodeStatusState.DOWN });
+    await site.settle();
+    await site.returnNode(nodeId);
+  },
+  'scaled to zero': async (site: Site) => {
+    await site.updateService('web', { replicas: 0 });
+    await site.settle();
+    await site.updateService('web', { replicas: 1 });
+  },
+};
+
+test('holds: any history → requests wait through all of a planned stop, and never for a failure', () => {
+  const names = fc.constantFrom(...(Object.keys(work) as (keyof typeof work)[]));
+  const steps = fc.array(fc.tuple(names, fc.nat(8)), { minLength: 1, maxLength: 4 });
+  return fc.assert(
+    fc.asyncProperty(steps, fc.constantFrom(0, 1, 5), async (history, limit) => {
+      const site = await Site.with({ web: specOf(route) }, limit);
+      for (const [at, [name, electionStep]] of history.entries()) {
+        site.held.clear();
+        site.failing.clear();
+        await work[name](site, at);
+        await site.run(electionStep * 50);
+        await site.restartLeader();
+        await site.settle();
+        const isPlanned = ['update', 'move'].includes(name);
+        const isFailure = !isPlanned && name !== 'rejected update';
+        const found = [site.held.has('web'), site.failing.has('web'), site.isHeld('web')];
+        assert.deepEqual(found, [isPlanned, isFailure, false], name);
+        if (name === 'move') assert.ok(site.tasks('web').length <= Math.max(1, limit));
+      }
+      await site.stop();
+    }),
+    { seed: 1, numRuns: 60 },
+  );
+});
+
+test('holds: the new task of an update crashes → they last through a rollback, and end with a pause', async () => {
+  for (const action of [ROLLBACK, PAUSE]) {
+    const site = await Site.with({ web: specOf(route, 'a', action) });
+    site.behave = ({ spec }) => (spec?.container?.image === 'bad' ? 'fails' : 'healthy');
+    await site.updateService('web', { image: 'bad' });
+    await site.settle();
+    assert.deepEqual([site.held.has('web'), site.failing.has('web')], [true, action === PAUSE]);
+    await site.stop();
+  }
+});
+
+test('holds: a database stops → the routes of its stack and network wait, unless they have no wait', async () => {
+  const site = await Site.with({
+    db: specOf(database),
+    cache: specOf({}),
+    web: specOf(route),
+    apart: specOf(route, 'b'),
+    foreign: specOf({ ...route, 'com.docker.stack.namespace': 'other' }),
+    eager: specOf({ ...route, 'shoal.route.wait': '0s' }),
+  });
+  await site.interrupt('cache');
+  await site.crash('db');
+  await site.settle();
+  assert.deepEqual([...site.held], []);
+  await site.interrupt('db');
+  await site.interrupt('eager');
+  await site.settle();
+  assert.deepEqual([[...site.held], site.isHeld('web')], [['web'], false]);
+  await site.stop();
+});
+
+test('holds: a node hands its primary over → only that task stops, and requests wait for the next one', async () => {
+  const check = { labels: { 'shoal.primary-cmd': 'true' }, image: 'good' };
+  const site = await Site.with({ db: specOf(database), web: specOf(route) });
+  const mounts = [Mount.create({ type: MountType.VOLUME, source: 'data' })];
+  await site.updateService('db', {
+    replicas: 4,
+    task: { container: ContainerSpec.create({ ...check, mounts }) },
+  });
+  await site.settle();
+  const elect = (taskId: string): Promise<unknown> =>
+    site.store.update((tx) =>
+      tx.update('service', { ...site.service('db'), primary: PrimaryStatus.create({ taskId }) }),
+    );
+  const on = (node: string): string[] =>
+    site.running('db').flatMap(({ id, nodeId }) => (nodeId === node ? id : []));
+  const [primary = '', standby] = on('n1');
+  await elect(primary);
+  await site.store.update((tx) => {
+    const node = must(tx.node.get('n1'), 'added');
+    const labels = {
+      'shoal.volumes.drain': 'keep',
+      'shoal.reboot': 'active:1',
+      'shoal.reboot.hand-over': 'true',
+    };
+    const annotations = Annotations.create({ labels });
+    const spec = NodeSpec.create({ annotations, availability: NodeSpecAvailability.DRAIN });
+    tx.update('node', { ...node, spec });
+  });
+  await site.settle();
+  assert.deepEqual(on('n1'), [standby]);
+  assert.deepEqual(holdOf(site.store.view, site.service('web')), {
+    taskId: primary,
+    waitMs: 30_000,
+  });
+  await elect(must(on('n2')[0], 'a task runs'));
+  assert.equal(site.isHeld('web'), false);
+  await site.stop();
+});
