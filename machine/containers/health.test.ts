@@ -34,6 +34,15 @@ function run(config: HealthCheck, results: readonly boolean[]): { at: number[]; 
   return { at, end: state };
 }
 
+test('health: an awaited container → it is found ready within an eighth of its start, and no probe counts', () => {
+  const { at, end } = run({ ...check, intervalMs: 30_000, isAwaited: true }, Array(40).fill(false));
+  for (const [index, ms] of at.entries()) {
+    const before = at[index - 1] ?? 0;
+    assert.ok(ms - before <= Math.max(50, before / 8) + 0.001, `${ms} after ${before}`);
+  }
+  assert.deepEqual([end.failures, (at.at(-1) ?? 0) > 15_000], [0, true]);
+});
+
 test('health: ready early → healthy early, although only one probe per interval counts', () => {
   const { at, end } = run(check, [false, false, true]);
   assert.deepEqual(at, [250, 500, 1_000]);

@@ -18,6 +18,8 @@ export interface HealthCheck extends Omit<Healthcheck, 'test'> {
   readonly retries: number;
   /** The interval during the start period. */
   readonly startIntervalMs: number;
+  /** The container's predecessor has stopped, so clients wait for its first success. */
+  readonly isAwaited?: boolean;
 }
 
 const intervalDefaultMs = 30_000;
@@ -28,6 +30,8 @@ const startIntervalDefaultMs = 5_000;
 const httpIntervalMsMin = 100;
 /** Time until the first uncounted probe. It roughly doubles with each further one. */
 const eagerFirstMs = 250;
+/** The pause before an uncounted probe of an awaited container: its minimum, and its share of the age. */
+const awaitedPause = { msMin: 50, share: 1 / 8 };
 
 /** As in Docker, the image fills in each field that the spec leaves out. */
 export function mergeHealthcheck(
@@ -87,7 +91,7 @@ export function initialHealth(check: HealthCheck, isStarting: boolean): HealthSt
     status: isStarting ? 'starting' : 'healthy',
     failures: 0,
     nextCountedMs: isStarting ? intervalAt(check, 0) : check.intervalMs,
-    nextEagerMs: isStarting ? eagerFirstMs : Number.POSITIVE_INFINITY,
+    nextEagerMs: isStarting ? nextEagerMs(check, 0, 0) : Number.POSITIVE_INFINITY,
   };
 }
 
@@ -112,7 +116,7 @@ export function afterProbe(
       nextEagerMs: Number.POSITIVE_INFINITY,
     };
   }
-  if (!isCounted) return { ...state, nextEagerMs: endMs + state.nextEagerMs };
+  if (!isCounted) return { ...state, nextEagerMs: nextEagerMs(check, state.nextEagerMs, endMs) };
   const isForgiven = state.status === 'starting' && endMs < check.startPeriodMs;
   const failures = isForgiven ? 0 : state.failures + 1;
   return {
@@ -121,6 +125,12 @@ export function afterProbe(
     nextCountedMs: endMs + intervalAt(check, state.status === 'starting' ? endMs : Infinity),
     nextEagerMs: state.nextEagerMs,
   };
+}
+
+/** A slow probe gets a pause of its own length, so that it leaves time to the program that starts. */
+function nextEagerMs({ isAwaited }: HealthCheck, dueMs: number, endMs: number): number {
+  if (!isAwaited) return endMs + (dueMs || eagerFirstMs);
+  return endMs + Math.max(awaitedPause.msMin, awaitedPause.share * endMs, endMs - dueMs);
 }
 
 function intervalAt(check: HealthCheck, elapsedMs: number): number {

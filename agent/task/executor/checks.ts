@@ -1,7 +1,10 @@
-/** Starts the checks of a healthy task that never end it. */
+/** The checks of a task. */
+import { type HealthCheck, healthCheckOf, mergeHealthcheck } from '#machine/containers/health';
 import type { ProbeDeps } from '#machine/containers/prober';
+import type { HealthRequest } from '#machine/runtime/types';
 import type { Task } from '#proto/gen/swarm';
 import { checkOf } from '#proto/model/checks';
+import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import type { ReadyObserver } from '../types.ts';
 import { followPrimaryCheck } from './primary-check.ts';
 import { followReadyCheck } from './ready-check.ts';
@@ -11,7 +14,20 @@ interface Observers {
   onPrimaryCheck(taskId: string, passes: boolean | undefined): void;
 }
 
-/** Each promise rejects when the signal aborts. */
+/**
+ * `known` is the check of the task's container. Clients may be waiting for the new task of a stop-first
+ * update, and for one with a volume, which rarely runs beside its predecessor.
+ */
+export function healthCheckOfTask(
+  { spec, replacement }: Task,
+  known: HealthRequest | undefined,
+): HealthCheck | undefined {
+  const check = healthCheckOf(known ?? mergeHealthcheck(spec?.container?.healthcheck, undefined));
+  const isAwaited = replacement !== undefined || nodeBoundSources(spec).length > 0;
+  return check && { ...check, isAwaited };
+}
+
+/** Starts the checks of a healthy task that never end it. Each promise rejects when the signal aborts. */
 export function followChecks(
   { id, spec }: Task,
   deps: ProbeDeps,

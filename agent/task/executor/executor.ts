@@ -13,7 +13,6 @@ import {
   afterReport,
   type HealthCheck,
   healthChange,
-  healthCheckOf,
   mergeHealthcheck,
 } from '#machine/containers/health';
 import { anonymousPathsOf } from '#machine/containers/mounts';
@@ -72,7 +71,7 @@ import {
   uncoveredVolumes,
   volumeUsesOf,
 } from './carried-files.ts';
-import { followChecks } from './checks.ts';
+import { followChecks, healthCheckOfTask } from './checks.ts';
 import { containerIdOf, containerRequest, hostnameOf } from './container-request.ts';
 import { viewOf } from './container-view.ts';
 import { ImagePuller, type ImagePullerDeps } from './image-puller.ts';
@@ -282,7 +281,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
 
   #healthCheck(task: Task): HealthCheck | undefined {
     const known = this.#checks.get(containerIdOf(task.id));
-    return healthCheckOf(known ?? mergeHealthcheck(task.spec?.container?.healthcheck, undefined));
+    return healthCheckOfTask(task, known);
   }
 
   async watch(

@@ -15,11 +15,12 @@ function curl(path: string, ...options: readonly string[]): Promise<string> {
   return lab.mustExec('switch', 'curl', ...request(lab, path), ...options);
 }
 
-async function titles(page = 1): Promise<string[]> {
-  const found: { title: string }[] = JSON.parse(await curl(`${issues}?limit=50&page=${page}`));
-  return found.length === 0
-    ? []
-    : [...found.map(({ title }) => title), ...(await titles(page + 1))];
+async function titles(): Promise<string[]> {
+  const { host } = await lab.placeOf('git');
+  const file = lab.path(host, 'data', 'volumes', 'git', '_data', 'data', 'gitea.db');
+  return (await lab.mustExec(host, 'sqlite3', '-readonly', file, 'select name from issue')).split(
+    '\n',
+  );
 }
 
 async function assertUnnoticed(work: () => Promise<unknown>): Promise<void> {
