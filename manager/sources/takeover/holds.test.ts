@@ -11,6 +11,7 @@ import { Releases } from '#manager/tasks/allocator/releases';
 import { decide } from '#manager/tasks/cron/decide';
 import { DataCluster } from '#manager/tasks/scheduler/volumes/testing/data-cluster';
 import { serviceOf } from '#manager/traffic/network-tables/entries';
+import { NodeReports } from '#manager/traffic/network-tables/node-reports';
 import {
   Endpoint,
   EndpointSpec,
@@ -64,7 +65,7 @@ test('holds: a held job with a schedule and a port → no run, no port, and no m
   const gateway = Network.create({ spec: NetworkSpec.create({ ingress: true }) });
   const state = () => ({
     decision: decide(must(store.view.service.get('job'), 'it exists'), clock.now(), 0).kind,
-    ports: serviceOf(store.view, gateway, 'job', false)?.ports.length,
+    ports: serviceOf(store.view, gateway, 'job', false, new NodeReports())?.ports.length,
   });
   clock.advance(600_000);
   assert.deepEqual(state(), { decision: 'wait', ports: undefined });

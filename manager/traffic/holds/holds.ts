@@ -10,15 +10,14 @@ import { holdsRoutes, isRoutedService } from '#proto/model/edge/routes';
 import { attachmentsOf } from '#proto/model/network';
 import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
-import { isRunning } from '#proto/model/task-state';
 
 function waitMsOf(service: Service): number {
   if (!isRoutedService(service)) return 0;
   return Math.round(readStored(service.spec?.annotations?.labels, settings.routeWait));
 }
 
-function networksOf(service: Service): string[] {
-  const spec = specInForce(service);
+export function networksOf(service: Service | undefined): string[] {
+  const spec = service && specInForce(service);
   return attachmentsOf(spec?.task, spec).map(({ target }) => target);
 }
 
@@ -45,18 +44,27 @@ function databasesIn(view: ReadTx): readonly Service[] {
   return found;
 }
 
-/** Undefined if the requests of the service's routes need not wait. */
-export function holdOf(view: ReadTx, service: Service): TableHold | undefined {
-  const waitMs = waitMsOf(service);
-  if (waitMs === 0) return undefined;
-  const needed = [service, ...databasesIn(view).filter((database) => uses(service, database))];
-  const [stopped] = needed.flatMap((one) => plannedStopsOf(view, one));
-  return stopped && { taskId: stopped.id, waitMs };
+/** The planned stops for which the users of the service wait. Empty unless it holds their routes. */
+export function stopsOfDatabase(view: ReadTx, service: Service): Task[] {
+  const stops = holdsRoutes(service) ? plannedStopsOf(view, service) : [];
+  return stops.length > 0 && usersOf(view, service).length > 0 ? stops : [];
 }
 
-/** The running tasks of the database that are to stop once the requests of its users have ended. */
-export function tasksAwaitingUsers(view: ReadTx, database: Service): Task[] {
-  if (!holdsRoutes(database)) return [];
-  const stopping = plannedStopsOf(view, database).filter(isRunning);
-  return stopping.length > 0 && usersOf(view, database).length > 0 ? stopping : [];
+/**
+ * Undefined if the requests of the service's routes need not wait. `lingering` names the task for which
+ * the holds of a database go on although it is back.
+ */
+export function holdOf(
+  view: ReadTx,
+  service: Service,
+  lingering?: (database: Service) => string | undefined,
+): TableHold | undefined {
+  const waitMs = waitMsOf(service);
+  if (waitMs === 0) return undefined;
+  const used = databasesIn(view).filter((database) => uses(service, database));
+  const [taskId] = [service, ...used].flatMap(
+    (one) =>
+      plannedStopsOf(view, one)[0]?.id ?? (one === service ? undefined : lingering?.(one)) ?? [],
+  );
+  return taskId === undefined ? undefined : { taskId, waitMs };
 }

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { EndpointState } from '#proto/gen/shoal';
 import { Annotations, ServiceSpec, TaskState } from '#proto/gen/swarm';
-import { usersDeadlineMs } from './limits.ts';
+import { databaseDeadlinesMs } from './limits.ts';
 import { openAgent, stateOf, withCluster } from './testing/small-cluster.ts';
 import type { FakeAgent, TablesBench } from './testing/tables-bench.ts';
 
@@ -43,7 +43,7 @@ async function retireDatabase(bench: TablesBench): Promise<[FakeAgent, FakeAgent
   return [...agents];
 }
 
-test('database stop: the last request ends → it drains, and requests wait until its successor runs', () =>
+test('database stop: the last request ends → it drains, and requests wait until all nodes know its successor', () =>
   withCluster(async (bench) => {
     const [first, second] = await retireDatabase(bench);
     await second.applyAll();
@@ -52,16 +52,22 @@ test('database stop: the last request ends → it drains, and requests wait unti
     await bench.setTask('d2', { state: TaskState.STARTING });
     assert.equal(heldFor(second), 'd1');
     await bench.setTask('d2', { state: TaskState.RUNNING });
+    await first.applyAll();
+    assert.equal(heldFor(second), 'd1');
+    await second.applyAll();
     assert.equal(heldFor(second), undefined);
   }));
 
-test('database stop: a request does not end → it drains at the deadline', () =>
+test('database stop: a request does not end, and no node confirms → each phase ends at its deadline', () =>
   withCluster(async (bench) => {
     const [first] = await retireDatabase(bench);
-    await bench.clock.advanceAsync(usersDeadlineMs - 1);
+    await bench.clock.advanceAsync(databaseDeadlinesMs.leaving - 1);
     assert.equal(stateOf(first, 'a', 'd1'), ENDPOINT_READY);
     await bench.clock.advanceAsync(1);
     assert.equal(stateOf(first, 'a', 'd1'), ENDPOINT_DRAINING);
+    await bench.setTask('d2', { state: TaskState.RUNNING });
+    await bench.clock.advanceAsync(databaseDeadlinesMs.returning);
+    assert.equal(heldFor(first), undefined);
   }));
 
 test('database stop: another leader → the same hold, which ends when the database is removed', () =>

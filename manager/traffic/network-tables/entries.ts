@@ -280,6 +280,7 @@ export function serviceOf(
   network: Network,
   serviceId: string,
   hasEndpoints: boolean,
+  reports: NodeReports,
 ): TableService | undefined {
   const service = view.service.get(serviceId);
   // Docker still answers the ports of a held service.
@@ -296,7 +297,8 @@ export function serviceOf(
     const release = tableReleaseOf(service);
     const routeOptions = tableOptionsOf(view, service);
     const promotedPercent = release === undefined ? (openRelease(service)?.percent ?? 0) : 0;
-    const routed = { routes, release, routeOptions, promotedPercent, hold: holdOf(view, service) };
+    const hold = holdOf(view, service, (database) => reports.databaseStops.heldFor(database));
+    const routed = { routes, release, routeOptions, promotedPercent, hold };
     return TableService.create({ ...commonPart(service), ports, ...routed });
   }
   const virtualIps = (endpoint?.virtualIps ?? [])

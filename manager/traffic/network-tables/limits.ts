@@ -7,10 +7,10 @@
  */
 export const drainDeadlineMs = 10_000;
 /**
- * A database waits this long for the running requests of its users. Its node stops it after
- * `drainDeadlineMs` in any case, and the rest of that time is for its own drain.
+ * The longest phases of `database-stops.ts`. A node stops a leaving database after `drainDeadlineMs` in
+ * any case, and the rest of that time is for its own drain.
  */
-export const usersDeadlineMs = 5_000;
+export const databaseDeadlinesMs = { leaving: 5_000, returning: 2_000 };
 /** Changes kept per table for slow streams. Streams further behind get the whole table. */
 export const changesKeptMax = 256;
 /** They have at most this many rows for each row of the table: an endpoint starts in three steps. */

@@ -250,19 +250,21 @@ export class NetworkTables implements Sights {
       const watcher = this.#watchers.get(id);
       if (watcher !== undefined) this.#sendQueue.prefer(watcher);
     }
-    this.#completeDatabaseStops(nowMs);
+    this.#advanceDatabaseStops(nowMs);
     const { nextDueMs } = this.#reports.databaseStops;
     const delayMs = Math.min(this.#drains.nextDueMs(nowMs), nextDueMs) - nowMs;
     return this.#deps.clock.now() + Math.min(delayMs, joinsDueMs - nowMs, idleMs);
   }
 
-  #completeDatabaseStops(nowMs: number): void {
+  #advanceDatabaseStops(nowMs: number): void {
     const { databaseStops } = this.#reports;
     if (!databaseStops.isWaiting) return;
-    const id = this.#tables.gatewayTableId ?? '';
-    const gateway = { id, version: this.#tables.get(id)?.version ?? 0 };
-    const { view } = this.#deps.store;
-    this.#tables.markTasks(databaseStops.complete(view, gateway, this.#drainProgress(), nowMs));
+    const progress = {
+      ...this.#drainProgress(),
+      gatewayId: this.#tables.gatewayTableId ?? '',
+      versionOf: (networkId: string) => this.#tables.get(networkId)?.version ?? 0,
+    };
+    this.#tables.markDatabases(databaseStops.advance(this.#deps.store.view, progress, nowMs));
     if (this.#tables.isStale) this.#loop.wake();
   }
 

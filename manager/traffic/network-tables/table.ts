@@ -199,7 +199,7 @@ export class Table {
     const removedServices: string[] = [];
     this.changesHolds = false;
     for (const id of services) {
-      const now = serviceOf(view, network, id, this.hasTasksOf(id));
+      const now = serviceOf(view, network, id, this.hasTasksOf(id), reports);
       this.changesHolds ||= now?.hold?.taskId !== this.services.get(id)?.hold?.taskId;
       this.#replace(this.services, id, now, setServices, removedServices);
     }

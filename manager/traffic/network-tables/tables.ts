@@ -107,7 +107,7 @@ export class Tables {
   markAllStale(): void {
     for (const task of this.#view.task.all()) this.#unready.note(task);
     this.#areRoutesStale = true;
-    for (const { id } of this.#view.service.all().filter(holdsRoutes)) this.#staleDatabases.add(id);
+    this.markDatabases(this.#view.service.all().flatMap((one) => (holdsRoutes(one) ? one.id : [])));
     for (const network of this.#view.network.all()) {
       if (hasTable(network)) this.#stale.set(network.id, possibleRows(this.#view, network));
     }
@@ -140,6 +140,11 @@ export class Tables {
         this.#staleOf(networkId).tasks.add(id);
       }
     }
+  }
+
+  /** The stops of these databases have reached another phase. */
+  markDatabases(serviceIds: readonly string[]): void {
+    for (const id of serviceIds) this.#staleDatabases.add(id);
   }
 
   /** Updates all stale rows. */
@@ -283,7 +288,8 @@ export class Tables {
     const rows = [...(this.#tables.get(gatewayId)?.services.values() ?? [])];
     const users = rows.filter(({ hold }) => hold !== undefined).map(({ serviceId }) => serviceId);
     for (const id of this.#staleDatabases) {
-      this.markTasks(this.#reports.databaseStops.follow(view, id));
+      this.#reports.databaseStops.follow(view, id);
+      this.markTasks(view.task.where('service', id).map((task) => task.id));
       const database = view.service.get(id);
       if (database && holdsRoutes(database))
         users.push(...usersOf(view, database).map((user) => user.id));

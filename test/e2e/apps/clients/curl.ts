@@ -21,7 +21,7 @@ export interface Form {
   readonly status: number;
   /** The file with the cookies of a login. */
   readonly cookies?: string;
-  /** Sends the fields as the query of a GET. */
+  /** Sends a GET without the fields and the item. */
   readonly isGet?: boolean;
 }
 
@@ -37,9 +37,18 @@ export function request(lab: AppsLab, path: string, site = domain): string[] {
 /** For each protocol, a client that posts the form, and one that reads `page`. */
 export async function startVisitors(lab: AppsLab, form: Form, page: string): Promise<Visitors> {
   const [posts, gets] = [new Writers('post'), new Writers('get')];
-  const reading = { ...form, path: page, fields: 'visit=', status: 200, isGet: true };
-  await posts.start(...protocols.map((protocol) => postingWriter(lab, protocol, form, 5)));
-  await gets.start(...protocols.map((protocol) => postingWriter(lab, protocol, reading, 5)));
+  const reading = { ...form, path: page, status: 200, isGet: true };
+  const stop = (): void => {
+    posts.stop();
+    gets.stop();
+  };
+  try {
+    await posts.start(...protocols.map((protocol) => postingWriter(lab, protocol, form, 5)));
+    await gets.start(...protocols.map((protocol) => postingWriter(lab, protocol, reading, 5)));
+  } catch (error) {
+    stop();
+    throw error;
+  }
   return {
     acknowledged: () => posts.acknowledged(),
     failuresIn: async (work) => {
@@ -49,10 +58,7 @@ export async function startVisitors(lab: AppsLab, form: Form, page: string): Pro
       });
       return [...ofPosts, ...ofGets];
     },
-    stop: () => {
-      posts.stop();
-      gets.stop();
-    },
+    stop,
   };
 }
 
@@ -65,11 +71,11 @@ export function postingWriter(
 ): Writer {
   const report = ['-o', '/dev/null', '-w', '%{exitcode} %{http_code} %{errormsg}\n'];
   const target = request(lab, form.path, form.site);
-  const method = form.isGet ? ['--get'] : [];
-  const options = [...target, protocol, '--cookie', form.cookies ?? '', ...method, ...report];
+  const options = [...target, protocol, '--cookie', form.cookies ?? '', ...report];
+  const bodyOf = (item: string): string[] => (form.isGet ? [] : ['-d', form.fields + item]);
   return async (nextItem) => {
     const items = Array.from({ length: requestsPerConnection }, nextItem);
-    const posts = items.flatMap((item) => ['--next', ...options, '-d', form.fields + item]);
+    const posts = items.flatMap((item) => ['--next', ...options, ...bodyOf(item)]);
     const curl = ['curl', '--fail-early', '--rate', `${perSecond}/s`, ...posts.slice(1)];
     const { stdout, stderr } = await lab.exec('switch', ...curl);
     const lines = stdout.trim().split('\n');

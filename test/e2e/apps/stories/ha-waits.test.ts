@@ -4,7 +4,7 @@ import { after, before, describe, type TestContext, test } from 'node:test';
 import { startVisitors, type Visitors } from '../clients/curl.ts';
 import { assertEachOnce } from '../clients/writers.ts';
 import { HaLab } from '../postgres-ha.ts';
-import { throughStandIns } from '../stand-ins/upkeep.ts';
+import { recordPackage, root, throughStandIns, version } from '../stand-ins/upkeep.ts';
 
 const lab = new HaLab();
 let visitors: Visitors;
@@ -15,6 +15,8 @@ async function assertUnnoticed(t: TestContext, work: () => Promise<unknown>): Pr
   const failures = await visitors.failuresIn(async () => {
     changes = await lab.withCustomers(t, work);
   });
+  if (failures.length > 0)
+    t.diagnostic((await lab.shoal('m1', 'service', 'logs', '-t', 'shop_web')).stderr);
   assert.deepEqual(failures, []);
   assertEachOnce(visitors.acknowledged(), await lab.database.query('select item from orders'));
   return changes;
@@ -24,6 +26,7 @@ describe('planned changes of the primary', () => {
   before(async () => {
     await lab.startShop();
     await lab.trustRoutes();
+    for (const host of lab.hosts) recordPackage(lab, host, root, version);
     const form = { site: 'shop.test', path: '/orders', fields: '', status: 201 };
     visitors = await startVisitors(lab, form, '/');
   });
