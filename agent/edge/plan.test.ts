@@ -54,22 +54,20 @@ test('edge plan: a canary at 10 % beside three tasks → it has a tenth of the w
   );
 });
 
-test('edge plan: a held service → stops wait for its requests, and for streams only on request', () => {
-  const awaited = (service: Partial<TableService>): unknown => {
-    const endpoints = [ENDPOINT_READY, ENDPOINT_DRAINING].map((state) =>
-      TableEndpoint.create({ taskId: `${state}`, state, routePorts: { [host]: 80 } }),
-    );
-    const table = NetworkTable.create({ services: [TableService.create(service)], endpoints });
-    const { draining, hurried } = planEdge(table, {
-      silentNodes: new Set(),
-      pathTo: () => ({ reason: '' }),
-    });
-    return [draining.join(), hurried.join()];
-  };
+test('edge plan: a held service → its routes but the fallback wait, and its tasks are watched', () => {
   const hold = { taskId: 'db', waitMs: 1 };
-  assert.deepEqual(awaited({}), ['2', '']);
-  assert.deepEqual(awaited({ hold }), ['1,2', '1,2']);
-  assert.deepEqual(awaited({ hold, drainMs: 1 }), ['1,2', '1']);
+  const routes = [host, '*:80'].map((name) => TableRoute.create({ host: name }));
+  const table = NetworkTable.create({
+    services: [TableService.create({ serviceId: 'web', routes, hold })],
+    endpoints: ['web', 'other'].map((id) =>
+      TableEndpoint.create({ taskId: id, serviceId: id, routePorts: { [host]: 80 } }),
+    ),
+  });
+  const plan = planEdge(table, { silentNodes: new Set(), pathTo: () => ({ reason: '' }) });
+  assert.deepEqual(
+    [plan.routes.map((route) => route.hold), plan.held],
+    [[hold, undefined], ['web']],
+  );
 });
 
 test('edge plan: a ready task without a path → no backend, and a problem of its route', () => {

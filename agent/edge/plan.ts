@@ -24,10 +24,10 @@ export interface EdgePlan {
   readonly routes: readonly EdgeRoute[];
   /** By route key: why this node cannot reach a ready task. */
   readonly problems: ReadonlyMap<string, string>;
-  /** The tasks whose requests a stop waits for: those that drain, and those of held routes. */
+  /** The tasks that are about to stop, and wait for their requests. */
   readonly draining: readonly string[];
-  /** Those of them whose endless answers must not delay the stop, because other requests wait for it. */
-  readonly hurried: readonly string[];
+  /** The tasks of held routes. Their own stop or that of their database waits for their requests. */
+  readonly held: readonly string[];
   /** Tasks are ready, but each of them lacks a path or is on a silent node. */
   readonly seemsCutOff: boolean;
 }
@@ -36,7 +36,7 @@ export const noPlan: EdgePlan = {
   routes: [],
   problems: new Map(),
   draining: [],
-  hurried: [],
+  held: [],
   seemsCutOff: false,
 };
 
@@ -85,29 +85,17 @@ export function planEdge(
       routes.set(key, { ...route, ...affinityOf(service, targets, backends) });
     }
   }
+  const draining = routed.filter(({ state }) => state === ENDPOINT_DRAINING);
+  const held = new Set(table.services.flatMap(({ serviceId, hold }) => (hold ? serviceId : [])));
   const ready = routed.filter(({ state }) => state === ENDPOINT_READY);
   const isInReach = (endpoint: TableEndpoint): boolean =>
     !paths.silentNodes.has(endpoint.nodeId) && 'address' in paths.pathTo(endpoint);
   return {
     routes: [...routes.values()],
     problems,
-    ...awaitedTasks(table.services, routed),
-    seemsCutOff: ready.length > 0 && !ready.some(isInReach),
-  };
-}
-
-/** A service that states its drain time gets all of it, also for its WebSockets. */
-function awaitedTasks(
-  services: readonly TableService[],
-  routed: readonly TableEndpoint[],
-): Pick<EdgePlan, 'draining' | 'hurried'> {
-  const held = new Map(services.filter(({ hold }) => hold).map((one) => [one.serviceId, one]));
-  const drains = ({ state }: TableEndpoint): boolean => state === ENDPOINT_DRAINING;
-  const draining = routed.filter((one) => drains(one) || held.has(one.serviceId));
-  const hurried = draining.filter((one) => !drains(one) || held.get(one.serviceId)?.drainMs === 0);
-  return {
     draining: draining.map(({ taskId }) => taskId),
-    hurried: hurried.map(({ taskId }) => taskId),
+    held: routed.filter(({ serviceId }) => held.has(serviceId)).map(({ taskId }) => taskId),
+    seemsCutOff: ready.length > 0 && !ready.some(isInReach),
   };
 }
 

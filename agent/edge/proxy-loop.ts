@@ -177,7 +177,8 @@ export class ProxyLoop extends ReconcileLoop {
       return;
     }
     this.#busyPollMs = busyPoll.firstMs;
-    this.#setConfirmed({ version: table.version, busyTasks: await this.#busyOf(plan.draining) });
+    const busyTasks = await this.#busyOf([...new Set([...plan.draining, ...plan.held])]);
+    this.#setConfirmed({ version: table.version, busyTasks });
   }
 
   async #serve(plan: EdgePlan, keys: EdgeKeys, isDue: boolean): Promise<Outcome> {
@@ -251,7 +252,7 @@ export class ProxyLoop extends ReconcileLoop {
   /** In doubt the tasks are busy; the leader ends their drain at its deadline. */
   async #busyOf(taskIds: readonly string[]): Promise<readonly string[]> {
     if (!this.#mayRun || taskIds.length === 0) return [];
-    return this.#deps.proxy.busyTasks(taskIds, this.#outcome?.plan.hurried).catch(() => taskIds);
+    return this.#deps.proxy.busyTasks(taskIds, this.#outcome?.plan.held).catch(() => taskIds);
   }
 
   async #takeTraffic(): Promise<void> {

@@ -159,13 +159,10 @@ export class Haproxy implements EdgeProxy {
     return this.#inTurn(async (isRunning) => isRunning);
   }
 
-  busyTasks(
-    taskIds: readonly string[],
-    hurried: readonly string[] = [],
-  ): Promise<readonly string[]> {
+  busyTasks(taskIds: readonly string[], held: readonly string[] = []): Promise<readonly string[]> {
     return this.#inTurn(async (isRunning) => {
       if (!isRunning || taskIds.length === 0) return [];
-      const busy = await this.#workers.busyTasks(new Set(hurried));
+      const busy = await this.#workers.busyTasks(new Set(held));
       return taskIds.filter((id) => busy.has(id));
     });
   }

@@ -100,9 +100,9 @@ export interface EdgeProxy {
   isRunning(): Promise<boolean>;
   /**
    * Those of the tasks that have a request in flight, also in a worker from before a reload. For the
-   * tasks in `hurried`, WebSockets and event streams do not count.
+   * tasks in `held`, WebSockets and event streams do not count: other requests wait for their stop.
    */
-  busyTasks(taskIds: readonly string[], hurried?: readonly string[]): Promise<readonly string[]>;
+  busyTasks(taskIds: readonly string[], held?: readonly string[]): Promise<readonly string[]>;
   /** Ends the requests, streams and WebSockets that have reached other tasks, also in old workers. */
   endRequestsExcept(taskIds: ReadonlySet<string>): Promise<void>;
   /** The requests since the previous call, including those of backends that have gone since. */

@@ -78,9 +78,9 @@ export class Workers {
     return this.#sums.take();
   }
 
-  /** The tasks that have a request in flight in any worker, except for endless answers of `hurried`. */
-  async busyTasks(hurried: ReadonlySet<string>): Promise<Set<string>> {
-    return new Set((await this.#busyServers(hurried)).map(({ taskId }) => taskId));
+  /** The tasks that have a request in flight in any worker, except for endless answers of `held`. */
+  async busyTasks(held: ReadonlySet<string>): Promise<Set<string>> {
+    return new Set((await this.#busyServers(held)).map(({ taskId }) => taskId));
   }
 
   async endRequestsExcept(taskIds: ReadonlySet<string>): Promise<void> {
@@ -108,24 +108,24 @@ export class Workers {
     for (const line of connected) await ask(`shutdown session ${line.split(':')[0]}`);
   }
 
-  async #busyServers(hurried: ReadonlySet<string> = new Set()): Promise<BusyServer[]> {
+  async #busyServers(held: ReadonlySet<string> = new Set()): Promise<BusyServer[]> {
     const busy: BusyServer[] = [];
     for (const pid of (await this.#master.processes()).workers) {
-      busy.push(...((await this.#unlessEnded(pid, () => this.#busyIn(pid, hurried))) ?? []));
+      busy.push(...((await this.#unlessEnded(pid, () => this.#busyIn(pid, held))) ?? []));
     }
     return busy;
   }
 
-  async #busyIn(pid: number, hurried: ReadonlySet<string>): Promise<BusyServer[]> {
+  async #busyIn(pid: number, held: ReadonlySet<string>): Promise<BusyServer[]> {
     const ask = (command: string): Promise<string> => this.#master.askWorker(command, pid);
     const rows = parseRows(await ask(showServers))
       .filter(({ inFlight }) => inFlight > 0)
       .map((row) => ({ ...row, pid, taskId: parseServerName(row.server).taskId }));
-    if (!rows.some(({ taskId }) => hurried.has(taskId))) return rows;
+    if (!rows.some(({ taskId }) => held.has(taskId))) return rows;
     const endless = parseStreams(await ask(showStreams), 'endless');
     return rows.filter(
       ({ taskId, slot, server, inFlight }) =>
-        !hurried.has(taskId) || inFlight > (endless?.get(`${slot}/${server}`) ?? 0),
+        !held.has(taskId) || inFlight > (endless?.get(`${slot}/${server}`) ?? 0),
     );
   }
 

@@ -217,8 +217,8 @@ const managerGroups: Readonly<Record<string, Layers>> = {
   state: [['raft', 'store'], ['loop'], ['history', 'places'], ['events']],
   nodes: [['ca', 'dispatcher', 'membership', 'relay']],
   tasks: [
-    ['allocator', 'attachments', 'autoscale', 'cron', 'one-off', 'orchestrator', 'scheduler'],
-    ['images', 'releases'],
+    ['allocator', 'attachments', 'cron', 'one-off', 'orchestrator', 'scheduler'],
+    ['autoscale', 'images', 'releases'],
   ],
   traffic: [['certificates', 'edge', 'network-tables'], ['fitness']],
   data: [['volumes'], ['backups'], ['rebuild']],

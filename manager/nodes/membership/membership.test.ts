@@ -12,6 +12,7 @@ import {
   RaftMember,
   Takeover,
 } from '#proto/gen/swarm';
+import { rebuilds } from '#proto/model/rebuild';
 import { Membership, reachableAddress } from './membership.ts';
 import { planRoles } from './role-manager.ts';
 
@@ -35,7 +36,10 @@ function viewOf(nodes: readonly Node[], allowed = '', phase = ''): ReadTx {
   const cluster = { spec: { annotations: { labels: { 'shoal.allow': allowed } } } };
   return {
     node: { get },
-    resource: { get: () => (phase === '' ? undefined : takeover), where: () => [] },
+    resource: {
+      get: (id: string) => (phase === '' || id.startsWith(rebuilds.kind) ? undefined : takeover),
+      where: () => [],
+    },
     service: { all: () => [] },
     network: { all: () => [] },
     cluster: { all: () => [cluster] },

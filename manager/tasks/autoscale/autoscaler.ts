@@ -5,7 +5,7 @@
 import { setMaxListeners } from 'node:events';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import { holdOf } from '#manager/traffic/holds/holds';
+import { holdOf } from '#manager/tasks/orchestrator/holds/holds';
 import { AutoscaleStatus, type Service } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';

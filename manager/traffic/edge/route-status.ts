@@ -2,6 +2,7 @@
 
 import { getOrCreate, groupBy } from '#lib/collections';
 import type { ReadTx } from '#manager/state/store/types';
+import { holdOf } from '#manager/tasks/orchestrator/holds/holds';
 import type { BackendFault } from '#proto/gen/shoal';
 import {
   type EdgeNodeStatus,
@@ -138,6 +139,10 @@ function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProble
   const desiredBackends = withCanaries(service, input.desiredTasks(service));
   const recent = observed?.recentOf(service.id);
   const faults = ofNodes.faults.get(service.id) ?? [];
+  const hold = holdOf(view, service);
+  const stopped = hold && view.task.get(hold.taskId);
+  // Failures from before a planned stop do not explain it.
+  const latest = tasks.filter((task) => !hasFailed(task) || changeOf(task) > changeOf(stopped));
   const causeOf = (id: string): string => {
     const problem = problemRecords.get(view, id);
     // These outlast their causes by some seconds, and the list has its own words for them.
@@ -175,9 +180,10 @@ function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProble
           lagging && lagText(lagging),
           ofNodes.shared,
           ofCertificate,
+          hold && stopped && !isFallback(route) ? holdText(stopped, hold.waitMs) : '',
           backends.length > 0
             ? causeOf(routeProblemId(service.id, key))
-            : `no task is ready: ${whyNotReady(view, tasks, route, desiredBackends)}`,
+            : `no task is ready: ${whyNotReady(view, latest, route, desiredBackends)}`,
           formerPortProblem(view, tasks, backends, route),
           ofNodes.byRoute.get(key) ?? '',
         ];
@@ -214,6 +220,16 @@ function formerPortProblem(
   return `no task is ready on port ${route.port}, so requests still go to port ${portFor(former, route.key)}: ${why}`;
 }
 
+/** The version of the store that has last changed the task. */
+function changeOf(task: Task | undefined): number {
+  return task?.meta?.version?.index ?? -1;
+}
+
+function holdText({ serviceAnnotations }: Task, waitMs: number): string {
+  const name = serviceAnnotations?.name;
+  return `planned work has stopped ${name}, and requests wait for the first ${waitMs / 1_000}s`;
+}
+
 function whyNotReady(
   view: ReadTx,
   tasks: readonly Task[],
@@ -222,7 +238,7 @@ function whyNotReady(
 ): string {
   const newestFirst = tasks
     .filter((task) => portFor(task, key) !== undefined)
-    .sort((a, b) => (b.meta?.version?.index ?? 0) - (a.meta?.version?.index ?? 0));
+    .sort((a, b) => changeOf(b) - changeOf(a));
   const active = newestFirst.find((task) => isActive(task.desiredState) && !hasFailed(task));
   if (active === undefined && desired === 0) return 'the service has no replicas';
   if (active?.status?.err) return active.status.err;

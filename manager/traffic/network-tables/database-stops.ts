@@ -7,10 +7,9 @@
  *   released request could reach a user whose node still refuses connections to the database.
  */
 import type { ReadTx } from '#manager/state/store/types';
-import { networksOf, stopsOfDatabase, usersOf } from '#manager/traffic/holds/holds';
+import { networksOf, stopsOfDatabase, usersOf } from '#manager/tasks/orchestrator/holds/holds';
 import type { Service, Task } from '#proto/gen/swarm';
 import { isRunning } from '#proto/model/task-state';
-import type { DrainProgress } from './drains.ts';
 import { databaseDeadlinesMs } from './limits.ts';
 
 interface Stop {
@@ -23,9 +22,11 @@ interface Stop {
   readonly awaited?: { readonly versions: [string, number][]; readonly dueAtMs: number };
 }
 
-export interface StopProgress extends Pick<DrainProgress, 'isAppliedByAll' | 'isBusy'> {
+export interface StopProgress {
   readonly gatewayId: string;
   versionOf(networkId: string): number;
+  isAppliedByAll(networkId: string, version: number): boolean;
+  isBusy(taskId: string): boolean;
 }
 
 export class DatabaseStops {

@@ -7,8 +7,8 @@ import { unlessInvalid } from '#lib/errors';
 import { withoutIpv4Mapping } from '#lib/ip/ip-address';
 import { parseIp } from '#lib/ip/ip-block';
 import type { ReadTx } from '#manager/state/store/types';
+import { holdOf } from '#manager/tasks/orchestrator/holds/holds';
 import { yieldsToOthers } from '#manager/tasks/orchestrator/serving';
-import { holdOf } from '#manager/traffic/holds/holds';
 import {
   EndpointRole,
   EndpointState,

@@ -5,7 +5,7 @@
 
 import { getOrCreate, SetMap } from '#lib/collections';
 import type { Change, Commit, ReadTx, Store } from '#manager/state/store/types';
-import { usersOf } from '#manager/traffic/holds/holds';
+import { usersOf } from '#manager/tasks/orchestrator/holds/holds';
 import type { Cluster, Network, Node, Service } from '#proto/gen/swarm';
 import { hostCertificates, routeAuthorities } from '#proto/model/edge/certificates';
 import { edgeSettingsOf } from '#proto/model/edge/edge-settings';

@@ -153,7 +153,7 @@ test('update order: routes and no order → start-first, unless two tasks cannot
     [{ task: taskWith({ labels: { 'shoal.gpus': 'all' } }) }, STOP_FIRST, /device/],
   ];
   for (const [init, order, warning] of cases) {
-    const spec = routed('a.test', init);
+    const spec = routed('a.test', init, { 'shoal.route.wait': '0s' });
     const shown = withDefaults(spec).update;
     const orders = [updateConfigOf(spec).order, rollbackConfigOf(spec).order, shown?.order];
     assert.deepEqual(orders, [order, order, order], JSON.stringify(init));
@@ -161,6 +161,16 @@ test('update order: routes and no order → start-first, unless two tasks cannot
     assert.match(serviceWarnings(spec).join(), warning ?? /^$/);
   }
   assert.equal(updateConfigOf(routed('')).order, STOP_FIRST);
+});
+
+test('update order: requests can wait → a warning only if the drain may use up their time', () => {
+  const warningOf = (labels: Record<string, string>): string =>
+    serviceWarnings(
+      routed('a.test', mounting({ type: MountType.VOLUME, source: 'data' }), labels),
+    ).join();
+  assert.equal(warningOf({}), '');
+  assert.equal(warningOf({ 'shoal.route.drain': '1m', 'shoal.route.wait': '2m' }), '');
+  assert.match(warningOf({ 'shoal.route.drain': '1m' }), /make shoal.route.wait longer/);
 });
 
 test('routes: a port that is probably not meant → a warning', () => {

@@ -65,6 +65,12 @@ const needs: readonly Need[] = [
   need('primaryChecks', 'a primary check', ({ task }) => hasPrimaryCheck(task)),
   need('carriedFiles', 'carried paths', ({ task }) => carriesFiles(task)),
   need('readyChecks', 'a ready check', ({ task }) => hasReadyCheck(task)),
+  // An older leader closes a route that has an unknown label.
+  need(
+    'routeWaits',
+    `the label ${settings.routeWait.name}`,
+    ({ annotations }) => annotations?.labels[settings.routeWait.name] !== undefined,
+  ),
   need(
     'httpCheckHosts',
     'a host in its HTTP health check',

@@ -89,6 +89,7 @@ const levels = {
   readyChecks: 6,
   /** The leader holds a swarm that is being rebuilt, and a node isolates the tasks of a rehearsal. */
   rebuilds: 6,
+  routeWaits: 6,
 } as const satisfies Record<string, Level>;
 
 export type Feature = keyof typeof levels;

@@ -3,7 +3,7 @@ import { addressBlock } from '../edge/edge-values.ts';
 import * as routeValues from '../edge/option-values.ts';
 import { parseRoute, routeLabel, routeSyntax } from '../edge/route.ts';
 import { rowsOf } from './row.ts';
-import { duration, list, text, word } from './values.ts';
+import { duration, durationOrOff, list, text, word } from './values.ts';
 
 const routes = rowsOf('routes', 'operator', 'service');
 const fallback = rowsOf('routes', 'admin', 'service');
@@ -38,7 +38,7 @@ export const routeSettings = {
     flag: '--route-drain <duration>',
     help: 'How long a stopping task has to finish its requests',
   }),
-  routeWait: routes('shoal.route.wait', duration('0s', '5m'), {
+  routeWait: routes('shoal.route.wait', durationOrOff('5m'), {
     initial: '30s',
     needs: 'shoal.route',
     flag: '--route-wait <duration>',

@@ -21,6 +21,7 @@ test('spelling: common spellings → the plain one, which the parser takes', () 
     ['image.follow', '1w', '168h'],
     ['image.follow', '1.5 Days 30 min', '36h30m0s'],
     ['route.drain', '1m 30S\n', '1m30s'],
+    ['route.wait', 'Off', '0s'],
     ['release', '10%:1d\n50%: Manual\n', '10%:24h,50%: manual'],
     ['release', 'Blue-Green', 'blue-green'],
     ['depends-on', 'Db:Healthy\njob:COMPLETED\n', 'Db:healthy,job:completed'],

@@ -83,6 +83,13 @@ export function duration(min: string, max: string): ValueType<number> {
   return { ...type, plain: plainDuration };
 }
 
+/** A duration from 0s, which the words for a switch that is off also stand for. */
+export function durationOrOff(max: string): ValueType<number> {
+  const plain = (value: string): string =>
+    /^\s*(off|no|false)\s*$/i.test(value) ? '0s' : plainDuration(value);
+  return { ...duration('0s', max), plain };
+}
+
 export const query: ValueType<string> = {
   syntax: 'a query in PromQL',
   parse: (value) => {

@@ -97,18 +97,29 @@ function tlsPortWarnings(spec: ServiceSpec): string[] {
   ];
 }
 
-/** While some replicas stay, stopping the others first loses no request. */
+/** Stopping tasks first loses no request while some replicas stay, or while requests can wait. */
 function orderWarnings(spec: ServiceSpec): string[] {
   const { order, parallelism } = updateConfigOf(spec);
   if (order === UpdateConfigUpdateOrder.START_FIRST || releasePolicyOf(spec)) return [];
   const replicas = serviceModeOf(spec) === 'global' ? Number.POSITIVE_INFINITY : replicasOf(spec);
   if (replicas === 0 || (parallelism !== 0 && parallelism < replicas)) return [];
+  const { routeWait, routeDrain } = settings;
+  const labels = spec.annotations?.labels;
+  const waitMs = readStored(labels, routeWait);
+  if (waitMs > 0) {
+    if (labels?.[routeDrain.name] === undefined || readStored(labels, routeDrain) < waitMs)
+      return [];
+    return [
+      'a long request can make others fail during updates of this service, because they wait for it: ' +
+        `make ${routeWait.name} longer than ${routeDrain.name}`,
+    ];
+  }
   const reason = whyNoOverlap(spec);
   const gap = 'requests to its routes will fail during updates of this service';
   return [
     reason === undefined
       ? `${gap}, because its update order is stop-first: use --update-order start-first`
       : `${gap}, which stop the old task first because ${reason}: ` +
-        'use --update-order start-first if that does no harm',
+        `remove ${routeWait.name}, so that they wait`,
   ];
 }

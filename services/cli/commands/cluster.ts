@@ -163,8 +163,10 @@ export function clusterCommand(context: Context): Command {
   addRebuildOptions(restoring)
     .examples(
       'shoal cluster restore --passphrase-file secret.txt swarm.backup',
-      'shoal cluster restore --from-target /mnt/backups --password-file password.txt --replace w1=ssh://root@192.168.1.12',
-      'shoal cluster restore --from-target /mnt/backups --password-file password.txt --rehearse',
+      'shoal cluster restore --from-target /mnt/backups \\',
+      '  --password-file password.txt --replace w1=ssh://root@192.168.1.12',
+      'shoal cluster restore --from-target /mnt/backups \\',
+      '  --password-file password.txt --rehearse',
       'shoal cluster restore --from-docker /backup/swarm',
     )
     .action((file: string | undefined, flags: RestoreFlags) => restore(context, file, flags));

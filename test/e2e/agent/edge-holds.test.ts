@@ -185,7 +185,7 @@ test(
 );
 
 test(
-  'hold: a WebSocket is open → only other requests keep a hurried task busy',
+  'hold: a WebSocket is open → only other requests keep a held task busy',
   options,
   async (t) => {
     const edge = await Edge.open(t);

@@ -23,7 +23,7 @@ async function assertUnnoticed(work: () => Promise<unknown>): Promise<void> {
 async function beginSlowUpdate(startMs: number, flags = ''): Promise<void> {
   const change = `--env-add LISTEN_AFTER_MS=${startMs} ${flags}`.trim();
   await lab.mustShoal('m1', `service update --detach ${change} single`);
-  await shown('service ps single', /Starting/);
+  await shown('route ls', /planned work has stopped single, and requests wait .* is starting/);
 }
 
 export function holdTests(): void {

@@ -29,9 +29,9 @@ const bugs: readonly Omit<Mutant, 'by' | 'needs'>[] = [
   {
     name: 'routes: a route has no options while one of its tasks starts or drains',
     path: 'agent/edge/plan.ts',
-    search: 'previewToken, options, backends };',
+    search: 'previewToken, options, backends, hold };',
     replace:
-      'previewToken, backends, options: backends.some(({ weight }) => weight === 0) ? undefined : options };',
+      'previewToken, backends, hold, options: backends.some(({ weight }) => weight === 0) ? undefined : options };',
   },
   {
     name: 'routes: the requests of a lost task stay open',

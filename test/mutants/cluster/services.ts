@@ -90,7 +90,7 @@ export const mutants: readonly Mutant[] = [
     name: 'a crash loop keeps an update from ending',
     needs: ['update to a crash loop'],
     path: `${orchestrator}/reaper/reaper.ts`,
-    search: 'surplus.filter((task) => task !== kept)',
+    search: 'surplus.filter((task) => !kept.includes(task))',
     replace: 'surplus',
   },
   {

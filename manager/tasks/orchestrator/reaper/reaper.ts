@@ -18,7 +18,7 @@ import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
-import { plannedStopsOf } from '../planned-stops.ts';
+import { plannedStopsOf } from '../holds/planned-stops.ts';
 import {
   firstAttempt,
   historyLimit,

@@ -20,6 +20,7 @@ import {
   shutdownDeadlineMs,
   specVersionOf,
 } from '../task.ts';
+import { isRollback } from '../update/config.ts';
 
 type DelayInput = Pick<PlanInput, 'service' | 'nodeOf' | 'nowMs'>;
 
@@ -51,8 +52,9 @@ export function delayEndMs(task: Task, slot: Slot, info: DelayInput): number {
   const predecessor = predecessorOf(task, slot.tasks);
   if (predecessor === undefined || !hasEnded(predecessor)) return createdMs;
   if (observedState(predecessor) === TaskState.SHUTDOWN) return createdMs;
-  // A replacement does not wait for the failure of another revision, which is not its crash loop.
-  if (task.replacement && specVersionOf(predecessor) !== specVersionOf(task)) return createdMs;
+  // Neither a replacement nor a rollback waits for the failure of another revision.
+  const replaces = task.replacement !== undefined || isRollback(info.service);
+  if (replaces && specVersionOf(predecessor) !== specVersionOf(task)) return createdMs;
   if (endedAfterCreation(predecessor, task, nowMs)) return createdMs;
   return createdMs + delayAfter(predecessor, task, info);
 }

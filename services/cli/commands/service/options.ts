@@ -362,7 +362,7 @@ const restartAndHealth: Group = {
     },
     { flags: '--no-healthcheck', text: 'Run no health check, even if the image has one' },
     ...optionsOf(...topicOf(settings.primaryHttp)),
-    ...optionsOf(...topicOf(settings.readyHttp), settings.readyTimeout),
+    ...optionsOf(...topicOf(settings.readyHttp), settings.readyTimeout, settings.holdRoutes),
   ],
 };
 

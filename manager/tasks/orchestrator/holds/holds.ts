@@ -1,7 +1,6 @@
 /** Decides which routes hold their requests, and for which stopped task. Pure. */
 import { contentKeyOf } from '#manager/state/store/store';
 import type { ReadTx } from '#manager/state/store/types';
-import { plannedStopsOf } from '#manager/tasks/orchestrator/planned-stops';
 import type { TableHold } from '#proto/gen/shoal';
 import type { Service, Task } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
@@ -10,6 +9,7 @@ import { holdsRoutes, isRoutedService } from '#proto/model/edge/routes';
 import { attachmentsOf } from '#proto/model/network';
 import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
+import { plannedStopsOf } from './planned-stops.ts';
 
 function waitMsOf(service: Service): number {
   if (!isRoutedService(service)) return 0;

@@ -7,10 +7,10 @@ import { isStandby } from '#proto/model/release/release';
 import { isServing } from '#proto/model/release/transitions';
 import { isGlobal } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
-import { groupSlots, type Slot } from './slot.ts';
-import { endedByItself, isActive, specVersionOf } from './task.ts';
-import { isRollback } from './update/config.ts';
-import { isUnderWay } from './update/status.ts';
+import { groupSlots, type Slot } from '../slot.ts';
+import { endedByItself, isActive, specVersionOf } from '../task.ts';
+import { isRollback } from '../update/config.ts';
+import { isUnderWay } from '../update/status.ts';
 
 /** Oldest slot first. Empty if a task serves, or if the service has crashed or is scaled to zero. */
 export function plannedStopsOf(view: ReadTx, service: Service): Task[] {

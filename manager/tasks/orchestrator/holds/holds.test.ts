@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { must } from '#lib/assert';
-import { type ServiceChange, TestCluster } from '#manager/tasks/orchestrator/testing/test-cluster';
 import {
   Annotations,
   Cluster,
@@ -23,6 +22,7 @@ import {
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
 import { ownLevel } from '#proto/model/levels/table';
+import { type ServiceChange, TestCluster } from '../testing/test-cluster.ts';
 import { holdOf } from './holds.ts';
 
 const { ROLLBACK, PAUSE } = UpdateConfigFailureAction;
@@ -137,6 +137,9 @@ test('holds: the new task of an update crashes → they last through a rollback,
     const site = await Site.with({ web: specOf(route, 'a', action) });
     site.behave = ({ spec }) => (spec?.container?.image === 'bad' ? 'fails' : 'healthy');
     await site.updateService('web', { image: 'bad' });
+    // This is shorter than the restart delay, which a rollback does not wait for.
+    await site.run(2_000);
+    assert.equal(site.running('web').length, Number(action === ROLLBACK));
     await site.settle();
     assert.deepEqual([site.held.has('web'), site.failing.has('web')], [true, action === PAUSE]);
     await site.stop();
