@@ -218,7 +218,8 @@ const managerGroups: Readonly<Record<string, Layers>> = {
   nodes: [['ca', 'dispatcher', 'membership', 'relay']],
   tasks: [
     ['allocator', 'attachments', 'cron', 'one-off', 'orchestrator', 'scheduler'],
-    ['autoscale', 'images', 'releases'],
+    ['autoscale'],
+    ['images', 'releases'],
   ],
   traffic: [['certificates', 'edge', 'network-tables'], ['fitness']],
   data: [['volumes'], ['backups'], ['rebuild']],
