@@ -12,7 +12,7 @@ import { endedByItself, isActive, specVersionOf } from '../task.ts';
 import { isRollback } from '../update/config.ts';
 import { isUnderWay } from '../update/status.ts';
 
-/** In the order of their slots. Empty if a task serves, or if the service has crashed or is scaled to zero. */
+/** In the order of their slots. Empty if a task serves, after a crash, and when scaled to zero. */
 export function plannedStopsOf(view: ReadTx, service: Service): Task[] {
   const tasks = view.task.where('service', service.id);
   if (tasks.some((task) => serves(service, task))) return [];
