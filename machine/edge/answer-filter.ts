@@ -16,7 +16,10 @@ function Answer:new()
 end
 
 function Answer:end_analyze(txn, channel)
-  if channel:is_resp() and not txn:get_var("txn.answered") then
+  if txn:get_var("txn.answered") then
+    -- HAProxy builds several objects for each call, so this saves the call for the other channel.
+    self.end_analyze = false
+  elseif channel:is_resp() then
     txn:done({
       status = 502,
       headers = { ["content-type"] = { "text/plain" } },
