@@ -25,7 +25,7 @@ const cpuGoals = {
   'GET, HTTP/1.1': 0.9,
   'GET, HTTP/2': 0.6,
   'nine GETs to one POST': 1,
-  POST: 1.5,
+  POST: 1.3,
 };
 
 function loadsOf(lab: EdgeLab, requests: number): Record<keyof typeof cpuGoals, Batch[]> {
