@@ -61,6 +61,14 @@ test('edge: a task drains → the table is confirmed after the proxy has it, wit
   assert.deepEqual(world.report().busyTasks, []);
 });
 
+test('edge: a database holds the route → the running requests of its ready task are reported', async (t) => {
+  const world = await servingWorld(t);
+  world.proxy.busy.add('t1');
+  assert.deepEqual(world.report().busyTasks, []);
+  await world.setTasks([ready], { taskId: 'db', waitMs: 30_000 });
+  assert.deepEqual(world.report().busyTasks, ['t1']);
+});
+
 test('edge: a task leaves the table → its requests end, also after a failure or a restart', async (t) => {
   const world = await servingWorld(t);
   const draining = (...ids: string[]): Promise<void> =>

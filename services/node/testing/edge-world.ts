@@ -16,6 +16,7 @@ import {
   AgentService,
   NetworkTable,
   TableEndpoint,
+  type TableHold,
   TableRoute,
   TableService,
 } from '#proto/gen/shoal';
@@ -122,14 +123,17 @@ export class EdgeWorld {
   }
 
   /** Sends the node a table with the route and these tasks; without the route for undefined. */
-  async setTasks(tasks: readonly Partial<TableEndpoint>[] | undefined): Promise<void> {
+  async setTasks(
+    tasks: readonly Partial<TableEndpoint>[] | undefined,
+    hold?: TableHold,
+  ): Promise<void> {
     const routes = [TableRoute.create({ host })];
     const common = { serviceId: 'web', revision: 1, routePorts: { [host]: 80 } };
     this.table = NetworkTable.create({
       networkId: 'gateway',
       gateway: true,
       version: (this.table?.version ?? 0) + 1,
-      services: tasks ? [TableService.create({ serviceId: 'web', name: 'web', routes })] : [],
+      services: tasks ? [TableService.create({ serviceId: 'web', name: 'web', routes, hold })] : [],
       endpoints: (tasks ?? []).map((task) => TableEndpoint.create({ ...common, ...task })),
     });
     for (const listener of [...this.#listeners]) listener();
