@@ -13,7 +13,7 @@ export const holdFile = 'hold.lua';
 export const holdsTable = 'holds';
 export const holdsStore = 'stick-table type string len 160 size 10k expire 10s store conn_cur';
 
-/** For each service on a node. A waiting request takes up to one buffer. */
+/** For each service on a node. A waiting request takes a few buffers at most. */
 export const waitingMax = 1_000;
 /** What the proxy adds to an answer that says that a service is away. */
 export const retryAfter = 'hdr retry-after 5';
@@ -54,6 +54,12 @@ const lookUp = 'var(txn.target),field(1,:),map(node.map)';
 
 /** The condition that the route has a hold, which may have expired. */
 export const isHeld = `{ ${lookUp} -m found }`;
+
+/**
+ * The condition that a request must enter the proxy again by HTTP/2 before it waits. HAProxy 3.0 reads
+ * nothing from an HTTP/1 client until it connects to a server, so it would not notice that one has left.
+ */
+export const needsSecondHop = `${isHeld} { fc_http_major 1 } !{ req.fhdr(upgrade) -m found }`;
 
 export function holdRules(): string[] {
   const hasHold = '{ var(txn.hold) -m found }';

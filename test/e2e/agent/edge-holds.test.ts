@@ -32,8 +32,8 @@ test(
   'hold: a new task is ready → each request runs once, and none counts as failed',
   options,
   async (t) => {
-    const edge = await Edge.open(t);
     const [old, next] = [await startApp(t, 'old'), await startApp(t, 'next')];
+    const edge = await Edge.open(t);
     await edge.proxy.apply(serving([old.backend]));
     const running = edge.who('a.test/hold', { method: 'POST' });
     const finish = await old.held();
@@ -73,8 +73,8 @@ test(
 );
 
 test('hold: the client leaves → its request never runs', options, async (t) => {
-  const edge = await Edge.open(t);
   const { backend, seen } = await startApp(t, 'app');
+  const edge = await Edge.open(t);
   await edge.proxy.apply(serving([backend], { hold }));
   const agent = new Agent({ keepAlive: true });
   await edge.call('a.test/.shoal/health', { isPlain: true, agent });
@@ -102,8 +102,8 @@ test('hold: the client leaves → its request never runs', options, async (t) =>
 });
 
 test('hold: protections → they refuse without a wait', options, async (t) => {
-  const edge = await Edge.open(t);
   const { backend, seen } = await startApp(t, 'app');
+  const edge = await Edge.open(t);
   const guarded = RouteOptions.create({ allow: ['127.0.0.1/32'], denyPaths: ['/admin'] });
   await edge.proxy.apply(serving([], { hold, options: guarded }));
   assert.equal(await edge.who('a.test/', { localAddress: '127.0.0.2' }), 403);
@@ -119,8 +119,8 @@ test(
   'hold: a login service is held → the requests that it protects wait too',
   options,
   async (t) => {
-    const edge = await Edge.open(t);
     const [app, login] = [await startApp(t, 'app'), await startApp(t, 'login')];
+    const edge = await Edge.open(t);
     const options = RouteOptions.create({ authHost: 'a.test', authPath: '/check' });
     const withSite = ({ routes }: EdgeDesired): EdgeDesired =>
       desiredOf([...routes, routeOf('site.test', [app.backend], { owner: 'site', options })]);
@@ -136,8 +136,8 @@ test(
   'hold: it expires without a daemon → 503, and a new daemon does not renew it',
   options,
   async (t) => {
-    const edge = await Edge.open(t);
     const { backend, seen } = await startApp(t, 'app');
+    const edge = await Edge.open(t);
     await edge.proxy.apply(serving([backend]));
     const short = { ...hold, waitMs: 3_000 };
     await edge.proxy.apply(serving([backend], { hold: short }));
@@ -157,8 +157,8 @@ test(
   'hold: too many requests wait → further ones get 503, and other routes serve',
   options,
   async (t) => {
-    const edge = await Edge.open(t);
     const { backend } = await startApp(t, 'app');
+    const edge = await Edge.open(t);
     const other = routeOf('other.test', [backend], { owner: 'other' });
     const withOther = ({ routes }: EdgeDesired): EdgeDesired => desiredOf([...routes, other]);
     await edge.proxy.apply(withOther(serving([], { hold })));
@@ -188,8 +188,8 @@ test(
   'hold: a WebSocket is open → only other requests keep a held task busy',
   options,
   async (t) => {
-    const edge = await Edge.open(t);
     const app = await startApp(t, 'app');
+    const edge = await Edge.open(t);
     await edge.proxy.apply(serving([app.backend]));
     await edge.webSocket(t, 'a.test');
     assert.deepEqual(await edge.proxy.busyTasks(['app']), ['app']);
