@@ -49,11 +49,18 @@ async function removeCopies(): Promise<void> {
   }
 }
 
+/** The leader refuses until the target has reported that it has set its former copy aside. */
+function beginMove(to: string): Promise<unknown> {
+  return waitFor('the move begins', deadlineMs, () =>
+    lab.mustShoal('m1', `volume move -d orders --to ${to}`),
+  );
+}
+
 /** Each begins a move and holds it in its phase. The result lets it go on. */
 const phases: Readonly<Record<string, (to: string) => Promise<() => unknown>>> = {
   'the first copy': async (to) => {
     const trapped = await lab.trap(to, rsync);
-    await lab.mustShoal('m1', `volume move -d orders --to ${to}`);
+    await beginMove(to);
     const pid = await trapped();
     return () => lab.exec(to, 'kill', '-CONT', pid);
   },
@@ -77,7 +84,7 @@ const phases: Readonly<Record<string, (to: string) => Promise<() => unknown>>> =
 
 async function stopping(to: string): Promise<void> {
   const stopped = ledger.holdStop();
-  await lab.mustShoal('m1', `volume move -d orders --to ${to}`);
+  await beginMove(to);
   await stopped();
 }
 
