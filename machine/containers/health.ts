@@ -18,7 +18,7 @@ export interface HealthCheck extends Omit<Healthcheck, 'test'> {
   readonly retries: number;
   /** The interval during the start period. */
   readonly startIntervalMs: number;
-  /** The container's predecessor has stopped, so clients wait for its first success. */
+  /** Whether clients may be waiting for the container. It is then probed more often while it starts. */
   readonly isAwaited?: boolean;
 }
 
@@ -30,7 +30,7 @@ const startIntervalDefaultMs = 5_000;
 const httpIntervalMsMin = 100;
 /** Time until the first uncounted probe. It roughly doubles with each further one. */
 const eagerFirstMs = 250;
-/** The pause before an uncounted probe of an awaited container: its minimum, and its share of the age. */
+/** An awaited container is probed again after this share of its age, or after the minimum. */
 const awaitedPause = { msMin: 50, share: 1 / 8 };
 
 /** As in Docker, the image fills in each field that the spec leaves out. */

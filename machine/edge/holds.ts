@@ -13,9 +13,9 @@ export const holdFile = 'hold.lua';
 export const holdsTable = 'holds';
 export const holdsStore = 'stick-table type string len 160 size 10k expire 10s store conn_cur';
 
-/** For each service on a node. A waiting request takes a few buffers at most. */
+/** How many requests of one service may wait on a node. Each takes a few buffers at most. */
 export const waitingMax = 1_000;
-/** What the proxy adds to an answer that says that a service is away. */
+/** The header of status 503 for a service that has no ready task. */
 export const retryAfter = 'hdr retry-after 5';
 /**
  * Lua has no way to wake a request, so each one polls. The period grows with their number, so that

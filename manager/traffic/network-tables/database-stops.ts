@@ -1,5 +1,5 @@
 /**
- * Orders the two ends of a hold for a database, which the stored state alone cannot tell.
+ * Tracks the start and the end of a database's hold. Both depend on the reports of the nodes.
  *
  * - `leaving`: its last task stays in service until the edges hold the routes of its users, and the
  *   running requests of these routes have ended. Those requests may need new connections.

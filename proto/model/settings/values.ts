@@ -83,7 +83,7 @@ export function duration(min: string, max: string): ValueType<number> {
   return { ...type, plain: plainDuration };
 }
 
-/** A duration from 0s, which the words for a switch that is off also stand for. */
+/** A duration that may be 0s. The words `off`, `no` and `false` mean 0s. */
 export function durationOrOff(max: string): ValueType<number> {
   const plain = (value: string): string =>
     /^\s*(off|no|false)\s*$/i.test(value) ? '0s' : plainDuration(value);

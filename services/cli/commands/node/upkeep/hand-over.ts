@@ -10,7 +10,7 @@ import { isManager, nameOf, readyCount } from './plan.ts';
 import { until } from './steps.ts';
 import type { Upkeep } from './types.ts';
 
-/** Some programs elect no primary by themselves. The reboot then goes on, and theirs returns with it. */
+/** The reboot goes on after this time, because some programs never elect a primary by themselves. */
 const electionMsMax = 60_000;
 
 function leadsHandOvers(manager: NodeJson): boolean {
