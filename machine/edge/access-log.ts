@@ -28,6 +28,7 @@ const fields = [
   '%B',
   '%Ta',
   '"%s"',
+  '"%[var(txn.wait)]"',
   '%rt',
 ];
 

@@ -38,5 +38,6 @@ export const useFilter = 'filter lua.answer';
 export const noteAnswer = 'http-after-response set-var(txn.answered) int(1) if { status 101 200: }';
 
 export const noFilterWarning =
-  'this HAProxy has no Lua filters, so clients may repeat a request that a task has dropped: ' +
+  'this HAProxy has no Lua filters, so requests fail while an update has stopped the last task of ' +
+  'their route, and clients may repeat a request that a task has dropped: ' +
   'install HAProxy 2.6 or newer, built with Lua';

@@ -3,6 +3,7 @@
  * with the time at which the hold ends, so HAProxy ends it without `shoald`. HAProxy's own queue cannot
  * serve: it refuses a request at once if the backend has no server.
  */
+import { abandonedWait } from '#proto/model/edge/access-line';
 import { answer } from './answer.ts';
 import type { Layout } from './layout.ts';
 import { slotOf } from './slots.ts';
@@ -35,18 +36,22 @@ local function isInForce(txn, hold)
   return leftMs > 0 and leftMs <= waitMs + ${clockSlackMs}
 end
 
--- HAProxy ends this function if the client leaves. The request is refused then.
-core.register_action("hold", { "http-req" }, function(txn)
+local function wait(txn)
   local hold, slot = txn:get_var("txn.hold"), txn:get_var("txn.target"):match("^[^:]*")
-  if isInForce(txn, hold) then
-    if txn.f:sc2_conn_cur() > ${waitingMax} then return end
-    while entries:lookup(slot) do
-      -- An old worker never learns that the hold has ended.
-      if not isInForce(txn, hold) or txn.f:stopping() == 1 then return end
-      core.msleep(${pollMs} + txn.f:sc2_conn_cur() // ${waitingPerPollMs})
-    end
+  if not isInForce(txn, hold) then return "released" end
+  if txn.f:sc2_conn_cur() > ${waitingMax} then return "refused" end
+  while entries:lookup(slot) do
+    -- An old worker never learns that the hold has ended.
+    if not isInForce(txn, hold) or txn.f:stopping() == 1 then return "refused" end
+    core.msleep(${pollMs} + txn.f:sc2_conn_cur() // ${waitingPerPollMs})
   end
-  txn:set_var("txn.released", true)
+  return "released"
+end
+
+core.register_action("hold", { "http-req" }, function(txn)
+  -- HAProxy ends this function if the client leaves, and the first value stays.
+  txn:set_var("txn.wait", "${abandonedWait}")
+  txn:set_var("txn.wait", wait(txn))
 end)
 `;
 
@@ -68,39 +73,42 @@ export function holdRules(): string[] {
     `set-var(txn.hold) ${lookUp}`,
     `track-sc2 var(txn.hold) table ${holdsTable} if ${hasHold}`,
     `lua.hold if ${hasHold}`,
-    `${refusal} ${retryAfter} if ${hasHold} !{ var(txn.released) -m found }`,
+    `${refusal} ${retryAfter} if ${hasHold} !{ var(txn.wait) -m str released }`,
   ];
 }
 
-/** Gives each hold its deadline when the node first sees it. */
+/** Counts the time of each hold from when the node first sees it. */
 export class HoldDeadlines {
-  /** Wall-clock times by `WAIT:SERVICE:TASK`. */
-  #untilMs = new Map<string, number>();
+  /** By `SERVICE:TASK`. The times are on the wall clock. */
+  #spans = new Map<string, { readonly sinceMs: number; readonly untilMs: number }>();
 
   /** Takes over the deadlines that an earlier daemon has set. */
   adopt({ maps }: Layout): void {
     for (const [key, entry] of maps['node.map']) {
-      const [untilMs, ...hold] = entry.split(':');
-      if (slotOf(key) !== undefined) this.#untilMs.set(hold.join(':'), Number(untilMs));
+      if (slotOf(key) === undefined) continue;
+      const [until, wait, ...hold] = entry.split(':');
+      const untilMs = Number(until);
+      this.#spans.set(hold.join(':'), { sinceMs: untilMs - Number(wait), untilMs });
     }
   }
 
   /** Returns the entries for `node.map` by service id, and forgets all other holds. */
   follow(routes: readonly EdgeRoute[], nowMs: number): ReadonlyMap<string, string> {
-    const [before, entries] = [this.#untilMs, new Map<string, string>()];
-    this.#untilMs = new Map();
+    const [before, entries] = [this.#spans, new Map<string, string>()];
+    this.#spans = new Map();
     for (const { owner, hold } of routes) {
       if (hold === undefined) continue;
-      const key = [hold.waitMs, owner, hold.taskId].join(':');
-      const untilMs = before.get(key) ?? Math.round(nowMs) + hold.waitMs;
-      this.#untilMs.set(key, untilMs);
-      entries.set(owner, `${untilMs}:${key}`);
+      const key = `${owner}:${hold.taskId}`;
+      const sinceMs = before.get(key)?.sinceMs ?? Math.round(nowMs);
+      const untilMs = sinceMs + hold.waitMs;
+      this.#spans.set(key, { sinceMs, untilMs });
+      entries.set(owner, `${untilMs}:${hold.waitMs}:${key}`);
     }
     return entries;
   }
 
   /** Whether requests may be waiting. */
   isAnyInForce(nowMs: number): boolean {
-    return [...this.#untilMs.values()].some((untilMs) => untilMs > nowMs);
+    return [...this.#spans.values()].some(({ untilMs }) => untilMs > nowMs);
   }
 }

@@ -1,6 +1,7 @@
 /** Lists the routes with their backends, certificates and traffic, and names their problems. Pure. */
 
 import { getOrCreate, groupBy } from '#lib/collections';
+import { versionOf } from '#manager/state/store/state';
 import type { ReadTx } from '#manager/state/store/types';
 import { holdOf } from '#manager/tasks/orchestrator/holds/holds';
 import type { BackendFault } from '#proto/gen/shoal';
@@ -142,7 +143,9 @@ function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProble
   const hold = holdOf(view, service);
   const stopped = hold && view.task.get(hold.taskId);
   // Failures from before a planned stop do not explain it.
-  const latest = tasks.filter((task) => !hasFailed(task) || changeOf(task) > changeOf(stopped));
+  const latest = tasks.filter(
+    (task) => !stopped || !hasFailed(task) || versionOf(task) > versionOf(stopped),
+  );
   const causeOf = (id: string): string => {
     const problem = problemRecords.get(view, id);
     // These outlast their causes by some seconds, and the list has its own words for them.
@@ -220,11 +223,6 @@ function formerPortProblem(
   return `no task is ready on port ${route.port}, so requests still go to port ${portFor(former, route.key)}: ${why}`;
 }
 
-/** The version of the store that has last changed the task. */
-function changeOf(task: Task | undefined): number {
-  return task?.meta?.version?.index ?? -1;
-}
-
 function holdText({ serviceAnnotations }: Task, waitMs: number): string {
   const name = serviceAnnotations?.name;
   return `planned work has stopped ${name}, and requests wait for the first ${waitMs / 1_000}s`;
@@ -238,7 +236,7 @@ function whyNotReady(
 ): string {
   const newestFirst = tasks
     .filter((task) => portFor(task, key) !== undefined)
-    .sort((a, b) => changeOf(b) - changeOf(a));
+    .sort((a, b) => versionOf(b) - versionOf(a));
   const active = newestFirst.find((task) => isActive(task.desiredState) && !hasFailed(task));
   if (active === undefined && desired === 0) return 'the service has no replicas';
   if (active?.status?.err) return active.status.err;

@@ -27,6 +27,9 @@ export interface AccessLine {
   readonly taskId: string;
 }
 
+/** Marks a request whose client has left while its route was held. */
+export const abandonedWait = 'abandoned';
+
 /** HAProxy's word for a value that is missing. */
 const missing = '-';
 /** The end of the year 9999. */
@@ -50,8 +53,9 @@ function countOf(value: unknown): number {
 export function parseAccessLine(line: string): AccessLine | undefined {
   const values = tryParseJson(line);
   if (!Array.isArray(values) || values.length < 12) return undefined;
-  const [time, host, method, path, client, user, major, version, status, bytes, duration, server] =
+  const [time, host, method, path, client, user, major, version, ...outcome] =
     values as readonly unknown[];
+  const [status, bytes, duration, server, wait] = outcome;
   return {
     timeMs: Math.min(countOf(time), timeMsMax),
     host: wordOf(host),
@@ -60,7 +64,7 @@ export function parseAccessLine(line: string): AccessLine | undefined {
     client: wordOf(client),
     user: Buffer.from(textOf(user), 'latin1').toString(),
     protocol: `HTTP/${major === '2' ? major : wordOf(version)}`,
-    status: countOf(status),
+    status: wait === abandonedWait ? 0 : countOf(status),
     bytes: countOf(bytes),
     durationMs: countOf(duration),
     taskId: /^(\w+):/.exec(textOf(server))?.[1] ?? '',

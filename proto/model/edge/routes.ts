@@ -90,7 +90,7 @@ export function drainMsOf(spec: ServiceSpec | undefined): number {
 }
 
 /** Whether the service is a database that holds the routes of its users. */
-export function holdsRoutes({ spec }: Service): boolean {
+export function holdsRoutes({ spec }: Pick<Service, 'spec'>): boolean {
   return readStored(spec?.annotations?.labels, settings.holdRoutes) === 'true';
 }
 

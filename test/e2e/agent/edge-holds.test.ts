@@ -7,6 +7,7 @@ import { waitingMax } from '#machine/edge/holds';
 import { desiredOf, routeOf } from '#machine/edge/testing/samples';
 import type { EdgeBackend, EdgeDesired, EdgeRoute } from '#machine/edge/types';
 import { RouteOptions } from '#proto/gen/shoal';
+import { parseAccessLine } from '#proto/model/edge/access-line';
 import { waitFor } from '../support/wait.ts';
 import { type Answer, Edge, startApp } from './edge-fixture.ts';
 
@@ -75,7 +76,7 @@ test(
 test('hold: the client leaves → its request never runs', options, async (t) => {
   const { backend, seen } = await startApp(t, 'app');
   const edge = await Edge.open(t);
-  await edge.proxy.apply(serving([backend], { hold }));
+  await edge.proxy.apply(serving([backend], { hold, options: RouteOptions.create({ log: true }) }));
   const agent = new Agent({ keepAlive: true });
   await edge.call('a.test/.shoal/health', { isPlain: true, agent });
   const left = new AbortController();
@@ -99,6 +100,11 @@ test('hold: the client leaves → its request never runs', options, async (t) =>
   await edge.proxy.apply(serving([backend]));
   assert.equal(await stays, 'app');
   assert.deepEqual(seen, ['GET /stays']);
+  await waitFor('the log', 30_000, async () => edge.accessLines.length === 9);
+  const statuses = edge.accessLines.map(
+    (line) => parseAccessLine(line.replace(/^\S+/, ''))?.status,
+  );
+  assert.deepEqual(statuses.sort(), [...Array(8).fill(0), 200]);
 });
 
 test('hold: protections → they refuse without a wait', options, async (t) => {
@@ -148,6 +154,9 @@ test(
     await edge.proxy.apply(serving([backend], { hold: short }));
     assert.equal(await edge.who('a.test/'), 'app');
     assert.deepEqual(seen, ['GET /']);
+    // Another length counts from the same start.
+    await edge.proxy.apply(serving([backend], { hold: { ...short, waitMs: 2_999 } }));
+    assert.equal(await edge.who('a.test/'), 'app');
     await edge.proxy.apply(serving([], { hold: short }));
     assert.deepEqual(refusalOf(await edge.call('a.test/')), [503, '5']);
   },

@@ -1,4 +1,5 @@
 /** Finds the tasks whose planned stop has left their service without a task that serves. Pure. */
+import { versionOf } from '#manager/state/store/state';
 import type { ReadTx } from '#manager/state/store/types';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { isPassedOver } from '#proto/model/primary';
@@ -55,7 +56,6 @@ function stopAwaitingSuccessor(service: Service, { tasks }: Slot): Task | undefi
     if (endedByItself(task)) return !isAttempt(task);
     return !isActive(task) && (task.isLost || observedState(task) >= TaskState.STARTING);
   });
-  const changeOf = ({ meta }: Task): number => meta?.version?.index ?? 0;
-  const last = left.sort((a, b) => changeOf(a) - changeOf(b)).at(-1);
+  const last = left.sort((a, b) => versionOf(a) - versionOf(b)).at(-1);
   return last !== undefined && isStoppedByPlan(last) ? last : undefined;
 }

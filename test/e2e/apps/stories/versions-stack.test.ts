@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { ask } from '../../edge/client.ts';
 import { waitFor } from '../../support/wait.ts';
 import { deadlineMs } from '../../upgrade/lab.ts';
 import { type Build, MixedLab, release, skip, version } from '../mixed-lab.ts';
@@ -74,6 +75,22 @@ function stackStory(): void {
     await deployAs('site', 'd');
     await lead('checkout');
     await assert.rejects(deployAs('site', 'bad'), /is back at deployment 7/);
+    await awaitNotes('aabcbdd');
+  });
+
+  test(`a stop-first update on a node of ${release} → only the newer node holds its requests`, async () => {
+    const statusOn = async (host: string): Promise<number> =>
+      (await ask({ gate: lab.gate(host, 80), host: 'shop.test', patienceMs: deadlineMs })).status;
+    const gated = 'until [ -e /data/open ]; do sleep 0.1; done; exec httpd -f -h /data';
+    await lab.mustShoal('m1', 'service update -d shop_site --args', `sh -c '${gated}'`);
+    await waitFor('the hold', deadlineMs, async () =>
+      /requests wait .* is starting/.test(await lab.mustShoal('m1', 'route ls')),
+    );
+    const held = statusOn('m1');
+    assert.equal(await statusOn('w1'), 503);
+    const container = await lab.mustShoal('w1', 'ps -q --filter name=shop_site');
+    await lab.mustShoal('w1', `exec ${container.trim()} touch /data/open`);
+    assert.equal(await held, 200);
     await awaitNotes('aabcbdd');
   });
 }
