@@ -3,7 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   createNetworkTable,
+  createTableComposeNames,
   createTableEndpoint,
+  createTableFloating,
   createTableRelease,
   createTableRoute,
   createTableService,
@@ -43,6 +45,14 @@ test('saved tables: rows of version 0.2.0 → without routes and releases', () =
   const read = parseTables(JSON.stringify({ version: 1, tables: [old] })).get('net1');
   assert.deepEqual(read?.endpoints, [createTableEndpoint({ taskId: 't' })]);
   assert.deepEqual(read?.services, [createTableService({ serviceId: 's' })]);
+});
+
+test('saved tables: nested messages of version 0.5.0 → with the fields of later versions', () => {
+  const [floating, compose] = [{ routerId: 3 }, { stack: 'shop', links: [] }];
+  const old = { networkId: 'net1', nodes: [{ floating }], services: [{ compose }] };
+  const read = parseTables(JSON.stringify({ version: 1, tables: [old] })).get('net1');
+  assert.deepEqual(read?.nodes[0]?.floating, createTableFloating(floating));
+  assert.deepEqual(read?.services[0]?.compose, createTableComposeNames(compose));
 });
 
 test('saved tables: no checksum, as version 0.2.0 writes them → read', () => {

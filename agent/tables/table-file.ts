@@ -8,18 +8,9 @@ import type { Disk } from '#lib/disk/disk';
 import { setAside, writeDurable } from '#lib/disk/durable';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import type { NetworkTable, TablePort } from '#proto/gen/shoal';
-import {
-  createNetworkTable,
-  createRouteOptions,
-  createTableEndpoint,
-  createTableNode,
-  createTablePort,
-  createTableRelease,
-  createTableRoute,
-  createTableService,
-} from '#proto/gen/shoal';
+import type { NetworkTable } from '#proto/gen/shoal';
 import type { Tables } from './apply.ts';
+import { completeTable } from './complete.ts';
 
 /** A format that earlier versions cannot read gets a new number. */
 const formatVersion = 1;
@@ -39,32 +30,8 @@ export function parseTables(text: string): Tables {
   if (json.checksum !== undefined && json.checksum !== crc32(JSON.stringify(json.tables))) {
     throw new TypeError('the checksum does not match');
   }
-  const tables = (json.tables as Partial<NetworkTable>[]).map(complete);
+  const tables = (json.tables as Partial<NetworkTable>[]).map(completeTable);
   return new Map(tables.map((table) => [table.networkId, table]));
-}
-
-/** Fills in the fields that an earlier version did not write. */
-function complete(table: Partial<NetworkTable>): NetworkTable {
-  return createNetworkTable({
-    ...table,
-    nodes: (table.nodes ?? []).map(createTableNode),
-    endpoints: (table.endpoints ?? []).map((endpoint) =>
-      createTableEndpoint({ ...endpoint, ports: completePorts(endpoint) }),
-    ),
-    services: (table.services ?? []).map((service) =>
-      createTableService({
-        ...service,
-        ports: completePorts(service),
-        routes: (service.routes ?? []).map(createTableRoute),
-        routeOptions: service.routeOptions && createRouteOptions(service.routeOptions),
-        release: service.release && createTableRelease(service.release),
-      }),
-    ),
-  });
-}
-
-function completePorts({ ports }: { readonly ports?: readonly TablePort[] }): TablePort[] {
-  return (ports ?? []).map(createTablePort);
 }
 
 export async function loadTables(disk: Disk, path: string, log: Logger): Promise<Tables> {
