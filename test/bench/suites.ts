@@ -28,7 +28,7 @@ export const suites: Readonly<Record<string, Suite>> = {
     against: 'labs',
   },
   apps: {
-    about: "the examples' images on Debian 13, compared with Docker Swarm 26",
+    about: "the examples' images, compared with Docker Swarm; on Debian 13 by default",
     run: async (options) => (await import('./apps/suite.ts')).runApps(options),
     rounds: 3,
     peers: ['docker-registry'],

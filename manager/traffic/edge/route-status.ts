@@ -225,7 +225,7 @@ function formerPortProblem(
 
 function holdText({ serviceAnnotations }: Task, waitMs: number): string {
   const name = serviceAnnotations?.name;
-  return `planned work has stopped ${name}, and requests wait for the first ${waitMs / 1_000}s`;
+  return `planned work has stopped ${name}, and requests wait until ${waitMs / 1_000}s after that stop`;
 }
 
 function whyNotReady(

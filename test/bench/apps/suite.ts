@@ -1,4 +1,4 @@
-/** `npm run bench -- apps`: the images of the examples, on Shoal and on Docker Swarm 26. */
+/** `npm run bench -- apps`: the images of the examples, on Shoal and on Docker Swarm. */
 import { ratioAtMost, valueAtLeast, valueAtMost } from '../../measure/goal.ts';
 import type { BenchOptions } from '../../measure/options.ts';
 import type { Metric } from '../../measure/report.ts';
@@ -59,7 +59,7 @@ These use host ports and dnsrr, because Docker's mesh and service addresses need
 export function runApps(options: BenchOptions): Promise<boolean> {
   const measurements = [...deployments, volumeUpdates, postgresAway, pgbench, healthChecks];
   const labSettings = {
-    SHOAL_LAB_ROOT: 'debian13',
+    SHOAL_LAB_ROOT: process.env.SHOAL_LAB_ROOT || 'debian13',
     SHOALD_ARGS: `--insecure-registry ${registry}`,
   };
   return runRounds({ measurements, metrics, labSettings, footnote: differences }, options);

@@ -83,9 +83,11 @@ function stackStory(): void {
       (await ask({ gate: lab.gate(host, 80), host: 'shop.test', patienceMs: deadlineMs })).status;
     const gated = 'until [ -e /data/open ]; do sleep 0.1; done; exec httpd -f -h /data';
     await lab.mustShoal('m1', 'service update -d shop_site --args', `sh -c '${gated}'`);
-    await waitFor('the hold', deadlineMs, async () =>
-      /requests wait .* is starting/.test(await lab.mustShoal('m1', 'route ls')),
-    );
+    await waitFor('the hold', deadlineMs, async () => {
+      const { stdout, stderr } = await lab.shoal('m1', 'route', 'ls');
+      assert.match(stdout + stderr, /requests wait .* is starting/);
+      return true;
+    });
     const held = statusOn('m1');
     assert.equal(await statusOn('w1'), 503);
     const container = await lab.mustShoal('w1', 'ps -q --filter name=shop_site');
