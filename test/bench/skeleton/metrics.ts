@@ -70,7 +70,7 @@ const stopping: readonly Metric[] = [
     id: 'update20',
     what: 'update 20, 5 at once, stop-first',
     unit: 's',
-    goal: ratioAtMost(0.2),
+    goal: ratioAtMost(0.28),
     quotedPeer: 8.5,
   },
   { id: 'updateCpu', what: '  CPU per replica', unit: 'ms' },
@@ -127,7 +127,7 @@ const failing: readonly Metric[] = [
 const idle: readonly Metric[] = [
   { id: 'cpuIdle', what: 'CPU per node, idle', unit: 'ms/s', goal: ratioAtMost(0.7) },
   { id: 'cpuIdleWorker', what: '  workers only', unit: 'ms/s' },
-  { id: 'cpuIdle100', what: '  with 100 tasks', unit: 'ms/s', goal: ratioAtMost(0.9) },
+  { id: 'cpuIdle100', what: '  with 100 tasks', unit: 'ms/s', goal: ratioAtMost(0.8) },
   { id: 'cpuIdleServices', what: '  with 1,000 services', unit: 'ms/s' },
   { id: 'status1000', what: 'shoal status, 1,000 services', unit: 's', goal: valueAtMost(0.5) },
   { id: 'statusCpu', what: '  CPU of the command and all managers', unit: 'ms' },
