@@ -12,7 +12,6 @@ export type Peer =
   | 'dnsmasq'
   | 'docker'
   | 'docker-registry'
-  | 'dockerd'
   | 'etcd'
   | 'nomad'
   | 'restic'

@@ -51,14 +51,13 @@ export const suites: Readonly<Record<string, Suite>> = {
     about: "'docker stack deploy' of 50 services, compared with Docker Swarm",
     run: async (options) => (await import('./stacks.ts')).runStacks(options),
     rounds: 3,
-    peers: ['dockerd', 'docker'],
+    peers: ['docker'],
     against: 'labs',
   },
   interactive: {
     about: "'docker exec' and logs, compared with Docker Swarm",
     run: async (options) => (await import('./interactive/suite.ts')).runInteractive(options),
     rounds: 3,
-    peers: ['dockerd'],
     against: 'labs',
   },
   images: {
