@@ -32,6 +32,7 @@ import type {
 import { Watchers } from './watchers.ts';
 
 export type { Proposer } from './pipeline.ts';
+export { versionOf } from './state.ts';
 
 export interface StoreOptions {
   readonly limits?: Partial<StoreLimits>;

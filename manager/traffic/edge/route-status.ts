@@ -1,7 +1,7 @@
 /** Lists the routes with their backends, certificates and traffic, and names their problems. Pure. */
 
 import { getOrCreate, groupBy } from '#lib/collections';
-import { versionOf } from '#manager/state/store/state';
+import { versionOf } from '#manager/state/store/store';
 import type { ReadTx } from '#manager/state/store/types';
 import { holdOf } from '#manager/tasks/orchestrator/holds/holds';
 import type { BackendFault } from '#proto/gen/shoal';

@@ -1,5 +1,5 @@
 /** Finds the tasks whose planned stop has left their service without a task that serves. Pure. */
-import { versionOf } from '#manager/state/store/state';
+import { versionOf } from '#manager/state/store/store';
 import type { ReadTx } from '#manager/state/store/types';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { isPassedOver } from '#proto/model/primary';
