@@ -37,5 +37,5 @@ services:
   dump: { environment: { POSTGRES_USER: shop } }
   db:
     environment: { POSTGRES_USER: shop }
-    # Requests to the site wait during a planned change of the primary.
+    # Requests to the site wait while an update, a drain or a reboot stops the primary.
     deploy: { labels: { shoal.hold-routes: "true" } }
