@@ -55,7 +55,7 @@ export class Subject {
   version = '1';
   /** By slot, the node that has the replica's data. */
   readonly homes = new Map<number, string>();
-  /** The nodes on which a task has run, and has left its volumes. */
+  /** The nodes on which a task with mounts has run, and has left its volumes. */
   readonly visited = new Set<string>();
   #versions = 1;
 
@@ -99,7 +99,7 @@ export class Subject {
     let seen = await this.swarm.see(this.name);
     await this.swarm.until(`${what} (${describe(this.combination)})`, async () => {
       seen = await this.swarm.see(this.name);
-      for (const { node } of seen.tasks) this.visited.add(node);
+      for (const { node, hasMounts } of seen.tasks) if (hasMounts) this.visited.add(node);
       if (seen.holds && seen.version !== broken) await this.swarm.promote(this.name);
       const problem = expectation(seen);
       return problem && `${problem}; ${summaryOf(seen)}`;

@@ -22,6 +22,7 @@ export interface SeenTask {
   readonly state: string;
   /** False once it has been told to stop. */
   readonly isWanted: boolean;
+  readonly hasMounts: boolean;
   readonly error: string;
 }
 

@@ -153,6 +153,7 @@ export class LabSwarm implements Swarm {
       version: versionOf(Spec.ContainerSpec.Env),
       state: Status.State ?? '',
       isWanted: ['ready', 'running', 'complete'].includes(DesiredState ?? ''),
+      hasMounts: (Spec.ContainerSpec.Mounts ?? []).length > 0,
       error: Status.Err ?? '',
     };
   }

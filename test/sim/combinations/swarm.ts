@@ -60,6 +60,7 @@ function seenTask(cluster: SimCluster, task: Task): SeenTask {
     version: versionOf(task.spec?.container?.env),
     state: wordOf(TaskState, observedState(task)),
     isWanted: task.desiredState <= TaskState.COMPLETE,
+    hasMounts: (task.spec?.container?.mounts ?? []).length > 0,
     error: task.status?.err ?? '',
   };
 }
