@@ -1,8 +1,8 @@
 /** What the tasks of this node still need of the networks that an earlier run has left. */
 import type { NodeTask, SwarmSource } from '#machine/network/table-source';
+import { containerIdOf } from '#proto/model/container-ids';
 import { isActive, isTerminal } from '#proto/model/task-state';
 import { connectionOf, isAttachment } from './executor/attachment-executor.ts';
-import { containerIdOf } from './executor/container-request.ts';
 
 /**
  * The networks wait until each of these containers attaches or detaches. So an attachment does not

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { TaskState } from '#proto/gen/swarm';
-import { containerIdOf } from '../task/executor/container-request.ts';
+import { containerIdOf } from '#proto/model/container-ids';
 import { onNode, taskOf } from './testing/node.ts';
 
 test('adoption: the network of a running container is refused at first → tried again', () =>

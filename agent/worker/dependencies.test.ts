@@ -17,7 +17,7 @@ import {
   createTaskStatus,
   TaskState,
 } from '#proto/gen/swarm';
-import { containerIdOf } from '../task/executor/container-request.ts';
+import { containerIdOf } from '#proto/model/container-ids';
 import { image, Node, taskOf } from './testing/node.ts';
 
 const { UPDATE, REMOVE } = AssignmentChangeAssignmentAction;

@@ -11,7 +11,7 @@ import {
   RestartPolicyRestartCondition,
   TaskState,
 } from '#proto/gen/swarm';
-import { containerIdOf } from '../task/executor/container-request.ts';
+import { containerIdOf } from '#proto/model/container-ids';
 import { image, type Node, onNode, taskOf } from './testing/node.ts';
 import { managersWaitMs } from './worker.ts';
 

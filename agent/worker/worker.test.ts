@@ -12,7 +12,7 @@ import {
   createTaskSpec,
   TaskState,
 } from '#proto/gen/swarm';
-import { containerIdOf } from '../task/executor/container-request.ts';
+import { containerIdOf } from '#proto/model/container-ids';
 import { ContainerExecutor } from '../task/executor/executor.ts';
 import { describeAssignmentHistories } from './testing/assignment-histories.ts';
 import { image, Node, onNode, taskOf } from './testing/node.ts';

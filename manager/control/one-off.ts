@@ -1,7 +1,6 @@
 /** Creates and ends the tasks of `service run` and `service debug`. */
 
 import { ShoalError } from '#lib/errors';
-import { newId } from '#lib/ids';
 import type { ReadTx } from '#manager/state/store/types';
 import { placeOfRun } from '#manager/tasks/one-off/place';
 import { debugSpecOf, runSpecOf } from '#manager/tasks/one-off/specs';
@@ -14,6 +13,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { newTaskId } from '#proto/model/container-ids';
 import { withCurrentLogin } from '#proto/model/images/login';
 import { isOneOff, oneOffLabels, provenSpecOf } from '#proto/model/one-off';
 import { taskName } from '#proto/model/task-name';
@@ -94,7 +94,7 @@ export function oneOffHandlers(deps: ControlDeps): Pick<ControlHandlers, Methods
   return {
     createOneOffTask: (request) =>
       store.update((tx) => {
-        const task = planOneOffTask(tx, request, newId(random), clock.now(), tx.actor);
+        const task = planOneOffTask(tx, request, newTaskId(random), clock.now(), tx.actor);
         return { task: redactTask(tx.create('task', task)) };
       }),
     endOneOffTasks: ({ taskId, serviceId }) =>

@@ -4,8 +4,8 @@ import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { ContainerNetworks } from '#machine/network/container-networks';
 import type { Task } from '#proto/gen/swarm';
+import { containerIdOf } from '#proto/model/container-ids';
 import { taskName } from '#proto/model/task-name';
-import { containerIdOf } from './container-request.ts';
 import { hostPortRequests } from './ports.ts';
 import { networkingOf } from './task-networking.ts';
 

@@ -14,9 +14,9 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
+import { containerIdOf } from '#proto/model/container-ids';
 import { image, Node, taskOf } from '../../worker/testing/node.ts';
 import { inUseBy } from '../in-use.ts';
-import { containerIdOf } from './container-request.ts';
 
 const container = containerIdOf('a');
 

@@ -21,8 +21,9 @@ import {
   createTaskSpec,
   PrivilegesSeccompOptsSeccompMode,
 } from '#proto/gen/swarm';
+import { containerIdOf } from '#proto/model/container-ids';
 import { templateContextOf } from '#proto/model/template';
-import { containerIdOf, containerRequest, type RequestInput } from './container-request.ts';
+import { containerRequest, type RequestInput } from './container-request.ts';
 
 function taskWith(container: ContainerSpec, rest: Partial<Task> = {}): Task {
   return createTask({
@@ -179,12 +180,6 @@ test('container request: a mount of the spec over one of the agent’s files →
     request.mounts.map(({ source, target }) => `${source} ${target}`),
     ['/mine /etc/hosts', '/agent /etc/hostname'],
   );
-});
-
-test('container id: derived from the task’s → 64 hex digits, stable, different for each task', () => {
-  assert.match(containerIdOf('a'), /^[0-9a-f]{64}$/);
-  assert.equal(containerIdOf('a'), containerIdOf('a'));
-  assert.notEqual(containerIdOf('a'), containerIdOf('b'));
 });
 
 test('container request: log options → kept; those that only an older version accepted → ignored', () => {

@@ -6,8 +6,6 @@
 import { posix } from 'node:path';
 import { must } from '#lib/assert';
 import { getOrCreate } from '#lib/collections';
-import { memoize } from '#lib/memoize';
-import { sha256Hex } from '#lib/sha256';
 import {
   accessWithDefaults,
   builtInDefaults,
@@ -25,6 +23,7 @@ import {
   PrivilegesAppArmorOptsAppArmorMode as AppArmorMode,
   PrivilegesSeccompOptsSeccompMode,
 } from '#proto/gen/swarm';
+import { containerIdOf } from '#proto/model/container-ids';
 import { httpCheckOf } from '#proto/model/http-check';
 import {
   effectiveLogSettings,
@@ -55,15 +54,6 @@ export interface RequestInput {
   readonly netnsPath: string;
   readonly defaults?: NodeDefaults | undefined;
 }
-
-/** About as many tasks as a large node has. Each step of a task asks for its container's id. */
-const cachedIdsMax = 1_024;
-
-/**
- * Derived from the task's id, so that a task has one container even if it is prepared again, and a
- * container on the node can be matched to its task.
- */
-export const containerIdOf: (taskId: string) => string = memoize(cachedIdsMax, sha256Hex);
 
 /**
  * The hostname in the spec. By default, as in Docker, the short container id or, in the node's own

@@ -42,6 +42,7 @@ import type { VolumeGate } from '#machine/volumes/gate';
 import type { ContainerSpec, NodeDescription, PortConfig, Task } from '#proto/gen/swarm';
 import { MountType, TaskState } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
+import { containerIdOf } from '#proto/model/container-ids';
 import { isRouted } from '#proto/model/edge/routes';
 import type { Owner } from '#proto/model/files/archive';
 import { carriedOf, carriesFiles } from '#proto/model/files/carried';
@@ -72,7 +73,7 @@ import {
   volumeUsesOf,
 } from './carried-files.ts';
 import { followChecks, healthCheckOfTask } from './checks.ts';
-import { containerIdOf, containerRequest, hostnameOf } from './container-request.ts';
+import { containerRequest, hostnameOf } from './container-request.ts';
 import { viewOf } from './container-view.ts';
 import { ImagePuller, type ImagePullerDeps } from './image-puller.ts';
 import { type ListeningDeps, untilListening } from './listening.ts';

@@ -10,8 +10,8 @@ import { servedAddressesOf } from '#machine/network/attachment/task-attachment';
 import type { ContainerNetworks } from '#machine/network/container-networks';
 import { type HostListener, parseListeners } from '#machine/network/listeners';
 import type { CheckTaskPortsResponse } from '#proto/gen/shoal';
+import { containerIdOf } from '#proto/model/container-ids';
 import type { StartObserver } from '../types.ts';
-import { containerIdOf } from './container-request.ts';
 
 /** Most servers listen within a second. The pause grows with the time that has passed. */
 const pauseMsMin = 25;

@@ -4,8 +4,8 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import type { Task } from '#proto/gen/swarm';
 import { TaskState } from '#proto/gen/swarm';
+import { containerIdOf } from '#proto/model/container-ids';
 import { isTerminal } from '#proto/model/task-state';
-import { containerIdOf } from '../../task/executor/container-request.ts';
 import { managersWaitMs } from '../worker.ts';
 import { type Node, onNode, taskOf } from './node.ts';
 

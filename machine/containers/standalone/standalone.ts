@@ -11,6 +11,7 @@ import { explain, ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { newContainerId } from '#proto/model/container-ids';
 import { signalNumber } from '#proto/model/kernel/signals';
 import { describeDamage, reportDamage } from '../../conditions/damaged-file.ts';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
@@ -206,7 +207,7 @@ export class Standalone {
     }
     const place = withBridges(request.place, this.#deps.bridges);
     place.networks.forEach(refuseBridgeSettings);
-    const id = request.original?.id ?? Buffer.from(random.bytes(32)).toString('hex');
+    const id = request.original?.id ?? newContainerId(random);
     return this.#withName(id, request.name, async (name) => {
       const record = recordOf(id, name, { ...request, place }, this.#options);
       await this.#mutex.run(id, async () => {
@@ -234,7 +235,7 @@ export class Standalone {
   ): Promise<T> {
     await this.#networksWait.wait();
     const place = withBridges(wanted, this.#deps.bridges);
-    const id = Buffer.from(this.#deps.random.bytes(32)).toString('hex');
+    const id = newContainerId(this.#deps.random);
     try {
       return await work(await lendNetwork({ id, name, place }, this.#reconciler, this.#options));
     } finally {

@@ -19,6 +19,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { containerIdOf } from '#proto/model/container-ids';
 import { applyStep } from './apply.ts';
 import { tasksPerRoundMax } from './limits.ts';
 import { ServiceLoop } from './service-loop.ts';
@@ -74,6 +75,15 @@ test('service loop: a plan is too large for one log entry → smaller transactio
   const setup = await setUp(300, { entryBytesMax: 8_000 });
   await commitAll(setup);
   assert.equal(setup.store.view.task.size, 300);
+  await setup.orchestrator.stop();
+});
+
+test('service loop: many new tasks → the default hostname of each has a letter', async () => {
+  const setup = await setUp(1_500);
+  await commitAll(setup);
+  const hostnames = setup.store.view.task.all().map(({ id }) => containerIdOf(id).slice(0, 12));
+  assert.equal(hostnames.length, 1_500);
+  for (const hostname of hostnames) assert.match(hostname, /[a-f]/);
   await setup.orchestrator.stop();
 });
 

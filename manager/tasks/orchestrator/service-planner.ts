@@ -1,9 +1,10 @@
 /** Makes the plan of one service from a view: for the slots that need attention, if that is enough. */
-import { newId } from '#lib/ids';
+
 import type { Random } from '#lib/random';
 import { type ReadTx, slotKey } from '#manager/state/store/types';
 import type { Timestamp } from '#proto/gen/google';
 import type { Node, Service, Task } from '#proto/gen/swarm';
+import { newTaskId } from '#proto/model/container-ids';
 import type { ServiceMode } from '#proto/model/spec-defaults';
 import { planGlobal } from './global/plan.ts';
 import { planHeldService } from './held-service.ts';
@@ -156,7 +157,7 @@ export class ServicePlanner {
       cluster: view.cluster.all()[0],
       nowMs,
       leadsSinceMs: times.timeline.msOf(this.#leadsSince),
-      newId: () => newId(this.#random),
+      newId: () => newTaskId(this.#random),
       runTimes: times.runTimes,
       comparer: this.#comparer,
     };

@@ -4,11 +4,11 @@
  */
 import type { Clock } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
-import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
 import type { Planner } from '#manager/state/loop/leader-loop';
 import type { Commit, ReadTx, Store, WriteTx } from '#manager/state/store/types';
 import { AddressMove, CreateOneOffTaskRequest, type Task, TaskState } from '#proto/gen/swarm';
+import { newTaskId } from '#proto/model/container-ids';
 import {
   addressMoveKey,
   addressMoves,
@@ -100,7 +100,7 @@ export class AddressMover implements Planner {
     const { clock, random, planOneOffTask } = this.#deps;
     const request = CreateOneOffTaskRequest.create({ serviceId, env: move.variables });
     try {
-      const task = planOneOffTask(tx, request, newId(random), clock.now(), tx.actor);
+      const task = planOneOffTask(tx, request, newTaskId(random), clock.now(), tx.actor);
       return { ...move, taskId: tx.create('task', asUnattended(task)).id };
     } catch (error) {
       if (!isShoalError(error)) throw error;
