@@ -130,6 +130,20 @@ test('alerts: a problem that is short, or returns at once → no message for tha
   assert.deepEqual([...leader.run(5_000, []), ...leader.run(60_000, [problem('a')])], []);
 });
 
+test('alerts: a problem begins as another ends → only a critical one shares the message', () => {
+  const afterEnd = (late: Problem): [Leader, string[]] => {
+    const leader = new Leader();
+    leader.run(60_000, [problem('n')]);
+    return [leader, leader.run(collectMs - 1, [late])];
+  };
+  const [short, first] = afterEnd(problem('a'));
+  assert.deepEqual([first, short.run(60_000, [])], [['-n'], []]);
+  const [lasting] = afterEnd(problem('a'));
+  assert.deepEqual(lasting.run(1), ['+a']);
+  const [, shared] = afterEnd(problem('a', '', { severity: ProblemSeverity.CRITICAL }));
+  assert.deepEqual(shared, ['+a -n']);
+});
+
 test('alerts: a mute ends → what is still open is announced; an end is never muted', () => {
   const leader = new Leader();
   leader.run(60_000, [problem('old')]);

@@ -212,8 +212,11 @@ export function decide(given: Facts, before: Memory | undefined, newId: () => st
   const dueMs = ledger.pending ? Infinity : Math.max(firstMs, memory.quietUntilMs);
   if (dueMs > atMs) return { memory, dueMs, ...(ledger !== given.ledger && { ledger }) };
   const isDue = ({ id }: Problem): boolean => (live.get(`begin/${id}`)?.dueMs ?? Infinity) <= atMs;
-  const goes = (one: Problem): boolean =>
-    isDue(one) || live.get(`begin/${one.id}`)?.mayJoin === true;
+  // A warning does not join a mere end: it may be a last effect of that fault, and end in its wait.
+  const takesWarnings = news.ended.length === 0 || [...news.begun, ...news.worse].some(isDue);
+  const mayJoin = (one: Problem): boolean =>
+    live.get(`begin/${one.id}`)?.mayJoin === true && (takesWarnings || isCritical(one));
+  const goes = (one: Problem): boolean => isDue(one) || mayJoin(one);
   const worse = news.worse.filter(goes);
   const begun = news.begun.filter(
     (one) => goes(one) || worse.some(({ rootId }) => rootId === one.id),
