@@ -1,6 +1,7 @@
 /**
- * The ids of containers. Their first twelve digits are the default hostname, so one of these must
- * be a letter: the C library takes a name of decimal digits for an address, and does not look it up.
+ * The ids of containers. The first twelve characters of an id are the default hostname, so one of
+ * them must be a letter. The C library takes a name of only digits for an address, and does not
+ * look it up.
  */
 
 import { newId } from '#lib/ids';

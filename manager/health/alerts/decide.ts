@@ -212,7 +212,8 @@ export function decide(given: Facts, before: Memory | undefined, newId: () => st
   const dueMs = ledger.pending ? Infinity : Math.max(firstMs, memory.quietUntilMs);
   if (dueMs > atMs) return { memory, dueMs, ...(ledger !== given.ledger && { ledger }) };
   const isDue = ({ id }: Problem): boolean => (live.get(`begin/${id}`)?.dueMs ?? Infinity) <= atMs;
-  // A warning does not join a mere end: it may be a last effect of that fault, and end in its wait.
+  // A message that only reports ends takes no warning early. The warning may be a last effect of
+  // the ended fault, and disappear before it is due.
   const takesWarnings = news.ended.length === 0 || [...news.begun, ...news.worse].some(isDue);
   const mayJoin = (one: Problem): boolean =>
     live.get(`begin/${one.id}`)?.mayJoin === true && (takesWarnings || isCritical(one));
