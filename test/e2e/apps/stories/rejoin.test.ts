@@ -86,7 +86,7 @@ describe('the node of a database joins again', () => {
   });
   after(() => lab.down());
 
-  test('its Raft log is lost → the page brings it back, and the replica waits for the label', async () => {
+  test('its Raft log is lost → the page brings it back, with its label and its data', async () => {
     const oldId = await idOfMachine();
     await lab.lab('stop', 'm3');
     rmSync(lab.path('m3', 'data', 'swarm', 'raft'), { recursive: true });
@@ -94,13 +94,13 @@ describe('the node of a database joins again', () => {
     await waitFor('the advice', deadlineMs, async () =>
       /Raft log .* is missing/.test(await lab.mustDocker('m3', 'info', '-f', '{{.Swarm.Error}}')),
     );
+    await follow(steps.slice(0, -1), oldId, 'manager');
+    await awaitExplanation(/joined again/);
+    assert.match(await lab.mustShoal('m3', 'volume prune --all --force'), /space: 0B/);
     assert.match(
-      await follow(steps, oldId, 'manager'),
+      await follow(steps.slice(-1), oldId, 'manager'),
       /volume db on node m3 has data of service db/,
     );
-    const explanation = await awaitExplanation(/--label-add tier=db m3/);
-    assert.match(await lab.mustShoal('m3', 'volume prune --all --force'), /space: 0B/);
-    await lab.mustShoal('m1', /shoal (node update .*)/.exec(explanation)?.[1] ?? '');
     assert.equal(await sql('select * from orders'), 'first\n');
     await assertNeverElsewhere();
   });
