@@ -22,6 +22,7 @@ import { isLost } from '#proto/model/node/basics';
 import { normalImageName } from '#proto/model/revision/lists';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { refusalOf } from '#proto/model/validate/common';
+import { VolumeHolds } from '#proto/model/volumes/holds';
 import { verbOf } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import {
@@ -48,7 +49,8 @@ interface Facts {
 
 export function backupStatus(view: ReadTx, nowMs: number): BackupStatus {
   const facts: Facts = { view, nowMs, attempts: attemptsIn(view), busy: busyPlaces(view) };
-  const configured = configuredVolumes(view).filter(({ nodeId }) => view.node.get(nodeId));
+  const holds = new VolumeHolds(view);
+  const configured = configuredVolumes(view).filter((volume) => needsBackups(view, holds, volume));
   const listed = new Set(configured.map(({ tracked }) => tracked?.id));
   const others = trackedVolumes
     .all(view)
@@ -64,6 +66,15 @@ export function backupStatus(view: ReadTx, nowMs: number): BackupStatus {
       ...others.map((volume) => unconfiguredStatus(view, volume)),
     ]),
   });
+}
+
+/**
+ * The volume's node must exist, and a lost node must still own the volume. A global service keeps
+ * its place on a lost node after a recovery has taken the data to another.
+ */
+function needsBackups(view: ReadTx, holds: VolumeHolds, volume: ConfiguredVolume): boolean {
+  const node = view.node.get(volume.nodeId);
+  return node !== undefined && !(isLost(node) && holds.isOutdated(node, volume.name));
 }
 
 function withRecoveries(view: ReadTx, all: readonly VolumeBackupStatus[]): VolumeBackupStatus[] {

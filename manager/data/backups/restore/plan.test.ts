@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { context } from '#manager/control/testing/fixture';
+import { changeOwner } from '#manager/data/volumes/commit';
 import {
   CreateServiceRequest,
   NodeVolume,
@@ -445,10 +446,16 @@ withTarget(
       /^service agent has started empty on w1: "shoal volume recover db --from w1"/m,
     );
     const first = RestoreBackupRequest.create({ volumeName: 'db', isRecovery, fromNode: 'w1' });
-    assert.equal((await site.control.restoreBackup(first, context)).operation?.toNodeId, 'n2');
+    const operation = must((await site.control.restoreBackup(first, context)).operation, 'it runs');
+    assert.equal(operation.toNodeId, 'n2');
     assert.match(
       await plan(site, { isRecovery, fromNode: 'w2' }),
       /^w2>n1 db=\d .*sets its own volume db aside/,
     );
+
+    await site.store.update((tx) => changeOwner(tx, operation, site.clock.now()));
+    assert.deepEqual(warnings(), [
+      'service agent has started empty on new: "shoal volume recover db --from w2" brings this data there',
+    ]);
   },
 );
