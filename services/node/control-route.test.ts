@@ -104,6 +104,15 @@ describe('control route', () => {
     await assert.rejects(control.createService(create), /reaches no leader: certificate expired$/);
   });
 
+  test('the leader refuses the expired certificate → says what to do on this manager', async () => {
+    for (const problem of ['certificate expired; run this', undefined]) {
+      const { control, answers } = setUp(status({ leader: led(2) }), problem);
+      answers.set('h2:2377', () => Promise.reject(new ShoalError('unauthenticated', 'refused')));
+      const expected = { code: 'unauthenticated', message: problem ?? 'refused' };
+      await assert.rejects(control.createService(create), expected);
+    }
+  });
+
   test('election: a request → waits for the new leader, at most as long as an election', async () => {
     const { control, world, clock } = setUp(status({ noLeaderSinceMs: 0 }));
     const answer = control.createService(create);

@@ -171,6 +171,9 @@ async function callRemote(
     const deadlineMs = Math.max(leaderDeadlineMs, options.deadlineMs ?? 0);
     return await call(request, { deadlineMs, signal, actor: options.actor });
   } catch (error) {
+    // Prefer this manager's advice about its expired certificate, because it names the commands.
+    const problem = isShoalError(error, 'unauthenticated') && deps.certificateProblem?.();
+    if (problem) throw new ShoalError('unauthenticated', problem);
     // The leader may have stored a write before the connection broke.
     const isBroken = isShoalError(error, 'unavailable') && error.details.sent === 'maybe';
     if (!isBroken || ControlService.methods[name].isReadOnly === true) throw error;
