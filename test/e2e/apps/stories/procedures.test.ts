@@ -142,10 +142,18 @@ async function joinByMessage(host: string, message: string): Promise<void> {
   }
 }
 
-/** The hosts are off while the clocks of all daemons advance to this offset. */
-async function sleepUntil(offset: string, ...hosts: readonly string[]): Promise<void> {
+/** The hosts are off while the clocks of all daemons advance to this many hours from now. */
+async function sleepUntil(hours: number, ...hosts: readonly string[]): Promise<void> {
   await Promise.all(hosts.map((host) => lab.lab('power-off', host)));
-  writeFileSync(clockFile, offset);
+  const dueMs = Date.now() + hours * 3_600_000;
+  writeFileSync(clockFile, `+${hours}h`);
+  // A running daemon reads the file only once a second, and accepts the certificates until then.
+  for (const host of ['m1', 'm2', 'm3'].filter((one) => !hosts.includes(one))) {
+    await waitFor(`the clock of ${host} has advanced`, deadlineMs, async () => {
+      const { SystemTime } = await lab.get<{ SystemTime: string }>(host, '/info');
+      return Date.parse(SystemTime) >= dueMs;
+    });
+  }
   await Promise.all(hosts.map(powerOn));
 }
 
@@ -238,21 +246,23 @@ describe('a manager is lost with its disk', () => {
     await sh('m1', 'shoal swarm update --cert-expiry 1h');
     await joinAs('m3', 'worker');
     await sh('m1', step('demote'));
+    await awaitOutput('m1', 'shoal status --all', /service logs has started empty on m3/);
     const output = await refusalOf(step('recover'));
     const leftOut = output.match(/(?<=volume )\w+(?= is left out)/g)?.sort();
-    assert.deepEqual(leftOut, ['files', 'index', 'logs', 'uploads']);
+    assert.deepEqual(leftOut, ['files', 'index', 'uploads']);
     assert.match(output, /no backup is known of volume cache/);
     await assertRows();
   });
 
-  chapter(
-    'a global service → the command of service ps fills its volume on the new machine',
-    async () => {
-      const tasks = await awaitOutput('m1', 'shoal service ps --no-trunc logs', /backup restore/);
-      await sh('m1', commandIn(tasks, 'backup restore'));
-      await assertRestored('logs', 'logs');
-    },
-  );
+  chapter('a global service → the page has filled its volume on the new machine', async () => {
+    await assertRestored('logs', 'logs');
+    await waitFor('the volume has no problem', deadlineMs, async () => {
+      const { stdout } = await type(lab, 'm1', 'shoal status --all');
+      assert.match(stdout, /node m3/);
+      assert.doesNotMatch(stdout, /volume logs/);
+      return true;
+    });
+  });
 
   chapter(
     'a volume with o: bind → the page rebuilds it, and node rm names the rest of its task',
@@ -308,7 +318,7 @@ describe('certificates expire', () => {
   chapter(
     'of a worker → the page brings it back; meanwhile errors name its former entry',
     async () => {
-      await sleepUntil('+2h', 'm3');
+      await sleepUntil(2, 'm3');
       await awaitError('m3', /expired/);
       await joinByPage('m3', 'worker', async (oldId) => {
         const messages = [
@@ -328,7 +338,7 @@ describe('certificates expire', () => {
     await sh('m1', 'shoal node promote m3');
     await awaitOutput('m1', 'shoal node ls', /m3 +Ready +Active +Reachable/);
     await sh('m1', 'shoal swarm update --cert-expiry 2160h');
-    await sleepUntil('+4h', 'm3');
+    await sleepUntil(4, 'm3');
     await joinByMessage('m3', await awaitOutput('m3', 'shoal node ls', /expired.*node rm/));
     await assertRows();
   });
@@ -338,7 +348,7 @@ describe('certificates expire', () => {
     async () => {
       await sh('m1', 'shoal node demote m2');
       await awaitOutput('m2', 'shoal node ls', /Worker nodes/);
-      await sleepUntil('+100d', 'm1', 'm2', 'm3');
+      await sleepUntil(100 * 24, 'm1', 'm2', 'm3');
       const command = commandIn(await awaitError('m1', /expired/), 'swarm init');
       assert.equal(command, allExpired.trim());
       await sh('m1', allExpired);
