@@ -13,12 +13,13 @@ const releases = {
   4: '0.4.0',
   5: '0.5.0',
   6: '0.6.0',
+  7: '0.7.0',
 } as const;
 
 type Level = keyof typeof releases;
 
 export const engineLevel = 0;
-export const ownLevel: Level = 6;
+export const ownLevel: Level = 7;
 
 const levels = {
   /** The node builds its networks from the managers' tables. */
