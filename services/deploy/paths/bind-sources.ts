@@ -83,6 +83,7 @@ function findingOf({ loaded, carries }: SourcesInput, lacks: readonly Lack[]): F
     const isHopeless = lacks.some(({ isEverywhere, isNew }) => isEverywhere && isNew);
     return {
       Kind: 'source-missing',
+      Harm: 'none',
       Name: source,
       Text: messageOf(errorAt(node, `mounts ${Name}, which is missing on ${nodesText(lacks)}`)),
       Remedy,

@@ -93,7 +93,7 @@ export function lostEdits(edits: readonly Edit[], copies: readonly Copy[]): Find
   return copies.flatMap((copy) =>
     edits
       .filter(({ volume }) => volume === copy.name)
-      .map((edit) => ({ Kind: 'edit-kept', Name: copy.name, ...lossOf(edit, copy) })),
+      .map((edit) => ({ Kind: 'edit-kept', Harm: 'none', Name: copy.name, ...lossOf(edit, copy) })),
   );
 }
 
@@ -111,6 +111,7 @@ export function unstagedEdits(
         .filter((volume) => changing.includes(volume))
         .map((volume) => ({
           Kind: 'data-shared',
+          Harm: 'data',
           Name: spec.Name,
           Text: `the stable tasks of service ${spec.Name} get your edit at once, because they share volume ${volume} with the new ones. Once a task has written there, an abort does not undo the edit`,
           Remedy: 'Mount the path with ro, which gives each task its own files',

@@ -94,6 +94,7 @@ function refusal(outcome: Outcome, path: CarriedPath, problem: string, Remedy: s
   const Name = pathText(outcome.directory, path.source);
   return path.mounts.slice(0, 1).map(({ node }) => ({
     Kind: 'path-unfit',
+    Harm: 'none',
     Name,
     Text: messageOf(errorAt(node, `mounts ${Name}, which ${problem}`)),
     Remedy,
@@ -119,7 +120,7 @@ function unfitPaths(outcome: Outcome): Finding[] {
       const Name = outcome.volumeName(key);
       const Text = `${given} has changed, and no deployment brings that to volume ${Name}, because the path ${reason}`;
       const Remedy = `If the volume should have your copy in place of its own files, scale its services to 0, or remove global ones, and run "${restore}". Then deploy without --strict, and accept this warning once`;
-      return [{ Kind: 'edit-kept', Name, Text, Remedy }];
+      return [{ Kind: 'edit-kept', Harm: 'none', Name, Text, Remedy }];
     }
     const Remedy =
       path.kind === 'missing'
@@ -171,6 +172,7 @@ function keptEdits(outcome: Outcome): Finding[] {
     return [
       {
         Kind: 'edit-kept',
+        Harm: 'none',
         Name: volume.name,
         Text,
         Remedy: keptEditAdvice(key.startsWith('file.')),

@@ -43,6 +43,7 @@ function apartOf({ running, volumes, nodes }: StrayInput, spec: ServiceSpecJson)
     .filter(({ source }) => gained.includes(source) && !hostsOf(source).includes(home))
     .map((mount) => ({
       Kind: 'data-split',
+      Harm: 'data',
       Name: spec.Name,
       Text: `service ${spec.Name} would get an empty volume ${mount.source} on ${home}, because the data is on ${hostsOf(mount.source).join(', ')}`,
       Remedy: `Run "shoal volume move ${mount.source} --to ${home}", and deploy again. ${exemption(mount)}`,
@@ -66,7 +67,7 @@ function leftBind(input: StrayInput, spec: ServiceSpecJson, bind: MountJson): Le
   const { Source: source = '', Target } = bind;
   const { Name } = spec;
   const found = (Text: string, Remedy: string): LeftBind[] => {
-    const finding = { Kind: 'data-left', Name, Text, Remedy } as const;
+    const finding = { Kind: 'data-left', Harm: 'data', Name, Text, Remedy } as const;
     return [{ source, findings: input.absent.includes(source) ? [] : [finding] }];
   };
   if (mountedTargetsOf(spec).includes(Target)) {

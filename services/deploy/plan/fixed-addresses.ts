@@ -51,7 +51,13 @@ function findingsOf(
       const place = placeText(files, spec, setting, offset);
       const Text = `${place} names ${address}, but service ${owner} does not get that fixed address`;
       return [
-        { Kind: 'address-ignored', Name: spec.Name, Text, Remedy: remedyFor(setting, owner) },
+        {
+          Kind: 'address-ignored',
+          Harm: 'none',
+          Name: spec.Name,
+          Text,
+          Remedy: remedyFor(setting, owner),
+        },
       ];
     }),
   );

@@ -171,7 +171,9 @@ export function leftData(now: Comparison): Finding[] {
   return now.before.flatMap((old) =>
     dataMounts(old).flatMap((mount): Finding[] => {
       const loss = mayHoldData(now, mount) ? lossOf(now, old, mount) : undefined;
-      return loss === undefined ? [] : [{ Kind: 'data-left', Name: old.Name, ...loss }];
+      return loss === undefined
+        ? []
+        : [{ Kind: 'data-left', Harm: 'data', Name: old.Name, ...loss }];
     }),
   );
 }
@@ -184,6 +186,7 @@ export function lostBackups({ before, after, foreign }: Comparison): Finding[] {
     .filter(({ source }) => !kept.has(source))
     .map(({ source, schedule }) => ({
       Kind: 'backup-lost',
+      Harm: 'data',
       Name: source,
       Text: `volume ${source} is no longer backed up`,
       Remedy: `Mount it, and give it the label ${settings.backupSchedule.name}: "${schedule}"`,

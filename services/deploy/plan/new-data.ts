@@ -47,7 +47,7 @@ function missingCopies(now: Comparison, spec: ServiceSpecJson, mount: DataMount)
   const copy = (node: string): string =>
     `tar -C FOLDER -c . | shoal volume restore --node ${shellWord(node)} --force ${mount.source}`;
   const Remedy = `Copy the path there with "${nodes.map(copy).join(' && ')}"`;
-  return [{ Kind: 'volume-missing', Name: spec.Name, Text, Remedy }];
+  return [{ Kind: 'volume-missing', Harm: 'data', Name: spec.Name, Text, Remedy }];
 }
 
 function isGlobal({ Mode }: ServiceSpecJson): boolean {
@@ -70,6 +70,7 @@ function globalFinding(now: Comparison, spec: ServiceSpecJson, mount: DataMount)
   return [
     {
       Kind: 'data-split',
+      Harm: 'data',
       Name: spec.Name,
       Text: `service ${spec.Name} is global, and sees the files of ${other.Name} in volume ${mount.source} on only one node`,
       Remedy: `Make it a replicated service; once it exists, that needs "shoal service rm ${spec.Name}" first. ${exemption(mount)} of ${spec.Name}`,
@@ -94,6 +95,7 @@ function placementFinding(now: Comparison, spec: ServiceSpecJson, mount: DataMou
     return [
       {
         Kind: 'data-split',
+        Harm: 'data',
         Name,
         Text: `the replicas of service ${Name} get different data: each node has its own ${data}`,
         Remedy: `If they can share their files, which a database cannot, ${together}. ${exemption(mount)}`,
@@ -106,6 +108,7 @@ function placementFinding(now: Comparison, spec: ServiceSpecJson, mount: DataMou
   return [
     {
       Kind: 'data-unpinned',
+      Harm: 'data',
       Name,
       Text: `service ${Name} can start on several nodes, and each has its own ${data}`,
       Remedy:
@@ -148,7 +151,7 @@ function sharingFinding(now: Comparison, spec: ServiceSpecJson, other: ServiceSp
   const oldOther = isForeign ? other : named(now.before, other.Name);
   if (old && oldOther && commonData(now, old, oldOther)?.data === mount.data) return [];
   const Text = `services ${spec.Name} and ${other.Name} would both write to ${mount.data}`;
-  const finding = { Kind: 'data-shared', Name: spec.Name, Text } as const;
+  const finding = { Kind: 'data-shared', Harm: 'data', Name: spec.Name, Text } as const;
   const isLeftover = now.leftovers.includes(other);
   if (isLeftover && old === undefined) {
     const Remedy = `Add --prune, which removes ${other.Name}. ${exemption(mount)}`;
@@ -188,6 +191,7 @@ export function missingVolumes(now: Comparison): Finding[] {
         nearestWord(source, names) ?? names.find((name) => ending(name) === ending(source));
       return {
         Kind: 'volume-missing',
+        Harm: 'data',
         Name: source,
         Text: `no node has the external volume ${source}, so it would be created empty`,
         Remedy:

@@ -78,6 +78,7 @@ export function repeatedOneShots({ files, wanted, before }: Comparison): Finding
     return [
       {
         Kind: 'one-shot-repeats',
+        Harm: 'none',
         Name: spec.Name,
         Text: `${place} ends, and service ${spec.Name} would run it again and again`,
         Remedy:

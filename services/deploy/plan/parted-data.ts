@@ -71,6 +71,7 @@ export function partedData(now: Comparison): Finding[] {
       return [
         {
           Kind: 'data-split',
+          Harm: 'data',
           Name,
           Text: `services ${other.spec.Name} and ${Name} may run on different nodes, and each node has its own ${mount.data}`,
           Remedy:

@@ -30,6 +30,7 @@ function leftServices({ before, leftovers, wanted, prunes, takers }: Comparison)
   if (!prunes) {
     return leftovers.map(({ Name }) => ({
       Kind: 'leftover',
+      Harm: 'none',
       Name,
       Text: `service ${Name} is no longer in the files, and keeps running`,
       Remedy: 'Add --prune to remove it, or put it back into the file',
@@ -40,7 +41,13 @@ function leftServices({ before, leftovers, wanted, prunes, takers }: Comparison)
   const Name = leftovers.map((spec) => spec.Name).join(', ');
   const Text = `every service of the stack is removed: ${Name}`;
   return [
-    { Kind: 'stack-replaced', Name, Text, Remedy: 'Check that these are the files of this stack' },
+    {
+      Kind: 'stack-replaced',
+      Harm: 'value',
+      Name,
+      Text,
+      Remedy: 'Check that these are the files of this stack',
+    },
   ];
 }
 

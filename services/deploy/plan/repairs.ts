@@ -29,6 +29,7 @@ function undoneUpdates({ service, revisions }: PastService, spec: ServiceSpecJso
     return [
       {
         Kind: 'repair-undone',
+        Harm: 'value',
         Name: spec.Name,
         Detail: String(Revision),
         Text: `service ${spec.Name} loses a change by ${Actor} (${undone.map(changeText).join('; ')})`,
@@ -49,6 +50,7 @@ export function undoneRepairs(past: Past, sent: readonly ServiceSpecJson[]): Fin
 export function undoneData(kind: ReferenceKind, Name: string): Finding {
   return {
     Kind: 'repair-undone',
+    Harm: 'value',
     Name,
     Text: `the data that "shoal ${kind} update" gave to ${kind} ${Name} is replaced`,
     Remedy: 'To keep it, write it into the file, or declare it as "external: true"',
@@ -58,6 +60,7 @@ export function undoneData(kind: ReferenceKind, Name: string): Finding {
 export function undoneRotation(Name: string): Finding {
   return {
     Kind: 'repair-undone',
+    Harm: 'value',
     Name,
     Text:
       `services get the earlier data of secret ${Name}. If that is a password which you have ` +

@@ -88,7 +88,7 @@ function findingOf(
   Remedy: string,
 ): Finding {
   const Text = `service ${Name} gets the ${what} of revision ${Revision}, which was rolled back`;
-  return { Kind: 'repair-undone', Name, Detail: String(Revision), Text, Remedy };
+  return { Kind: 'repair-undone', Harm: 'value', Name, Detail: String(Revision), Text, Remedy };
 }
 
 /** A rollback of the whole stack would have ended this push. */
@@ -101,6 +101,7 @@ function laterRollbacks({ unnumbered }: Past, { name, revisions }: PastService):
     )
     .map(({ Revision, Actor }) => ({
       Kind: 'repair-undone',
+      Harm: 'value',
       Name: name,
       Detail: String(Revision),
       Text: `${Actor} has rolled service ${name} back since this commit was pushed`,

@@ -33,6 +33,7 @@ function openings(key: string, old: Served, next: Served): Finding[] {
     )
     .map(({ label, text }) => ({
       Kind: 'protection-lost',
+      Harm: 'access',
       Name: key,
       Text: `route ${key} loses a protection: ${text}`,
       Remedy: `Give service ${next.spec.Name} the label ${label}: "${labels[label]}"`,
@@ -50,7 +51,7 @@ export function lostRoutes(now: Comparison): Finding[] {
       return opened;
     const Text = `service ${old.spec.Name} no longer answers at ${key}`;
     const Remedy = `Keep ${key} in the label ${routeLabel}, and check the variables of the file`;
-    return [{ Kind: 'route-lost', Name: key, Text, Remedy }, ...opened];
+    return [{ Kind: 'route-lost', Harm: 'value', Name: key, Text, Remedy }, ...opened];
   });
 }
 
@@ -88,12 +89,13 @@ export function routeGaps(now: Comparison): Finding[] {
     if (!now.prunes) {
       const Text = `service ${to.Name} cannot have route ${key}: service ${from.Name} has it`;
       const Remedy = `Add --prune, which moves the route and then removes ${from.Name}`;
-      return [{ Kind: 'leftover', Name: from.Name, Text, Remedy, Refuses: true }];
+      return [{ Kind: 'leftover', Harm: 'none', Name: from.Name, Text, Remedy, Refuses: true }];
     }
     if (now.takers.includes(to.Name)) return [];
     return [
       {
         Kind: 'route-gap',
+        Harm: 'none',
         Name: key,
         Text: `requests to ${key} fail from the removal of ${from.Name} until ${to.Name} serves it`,
         Remedy:

@@ -1,4 +1,5 @@
 /** What the plan of a deployment compares, and what it finds. */
+import type { Finding as AnyFinding } from '#proto/model/findings/finding';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { DataSpecJson, ServiceSpecJson } from '#services/api-types/specs';
@@ -68,42 +69,32 @@ export interface Comparison extends Situation {
   readonly after: readonly ServiceSpecJson[];
 }
 
-export interface Finding {
-  readonly Kind:
-    | 'data-left'
-    | 'data-split'
-    | 'data-shared'
-    | 'data-unpinned'
-    | 'volume-missing'
-    | 'source-missing'
-    | 'path-unfit'
-    | 'edit-kept'
-    | 'backup-lost'
-    | 'leftover'
-    | 'stack-replaced'
-    | 'route-lost'
-    | 'route-gap'
-    | 'protection-lost'
-    | 'name-clash'
-    | 'address-ignored'
-    | 'one-shot-repeats'
-    | 'value-lost'
-    | 'mount-variable'
-    | 'env-unread'
-    | 'lfs-pointer'
-    | 'submodule-empty'
-    | 'ciphertext'
-    | 'repair-undone';
-  /** The service, volume, route, secret, config, setting or path. */
-  readonly Name: string;
-  /** What can differ between two plans of the same files, such as a revision that would be undone. */
-  readonly Detail?: string;
-  readonly Text: string;
-  /** What to write in the file instead. */
-  readonly Remedy: string;
-  /** The deployment cannot go on, whatever the user answers. */
-  readonly Refuses?: true;
-}
+export type Finding = AnyFinding<
+  | 'data-left'
+  | 'data-split'
+  | 'data-shared'
+  | 'data-unpinned'
+  | 'volume-missing'
+  | 'source-missing'
+  | 'path-unfit'
+  | 'edit-kept'
+  | 'backup-lost'
+  | 'leftover'
+  | 'stack-replaced'
+  | 'route-lost'
+  | 'route-gap'
+  | 'protection-lost'
+  | 'name-clash'
+  | 'address-ignored'
+  | 'one-shot-repeats'
+  | 'value-lost'
+  | 'mount-variable'
+  | 'env-unread'
+  | 'lfs-pointer'
+  | 'submodule-empty'
+  | 'ciphertext'
+  | 'repair-undone'
+>;
 
 export function named(
   specs: readonly ServiceSpecJson[],

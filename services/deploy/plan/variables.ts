@@ -99,17 +99,25 @@ function judge(
     const value = unread?.values.get(name);
     if (unread !== undefined && value && value !== fallback) {
       const Text = `${cause}, because ${unread.path} is not read`;
-      return [{ Kind: 'env-unread', Name, Text, Remedy: 'Name that file with --env-file' }];
+      return [
+        { Kind: 'env-unread', Harm: 'value', Name, Text, Remedy: 'Name that file with --env-file' },
+      ];
     }
     const Remedy = 'Set the variable in an --env-file, or write the value into the file';
     if (isMount && fallback === undefined) {
       return [
-        { Kind: 'mount-variable', Name, Text: `${cause}, so another source is mounted`, Remedy },
+        {
+          Kind: 'mount-variable',
+          Harm: 'data',
+          Name,
+          Text: `${cause}, so another source is mounted`,
+          Remedy,
+        },
       ];
     }
     if (effect !== 'lost' || (fallback !== undefined && !hadVariables)) return [];
     const Text = `${cause}, so ${fallback ? 'the default replaces' : 'it loses'} its present value`;
-    return [{ Kind: 'value-lost', Name, Text, Remedy }];
+    return [{ Kind: 'value-lost', Harm: 'value', Name, Text, Remedy }];
   });
 }
 
@@ -126,7 +134,15 @@ function emptiedFiles(
   const names = lost.map(([name]) => name).join(', ');
   const Text = `service ${spec.Name} loses ${names}, and its env_file ${file.name} is empty`;
   const Remedy = 'Restore the file, or remove it from env_file';
-  return [{ Kind: 'value-lost', Name: `service ${spec.Name} env_file ${names}`, Text, Remedy }];
+  return [
+    {
+      Kind: 'value-lost',
+      Harm: 'value',
+      Name: `service ${spec.Name} env_file ${names}`,
+      Text,
+      Remedy,
+    },
+  ];
 }
 
 function ofService(input: VariablesInput, key: string): Finding[] {
@@ -177,6 +193,7 @@ function lostVariables(
     )
     .map((name) => ({
       Kind: 'value-lost',
+      Harm: 'value',
       Name: `$${name}`,
       Text: `the variable ${name} had a value in the last deployment, and is not set any more`,
       Remedy: `Set it in an --env-file, or write \${${name}:-} if it may be empty`,
@@ -207,6 +224,7 @@ export function rereadValues({
       .map(
         ({ place: { file, key } }): Finding => ({
           Kind: 'value-lost',
+          Harm: 'value',
           Name: `service ${old.Name} environment ${key}`,
           Text: `service ${old.Name}: ${key} gets another value, because ${file} is now read in Compose's format`,
           Remedy: 'To keep the value, name the file as {path: FILE, format: raw}',

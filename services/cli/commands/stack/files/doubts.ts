@@ -49,7 +49,7 @@ export class Doubts {
     const Text = `${subject} ${kinds[kind][0]}`;
     if (this.#found.has(Text)) return;
     const Remedy = remedy.charAt(0).toUpperCase() + remedy.slice(1);
-    this.#found.set(Text, { Kind: kind, Name: this.nameOf(path), Text, Remedy });
+    this.#found.set(Text, { Kind: kind, Name: this.nameOf(path), Text, Remedy, Harm: 'none' });
     if (checkout === undefined) note(`warning: ${visible(Text)}: ${remedy}\n`);
   }
 
