@@ -5,6 +5,7 @@
  */
 
 import { ShoalError } from '#lib/errors';
+import type { TcpPort } from '#proto/model/edge/bypass';
 import { defaultPortAmong, routeKey, routeLabel, sharedPort } from '#proto/model/edge/route';
 import { entriesOf } from '#proto/model/settings/values';
 import type { ServiceSpecJson } from '#services/api-types/specs';
@@ -17,10 +18,14 @@ export interface RoutePorts {
   readonly warnings: readonly string[];
 }
 
-function targetsOf({ EndpointSpec }: ServiceSpecJson): number[] {
+export function tcpPortsOf({ EndpointSpec }: ServiceSpecJson): TcpPort[] {
   return (EndpointSpec?.Ports ?? [])
     .filter(({ Protocol }) => (Protocol || 'tcp').toLowerCase() === 'tcp')
-    .map(({ TargetPort }) => TargetPort);
+    .map(({ TargetPort, HostIP }) => ({ targetPort: TargetPort, hostIp: HostIP ?? '' }));
+}
+
+function targetsOf(spec: ServiceSpecJson): number[] {
+  return tcpPortsOf(spec).map(({ targetPort }) => targetPort);
 }
 
 /**

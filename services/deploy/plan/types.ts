@@ -74,6 +74,7 @@ export type Finding = AnyFinding<
   | 'data-split'
   | 'data-shared'
   | 'data-unpinned'
+  | 'data-overlap'
   | 'volume-missing'
   | 'source-missing'
   | 'path-unfit'
@@ -84,6 +85,7 @@ export type Finding = AnyFinding<
   | 'route-lost'
   | 'route-gap'
   | 'protection-lost'
+  | 'protection-bypassed'
   | 'name-clash'
   | 'address-ignored'
   | 'one-shot-repeats'
@@ -94,6 +96,7 @@ export type Finding = AnyFinding<
   | 'submodule-empty'
   | 'ciphertext'
   | 'repair-undone'
+  | 'unchecked'
 >;
 
 export function named(
