@@ -103,7 +103,7 @@ test('swarm join: the machine has a problem → a warning with its command, and 
     });
   const run = await join(idleInfo.Name);
   assert.deepEqual([run.code, run.out], [0, 'This node joined a swarm as a worker.\n']);
-  assert.equal(run.err, `WARNING: ${Warnings[0]}\n  modprobe -a veth\n`);
+  assert.equal(run.err, `warning: ${Warnings[0]}\n  modprobe -a veth\n`);
   assert.equal((await join('another-machine')).err, '');
 });
 

@@ -2,6 +2,7 @@
  * The user's registry logins, which are in `DOCKER_AUTH_CONFIG`, in Docker's credential helpers or in
  * its `config.json`. The first of these that has a server's login counts.
  */
+
 import {
   askCredentialHelper,
   credentialHelperProgram,
@@ -13,6 +14,7 @@ import {
 } from '#lib/credential-helper';
 import { messageOf } from '#lib/errors';
 import { type Fields, isObject } from '#lib/objects';
+import { warningText } from '#lib/text/warning';
 import { configFolder } from './contexts.ts';
 import {
   changeDockerConfig,
@@ -80,7 +82,7 @@ function authsOfVariable(context: LoginsContext): Auths {
     const text = context.dockerConfig ?? context.variable(loginsVariable) ?? '';
     return parseDockerConfig(text, loginsVariable).auths;
   } catch (error) {
-    context.note(`WARNING: ${messageOf(error)}; its logins are ignored\n`);
+    context.note(warningText(`${messageOf(error)}; its logins are ignored`));
     return undefined;
   }
 }
@@ -163,7 +165,9 @@ export class Logins {
   #findIn(auths: Auths, source: string, server: string): Login | undefined {
     const warn = (): void =>
       this.#context.note(
-        `WARNING: "auth" for ${server} in ${source} is ignored: it must be USER:PASSWORD in base64\n`,
+        warningText(
+          `"auth" for ${server} in ${source} is ignored: it must be USER:PASSWORD in base64`,
+        ),
       );
     const logins = keysFor(auths, server).map((key) => loginIn(auths?.[key] ?? {}, server, warn));
     return logins.find((login) => login !== undefined);

@@ -1,6 +1,7 @@
 /** Shows findings, and lets a change go on only if the user has agreed to the harm that it does. */
 
 import { visible } from '#lib/text/visible';
+import { warningText } from '#lib/text/warning';
 import { type Finding, isHarmful } from '#proto/model/findings/finding';
 
 export interface GateContext {
@@ -15,7 +16,7 @@ export interface ConsentFlags {
 }
 
 export function findingText({ Text, Remedy }: Finding): string {
-  return `warning: ${visible(Text)}.\n${Remedy === '' ? '' : `  ${visible(Remedy)}.\n`}`;
+  return warningText(`${Text}.`, Remedy && `${Remedy}.`);
 }
 
 /** Throws the findings that no answer overrules. */

@@ -1,6 +1,8 @@
 /** Waits for moves, backups and restores of volumes, and then for the tasks that use them. */
+
 import { messageOf } from '#lib/errors';
 import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
+import { warningText } from '#lib/text/warning';
 import type { OperationJson, ReplicaJson } from '#services/api-types/storage';
 import { ApiError, hasStatus, path } from '#services/client/api';
 import type { Client } from '#services/client/client';
@@ -82,7 +84,7 @@ export class Follower {
 
   #warn(text: string): void {
     this.display.leave();
-    this.#context.note(`warning: ${text}\n`);
+    this.#context.note(warningText(text));
   }
 
   /** Returns the operations as they have ended, and prints each success. */

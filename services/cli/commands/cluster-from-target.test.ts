@@ -20,7 +20,7 @@ test('cluster restore --from-target: → sends the password, and says how old th
   const sent = { URL: '/mnt', Password: btoa('secret\r\n'), At: '2025-12-31T23:00:00.000Z' };
   assert.deepEqual(seen.find(({ request }) => request.startsWith('POST'))?.body, sent);
   assert.match(out, /^Backup 1a2b3c4d of cluster c1 is from .*, 2 hours ago.\nSwarm restored/);
-  assert.match(err, /^WARNING: locked\n.*volume recover --all/s);
+  assert.match(err, /^warning: locked\n.*volume recover --all/s);
 });
 
 test('cluster restore --from-target: flags that do not fit together → refused', async () => {

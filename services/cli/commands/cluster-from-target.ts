@@ -1,9 +1,11 @@
 /** `shoal cluster restore --from-target`: restores the cluster's state from a restic repository. */
+
 import { createReadStream } from 'node:fs';
 import { readAtMost } from '#lib/read-at-most';
 import { shortId } from '#lib/restic/problems';
 import { humanDuration } from '#lib/text/human-duration';
 import { visible } from '#lib/text/visible';
+import { warningText } from '#lib/text/warning';
 import type { TargetRestoredJson, TargetRestoreJson } from '#services/api-types/target-restore';
 import type { Context } from '../context.ts';
 import { parseAt } from './backup/at.ts';
@@ -87,6 +89,6 @@ export async function restoreFromTarget(
     `Backup ${shortId(BackupID)} of cluster ${ClusterID} is from ${Time}, ${age} ago.\n`,
   );
   context.print(`Swarm restored: current node (${NodeID}) is now its only manager.\n`);
-  for (const warning of Warnings) context.note(`WARNING: ${warning}\n`);
+  for (const warning of Warnings) context.note(warningText(warning));
   noteSteps(context, 'Next:', NextSteps);
 }

@@ -65,10 +65,10 @@ describe('the passphrase of a backup', () => {
     ];
     for (const [text, encoding, expected] of [
       ['correct hörse\r\n\r\n', 'utf8', /^Keep the passphrase/],
-      ['correct hörse\n', 'latin1', /^WARNING.*not UTF-8/],
-      ['correct horse', 'utf16le', /^WARNING.*not UTF-8/],
-      ['correct horse \n', 'utf8', /^WARNING.*spaces/],
-      ['# a comment\ncorrect horse\n', 'utf8', /^WARNING: only the first line/],
+      ['correct hörse\n', 'latin1', /^warning.*not UTF-8/],
+      ['correct horse', 'utf16le', /^warning.*not UTF-8/],
+      ['correct horse \n', 'utf8', /^warning.*spaces/],
+      ['# a comment\ncorrect horse\n', 'utf8', /^warning: only the first line/],
     ] as const) {
       await writeFile(secret, text, encoding);
       const { code, err } = await shoal(words, { answers });

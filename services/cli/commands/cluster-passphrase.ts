@@ -1,6 +1,8 @@
 /** Reads the passphrase of a backup of the cluster from a file, the environment or a prompt. */
+
 import { readFile } from 'node:fs/promises';
 import { decodeLoosely } from '#lib/text/text-file';
+import { warningText } from '#lib/text/warning';
 import { firstLineOf, isTyped, readSecret, readSecretBytes } from '#services/terminal/ask';
 import type { Context } from '../context.ts';
 
@@ -22,7 +24,7 @@ async function askNew(context: Context): Promise<string> {
 async function readNew(context: Context, file: string): Promise<string> {
   const bytes = await readFile(file);
   if (decodeLoosely(bytes).trimEnd().includes('\n')) {
-    context.note(`WARNING: only the first line of ${file} is the passphrase.\n`);
+    context.note(warningText(`only the first line of ${file} is the passphrase.`));
   }
   return firstLineOf(bytes);
 }
@@ -38,12 +40,14 @@ export async function newPassphrase(
       : await readNew(context, passphraseFile);
   if (passphrase.includes('\uFFFD') || passphrase.includes('\0')) {
     context.note(
-      'WARNING: the passphrase is not UTF-8 text, so you cannot type it, and it may be weak. ' +
-        'Save it as UTF-8 and make a new backup. Keep the old file for the earlier ones.\n',
+      warningText(
+        'the passphrase is not UTF-8 text, so you cannot type it, and it may be weak. ' +
+          'Save it as UTF-8 and make a new backup. Keep the old file for the earlier ones.',
+      ),
     );
   } else if (passphrase !== passphrase.trim()) {
     context.note(
-      'WARNING: the passphrase begins or ends with spaces. A restore needs them, too.\n',
+      warningText('the passphrase begins or ends with spaces. A restore needs them, too.'),
     );
   }
   return passphrase;

@@ -3,6 +3,7 @@
 import type { Command } from 'commander';
 import { isIpAddress } from '#lib/ip/ip-address';
 import { Exit } from '#lib/process/exit';
+import { warningText } from '#lib/text/warning';
 import type { NodeJson, ServiceJson, SwarmJson } from '#services/api-types/cluster';
 import type { RoutesJson } from '#services/api-types/edge';
 import type { NetworkJson, NodeVolumeJson } from '#services/api-types/node';
@@ -208,7 +209,7 @@ export function doctorCommand(context: Context, version: string): Command {
 
 function noteFindings({ note }: Context, findings: readonly Finding[]): void {
   for (const { message, fix } of findings) {
-    note(`WARNING: ${message}\n${fix === undefined ? '' : `  ${fix}\n`}`);
+    note(warningText(message, fix ?? ''));
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { type Command, Option } from 'commander';
 import { parseInteger } from '#lib/text/units';
+import { warningText } from '#lib/text/warning';
 import { dashboardAddress, originOf } from '#proto/model/dashboard/address';
 import { allowedBy } from '#proto/model/host-access/policy';
 import { readRules } from '#proto/model/images/signature-label';
@@ -84,7 +85,7 @@ async function noteAddresses(context: Context, { gatewayRange }: InitFlags): Pro
   // The swarm exists, whether or not its daemon can give advice.
   const status = await client.get<StatusJson>('/shoal/v1/status').catch(() => undefined);
   for (const { Kind, Cause } of status?.Advice ?? []) {
-    if (Kind === clashKind) context.note(`WARNING: this machine ${Cause}\n`);
+    if (Kind === clashKind) context.note(warningText(`this machine ${Cause}`));
   }
 }
 
@@ -125,7 +126,7 @@ async function join(context: Context, addresses: readonly string[], flags: JoinF
   };
   await joinWithWarnings(context, addresses, async () => {
     const answer = await client.post<{ Warnings?: string[] } | undefined>('/swarm/join', { body });
-    for (const warning of answer?.Warnings ?? []) context.note(`WARNING: ${warning}\n`);
+    for (const warning of answer?.Warnings ?? []) context.note(warningText(warning));
   });
   const info = await client.get<InfoJson>('/info');
   const role = info.Swarm.ControlAvailable ? 'manager' : 'worker';

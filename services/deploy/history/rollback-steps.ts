@@ -1,5 +1,7 @@
 /** The changes of a rollback. A dry run takes the same steps. */
+
 import { must } from '#lib/assert';
+import { warningText } from '#lib/text/warning';
 import type { RollbackJson } from '#services/api-types/history';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, path } from '#services/client/api';
@@ -56,7 +58,7 @@ async function returnService(
   const Changes = flags.dryRun === true ? (answer.Changes ?? []) : [];
   const head = `Returning service ${spec.Name} to revision ${change.revision}`;
   announce(context, { Action: 'update', Kind: 'service', Name: spec.Name, Changes }, head);
-  for (const warning of answer.Warnings ?? []) context.print(`  warning: ${warning}\n`);
+  for (const warning of answer.Warnings ?? []) context.print(`  ${warningText(warning)}`);
   return { id, spec, isRollback: true };
 }
 

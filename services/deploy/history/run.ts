@@ -1,7 +1,9 @@
 /** Keeps the record of one deployment: takes the stack's lease, renews it, and stores the result. */
+
 import { messageOf } from '#lib/errors';
 import { Exit } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
+import { warningText } from '#lib/text/warning';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { deploymentLimits, leaseMs, type VersionName } from '#proto/model/revision/deployment';
 import type { DeploymentJson } from '#services/api-types/deployments';
@@ -125,7 +127,9 @@ export class Run extends Api {
       if (cause instanceof Exit || isEnded) throw cause;
       if (State === 'succeeded' || State === 'detached') {
         this.#context.note(
-          `warning: the history may list deployment ${this.number} as interrupted, because its result was not stored: ${visible(errorText(cause))}\n`,
+          warningText(
+            `the history may list deployment ${this.number} as interrupted, because its result was not stored: ${errorText(cause)}`,
+          ),
         );
       }
     }

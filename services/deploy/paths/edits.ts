@@ -1,4 +1,5 @@
 /** Finds the edits of carried paths that a volume does not take, or takes too early. */
+import { warningText } from '#lib/text/warning';
 import { pieceName } from '#proto/model/files/carried';
 import { releaseOf } from '#proto/model/levels/table';
 import { settings } from '#proto/model/settings/table';
@@ -136,10 +137,10 @@ export async function warnOfKeptEdits(
   if (copies === undefined) {
     const list = edits.map(({ volume }) => volume).join(', ');
     return context.note(
-      `warning: could not check whether these volumes have your files: ${list}.\n`,
+      warningText(`could not check whether these volumes have your files: ${list}.`),
     );
   }
   const declined = copies.filter(({ state }) => state?.Declined);
   for (const { Text, Remedy } of lostEdits(edits, declined))
-    context.note(`warning: ${Text}.\n  ${Remedy}.\n`);
+    context.note(warningText(`${Text}.`, `${Remedy}.`));
 }

@@ -3,6 +3,7 @@
 import { addCount } from '#lib/collections';
 import { sha256Hex } from '#lib/sha256';
 import { visible } from '#lib/text/visible';
+import { warningText } from '#lib/text/warning';
 import { lastingPrefix } from '#proto/model/revision/deployment';
 import type { DeployContext } from '../context.ts';
 import type { Finding } from './types.ts';
@@ -75,7 +76,7 @@ export class Review {
     for (const finding of fresh) {
       this.#shown.add(finding.Text);
       onFinding?.(finding);
-      note(`warning: ${visible(finding.Text)}.\n`);
+      note(warningText(`${finding.Text}.`));
       if (finding.Remedy !== '') note(`  ${visible(finding.Remedy)}.\n`);
     }
     const open = warningsOf(findings).filter(({ key }) => !accepted.includes(key));

@@ -1,6 +1,7 @@
 /** Tells the user where services with routes answer, after a command has made them. */
 
 import { visible } from '#lib/text/visible';
+import { warningLine, warningText } from '#lib/text/warning';
 import { isFallback } from '#proto/model/edge/fallback';
 import { routeLabel } from '#proto/model/edge/route';
 import { settings } from '#proto/model/settings/table';
@@ -47,7 +48,7 @@ async function notesOn(
     ...waiting.map((route) => `${routeName(route)} ${route.Error}`),
     ...(waiting.length > 0 ? ['"shoal route ls" shows when it has moved.'] : []),
     ...(isOwn && isNews ? [await ownCertificateNote(context)] : []),
-    ...errors.map((route) => `warning: ${routeName(route)}: ${route.Error}`),
+    ...errors.map((route) => warningLine(`${routeName(route)}: ${route.Error}`)),
   ];
 }
 
@@ -79,8 +80,8 @@ export async function noteAddresses(
     const { message } = error;
     context.note(
       hasStatus(error, 404, 501)
-        ? 'warning: this swarm does not serve routes: they need Shoal 0.3.0 on all managers\n'
-        : `warning: the routes cannot be listed: ${message}\n`,
+        ? warningText('this swarm does not serve routes: they need Shoal 0.3.0 on all managers')
+        : warningText(`the routes cannot be listed: ${message}`),
     );
   }
 }

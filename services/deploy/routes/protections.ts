@@ -1,6 +1,7 @@
 /** Waits until the nodes enforce the protections of routes, and names those that do not. */
+
 import { messageOf } from '#lib/errors';
-import { visible } from '#lib/text/visible';
+import { warningText } from '#lib/text/warning';
 import { lagText } from '#proto/model/edge/lag-text';
 import { isProtectionLabel } from '#proto/model/edge/lost-protections';
 import type { RouteJson, RoutesJson } from '#services/api-types/edge';
@@ -67,5 +68,5 @@ export async function awaitProtections(
     if (hasStatus(error, 404, 501)) return undefined;
     return `cannot check whether all nodes enforce the protections: ${messageOf(error)}`;
   });
-  if (warning !== undefined) context.note(`warning: ${visible(warning)}\n`);
+  if (warning !== undefined) context.note(warningText(warning));
 }

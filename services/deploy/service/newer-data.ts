@@ -1,4 +1,5 @@
 /** Warns that a rollback returns services to earlier data, but not the name of a secret or config. */
+import { warningText } from '#lib/text/warning';
 import { carriedPathLabel } from '#proto/model/files/carried';
 import type { DataJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
@@ -56,7 +57,7 @@ export async function warnOfNewerData(
       const replaced = await findReplacement(context.client(), reference);
       // Carried files are part of the deployment, like its specs.
       if (replaced === undefined || replaced.used.Spec.Labels?.[carriedPathLabel]) continue;
-      context.note(`warning: ${warningOf(reference, replaced, spec.Labels?.[stackLabel])}.\n`);
+      context.note(warningText(`${warningOf(reference, replaced, spec.Labels?.[stackLabel])}.`));
     }
   }
 }
@@ -76,8 +77,10 @@ export async function warnOfRouteSecrets(
     if (secret === undefined || Date.parse(secret.CreatedAt) < sinceMs) continue;
     context.onLeftOver?.(`routes keep using the new data of secret ${name}`);
     context.note(
-      `warning: secret ${name} is not rolled back, and routes keep using its newer data. To discard it, ` +
-        `deploy the earlier files, or run "shoal secret update ${name} FILE" with the earlier data.\n`,
+      warningText(
+        `secret ${name} is not rolled back, and routes keep using its newer data. To discard it, ` +
+          `deploy the earlier files, or run "shoal secret update ${name} FILE" with the earlier data.`,
+      ),
     );
   }
 }

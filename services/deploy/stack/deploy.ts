@@ -6,6 +6,7 @@
 import { Exit } from '#lib/process/exit';
 import { capitalize } from '#lib/text/human';
 import { visible } from '#lib/text/visible';
+import { warningText } from '#lib/text/warning';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { checkVersionName } from '#proto/model/revision/deployment';
 import { withoutBuildSecrets } from '#services/compose/build/plan';
@@ -151,7 +152,7 @@ async function apply(context: DeployContext, prepared: Prepared): Promise<Rollou
     await warnOfKeptEdits(context, editsOf(before, updated), prepared.paths.copies);
   await acceptOwnRollbacks(context, past, applied.services).catch((error: unknown) => {
     if (error instanceof Exit || isConnectionLoss(error)) throw error;
-    context.note(`warning: an earlier failed update stays listed: ${visible(errorText(error))}\n`);
+    context.note(warningText(`an earlier failed update stays listed: ${errorText(error)}`));
   });
   await pruneObjects(context, applied, flags, past.records !== undefined);
   await noteAddresses(context, applied.services, flags, applied.before);
@@ -217,7 +218,7 @@ export async function deployStack(
   const { rollbackOnFailure = source.loaded.options.rollback_on_failure ?? false } = given;
   const flags = { ...given, rollbackOnFailure };
   if (rollbackOnFailure && flags.detach === true) {
-    plain.note('warning: --detach does not wait, so tasks that fail cause no rollback\n');
+    plain.note(warningText('--detach does not wait, so tasks that fail cause no rollback'));
   }
   const draft = await draftOf(plain, stack, source, flags);
   const work = await planImages(plain, stack, source, flags);

@@ -1,6 +1,6 @@
 /** Tries a deployment in a dry run of the daemon, and makes its plan. It changes nothing. */
 
-import { visible } from '#lib/text/visible';
+import { warningText } from '#lib/text/warning';
 import { isGitActor } from '#proto/model/events/actor';
 import type { Api } from '#services/client/api';
 import type { Loaded } from '#services/compose/load';
@@ -103,7 +103,7 @@ async function doubtsOf(context: DeployContext, prepared: Prepared): Promise<Fin
   }
   for (const { Kind, Text } of warnedOf.has(loaded) ? [] : findings) {
     // The reader of the files has named an unread `.env`.
-    if (Kind !== 'env-unread') context.note(`warning: ${visible(Text)}.\n`);
+    if (Kind !== 'env-unread') context.note(warningText(`${Text}.`));
   }
   warnedOf.add(loaded);
   return [];

@@ -1,6 +1,7 @@
 /** Collects the warnings of a deployment, and ends its output with them, the version and the time. */
+
 import { durationText } from '#lib/text/units';
-import { visible } from '#lib/text/visible';
+import { warningText } from '#lib/text/warning';
 import type { DeployContext } from '../context.ts';
 import type { ReviewFlags } from '../plan/review.ts';
 import type { WaitFlags } from '../wait/wait.ts';
@@ -15,7 +16,7 @@ export async function withSummary(
   const startMs = context.nowMs();
   const [warnings, withheld] = [new Set<string>(), new Set<string>()];
   const show = (texts: ReadonlySet<string>): void => {
-    for (const text of texts) context.note(`warning: ${visible(text)}\n`);
+    for (const text of texts) context.note(warningText(text));
   };
   const result = await work({
     ...context,

@@ -1,5 +1,6 @@
 /** Waits for all services of a deployment, also for those that it has not changed. */
 
+import { warningText } from '#lib/text/warning';
 import { dependenciesIn } from '#proto/model/depends-on';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
@@ -75,7 +76,7 @@ export async function waitExcept(
   for (const { Name } of excused.map(({ spec }) => spec)) {
     const advice = `"shoal service ps ${Name}" shows why`;
     context.note(
-      `warning: service ${Name} was failing already, which causes no rollback: ${advice}\n`,
+      warningText(`service ${Name} was failing already, which causes no rollback: ${advice}`),
     );
   }
   await waitForStack(

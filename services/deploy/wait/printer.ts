@@ -2,7 +2,9 @@
  * Prints the progress of one service, and the reports about it, to standard error. A terminal gets
  * only the reports from here; `live-lines.ts` has its progress.
  */
+
 import { visible } from '#lib/text/visible';
+import { warningLine } from '#lib/text/warning';
 import type { DeployContext } from '../context.ts';
 import { Display } from './display.ts';
 import { problemLines } from './explanation.ts';
@@ -85,8 +87,8 @@ export class Printer {
         break;
       case 'unplaced':
       case 'ports': {
-        const [first, ...others] = problemLines(report.problem, true);
-        this.#say(`${report.kind === 'ports' ? 'warning: ' : ''}${first}`);
+        const [first = '', ...others] = problemLines(report.problem, true);
+        this.#say(report.kind === 'ports' ? warningLine(first) : first);
         for (const line of others) this.#say(line);
       }
     }

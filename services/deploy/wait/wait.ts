@@ -3,12 +3,14 @@
  * with an error as soon as one of them cannot get there. Prints the cause of each failure, and
  * the progress: on a terminal a live line for each service, and elsewhere a line for each change.
  */
+
 import { setMaxListeners } from 'node:events';
 import { systemClock } from '#lib/clock';
 import { Limiter } from '#lib/limiter';
 import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import { durationText } from '#lib/text/units';
 import { visible } from '#lib/text/visible';
+import { warningLine } from '#lib/text/warning';
 import type { DeployContext } from '../context.ts';
 import { Dependencies } from './dependencies.ts';
 import { patient } from './elections.ts';
@@ -184,7 +186,7 @@ class Wait {
   #warn(): void {
     for (const { verdict, printer } of this.#watched) {
       printer.leave();
-      for (const warning of verdict.warnings ?? []) printer.note(`warning: ${warning}`);
+      for (const warning of verdict.warnings ?? []) printer.note(warningLine(warning));
       if (this.#live === undefined) for (const text of verdict.advice ?? []) printer.note(text);
     }
   }
@@ -216,7 +218,7 @@ class Wait {
       watched.isStoppingOld = false;
       this.#draw();
       printer.leave();
-      for (const warning of old.warnings) printer.note(`warning: ${warning}`);
+      for (const warning of old.warnings) printer.note(warningLine(warning));
     }
   }
 

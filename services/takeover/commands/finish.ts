@@ -1,5 +1,5 @@
 /** `shoal takeover finish`: connects the procedure with the operator, shoald and the Engine. */
-import { visible } from '#lib/text/visible';
+import { warningText } from '#lib/text/warning';
 import { confirms } from '#services/terminal/ask';
 import type { TerminalContext } from '#services/terminal/context';
 import { connectShoal } from '../connect-shoal.ts';
@@ -32,7 +32,7 @@ export async function finish(
     sync: () => withSystems(context, flags, sync),
     confirm: async (warning) => {
       for (const text of await withSystems(context, flags, keptWarnings))
-        context.note(`WARNING: ${visible(text)}\n`);
+        context.note(warningText(text));
       return flags.yes === true || confirms(context, warning);
     },
     progress: (text) => context.note(`${text}\n`),

@@ -2,11 +2,13 @@
  * `shoal cluster restore --from-docker`: makes a swarm of Shoal from a copy of the folder of a Docker
  * manager. The converted state reaches the daemon as an ordinary backup, which exists only in memory.
  */
+
 import { resolve } from 'node:path';
 import { systemDisk } from '#lib/disk/system-disk';
 import { ShoalError } from '#lib/errors';
 import { systemRandom } from '#lib/random';
 import { counted } from '#lib/text/human';
+import { warningText } from '#lib/text/warning';
 import { readVersion } from '#lib/version';
 import { StoreSnapshot } from '#proto/gen/swarm';
 import { hostnameOf } from '#proto/model/node/basics';
@@ -99,7 +101,7 @@ export async function backupFromDocker(
   if (docker.isCut) {
     const why = 'Docker was writing during the backup, or the copy is incomplete';
     const effect = `Changes after entry ${docker.store.version} are missing`;
-    context.note(`${paragraph('Warning: ', `the log ends within a record: ${why}. ${effect}.`)}\n`);
+    context.note(warningText(`the log ends within a record: ${why}.`, `${effect}.`));
   }
   const { store, findings } = convertState(docker.store, []);
   review(context, findings, flags.force === true);

@@ -2,10 +2,12 @@
  * `shoal takeover start`: starts Shoal beside Docker with all services held, brings in the other
  * nodes, and prepares their images and volumes. A repeated command continues.
  */
+
 import { messageOf } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { sh } from '#lib/process/script';
 import { parseInteger } from '#lib/text/units';
+import { warningLine, warningText } from '#lib/text/warning';
 import { portMax } from '#proto/model/limits';
 import { renderUnlockKey } from '#proto/model/unlock-key';
 import type { NodeJson } from '#services/api-types/cluster';
@@ -82,7 +84,7 @@ async function resume(start: Start, flags: StartFlags, port: number): Promise<vo
   await requireMoving(shoal);
   const used = parseHostPort(await ownAddress(start)).port;
   if (flags.port !== undefined && used !== port) {
-    context.note(`Warning: --port is ignored, because the takeover has begun on port ${used}\n`);
+    context.note(warningText(`--port is ignored, because the takeover has begun on port ${used}`));
   }
   const nodes = await joinedNodes(start);
   const limiter = new Limiter(nodesAtOnceMax);
@@ -144,7 +146,7 @@ async function prepareNodes(start: Start, nodes: readonly DockerNode[]): Promise
   await Promise.all(nodes.map((node) => limiter.run(() => prepare(node))));
   // Only now do the other nodes tell what their Engines have.
   const blockers = deps.convertState(state.store, inventories).findings.filter(isBlocking);
-  noteFindings(context, 'Warning: these keep their groups from moving:', blockers);
+  noteFindings(context, warningLine('these keep their groups from moving:'), blockers);
   return errors;
 }
 

@@ -1,6 +1,7 @@
 /** `shoal takeover status` and `verify`. */
 
 import { Exit } from '#lib/process/exit';
+import { warningText } from '#lib/text/warning';
 import type { TerminalContext } from '#services/terminal/context';
 import { printTable } from '#services/terminal/table';
 import type { DockerFlags, FormatFlags } from '../flags.ts';
@@ -53,7 +54,7 @@ function printStatus(context: TerminalContext, status: Status): void {
   );
   const notes = [
     ...[...status.unknown, ...looseEnds(status)].map((text) => `Note: ${text}\n`),
-    ...status.intruders.map((one) => `WARNING! TWO COPIES: ${intruderText(one)}\n`),
+    ...status.intruders.map((one) => warningText(`two copies run: ${intruderText(one)}`)),
   ];
   const end = notes.join('') + nextStep(status);
   if (end !== '') context.print(`\n${end}`);

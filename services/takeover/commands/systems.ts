@@ -1,9 +1,11 @@
 /** Connects the procedures of a move with the local shoald, the local Engine and the operator. */
+
 import { sleep, systemClock } from '#lib/clock';
 import { messageOf } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { withInterrupt } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
+import { warningText } from '#lib/text/warning';
 import { NodeStatusState, type StoreSnapshot, TaskState } from '#proto/gen/swarm';
 import type { Client } from '#services/client/client';
 import { confirms } from '#services/terminal/ask';
@@ -137,7 +139,8 @@ async function confirm(
 ): Promise<boolean> {
   const warning = text.split('\n').map(visible).join('\n');
   if (yes !== true && context.console().hasKeyboard) return confirms(context, warning);
-  context.note(`WARNING: ${warning}\n`);
+  const [first = '', ...details] = text.split('\n');
+  context.note(warningText(first, ...details.map((line) => line.trim())));
   return true;
 }
 

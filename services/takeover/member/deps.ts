@@ -1,6 +1,8 @@
 /** What `start` and `join` use of the other parts of a takeover, and how they print. */
+
 import { type Clock, systemClock } from '#lib/clock';
 import { visible } from '#lib/text/visible';
+import { warningLine } from '#lib/text/warning';
 import type { TerminalContext } from '#services/terminal/context';
 import { renderFindings } from '../commands/report-text.ts';
 import { readSource } from '../commands/source.ts';
@@ -37,6 +39,6 @@ export function noteFindings(
 
 export function warnOfUnshared(unshared: readonly UnsharedVolume[], progress: Progress): void {
   for (const { problem } of unshared) {
-    progress(`warning: the group that uses this volume cannot move: ${problem}`);
+    progress(warningLine(`the group that uses this volume cannot move: ${problem}`));
   }
 }

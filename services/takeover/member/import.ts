@@ -1,4 +1,5 @@
 /** Brings Docker's state into Shoal: all of it at the first `start`, and its changes at later ones. */
+import { warningText } from '#lib/text/warning';
 import { withHolds } from '#manager/sources/takeover/with-holds';
 import type { Client } from '#services/client/client';
 import { formatHostPort } from '#services/node/address';
@@ -61,6 +62,6 @@ export async function importChanges(
   );
   progress("the takeover has been started before: taking Docker's changes");
   for (const { subject, problem } of await new ShoalTakeover(shoal).sync(store)) {
-    context.note(`Warning: ${subject}: ${problem}\n`);
+    context.note(warningText(`${subject}: ${problem}`));
   }
 }

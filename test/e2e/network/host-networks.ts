@@ -130,7 +130,7 @@ async function laterClash(): Promise<void> {
   await lab.mustDocker('w1', 'swarm', 'leave');
   await lab.mustShoal('m1', 'node rm --force w1');
   const joined = await joinTo('10.77.0.11', 'w1', '10.77.0.21');
-  assert.match(joined.stderr, /WARNING: this machine uses 10\.0\.0\.0\/16, .* of network one/);
+  assert.match(joined.stderr, /warning: this machine uses 10\.0\.0\.0\/16, .* of network one/);
   await lab.awaitRunning('m1', 'web', 2, deadlineMs);
   assert.doesNotMatch(await doctor(), /gateway block/);
 }

@@ -19,7 +19,7 @@ test('backup target: create and update → send only the given fields; warnings 
     shoal(`backup target ${line}`.split(' '), { answers });
   const created = await run('create t --url /mnt --password-secret key');
   assert.deepEqual(posted(created), [{ Name: 't', URL: '/mnt', PasswordSecret: 'key' }]);
-  assert.equal(created.err, 'Created a restic repository at /mnt\nWARNING: keep the password\n');
+  assert.equal(created.err, 'Created a restic repository at /mnt\nwarning: keep the password\n');
   assert.deepEqual(posted(await run('update t --keep=')), [{ Keep: '' }]);
   assert.match((await run('create t --url /mnt')).err, /required option '--password-secret/);
 });
@@ -33,7 +33,7 @@ test('backup ls: a target cannot be read → the other backups, a warning and ex
     out,
     /\n1a2b3c4d +db +w1 +offsite +2025-12-31T22:00:00Z +2 hours ago\n.*cluster state/,
   );
-  assert.deepEqual([code, err], [1, 'WARNING: target nas: no answer\n']);
+  assert.deepEqual([code, err], [1, 'warning: target nas: no answer\n']);
 });
 
 test('backup run: no volume → each task once, then the state; a failure → exit code 1', async () => {

@@ -4,6 +4,7 @@ import { Exit } from '#lib/process/exit';
 import { ago, humanSize } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
 import { visible } from '#lib/text/visible';
+import { warningText } from '#lib/text/warning';
 import { normalImageName } from '#proto/model/revision/lists';
 import type {
   BackupJson,
@@ -59,7 +60,7 @@ async function list(context: Context, volume: string | undefined, flags: ListFla
   const shown = Backups.filter(({ Hostname }) => (flags.node ?? Hostname) === Hostname);
   const idOf = (backup: BackupJson): string => (flags.trunc ? backupId(backup) : backup.ID);
   printList(context, shown, backupColumns(context.nowMs(), flags, shown), idOf, flags);
-  for (const warning of Warnings) context.note(`WARNING: ${warning}\n`);
+  for (const warning of Warnings) context.note(warningText(warning));
   // A script must not take the list for complete.
   if (Warnings.length > 0) throw new Exit(1);
 }
@@ -114,7 +115,7 @@ async function status(context: Context, flags: ListOptions): Promise<void> {
   );
   printList(context, sorted, statusColumns(context.nowMs()), ({ Name }) => Name, flags);
   for (const { Name, Warning } of Targets) {
-    if (Warning !== undefined) context.note(`WARNING: target ${Name}: ${Warning}\n`);
+    if (Warning !== undefined) context.note(warningText(`target ${Name}: ${Warning}`));
   }
   // Scripts that read the warnings from the output rely on exit code 0.
   const isForScript = flags.quiet === true || flags.format !== undefined;

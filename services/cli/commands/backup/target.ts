@@ -1,7 +1,9 @@
 /** `shoal backup target`: names the restic repositories of the swarm. */
+
 import type { Command } from 'commander';
 import { ago } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
+import { warningText } from '#lib/text/warning';
 import type { BackupTargetJson, SavedTargetJson } from '#services/api-types/storage';
 import { path } from '#services/client/api';
 import { ShoalCommand } from '../../command.ts';
@@ -37,7 +39,7 @@ function bodyOf({ url, passwordSecret, secret, schedule, keep, checkSchedule }: 
 }
 
 function printSaved(context: Context, { Target, Warnings }: SavedTargetJson): void {
-  for (const warning of Warnings) context.note(`WARNING: ${warning}\n`);
+  for (const warning of Warnings) context.note(warningText(warning));
   context.print(`${Target.Name}\n`);
 }
 

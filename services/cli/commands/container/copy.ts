@@ -1,8 +1,10 @@
 /** `shoal cp` and `shoal service cp`: files out of and into containers, by the rules of `docker cp`. */
+
 import type { IncomingMessage } from 'node:http';
 import { posix } from 'node:path';
 import { messageOf } from '#lib/errors';
 import { unpackPortably } from '#lib/files/unpack-portably';
+import { warningText } from '#lib/text/warning';
 import { chunksOf, hasStatus, path } from '#services/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -112,7 +114,7 @@ async function copyOut(
   const name = sourceName(source, posix.resolve('/', source));
   const plan = planCopy({ name, isDirectory }, await localTarget(target));
   const archive = files.read(isDirectory ? `${real}/.` : real);
-  const warn = (text: string): void => context.note(`WARNING: ${text}\n`);
+  const warn = (text: string): void => context.note(warningText(text));
   await unpackPortably(archive, { ...plan, isDirectory }, warn);
 }
 

@@ -1,9 +1,11 @@
 /** `shoal context`: named daemons, in the files of Docker's client. */
+
 import { createReadStream, existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { messageOf, unlessMissing } from '#lib/errors';
+import { warningText } from '#lib/text/warning';
 import {
   type ContextMeta,
   configFolder,
@@ -82,7 +84,7 @@ async function use(context: Context, name: string): Promise<void> {
   context.print(`${name}\n`);
   const variable = ['SHOAL_HOST', 'DOCKER_HOST', 'DOCKER_CONTEXT'].find(context.variable);
   if (currentContext && variable) {
-    context.note(`WARNING: ${variable} overrides the current context: unset it\n`);
+    context.note(warningText(`${variable} overrides the current context: unset it`));
   }
 }
 
@@ -104,7 +106,7 @@ async function list(context: Context, flags: ListOptions, current: string): Prom
     try {
       return readJson<ContextMeta>(join(folder, id, 'meta.json')) ?? [];
     } catch (error) {
-      context.note(`WARNING: ${messageOf(error)}\n`);
+      context.note(warningText(messageOf(error)));
       return [];
     }
   });

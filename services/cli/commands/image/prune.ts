@@ -1,6 +1,7 @@
 /** The `prune` commands of containers, images, volumes and `system`. */
 
 import { humanSize } from '#lib/text/human';
+import { warningText } from '#lib/text/warning';
 import type { InfoJson, RemovedJson } from '#services/api-types/node';
 import { filtersParameter } from '#services/client/api';
 import { confirms } from '#services/terminal/ask';
@@ -58,7 +59,7 @@ async function prune(
     const pruned = await context.client().post<PrunedJson>(path, { query });
     const lines = (pruned[`${kind}Deleted`] ?? []).map(removedLine);
     if (lines.length > 0) context.print(`Deleted ${kind}:\n${lines.join('\n')}\n\n`);
-    for (const warning of pruned.Warnings ?? []) context.note(`WARNING: ${warning}\n`);
+    for (const warning of pruned.Warnings ?? []) context.note(warningText(warning));
     bytes += pruned.SpaceReclaimed ?? 0;
   }
   context.print(`Total reclaimed space: ${humanSize(bytes)}\n`);
@@ -98,8 +99,10 @@ async function mayPruneNamed(context: Context): Promise<boolean> {
   const { ServerVersion, Swarm } = await context.client().get<InfoJson>('/info');
   if (!/^0\.[1-3]\./.test(ServerVersion) || Swarm.LocalNodeState === 'inactive') return true;
   context.note(
-    `WARNING: named volumes stay, because Shoal ${ServerVersion} does not know whether a service ` +
-      'needs them (upgrade this node); "volume rm" removes them\n',
+    warningText(
+      `named volumes stay, because Shoal ${ServerVersion} does not know whether a service ` +
+        'needs them (upgrade this node); "volume rm" removes them',
+    ),
   );
   return false;
 }

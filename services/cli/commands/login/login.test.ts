@@ -167,7 +167,7 @@ describe('other sources of logins', () => {
     configure({ auths: { 'reg.test': { auth } } });
     for (variable of ['{"auths": hunter2', '[]', '{"auths": {"reg.test": "hunter2"}}']) {
       const pulled = await run('image pull reg.test/app');
-      assert.match(pulled.err, /^WARNING: DOCKER_AUTH_CONFIG is not valid(?!.*hunter2)/);
+      assert.match(pulled.err, /^warning: DOCKER_AUTH_CONFIG is not valid(?!.*hunter2)/);
       assert.deepEqual(sentIn(pulled, 'x-registry-auth'), ana);
     }
   });

@@ -1,8 +1,10 @@
 /** `shoal login` and `logout`. The daemon checks a login, because the nodes will use it. */
+
 import { buffer } from 'node:stream/consumers';
 import type { Command } from 'commander';
 import { dockerHub } from '#lib/credential-helper';
 import { decodeText } from '#lib/text/text-file';
+import { warningText } from '#lib/text/warning';
 import { configFile } from '#services/client/docker-config';
 import { type Login, Logins, loginsVariable, serverOf } from '#services/client/logins';
 import { isTyped, readAnswer, readSecret } from '#services/terminal/ask';
@@ -27,7 +29,7 @@ async function passwordOf(context: Context, flags: LoginFlags): Promise<string> 
     return decodeText(await buffer(context.input()), 'the password').replace(/\r?\n$/, '');
   }
   if (flags.password === undefined) return readSecret(context, 'Password: ');
-  context.note('WARNING: other users of this machine can see --password: use --password-stdin\n');
+  context.note(warningText('other users of this machine can see --password: use --password-stdin'));
   return flags.password;
 }
 
@@ -49,7 +51,7 @@ async function readLogin(context: Context, server: string, flags: LoginFlags): P
 
 function warnOfVariable(context: Context, logins: Logins, server: string): void {
   if (logins.inVariable(server) === undefined) return;
-  context.note(`WARNING: commands use the login in ${loginsVariable} until you unset it\n`);
+  context.note(warningText(`commands use the login in ${loginsVariable} until you unset it`));
 }
 
 async function login(context: Context, server: string, flags: LoginFlags): Promise<void> {

@@ -137,7 +137,7 @@ test('node drain --stop-tasks: a task is stuck → stopped by a plain drain, wit
   const stuck = Array.from({ length: 40 }, () => leaving({ Problem: 'no node', Stuck: true }));
   const { code, out, err, seen } = await drain([...stuck, state(0)], [[]], [[]], ['--stop-tasks']);
   assert.deepEqual([code, out], [0, 'Node w1 is drained\n']);
-  assert.match(err, /stopping 1 task on w1\nWARNING: task web.1 has no replacement: no node\n$/);
+  assert.match(err, /stopping 1 task on w1\nwarning: task web.1 has no replacement: no node\n$/);
   assert.deepEqual(seen.find(({ request }) => request.includes('/update'))?.body, {
     Availability: 'drain',
     Labels: { 'shoal.volumes.drain': 'wait' },
@@ -179,7 +179,7 @@ test('node drain: a task is killed → a warning, but none for an earlier kill',
 test('node drain: a task has an anonymous volume → the warning comes first', async () => {
   const body = { ...on('w1'), TasksLeft: 1, Volumes: [], Warnings: ['files do not move'] };
   const { code, err } = await drain([{ body }, state(0)], [[]]);
-  assert.deepEqual([code, err], [0, 'WARNING: files do not move\n']);
+  assert.deepEqual([code, err], [0, 'warning: files do not move\n']);
 });
 
 test('node drain: an anonymous volume, at a terminal → drains only after a yes', async () => {

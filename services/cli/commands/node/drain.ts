@@ -1,6 +1,7 @@
 /** `shoal node drain`: moves the tasks and volumes off a node, and waits until they run elsewhere. */
 
 import { Option } from 'commander';
+import { warningText } from '#lib/text/warning';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
@@ -60,7 +61,7 @@ async function retryMoves(context: Context, drain: DrainJson): Promise<void> {
       for (const volume of Volumes) begun.add(volume.Name);
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
-      context.note(`WARNING: the move of ${Name} cannot be repeated: ${error.message}\n`);
+      context.note(warningText(`the move of ${Name} cannot be repeated: ${error.message}`));
     }
   }
 }
@@ -224,7 +225,7 @@ export async function drainNode(context: Context, name: string, flags: DrainFlag
   );
   const { NodeID, Hostname, Volumes, Warnings = [] } = begun;
   for (const warning of Warnings.filter((one) => !confirmed.includes(one))) {
-    context.note(`WARNING: ${warning}\n`);
+    context.note(warningText(warning));
   }
   const failedEarlier = Volumes.filter(({ Move }) => earlier.has(Move?.ID ?? ''));
   await retryMoves(context, { ...begun, Volumes: failedEarlier });
@@ -244,7 +245,7 @@ export async function drainNode(context: Context, name: string, flags: DrainFlag
     const notReplaced = await leaving.awaitReplacements(follower, NodeID);
     follower.display.leave();
     for (const { Name, Problem } of stops ? (drain.Leaving ?? []) : []) {
-      context.note(`WARNING: task ${Name} has no replacement${Problem ? `: ${Problem}` : ''}\n`);
+      context.note(warningText(`task ${Name} has no replacement${Problem ? `: ${Problem}` : ''}`));
     }
     const volumes = judgeRest(context, drain);
     const staying = [...volumes, ...(stops ? [] : leaving.staying(Hostname))];

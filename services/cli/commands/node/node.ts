@@ -4,6 +4,7 @@ import { type Command, Option } from 'commander';
 import { capitalize } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
 import { parsePairs } from '#lib/text/units';
+import { warningText } from '#lib/text/warning';
 import type { NodeJson, TaskJson } from '#services/api-types/cluster';
 import type { InfoJson } from '#services/api-types/node';
 import { path } from '#services/client/api';
@@ -106,7 +107,7 @@ async function update(context: Context, name: string, flags: UpdateFlags): Promi
   const change = (): Promise<void> => send(context, node, spec);
   await (flags.availability === 'drain' ? warnOfWaits(context, node, change) : change());
   const warning = healthLabelWarning({ ...node, Spec: spec });
-  if (warning !== undefined) context.note(`WARNING: ${warning}\n`);
+  if (warning !== undefined) context.note(warningText(warning));
   context.print(`${name}\n`);
 }
 
@@ -131,7 +132,7 @@ async function remove(context: Context, name: string, force: boolean | undefined
   const answer = await context
     .client()
     .delete<{ Warnings?: string[] } | undefined>(path`/nodes/${name}`, { force });
-  for (const warning of answer?.Warnings ?? []) context.note(`WARNING: ${warning}\n`);
+  for (const warning of answer?.Warnings ?? []) context.note(warningText(warning));
 }
 
 async function ps(context: Context, names: readonly string[], flags: TaskFlags): Promise<void> {

@@ -1,5 +1,7 @@
 /** Warns of the replicas that `--availability drain` stops and that cannot start on another node. */
+
 import { messageOf } from '#lib/errors';
+import { warningText } from '#lib/text/warning';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { NodeVolumeJson } from '#services/api-types/node';
@@ -45,13 +47,16 @@ async function waitingText(
     .flatMap(({ ID, Spec }) => {
       const own = replicas.filter(({ ServiceID }) => ServiceID === ID);
       const names = [...new Set(own.flatMap((task) => volumesOf(task, bound)))];
-      return names.length === 0 ? [] : `  ${Spec.Name}: ${names.join(', ')}\n`;
+      return names.length === 0 ? [] : `${Spec.Name}: ${names.join(', ')}`;
     });
   if (lines.length === 0) return '';
   const name = node.Description.Hostname ?? id;
   return (
-    `WARNING: the tasks of these services stop on node ${name}, and wait for their volumes there:\n` +
-    `${lines.sort().join('')}To move them with their data, run "shoal node drain ${name}", ` +
+    warningText(
+      `the tasks of these services stop on node ${name}, and wait for their volumes there:`,
+      ...lines.sort(),
+    ) +
+    `To move them with their data, run "shoal node drain ${name}", ` +
     `or "shoal volume move VOLUME --from ${name}".\n`
   );
 }
@@ -71,6 +76,8 @@ export async function warnOfWaits(
     const text = await waitingText(client, ID, await tasks);
     if (text !== '') context.note(text);
   } catch (error) {
-    context.note(`WARNING: cannot tell which tasks wait for their volumes: ${messageOf(error)}\n`);
+    context.note(
+      warningText(`cannot tell which tasks wait for their volumes: ${messageOf(error)}`),
+    );
   }
 }

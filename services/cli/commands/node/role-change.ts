@@ -1,5 +1,7 @@
 /** Names the tasks that a new role of their node would stop, before it is changed. */
+
 import { unlessInvalid } from '#lib/errors';
+import { warningText } from '#lib/text/warning';
 import { parseConstraint } from '#proto/model/constraint';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { confirms } from '#services/terminal/ask';
@@ -29,9 +31,10 @@ export async function announceRole(context: Context, node: NodeJson, role: strin
     );
     const wait =
       volume && Slot ? `; move its volume ${volume.Source} first, or it waits for this node` : '';
-    return `\n  ${name}${Slot ? `.${Slot}` : ''} needs ${constraint}${wait}`;
+    return `${name}${Slot ? `.${Slot}` : ''} needs ${constraint}${wait}`;
   });
-  const warning = `As a ${role}, node ${node.Description.Hostname} stops these tasks:${lines.sort().join('')}`;
-  if (!context.console().hasKeyboard) context.note(`WARNING: ${warning}\n`);
+  const head = `as a ${role}, node ${node.Description.Hostname} stops these tasks:`;
+  const warning = [`A${head.slice(1)}`, ...lines.sort()].join('\n  ');
+  if (!context.console().hasKeyboard) context.note(warningText(head, ...lines));
   else if (!(await confirms(context, warning))) throw new Error('the role was not changed');
 }

@@ -1,6 +1,8 @@
 /** `shoal plugin`: manages the volume plugins of this node. */
+
 import type { Command } from 'commander';
 import { ellipsis } from '#lib/text/human';
+import { warningText } from '#lib/text/warning';
 import type { PluginJson } from '#services/api-types/plugins';
 import { linesOf, path } from '#services/client/api';
 import { ShoalCommand } from '../../command.ts';
@@ -31,7 +33,7 @@ async function list(context: Context, flags: FilterFlags): Promise<void> {
   ];
   printList(context, plugins, columns, idOf, flags);
   for (const { Name, Problem } of plugins) {
-    if (Problem !== undefined) context.note(`WARNING: plugin ${Name} is down: ${Problem}\n`);
+    if (Problem !== undefined) context.note(warningText(`plugin ${Name} is down: ${Problem}`));
   }
 }
 

@@ -1,6 +1,8 @@
 /** Shows the plan of a rebuild and restores the state, or finds the rebuild that an earlier run began. */
+
 import { must } from '#lib/assert';
 import { visible } from '#lib/text/visible';
+import { warningText } from '#lib/text/warning';
 import type { RebuildJson, TargetRestoreJson } from '#services/api-types/target-restore';
 import { hasStatus } from '#services/client/api';
 import { confirms } from '#services/terminal/ask';
@@ -49,7 +51,7 @@ async function restoreState(
   const { Plan, NodeID, BackupID, Warnings } = await postRestore(context, body, flags);
   const rebuild = must(Plan, 'a daemon that accepts Rebuild returns the plan');
   context.print(planText(rebuild));
-  for (const warning of Warnings) context.note(`WARNING: ${visible(warning)}\n`);
+  for (const warning of Warnings) context.note(warningText(warning));
   if (!rebuild.Rehearsal)
     context.note('The former swarm must not run any more. Beside one that does, use --rehearse.\n');
   if (flags.dryRun === true) {

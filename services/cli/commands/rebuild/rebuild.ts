@@ -2,8 +2,10 @@
  * `shoal cluster restore --replace` and `--rehearse`: joins the machines, restores images and volumes,
  * and waits for the services. The leader stores how far that is, so a repeated command goes on.
  */
+
 import { durationText } from '#lib/text/units';
 import { visible } from '#lib/text/visible';
+import { warningText } from '#lib/text/warning';
 import type { RebuildJson, TargetRestoreJson } from '#services/api-types/target-restore';
 import { ApiError } from '#services/client/api';
 import { patient, writeOnce } from '#services/deploy/wait/elections';
@@ -91,7 +93,7 @@ class Run {
       this.#context.note(`Restoring image ${visible(imageName(Name))}\n`);
       await this.#step('image', { Name }).catch((error: unknown) => {
         if (!(error instanceof ApiError)) throw error;
-        this.#context.note(`WARNING: ${visible(error.message)}\n`);
+        this.#context.note(warningText(error.message));
       });
     }
   }

@@ -4,6 +4,7 @@
  */
 
 import { unlessInvalid } from '#lib/errors';
+import { warningText } from '#lib/text/warning';
 import { pemText, readBundle } from '#lib/tls/bundle';
 import { missingIssuerText } from '#proto/model/edge/secret-certificate';
 import { versionNumber } from '#proto/model/revision/data-version';
@@ -74,8 +75,10 @@ function warnOfStack({ note }: Context, kind: ReferenceKind, spec: DataJson['Spe
   const stack = spec.Labels?.[stackLabel];
   if (!stack) return;
   note(
-    `warning: ${kind} ${spec.Name} belongs to stack ${stack}. If the stack takes it from a file ` +
-      'or a variable, change that too, or the next deployment brings the old data back.\n',
+    warningText(
+      `${kind} ${spec.Name} belongs to stack ${stack}. If the stack takes it from a file ` +
+        'or a variable, change that too, or the next deployment brings the old data back.',
+    ),
   );
 }
 
@@ -101,8 +104,10 @@ function warnOfStable(
   if (ReleaseStatus?.State !== 'holding' || !PreviousSpec) return;
   if (!dataReferences(PreviousSpec).some(follows)) return;
   context.note(
-    `warning: the stable tasks of ${Spec.Name} keep the old data until its release is promoted. ` +
-      `If the old data no longer works, run "shoal service update --release none ${Spec.Name}".\n`,
+    warningText(
+      `the stable tasks of ${Spec.Name} keep the old data until its release is promoted. ` +
+        `If the old data no longer works, run "shoal service update --release none ${Spec.Name}".`,
+    ),
   );
 }
 
@@ -114,7 +119,7 @@ function warnOfChain(
 ): void {
   if (!services.some(({ Spec }) => Spec.Labels?.[settings.routeCertificate.name] === name)) return;
   const bundle = unlessInvalid(() => readBundle(pemText(data)));
-  if (bundle?.missingIssuer !== undefined) note(`warning: ${missingIssuerText(name)}\n`);
+  if (bundle?.missingIssuer !== undefined) note(warningText(missingIssuerText(name)));
 }
 
 /** The ids of the services whose routes take their users from the secret. */

@@ -1,4 +1,5 @@
 /** An unset variable in a script gives a flag an empty value, which must not leave a route open. */
+import { warningText } from '#lib/text/warning';
 import { type Setting, settings } from '#proto/model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { routesText } from '#services/deploy/routes/addresses';
@@ -25,6 +26,6 @@ export function checkEmptyProtections(
     if (before === undefined && gates.includes(setting)) {
       throw new Error(`${problem}: give it a value, or leave it out`);
     }
-    note(`warning: ${problem}\n`);
+    note(warningText(problem));
   }
 }

@@ -2,6 +2,7 @@
 
 import { Exit, interruptedCode } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
+import { warningText } from '#lib/text/warning';
 import type { FollowedStackJson, FollowedStacksJson } from '#services/api-types/git';
 import { path, unlessRefused } from '#services/client/api';
 import { checkGit } from '#services/doctor/checks/git';
@@ -119,11 +120,13 @@ async function follow(context: Context, stack: string, flags: FollowFlags): Prom
     .get<FollowedStacksJson>(listPath, { stack, managers: true, brief: true });
   context.note(
     followed.Stacks[0]?.ByAdmin
-      ? `warning: anyone who can push there deploys as an admin, and so is root on every node. Protect the branch, or ${flags.build ? 'build in a pipeline and ' : ''}follow as an operator, after you have run "shoal stack unfollow ${stack}"\n`
+      ? warningText(
+          `anyone who can push there deploys as an admin, and so is root on every node. Protect the branch, or ${flags.build ? 'build in a pipeline and ' : ''}follow as an operator, after you have run "shoal stack unfollow ${stack}"`,
+        )
       : 'Anyone who can push there deploys with your rights.\n',
   );
   for (const { message, fix } of checkGit({ followed }))
-    context.note(`warning: ${message}: ${fix}\n`);
+    context.note(warningText(`${message}: ${fix}`));
   if (flags.detach !== true) await report(context, stack);
 }
 

@@ -1,4 +1,5 @@
 /** Reads the stacks that follow a repository, for the commands that affect them. */
+import { warningText } from '#lib/text/warning';
 import type { FollowedStackJson, FollowedStacksJson } from '#services/api-types/git';
 import { unlessUnsupported } from '#services/client/api';
 import { shellText } from '#services/dashboard/model/text';
@@ -49,12 +50,15 @@ export async function warningOfStacks(
   await change();
   for (const { Stack } of all.filter((one) => one.ByAdmin && granted.includes(one.Stack))) {
     const remedy = 'To limit them, see the guide "Push to deploy"';
-    context.note(`warning: pushes to stack ${Stack} still deploy as an admin. ${remedy}\n`);
+    context.note(warningText(`pushes to stack ${Stack} still deploy as an admin. ${remedy}`));
   }
   for (const one of all.filter(({ Owner }) => `${Owner}/`.startsWith(`user:${name}/`))) {
     context.note(
-      `warning: stack ${one.Stack} gets new commits only while ${one.Owner} may deploy it. ` +
-        `To take it over, run this as the user whose rights pushes should get:\n  ${followCommand(one)}\n`,
+      warningText(
+        `stack ${one.Stack} gets new commits only while ${one.Owner} may deploy it. ` +
+          'To take it over, run this as the user whose rights pushes should get:',
+        followCommand(one),
+      ),
     );
   }
 }

@@ -2,6 +2,7 @@
 
 import { isShoalError } from '#lib/errors';
 import { visible } from '#lib/text/visible';
+import { warningText } from '#lib/text/warning';
 import { registryHeaders } from '#services/client/registry-auth';
 import { planBuilds, withoutBuildSecrets } from '#services/compose/build/plan';
 import type { Project } from '#services/compose/load';
@@ -37,7 +38,9 @@ function warnOfViewers({ note }: Context, { loaded, reader }: ReadStack): void {
   for (const path of [...paths].filter((one) => reader.decrypted.has(one))) {
     const name = visible(reader.doubts.nameOf(path));
     note(
-      `warning: viewers can read the decrypted values of ${name} in the service's spec: keep passwords in secrets\n`,
+      warningText(
+        `viewers can read the decrypted values of ${name} in the service's spec: keep passwords in secrets`,
+      ),
     );
   }
 }

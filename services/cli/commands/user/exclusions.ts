@@ -1,5 +1,7 @@
 /** Says whom a change of a rule locks out, and warns of exclusions that may not work. */
+
 import { visible } from '#lib/text/visible';
+import { warningLine } from '#lib/text/warning';
 import {
   isAddress,
   isExcluded,
@@ -21,15 +23,17 @@ const endedNotes: Readonly<Record<NonNullable<Ended>, string>> = {
   'only-excluded': '',
   'without-address': 'Any logins by this rule without a known email address have ended.',
   'all-for-claim': 'The new claim has ended all logins by this rule.',
-  'all-for-older-manager':
-    'WARNING: all logins by this rule have ended, because a manager runs 0.5.0. Whenever it ' +
-    'leads, it excludes only subjects and verified addresses: upgrade all managers.',
+  'all-for-older-manager': warningLine(
+    'all logins by this rule have ended, because a manager runs 0.5.0. Whenever it ' +
+      'leads, it excludes only subjects and verified addresses: upgrade all managers.',
+  ),
   'all-for-limit':
     'All logins by this rule have ended, because it cannot remember more lifted exclusions.',
 };
-const olderLeaderNote =
-  'WARNING: this daemon or the leader runs 0.5.0. Such a leader excludes only subjects and ' +
-  'verified addresses, and lifting an exclusion revives earlier logins: upgrade all managers.';
+const olderLeaderNote = warningLine(
+  'this daemon or the leader runs 0.5.0. Such a leader excludes only subjects and ' +
+    'verified addresses, and lifting an exclusion revives earlier logins: upgrade all managers.',
+);
 
 /**
  * The exclusions in a pasted value, which may have spaces, several addresses, or `Name <address>`.
@@ -66,20 +70,26 @@ async function readLogins(context: Context): Promise<Login[]> {
 }
 
 function verdictOn(entry: string, excluded: readonly string[], logins?: readonly Person[]): string {
-  if (!logins) return `WARNING: cannot read the audit log to check whom ${entry} excludes.`;
+  if (!logins) return warningLine(`cannot read the audit log to check whom ${entry} excludes.`);
   const named = logins.filter((one) => namesPerson(entry, one));
   // Several accounts can give the same unverified address.
   const loose = named.filter((one) => !excluded.some((other) => namesSubject(other, one)));
   if (loose.length > 0) {
     const subjects = [...new Set(loose.map(({ subject }) => subject))].join(', ');
-    return `WARNING: ${entry} is locked out only until that address changes. Also exclude its subject: ${subjects}`;
+    return warningLine(
+      `${entry} is locked out only until that address changes. Also exclude its subject: ${subjects}`,
+    );
   }
   const person = named.at(-1);
   if (person) return `${personName(person)} has lost the access by this rule.`;
   const meant = logins.findLast(({ username }) => username.toLowerCase() === entry.toLowerCase());
   return meant
-    ? `WARNING: the account ${entry} is not excluded by its name. Exclude its subject: ${meant.subject}`
-    : `WARNING: no login with the subject or email address "${entry}" was found. Compare it with "shoal events --audit".`;
+    ? warningLine(
+        `the account ${entry} is not excluded by its name. Exclude its subject: ${meant.subject}`,
+      )
+    : warningLine(
+        `no login with the subject or email address "${entry}" was found. Compare it with "shoal events --audit".`,
+      );
 }
 
 /** Names the other rules of the issuer that have admitted the person, and still would. */
@@ -88,7 +98,8 @@ function otherWaysIn(
   rules: readonly UserJson[] | undefined,
   logins: readonly Login[],
 ): string[] {
-  if (!rules) return [`WARNING: cannot list the other rules to check whether one admits ${entry}.`];
+  if (!rules)
+    return [warningLine(`cannot list the other rules to check whether one admits ${entry}.`)];
   const named = logins.filter((one) => namesPerson(entry, one));
   return rules
     .filter(({ ID, Trust }) =>
@@ -96,9 +107,8 @@ function otherWaysIn(
         (one) => one.ruleId === ID && !isExcluded({ excluded: Trust?.Excluded ?? [] }, one),
       ),
     )
-    .map(
-      ({ Name }) =>
-        `WARNING: ${entry} has also logged in by rule ${Name}. Exclude them there, too.`,
+    .map(({ Name }) =>
+      warningLine(`${entry} has also logged in by rule ${Name}. Exclude them there, too.`),
     );
 }
 

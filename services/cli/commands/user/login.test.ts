@@ -83,18 +83,18 @@ describe('shoal user login', () => {
     await asAna(await trust('all --claim groups=shop --role viewer'));
     assert.match(
       await user('update all --exclude-add Ana-Account'),
-      /WARNING: .*its subject: ana$/m,
+      /warning: .*its subject: ana$/m,
     );
-    assert.match(await user('update all --exclude-add anna'), /WARNING: no login with the subject/);
+    assert.match(await user('update all --exclude-add anna'), /warning: no login with the subject/);
     await trust('other --claim sub=bo --role viewer');
-    assert.match(await user('update other --exclude-add ana'), /WARNING: no login/);
+    assert.match(await user('update other --exclude-add ana'), /warning: no login/);
   });
 
   test('an exclusion by address → the login ends, and a warning names the subject', async () => {
     await asAna(await trust('all --claim groups=shop --role viewer'));
     assert.match(
       await user('update all --exclude-add Ana@example.com'),
-      /WARNING: .* until that address changes. .*its subject: ana$/m,
+      /warning: .* until that address changes. .*its subject: ana$/m,
     );
     await assert.rejects(whoami(), /excludes/);
   });
@@ -104,7 +104,7 @@ describe('shoal user login', () => {
     await user('update all --exclude-add ana');
     const said = await user('update all --exclude-add ana@example.com');
     assert.match(said, /ana@example.com has lost the access/);
-    assert.doesNotMatch(said, /WARNING/);
+    assert.doesNotMatch(said, /warning/);
   });
 
   test('an exclusion whose check is refused → says so, and succeeds', async () => {
@@ -156,7 +156,7 @@ describe('shoal user login', () => {
     await asAna(await trust('low --claim groups=shop --role viewer'));
     await asAna(await trust('high --claim groups=shop --role admin'));
     assert.match(await user('update low --exclude-add ana'), /also logged in by rule high/);
-    assert.doesNotMatch(await user('update high --exclude-add ana'), /WARNING/);
+    assert.doesNotMatch(await user('update high --exclude-add ana'), /warning/);
   });
 
   test('UserInfo fails, and a weaker rule admits → a warning', async (t) => {

@@ -1,9 +1,11 @@
 /** `shoal user login`: exchanges a login at an issuer for a certificate, and saves a context. */
+
 import { verify } from 'node:crypto';
 import { access, constants, mkdir } from 'node:fs/promises';
 import { withDeadline } from '#lib/acme/network';
 import { systemClock } from '#lib/clock';
 import { nonceOfKey } from '#lib/oidc/code-flow';
+import { warningText } from '#lib/text/warning';
 import { createCsr, publicKeyOfCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
 import { rootDigest } from '#lib/tls/verify';
@@ -157,8 +159,10 @@ export async function login(context: Context, name: string, given: LoginFlags): 
   context.print(`${User.Name} (${User.Role} of ${User.Stacks.join(', ') || 'the whole swarm'})\n`);
   if (UncheckedRules) {
     context.note(
-      "WARNING: the issuer's UserInfo endpoint has failed, so some rules were not checked. " +
-        'If you expected other rights, log in again.\n',
+      warningText(
+        "the issuer's UserInfo endpoint has failed, so some rules were not checked. " +
+          'If you expected other rights, log in again.',
+      ),
     );
   }
   if (OtherRules.length > 0)

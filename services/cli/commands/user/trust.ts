@@ -1,8 +1,10 @@
 /** `shoal user trust`, and the flags for a provider that `user update` has, too. */
+
 import { createReadStream } from 'node:fs';
 import { explain } from '#lib/errors';
 import { readAtMost } from '#lib/read-at-most';
 import { decodeText } from '#lib/text/text-file';
+import { warningText } from '#lib/text/warning';
 import { isAddress } from '#proto/model/access/people';
 import type { CreatedRuleJson, UserJson } from '#services/api-types/users';
 import { hasStatus, type Json } from '#services/client/api';
@@ -108,7 +110,9 @@ function noteWarnings(context: Context, rule: UserJson, flags: TrustFlags): void
   context.note(warnings);
   if (flags.exclude.some(isAddress)) {
     context.note(
-      'WARNING: an excluded address locks someone out only until it changes. Also exclude the subject.\n',
+      warningText(
+        'an excluded address locks someone out only until it changes. Also exclude the subject.',
+      ),
     );
   }
 }

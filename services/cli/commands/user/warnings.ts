@@ -1,4 +1,5 @@
 /** Warns of a rule that admits more, or less, than its author may think. Pure. */
+import { warningLine } from '#lib/text/warning';
 import { isAddress } from '#proto/model/access/people';
 import { gapOf } from '#proto/model/access/pipeline-gaps';
 
@@ -21,7 +22,7 @@ export function ruleWarnings(rule: RuleFacts): string {
   const gap = gapOf(rule);
   if (gap !== undefined) {
     lines.push(
-      `WARNING: rule ${name} ${gap.cause}.`,
+      warningLine(`rule ${name} ${gap.cause}.`),
       `${gap.remedy}: shoal user update ${name} --claim-add ${gap.claim}`,
     );
   }
@@ -36,13 +37,17 @@ export function ruleWarnings(rule: RuleFacts): string {
     excluded.some(isAddress)
   ) {
     lines.push(
-      'WARNING: without the scope email, the issuer may send no address to exclude. Add it to --only-scopes.',
+      warningLine(
+        'without the scope email, the issuer may send no address to exclude. Add it to --only-scopes.',
+      ),
     );
   }
   if (rule.hasLostSetting) {
     lines.push(
-      'WARNING: this daemon or the leader runs 0.5.0, which takes --only-scopes for --scopes and ' +
-        'ignores --redirect-host. Upgrade all managers, and set them again with "shoal user update".',
+      warningLine(
+        'this daemon or the leader runs 0.5.0, which takes --only-scopes for --scopes and ' +
+          'ignores --redirect-host. Upgrade all managers, and set them again with "shoal user update".',
+      ),
     );
   }
   return lines.map((line) => `${line}\n`).join('');

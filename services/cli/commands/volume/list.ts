@@ -2,6 +2,7 @@
 
 import { ago, labelsText } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
+import { warningText } from '#lib/text/warning';
 import type { InfoJson, NodeVolumeJson, VolumeJson } from '#services/api-types/node';
 import { filtersParameter } from '#services/client/api';
 import type { Context } from '../../context.ts';
@@ -96,7 +97,7 @@ export async function listVolumes(context: Context, flags: ListFlags): Promise<v
   const query = { filters: filtersParameter(flags.filter) };
   const read = async <T>(path: string): Promise<T[]> => {
     const { Volumes, Warnings } = await client.get<VolumesJson<T>>(path, query);
-    for (const warning of Warnings ?? []) context.note(`WARNING: ${warning}\n`);
+    for (const warning of Warnings ?? []) context.note(warningText(warning));
     return Volumes ?? [];
   };
   const isLocal = flags.local === true || !(await isManager(context));
@@ -118,7 +119,7 @@ export async function listVolumes(context: Context, flags: ListFlags): Promise<v
   printList(context, sorted, columns, ({ Name }) => Name, flags);
   if (flags.quiet === true || !isTable(flags)) return;
   for (const { Name, Hostname, Backups } of sorted) {
-    if (Backups?.Warning) context.note(`WARNING: ${Name} on ${Hostname}: ${Backups.Warning}\n`);
+    if (Backups?.Warning) context.note(warningText(`${Name} on ${Hostname}: ${Backups.Warning}`));
   }
 }
 

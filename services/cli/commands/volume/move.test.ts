@@ -116,7 +116,7 @@ test('volume ls: backups, moves and copies → further columns, and the warnings
     'local|b|w1|never (!)|moving to w2',
     'local|c|w1|set aside (moved)',
   ]);
-  assert.equal(err, 'WARNING: b on w1: no space\n');
+  assert.equal(err, 'warning: b on w1: no space\n');
 });
 
 test('volume move: the task had to be killed → one warning, and exit code 0', async () => {

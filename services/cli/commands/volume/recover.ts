@@ -1,5 +1,7 @@
 /** `shoal volume recover`: restores the volumes of a lost node on other nodes. */
+
 import { messageOf } from '#lib/errors';
+import { warningText } from '#lib/text/warning';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { BackupStatusJson, VolumeBackupJson } from '#services/api-types/storage';
 import { ApiError } from '#services/client/api';
@@ -64,7 +66,7 @@ async function lostVolumes(context: Context, flags: RecoverFlags): Promise<reado
   for (const volume of Volumes.filter((each) => isLost(each) && isOn(flags.from, each))) {
     const { Name, Hostname, NodeBound, Backups, SetAside, Outdated } = volume;
     if (!NodeBound || Backups || SetAside || Outdated) continue;
-    context.note(`WARNING: no backup is known of volume ${Name} on node ${Hostname}\n`);
+    context.note(warningText(`no backup is known of volume ${Name} on node ${Hostname}`));
   }
   if (lost.length === 0) context.note('No volume with backups is on a lost node.\n');
   return lost.map(({ Name, NodeID }) => ({ name: Name, from: NodeID }));
@@ -97,7 +99,7 @@ async function recover(
       plans.push(await planRestore(context, 'recover', name, { ...flags, ...(from && { from }) }));
     } catch (error) {
       if (!(error instanceof ApiError) || wanted.length === 1) throw error;
-      context.note(`WARNING: volume ${name} is left out: ${messageOf(error)}\n`);
+      context.note(warningText(`volume ${name} is left out: ${messageOf(error)}`));
       refusals.push(new Error(`volume ${name} was not recovered: ${messageOf(error)}`));
     }
   }

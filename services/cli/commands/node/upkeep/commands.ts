@@ -1,9 +1,11 @@
 /** `shoal node upgrade` and `shoal node reboot`: their flags, their questions and their output. */
+
 import { readFile } from 'node:fs/promises';
 import { InvalidArgumentError, Option } from 'commander';
 import { messageOf } from '#lib/errors';
 import { readTextFile } from '#lib/files/read-text';
 import { parseDurationMs } from '#lib/text/duration';
+import { warningText } from '#lib/text/warning';
 import { unlockKeyIn } from '#proto/model/unlock-key';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
 import { Display } from '#services/deploy/wait/display';
@@ -89,7 +91,7 @@ function upkeepOf(context: Context, flags: Flags): Upkeep {
     const warning = plan.warnings.join('\n');
     if (plan.steps.length > 0) printPlan(context, plan);
     if (warning !== '' && (flags.yes === true || flags.dryRun === true)) {
-      context.note(`WARNING! ${warning}\n`);
+      for (const text of plan.warnings) context.note(warningText(text));
     } else if (warning !== '' && !(await confirms(context, warning))) {
       throw new Error('no node was changed: answer y, or add --yes');
     }

@@ -3,6 +3,7 @@
 import { messageOf } from '#lib/errors';
 import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
+import { warningText } from '#lib/text/warning';
 import { fallbackPorts } from '#proto/model/edge/option-values';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { RevisionJson } from '#services/api-types/history';
@@ -205,8 +206,10 @@ async function putBehindEdge(context: Context, service: ServiceJson): Promise<vo
   }
   if (Spec.EndpointSpec?.Ports?.some((it) => it.Protocol === 'udp' && it.PublishedPort === 443)) {
     context.note(
-      `warning: clients with HTTP/3 reach ${Spec.Name} past the edge, also for hosts that have ` +
-        'moved: turn HTTP/3 off, and remove UDP port 443\n',
+      warningText(
+        `clients with HTTP/3 reach ${Spec.Name} past the edge, also for hosts that have ` +
+          'moved: turn HTTP/3 off, and remove UDP port 443',
+      ),
     );
   }
 }

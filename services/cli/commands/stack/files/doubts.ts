@@ -1,6 +1,7 @@
 /** Collects the files that a deployment uses without their real content. A person gets warnings. */
+
 import { join, relative } from 'node:path';
-import { visible } from '#lib/text/visible';
+import { warningText } from '#lib/text/warning';
 import type { Finding } from '#services/deploy/plan/types';
 import type { Context } from '../../../context.ts';
 import { isInside } from './confine.ts';
@@ -50,7 +51,7 @@ export class Doubts {
     if (this.#found.has(Text)) return;
     const Remedy = remedy.charAt(0).toUpperCase() + remedy.slice(1);
     this.#found.set(Text, { Kind: kind, Name: this.nameOf(path), Text, Remedy, Harm: 'none' });
-    if (checkout === undefined) note(`warning: ${visible(Text)}: ${remedy}\n`);
+    if (checkout === undefined) note(warningText(`${Text}: ${remedy}`));
   }
 
   addAll(kind: Kind, folder: string, paths: readonly string[], remedy?: string): void {
