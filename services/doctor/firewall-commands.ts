@@ -31,6 +31,13 @@ export type Source =
   | { readonly kind: 'link'; readonly name: string }
   | { readonly kind: 'address'; readonly address: string; readonly family: 4 | 6 };
 
+/** Whether the chain's program takes the address of the source. ufw and firewalld take both families. */
+export function canAdmit(manager: Manager, chain: string, source: Source): boolean {
+  const [table = ''] = chain.split(' ');
+  if (manager === 'ufw' || table === 'inet' || source.kind !== 'address') return true;
+  return source.family === (table.startsWith('ip6') ? 6 : 4);
+}
+
 function ufwRule({ protocol, port }: NodePort, source: Source): string {
   if (source.kind === 'everybody') return `ufw allow ${port}/${protocol}`;
   const target = `to any port ${port} proto ${protocol}`;

@@ -93,6 +93,15 @@ test('firewall: an open rule → the command deletes it only after it has admitt
   assert.equal(check(tables, [])?.fix, `${allow('NODE_ADDRESS')}   # at last: ${deletion}`);
 });
 
+test('firewall: a rule is open in the other IP version → no command names an address that it rejects', () => {
+  const rules = '-P INPUT DROP\n-A INPUT -p udp -m udp --dport 4789 -j ACCEPT';
+  const open = [parseIptables(rules, 'ip6tables-legacy')];
+  const deletion = 'ip6tables-legacy -D INPUT -p udp --dport 4789 -j ACCEPT';
+  assert.deepEqual([check(open)?.fix, check(open, [])?.fix], [deletion, deletion]);
+  assert.deepEqual(admitted(check(open, [...peers, '2001:db8::2'])), ['2001:db8::2']);
+  assert.deepEqual(admitted(check([parseIptables(rules, 'iptables-legacy')])), peers);
+});
+
 test('firewall: the port for moves on a worker → commands with the addresses of the nodes', () => {
   const closed = check(chainWith('ip saddr 192.0.2.2 accept'), peers, '7946/tcp');
   assert.deepEqual([closed?.level, admitted(closed)], ['advice', ['192.0.2.3']]);

@@ -9,6 +9,7 @@ import { adviceOn, problemIn } from '../finding.ts';
 import {
   admit,
   anyNode,
+  canAdmit,
   deleteOpenRule,
   kept,
   managerOf,
@@ -167,22 +168,24 @@ export function checkOpenPorts(facts: EntranceFacts): Finding[] {
     const chain = openingChain(tables, port);
     if (chain === undefined) return [];
     const manager = managerOf(chain, tables);
-    const sources = visitorsOf(facts, port.senders).map(({ source }) => source);
+    const sources = visitorsOf(facts, port.senders)
+      .map(({ source }) => source)
+      .filter((source) => canAdmit(manager, chain, source));
+    const steps =
+      sources.length === 0
+        ? 'the nodes use the other IP version, so delete the open rule'
+        : 'admit only the nodes, and then delete the open rule';
     const message =
-      `the chain ${chain} opens port ${port.port}/${port.protocol} to everybody: admit only the ` +
-      `nodes, and then delete the open rule${placeholderNote(sources)}${kept(manager)}`;
-    const admission = admit(manager, chain, port, sources);
-    // After a rule for only one of the nodes, the deletion would cut off the others.
-    const isComplete = !addressesOf(sources).includes(anyNode);
+      `the chain ${chain} opens port ${port.port}/${port.protocol} to everybody: ` +
+      `${steps}${placeholderNote(sources)}${kept(manager)}`;
+    const admission = sources.length === 0 ? undefined : admit(manager, chain, port, sources);
     const deletion = deleteOpenRule(manager, chain, port);
     if (deletion === undefined) {
-      const steps = `find its handle with "nft -a list ruleset", and run "nft delete rule ${chain} handle NUMBER"`;
-      return adviceOn(topic, `${message}. To delete it, ${steps}`, admission);
+      const how = `find its handle with "nft -a list ruleset", and run "nft delete rule ${chain} handle NUMBER"`;
+      return adviceOn(topic, `${message}. To delete it, ${how}`, admission);
     }
-    return adviceOn(
-      topic,
-      message,
-      `${admission}${isComplete ? ' && ' : '   # at last: '}${deletion}`,
-    );
+    // After a rule for only one of the nodes, the deletion would cut off the others.
+    const separator = addressesOf(sources).includes(anyNode) ? '   # at last: ' : ' && ';
+    return adviceOn(topic, message, admission ? `${admission}${separator}${deletion}` : deletion);
   });
 }
