@@ -5,6 +5,8 @@ import { type ResourceLookup, type ResourceWriter, StoredKind } from './stored/s
 
 export const rebuilds = new StoredKind('shoal.rebuild', Rebuild);
 export const rebuildKey = 'swarm';
+/** How `cluster restore --replace` names the machine that restores the state. */
+export const ownMachine = 'self';
 
 export function rebuildIn(view: ResourceLookup): Rebuild | undefined {
   return rebuilds.get(view, rebuildKey);

@@ -10,6 +10,8 @@ import {
   type Start,
 } from '#manager/tasks/scheduler/volumes/testing/data-cluster';
 import {
+  AdvanceRebuildRequest,
+  AdvanceRebuildRequestStep,
   Annotations,
   NodeRole,
   RebuildVolumeOutcome as Outcome,
@@ -17,7 +19,7 @@ import {
 } from '#proto/gen/swarm';
 import { holdsTasks, isHeldBack, loadKeyOf, putRebuild, rebuildIn } from '#proto/model/rebuild';
 import { runs } from '#test/support/runs';
-import { context, errorWith } from '../testing/fixture.ts';
+import { context, createFixture, errorWith } from '../testing/fixture.ts';
 import { LostSwarm, restoredOffset } from '../testing/lost-swarm.ts';
 
 type Services = Readonly<Record<string, Partial<Settings>>>;
@@ -329,4 +331,15 @@ test('rebuild: any machines, failures and repeated steps → no replica starts w
     },
   );
   await fc.assert(property, { seed: 1, numRuns: runs(300, 25) });
+});
+
+test('rebuild: an image is requested in a swarm that was not rebuilt → refused before any download', async (t) => {
+  const restore = t.mock.fn(async () => {});
+  const { control } = createFixture({ imageBackups: () => ({ restore }) });
+  const request = AdvanceRebuildRequest.create({
+    step: AdvanceRebuildRequestStep.IMAGE,
+    name: 'a',
+  });
+  await assert.rejects(control.advanceRebuild(request, context), { code: 'not_found' });
+  assert.equal(restore.mock.callCount(), 0);
 });

@@ -14,8 +14,7 @@ import {
   AdvanceRebuildRequestStep as Step,
 } from '#proto/gen/swarm';
 import { isLost } from '#proto/model/node/basics';
-import { putRebuild, rebuildIn } from '#proto/model/rebuild';
-import { ownMachine } from '#proto/model/rebuild-machines';
+import { ownMachine, putRebuild, rebuildIn } from '#proto/model/rebuild';
 import { openOperations } from '#proto/model/volumes/operations';
 import { dropNode } from '../node/removal.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
@@ -97,6 +96,7 @@ export function rebuildHandlers(
     getRebuild: async () => status(),
     advanceRebuild: async (request, { signal }) => {
       if (request.step === Step.IMAGE) {
+        requireRebuild(store.view);
         const images = deps.imageBackups?.();
         if (images === undefined)
           throw withoutEffect(new ShoalError('unavailable', 'the leader is not ready: try again'));

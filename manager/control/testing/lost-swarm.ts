@@ -23,8 +23,7 @@ import {
   type RebuildStatus,
   StoreSnapshot,
 } from '#proto/gen/swarm';
-import { holdsTasks, putRebuild } from '#proto/model/rebuild';
-import { ownMachine } from '#proto/model/rebuild-machines';
+import { holdsTasks, ownMachine, putRebuild } from '#proto/model/rebuild';
 import { openOperations } from '#proto/model/volumes/operations';
 import { putTracked } from '#proto/model/volumes/tracked';
 import { context, createFixture, type Fixture } from './fixture.ts';

@@ -21,7 +21,7 @@ import { supports } from '#proto/model/levels/nodes';
 import { releaseOf } from '#proto/model/levels/table';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
 import { isRebooting, upkeepLabels } from '#proto/model/node/reboot';
-import { ownMachine } from '#proto/model/rebuild-machines';
+import { ownMachine } from '#proto/model/rebuild';
 import { settings } from '#proto/model/settings/table';
 import { withClusterLabels, withTaskSpecs } from './prepare.ts';
 import { withSurplus } from './surplus.ts';

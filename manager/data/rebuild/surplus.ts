@@ -5,7 +5,7 @@ import {
   type Rebuild,
   type RebuildVolume,
 } from '#proto/gen/swarm';
-import { ownMachine } from '#proto/model/rebuild-machines';
+import { ownMachine } from '#proto/model/rebuild';
 
 type Group = readonly RebuildVolume[];
 

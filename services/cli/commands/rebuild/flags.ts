@@ -1,5 +1,5 @@
 /** The options of `shoal cluster restore` that make it a rebuild or a rehearsal. */
-import { ownMachine } from '#proto/model/rebuild-machines';
+import { ownMachine } from '#proto/model/rebuild';
 import type { SshFlags } from '#services/terminal/through-ssh';
 import type { ShoalCommand } from '../../command.ts';
 import type { TargetFlags } from '../cluster-from-target.ts';

@@ -1,6 +1,6 @@
 /** Joins the new machines of a rebuild, and finds out their ids. */
 import { sh } from '#lib/process/script';
-import { ownMachine } from '#proto/model/rebuild-machines';
+import { ownMachine } from '#proto/model/rebuild';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
 import type { RebuildJson } from '#services/api-types/target-restore';
 import { runThroughSsh, type SshFlags } from '#services/terminal/through-ssh';

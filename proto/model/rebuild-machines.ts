@@ -1,2 +1,0 @@
-/** How `cluster restore --replace` names the machine that restores the state. */
-export const ownMachine = 'self';
