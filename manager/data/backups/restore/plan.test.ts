@@ -459,3 +459,25 @@ withTarget(
     ]);
   },
 );
+
+withTarget(
+  'recover: the clocks of nodes are wrong → only the new node takes the volume of a global service',
+  async (site) => {
+    const spec = { ...specWith('agent', { db: daily }), replicated: undefined, global: {} };
+    await site.control.createService(CreateServiceRequest.create({ spec }), context);
+    const placeWithClock = async (id: string, aheadMs: number): Promise<void> => {
+      await site.place('agent', id, ['db'], id);
+      const createdAt = timestampOfMs(site.clock.now() + aheadMs);
+      const volumes = [NodeVolume.create({ name: 'db', nodeBound: true, createdAt })];
+      await site.describe(id, { volumes });
+    };
+    await placeWithClock('w1', 0);
+    await placeWithClock('w2', 86_400_000);
+    await site.backUp('db');
+    await site.setState('w1', 'DOWN');
+    await assert.rejects(plan(site, { isRecovery, fromNode: 'w1' }), /service agent is global/);
+    await site.addNode('n1', 'new');
+    await placeWithClock('n1', -86_400_000);
+    assert.match(await plan(site, { isRecovery, fromNode: 'w1' }), /^w1>n1 /);
+  },
+);

@@ -5,7 +5,7 @@ import type { ReadTx } from '#manager/state/store/types';
 import { isLost } from '#proto/model/node/basics';
 import { msOfTimestamp } from '#proto/model/time';
 import { operationOn } from '#proto/model/volumes/operations';
-import { reportedVolume } from '#proto/model/volumes/report';
+import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { trackedOn } from '#proto/model/volumes/tracked';
 
 export interface LostVolume {
@@ -15,8 +15,19 @@ export interface LostVolume {
 }
 
 /**
- * The volumes of the same global service that are newer than the lost one's backup, and have got no
- * backup yet. That of a namesake of the lost node comes first.
+ * When the leader first knew of the volume. The creation time that a node reports is from that node's
+ * clock, and cannot be compared with the time of a backup.
+ */
+function knownSinceMs(view: ReadTx, { nodeId, name, taskKey }: ServiceVolume): number {
+  const placedAt = view.resource.get(replicaVolumes.idOf(taskKey))?.meta?.createdAt;
+  // A service that was renamed has new replicas with old volumes.
+  const trackedAt = trackedOn(view, nodeId, name)?.createdAt ?? placedAt;
+  return Math.min(msOfTimestamp(placedAt), msOfTimestamp(trackedAt));
+}
+
+/**
+ * The volumes of the same global service that are newer than the lost one's backup, and to which no
+ * backup was restored. That of a namesake of the lost node comes first.
  */
 export function globalSuccessors(
   view: ReadTx,
@@ -26,12 +37,13 @@ export function globalSuccessors(
 ): ServiceVolume[] {
   const named = inventory.filter(({ name, record }) => name === lost.name && !isSlot(record));
   if (!named.some(({ nodeId }) => nodeId === lost.nodeId)) return [];
-  const isEmpty = ({ nodeId, name }: ServiceVolume): boolean => {
+  const isSuccessor = (volume: ServiceVolume): boolean => {
+    const { nodeId, name } = volume;
     const node = view.node.get(nodeId);
     const isRestored = (trackedOn(view, nodeId, name)?.generation ?? 1) > 1;
     if (isLost(node) || isRestored || operationOn(view, nodeId, name)?.isRecovery) return false;
-    return msOfTimestamp(reportedVolume(node, name)?.createdAt) > backupMs;
+    return knownSinceMs(view, volume) > backupMs;
   };
   const distance = ({ hostname }: ServiceVolume): number => Number(hostname !== lost.hostname);
-  return named.filter(isEmpty).sort((a, b) => distance(a) - distance(b));
+  return named.filter(isSuccessor).sort((a, b) => distance(a) - distance(b));
 }
