@@ -1,5 +1,5 @@
 /** Makes the calls of one operation to its nodes, and keeps what they have answered. */
-import { ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError } from '#lib/errors';
 import type { CallOptions } from '#lib/rpc/types';
 import { printable } from '#lib/text/printable';
 import { serviceVolumes } from '#manager/state/places/inventory';
@@ -31,7 +31,7 @@ import { msOfTimestamp } from '#proto/model/time';
 import { holderOf, isCopy, putOperation, volumeNamesOf } from '#proto/model/volumes/operations';
 import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
 import { keepsCopies } from './chores/plan.ts';
-import { includeLate, lateNames } from './late-volumes.ts';
+import { excludeMissing, includeLate, lateNames, unreportedNames } from './late-volumes.ts';
 import { callMsMax, longCallMsMax, noteCharsMax, notesMax } from './limits.ts';
 import { type Call, copiedVolumes, presentVolumes } from './next-step.ts';
 import { reread } from './transitions.ts';
@@ -139,8 +139,28 @@ export class OperationCalls {
     return this.#deps.agentOf(toNodeId);
   }
 
-  async #adopt({ operation: seen, signal }: Attempt): Promise<void> {
+  /** Asks the owner for the volumes that it has never reported. Returns the operation afterwards. */
+  async #excludeMissing({ operation, signal }: Attempt): Promise<VolumeOperation> {
+    const { store } = this.#deps;
+    const unreported = unreportedNames(store.view, operation);
+    const missing: string[] = [];
+    for (const ref of presentRefs(operation).filter(({ name }) => unreported.includes(name))) {
+      const request = { work: this.#work(operation, [ref]), newIds: [], isExclusive: false };
+      try {
+        await this.#holder(operation).adoptVolumes(request, { signal, deadlineMs: longCallMsMax });
+      } catch (error) {
+        if (!isShoalError(error, 'not_found')) throw error;
+        missing.push(ref.name);
+      }
+    }
+    if (missing.length === 0) return operation;
+    return store.update((tx) => excludeMissing(tx, reread(tx, operation), missing));
+  }
+
+  async #adopt(attempt: Attempt): Promise<void> {
     const { store, clock, random } = this.#deps;
+    const { signal } = attempt;
+    const seen = await this.#excludeMissing(attempt);
     const include = (tx: WriteTx): VolumeOperation =>
       includeLate(tx, reread(tx, seen), { nowMs: clock.now(), random });
     const operation = lateNames(store.view, seen).length > 0 ? await store.update(include) : seen;

@@ -64,7 +64,7 @@ test('report: a user has copied the directory of a volume → the copy is a volu
   assertWhole(cluster, 'a');
 });
 
-test('report: the owner never put a recovered volume in place → a restore works there', async (t) => {
+test('report: the owner never put a recovered volume in place → a restore works there at once', async (t) => {
   const cluster = await started(t);
   const backup = await backUp(cluster);
   await cluster.data.connect('a', false);
@@ -74,9 +74,19 @@ test('report: the owner never put a recovered volume in place → a restore work
   await cluster.skip(limits.publishAttemptsMax * limits.retryDelayMs);
   assert.match((await cluster.finish(failed)).error, /run .* "shoal backup restore"/);
   cluster.interceptors.clear();
-  await cluster.skip(limits.reportDelayMsMax);
   const again = await cluster.finish(cluster.restore(backup, { fromNodeId: 'b', toNodeId: 'b' }));
   assert.equal(again.error, '');
+  assert.equal(cluster.node('b').find('db')?.tracking?.id, backup.volumeId);
+});
+
+test('report: the owner has a recovered volume, but has not reported it → a restore fences it', async (t) => {
+  const cluster = await started(t);
+  const backup = await backUp(cluster);
+  await cluster.data.connect('a', false);
+  cluster.late.add('b');
+  await cluster.finish(cluster.restore(backup, recovery));
+  const again = await cluster.finish(cluster.restore(backup, { fromNodeId: 'b', toNodeId: 'b' }));
+  assert.deepEqual([again.error, again.volumes[0]?.presentId], ['', backup.volumeId]);
 });
 
 test('report: the lost owner has joined again under a new id → no backup replaces its data', async (t) => {

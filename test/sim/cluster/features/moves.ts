@@ -289,13 +289,6 @@ class Moves {
     const service = findService(cluster, ledgerName);
     if (service === undefined || operations.some(isOpen)) return false;
     if (runningContainers(cluster, ledgerName).length > 0) return false;
-    // Until then the leader allows for a late report, and a restore expects the volume.
-    if (
-      trackedVolumes
-        .all(cluster.view)
-        .some((one) => one.isAdopted && !one.isReported && !one.isRetired)
-    )
-      return false;
     const givenUp = operations.filter(
       ({ isRecovery, error }) => isRecovery && error.includes('a recovery has begun'),
     );
