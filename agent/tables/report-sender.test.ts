@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { ReportTablesRequest } from '#proto/gen/shoal';
+import { runs } from '#test/support/runs';
 import { ReportSender } from './report-sender.ts';
 
 const report = ReportTablesRequest.create;
@@ -57,5 +58,5 @@ test('report sender: any reports, lost requests and answers → after a success 
       );
     }
   });
-  await fc.assert(property, { numRuns: 300, seed: 1 });
+  await fc.assert(property, { numRuns: runs(300), seed: 1 });
 });

@@ -5,6 +5,7 @@ import { ShoalError } from '#lib/errors';
 import { deferred } from '#lib/signal';
 import { type Container, createContainer } from '#proto/gen/containerd/containers';
 import { Status } from '#proto/gen/containerd/task-types';
+import { runs } from '#test/support/runs';
 import type { Connection } from '../../containerd-client/connection.ts';
 import { nameLabel, renderExtension, type StoredRecord, startedLabel } from './record.ts';
 import { RecordStore } from './record-store.ts';
@@ -154,7 +155,7 @@ test('record store: concurrent writes, loads and lost answers → always the rec
         [...stored.values()].map(({ labels }) => labels[nameLabel]).sort(),
       );
     }),
-    { numRuns: 300 },
+    { numRuns: runs(300) },
   );
 });
 

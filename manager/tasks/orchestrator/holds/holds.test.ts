@@ -22,6 +22,7 @@ import {
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
 import { ownLevel } from '#proto/model/levels/table';
+import { runs } from '#test/support/runs';
 import { type ServiceChange, TestCluster } from '../testing/test-cluster.ts';
 import { holdOf } from './holds.ts';
 
@@ -128,7 +129,7 @@ test('holds: any history → requests wait through all of a planned stop, and ne
       }
       await site.stop();
     }),
-    { seed: 1, numRuns: 60 },
+    { seed: 1, numRuns: runs(60) },
   );
 });
 
