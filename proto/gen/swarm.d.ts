@@ -3204,6 +3204,8 @@ export interface UpdateServiceRequest {
   readonly volumeRights: VolumeRights | undefined;
   /** Kept with the revision, if the update makes one. Ignored with PREVIOUS. */
   readonly mark: DeploymentMark | undefined;
+  /** The client cannot ask its user, so the leader lists lost data and protections as a problem. */
+  readonly isUnasked: boolean;
 }
 export declare const UpdateServiceRequest: MessageType<UpdateServiceRequest>;
 export declare function createUpdateServiceRequest(init?: Partial<UpdateServiceRequest>): UpdateServiceRequest;
@@ -3957,6 +3959,8 @@ export interface Deployment {
   readonly push: Push | undefined;
   /** The digests of the images that it has built or chosen so far. They stay while it is under way. */
   readonly images: readonly string[];
+  /** The names of the variables that the files have used, and that had a value. */
+  readonly variables: readonly string[];
 }
 export declare const Deployment: MessageType<Deployment>;
 export declare function createDeployment(init?: Partial<Deployment>): Deployment;
@@ -4102,6 +4106,7 @@ export interface BeginDeploymentRequest {
   readonly changes: readonly string[];
   /** The record that gets the number; for an automatic rollback, that of the failed deployment. */
   readonly id: string;
+  readonly variables: readonly string[];
 }
 export declare const BeginDeploymentRequest: MessageType<BeginDeploymentRequest>;
 export declare function createBeginDeploymentRequest(init?: Partial<BeginDeploymentRequest>): BeginDeploymentRequest;
@@ -4419,11 +4424,26 @@ export interface Service {
   readonly primary: PrimaryStatus | undefined;
   /** Shoal only. Equals `spec_version` if the last update has repeated the spec, and so has kept `previous_spec`. Docker's clients then get `spec` as the previous one. */
   readonly repeatedSpecVersion: Version | undefined;
+  /** Shoal only. What clients that cannot ask their user have recently taken from the service. */
+  readonly unaskedLosses: readonly UnaskedLoss[];
 }
 export declare const Service: MessageType<Service>;
 export declare function createService(init?: Partial<Service>): Service;
 export declare function readService(reader: Reader, end: number): Service;
 export declare function writeService(message: Service, writer: Writer): Writer;
+
+/** Either a mount with data, or the label of a route's protection with its former value. */
+export interface UnaskedLoss {
+  readonly at: Timestamp | undefined;
+  readonly actor: string;
+  readonly mount: Mount | undefined;
+  readonly label: string;
+  readonly value: string;
+}
+export declare const UnaskedLoss: MessageType<UnaskedLoss>;
+export declare function createUnaskedLoss(init?: Partial<UnaskedLoss>): UnaskedLoss;
+export declare function readUnaskedLoss(reader: Reader, end: number): UnaskedLoss;
+export declare function writeUnaskedLoss(message: UnaskedLoss, writer: Writer): Writer;
 
 /** Shoal only. The task to which the address of a service leads. */
 export interface PrimaryStatus {

@@ -8438,7 +8438,7 @@ export function readCreateServiceResponse(r, end) {
 export const CreateServiceResponse = messageType('docker.swarmkit.v1.CreateServiceResponse', createCreateServiceResponse, writeCreateServiceResponse, readCreateServiceResponse);
 
 export function createUpdateServiceRequest(init) {
-  return { serviceId: '', serviceVersion: undefined, spec: undefined, rollback: 0, registryAuthFrom: 0, restoredRevision: 0, volumeRights: undefined, mark: undefined, ...init };
+  return { serviceId: '', serviceVersion: undefined, spec: undefined, rollback: 0, registryAuthFrom: 0, restoredRevision: 0, volumeRights: undefined, mark: undefined, isUnasked: false, ...init };
 }
 export function writeUpdateServiceRequest(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
@@ -8449,6 +8449,7 @@ export function writeUpdateServiceRequest(m, w) {
   if (m.restoredRevision !== 0) writeUint64(w.uint32(8008), m.restoredRevision);
   if (m.volumeRights !== undefined) writeVolumeRights(m.volumeRights, w.uint32(8162).fork()).ldelim();
   if (m.mark !== undefined) writeDeploymentMark(m.mark, w.uint32(8170).fork()).ldelim();
+  if (m.isUnasked !== false) w.uint32(8176).bool(m.isUnasked);
   return w;
 }
 export function readUpdateServiceRequest(r, end) {
@@ -8486,6 +8487,10 @@ export function readUpdateServiceRequest(r, end) {
       }
       case 1021: {
         m.mark = readDeploymentMark(r, readEnd(r));
+        break;
+      }
+      case 1022: {
+        m.isUnasked = r.bool();
         break;
       }
       default:
@@ -10658,7 +10663,7 @@ export function readKeyRotation(r, end) {
 export const KeyRotation = messageType('docker.swarmkit.v1.KeyRotation', createKeyRotation, writeKeyRotation, readKeyRotation);
 
 export function createDeployment(init) {
-  return { stack: '', number: 0, restored: 0, actor: '', startedAt: undefined, reportedAt: undefined, commit: '', message: '', state: 0, error: '', changes: emptyList, removed: emptyMap, id: '', after: 0, rank: 0, phase: 0, ending: 0, author: '', push: undefined, images: emptyList, ...init };
+  return { stack: '', number: 0, restored: 0, actor: '', startedAt: undefined, reportedAt: undefined, commit: '', message: '', state: 0, error: '', changes: emptyList, removed: emptyMap, id: '', after: 0, rank: 0, phase: 0, ending: 0, author: '', push: undefined, images: emptyList, variables: emptyList, ...init };
 }
 export function writeDeployment(m, w) {
   if (m.stack !== '') w.uint32(10).string(m.stack);
@@ -10685,6 +10690,7 @@ export function writeDeployment(m, w) {
   if (m.author !== '') w.uint32(146).string(m.author);
   if (m.push !== undefined) writePush(m.push, w.uint32(154).fork()).ldelim();
   if (m.images !== emptyList) for (const v of m.images) w.uint32(162).string(v);
+  if (m.variables !== emptyList) for (const v of m.variables) w.uint32(170).string(v);
   return w;
 }
 export function readDeployment(r, end) {
@@ -10779,6 +10785,10 @@ export function readDeployment(r, end) {
       }
       case 20: {
         m.images = withElement(m.images, r.string());
+        break;
+      }
+      case 21: {
+        m.variables = withElement(m.variables, r.string());
         break;
       }
       default:
@@ -11209,7 +11219,7 @@ export function readGetDeploymentLogResponse(r, end) {
 export const GetDeploymentLogResponse = messageType('docker.swarmkit.v1.GetDeploymentLogResponse', createGetDeploymentLogResponse, writeGetDeploymentLogResponse, readGetDeploymentLogResponse);
 
 export function createBeginDeploymentRequest(init) {
-  return { stack: '', number: 0, restored: 0, commit: '', message: '', changes: emptyList, id: '', ...init };
+  return { stack: '', number: 0, restored: 0, commit: '', message: '', changes: emptyList, id: '', variables: emptyList, ...init };
 }
 export function writeBeginDeploymentRequest(m, w) {
   if (m.stack !== '') w.uint32(10).string(m.stack);
@@ -11219,6 +11229,7 @@ export function writeBeginDeploymentRequest(m, w) {
   if (m.message !== '') w.uint32(42).string(m.message);
   if (m.changes !== emptyList) for (const v of m.changes) w.uint32(50).string(v);
   if (m.id !== '') w.uint32(58).string(m.id);
+  if (m.variables !== emptyList) for (const v of m.variables) w.uint32(66).string(v);
   return w;
 }
 export function readBeginDeploymentRequest(r, end) {
@@ -11252,6 +11263,10 @@ export function readBeginDeploymentRequest(r, end) {
       }
       case 7: {
         m.id = r.string();
+        break;
+      }
+      case 8: {
+        m.variables = withElement(m.variables, r.string());
         break;
       }
       default:
@@ -12080,7 +12095,7 @@ export function readNodeFitness(r, end) {
 export const NodeFitness = messageType('docker.swarmkit.v1.NodeFitness', createNodeFitness, writeNodeFitness, readNodeFitness);
 
 export function createService(init) {
-  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', earlierRevision: undefined, creationMark: undefined, primary: undefined, repeatedSpecVersion: undefined, ...init };
+  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', earlierRevision: undefined, creationMark: undefined, primary: undefined, repeatedSpecVersion: undefined, unaskedLosses: emptyList, ...init };
 }
 export function writeService(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -12110,6 +12125,7 @@ export function writeService(m, w) {
   if (m.creationMark !== undefined) writeDeploymentMark(m.creationMark, w.uint32(8418).fork()).ldelim();
   if (m.primary !== undefined) writePrimaryStatus(m.primary, w.uint32(8482).fork()).ldelim();
   if (m.repeatedSpecVersion !== undefined) writeVersion(m.repeatedSpecVersion, w.uint32(8490).fork()).ldelim();
+  if (m.unaskedLosses !== emptyList) for (const v of m.unaskedLosses) writeUnaskedLoss(v, w.uint32(8562).fork()).ldelim();
   return w;
 }
 export function readService(r, end) {
@@ -12212,6 +12228,10 @@ export function readService(r, end) {
         m.repeatedSpecVersion = readVersion(r, readEnd(r));
         break;
       }
+      case 1070: {
+        m.unaskedLosses = withElement(m.unaskedLosses, readUnaskedLoss(r, readEnd(r)));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -12219,6 +12239,50 @@ export function readService(r, end) {
   return m;
 }
 export const Service = messageType('docker.swarmkit.v1.Service', createService, writeService, readService);
+
+export function createUnaskedLoss(init) {
+  return { at: undefined, actor: '', mount: undefined, label: '', value: '', ...init };
+}
+export function writeUnaskedLoss(m, w) {
+  if (m.at !== undefined) writeTimestamp(m.at, w.uint32(10).fork()).ldelim();
+  if (m.actor !== '') w.uint32(18).string(m.actor);
+  if (m.mount !== undefined) writeMount(m.mount, w.uint32(26).fork()).ldelim();
+  if (m.label !== '') w.uint32(34).string(m.label);
+  if (m.value !== '') w.uint32(42).string(m.value);
+  return w;
+}
+export function readUnaskedLoss(r, end) {
+  const m = createUnaskedLoss();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.at = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.actor = r.string();
+        break;
+      }
+      case 3: {
+        m.mount = readMount(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.label = r.string();
+        break;
+      }
+      case 5: {
+        m.value = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UnaskedLoss = messageType('docker.swarmkit.v1.UnaskedLoss', createUnaskedLoss, writeUnaskedLoss, readUnaskedLoss);
 
 export function createPrimaryStatus(init) {
   return { taskId: '', nodeId: '', isVacant: false, rivalIds: emptyList, unheardId: '', standbyIds: emptyList, ...init };

@@ -47,6 +47,9 @@ export const problemKinds = {
   'update-aborted':
     'an update or a release was rolled back. It is listed until the next good update, ' +
     'deployment or `stack rollback`, for at most a day',
+  'unasked-loss':
+    "an update through Docker's API has taken a mount with data or a route's protection from a " +
+    'service. It is listed until the service has that again, for at most a day',
   'release-stalled': 'for an hour, a [release](releases.md) has had no verdict',
   'tag-not-followed': 'for an hour, the tag of an image could not be followed',
   'commit-refused': 'the plan of a [commit](git.md#results) has warnings, so nothing was changed',
@@ -108,6 +111,10 @@ export const adviceKinds = {
   'split-data':
     'replicas have [different files](volumes.md#replicas-that-share-files) in a volume or a ' +
     'bind-mounted directory',
+  'data-overlap':
+    'a service with a writable volume or directory updates start-first, so two tasks write to ' +
+    'it at once',
+  'route-bypassed': 'a service publishes the port of a route that has protections',
   'node-drained': 'a node is drained and up',
   'node-avoided': 'a node has the label `shoal.edge.health=fail`, but is not drained',
   'node-retired': 'a worker is drained and down',

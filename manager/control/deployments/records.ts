@@ -36,6 +36,9 @@ function validateBegin(request: BeginDeploymentRequest): void {
   if (changes.length > deploymentLimits.changes) {
     throw invalid('Changes', `want at most ${deploymentLimits.changes}`);
   }
+  if (request.variables.join().length > deploymentLimits.variableChars) {
+    throw invalid('variables', `want at most ${deploymentLimits.variableChars} characters`);
+  }
 }
 
 function validateDigests(field: string, entries: readonly (string | readonly string[])[]): void {

@@ -23,6 +23,7 @@ import {
   UpdateStatus,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
+import { withUnaskedLosses } from '#proto/model/findings/unasked';
 import { loginOf, withLogin } from '#proto/model/images/login';
 import { isJob } from '#proto/model/revision/iteration';
 import { withAutoscaling } from '#proto/model/scaling/replicas';
@@ -105,7 +106,9 @@ export async function prepareUpdate(
         ? withRepetitionNoted(service, changed)
         : promoted(tx, changed, { revision, seen: meta, nowMs });
     if (updated === service && isCurrent(service, seen)) return service;
-    const after = tx.update('service', { ...withLogin(updated, loginOf(spec.task)), meta: seen });
+    const { isUnasked } = request;
+    const noted = withUnaskedLosses(service, updated, { isUnasked, actor: tx.actor, nowMs });
+    const after = tx.update('service', { ...withLogin(noted, loginOf(spec.task)), meta: seen });
     const cause = restored === 0 ? ServiceRevisionCause.UPDATE : ServiceRevisionCause.ROLLBACK;
     recordChange(tx, { before: service, after, cause, restored, mark: request.mark });
     return after;
@@ -114,7 +117,7 @@ export async function prepareUpdate(
 
 async function rollBack(
   deps: ControlDeps,
-  { serviceId, serviceVersion, volumeRights: rights }: UpdateServiceRequest,
+  { serviceId, serviceVersion, volumeRights: rights, isUnasked }: UpdateServiceRequest,
 ): Promise<Service> {
   const id = requireId('service', serviceId);
   const meta = requireVersion('service', serviceVersion);
@@ -142,7 +145,9 @@ async function rollBack(
     const nowMs = deps.clock.now();
     const seen = versionToUpdate(service, meta);
     const scope = { view: tx, random: deps.random, nowMs, isRollback: true };
-    const after = tx.update('service', { ...withNewSpec(scope, service, spec), meta: seen });
+    const updated = withNewSpec(scope, service, spec);
+    const noted = withUnaskedLosses(service, updated, { isUnasked, actor: tx.actor, nowMs });
+    const after = tx.update('service', { ...noted, meta: seen });
     recordChange(tx, { before: service, after, cause: ServiceRevisionCause.ROLLBACK });
     return after;
   });

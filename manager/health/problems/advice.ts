@@ -15,6 +15,8 @@ import { rulesOf } from '#proto/model/access/trust';
 import { secretNameOf, swarmLabels } from '#proto/model/alerts/records';
 import { isLeavingEdge } from '#proto/model/edge/edge-settings';
 import { floatingPolicyOf } from '#proto/model/edge/floating';
+import { bypassedPortsOf } from '#proto/model/edge/named-routes';
+import { overlappingKinds } from '#proto/model/edge/update-order';
 import {
   coveredImagesOf,
   isAdmitted,
@@ -34,6 +36,7 @@ import { settings } from '#proto/model/settings/table';
 import { isGlobal } from '#proto/model/spec-defaults';
 import { isDisposable } from '#proto/model/volumes/away';
 import { isDrained } from '#proto/model/volumes/drain';
+import { dataText, localDataOf } from '#proto/model/volumes/local-data';
 import { splitRemedy } from '#proto/model/volumes/split';
 import { hostPortGaps } from './host-ports.ts';
 import { isAway, isRetired, type Voter } from './nodes.ts';
@@ -142,6 +145,28 @@ function aboutSplitData(view: ReadTx): Problem[] {
   });
 }
 
+function aboutOverlap(service: Service): Problem[] {
+  const { spec } = service;
+  const [mount] = localDataOf(spec?.task, spec).filter(({ readonly }) => !readonly);
+  const kinds = overlappingKinds(spec);
+  if (mount === undefined || kinds.length === 0) return [];
+  const object = ofService(service);
+  const cause = `starts its new task first, so two tasks write to ${dataText(mount)} at once`;
+  const text = `If the program can share its files, add the label ${settings.volumesTogether.name}=true. Otherwise run`;
+  const flags = kinds.flatMap((kind) => [`--${kind}-order`, 'stop-first']);
+  const help = hint(text, 'service', 'update', ...flags, object.objectName);
+  return [advice('data-overlap', object, cause, help)];
+}
+
+function aboutBypass(service: Service): Problem[] {
+  const [port] = bypassedPortsOf(service.spec);
+  if (port === undefined) return [];
+  const object = ofService(service);
+  const cause = `publishes port ${port}, whose clients pass none of the protections of its routes`;
+  const words = ['service', 'update', '--publish-rm', String(port), object.objectName];
+  return [advice('route-bypassed', object, cause, hint('Close the port', ...words))];
+}
+
 function aboutResults(view: ReadTx): Problem[] {
   return view.service.all().flatMap((service) => {
     if (!isJob(service.spec)) return [];
@@ -229,6 +254,7 @@ export function adviceOf(
   return [
     // These come first, because `shoal status` shortens the list.
     ...aboutPipelines(view),
+    ...[aboutBypass, aboutOverlap].flatMap((about) => view.service.all().flatMap(about)),
     ...aboutManagers(view, voters),
     ...aboutNeededNodes(view, neededNodeIds),
     ...aboutHostPorts(view),

@@ -42,6 +42,7 @@ import {
   undecided,
 } from './symptom.ts';
 import { type Sightings, track } from './track.ts';
+import { judgeUnasked } from './unasked.ts';
 import { judgeUsers } from './users.ts';
 
 export const roundMs = 3_000;
@@ -175,6 +176,7 @@ export class ProblemKeeper extends ReconcileLoop {
     const facts = { view, service, nowMs: timeline.now(), timeline, reaped, leadsForMs };
     return this.#ask({ id, what: 'it', object: ofService(service), owns }, async () => [
       ...(await judgeService(facts)),
+      ...judgeUnasked(service, this.#deps.clock.now()),
       ...this.#ports.judge(facts, this.#deps.agentOf),
     ]);
   }

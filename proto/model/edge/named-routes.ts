@@ -1,6 +1,7 @@
 /** Tells the routes that a service names from its fallback. Only the former have options. */
 
-import type { ServiceSpec } from '#proto/gen/swarm';
+import { PortConfigProtocol, type ServiceSpec } from '#proto/gen/swarm';
+import { bypassedPorts } from './bypass.ts';
 import { isFallback } from './fallback.ts';
 import { keptProtections, lostProtections } from './lost-protections.ts';
 import { routesOf, type ServiceRoute } from './routes.ts';
@@ -11,6 +12,12 @@ export function namedRoutesOf(spec: ServiceSpec | undefined): readonly ServiceRo
 
 export function hasFallback(spec: ServiceSpec | undefined): boolean {
   return routesOf(spec).some(isFallback);
+}
+
+export function bypassedPortsOf(spec: ServiceSpec | undefined): number[] {
+  const ports = spec?.endpoint?.ports ?? [];
+  const tcp = ports.filter(({ protocol }) => protocol === PortConfigProtocol.TCP);
+  return bypassedPorts(spec?.annotations?.labels, tcp);
 }
 
 /** Whether both specs name one same route. */

@@ -29,6 +29,12 @@ export function orderOf(
   return mayOverlap ? START_FIRST : STOP_FIRST;
 }
 
+/** The changes in which two tasks run side by side, unless the user has said that they can share files. */
+export function overlappingKinds(spec: ServiceSpec | undefined): ('update' | 'rollback')[] {
+  const kinds = staysTogether(spec) ? [] : (['update', 'rollback'] as const);
+  return kinds.filter((kind) => orderOf(spec, spec?.[kind]) === START_FIRST);
+}
+
 /**
  * Why a new task may be unable to run beside the one that it replaces, or may harm its data.
  * Undefined if nothing in the spec speaks against it.

@@ -28,6 +28,8 @@ export const deploymentLimits = {
   commitChars: 80,
   changes: 50,
   builds: 100,
+  /** The names of all variables travel in the URL of one request. */
+  variableChars: 4_000,
 } as const;
 
 /** A log keeps its beginning and its end. Together they fit into one message to a node. */

@@ -1,8 +1,8 @@
 /** Validates the routes of a service together, and warns about those that may not work. */
 
 import { PortConfigProtocol, type ServiceSpec, UpdateConfigUpdateOrder } from '#proto/gen/swarm';
-import { namedRoutesOf } from '../edge/named-routes.ts';
-import { isProtected, optionsOf, readOptions } from '../edge/options.ts';
+import { bypassedPortsOf, namedRoutesOf } from '../edge/named-routes.ts';
+import { optionsOf, readOptions } from '../edge/options.ts';
 import { routeKey } from '../edge/route.ts';
 import { defaultPortOf, hasRoutes, holdsRoutes, httpsPort } from '../edge/routes.ts';
 import { whyNoOverlap } from '../edge/update-order.ts';
@@ -66,14 +66,10 @@ function optionWarnings(spec: ServiceSpec): string[] {
   const routes = namedRoutesOf(spec);
   if (options === undefined || routes.length === 0) return [];
   const warnings: string[] = [];
-  const bypass = spec.endpoint?.ports.find(
-    ({ protocol, targetPort }) =>
-      protocol === PortConfigProtocol.TCP && routes.some(({ port }) => port === targetPort),
-  );
-  if (bypass !== undefined && (usersSecret !== undefined || isProtected(options))) {
+  for (const port of bypassedPortsOf(spec)) {
     warnings.push(
-      `port ${bypass.targetPort} is published, and its clients pass none of the protections of ` +
-        `the routes: remove it with --publish-rm ${bypass.targetPort}`,
+      `port ${port} is published, and its clients pass none of the protections of ` +
+        `the routes: remove it with --publish-rm ${port}`,
     );
   }
   if ((usersSecret ?? options.authHost) !== '' && routes[0]?.allowsHttp) {

@@ -11,10 +11,9 @@ import {
   RestartPolicyRestartCondition,
   type ServiceSpec,
   type TaskSpec,
-  UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
 import { constraintMistake, parseConstraint } from '../constraint.ts';
-import { isSharedForWriting, orderOf } from '../edge/update-order.ts';
+import { isSharedForWriting, overlappingKinds } from '../edge/update-order.ts';
 import { ignoredLogOptions } from '../logging/log-driver.ts';
 import {
   attachmentsOf,
@@ -27,7 +26,6 @@ import {
 import { isJob } from '../revision/iteration.ts';
 import { lostExitCode, needsWasm } from '../runtimes.ts';
 import { restartPolicyOf } from '../spec-defaults.ts';
-import { staysTogether } from '../volumes/local-data.ts';
 import { ignoredVolumeOption, localVolumeOptions } from './mount.ts';
 import { backupWarnings } from './mount-settings.ts';
 import { routeWarnings } from './routes.ts';
@@ -59,10 +57,8 @@ export function serviceWarnings(spec: ServiceSpec): string[] {
 /** The lock file of a database does not keep a second server out of another container. */
 export function overlapWarnings(spec: ServiceSpec): string[] {
   const mount = spec.task?.container?.mounts.find(isSharedForWriting);
-  const kinds = (['update', 'rollback'] as const).filter(
-    (kind) => orderOf(spec, spec[kind]) === UpdateConfigUpdateOrder.START_FIRST,
-  );
-  if (mount === undefined || kinds.length === 0 || staysTogether(spec)) return [];
+  const kinds = overlappingKinds(spec);
+  if (mount === undefined || kinds.length === 0) return [];
   return [
     `with the ${kinds.join(' and ')} order start-first, the old and the new task write to ` +
       `${mount.source} at the same time, which destroys a database: use stop-first unless the ` +

@@ -10,6 +10,7 @@ const endings = [undefined, 'refused', 'cancelled', 'superseded', 'overruled'] a
 
 export function deploymentJson(record: Deployment) {
   const { push } = record;
+  const variables = push?.variables.length ? push.variables : record.variables;
   const State = deploymentStates[record.state] ?? 'interrupted';
   return {
     ...ifSet('ID', record.id),
@@ -30,7 +31,7 @@ export function deploymentJson(record: Deployment) {
     ...ifSet('Error', record.error),
     ...(push && { Warnings: push.warnings.map(({ text }) => text), Builds: push.builds }),
     // The names of the variables that had a value.
-    ...(push?.variables.length ? { Variables: push.variables } : {}),
+    ...(variables.length > 0 && { Variables: variables }),
     /** Those of networks, secrets and configs. The history of each service has its own. */
     Changes: record.changes,
     Removed: Object.entries(record.removed).map(([ID, Name]) => ({ ID, Name })),

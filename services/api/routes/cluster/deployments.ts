@@ -64,6 +64,7 @@ async function begin({ backend }: RouteDeps, request: ApiRequest): Promise<Answe
     commit: body.text('Commit'),
     message: body.text('Message'),
     changes: body.texts('Changes'),
+    variables: request.text('variables').split(',').filter(Boolean),
   };
   await control.beginDeployment(query, callOptions(request)).catch(explainOlderLeader);
   return empty(201);

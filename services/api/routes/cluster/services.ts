@@ -190,6 +190,7 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     registryAuthFrom: registryAuthSource(request, current),
     rollback,
     mark: parseMark(request.header(markHeader)),
+    isUnasked: !request.isOwnClient,
   });
   if (request.flag('takeRoutes') && routed !== undefined) {
     const { services } = await control.listServices({ filters: undefined }, callOptions(request));

@@ -1,0 +1,26 @@
+/** Finds what Docker's API has accepted, and Shoal's own commands would have asked about. Pure. */
+import { hint } from '#manager/health/explain/finding';
+import { ProblemSeverity, type Service } from '#proto/gen/swarm';
+import { listedLosses, lossText } from '#proto/model/findings/unasked';
+import { ofService, type Symptom, symptom } from './symptom.ts';
+
+export function judgeUnasked(service: Service, nowMs: number): Symptom[] {
+  const losses = listedLosses(service, nowMs);
+  if (losses.length === 0) return [];
+  const object = ofService(service);
+  const texts = losses.map((loss) => lossText(loss, service.spec));
+  const actors = [...new Set(losses.map(({ actor }) => actor))].join(', ');
+  const help = hint(
+    'Unless you have meant that, put it back. To find the revision that had it, run',
+    ...['service', 'history', object.objectName],
+  );
+  return [
+    symptom(`unasked/${service.id}`, object, {
+      kind: 'unasked-loss',
+      severity: ProblemSeverity.WARNING,
+      cause: `${texts.join(', and ')}, after an update by ${actors} through Docker's API`,
+      hints: [help],
+      patienceMs: 0,
+    }),
+  ];
+}

@@ -1,0 +1,59 @@
+/**
+ * What a client that cannot ask its user, such as `docker`, has taken from a service. The API accepts
+ * such an update, and the leader lists its losses as a problem. Pure.
+ */
+import { type Service, type ServiceSpec, UnaskedLoss } from '#proto/gen/swarm';
+import { lostProtections } from '../edge/lost-protections.ts';
+import { namedRoutesOf } from '../edge/named-routes.ts';
+import { msOfTimestamp, timestampOfMs } from '../time.ts';
+import { dataText, localDataOf, mountsSource } from '../volumes/local-data.ts';
+
+/** The problem ends after this time, because the user may have meant the change. */
+export const listedMs = 24 * 3_600_000;
+/** A service keeps its first losses, which have the data that it ran with for longest. */
+const lossesMax = 10;
+
+/** Says what the service lacks, or is undefined if it has that again. */
+export function lossText(loss: UnaskedLoss, spec: ServiceSpec | undefined): string | undefined {
+  const { mount, label, value } = loss;
+  if (mount !== undefined) {
+    if (mountsSource(spec?.task, mount)) return undefined;
+    return `no longer has its data in ${dataText(mount)} at ${mount.target}`;
+  }
+  if (namedRoutesOf(spec).length === 0) return undefined;
+  const [lost] = lostProtections({ [label]: value }, spec?.annotations?.labels ?? {});
+  return lost && `has lost a protection of its routes (${lost.text})`;
+}
+
+export function listedLosses({ unaskedLosses, spec }: Service, nowMs: number): UnaskedLoss[] {
+  return unaskedLosses.filter(
+    (loss) => nowMs - msOfTimestamp(loss.at) < listedMs && lossText(loss, spec) !== undefined,
+  );
+}
+
+function possibleLosses(before: ServiceSpec | undefined): Partial<UnaskedLoss>[] {
+  const mounts = localDataOf(before?.task, before).map((mount) => ({
+    // The options of a volume may have a password.
+    mount: { ...mount, volumeOptions: undefined },
+  }));
+  const labels = namedRoutesOf(before).length > 0 ? (before?.annotations?.labels ?? {}) : {};
+  const protections = lostProtections(labels, {}).map(({ label }) => ({
+    label,
+    value: labels[label] ?? '',
+  }));
+  return [...mounts, ...protections];
+}
+
+/** Returns the updated service with the losses of its update, if `actor` could not be asked. */
+export function withUnaskedLosses(
+  before: Service,
+  after: Service,
+  update: { readonly isUnasked: boolean; readonly actor: string; readonly nowMs: number },
+): Service {
+  const { isUnasked, actor, nowMs } = update;
+  const added = (isUnasked ? possibleLosses(before.spec) : []).map((loss) =>
+    UnaskedLoss.create({ ...loss, actor, at: timestampOfMs(nowMs) }),
+  );
+  const all = { ...after, unaskedLosses: [...before.unaskedLosses, ...added] };
+  return { ...after, unaskedLosses: listedLosses(all, nowMs).slice(0, lossesMax) };
+}
