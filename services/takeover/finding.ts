@@ -1,28 +1,82 @@
-/** What a takeover tells the operator about one object. */
+/** What a takeover tells the operator about one object, and the JSON form of that. */
+import { definedFields } from '#lib/objects';
+import type { Harm, Finding as SharedFinding } from '#proto/model/findings/finding';
 
-export interface Finding {
-  /** `blocks`: the object cannot move. `differs`: it moves, but behaves in another way. */
-  readonly severity: 'blocks' | 'differs';
-  readonly kind:
-    | 'swarm'
-    | 'node'
-    | 'service'
-    | 'network'
-    | 'secret'
-    | 'config'
-    | 'volume'
-    | 'image'
-    | 'container';
-  /** The name that the operator knows; empty for the swarm. */
-  readonly name: string;
+export type ObjectKind =
+  | 'swarm'
+  | 'node'
+  | 'service'
+  | 'network'
+  | 'secret'
+  | 'config'
+  | 'volume'
+  | 'image'
+  | 'container';
+
+/**
+ * `Name` is empty for the swarm. With `Refuses`, the object cannot move. Otherwise it moves, but
+ * behaves in another way.
+ */
+export interface Finding extends SharedFinding<ObjectKind> {
   /** The hostname, for a volume, image, container or network of one node. */
-  readonly node?: string;
+  readonly Node?: string;
   /** The id of that node. `convertState` adds it to the findings of an inventory. */
-  readonly nodeId?: string;
+  readonly NodeId?: string;
   /** Whether the object endangers other groups than its own, so that none may move. */
+  readonly BlocksAllGroups?: boolean;
+  /** A move deletes a volume. Only `--discard-anonymous-volumes` agrees to that. */
+  readonly DeletesVolume?: boolean;
+}
+
+/** A finding in `--format json`, and in the inventory that a node sends. */
+export interface FindingJson {
+  readonly severity: 'blocks' | 'differs';
+  readonly kind: ObjectKind;
+  readonly name: string;
+  readonly node?: string;
+  readonly nodeId?: string;
   readonly blocksAllGroups?: boolean;
-  /** Whether a move deletes data, and so needs the operator's consent. */
   readonly deletesData?: boolean;
+  /** Absent if there is none. */
+  readonly harm?: Harm;
   readonly problem: string;
   readonly remedy: string;
+}
+
+export function isBlocking({ Refuses }: Pick<Finding, 'Refuses'>): boolean {
+  return Refuses === true;
+}
+
+export function findingJson(finding: Finding): FindingJson {
+  return {
+    severity: isBlocking(finding) ? 'blocks' : 'differs',
+    kind: finding.Kind,
+    name: finding.Name,
+    ...definedFields({
+      node: finding.Node,
+      nodeId: finding.NodeId,
+      blocksAllGroups: finding.BlocksAllGroups,
+      deletesData: finding.DeletesVolume,
+      harm: finding.Harm === 'none' ? undefined : finding.Harm,
+    }),
+    problem: finding.Text,
+    remedy: finding.Remedy,
+  };
+}
+
+export function findingOf(json: FindingJson): Finding {
+  return {
+    Kind: json.kind,
+    Name: json.name,
+    Text: json.problem,
+    Remedy: json.remedy,
+    Harm: json.harm ?? (json.deletesData === true ? 'data' : 'none'),
+    ...(json.severity === 'blocks' && { Refuses: true }),
+    ...definedFields({
+      Node: json.node,
+      NodeId: json.nodeId,
+      BlocksAllGroups: json.blocksAllGroups,
+      DeletesVolume: json.deletesData,
+    }),
+  };
 }

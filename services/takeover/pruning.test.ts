@@ -33,7 +33,7 @@ test('pruning: a service, even without replicas → blocks every group', () => {
   const docker = swarm({ services: [cleaner, service('web')] });
   const { findings } = convertState(docker, []);
   assert.deepEqual(
-    groupsOf(docker, [], []).map((group) => blockersOf(group, findings).map(({ name }) => name)),
+    groupsOf(docker, [], []).map((group) => blockersOf(group, findings).map(({ Name }) => Name)),
     [['cleaner'], ['cleaner']],
   );
 });
@@ -42,6 +42,6 @@ test('pruning: a stand-alone container → blocks every group', () => {
   const app = named('app');
   const cleaner = { ...app, Config: { ...app.Config, Cmd: ['docker', 'volume', 'prune'] } };
   const source = { containers: [cleaner], networks: sample.networks, images: new Map() };
-  const note = containerNotes(cleaner, source).find(({ blocksAllGroups }) => blocksAllGroups);
-  assert.match(note?.problem ?? '', /runs "volume prune"/);
+  const note = containerNotes(cleaner, source).find(({ BlocksAllGroups }) => BlocksAllGroups);
+  assert.match(note?.Text ?? '', /runs "volume prune"/);
 });

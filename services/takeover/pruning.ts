@@ -18,12 +18,12 @@ const pruningTool =
 export function pruneNotes(
   image: string,
   words: readonly string[],
-): Omit<Finding, 'kind' | 'name'>[] {
+): Omit<Finding, 'Kind' | 'Name'>[] {
   // The match is one of a few fixed texts, so the finding shows nothing else of the environment.
   const command = pruneCommand.exec(words.join(' '))?.[0];
   if (command === undefined && !pruningTool.test(repositoryOf(image))) return [];
   const what = command === undefined ? 'is a tool that prunes Docker' : `runs "${command}"`;
   const problem = `It ${what}, which can delete the data, containers or images of moved groups`;
   const remedy = 'Remove it in Docker, and create it again after `shoal takeover finish`';
-  return [{ severity: 'blocks', problem, remedy, blocksAllGroups: true }];
+  return [{ Text: problem, Remedy: remedy, Harm: 'data', Refuses: true, BlocksAllGroups: true }];
 }

@@ -6,7 +6,7 @@ import { stackOf } from '#proto/model/access/roles';
 import { isPredefined } from '#proto/model/network';
 import { isJob } from '#proto/model/revision/iteration';
 import type { TerminalContext } from '#services/terminal/context';
-import type { Finding } from '../finding.ts';
+import { type Finding, findingJson, isBlocking } from '../finding.ts';
 import type { ReportFlags } from '../flags.ts';
 import { isIngress } from '../import/networks.ts';
 import {
@@ -74,7 +74,7 @@ function renderCounts({ docker, inventories }: Survey, counts: Counts): string {
 
 function renderVerdict({ records, unexamined }: Survey, blockers: readonly Finding[]): string {
   if (blockers.length > 0) {
-    const objects = new Set(blockers.map(({ kind, name, node }) => [kind, name, node].join('\n')));
+    const objects = new Set(blockers.map(({ Kind, Name, Node }) => [Kind, Name, Node].join('\n')));
     const verb = objects.size === 1 ? 'blocks' : 'block';
     return `${counted(objects.size, 'object')} ${verb} the takeover. Nothing was changed.\n`;
   }
@@ -85,15 +85,21 @@ function renderVerdict({ records, unexamined }: Survey, blockers: readonly Findi
 
 export function renderCheck(found: Survey, format: ReportFlags['format']): Report {
   const { findings, isBlocked } = verdictOf(found);
-  const blockers = findings.filter(({ severity }) => severity === 'blocks');
-  const differences = findings.filter(({ severity }) => severity === 'differs');
+  const blockers = findings.filter(isBlocking);
+  const differences = findings.filter((finding) => !isBlocking(finding));
   const objects = countsOf(found);
   if (format === 'json') {
     const clusterId = found.docker.clusters[0]?.id;
     const notExamined = found.unexamined;
     return {
       isBlocked,
-      text: renderJson({ clusterId, isBlocked, objects, findings, notExamined }),
+      text: renderJson({
+        clusterId,
+        isBlocked,
+        objects,
+        findings: findings.map(findingJson),
+        notExamined,
+      }),
     };
   }
   // What blocks comes last, where the operator sees it without scrolling.

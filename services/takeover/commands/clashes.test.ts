@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { Endpoint, EndpointSpec, PortConfig, type Service } from '#proto/gen/swarm';
 import { serviceJson } from '#services/api/convert/service';
 import type { ServiceJson } from '#services/api-types/cluster';
+import { findingJson } from '../finding.ts';
 import { inventory, service, swarm } from '../import/testing/docker-swarm.ts';
 import { unsharedText } from '../node/examine.ts';
 import type { NodeSteps } from '../node/steps.ts';
@@ -28,7 +29,7 @@ test('check: a service of Shoal has the name or port of one in Docker → blocks
     inShoal.map((one) => serviceJson(one) as ServiceJson),
   );
   assert.deepEqual(
-    found.map(({ name, problem }) => `${name}: ${problem}`),
+    found.map(({ Name, Text }) => `${Name}: ${Text}`),
     [
       'api: Shoal has another service of this name',
       'web: Service edge publishes its port 80 in Shoal',
@@ -42,7 +43,7 @@ test('check: Shoal has routes → a service that publishes port 443 in Docker bl
   const routed = { ...own, Spec: { ...own.Spec, Labels: { 'shoal.route': 'shop.test:80' } } };
   const found = serviceClashes(groupsOf(swarm({ services }), [], []), services, [routed]);
   assert.deepEqual(
-    found.map(({ name }) => name),
+    found.map(({ Name }) => Name),
     ['proxy'],
   );
 });
@@ -61,7 +62,7 @@ test('check: Shoal has its own copy of a volume → blocks; one that it lacks do
     request.volumes.map((name) => ({ subject: name, problem: problems[name] ?? '' }));
   const found = await volumeClashes(groups, inventories, () => ({ examine }));
   assert.deepEqual(
-    found.map(({ severity, name, nodeId }) => [severity, name, nodeId]),
+    found.map(findingJson).map(({ severity, name, nodeId }) => [severity, name, nodeId]),
     [['blocks', 'twice', 'n1']],
   );
 });

@@ -89,7 +89,7 @@ export async function volumeClashes(
         `It exists in Shoal too: ${problem}`,
         remedy,
       );
-      return { ...finding, node, nodeId };
+      return { ...finding, Node: node, NodeId: nodeId };
     });
   });
   return found.flat();

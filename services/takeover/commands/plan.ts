@@ -3,7 +3,7 @@ import { groupBy } from '#lib/collections';
 import { counted, humanSize } from '#lib/text/human';
 import { hostnameOf } from '#proto/model/node/basics';
 import type { TerminalContext } from '#services/terminal/context';
-import type { Finding } from '../finding.ts';
+import { type Finding, findingJson } from '../finding.ts';
 import type { ReportFlags } from '../flags.ts';
 import type { PublishedPort } from '../node/steps.ts';
 import {
@@ -79,7 +79,7 @@ function hubText({ network, services, stacks }: Hub): string {
 }
 
 function blockerText(finding: Finding): string {
-  return finding.kind === 'swarm' ? 'the swarm' : `${finding.kind} ${placeOf(finding)}`;
+  return finding.Kind === 'swarm' ? 'the swarm' : `${finding.Kind} ${placeOf(finding)}`;
 }
 
 function renderGroup(group: Planned, at: number, hostnames: Hostnames): string {
@@ -144,7 +144,8 @@ export function renderPlan(found: Survey, format: ReportFlags['format']): Report
       hostname,
       imageBytes: imageBytes.get(id),
     }));
-    return { isBlocked, text: renderJson({ isBlocked, groups, nodes, notExamined }) };
+    const shown = groups.map((group) => ({ ...group, blockers: group.blockers.map(findingJson) }));
+    return { isBlocked, text: renderJson({ isBlocked, groups: shown, nodes, notExamined }) };
   }
   const order = groups.length > 1 ? ', in the order of `shoal takeover move --all`:' : '.';
   const text = sections([

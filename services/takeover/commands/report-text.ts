@@ -47,13 +47,13 @@ function sentence(text: string): string {
 }
 
 /** For example `web`, or `db on w1`. */
-export function placeOf({ kind, name, node }: Finding): string {
+export function placeOf({ Kind: kind, Name: name, Node: node }: Finding): string {
   const isOnNode = node !== undefined && kind !== 'node' && kind !== 'service';
   return isOnNode ? `${name} on ${node}` : name;
 }
 
 function renderEqual(equal: readonly [Finding, ...Finding[]]): string {
-  const [{ kind, problem, remedy }] = equal;
+  const [{ Kind: kind, Text: problem, Remedy: remedy }] = equal;
   const names = [...new Set(equal.map(placeOf))].sort(compareNatural);
   const head = names.length === 1 ? kind : `${counted(names.length, kind)}:`;
   const subject = `${head} ${listed(names)}`;
@@ -66,8 +66,8 @@ function renderEqual(equal: readonly [Finding, ...Finding[]]): string {
 
 /** Findings that differ only in their object become one entry. */
 export function renderFindings(findings: readonly Finding[]): string {
-  const byKind = [...groupBy(findings, ({ kind }) => kind).values()].flat();
-  const equal = groupBy(byKind, ({ kind, problem, remedy }) => [kind, problem, remedy].join('\n'));
+  const byKind = [...groupBy(findings, ({ Kind }) => Kind).values()].flat();
+  const equal = groupBy(byKind, ({ Kind, Text, Remedy }) => [Kind, Text, Remedy].join('\n'));
   return [...equal.values()]
     .flatMap(([first, ...rest]) => (first === undefined ? [] : renderEqual([first, ...rest])))
     .join('\n');

@@ -15,7 +15,7 @@ import { hostnameOf } from '#proto/model/node/basics';
 import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { sealBackup } from '#services/node/recovery/backup-file';
 import type { TerminalContext } from '#services/terminal/context';
-import type { Finding } from '../finding.ts';
+import { type Finding, isBlocking } from '../finding.ts';
 import { convertState } from '../import/convert.ts';
 import { Folder } from '../state/folder.ts';
 import { hasSwarm } from '../state/read-member.ts';
@@ -49,9 +49,9 @@ async function swarmDirIn(directory: string): Promise<string> {
 /** Prints the findings. Throws if one blocks, unless the operator accepts that. */
 function review(context: TerminalContext, all: readonly Finding[], isForced: boolean): void {
   // The former nodes do not take part in the restored swarm.
-  const findings = all.filter(({ kind }) => kind !== 'node');
-  const blockers = findings.filter(({ severity }) => severity === 'blocks');
-  const differences = findings.filter(({ severity }) => severity === 'differs');
+  const findings = all.filter(({ Kind }) => Kind !== 'node');
+  const blockers = findings.filter(isBlocking);
+  const differences = findings.filter((finding) => !isBlocking(finding));
   const report = sections([
     differences.length === 0 ? '' : `Differs in Shoal:\n${renderFindings(differences)}`,
     blockers.length === 0 ? '' : `Does not work in Shoal:\n${renderFindings(blockers)}`,

@@ -17,8 +17,8 @@ import type { TerminalContext } from '#services/terminal/context';
 import { packageKind, runThroughSsh } from '#services/terminal/through-ssh';
 import { connectShoal } from '../connect-shoal.ts';
 import { answerOf } from '../engine.ts';
+import { isBlocking } from '../finding.ts';
 import { defaultTakeoverPort, type StartFlags } from '../flags.ts';
-import { isBlocking } from '../import/convert.ts';
 import { inTime } from '../in-time.ts';
 import {
   type MemberDeps,

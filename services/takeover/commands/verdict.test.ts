@@ -116,14 +116,14 @@ test('check: any nodes and services → reports what move refuses before it stop
     const world = troubledWorld(seed);
     const found = surveyOf(world);
     const { findings } = convertState(found.docker, found.inventories);
-    world.blockers = findings.filter(({ severity }) => severity === 'blocks');
+    world.blockers = findings.filter(({ Refuses }) => Refuses);
     const message = await attempt(world, moveIn(world), (call) =>
       call === 'save leaving-docker' ? 'is killed' : 'passes',
     );
     const reasons = message.replace(/^group shop cannot move:\s+/, '').split('\n  ');
     const refused = message === 'killed' ? [] : reasons;
     const verdict = verdictOf(found);
-    const reported = verdict.findings.filter(({ severity }) => severity === 'blocks');
+    const reported = verdict.findings.filter(({ Refuses }) => Refuses);
     assert.deepEqual(new Set(reported.map(obstacleText)), new Set(refused), `seed ${seed}`);
     assert.equal(verdict.isBlocked, refused.length > 0, `seed ${seed}`);
     seen.push(message);
@@ -176,7 +176,7 @@ test('check: a replica with a volume of its own has a number above the count →
 });
 
 test('check: a move would delete a volume → blocks, unless the flag of that move is given', () => {
-  const finding = { ...differs({ kind: 'service', name: 'db' }, 'p', 'r'), deletesData: true };
+  const finding = { ...differs({ kind: 'service', name: 'db' }, 'p', 'r'), DeletesVolume: true };
   const inventories = [inventory('n1', { findings: [finding] })];
   const found = { ...beforeStart({ services: [service('db')] }), inventories };
   assert.equal(verdictOf(found).groups[0]?.blockers.length, 1);

@@ -6,8 +6,8 @@ import { nodeJson } from '#services/api/convert/node';
 import { serviceJson } from '#services/api/convert/service';
 import { taskJson } from '#services/api/convert/task';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import type { Finding } from '../finding.ts';
-import { convertState, distinct, isBlocking } from '../import/convert.ts';
+import { type Finding, isBlocking } from '../finding.ts';
+import { convertState, distinct } from '../import/convert.ts';
 import { differs, nameOf } from '../import/findings.ts';
 import { downRemedy, type Evidence, isDown, obstacleFindings } from '../move/obstacles.ts';
 import { hostnameIn, type Member } from '../move/view.ts';
@@ -55,7 +55,7 @@ function idleDownNodes(nodes: readonly NodeJson[], blockers: readonly Finding[])
   const problem = 'It is down. Groups can move without it, but `shoal takeover finish` refuses';
   return nodes.filter(isDown).flatMap((node) => {
     const subject = { kind: 'node', name: hostnameIn([node], node.ID) } as const;
-    const isBlocker = blockers.some(({ kind, name }) => kind === 'node' && name === subject.name);
+    const isBlocker = blockers.some(({ Kind, Name }) => Kind === 'node' && Name === subject.name);
     return isBlocker ? [] : differs(subject, problem, downRemedy(node));
   });
 }

@@ -5,6 +5,7 @@ import { isAllocated } from '#manager/tasks/allocator/endpoint';
 import * as gen from '#proto/gen/swarm';
 import { Driver, Mount, MountType, NodeStatusState, StoreSnapshot } from '#proto/gen/swarm';
 import { serviceSpec } from '#services/api/convert/spec/service-spec';
+import { findingJson } from '../finding.ts';
 import { readDockerState } from '../state/read-state.ts';
 import { withSample } from '../state/testing/samples.ts';
 import { convertState } from './convert.ts';
@@ -21,9 +22,9 @@ import {
 import { viewOf } from './view.ts';
 
 function told(parts: Partial<StoreSnapshot>): string[] {
-  return convertState(swarm(parts), []).findings.map(
-    ({ severity, kind, name, problem }) => `${severity} ${kind} ${name}: ${problem}`,
-  );
+  return convertState(swarm(parts), [])
+    .findings.map(findingJson)
+    .map(({ severity, kind, name, problem }) => `${severity} ${kind} ${name}: ${problem}`);
 }
 
 function assertTold(parts: Partial<StoreSnapshot>, ...expected: readonly RegExp[]): void {
@@ -248,7 +249,7 @@ test("check: a mount below another data-root → named if it has the containers'
   const count = (source: string): number => {
     const docker = swarm(running(mounting({ type: MountType.BIND, source, readonly: true })));
     const { findings } = convertState(docker, [inventory('n1', { dataRoot: '/d' })]);
-    return findings.filter(({ problem }) => problem.includes('data directory')).length;
+    return findings.filter(({ Text }) => Text.includes('data directory')).length;
   };
   assert.deepEqual(
     ['/d/', '/d/containers', '/d/containers2', '/d/volumes'].map(count),

@@ -9,7 +9,7 @@ import type { ReadTx } from '#manager/state/store/types';
 import { type Resource, type Service, StoreSnapshot, type Task } from '#proto/gen/swarm';
 import { isOwnKind } from '#proto/model/stored/kinds';
 import { isRunning } from '#proto/model/task-state';
-import type { Finding } from '../finding.ts';
+import { type Finding, isBlocking } from '../finding.ts';
 import type { Inventory } from '../node/steps.ts';
 import { convertCluster } from './cluster.ts';
 import { clusterVolumeFinding, configFindings, secretFindings } from './data.ts';
@@ -45,10 +45,6 @@ interface Surroundings {
 interface ConvertedService extends Converted<Service> {
   readonly tasks: readonly Task[];
   readonly resources: readonly Resource[];
-}
-
-export function isBlocking({ severity }: Finding): boolean {
-  return severity === 'blocks';
 }
 
 /** A group does not list secrets and configs, so their services block in their place. */
@@ -131,7 +127,7 @@ export function convertState(docker: StoreSnapshot, inventories: readonly Invent
     examined: new Set(inventories.map(({ nodeId }) => nodeId)),
     dataRoots: [...new Set(inventories.flatMap(({ dataRoot }) => dataRoot ?? []))],
     dockerNodeOf: nodesWithShares(docker.nodes, inventories),
-    blocked: new Set(shared.filter(isBlocking).map(({ kind, name }) => `${kind} ${name}`)),
+    blocked: new Set(shared.filter(isBlocking).map(({ Kind, Name }) => `${Kind} ${Name}`)),
   };
   const tasks = groupBy(docker.tasks, ({ serviceId }) => serviceId);
   const services = docker.services
@@ -154,7 +150,9 @@ export function convertState(docker: StoreSnapshot, inventories: readonly Invent
     ...shared,
     ...services.flatMap((service) => service.findings),
     ...tagFindings(objectsOf(services), inventories),
-    ...inventories.flatMap(({ nodeId, findings }) => findings.map((one) => ({ ...one, nodeId }))),
+    ...inventories.flatMap(({ nodeId, findings }) =>
+      findings.map((one) => ({ ...one, NodeId: nodeId })),
+    ),
   ]);
   return { store, findings };
 }

@@ -2,11 +2,16 @@
  * Makes the findings of an import. Their texts leave out the object's name, so that a report can
  * merge the equal findings of many objects.
  */
-import type { Annotations } from '#proto/gen/swarm';
-import { refusalOf } from '#proto/model/validate/common';
-import type { Finding } from '../finding.ts';
 
-export type Subject = Pick<Finding, 'kind' | 'name'>;
+import type { Annotations } from '#proto/gen/swarm';
+import type { Harm } from '#proto/model/findings/finding';
+import { refusalOf } from '#proto/model/validate/common';
+import type { Finding, ObjectKind } from '../finding.ts';
+
+export interface Subject {
+  readonly kind: ObjectKind;
+  readonly name: string;
+}
 
 /** An object as Shoal stores it, and what the operator must know about it. */
 export interface Converted<T> {
@@ -23,16 +28,22 @@ export function nameOf({ id, spec }: Named): string {
   return spec?.annotations?.name || id;
 }
 
-export function subjectOf(kind: Finding['kind'], object: Named): Subject {
+export function subjectOf(kind: ObjectKind, object: Named): Subject {
   return { kind, name: nameOf(object) };
 }
 
 export function blocks(subject: Subject, problem: string, remedy: string): Finding {
-  return { severity: 'blocks', ...subject, problem, remedy };
+  return { ...differs(subject, problem, remedy), Refuses: true };
 }
 
-export function differs(subject: Subject, problem: string, remedy: string): Finding {
-  return { severity: 'differs', ...subject, problem, remedy };
+/** With harm, `move` needs the operator's consent. */
+export function differs(
+  { kind, name }: Subject,
+  problem: string,
+  remedy: string,
+  harm: Harm = 'none',
+): Finding {
+  return { Kind: kind, Name: name, Text: problem, Remedy: remedy, Harm: harm };
 }
 
 /** Returns a blocking finding for each of Shoal's checks that throws. */

@@ -7,7 +7,7 @@ import { service } from './testing/docker-swarm.ts';
 function told(source: string): { problems: string; movesLast: boolean } {
   const mounts = [Mount.create({ type: MountType.BIND, source, target: '/mnt' })];
   const app = service('app', { container: { mounts } });
-  const problems = [...mountFindings(app, true, ['/d'])].map(({ problem }) => problem).join();
+  const problems = [...mountFindings(app, true, ['/d'])].map(({ Text }) => Text).join();
   return { problems, movesLast: watchesEngine(app.spec?.task) };
 }
 

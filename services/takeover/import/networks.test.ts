@@ -14,6 +14,7 @@ import {
 } from '#proto/gen/swarm';
 import { gatewayRangeOf } from '#proto/model/mesh/gateway-range';
 import { isEncrypted, vniOf, vniOption } from '#proto/model/network';
+import { findingJson } from '../finding.ts';
 import type { Inventory } from '../node/steps.ts';
 import { convertState } from './convert.ts';
 import { inventory, local, named, node, overlay, swarm } from './testing/docker-swarm.ts';
@@ -27,7 +28,10 @@ function convert(network: Network, inventories: readonly Inventory[] = []) {
   );
   return {
     object,
-    told: findings.map(({ severity, problem }) => `${severity}: ${problem}`).join(),
+    told: findings
+      .map(findingJson)
+      .map(({ severity, problem }) => `${severity}: ${problem}`)
+      .join(),
   };
 }
 

@@ -22,6 +22,7 @@ import {
 } from '#proto/gen/swarm';
 import { firstIteration } from '#proto/model/revision/iteration';
 import { isTerminal, observedState } from '#proto/model/task-state';
+import { findingJson } from '../finding.ts';
 import { convertState } from './convert.ts';
 import { service, swarm, task } from './testing/docker-swarm.ts';
 
@@ -101,7 +102,9 @@ test('import: jobs → only slots and nodes without a completion of this run get
   const docker = swarm({ services: [done, half, each], tasks: [...current, earlier] });
   assert.deepEqual(withoutNodes(await newTasks(docker)), ['each.0', 'half.1']);
   assert.deepEqual(
-    convertState(docker, []).findings.map(({ name, severity }) => `${name} ${severity}`),
+    convertState(docker, [])
+      .findings.map(findingJson)
+      .map(({ name, severity }) => `${name} ${severity}`),
     ['half differs', 'each differs'],
   );
 });

@@ -15,7 +15,7 @@ import { serviceWarnings } from '#proto/model/validate/warnings';
 import { serviceSpec } from '#services/api/convert/spec/service-spec';
 import type { Finding } from '../finding.ts';
 import { pruneNotes } from '../pruning.ts';
-import { blocks, differs, refusals, refusedWith, subjectOf } from './findings.ts';
+import { blocks, differs, nameOf, refusals, refusedWith, subjectOf } from './findings.ts';
 import { labelFindings } from './labels.ts';
 
 /**
@@ -88,7 +88,7 @@ export function specFindings(service: Service, view: ReadTx): Finding[] {
 export function pruneFindings(service: Service): Finding[] {
   const { image = '', command = [], args = [], env = [] } = service.spec?.task?.container ?? {};
   const notes = pruneNotes(image, [...command, ...args, ...env]);
-  return notes.map((note) => ({ ...note, ...subjectOf('service', service) }));
+  return notes.map((note) => ({ ...note, Kind: 'service', Name: nameOf(service) }));
 }
 
 /** `service` and `tasks` are Docker's. */

@@ -9,7 +9,7 @@ function problems(image: string, ...ids: readonly string[]): string[] {
     inventory(`n${index}`, { images: [{ id, references: ['app:latest'], bytes: 1 }] }),
   );
   const services = [service('app', { container: { image } })];
-  return tagFindings(services, inventories).map(({ problem }) => problem);
+  return tagFindings(services, inventories).map(({ Text }) => Text);
 }
 
 test('check: a tag is another image on one node → named with ids and nodes, unless pinned', () => {

@@ -1,4 +1,5 @@
 /** `start` and `join`, against a shoald and an Engine that answer from tables. */
+
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { messageOf } from '#lib/errors';
@@ -12,18 +13,13 @@ import { join } from '../commands/join.ts';
 import { start } from '../commands/start.ts';
 import type { Finding } from '../finding.ts';
 import type { StartFlags } from '../flags.ts';
+import { blocks } from '../import/findings.ts';
 import type { Inventory, NodeSteps } from '../node/steps.ts';
 import type { DockerMember } from '../state/types.ts';
 import type { MemberDeps } from './deps.ts';
 
 const unlockKey = Buffer.alloc(32, 7);
-const blocker: Finding = {
-  severity: 'blocks',
-  kind: 'service',
-  name: 'db',
-  problem: 'P',
-  remedy: 'R',
-};
+const blocker: Finding = blocks({ kind: 'service', name: 'db' }, 'P', 'R');
 const task = TaskSpec.create({ container: ContainerSpec.create({ image: 'web:1' }) });
 const store = StoreSnapshot.create({
   services: [Service.create({ spec: ServiceSpec.create({ task }) })],

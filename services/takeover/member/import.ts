@@ -5,7 +5,7 @@ import type { Client } from '#services/client/client';
 import { formatHostPort } from '#services/node/address';
 import type { TerminalContext } from '#services/terminal/context';
 import type { Finding } from '../finding.ts';
-import { isBlocking } from '../import/convert.ts';
+import { isBlocking } from '../finding.ts';
 import type { Inventory, Progress } from '../node/steps.ts';
 import { ShoalTakeover } from '../shoal.ts';
 import type { DockerState } from '../state/types.ts';
@@ -58,7 +58,7 @@ export async function importChanges(
   const { store, findings } = deps.convertState(state.store, inventories);
   refuseBlocked(
     context,
-    findings.filter(isBlocking).filter(({ kind }) => kind === 'swarm' || kind === 'node'),
+    findings.filter(isBlocking).filter(({ Kind }) => Kind === 'swarm' || Kind === 'node'),
   );
   progress("the takeover has been started before: taking Docker's changes");
   for (const { subject, problem } of await new ShoalTakeover(shoal).sync(store)) {

@@ -134,7 +134,7 @@ test('replicas: one has a number that an undo cannot give it → its volume has 
   assert.match(`${replica?.slot} ${replica?.volumes[0]?.name}`, /^4 db-kept-\w{8}-1$/);
   const older = new Map(nodeIds.map((id) => [id, { images: [] }]));
   assert.match(
-    imageObstacles({ members: [member], nodes: [] }, older)[0]?.problem ?? '',
+    imageObstacles({ members: [member], nodes: [] }, older)[0]?.Text ?? '',
     /an older Shoal/,
   );
 });

@@ -1,7 +1,9 @@
 /** What the operator sees of `move`, `undo`, `status` and `verify`. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import { blocks } from '../import/findings.ts';
 import type { UnsharedVolume } from '../node/steps.ts';
 import { problemsIn } from './compare.ts';
 import { moveGroups } from './move.ts';
@@ -75,9 +77,7 @@ test('move, then undo: by the name of a service → runs in Shoal, then in Docke
 
 test('move: a blocker, a node that is down, a node that has not joined → refused before anything stops', async () => {
   const world = settled(1, [db]);
-  world.blockers = [
-    { severity: 'blocks', kind: 'service', name: 'db', problem: 'No', remedy: 'Fix' },
-  ];
+  world.blockers = [blocks({ kind: 'service', name: 'db' }, 'No', 'Fix')];
   nodeOf(world, 'docker', 'w1').isUp = false;
   nodeOf(world, 'shoal', 'w2').isUp = false;
   const message = await attempt(world, move);

@@ -123,9 +123,9 @@ export function obstacleFindings(
   ];
 }
 
-export function obstacleText({ kind, name, node, problem, remedy }: Finding): string {
-  const subject = [kind, name, node && `on ${node}`].filter(Boolean).join(' ');
-  return `${subject}: ${problem}. ${remedy}`;
+export function obstacleText({ Kind, Name, Node, Text, Remedy }: Finding): string {
+  const subject = [Kind, Name, Node && `on ${Node}`].filter(Boolean).join(' ');
+  return `${subject}: ${Text}. ${Remedy}`;
 }
 
 /** Names the first job or update that a move must not interrupt. */

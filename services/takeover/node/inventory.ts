@@ -26,16 +26,16 @@ function settingsOf({ Name, Options, IPAM }: Network): NetworkSettings {
 }
 
 function volumeFindings({ Name: name, Driver, Options }: DockerVolume): Finding[] {
-  const about = { severity: 'blocks', kind: 'volume', name } as const;
+  const about = { kind: 'volume', name } as const;
   if (Driver !== 'local') return [];
   const problem = volumeOptionsProblem(Options ?? {});
   if (problem !== undefined) {
     const remedy = 'Create it again with the options type, device and o';
-    return [{ ...about, problem: `Shoal refuses its options: ${problem}`, remedy }];
+    return [blocks(about, `Shoal refuses its options: ${problem}`, remedy)];
   }
   if (Options?.size === undefined) return [];
   const remedy = 'Watch its size, or give it a file system of its own';
-  return [{ ...about, severity: 'differs', problem: 'Shoal ignores its option size', remedy }];
+  return [differs(about, 'Shoal ignores its option size', remedy)];
 }
 
 /** An image may declare volumes, which the service's spec does not show. */
@@ -52,7 +52,7 @@ function anonymousFindings(tasks: readonly DockerTask[]): Finding[] {
       const problem = `Its anonymous volume at ${paths} has a driver, options or a second container, so it cannot move, and Docker may delete it`;
       const remedy =
         'Copy the data to a named volume and mount that, or move with --discard-anonymous-volumes';
-      return { severity: 'differs', ...about, deletesData: true, problem, remedy };
+      return { ...differs(about, problem, remedy, 'data'), DeletesVolume: true };
     });
   });
 }
@@ -142,6 +142,6 @@ export async function readInventory(engine: Client): Promise<Inventory> {
   return {
     ...storage,
     containers: standalone.containers,
-    findings: findings.map((finding) => ({ ...finding, node: storage.hostname })),
+    findings: findings.map((finding) => ({ ...finding, Node: storage.hostname })),
   };
 }

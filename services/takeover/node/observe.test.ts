@@ -1,4 +1,5 @@
 /** Tests the steps that only look: the inventory, what runs, the comparisons and the guard. */
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -10,6 +11,7 @@ import { test } from 'node:test';
 import { systemDisk } from '#lib/disk/system-disk';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { writeTakeoverFile } from '#services/node/takeover/settings-file';
+import { findingJson } from '../finding.ts';
 import { type ExamineDeps, examine } from './examine.ts';
 import { refuseDockerUsers } from './guard.ts';
 import { readStorage } from './inventory.ts';
@@ -59,7 +61,7 @@ test('inventory: plugins, their volumes and the anonymous volume of a task → f
     }),
   );
   assert.deepEqual(
-    findings.map(({ severity, kind, name }) => `${severity} ${kind} ${name}`),
+    findings.map(findingJson).map(({ severity, kind, name }) => `${severity} ${kind} ${name}`),
     [
       'differs node w1',
       'blocks node w1',
@@ -69,7 +71,7 @@ test('inventory: plugins, their volumes and the anonymous volume of a task → f
     ],
   );
   assert.deepEqual(
-    findings.filter((one) => one.deletesData).map(({ name }) => name),
+    findings.filter((one) => one.DeletesVolume).map(({ Name }) => Name),
     ['lender'],
   );
   assert.deepEqual(

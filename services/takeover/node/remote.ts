@@ -1,8 +1,10 @@
 /** The steps of any node, as a command reaches them through the shoald on its own machine. */
+
 import { type ErrorCode, httpStatusOf } from '#lib/errors';
 import { ApiError, linesOf, path } from '#services/client/api';
 import type { Client } from '#services/client/client';
-import type { Inventory, NodeSteps, Progress } from './steps.ts';
+import { findingOf } from '../finding.ts';
+import type { Inventory, InventoryJson, NodeSteps, Progress } from './steps.ts';
 
 interface Line<Result> {
   readonly progress?: string;
@@ -34,8 +36,9 @@ export function remoteSteps(client: Client, nodeId: string): NodeSteps {
   }
   /** Commands act on the node that an inventory names, so a node may speak only for itself. */
   async function inventory(): Promise<Inventory> {
-    const found = await run<Inventory>('inventory', {});
-    if (nodeId === '' || found.nodeId === nodeId) return found;
+    const found = await run<InventoryJson>('inventory', {});
+    if (nodeId === '' || found.nodeId === nodeId)
+      return { ...found, findings: found.findings.map(findingOf) };
     const message = `its Docker Engine is locked, or is no longer node ${nodeId}: see "docker info" there`;
     throw new ApiError(httpStatusOf('failed_precondition'), message);
   }

@@ -10,9 +10,11 @@ import { AgentService } from '#proto/gen/shoal';
 import { Harness } from '#services/api/testing/harness';
 import { managerId, workerId } from '#services/api/testing/objects';
 import { Client } from '#services/client/client';
+import { blocks } from '../import/findings.ts';
+import { inventory } from '../import/testing/docker-swarm.ts';
 import { remoteSteps } from './remote.ts';
 import { readDeadlineMs, StepServer, turnDeadlineMs } from './step-server.ts';
-import type { Inventory, NodeSteps } from './steps.ts';
+import type { Inventory, InventoryJson, NodeSteps } from './steps.ts';
 
 const none = { containers: [] };
 const nobodyRuns = { docker: [], shoal: [] };
@@ -82,12 +84,25 @@ describe('steps through the API', () => {
     await assert.rejects(park(workerId), { message: 'no takeover here', status: 400 });
   });
 
+  test('the findings of an inventory → travel in the form that 0.6.0 reads, and arrive whole', async () => {
+    const findings = [blocks({ kind: 'volume', name: 'v' }, 'p', 'r')];
+    steps = { inventory: async () => inventory(workerId, { findings }) };
+    const { result } = await client.post<{ result: InventoryJson }>(
+      '/shoal/v1/takeover/steps/inventory',
+      { query: { node: workerId }, body: {} },
+    );
+    assert.deepEqual(result.findings, [
+      { severity: 'blocks', kind: 'volume', name: 'v', problem: 'p', remedy: 'r' },
+    ]);
+    assert.deepEqual((await remoteSteps(client, workerId).inventory()).findings, findings);
+  });
+
   test('an inventory that names another node, or none → refused', async () => {
     const ask = (nodeId: string): Promise<Inventory> => {
-      steps = { inventory: async () => ({ nodeId }) as Inventory };
+      steps = { inventory: async () => inventory(nodeId, {}) };
       return remoteSteps(client, workerId).inventory();
     };
-    assert.deepEqual(await ask(workerId), { nodeId: workerId });
+    assert.deepEqual(await ask(workerId), inventory(workerId, {}));
     for (const other of [managerId, '']) await assert.rejects(ask(other), /is no longer node/);
   });
 

@@ -2,6 +2,7 @@
  * Runs the steps that commands ask of this node. Steps that change containers take turns, and keep
  * their turn when their caller has gone: a step of a killed command cannot act after the next one.
  */
+
 import { BoundedQueue } from '#lib/bounded-queue';
 import { type Clock, within } from '#lib/clock';
 import { isShoalError, messageOf, ShoalError } from '#lib/errors';
@@ -13,8 +14,9 @@ import {
   type RunTakeoverStepRequest,
   type RunTakeoverStepResponse,
 } from '#proto/gen/shoal';
+import { findingJson } from '../finding.ts';
 import { type RequestOf, requestOf, type StepName, stepNameOf } from './requests.ts';
-import type { NodeSteps, Progress } from './steps.ts';
+import type { Inventory, InventoryJson, NodeSteps, Progress } from './steps.ts';
 
 /** How long a step waits for the one before, which may stop containers with long grace periods. */
 export const turnDeadlineMs = 600_000;
@@ -68,6 +70,12 @@ export interface StepServerDeps {
   open(signal: AbortSignal): Promise<NodeSteps>;
 }
 
+function resultJson(step: StepName, result: unknown): unknown {
+  if (step !== 'inventory') return result ?? null;
+  const inventory = result as Inventory;
+  return { ...inventory, findings: inventory.findings.map(findingJson) } satisfies InventoryJson;
+}
+
 export class StepServer {
   readonly #deps: StepServerDeps;
   readonly #queues: Readonly<Record<Queue, Limiter>> = {
@@ -110,7 +118,7 @@ export class StepServer {
       if (line === undefined) await news.wait(signal);
       else yield createRunTakeoverStepResponse({ progress: line });
     }
-    const json = Buffer.from(JSON.stringify((await result) ?? null));
+    const json = Buffer.from(JSON.stringify(resultJson(step, await result)));
     for (let at = 0; at < json.length; at += resultPartBytes) {
       yield createRunTakeoverStepResponse({ result: json.subarray(at, at + resultPartBytes) });
     }

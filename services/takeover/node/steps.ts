@@ -2,7 +2,7 @@
  * What a takeover asks of one node, whose shoald talks to the Docker Engine beside it. Requests and
  * results travel as JSON. Every step can be interrupted and repeated.
  */
-import type { Finding } from '../finding.ts';
+import type { Finding, FindingJson } from '../finding.ts';
 
 /** Reports a line of progress to the operator. */
 export type Progress = (text: string) => void;
@@ -126,6 +126,11 @@ export interface Inventory {
   readonly networkSettings: readonly NetworkSettings[];
   /** About its containers, volumes, plugins and daemon.json. */
   readonly findings: readonly Finding[];
+}
+
+/** An inventory as a node sends it. */
+export interface InventoryJson extends Omit<Inventory, 'findings'> {
+  readonly findings: readonly FindingJson[];
 }
 
 /** The part of a group that may run on one node. */

@@ -1,9 +1,10 @@
 /** Tells which findings keep a group from moving. */
-import type { Finding } from '../finding.ts';
+import { type Finding, isBlocking } from '../finding.ts';
 import type { Group } from './types.ts';
 
-function concerns(group: Group, { kind, name, nodeId, blocksAllGroups }: Finding): boolean {
-  if (blocksAllGroups === true) return true;
+function concerns(group: Group, finding: Finding): boolean {
+  if (finding.BlocksAllGroups === true) return true;
+  const { Kind: kind, Name: name, NodeId: nodeId } = finding;
   const isHere = (one: { readonly nodeId: string }): boolean =>
     nodeId === undefined || one.nodeId === nodeId;
   switch (kind) {
@@ -31,12 +32,12 @@ function concerns(group: Group, { kind, name, nodeId, blocksAllGroups }: Finding
 
 /** Findings about the swarm or a node block every group. */
 export function blockersOf(group: Group, findings: readonly Finding[]): Finding[] {
-  return findings.filter((finding) => finding.severity === 'blocks' && concerns(group, finding));
+  return findings.filter((finding) => isBlocking(finding) && concerns(group, finding));
 }
 
 /** What deletes data blocks until the operator accepts that. */
 export function withConsent(findings: readonly Finding[], discardsVolumes: boolean): Finding[] {
   return findings.map((finding) =>
-    finding.deletesData === true && !discardsVolumes ? { ...finding, severity: 'blocks' } : finding,
+    finding.DeletesVolume === true && !discardsVolumes ? { ...finding, Refuses: true } : finding,
   );
 }

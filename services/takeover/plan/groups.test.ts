@@ -6,6 +6,7 @@ import { EndpointSpec, Mount, PortConfig, type StoreSnapshot } from '#proto/gen/
 import { predefinedLabel } from '#proto/model/network';
 import { runs } from '#test/support/runs';
 import type { Finding } from '../finding.ts';
+import { blocks, differs } from '../import/findings.ts';
 import {
   container,
   inventory,
@@ -152,23 +153,23 @@ test("blockers: findings about members, their parts, nodes and the swarm → the
   ];
   const docker = swarm({ networks, services: [service('web', { networks: ['a'] })] });
   const group = must(groupsOf(docker, inventories, [])[0], 'there is one');
-  const finding = (kind: Finding['kind'], name: string, more?: Partial<Finding>): Finding => ({
-    ...{ severity: 'blocks', kind, name, problem: '', remedy: '', ...more },
+  const finding = (kind: Finding['Kind'], name: string, more?: Partial<Finding>): Finding => ({
+    ...blocks({ kind, name }, '', ''),
+    ...more,
   });
   const own = [
     ...[finding('swarm', ''), finding('node', 'n3'), finding('service', 'web')],
-    ...[finding('network', 'a'), finding('container', 'box', { nodeId: 'n1' })],
+    ...[finding('network', 'a'), finding('container', 'box', { NodeId: 'n1' })],
   ];
   const others = [
-    ...[finding('service', 'web', { severity: 'differs' }), finding('service', 'box')],
-    ...[finding('network', 'b'), finding('container', 'box', { nodeId: 'n2' })],
+    ...[differs({ kind: 'service', name: 'web' }, '', ''), finding('service', 'box')],
+    ...[finding('network', 'b'), finding('container', 'box', { NodeId: 'n2' })],
   ];
   assert.deepEqual(blockersOf(group, [...others, ...own]), own);
-  const lossy = ['web', 'box'].map((name) =>
-    finding('service', name, { severity: 'differs', deletesData: true }),
-  );
+  const lossy = ['web', 'box'].map((name) => ({
+    ...differs({ kind: 'service', name }, '', ''),
+    DeletesVolume: true,
+  }));
   assert.deepEqual(blockersOf(group, lossy), []);
-  assert.deepEqual(blockersOf(group, withConsent(lossy, false)), [
-    { ...lossy[0], severity: 'blocks' },
-  ]);
+  assert.deepEqual(blockersOf(group, withConsent(lossy, false)), [{ ...lossy[0], Refuses: true }]);
 });

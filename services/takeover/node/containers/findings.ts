@@ -1,4 +1,5 @@
 /** Says what keeps a stand-alone container from moving, and what is different after its move. Pure. */
+
 import { checkName } from '#machine/containers/standalone/names';
 import { refuseBridgeSettings } from '#machine/containers/standalone/on-bridges';
 import { newNetwork } from '#machine/network/bridge/new-network';
@@ -10,6 +11,7 @@ import {
   isSocketPath,
   isVolumesPath,
 } from '#machine/volumes/node-paths';
+import type { Harm } from '#proto/model/findings/finding';
 import { defaultGatewayRange } from '#proto/model/mesh/gateway-range';
 import { refusalOf } from '#proto/model/validate/common';
 import { Reader } from '#services/api/convert/reader';
@@ -25,18 +27,15 @@ import { type Attachment, attachmentsOf, isLocal, networkCreationOf } from './ne
 import { creationOf, findPeer, ownersOf, type Source } from './translate.ts';
 
 /** A finding without its object. */
-export type Note = Pick<Finding, 'severity' | 'problem' | 'remedy' | 'blocksAllGroups'>;
+export type Note = Omit<Finding, 'Kind' | 'Name'>;
 
-export const blocks = (problem: string, remedy: string): Note => ({
-  severity: 'blocks',
-  problem,
-  remedy,
-});
-export const differs = (problem: string, remedy: string): Note => ({
-  severity: 'differs',
-  problem,
-  remedy,
-});
+export function differs(problem: string, remedy: string, harm: Harm = 'none'): Note {
+  return { Text: problem, Remedy: remedy, Harm: harm };
+}
+
+export function blocks(problem: string, remedy: string): Note {
+  return { ...differs(problem, remedy), Refuses: true };
+}
 
 const recreate = 'Create it again in Docker without that, or remove it.';
 

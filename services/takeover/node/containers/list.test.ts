@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { Client } from '#services/client/client';
+import { findingJson } from '../../finding.ts';
 import type { Container } from './docker-json.ts';
 import { listStandalone } from './list.ts';
 import { FakeDaemon, named, sample } from './testing/fake-daemon.ts';
@@ -26,7 +27,7 @@ async function engineOf(context: TestContext, diff: RequestListener) {
   const list = (containers: readonly Container[]) =>
     listStandalone(Object.assign(new FakeDaemon(containers, sample.networks), { connect }), clock);
   const problemsOf = async (container: Container): Promise<string> =>
-    (await list([container])).findings.map(({ problem }) => problem).join('\n');
+    (await list([container])).findings.map(({ Text }) => Text).join('\n');
   return { folder, clock, list, problemsOf };
 }
 
@@ -43,7 +44,7 @@ test('list: containers and a task → all but the task, with what ties them toge
   assert.deepEqual(byName.never?.localNetworks, ['shop_default']);
   assert.deepEqual([byName.onov?.swarmNetworks.length, byName['shop-db-1']?.project], [1, 'shop']);
   assert.deepEqual(
-    findings.map(({ severity, name, node }) => `${severity} ${name} ${node}`),
+    findings.map(findingJson).map(({ severity, name, node }) => `${severity} ${name} ${node}`),
     ['differs app w1', 'differs linked w1', 'differs shop-db-1 w1'],
   );
 });

@@ -61,7 +61,7 @@ function unusedNetworkFindings({ containers, networks }: Source, node: string): 
   // A network with the driver `null` holds settings for a network of the swarm.
   return networks
     .filter((network) => isLocal(network) && !used.has(network) && network.Driver !== 'null')
-    .map(({ Name }) => ({ ...note, kind: 'network', name: Name, node }));
+    .map(({ Name }) => ({ ...note, Kind: 'network', Name, Node: node }));
 }
 
 export async function listStandalone(
@@ -86,7 +86,9 @@ export async function listStandalone(
       ...(written.get(container.Id) ?? []),
     ];
     const name = nameOf(container);
-    findings.push(...notes.map((note) => ({ ...note, kind: 'container' as const, name, node })));
+    findings.push(
+      ...notes.map((note) => ({ ...note, Kind: 'container' as const, Name: name, Node: node })),
+    );
   }
   return {
     containers: source.containers.map((container) => entryOf(container, source)),

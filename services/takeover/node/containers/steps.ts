@@ -76,9 +76,9 @@ async function refuseBlocked(source: Source): Promise<void> {
   const problems: string[] = [];
   for (const container of source.containers) {
     const notes = [...containerNotes(container, source), ...(await missingPathNotes(container))];
-    for (const { severity, problem, remedy } of notes) {
-      if (severity !== 'blocks') continue;
-      problems.push(`container ${nameOf(container)} cannot move: ${problem}. ${remedy}`);
+    for (const { Refuses, Text, Remedy } of notes) {
+      if (!Refuses) continue;
+      problems.push(`container ${nameOf(container)} cannot move: ${Text}. ${Remedy}`);
     }
   }
   refuse(problems);

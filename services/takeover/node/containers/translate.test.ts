@@ -26,8 +26,8 @@ const shownVolumesOf = ({ Mounts }: Container): string[] =>
   (Mounts ?? []).map(({ Name, Destination }) => `${Name} ${Destination}`).sort();
 
 function blockersOf(container: Container, source: Source = sample): string {
-  const notes = containerNotes(container, source).filter(({ severity }) => severity === 'blocks');
-  return notes.map(({ problem }) => problem).join('\n');
+  const notes = containerNotes(container, source).filter(({ Refuses }) => Refuses);
+  return notes.map(({ Text }) => Text).join('\n');
 }
 
 test('translation: containers of docker run and Compose → accepted, with their labels', () => {

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { problemsOf } from '#services/settings/load';
+import { findingJson } from '../../finding.ts';
 import { readEngineSettings } from './engine-settings.ts';
 import { type SettingsInfo, type Translation, translateSettings } from './translate.ts';
 
@@ -39,7 +40,7 @@ async function machine(context: TestContext) {
   };
 }
 
-const problems = ({ findings }: Translation): string => findings.map((f) => f.problem).join('\n');
+const problems = ({ findings }: Translation): string => findings.map((f) => f.Text).join('\n');
 
 test('Engine settings: as its package starts it → nothing to take, nothing to say', async (context) => {
   const { run, translate } = await machine(context);
@@ -50,7 +51,7 @@ test('Engine settings: as its package starts it → nothing to take, nothing to 
 test('Engine settings: Docker from the snap → a warning against its removal', async (context) => {
   const { translate } = await machine(context);
   const { findings } = await translate({ DockerRootDir: '/var/snap/docker/common/var-lib-docker' });
-  assert.match(findings.map(({ remedy }) => remedy).join(), /Do not remove the snap/);
+  assert.match(findings.map(({ Remedy }) => Remedy).join(), /Do not remove the snap/);
 });
 
 test('Engine settings: file, flags, environment and info → one daemon.json', async (context) => {
@@ -104,7 +105,7 @@ test('Engine settings: user namespaces → block; an unknown log driver → diff
   await run(7, '--userns-remap default');
   const result = await translate({ SecurityOptions: ['name=userns'], LoggingDriver: 'awslogs' });
   assert.deepEqual(
-    result.findings.map(({ severity }) => severity),
+    result.findings.map((finding) => findingJson(finding).severity),
     ['blocks', 'differs'],
   );
   assert.deepEqual(result.settings, {});

@@ -1,10 +1,12 @@
 /** Decides which settings of a Docker Engine Shoal takes over, and explains the others. Pure. */
+
 import { definedFields, type Fields } from '#lib/objects';
 import type { LeftSetting } from '#services/api/backend';
 import { adopt, type OwnSettings } from '#services/settings/adoption';
 import { configOf, withOptions } from '#services/settings/daemon-json';
 import type { OptionName, Values } from '#services/settings/options';
 import type { Finding } from '../../finding.ts';
+import { differs } from '../../import/findings.ts';
 import { isSnap } from '../retire/stop-engine.ts';
 
 /** The part of `GET /info` that shows settings. */
@@ -73,7 +75,7 @@ function liveValuesOf({ Labels, RegistryConfig: registries }: SettingsInfo): Val
 
 function leftOut(node: string, key: string, reason: string, remedy: string): Finding {
   const problem = `Docker's setting "${key}" is not taken over: ${reason}`;
-  return { severity: 'differs', kind: 'node', name: node, problem, remedy };
+  return differs({ kind: 'node', name: node }, problem, remedy);
 }
 
 export function leftFinding(node: string, { key, reason }: LeftSetting): Finding {
@@ -101,7 +103,7 @@ function dockerOnlyFindings({ Name, DockerRootDir }: SettingsInfo, values: Value
   if (isSnap(DockerRootDir)) {
     const problem = `Docker is a snap, and Shoal will use the volumes in ${DockerRootDir}`;
     const remedy = 'Do not remove the snap, even after the takeover: that deletes the volumes.';
-    findings.push({ severity: 'differs', kind: 'node', name: Name, problem, remedy });
+    findings.push(differs({ kind: 'node', name: Name }, problem, remedy));
   }
   return findings;
 }
@@ -111,7 +113,7 @@ function userNamespaceFindings({ Name, SecurityOptions }: SettingsInfo): Finding
   if (!SecurityOptions?.includes('name=userns')) return [];
   const reason = "Shoal has no user namespaces, so containers would run with the node's user ids";
   const remedy = 'Run this Engine without "userns-remap" first, and adjust the owners of its data.';
-  return [{ ...leftOut(Name, 'userns-remap', reason, remedy), severity: 'blocks' }];
+  return [{ ...leftOut(Name, 'userns-remap', reason, remedy), Refuses: true }];
 }
 
 /** Before Docker 29, containers inherited a high limit of open files from the Engine. */
@@ -123,16 +125,18 @@ function openFilesFindings({ Name, ServerVersion = '' }: SettingsInfo, values: V
     'containers get a soft limit of 1,024 open files, as in Docker 29; ' +
     'this Engine passes on its own limit, which is usually higher';
   const remedy = `If a program needs more, give it the ulimit "nofile", or set "default-ulimits" in ${ownFile}.`;
-  return [{ severity: 'differs', kind: 'node', name: Name, problem, remedy }];
+  return [differs({ kind: 'node', name: Name }, problem, remedy)];
 }
 
 function otherKeyFindings(node: string, settings: Fields): Finding[] {
   const { 'userns-remap': _reportedFromInfo, ...others } = settings;
-  return configOf(others, '').problems.map((problem) => ({
-    ...({ severity: 'differs', kind: 'node', name: node } as const),
-    problem: `a setting of Docker is not taken over, because shoald would refuse it: ${problem}`,
-    remedy: "Make sure that the node can do without it. Docker's file needs no change.",
-  }));
+  return configOf(others, '').problems.map((problem) =>
+    differs(
+      { kind: 'node', name: node },
+      `a setting of Docker is not taken over, because shoald would refuse it: ${problem}`,
+      "Make sure that the node can do without it. Docker's file needs no change.",
+    ),
+  );
 }
 
 export function translateSettings(
@@ -147,11 +151,11 @@ export function translateSettings(
   const log = { 'log-driver': driver, 'log-opt': isSameDriver ? logOptions : undefined };
   const wanted = { ...proxies, ...others, ...liveValuesOf(info), ...definedFields(log) };
   const { changes, left } = adopt(wanted, { file: {}, fixed: {}, problemsOf });
-  const unread: Finding = {
-    ...({ severity: 'differs', kind: 'node', name } as const),
-    problem: `only Docker's labels, registries and log driver are taken over: ${problem}`,
-    remedy: `Correct that, or put Docker's other settings into ${ownFile}.`,
-  };
+  const unread = differs(
+    { kind: 'node', name },
+    `only Docker's labels, registries and log driver are taken over: ${problem}`,
+    `Correct that, or put Docker's other settings into ${ownFile}.`,
+  );
   return {
     settings: withOptions({}, changes),
     findings: [
