@@ -1,6 +1,7 @@
 # A MariaDB Galera cluster on three nodes. It takes writes while one member is updated or lost.
 #
 #   openssl rand -hex 16 | shoal secret create galera_password -
+#   openssl rand -hex 16 | shoal secret create galera_root-password -
 #   shoal stack deploy -c compose.yml galera
 #
 # Clients join the network galera_default, and connect to the host `db` as the user `app`.
@@ -19,8 +20,10 @@ services:
       MARIADB_DATABASE: app
       MARIADB_USER: app
       MARIADB_PASSWORD_FILE: /run/secrets/password
-      MARIADB_RANDOM_ROOT_PASSWORD: "1"
-    secrets: [password]
+      # The image would print a random password into its log, and let root in from every host.
+      MARIADB_ROOT_PASSWORD_FILE: /run/secrets/root-password
+      MARIADB_ROOT_HOST: localhost
+    secrets: [password, root-password]
     configs:
       - { source: start, target: /start.sh }
       - { source: settings, target: /etc/mysql/conf.d/galera.cnf }
@@ -70,3 +73,4 @@ volumes:
 
 secrets:
   password: { name: galera_password, external: true }
+  root-password: { name: galera_root-password, external: true }

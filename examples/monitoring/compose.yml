@@ -37,7 +37,8 @@ services:
   log-relay:
     image: balabit/syslog-ng:4.11.0
     hostname: "{{.Node.Hostname}}"
-    command: [--no-caps]
+    # The image's own start script ignores the stop signal, and a kill loses the queued lines.
+    entrypoint: &syslog-ng [/usr/sbin/syslog-ng, -F, --no-caps]
     configs:
       - { source: log-relay, target: /etc/syslog-ng/syslog-ng.conf }
     volumes:
@@ -52,7 +53,7 @@ services:
 
   logs:
     image: balabit/syslog-ng:4.11.0
-    command: [--no-caps]
+    entrypoint: *syslog-ng
     configs:
       - { source: logs, target: /etc/syslog-ng/syslog-ng.conf }
     volumes:

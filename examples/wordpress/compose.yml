@@ -2,6 +2,7 @@
 # Create a backup target first (docs/guides/backups.md), or remove the `shoal.backup` labels.
 #
 #   openssl rand -hex 16 | shoal secret create blog_db-password -
+#   openssl rand -hex 16 | shoal secret create blog_root-password -
 #   DOMAIN=blog.example.com shoal stack deploy -c compose.yml blog
 #
 # Open the site at once: its first visitor chooses the administrator's password. WordPress keeps
@@ -30,8 +31,10 @@ services:
       MARIADB_DATABASE: wordpress
       MARIADB_USER: wordpress
       MARIADB_PASSWORD_FILE: /run/secrets/db-password
-      MARIADB_RANDOM_ROOT_PASSWORD: "1"
-    secrets: [db-password]
+      # The image would print a random password into its log, and let root in from every host.
+      MARIADB_ROOT_PASSWORD_FILE: /run/secrets/root-password
+      MARIADB_ROOT_HOST: localhost
+    secrets: [db-password, root-password]
     volumes:
       - db:/var/lib/mysql
     stop_grace_period: 1m
@@ -51,3 +54,4 @@ volumes:
 
 secrets:
   db-password: { name: blog_db-password, external: true }
+  root-password: { name: blog_root-password, external: true }

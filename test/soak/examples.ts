@@ -34,7 +34,9 @@ const passwords = [
   'ha_db-password',
   'ha_admin-password',
   'blog_db-password',
+  'blog_root-password',
   'galera_password',
+  'galera_root-password',
 ] as const;
 const clients = ['shop-client', 'blog-client', 'galera-client'] as const;
 

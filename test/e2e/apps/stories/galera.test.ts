@@ -31,6 +31,7 @@ describe('a Galera cluster', () => {
   before(async () => {
     await lab.startWith('mariadb');
     await lab.createPassword('galera_password');
+    await lab.createPassword('galera_root-password');
     await lab.deploy('galera', 'galera');
     client = await lab.startClient('mariadb:11.4', 'galera_default');
     const database = [...client, ...mariadb('db', 'app')];
@@ -40,6 +41,11 @@ describe('a Galera cluster', () => {
   after(() => {
     pool.stop();
     return lab.down();
+  });
+
+  test("root → its password is not in the log, and does not work from the network", async () => {
+    assert.doesNotMatch(await lab.cli('service logs galera_db'), /ROOT PASSWORD/);
+    await assert.rejects(query([...client, ...mariadb('db', 'root')], 'do 1'), /user 'root'.*password/);
   });
 
   test('a new image → each member stops cleanly and joins again', async () => {

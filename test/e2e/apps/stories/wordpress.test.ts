@@ -13,6 +13,7 @@ const lab = new AppsLab(3);
 const comments = new Writers('comment');
 const author = new Author(lab);
 const upload = { text: [...Array(150_000).keys()].join(' '), path: '' };
+let client: string[] = [];
 let database: string[] = [];
 /** The comments between the last backup and the loss of the database's node. */
 let unsaved = new Set<string>();
@@ -45,9 +46,10 @@ describe('WordPress with MariaDB', () => {
     await lab.startWith('mariadb', 'wordpress');
     await lab.createBackupTarget();
     await lab.createPassword('blog_db-password');
+    await lab.createPassword('blog_root-password');
     await lab.deploy('wordpress', 'blog');
     await lab.trustRoutes();
-    const client = await lab.startClient('mariadb:11.4', 'blog_default');
+    client = await lab.startClient('mariadb:11.4', 'blog_default');
     database = [...client, ...mariadb('db', 'wordpress')];
     await installAndUpload();
     const form = author.commentForm();
@@ -56,6 +58,11 @@ describe('WordPress with MariaDB', () => {
   after(() => {
     comments.stop();
     return lab.down();
+  });
+
+  test("root → its password is not in the log, and does not work from the network", async () => {
+    assert.doesNotMatch(await lab.cli('service logs blog_db'), /ROOT PASSWORD/);
+    await assert.rejects(query([...client, ...mariadb('db', 'root')], 'do 1'), /user 'root'.*password/);
   });
 
   test('new images → Apache and MariaDB stop cleanly', async () => {
