@@ -5,6 +5,7 @@
 
 import { posix } from 'node:path';
 import { isShoalError, ShoalError } from '#lib/errors';
+import { Mask } from '#lib/text/mask';
 import type { SecretFile } from '#machine/containers/secret-files';
 import type {
   Assignment,
@@ -14,6 +15,7 @@ import type {
   Driver,
   FileTarget,
   Secret,
+  Task,
 } from '#proto/gen/swarm';
 import {
   createAssignment,
@@ -21,6 +23,7 @@ import {
   createAssignmentsMessage,
 } from '#proto/gen/swarm';
 import { archivesOf, carriedOf, piecesOf } from '#proto/model/files/carried';
+import { maskableText } from '#proto/model/secrets/maskable';
 import { type DataSources, expandData, type TemplateContext } from '#proto/model/template';
 import { templateDriver } from '#proto/model/validate/data';
 import { AwaitedError } from '../task/temporary.ts';
@@ -129,6 +132,14 @@ export class DependencyStore {
     return [...secrets, ...configs];
   }
 
+  /** Hides the secrets of the task in a text that it has written. */
+  masked({ id, spec, serviceAnnotations }: Task, text: string): string {
+    const secrets = (spec?.container?.secrets ?? []).map(({ secretId }) =>
+      maskableText(this.#find(secretId, id)),
+    );
+    return new Mask(secrets, [serviceAnnotations?.name ?? '']).apply(text);
+  }
+
   /** Joins the pieces of an archive of carried files. Throws like `filesOf`. */
   archiveOf(spec: ContainerSpec, taskId: string, name: string): Uint8Array {
     const pieces = piecesOf(spec, name).flatMap(
@@ -158,9 +169,13 @@ export class DependencyStore {
     };
   }
 
+  /** A driver's secret that tasks must not share has a separate id for each task. */
+  #find(id: string, taskId: string): Secret | undefined {
+    return this.#secrets.get(id) ?? this.#secrets.get(`${id}.${taskId}`);
+  }
+
   #secretOf(id: string, name: string, taskId: string): DataSpec | undefined {
-    // A driver's secret that tasks must not share has a separate id for each task.
-    const secret = this.#secrets.get(id) ?? this.#secrets.get(`${id}.${taskId}`);
+    const secret = this.#find(id, taskId);
     if (secret === undefined) throw notArrived('secret', name);
     return secret.spec;
   }

@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { masked } from './mask.ts';
+import fc from 'fast-check';
+import { Mask, MaskedWriter } from './mask.ts';
+
+function masked(text: string, secrets: readonly string[], ...known: readonly string[]): string {
+  return new Mask(secrets, known).apply(text);
+}
 
 test('masked: a password, also in a URL, in quotes and in base64 → hidden', () => {
   const password = 'p@ss"word';
@@ -31,4 +36,31 @@ test('masked: base64 of several lines, and of a header with a user → hidden', 
   const wrapped = btoa(`user:${token}`).replace(/.{76}/, '$&\n');
   assert.doesNotMatch(masked(wrapped, [token]), /\w{13}/);
   assert.equal(masked('production_web', ['MODE=production'], 'production'), 'production_web');
+});
+
+test('masked: a value that is part of a public name → it stays', () => {
+  assert.equal(masked('shop_redis hunter2', ['redis', 'hunter2'], 'shop_redis'), 'shop_redis ***');
+});
+
+test('masked: colours inside a secret → hidden; elsewhere they stay', () => {
+  assert.equal(masked('sword\x1b[31mfish\x1b[0m', ['swordfish']), '***');
+  assert.equal(masked('\x1b[31mswordfish\x1b[0m', ['swordfish']), '\x1b[31m***\x1b[0m');
+});
+
+test('masked writer: any pieces → the same output as for the whole text', () => {
+  const secrets = ['abcab', 'abcabcd', 'swordfish'];
+  const mask = new Mask(secrets);
+  const words = fc.array(fc.constantFrom(...secrets, 'ab', 'sword', ' ', '\n'));
+  const check = fc.property(words, fc.integer({ min: 1, max: 9 }), (parts, size) => {
+    const text = parts.join('');
+    const shown: string[] = [];
+    const writer = new MaskedWriter(
+      () => mask,
+      (piece) => void shown.push(piece),
+    );
+    for (let at = 0; at < text.length; at += size) writer.write(text.slice(at, at + size));
+    writer.end();
+    assert.equal(shown.join(''), mask.apply(text));
+  });
+  fc.assert(check, { seed: 1, numRuns: 50 });
 });

@@ -1,4 +1,5 @@
 /** Hides known secrets in output. */
+import { stripVTControlCharacters } from 'node:util';
 import { assignmentIn, unwrapped } from './secret-text.ts';
 
 /** Shorter texts occur everywhere by chance, and their masks would give them away. */
@@ -8,6 +9,8 @@ const lineCharsMin = 8;
 const secretCharsMax = 32 * 1024;
 /** Each form costs one pass over the output. */
 const formsMax = 2_000;
+/** Bounds the memory for output without line breaks. */
+const heldCharsMax = 4 * secretCharsMax;
 
 /**
  * Base64 has three forms of a text, by the length of what stands before it. They are cut into pieces,
@@ -48,18 +51,87 @@ function partsOf(secret: string): string[] {
   ];
 }
 
-/** A secret that equals the `known` name stays: an encrypted MODE=production must not hide that stack. */
-export function masked(text: string, secrets: readonly string[], known = ''): string {
-  if (text === '') return text;
-  // Passwords are short, and must not lose their place to the lines of a large file.
-  const parts = secrets
-    .toSorted((a, b) => a.length - b.length)
-    .flatMap(partsOf)
-    .slice(0, formsMax);
-  const forms = new Set([...parts, ...parts.flatMap(spellingsOf), ...parts.flatMap(base64Of)]);
-  forms.delete(known);
-  return [...forms]
-    .slice(0, formsMax)
-    .sort((a, b) => b.length - a.length)
-    .reduce((rest, form) => rest.replaceAll(form, '***'), text);
+export class Mask {
+  /** The longest comes first. */
+  readonly #forms: readonly string[];
+
+  /**
+   * A secret that is part of a `known` name stays. An encrypted DB_HOST=postgres must not hide the
+   * service shop_postgres, whose mask would give the value away.
+   */
+  constructor(secrets: readonly string[], known: readonly string[] = []) {
+    // Passwords are short, and must not lose their place to the lines of a large file.
+    const parts = secrets
+      .toSorted((a, b) => a.length - b.length)
+      .flatMap(partsOf)
+      .slice(0, formsMax);
+    const forms = new Set([...parts, ...parts.flatMap(spellingsOf), ...parts.flatMap(base64Of)]);
+    const names = known.join('\0');
+    this.#forms = [...forms]
+      .filter((form) => !names.includes(form))
+      .slice(0, formsMax)
+      .sort((a, b) => b.length - a.length);
+  }
+
+  /** A text loses its colours if they interrupt a secret. */
+  apply(text: string): string {
+    const shown = this.#replace(text);
+    const plain = stripVTControlCharacters(shown);
+    const again = plain === shown ? plain : this.#replace(plain);
+    return again === plain ? shown : again;
+  }
+
+  /** Changes the messages of the error and of its causes. */
+  applyToError(error: unknown): void {
+    if (!(error instanceof Error)) return;
+    const message = this.apply(error.message);
+    // The message of a DOMException cannot be set.
+    if (message !== error.message) error.message = message;
+    const inner: unknown[] = error instanceof AggregateError ? error.errors : [];
+    for (const one of [error.cause, ...inner]) this.applyToError(one);
+  }
+
+  /** Whether the text ends with the beginning of a secret. */
+  mayContinue(text: string): boolean {
+    const plain = stripVTControlCharacters(text);
+    return this.#forms.some((form) => {
+      const first = form.charAt(0);
+      let at = plain.indexOf(first, plain.length - form.length + 1);
+      while (at !== -1 && !form.startsWith(plain.slice(at))) at = plain.indexOf(first, at + 1);
+      return at !== -1;
+    });
+  }
+
+  #replace(text: string): string {
+    return this.#forms.reduce((rest, form) => rest.replaceAll(form, '***'), text);
+  }
+}
+
+/** Masks text that arrives in pieces. An unfinished line waits only if it may end inside a secret. */
+export class MaskedWriter {
+  readonly #mask: () => Mask;
+  readonly #show: (text: string) => void;
+  #held = '';
+
+  constructor(mask: () => Mask, show: (text: string) => void) {
+    this.#mask = mask;
+    this.#show = show;
+  }
+
+  write(text: string): void {
+    const all = this.#held + text;
+    const line = all.slice(all.lastIndexOf('\n') + 1);
+    const waits = line !== '' && line.length < heldCharsMax && this.#mask().mayContinue(line);
+    this.#held = waits ? line : '';
+    this.#pass(all.slice(0, all.length - this.#held.length));
+  }
+
+  end(): void {
+    this.#pass(this.#held);
+    this.#held = '';
+  }
+
+  #pass(text: string): void {
+    if (text !== '') this.#show(this.#mask().apply(text));
+  }
 }

@@ -29,6 +29,8 @@ export interface ProbeDeps extends HttpProbeDeps {
   exec(command: readonly string[], timeoutMs: number): Promise<ExecResult>;
   /** Delays or repeats a probe, so that the freeze of a backup does not make it fail. */
   outsideFreezes?<T>(probe: () => Promise<T>, signal: AbortSignal): Promise<T>;
+  /** Hides secrets in the output of a failed check, which becomes part of its task's status. */
+  masked?(output: string): string;
 }
 
 export interface ProberDeps extends ProbeDeps {
@@ -93,10 +95,12 @@ export async function tryProbe(
   signal: AbortSignal,
 ): Promise<ProbeResult> {
   const kind = 'port' in probe ? ({ isHttp: true } as const) : {};
+  const shown = (result: ExecResult): ProbeResult =>
+    result.code === 0 ? result : { ...result, output: deps.masked?.(result.output) ?? result.output };
   try {
-    if ('port' in probe) return { ...(await probeHttp(probe, timeoutMs, deps, signal)), ...kind };
+    if ('port' in probe) return { ...shown(await probeHttp(probe, timeoutMs, deps, signal)), ...kind };
     const endMs = deps.clock.monotonic() + timeoutMs;
-    const result = await deps.exec(probe, timeoutMs);
+    const result = shown(await deps.exec(probe, timeoutMs));
     const isLate = result.code === killedCode && deps.clock.monotonic() >= endMs;
     return isLate ? { ...result, isLate } : result;
   } catch (error) {

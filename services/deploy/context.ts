@@ -42,8 +42,10 @@ export interface DeployJournal {
   report(progress: Progress): Promise<void>;
   /** From now on, the `Run` with the deployment's number keeps the record. */
   handOver(): void;
-  /** Keeps these texts out of the log, and out of what `masked` returns. */
+  /** Keeps these texts out of the output and the log, and out of what `masked` returns. */
   hide(secrets: () => readonly string[]): void;
+  /** Keeps these public names readable, even if a hidden text is a part of one. */
+  spare(names: readonly string[]): void;
   masked(text: string): string;
   write(text: string): void;
   /** Sends all whole lines. Call it before a result, at which readers stop following the log. */
@@ -56,6 +58,8 @@ export interface DeployContext {
   print(text: string): void;
   /** Receives warnings and advice. */
   note(text: string): void;
+  /** Prints a line of JSON whose texts are masked. Masks in the whole line could break it. */
+  readonly printJson?: ((value: object) => void) | undefined;
   /** Without it, `note` gets a line for each change of the progress. */
   readonly live?: LiveProgress | undefined;
   /** Receives the steps of a deployment in place of `print`, which would get `text`. */

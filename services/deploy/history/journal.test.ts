@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { test } from 'node:test';
+import { explain } from '#lib/errors';
 import { abortable, deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { leaseMs, logLimits } from '#proto/model/revision/deployment';
 import { type Answer, Api, ApiError, type CallOptions } from '#services/client/api';
+import type { DeployContext } from '../context.ts';
 import { Journal } from './journal.ts';
 
 class Daemon extends Api {
@@ -76,4 +78,32 @@ test('journal: cancelled during a silent build → the command ends with that re
   const building = journal.keep(() => abortable(deferred().promise, journal.cancelled));
   daemon.failure = new ApiError(400, 'ann has cancelled it', undefined, 'cancelled');
   await Promise.all([assert.rejects(building, /ann has cancelled/), clock.advanceAsync(leaseMs)]);
+});
+
+test('journal: a secret in each kind of output → the user sees only masks, and JSON stays whole', async () => {
+  const daemon = new Daemon();
+  const shown: string[] = [];
+  const show = (...texts: readonly string[]): void => void shown.push(texts.join(' '));
+  const plain: DeployContext = {
+    ...{ client: () => daemon, nowMs: () => 0, sleep: async () => {}, onInterrupt: () => () => {} },
+    print: show,
+    note: show,
+    live: { keep: () => {}, show: ([line]) => show(line?.text ?? ''), alert: show, quote: show },
+  };
+  const { print, note, live, printJson } = daemon.journal.attach(plain);
+  daemon.journal.hide(() => ['swordfish', 'true', 'service']);
+  const failing = daemon.journal.keep(async () => {
+    print('sword');
+    note('Go on? ');
+    print('fish\n');
+    live?.show([{ key: 'web', state: 'failed', text: 'swordfish' }]);
+    live?.alert('web', 'swordfish');
+    live?.quote('web.1', 'swordfish');
+    printJson?.({ Kind: 'service', Old: true, New: 'swordfish' });
+    note('last sword');
+    throw new AggregateError([new Error('refused', { cause: new Error('swordfish') })]);
+  });
+  await assert.rejects(failing, ({ errors }) => explain(errors[0]) === 'refused: ***');
+  const json = '{"Kind":"service","Old":true,"New":"***"}\n';
+  assert.deepEqual(shown, ['Go on? ', '***\n', '***', 'web ***', 'web.1 ***', json, 'last sword']);
 });

@@ -1,11 +1,12 @@
 /**
  * Tells the managers what one command does: its phases until it has a number, and its output. That is
  * kept from the start, and sent once there is a record. A log that cannot be sent fails no deployment.
+ * The user sees the output with the same masks.
  */
 import { stripVTControlCharacters } from 'node:util';
 import { type Clock, type Timer, within } from '#lib/clock';
 import { Exit } from '#lib/process/exit';
-import { masked } from '#lib/text/mask';
+import { Mask, MaskedWriter } from '#lib/text/mask';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { leaseMs, logLimits, type VersionName } from '#proto/model/revision/deployment';
 import { type Api, path, unlessUnsupported } from '#services/client/api';
@@ -30,6 +31,8 @@ const failuresMax = 120;
 const renewalMs = leaseMs / 5;
 /** How long the end of a command waits for a daemon that does not take the log. */
 const flushMsMax = 5_000;
+/** Programs decide by these fields of the JSON output, which have no text of the user. */
+const codeFields = new Set(['Action', 'Kind', 'Harm']);
 const { headBytes, tailBytes, pieceChars } = logLimits;
 
 export class Journal implements DeployJournal {
@@ -37,6 +40,10 @@ export class Journal implements DeployJournal {
   readonly #deps: JournalDeps;
   readonly #cancel = new AbortController();
   readonly #secrets: (() => readonly string[])[] = [];
+  readonly #known: string[];
+  readonly #writers: MaskedWriter[] = [];
+  /** `count` is the number of secrets and names in it. Both only grow. */
+  #cached = { count: 0, mask: new Mask([]) };
   #id: string | undefined;
   #unsent = '';
   #sending: Promise<void> = Promise.resolve();
@@ -50,6 +57,7 @@ export class Journal implements DeployJournal {
     this.#options = options;
     this.#deps = deps;
     this.#id = options.id;
+    this.#known = [options.stack];
   }
 
   get cancelled(): AbortSignal {
@@ -60,12 +68,12 @@ export class Journal implements DeployJournal {
     this.#secrets.push(secrets);
   }
 
+  spare(names: readonly string[]): void {
+    this.#known.push(...names);
+  }
+
   masked(text: string): string {
-    return masked(
-      text,
-      this.#secrets.flatMap((secrets) => secrets()),
-      this.#options.stack,
-    );
+    return this.#mask().apply(text);
   }
 
   write(text: string): void {
@@ -77,20 +85,25 @@ export class Journal implements DeployJournal {
     this.#sendSoon();
   }
 
-  /** Returns a context whose output also goes into the log. */
+  /** Returns a context whose output is masked, and also goes into the log. */
   attach<C extends DeployContext>(context: C): C {
-    const logging =
-      (show: (text: string) => void) =>
-      (text: string): void => {
+    const logging = (show: (text: string) => void) => {
+      const writer = new MaskedWriter(() => this.#mask(), show);
+      this.#writers.push(writer);
+      return (text: string): void => {
         this.write(text);
-        show(text);
+        writer.write(text);
       };
+    };
+    const maskedField = (key: string, value: unknown): unknown =>
+      typeof value === 'string' && !codeFields.has(key) ? this.masked(value) : value;
     const live = context.live && this.#loggingLive(context.live);
     return {
       ...context,
       journal: this,
       print: logging(context.print),
       note: logging(context.note),
+      printJson: (value: object) => context.print(`${JSON.stringify(value, maskedField)}\n`),
       live,
     };
   }
@@ -131,10 +144,12 @@ export class Journal implements DeployJournal {
     try {
       return await work();
     } catch (error) {
+      this.#mask().applyToError(error);
       const failure = { State: 'failed', Error: this.masked(errorText(error)) } as const;
       result = error instanceof Exit ? { State: 'interrupted' } : failure;
       throw this.cancelled.reason ?? error;
     } finally {
+      for (const writer of this.#writers) writer.end();
       const isOpen = this.#renewal !== undefined;
       this.handOver();
       this.#isOver = true;
@@ -143,6 +158,13 @@ export class Journal implements DeployJournal {
       await this.flush();
       if (isOpen) await Promise.allSettled([this.report(result)]);
     }
+  }
+
+  #mask(): Mask {
+    const secrets = this.#secrets.flatMap((read) => read());
+    const count = secrets.length + this.#known.length;
+    if (count !== this.#cached.count) this.#cached = { count, mask: new Mask(secrets, this.#known) };
+    return this.#cached.mask;
   }
 
   #path(): string {
@@ -201,15 +223,15 @@ export class Journal implements DeployJournal {
           if (shown.get(key) !== text) this.write(`${name}: ${text}\n`);
           shown.set(key, text);
         }
-        live.show(lines);
+        live.show(lines.map((line) => ({ ...line, text: this.masked(line.text) })));
       },
       alert: (head, text) => {
         this.write(`${head} ${text}\n`);
-        live.alert(head, text);
+        live.alert(head, this.masked(text));
       },
       quote: (head, line) => {
         this.write(`${head} ${line}\n`);
-        live.quote(head, line);
+        live.quote(head, this.masked(line));
       },
     };
   }

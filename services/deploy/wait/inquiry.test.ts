@@ -5,6 +5,7 @@ import { abortable } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { type Answer, type Answers, type Outcome, shoal } from '#services/cli/testing/shoal';
 import type { Client } from '#services/client/client';
+import { refusedHeader } from '#proto/model/reasons/refusals';
 import { Inquiry, jobLinesMax, logMsMax } from './inquiry.ts';
 import type { Observation } from './observe.ts';
 import type { Report } from './report.ts';
@@ -73,6 +74,26 @@ test('a task fails → its last lines on standard error, also with --quiet', asy
       's_web.1 | starting\ns_web.1 | FATAL: no DATABASE_URL\n' +
       's_web: "shoal service logs t1" shows all its output\n';
     assert.equal(run.err.split(report).length, 2, run.err);
+  }
+});
+
+test('a task with secrets fails → only the masked output is quoted, and none of an older daemon', async () => {
+  const Spec = { ContainerSpec: { Secrets: [{ SecretID: 'x' }] } };
+  const headers = { [refusedHeader]: 'unknown-path' };
+  const cases = [
+    [{ type: 'text/plain', body: 'password ***\n' }, /\| password \*\*\*\n/],
+    [{ status: 404, headers, body: { message: 'page not found' } }, /too old to mask/],
+  ] as const;
+  for (const [answer, expected] of cases) {
+    const logs = {
+      'GET /tasks/t1/logs': log('password swordfish\n'),
+      'GET /shoal/v1/tasks/t1/output': answer,
+    };
+    const answers = answersOf(service, [{ ...task('failed', exit), Spec }], logs);
+    for (const { out, err } of [await deploy(answers), await create(answers)]) {
+      assert.match(err, expected);
+      assert.doesNotMatch(out + err, /swordfish/);
+    }
   }
 });
 

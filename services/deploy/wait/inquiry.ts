@@ -157,7 +157,7 @@ export class Inquiry {
     let shown = 0;
     const show = (): boolean => lines.slice(shown).every((line) => this.#reportLine(name, line));
     const copy = async (): Promise<readonly string[] | undefined> => {
-      for await (const line of outputOf(client, task.ID, { follow: true }, signal)) {
+      for await (const line of outputOf(client, task, { follow: true }, signal)) {
         const repeats = shown === 0 && line === before[lines.length];
         lines.push(line);
         if (repeats) continue;
@@ -205,12 +205,12 @@ export class Inquiry {
     this.#report({ kind: 'failure', ...about, ...output });
   }
 
-  async #lastLines({ ID }: TaskJson): Promise<Pick<FailureReport, 'lines' | 'unread'>> {
+  async #lastLines(task: TaskJson): Promise<Pick<FailureReport, 'lines' | 'unread'>> {
     const lines: string[] = [];
     try {
       await this.#request(logMsMax, async (signal) => {
         const selection = { tail: String(lastLinesMax) };
-        for await (const line of outputOf(this.#deps.client, ID, selection, signal)) {
+        for await (const line of outputOf(this.#deps.client, task, selection, signal)) {
           if (lines.push(line) > lastLinesMax) lines.shift();
         }
       });

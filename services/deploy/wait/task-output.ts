@@ -1,7 +1,8 @@
 /** Reads what the program of a task has written, as short lines that cannot harm a terminal. */
 import { stripVTControlCharacters } from 'node:util';
 import { visibleLines } from '#lib/text/visible';
-import { type Api, chunksOf, path } from '#services/client/api';
+import type { TaskJson } from '#services/api-types/cluster';
+import { type Api, chunksOf, isUnknownPath, path } from '#services/client/api';
 import { type LogPiece, readFrames } from '#services/client/frames';
 
 export const lineLengthMax = 1_000;
@@ -28,15 +29,22 @@ async function* linesIn(pieces: AsyncIterable<LogPiece>): AsyncGenerator<string>
   for (const { rest } of [output, errors]) if (rest !== '') yield harmless(rest);
 }
 
-/** With `follow`, it ends when the task does. */
+function refuseUnmasked(error: unknown): never {
+  if (!isUnknownPath(error)) throw error;
+  throw new Error("the daemon is too old to mask the task's secrets");
+}
+
+/** With `follow`, it ends when the task does. Only the daemon knows the secrets to mask. */
 export async function* outputOf(
   client: Api,
-  taskId: string,
+  { ID, Spec }: TaskJson,
   selection: { readonly follow: true } | { readonly tail: string },
   signal: AbortSignal,
 ): AsyncGenerator<string> {
   const query = { stdout: true, stderr: true, ...selection };
-  const answer = await client.open('GET', path`/tasks/${taskId}/logs`, { query, signal });
+  const hasSecrets = Boolean(Spec?.ContainerSpec?.Secrets?.length);
+  const route = hasSecrets ? path`/shoal/v1/tasks/${ID}/output` : path`/tasks/${ID}/logs`;
+  const answer = await client.open('GET', route, { query, signal }).catch(refuseUnmasked);
   const isFramed = answer.headers['content-type'] === 'application/vnd.docker.multiplexed-stream';
   yield* linesIn((isFramed ? readFrames : unframed)(chunksOf(answer)));
 }

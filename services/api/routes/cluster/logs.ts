@@ -2,6 +2,7 @@
 
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { LogQuery } from '#machine/runtime/types';
+import { maskOfTask } from '#manager/state/history/logs/secrets';
 import type { LogSelection } from '#proto/gen/shoal';
 import { ListServicesRequestFilters, type Task } from '#proto/gen/swarm';
 import { stackLabel } from '#proto/model/access/roles';
@@ -16,11 +17,12 @@ import { type Answer, stream } from '../../http/answer.ts';
 import { multiplexedType, rawType } from '../../http/frames.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type ClusterLogQuery, ClusterLogs, keepsLog } from '../../logs/cluster-logs.ts';
+import { maskedOutput } from '../../logs/masked-output.ts';
 import { renderEntries } from '../../logs/render.ts';
 import { logQueryOf } from '../container/logs.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { signalUntil } from '../signal-until.ts';
-import { callOptions, listTasks } from './control.ts';
+import { callOptions, listTasks, localView } from './control.ts';
 import { resolveService, resolveTask } from './resolve.ts';
 
 /** Time for the last lines before `until` to come from their nodes. */
@@ -153,14 +155,31 @@ async function removedServiceLogs(
   return answer(deps, request, logs, isTty === true);
 }
 
-async function taskLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const { backend } = deps;
-  const task: Task = await resolveTask(backend.swarm.control(), request, request.param('id'));
+function logsOf(deps: RouteDeps, request: ApiRequest, task: Task): ClusterLogs {
   if (!keepsLog(task)) throw noLog();
-  const query = queryOf(linesOf(deps, request), undefined);
-  const logs = openLogs(deps, request, query);
+  const logs = openLogs(deps, request, queryOf(linesOf(deps, request), undefined));
   logs.start([task]);
-  return answer(deps, request, logs, task.spec?.container?.tty === true);
+  return logs;
+}
+
+async function taskLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const task = await resolveTask(deps.backend.swarm.control(), request, request.param('id'));
+  return answer(deps, request, logsOf(deps, request, task), task.spec?.container?.tty === true);
+}
+
+/** A mask confirms a guess, so it is only for users who can read the secrets inside the task. */
+async function taskOutput(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const { swarm } = deps.backend;
+  const task = await resolveTask(swarm.control(), request, request.param('id'));
+  await deps.confinement?.requireEntry(task, callOptions(request));
+  const view = localView(swarm);
+  const mask = view && maskOfTask(view, task);
+  if (mask === undefined) {
+    const reason = 'this manager lacks a secret of the task, and cannot mask it';
+    throw new ShoalError('failed_precondition', reason);
+  }
+  const signal = endOfLogs(deps, request, linesOf(deps, request));
+  return stream(maskedOutput(logsOf(deps, request, task).entries(signal), mask), rawType);
 }
 
 /** Falls back to the archive if the service no longer exists. */
@@ -176,6 +195,11 @@ async function logsOfAnyService(deps: RouteDeps, request: ApiRequest): Promise<A
 export const logRoutes: Routes = [
   route('GET', '/services/{id}/logs', logsOfAnyService, { role: 'viewer' }),
   route('GET', '/tasks/{id}/logs', taskLogs, { role: 'viewer' }),
+  route('GET', '/shoal/v1/tasks/{id}/output', taskOutput, {
+    role: 'operator',
+    description:
+      'Returns the lines of `GET /tasks/{id}/logs` as text, with `***` for the secrets of the task and its stack.',
+  }),
   route('GET', '/shoal/v1/stacks/{name}/logs', stackLogs, {
     role: 'viewer',
     description: "Merges the logs of a stack's services, like `GET /services/{id}/logs`.",

@@ -138,7 +138,8 @@ async function load(
     return { loaded: loadCompose(files, outside, profiles), variables, reader };
   } finally {
     const warnings = [...warningsOf(findings), ...variableWarnings(findings, variables, missing)];
-    for (const warning of warnings) context.note(`${reader.masked(warning)}\n`);
+    const mask = reader.mask();
+    for (const warning of warnings) context.note(`${mask.apply(warning)}\n`);
   }
 }
 
@@ -150,7 +151,7 @@ export function readStack(
 ): Promise<ReadStack> {
   const reader = new StackReader(context, flags.decrypt === true);
   return load(context, reader, flags, stack).catch((error: unknown) => {
-    reader.maskError(error);
+    reader.mask().applyToError(error);
     // A pointer or ciphertext in place of a file explains why that cannot be parsed.
     const causes = reader.doubts.findings().map(({ Text, Remedy }) => `${Text}. ${Remedy}`);
     if (context.checkout === undefined || causes.length === 0) throw error;

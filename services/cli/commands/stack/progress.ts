@@ -35,7 +35,7 @@ export function deployContext(
     return {
       ...context,
       print: context.note,
-      onStep: (step) => context.print(`${JSON.stringify(step)}\n`),
+      onStep: (step) => context.printJson?.(step),
     };
   }
   const hasLiveLines =

@@ -6,6 +6,7 @@ import { warningText } from '#lib/text/warning';
 import { registryHeaders } from '#services/client/registry-auth';
 import { planBuilds, withoutBuildSecrets } from '#services/compose/build/plan';
 import type { Project } from '#services/compose/load';
+import { fullName } from '#services/compose/specs/scope';
 import type { DeployFlags } from '#services/deploy/stack/service-deployer';
 import type { StackSource } from '#services/deploy/stack/source';
 import type { Checkout, Context } from '../../context.ts';
@@ -72,6 +73,8 @@ export async function sourceOf(
   const secrets = secretsOf(
     flags.build ? loaded.project : withoutBuildSecrets(loaded.project, false),
   );
+  const names = Object.keys(loaded.project.services);
+  context.journal?.spare(names.map((name) => fullName(stack, 'services', name)));
   let checked: Promise<void> | undefined;
   return {
     loaded,

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { messageOf, ShoalError } from '#lib/errors';
-import { masked } from '#lib/text/mask';
+import { Mask } from '#lib/text/mask';
 import { decodeLoosely } from '#lib/text/text-file';
 import type { ArchiveEntry } from '#proto/model/files/archive';
 import type { Context } from '../../../context.ts';
@@ -61,15 +61,9 @@ export class StackReader {
     );
   }
 
-  masked(text: string): string {
-    return masked(text, [...this.decrypted.values()].flat());
-  }
-
-  maskError(error: unknown): void {
-    if (!(error instanceof Error)) return;
-    error.message = this.masked(error.message);
-    const inner: unknown[] = error instanceof AggregateError ? error.errors : [];
-    for (const one of [error.cause, ...inner]) this.maskError(one);
+  /** Hides the values that were decrypted so far. */
+  mask(): Mask {
+    return new Mask([...this.decrypted.values()].flat());
   }
 
   #plainTextOf(path: string, bytes: Buffer): Buffer {

@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { LogNode } from '#agent/logs/testing/log-node';
+import { named, Site, serviceOf } from '../access/testing/site.ts';
+import { workerId } from '../testing/objects.ts';
+
+test('output of a task: an external secret in two pieces → masked, and only for operators', async (t) => {
+  const site = await Site.start();
+  t.after(() => site.stop());
+  const secret = named('shop', 'password');
+  const { ID } = await site.post('/secrets/create', { ...secret, Data: btoa('swordfish\n') });
+  const File = { Name: 'password', UID: '0', GID: '0', Mode: 0o400 };
+  const Secrets = [{ SecretID: ID, SecretName: secret.Name, File }];
+  const task = await site.run(serviceOf('shop', 'web', { Secrets }));
+  const node = new LogNode();
+  site.api.backend.agents.set(workerId, node.client);
+  const container = node.addTask(task, ['starting\n', 'login with sword']);
+  container.write('stderr', 'other stream\n');
+  container.write('stdout', 'fish failed\nlast swordfish');
+
+  const line = `GET /shoal/v1/tasks/${task}/output?stdout=1&stderr=1`;
+  const { text } = await (await site.user('olga', 'operator', ['shop'])).call(line);
+  assert.equal(text, 'starting\nother stream\nlogin with *** failed\nlast ***\n');
+  await (await site.user('vera', 'viewer')).refused(403, /operator/, line);
+  await site.api.backend.store.update((tx) => tx.remove('secret', ID));
+  assert.match((await site.api.call('GET', line.slice(4))).text, /cannot mask/);
+});

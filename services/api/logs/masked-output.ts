@@ -1,0 +1,29 @@
+/** The output of a task as a deployment may quote it: whole lines, without secrets. */
+import type { Mask } from '#lib/text/mask';
+import type { LogEntry } from './types.ts';
+
+/** Clients show only the beginning of a line, far from a secret that this limit may cut. */
+const lineCharsMax = 64 * 1024;
+
+/** A line may come in many entries, between those of the other stream. */
+export async function* maskedOutput(
+  batches: AsyncIterable<readonly LogEntry[]>,
+  mask: Mask,
+): AsyncGenerator<string> {
+  const streams = {
+    stdout: { decoder: new TextDecoder(), rest: '' },
+    stderr: { decoder: new TextDecoder(), rest: '' },
+  };
+  for await (const entries of batches) {
+    let lines = '';
+    for (const { stream: name, data } of entries) {
+      const stream = streams[name];
+      const text = stream.rest + stream.decoder.decode(data, { stream: true });
+      const end = text.lastIndexOf('\n') + 1;
+      lines += text.slice(0, end);
+      stream.rest = text.slice(end, end + lineCharsMax);
+    }
+    if (lines !== '') yield mask.apply(lines);
+  }
+  for (const { rest } of Object.values(streams)) if (rest !== '') yield mask.apply(`${rest}\n`);
+}
