@@ -23,7 +23,7 @@ import {
   createAssignmentsMessage,
 } from '#proto/gen/swarm';
 import { archivesOf, carriedOf, piecesOf } from '#proto/model/files/carried';
-import { maskableText } from '#proto/model/secrets/maskable';
+import { maskableText } from '#proto/model/secrets/mask';
 import { type DataSources, expandData, type TemplateContext } from '#proto/model/template';
 import { templateDriver } from '#proto/model/validate/data';
 import { AwaitedError } from '../task/temporary.ts';

@@ -96,9 +96,12 @@ export async function tryProbe(
 ): Promise<ProbeResult> {
   const kind = 'port' in probe ? ({ isHttp: true } as const) : {};
   const shown = (result: ExecResult): ProbeResult =>
-    result.code === 0 ? result : { ...result, output: deps.masked?.(result.output) ?? result.output };
+    result.code === 0
+      ? result
+      : { ...result, output: deps.masked?.(result.output) ?? result.output };
   try {
-    if ('port' in probe) return { ...shown(await probeHttp(probe, timeoutMs, deps, signal)), ...kind };
+    if ('port' in probe)
+      return { ...shown(await probeHttp(probe, timeoutMs, deps, signal)), ...kind };
     const endMs = deps.clock.monotonic() + timeoutMs;
     const result = shown(await deps.exec(probe, timeoutMs));
     const isLate = result.code === killedCode && deps.clock.monotonic() >= endMs;

@@ -4061,6 +4061,9 @@ export interface AppendDeploymentLogRequest {
   readonly id: string;
   /** Whole lines. */
   readonly text: string;
+  /** The caller has sent this text before, without getting an answer. It is added only if the log lacks it after `offset`, which is that of the caller's last answer. */
+  readonly isRepeat: boolean;
+  readonly offset: number;
 }
 export declare const AppendDeploymentLogRequest: MessageType<AppendDeploymentLogRequest>;
 export declare function createAppendDeploymentLogRequest(init?: Partial<AppendDeploymentLogRequest>): AppendDeploymentLogRequest;
@@ -4068,6 +4071,8 @@ export declare function readAppendDeploymentLogRequest(reader: Reader, end: numb
 export declare function writeAppendDeploymentLogRequest(message: AppendDeploymentLogRequest, writer: Writer): Writer;
 
 export interface AppendDeploymentLogResponse {
+  /** The number of bytes that were written to the log. */
+  readonly offset: number;
 }
 export declare const AppendDeploymentLogResponse: MessageType<AppendDeploymentLogResponse>;
 export declare function createAppendDeploymentLogResponse(init?: Partial<AppendDeploymentLogResponse>): AppendDeploymentLogResponse;

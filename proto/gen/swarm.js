@@ -11098,12 +11098,14 @@ export function readCancelDeploymentResponse(r, end) {
 export const CancelDeploymentResponse = messageType('docker.swarmkit.v1.CancelDeploymentResponse', createCancelDeploymentResponse, writeCancelDeploymentResponse, readCancelDeploymentResponse);
 
 export function createAppendDeploymentLogRequest(init) {
-  return { stack: '', id: '', text: '', ...init };
+  return { stack: '', id: '', text: '', isRepeat: false, offset: 0, ...init };
 }
 export function writeAppendDeploymentLogRequest(m, w) {
   if (m.stack !== '') w.uint32(10).string(m.stack);
   if (m.id !== '') w.uint32(18).string(m.id);
   if (m.text !== '') w.uint32(26).string(m.text);
+  if (m.isRepeat !== false) w.uint32(32).bool(m.isRepeat);
+  if (m.offset !== 0) writeUint64(w.uint32(40), m.offset);
   return w;
 }
 export function readAppendDeploymentLogRequest(r, end) {
@@ -11123,6 +11125,14 @@ export function readAppendDeploymentLogRequest(r, end) {
         m.text = r.string();
         break;
       }
+      case 4: {
+        m.isRepeat = r.bool();
+        break;
+      }
+      case 5: {
+        m.offset = readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -11132,9 +11142,10 @@ export function readAppendDeploymentLogRequest(r, end) {
 export const AppendDeploymentLogRequest = messageType('docker.swarmkit.v1.AppendDeploymentLogRequest', createAppendDeploymentLogRequest, writeAppendDeploymentLogRequest, readAppendDeploymentLogRequest);
 
 export function createAppendDeploymentLogResponse(init) {
-  return { ...init };
+  return { offset: 0, ...init };
 }
 export function writeAppendDeploymentLogResponse(m, w) {
+  if (m.offset !== 0) writeUint64(w.uint32(8), m.offset);
   return w;
 }
 export function readAppendDeploymentLogResponse(r, end) {
@@ -11142,6 +11153,10 @@ export function readAppendDeploymentLogResponse(r, end) {
   while (r.pos < end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
+      case 1: {
+        m.offset = readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }

@@ -23,7 +23,9 @@ export interface Checkout {
   readonly ageKey?: string | undefined;
 }
 
-export interface Context extends TerminalContext, Pick<DeployContext, 'journal' | 'printJson' | 'onLeftOver'> {
+export interface Context
+  extends TerminalContext,
+    Pick<DeployContext, 'journal' | 'printJson' | 'onLeftOver'> {
   readonly checkout?: Checkout;
   /** The logins of a push, which its files cannot read as a variable. */
   readonly dockerConfig?: string;

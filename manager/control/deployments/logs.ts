@@ -4,10 +4,10 @@ import { printable } from '#lib/text/printable';
 import { visibleLines } from '#lib/text/visible';
 import { requireOwn } from '#manager/state/history/course';
 import type { DeploymentLogs } from '#manager/state/history/logs/keeper';
-import { withoutSecrets } from '#manager/state/history/logs/secrets';
 import { textFrom } from '#manager/state/history/logs/text';
 import { allDeployments, isOpenPush, isUnderWay } from '#manager/state/history/records';
 import { logLimits } from '#proto/model/revision/deployment';
+import { withoutSecrets } from '#proto/model/secrets/mask';
 import { invalid } from '#proto/model/validate/common';
 import { actorOf } from '../actor.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
@@ -22,13 +22,13 @@ export function deploymentLogHandlers(deps: ControlDeps): Pick<ControlHandlers, 
     return found;
   };
   return {
-    appendDeploymentLog: async ({ stack, id, text }, context) => {
+    appendDeploymentLog: async ({ stack, id, text, isRepeat, offset }, context) => {
       if (text.length > logLimits.pieceChars) {
         throw invalid('Text', `want at most ${logLimits.pieceChars} characters`);
       }
       requireOwn(store.view, stack, id, actorOf(context, store.view));
-      await logs().append(id, visibleLines(withoutSecrets(store.view, stack, text)));
-      return {};
+      const shown = visibleLines(withoutSecrets(store.view, stack, text));
+      return { offset: await logs().append(id, shown, isRepeat ? offset : undefined) };
     },
     getDeploymentLog: async ({ stack, id, offset }) => {
       const { view } = store;

@@ -10,10 +10,10 @@ import {
   updateDeployment,
 } from '#manager/state/history/course';
 import { versionsOfTasks } from '#manager/state/history/deployments';
-import { withoutSecrets } from '#manager/state/history/logs/secrets';
 import { serviceRevisions, storedRevisions } from '#manager/state/history/storage';
 import type { BeginDeploymentRequest, OpenDeploymentRequest } from '#proto/gen/swarm';
 import { checkVersionName, deploymentLimits } from '#proto/model/revision/deployment';
+import { withoutSecrets } from '#proto/model/secrets/mask';
 import { invalid } from '#proto/model/validate/common';
 import { write } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';

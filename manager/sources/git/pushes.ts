@@ -3,7 +3,6 @@
 import { must } from '#lib/assert';
 import { printable } from '#lib/text/printable';
 import { interruptDeployment, openDeployment } from '#manager/state/history/course';
-import { withoutSecrets } from '#manager/state/history/logs/secrets';
 import { deploymentWithId, putDeployment, storedDeployments } from '#manager/state/history/records';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import {
@@ -22,6 +21,7 @@ import type { GitOutcome } from '#proto/model/git/order';
 import { imageWaitMsOf } from '#proto/model/git/spec';
 import { isOpen } from '#proto/model/git/status';
 import { lastingPrefix } from '#proto/model/revision/deployment';
+import { withoutSecrets } from '#proto/model/secrets/mask';
 import { msOfTimestamp } from '#proto/model/time';
 import { ended, lostOutcome, maySupersede, needsUndo, synced } from './decide.ts';
 

@@ -14,17 +14,21 @@ class Daemon extends Api {
   readonly journal = new Journal({ stack: 's' }, { client: () => this, clock: this.clock });
   log = '';
   failure: ApiError | undefined;
+  losesAnswers = false;
 
   override async open(
     _method: string,
     _target: string,
-    { body }: CallOptions = {},
+    { body, query }: CallOptions = {},
   ): Promise<Answer> {
     if (this.failure) throw this.failure;
     const { Text = '' } = body as { Text?: string };
     assert.ok(Text.length <= logLimits.pieceChars);
-    this.log += Text;
-    return Object.assign(Readable.from([Buffer.from('{"ID":"a"}')]), { headers: {} });
+    const after = query?.repeatsAfter;
+    if (after === undefined || !this.log.includes(Text, Number(after))) this.log += Text;
+    if (this.losesAnswers) throw new ApiError(503, 'the leader has changed');
+    const answer = JSON.stringify({ ID: 'a', Offset: this.log.length });
+    return Object.assign(Readable.from([Buffer.from(answer)]), { headers: {} });
   }
 }
 
@@ -43,6 +47,20 @@ test('journal: an election, and a secret in two pieces → each line arrives onc
     daemon.failure = undefined;
   });
   assert.equal(daemon.log, 'early\n***\nlast\n');
+});
+
+test('journal: answers get lost → no line is doubled, and equal lines all arrive', async () => {
+  const daemon = new Daemon();
+  const { journal, clock } = daemon;
+  await journal.keep(async () => {
+    await journal.open(daemon, {});
+    for (const losesAnswers of [false, true, true, false]) {
+      daemon.losesAnswers = losesAnswers;
+      journal.write('waiting\n');
+      await clock.advanceAsync(1_000);
+    }
+  });
+  assert.equal(daemon.log, 'waiting\n'.repeat(4));
 });
 
 test('journal: the daemon stays away → the retries end, and the next output sends all lines', async () => {

@@ -46,6 +46,10 @@ export class Journal implements DeployJournal {
   #cached = { count: 0, mask: new Mask([]) };
   #id: string | undefined;
   #unsent = '';
+  /** The piece whose answer is missing. The log may have it. */
+  #doubtful: string | undefined;
+  /** The end of the log, from the last answer. */
+  #offset = 0;
   #sending: Promise<void> = Promise.resolve();
   #sendTimer: Timer | undefined;
   /** Set while this command has a record without a number. */
@@ -163,7 +167,8 @@ export class Journal implements DeployJournal {
   #mask(): Mask {
     const secrets = this.#secrets.flatMap((read) => read());
     const count = secrets.length + this.#known.length;
-    if (count !== this.#cached.count) this.#cached = { count, mask: new Mask(secrets, this.#known) };
+    if (count !== this.#cached.count)
+      this.#cached = { count, mask: new Mask(secrets, this.#known) };
     return this.#cached.mask;
   }
 
@@ -183,7 +188,8 @@ export class Journal implements DeployJournal {
     this.#sendTimer ??= this.#deps.clock.schedule(sendMs, () => {
       void this.#send().then(() => {
         this.#sendTimer = undefined;
-        if (this.#unsent.includes('\n') && this.#failures < failuresMax) this.#sendSoon();
+        const hasLines = this.#doubtful !== undefined || this.#unsent.includes('\n');
+        if (hasLines && this.#failures < failuresMax) this.#sendSoon();
       });
     });
   }
@@ -201,17 +207,28 @@ export class Journal implements DeployJournal {
     let rest = this.masked(stripVTControlCharacters(all.slice(0, end)));
     this.#unsent = all.slice(end);
     try {
+      if (this.#doubtful !== undefined) await this.#post(this.#doubtful);
       while (rest !== '') {
-        const Text = rest.slice(0, rest.lastIndexOf('\n', pieceChars - 1) + 1 || pieceChars);
-        await this.#deps.client().post(`${this.#path()}/log`, { body: { Text } });
-        rest = rest.slice(Text.length);
-        this.#failures = 0;
+        const piece = rest.slice(0, rest.lastIndexOf('\n', pieceChars - 1) + 1 || pieceChars);
+        rest = rest.slice(piece.length);
+        await this.#post(piece);
       }
     } catch {
       // The next leader takes it.
       this.#unsent = rest + this.#unsent;
       this.#failures++;
     }
+  }
+
+  async #post(Text: string): Promise<void> {
+    const query = { repeatsAfter: this.#doubtful && String(this.#offset) };
+    this.#doubtful = Text;
+    const answer = await this.#deps
+      .client()
+      .post<{ Offset: number } | undefined>(`${this.#path()}/log`, { query, body: { Text } });
+    this.#offset = answer?.Offset ?? 0;
+    this.#doubtful = undefined;
+    this.#failures = 0;
   }
 
   #loggingLive(live: LiveProgress): LiveProgress {

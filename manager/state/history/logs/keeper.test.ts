@@ -57,6 +57,17 @@ test('logs: each leader meets another hung manager → the log stays whole, and 
   assert.deepEqual(await files(), []);
 });
 
+test('logs: a piece is sent again, to the next leader → added only if the log lacks it', async (t) => {
+  const { pass, elect } = await startWorld(t);
+  const first = await elect();
+  const offset = await first.append('a', 'same\n');
+  await first.append('a', 'same\n');
+  await pass();
+  const next = await elect();
+  await next.append('a', 'same\n', await next.append('a', 'same\n', offset));
+  assert.equal(textFrom(await next.read('a'), 0), 'same\n'.repeat(3));
+});
+
 test('logs: most managers are silent → unknown, and not empty', async (t) => {
   const { elect } = await startWorld(t);
   await assert.rejects((await elect('m1', 'm2')).append('a', 'x\n'), /do not answer/);

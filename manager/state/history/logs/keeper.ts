@@ -78,10 +78,13 @@ export class DeploymentLogs extends ReconcileLoop {
     return this.#turns.run(id, () => this.#load(id));
   }
 
-  append(id: string, text: string): Promise<void> {
+  /** Returns the new offset of the log's end. */
+  append(id: string, text: string, repeatsAfter?: number): Promise<number> {
     return this.#turns.run(id, async () => {
-      this.#remember({ ...appended(await this.#load(id), text), id, term: this.#deps.term });
+      const log = appended(await this.#load(id), text, repeatsAfter);
+      this.#remember({ ...log, id, term: this.#deps.term });
       this.wake();
+      return log.bytes;
     });
   }
 

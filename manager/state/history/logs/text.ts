@@ -11,7 +11,9 @@ const { headBytes, tailBytes } = logLimits;
 export const keptBytesMax = headBytes + tailBytes;
 export const emptyLog: LogText = { bytes: 0, data: Buffer.alloc(0) };
 
-export function appended(log: LogText, text: string): LogText {
+/** With `repeatsAfter`, adds the text only if the log lacks it after that offset. */
+export function appended(log: LogText, text: string, repeatsAfter?: number): LogText {
+  if (repeatsAfter !== undefined && textFrom(log, repeatsAfter).includes(text)) return log;
   const more = Buffer.from(text);
   const whole = Buffer.concat([log.data, more]);
   const parts = [whole.subarray(0, headBytes), whole.subarray(-tailBytes)];

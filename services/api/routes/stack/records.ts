@@ -49,11 +49,13 @@ async function update({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
   return empty();
 }
 
-async function append({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+async function append({ backend }: RouteDeps, request: ApiRequest) {
   const control = backend.swarm.control();
   const text = (await readFields(request, ['Text'])).text('Text');
-  await control.appendDeploymentLog({ ...recordOf(request), text }, callOptions(request));
-  return empty();
+  const after = request.integer('repeatsAfter');
+  if ((after ?? 0) < 0) throw invalid('repeatsAfter', 'want the Offset of an earlier answer');
+  const piece = { ...recordOf(request), text, isRepeat: after !== undefined, offset: after ?? 0 };
+  return { Offset: (await control.appendDeploymentLog(piece, callOptions(request))).offset };
 }
 
 export async function log({ backend }: RouteDeps, request: ApiRequest) {
@@ -85,9 +87,10 @@ export const recordRoutes: Routes = needingNewLeader(
       role: 'operator',
       description: "Sets the `Phase` or `State` of the caller's open record, and renews its lease.",
     }),
-    route('POST', `${recordsPath}/{record}/log`, append, {
+    route('POST', `${recordsPath}/{record}/log`, asJson(append), {
       role: 'operator',
-      description: "Adds `Text` to the log of the caller's deployment.",
+      description:
+        "Adds `Text` to the log of the caller's deployment. After a lost answer, send it again with the last `Offset` as `repeatsAfter`, so that it is not added twice.",
     }),
     route('GET', `${recordsPath}/{record}/log`, asJson(log), {
       role: 'viewer',

@@ -43,9 +43,12 @@ describe('a Galera cluster', () => {
     return lab.down();
   });
 
-  test("root → its password is not in the log, and does not work from the network", async () => {
+  test('root → its password is not in the log, and does not work from the network', async () => {
     assert.doesNotMatch(await lab.cli('service logs galera_db'), /ROOT PASSWORD/);
-    await assert.rejects(query([...client, ...mariadb('db', 'root')], 'do 1'), /user 'root'.*password/);
+    await assert.rejects(
+      query([...client, ...mariadb('db', 'root')], 'do 1'),
+      /user 'root'.*password/,
+    );
   });
 
   test('a new image → each member stops cleanly and joins again', async () => {

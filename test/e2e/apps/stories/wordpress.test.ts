@@ -60,9 +60,12 @@ describe('WordPress with MariaDB', () => {
     return lab.down();
   });
 
-  test("root → its password is not in the log, and does not work from the network", async () => {
+  test('root → its password is not in the log, and does not work from the network', async () => {
     assert.doesNotMatch(await lab.cli('service logs blog_db'), /ROOT PASSWORD/);
-    await assert.rejects(query([...client, ...mariadb('db', 'root')], 'do 1'), /user 'root'.*password/);
+    await assert.rejects(
+      query([...client, ...mariadb('db', 'root')], 'do 1'),
+      /user 'root'.*password/,
+    );
   });
 
   test('new images → Apache and MariaDB stop cleanly', async () => {

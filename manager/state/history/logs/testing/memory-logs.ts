@@ -6,6 +6,10 @@ export function memoryLogs(): Pick<DeploymentLogs, 'read' | 'append'> {
   const logs = new Map<string, LogText>();
   return {
     read: async (id) => ({ ...(logs.get(id) ?? emptyLog), id, term: 1 }),
-    append: async (id, text) => void logs.set(id, appended(logs.get(id) ?? emptyLog, text)),
+    append: async (id, text, repeatsAfter) => {
+      const log = appended(logs.get(id) ?? emptyLog, text, repeatsAfter);
+      logs.set(id, log);
+      return log.bytes;
+    },
   };
 }
