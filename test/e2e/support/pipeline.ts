@@ -62,7 +62,7 @@ export async function trustPipeline(
   const { flags } = await startIssuer(lab, ...redirectUris);
   const login = await trust(
     lab,
-    `ci ${flags} --pipeline --claim ref=main --role operator --stack ${stack}`,
+    `ci ${flags} --pipeline --claim ref=main --role operator --stack ${stack} --yes`,
   );
   return [`${login} <${directory}/first.jwt`, `${login} <${directory}/second.jwt`];
 }

@@ -168,18 +168,25 @@ describe('shoal user login', () => {
     assert.match(await asAna(login), /viewer of.*some rules were not checked/s);
   });
 
-  test('a rule for any repository → a warning, and status lists it for admins', async () => {
+  test('a rule for any repository → needs consent, and status lists it for admins', async () => {
     const cause = /rule ci.* names no repository or owner/;
     const status = async (): Promise<string> =>
       (await shoal(['status'], { socket: site.api.socketPath })).out;
-    assert.match(await addRule('ci --pipeline --claim environment=prod --role admin'), cause);
+    const refusal = /names no repository or owner.*nothing was changed.*--yes/s;
+    const wide = 'ci --pipeline --claim environment=prod --role operator';
+    assert.match(await addRule(wide), refusal);
+    assert.doesNotMatch(await user('ls'), /^ci /m);
+    assert.match(await addRule(`${wide} --yes`), cause);
+    assert.match(await user('update ci --role admin'), refusal);
+    assert.match(await user('update ci --role viewer'), /^ci$/m);
     assert.match(await status(), cause);
     const [viewer, admin] = [await site.user('vi', 'viewer'), await site.user('ad', 'admin')];
     assert.doesNotMatch(JSON.stringify(await viewer.ok('GET /shoal/v1/status')), /rule-too-wide/);
     assert.match(JSON.stringify(await admin.ok('GET /shoal/v1/status')), /rule-too-wide/);
     assert.doesNotMatch(await user('update ci --claim-add repository_id=7'), cause);
     assert.doesNotMatch(await status(), cause);
-    assert.match(await user('update ci --claim-rm repository_id=7'), cause);
+    assert.match(await user('update ci --claim-rm repository_id=7'), refusal);
+    assert.doesNotMatch(await status(), cause);
   });
 
   test('a new rule with addresses → says when they count', async () => {
@@ -188,7 +195,7 @@ describe('shoal user login', () => {
   });
 
   test('an unverified manager, or a context of another kind → the token is not sent', async () => {
-    const login = await trust('ci --claim id=7 --role viewer --pipeline');
+    const login = await trust('ci --claim id=7 --role viewer --pipeline --yes');
     const input = `${await issuer.token({ id: 7 })}\r\n`;
     await user('add bo --role viewer');
     for (const [line, reason] of [

@@ -8,10 +8,12 @@ import { warningText } from '#lib/text/warning';
 import { isAddress } from '#proto/model/access/people';
 import type { CreatedRuleJson, UserJson } from '#services/api-types/users';
 import { hasStatus, type Json } from '#services/client/api';
+import type { ConsentFlags } from '#services/deploy/gate';
+import { requireConsent } from '#services/terminal/consent';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { exclusionsIn } from './exclusions.ts';
-import { ruleWarnings } from './warnings.ts';
+import { gapFindings, ruleWarnings } from './warnings.ts';
 
 export interface ProviderFlags {
   readonly issuerCa?: string;
@@ -24,6 +26,7 @@ export interface ProviderFlags {
 
 export interface TrustFlags
   extends ProviderFlags,
+    ConsentFlags,
     Readonly<Record<'claim' | 'exclude' | 'stack' | 'share', readonly string[]>> {
   readonly issuer: string;
   readonly clientId: string;
@@ -97,9 +100,6 @@ export function onlyScopesOf({ Provider }: UserJson, flags: ProviderFlags): stri
 function noteWarnings(context: Context, rule: UserJson, flags: TrustFlags): void {
   const { OnlyScopes, RedirectHost } = rule.Provider ?? {};
   const warnings = ruleWarnings({
-    name: rule.Name,
-    isPipeline: flags.pipeline === true,
-    claims: flags.claim,
     addedClaims: flags.claim,
     excluded: flags.exclude,
     onlyScopes: onlyScopesOf(rule, flags),
@@ -129,6 +129,8 @@ export async function trust(context: Context, name: string, given: TrustFlags): 
     Trust: { Issuer, ClientID, Pipeline, Claims: flags.claim, Excluded: flags.exclude },
     Provider: await providerJson(context, flags),
   };
+  const rule = { name, isPipeline: Pipeline === true, claims: flags.claim };
+  await requireConsent(context, flags, gapFindings(rule));
   const { User, Hosts, NodeAddr } = await client
     .post<CreatedRuleJson>('/shoal/v1/users/trust', { body })
     .catch((error: unknown) => {

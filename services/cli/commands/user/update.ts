@@ -1,15 +1,19 @@
 /** `shoal user update`: changes a user or a rule, and says what that means for its logins. */
+
+import { roles } from '#proto/model/access/roles';
 import type { UpdatedUserJson, UserJson } from '#services/api-types/users';
 import { type Json, path } from '#services/client/api';
+import type { ConsentFlags } from '#services/deploy/gate';
+import { requireConsent } from '#services/terminal/consent';
 import type { Context } from '../../context.ts';
 import { retryingConflicts } from '../conflicts.ts';
 import { exclusionsIn, noteEndedLogins, noteExclusions, storedSpellings } from './exclusions.ts';
 import { onlyScopesOf, type ProviderFlags, providerJson } from './trust.ts';
-import { ruleWarnings } from './warnings.ts';
+import { gapFindings, ruleWarnings } from './warnings.ts';
 
 type List = readonly string[];
 
-export interface UpdateFlags extends ProviderFlags {
+export interface UpdateFlags extends ProviderFlags, ConsentFlags {
   readonly role?: string;
   readonly allStacks?: boolean;
   readonly stackAdd: List;
@@ -32,6 +36,16 @@ interface Saved {
 }
 
 export const userPath = (name: string): string => path`/shoal/v1/users/${name}`;
+
+function addsRights(user: UserJson, flags: UpdateFlags): boolean {
+  const rank = (role: string): number => (roles as readonly string[]).indexOf(role);
+  const addsStack = flags.allStacks || flags.stackAdd.some((one) => !user.Stacks.includes(one));
+  return (
+    rank(flags.role ?? user.Role) > rank(user.Role) ||
+    (user.Stacks.length > 0 && addsStack) ||
+    flags.shareAdd.some((one) => !user.Shared.includes(one))
+  );
+}
 
 async function save(
   context: Context,
@@ -60,6 +74,9 @@ async function save(
   if (user.Trust === undefined && (Provider || Claims.length + Excluded.length > 0)) {
     throw new Error(`user ${name} has no claims and no issuer: "shoal user trust" makes a rule`);
   }
+  const rule = { name, isPipeline: user.Trust?.Pipeline === true, claims: Claims };
+  const before = { claims: user.Trust?.Claims ?? [], hadFewerRights: addsRights(user, flags) };
+  await requireConsent(context, flags, gapFindings(rule, before));
   const Trust = user.Trust && { Claims, Excluded };
   const client = context.client();
   const answer = await client.post<UpdatedUserJson | undefined>(`${userPath(name)}/update`, {
@@ -86,9 +103,6 @@ export async function update(context: Context, name: string, given: UpdateFlags)
   });
   if (user.Trust === undefined) return;
   const warnings = ruleWarnings({
-    name,
-    isPipeline: user.Trust.Pipeline,
-    claims: Claims,
     addedClaims: flags.claimAdd,
     excluded: Excluded,
     onlyScopes: onlyScopesOf(user, flags),

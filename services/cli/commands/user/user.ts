@@ -23,6 +23,7 @@ interface AddFlags extends IssueFlags {
   readonly share: List;
 }
 
+const wideRuleHelp = 'Do not ask if the rule admits foreign pipelines';
 const roleHelp = 'Role (viewer, operator, admin)';
 const formatHelp = 'Print as "json" or through a template';
 
@@ -138,7 +139,8 @@ function addLoginCommands(user: ShoalCommand, context: Context): void {
     .option('--pipeline', 'Accept tokens of pipelines instead of people')
     .requiredOption('--role <string>', roleHelp)
     .listOption('--stack <list>', 'Limit the role to a stack')
-    .listOption('--share <list>', 'Allow the use of another object, as KIND:NAME');
+    .listOption('--share <list>', 'Allow the use of another object, as KIND:NAME')
+    .option('-y, --yes', wideRuleHelp);
   withProviderFlags(rule)
     .examples(
       'shoal user trust staff --issuer https://id.example.com --client-id shoal \\',
@@ -196,7 +198,8 @@ export function userCommand(context: Context): Command {
     .listOption('--claim-add <list>', 'Require another claim, which ends all logins')
     .listOption('--claim-rm <list>', 'Remove a claim from a rule')
     .listOption('--exclude-add <list>', 'Refuse a subject or email address')
-    .listOption('--exclude-rm <list>', 'Lift an exclusion, for new logins only');
+    .listOption('--exclude-rm <list>', 'Lift an exclusion, for new logins only')
+    .option('-y, --yes', wideRuleHelp);
   withProviderFlags(change)
     .examples('shoal user update ci --stack-add blog', 'shoal user update ops --exclude-add 1042')
     .action((name: string, flags: UpdateFlags) =>
