@@ -35,6 +35,12 @@ export interface PluginVolumeList {
   readonly warnings: readonly string[];
 }
 
+interface Search {
+  readonly found: { readonly driver: VolumeDriver; readonly seen: DriverVolume } | undefined;
+  /** Why plugins could not say whether they have the volume. */
+  readonly doubts: readonly string[];
+}
+
 export interface CatalogDeps extends Pick<MounterDeps, 'clock' | 'log' | 'paths' | 'records'> {
   readonly drivers: Drivers;
   readonly mounter: Mounter;
@@ -91,7 +97,7 @@ export class Catalog {
   async inspect(name: string): Promise<PluginVolume | undefined> {
     const record = this.#deps.records.get(recordIdOf(name));
     if (record === undefined) {
-      const found = await this.search(name);
+      const { found } = await this.search(name);
       return found && unrecordedVolume(found.seen, found.driver);
     }
     try {
@@ -106,15 +112,22 @@ export class Catalog {
   }
 
   /** Asks the plugins that answer for a volume without a record, such as one from another node. */
-  async search(name: string): Promise<{ driver: VolumeDriver; seen: DriverVolume } | undefined> {
-    if (!isVolumeName(name)) return undefined;
-    const ask = async (driver: VolumeDriver) => {
+  async search(name: string): Promise<Search> {
+    if (!isVolumeName(name)) return { found: undefined, doubts: [] };
+    const { drivers } = this.#deps;
+    await drivers.settled(searchMs);
+    const doubts = drivers.unanswered();
+    const ask = async (driver: VolumeDriver): Promise<Search['found']> => {
       const limitMs = driver.scope === 'global' ? globalSearchMs : searchMs;
-      const seen = await driver.get({ name, options: {} }, limitMs).catch(ignoreExpected);
-      return seen && { driver, seen };
+      try {
+        return { driver, seen: await driver.get({ name, options: {} }, limitMs) };
+      } catch (error) {
+        if (!isShoalError(error)) throw error;
+        if (!(error instanceof RefusedError)) doubts.push(error.message);
+        return undefined;
+      }
     };
-    await this.#deps.drivers.settled(searchMs);
-    return (await Promise.all(this.#deps.drivers.ready().map(ask))).find(Boolean);
+    return { found: (await Promise.all(drivers.ready().map(ask))).find(Boolean), doubts };
   }
 
   /** Records the volume. The plugin creates it unless it has it. */

@@ -98,6 +98,13 @@ export class Drivers extends ReconcileLoop {
     return new Map(failing.map(([key, { problem }]) => [key, problem]));
   }
 
+  /** Like `problems`, but also for the plugins that have not answered yet. */
+  unanswered(): string[] {
+    return [...this.#entries.values()]
+      .filter(({ state }) => state === 'silent' || state === 'unknown' || state === 'starting')
+      .map(({ problem }) => problem);
+  }
+
   /** Whether `problems` is complete. */
   hasAskedAll(): boolean {
     const isOpen = ({ state }: Entry): boolean => state === 'unknown' || state === 'starting';

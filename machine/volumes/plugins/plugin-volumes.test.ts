@@ -82,6 +82,18 @@ describe('volumes of plugins', () => {
     assert.equal(node.mounted.get('a')?.volume, 'shared');
   });
 
+  test('made on another node, in a plugin that fails → no local volume in its place', async () => {
+    addElsewhere('shared');
+    const refusal = { code: 'unavailable', message: /may belong to a plugin \(.*cloud/ };
+    plugin.hang();
+    await assert.rejects(node.create('a', mountOf('shared')), refusal);
+    plugin.kill();
+    await node.restartDaemon();
+    await assert.rejects(node.create('a', mountOf('shared')), refusal);
+    await node.create('b', mountOf('own', 'local'));
+    await node.create('c', mountOf('shop_db', '', {}, { labels: { stack: 'shop' } }));
+  });
+
   test('a damaged record → no local volume in its place, until it is repaired', async () => {
     await node.create('a', data);
     node.memory.cut(`/data/plugin-volumes/${recordIdOf('data')}.json`, 5);

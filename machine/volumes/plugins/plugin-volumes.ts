@@ -309,7 +309,7 @@ export class PluginVolumes implements PluginUsage {
 
   /** The plugin that the request is for; undefined for the driver `local`. */
   async #driverFor(
-    { name, driver, options, ownerTaskId }: PluginVolumeRequest,
+    { name, driver, labels, options, ownerTaskId }: PluginVolumeRequest,
     demands: VolumeDemands | undefined,
   ): Promise<string | undefined> {
     const id = recordIdOf(name);
@@ -326,8 +326,18 @@ export class PluginVolumes implements PluginUsage {
     if (isUnknown && (wantsLocal || ownerTaskId !== '' || demands?.isExpected)) return undefined;
     if ((isUnknown && !this.#drivers.mayHaveAny()) || (await isLocal())) return undefined;
     if (record !== undefined && wantsLocal) throw otherDriverError(name, record.driver);
-    const found = record?.driver ?? (await this.#catalog.search(name))?.driver.name;
-    if (found !== undefined || damage === undefined) return found;
+    if (record !== undefined) return record.driver;
+    const { found, doubts } = await this.#catalog.search(name);
+    if (found !== undefined) return found.driver.name;
+    if (damage === undefined) {
+      // A mount with labels, such as those of a stack, describes a volume that it may create.
+      if (doubts.length === 0 || Object.keys(labels).length > 0) return undefined;
+      throw new ShoalError(
+        'unavailable',
+        `volume ${name} may belong to a plugin (${doubts.join('; ')}): repair the plugin, or run ` +
+          `"docker volume create --driver local ${name}" on this node for an empty local volume`,
+      );
+    }
     throw new ShoalError(
       'failed_precondition',
       `volume ${name} belongs to a plugin, but its record ${damage.path} is damaged: repair it ` +
@@ -343,7 +353,7 @@ export class PluginVolumes implements PluginUsage {
     const id = recordIdOf(name);
     return this.#mutex.run(id, async () => {
       const record = this.#records.get(id);
-      const found = record === undefined ? await this.#catalog.search(name) : undefined;
+      const found = record === undefined ? (await this.#catalog.search(name)).found : undefined;
       if (record === undefined && found === undefined) return false;
       const users = usedBy.length > 0 ? usedBy : (await this.containers.users()).get(name);
       if (users !== undefined) {
