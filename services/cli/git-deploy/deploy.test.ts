@@ -4,6 +4,7 @@ import { ShoalError } from '#lib/errors';
 import { dockerConfigOf } from '#lib/git/registry-logins';
 import { deferred } from '#lib/signal';
 import type { GitOutcome } from '#proto/model/git/order';
+import { makeImage } from '#services/api/testing/objects';
 import { digestOf, Pushes } from './testing/pushes.ts';
 
 const compose = (services: string, rest = ''): Record<string, string> => ({
@@ -78,6 +79,19 @@ test('a push: only copied files and settings count as sources, unless the base m
   assert.deepEqual([await buildsAfter({}), await buildsAfter({ README: '2' })], [4, 5]);
   await buildsAfter(compose('web: {build: {context: ., pull: true}}'));
   assert.equal(await buildsAfter({}), 7);
+});
+
+test('a push: an ONBUILD step of the base copies a pointer → refused each time, until accepted', async (t) => {
+  const pushes = await Pushes.start(t);
+  const base = makeImage('r.test/base:1');
+  const config = { ...base.config, onBuild: ['COPY www /'] };
+  pushes.site.api.backend.runtime.imageFacts = [{ ...base, config }];
+  const pointer = `version https://git-lfs.github.com/spec/v1\noid sha256:${'a'.repeat(64)}\nsize 9\n`;
+  const Dockerfile = `FROM r.test/base:\${V:-1}`;
+  await expect(pushes.push({ ...built, Dockerfile, 'docs/a': pointer }), 'deployed');
+  await expect(pushes.push({ 'www/a': pointer }), 'refused', /www\/a is only a pointer/);
+  await expect(pushes.push({}), 'refused', /www\/a is only a pointer/);
+  await expect(pushes.sync(`--accept ${pushes.commit}`), 'deployed');
 });
 
 test('a push: sources that a rollback has passed → refused, also after a new build, until accepted', async (t) => {

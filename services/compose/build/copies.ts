@@ -13,9 +13,16 @@ export interface Copy {
 
 interface Stage {
   readonly names: readonly string[];
+  /** As written. Empty if the base is an earlier stage. */
+  readonly image: string;
   /** The first is its base. */
   readonly copies: Copy[];
+  /** Its ONBUILD steps. */
+  readonly triggers: string[];
 }
+
+/** The ONBUILD steps of base images, by the names that `baseImagesOf` returns. */
+export type Triggers = ReadonlyMap<string, readonly string[]>;
 
 function linesOf(dockerfile: string): string[] {
   const continuation = /^#\s*escape\s*=\s*`/im.test(dockerfile) ? /`[ \t]*\n+/g : /\\[ \t]*\n+/g;
@@ -46,34 +53,53 @@ function copiesIn(keyword: string, words: readonly string[]): Copy[] {
   return sources.map((source) => ({ from, source, excludes: valuesOf('--exclude') }));
 }
 
-function stagesOf(dockerfile: string, args: BuildSettings['args']): Stage[] {
+const isFromLine = (line: string): boolean => /^\s*FROM\s/i.test(line);
+
+function stagesCalled(stages: readonly Stage[], name: string): Stage[] {
+  const [start = '', rest] = name.split('**');
+  return stages.filter(({ names }) =>
+    names.some((one) => (rest === undefined ? one === name : one.startsWith(start))),
+  );
+}
+
+function stagesOf(dockerfile: string, args: BuildSettings['args'], known?: Triggers): Stage[] {
   const stages: Stage[] = [];
   const values = new Map<string, string>();
-  const filled = (word: string): string =>
+  const filled = (word: string, isFrom: boolean): string =>
     word.replace(/\$\{([^}]*)\}|\$(\w+)/g, (_: string, braced?: string, bare?: string) => {
-      const name = braced ?? bare ?? '';
-      return own(args, name) ?? values.get(name) ?? '**';
+      const [name = '', fallback] = (braced ?? bare ?? '').split(':-');
+      const value = own(args, name) ?? values.get(name);
+      // Elsewhere, the base may have set the variable.
+      if (fallback !== undefined) return value || (isFrom ? fallback : '**');
+      return value ?? '**';
     });
-  for (const line of linesOf(dockerfile)) {
+  const take = (line: string): void => {
     const plain = line.replace(/\s\[\s*(".*")\s*\]\s*$/, ' $1').replace(/"\s*,\s*"/g, '" "');
     const [first = '', ...words] = (plain.match(/(?:"[^"]*"|\S)+/g) ?? []).map((word) =>
-      filled(word.replace(/["']/g, '')),
+      filled(word.replace(/["']/g, ''), isFromLine(line)),
     );
     const keyword = first.toUpperCase();
     if (keyword === 'FROM') {
-      const [from = '', , ...names] = words
-        .filter((word) => !word.startsWith('--'))
-        .map((word) => word.toLowerCase());
+      const [image = '', , ...names] = words.filter((word) => !word.startsWith('--'));
+      const from = image.toLowerCase();
+      const parents = stagesCalled(stages, from);
       stages.push({
-        names: [String(stages.length), ...names],
+        names: [String(stages.length), ...names.map((name) => name.toLowerCase())],
+        image: parents.length > 0 ? '' : image,
         copies: [{ from, source: '.', excludes: [] }],
+        triggers: [],
       });
+      const steps = [...parents.flatMap(({ triggers }) => triggers), ...(known?.get(image) ?? [])];
+      for (const step of steps.flatMap(linesOf).filter((one) => !isFromLine(one))) take(step);
+    } else if (keyword === 'ONBUILD') {
+      stages.at(-1)?.triggers.push(line.replace(/^\s*\S+/, ''));
     } else if (keyword === 'ARG' || keyword === 'ENV') {
       for (const [name = '', value] of words.map((word) => word.split('='))) {
         if (value !== undefined) values.set(name, value);
       }
     } else stages.at(-1)?.copies.push(...copiesIn(keyword, words));
-  }
+  };
+  for (const line of linesOf(dockerfile)) take(line);
   return stages;
 }
 
@@ -122,22 +148,36 @@ export function addsRemotes(
   return copiesOf(dockerfile, settings).some(({ source }) => /:\/\/|^git@/.test(source));
 }
 
-/** Leaves out the stages that the target does not need. */
-export function copiesOf(
+function neededStages(
   dockerfile: string,
   { args, target }: Pick<BuildSettings, 'args' | 'target'>,
-): Copy[] {
-  const stages = stagesOf(dockerfile, args);
-  const called = (name: string): Stage[] => {
-    const [start = '', rest] = name.split('**');
-    return stages.filter(({ names }) =>
-      names.some((one) => (rest === undefined ? one === name : one.startsWith(start))),
-    );
-  };
+  triggers?: Triggers,
+): Stage[] {
+  const stages = stagesOf(dockerfile, args, triggers);
+  const called = (name: string): Stage[] => stagesCalled(stages, name);
   const needed = new Set(target === undefined ? stages.slice(-1) : called(target.toLowerCase()));
   // The iteration also visits the stages that it adds.
   for (const { copies } of needed) {
     for (const stage of copies.flatMap(({ from }) => called(from))) needed.add(stage);
   }
-  return [...needed].flatMap(({ copies }) => copies);
+  return [...needed];
+}
+
+/** Leaves out the stages that the target does not need. */
+export function copiesOf(
+  dockerfile: string,
+  settings: Pick<BuildSettings, 'args' | 'target'>,
+  triggers?: Triggers,
+): Copy[] {
+  return neededStages(dockerfile, settings, triggers).flatMap(({ copies }) => copies);
+}
+
+/** The images and named contexts with which the needed stages begin. */
+export function baseImagesOf(
+  dockerfile: string,
+  settings: Pick<BuildSettings, 'args' | 'target'>,
+  triggers?: Triggers,
+): string[] {
+  const images = neededStages(dockerfile, settings, triggers).map(({ image }) => image);
+  return [...new Set(images)].filter((image) => image !== '' && image !== 'scratch');
 }

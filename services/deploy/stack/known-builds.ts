@@ -8,6 +8,7 @@ import { type PlannedBuild, serviceOfContext } from '#services/compose/build/pla
 import { distributionPath } from '#services/service-spec/pinned-image';
 import { buildsOf, type Past } from '../history/past.ts';
 import { digestOf } from '../plan/rolled-back.ts';
+import { triggersOf } from './base-triggers.ts';
 import type { BuildSources, StackSource } from './source.ts';
 
 interface Entry extends BuildSources {
@@ -15,10 +16,8 @@ interface Entry extends BuildSources {
   readonly needs: readonly PlannedBuild[];
   /** The image, and the digest of the sources under which it is recorded. */
   made?: { readonly image: DistributionJson; readonly source: string };
-}
-
-interface ImageJson {
-  readonly Config: { readonly OnBuild?: readonly string[] | null };
+  /** Its base may have ONBUILD steps, which only a build shows, and its image does not run yet. */
+  isUnchecked?: boolean;
 }
 
 function uses({ settings }: PlannedBuild, { bases }: BuildSources, other: PlannedBuild): boolean {
@@ -67,6 +66,7 @@ export class KnownBuilds {
       404,
     );
     if (image !== undefined) entry.made = { image, source };
+    entry.isUnchecked = source === keys[0] && !running.includes(digest);
   }
 
   #keyOf(entry: Entry, extent: 'whole' | 'copied'): string {
@@ -80,7 +80,7 @@ export class KnownBuilds {
 
   /** A build whose image is kept runs all the same if a later one needs its result on this node. */
   mustRun(build: PlannedBuild): boolean {
-    if (this.imageOf(build) === undefined) return true;
+    if (this.imageOf(build) === undefined || this.#entries.get(build)?.isUnchecked) return true;
     return [...this.#entries].some(
       ([other, { needs }]) => needs.includes(build) && this.mustRun(other),
     );
@@ -94,10 +94,8 @@ export class KnownBuilds {
     if (entry === undefined || entry.made !== undefined || entry.whole === '') return;
     let source = this.#keyOf(entry, 'copied');
     for (const name of [...entry.bases, ...entry.needs.flatMap(({ tags }) => tags)]) {
-      const base = await unlessRefused(
-        this.#client.get<ImageJson>(`/images/${encodeURI(name)}/json`),
-      );
-      if (base === undefined || base.Config.OnBuild?.length) source = this.#keyOf(entry, 'whole');
+      if ((await triggersOf(this.#client, name))?.length !== 0)
+        source = this.#keyOf(entry, 'whole');
     }
     entry.made = { image, source };
   }

@@ -55,7 +55,11 @@ function titleOf({ services, tags }: PlannedBuild): string {
   return `image ${tags.map(normalImageName).join(', ')} of ${owners}`;
 }
 
-function attemptBuild<T>(loaded: Loaded, build: PlannedBuild, act: () => Promise<T>): Promise<T> {
+export function attemptBuild<T>(
+  loaded: Loaded,
+  build: PlannedBuild,
+  act: () => Promise<T>,
+): Promise<T> {
   const { message: place } = loaded.errorIn(build.services[0] ?? '', 'build', '');
   return attempt(`build ${titleOf(build)}: ${place.trimEnd()}`, act);
 }

@@ -1,19 +1,21 @@
 /** Gives a deployment the files, builds and logins of this machine. */
 
-import { isShoalError } from '#lib/errors';
+import { isShoalError, messageOf } from '#lib/errors';
 import { visible } from '#lib/text/visible';
 import { warningText } from '#lib/text/warning';
 import { registryHeaders } from '#services/client/registry-auth';
 import { planBuilds, withoutBuildSecrets } from '#services/compose/build/plan';
 import type { Project } from '#services/compose/load';
 import { fullName } from '#services/compose/specs/scope';
+import type { Finding } from '#services/deploy/plan/types';
+import { attemptBuild } from '#services/deploy/stack/own-images';
 import type { DeployFlags } from '#services/deploy/stack/service-deployer';
 import type { StackSource } from '#services/deploy/stack/source';
 import type { Checkout, Context } from '../../context.ts';
 import { sendBuild } from '../build/send.ts';
 import { buildSource } from '../build/sources.ts';
 import { type ComposeFlags, type ReadStack, readStack } from './compose-files.ts';
-import { checkCopies } from './files/build-doubts.ts';
+import { checkCopies, checkTriggers } from './files/build-doubts.ts';
 import { buildSourcesOf } from './files/build-sources.ts';
 import { confineBuild } from './files/confine.ts';
 import { projectFiles } from './files/project-files.ts';
@@ -46,19 +48,23 @@ function warnOfViewers({ note }: Context, { loaded, reader }: ReadStack): void {
   }
 }
 
+/** Adds to the reader's doubts, and returns a finding for each build that it cannot check. */
 async function checkBuilds(
   checkout: Checkout,
   stack: string,
   { loaded, reader }: ReadStack,
-): Promise<void> {
-  for (const { settings } of planBuilds(stack, loaded).builds) {
-    try {
-      confineBuild(checkout, settings);
-      await checkCopies(reader.doubts, settings);
-    } catch {
-      // The build reads the same files, and reports the error with its place.
-    }
+): Promise<Finding[]> {
+  const unchecked: Finding[] = [];
+  for (const build of planBuilds(stack, loaded).builds) {
+    await attemptBuild(loaded, build, async () => confineBuild(checkout, build.settings));
+    await checkCopies(reader.doubts, build.settings).catch((error: unknown) => {
+      const Name = build.services.join(', ');
+      const what = `The build of ${Name} cannot be checked for pointers of Git LFS and submodules`;
+      const Text = `${what}: ${messageOf(error)}`;
+      unchecked.push({ Kind: 'unchecked', Name, Text, Remedy: '', Harm: 'unknown' });
+    });
   }
+  return unchecked;
 }
 
 export async function sourceOf(
@@ -75,26 +81,27 @@ export async function sourceOf(
   );
   const names = Object.keys(loaded.project.services);
   context.journal?.spare(names.map((name) => fullName(stack, 'services', name)));
-  let checked: Promise<void> | undefined;
+  let checked: Promise<Finding[]> | undefined;
   return {
     loaded,
     variables,
     files: projectFiles(loaded.document.source.resolvePath('.'), reader, checkout),
     doubts: async () => {
       if (checkout !== undefined && flags.build) checked ??= checkBuilds(checkout, stack, read);
-      await checked;
-      return reader.doubts.findings();
+      return [...((await checked) ?? []), ...reader.doubts.findings()];
     },
     secretTexts: () => [secrets, ...reader.decrypted.values()].flat(),
     loginHeaders: (image) => registryHeaders(context, image),
     build: async (settings, tags) => {
       if (checkout !== undefined) confineBuild(checkout, settings);
-      return sendBuild(context, {
+      const id = await sendBuild(context, {
         ...settings,
         tags,
         isQuiet: flags.quiet === true,
         isForDeployment: true,
       });
+      if (checkout !== undefined) await checkTriggers(reader.doubts, settings, context.client());
+      return id;
     },
     sourcesOf: async (settings) => {
       if (checkout !== undefined) confineBuild(checkout, settings);

@@ -4,8 +4,11 @@ import { lstatSync, readFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { ignoreFileName, parseIgnoreFile } from '#lib/files/dockerignore';
 import { fromBytes } from '#lib/files/walk';
-import { type Copy, copiesOf } from '#services/compose/build/copies';
+import { own } from '#lib/objects';
+import type { Api } from '#services/client/api';
+import { baseImagesOf, type Copy, copiesOf, type Triggers } from '#services/compose/build/copies';
 import type { BuildSettings } from '#services/compose/build/settings';
+import { triggersOf } from '#services/deploy/stack/base-triggers';
 import { contextPaths, dockerfileOf } from './build-sources.ts';
 import { isPointer, pointerBytesMax } from './content.ts';
 import type { Doubts } from './doubts.ts';
@@ -40,14 +43,42 @@ function checkCopy(
 }
 
 /** The build must be confined to the checkout. */
-export async function checkCopies(doubts: Doubts, settings: BuildSettings): Promise<void> {
+export async function checkCopies(
+  doubts: Doubts,
+  settings: BuildSettings,
+  triggers?: Triggers,
+): Promise<void> {
   const { path, file, contexts } = settings;
   doubts.checkPath(file ?? path);
-  const all = copiesOf(await dockerfileOf(settings), settings);
+  const all = copiesOf(await dockerfileOf(settings), settings, triggers);
   for (const [name, root] of Object.entries({ ...contexts, '': path })) {
     const copies = all.filter(({ from }) => from === name.toLowerCase());
     if (copies.length === 0 || !isAbsolute(root) || doubts.checkPath(root)) continue;
     const kept = (await contextPaths(settings, name)).map(fromBytes);
     for (const copy of copies) checkCopy(doubts, root, kept, copy);
   }
+}
+
+/** A base that cannot be read may copy any file. */
+const unknownTriggers = ['COPY . .'];
+
+/** Call it after the build, which has fetched its bases. */
+export async function checkTriggers(
+  doubts: Doubts,
+  settings: BuildSettings,
+  client: Api,
+): Promise<void> {
+  const dockerfile = await dockerfileOf(settings);
+  const triggers = new Map<string, readonly string[]>();
+  const next = (): string | undefined =>
+    baseImagesOf(dockerfile, settings, triggers).find((name) => !triggers.has(name));
+  // A step may read from a further stage, which has a base of its own.
+  for (let name = next(); name !== undefined; name = next()) {
+    const image = (own(settings.contexts, name) ?? name).replace('docker-image://', '');
+    triggers.set(
+      name,
+      isAbsolute(image) ? [] : ((await triggersOf(client, image)) ?? unknownTriggers),
+    );
+  }
+  if ([...triggers.values()].flat().length > 0) await checkCopies(doubts, settings, triggers);
 }

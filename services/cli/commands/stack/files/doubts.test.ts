@@ -159,6 +159,8 @@ describe('the doubts of a push', () => {
       ['RUN --mount=source=lib/sub/src,target=/s make', sub],
       ['RUN <<EOF\nCOPY . .\nEOF'],
       ['COPY . .\nFROM b'],
+      ['ONBUILD COPY www /'],
+      ['ONBUILD COPY www /\nFROM one', logo],
       ['COPY www/ .\nFROM b\nCOPY --from=one lib /', logo],
     ]) {
       const files = {
@@ -170,6 +172,17 @@ describe('the doubts of a push', () => {
       assert.deepEqual(await doubts('build: .', files), wanted, steps);
     }
     assert.deepEqual(await doubts('build: lib/sub', {}), [sub]);
+  });
+
+  test('a build whose check fails → a finding, or the error of the build', async () => {
+    const build = 'build: {context: ., additional_contexts: {more: ./gone}}';
+    const source = await load(build, { Dockerfile: 'FROM a\nCOPY --from=more . /' });
+    const found = (await source.doubts?.()) ?? [];
+    assert.deepEqual(
+      found.map(({ Kind, Harm }) => [Kind, Harm]),
+      [['unchecked', 'unknown']],
+    );
+    await assert.rejects(doubts('build: ..', {}), /c\.yml.* leads out of the repository/s);
   });
 
   test('pull_policy → ignored only if a deployment cannot obey it', async () => {
