@@ -8,10 +8,13 @@ import { fullReconcilePeriodMs } from '#manager/state/loop/leader-loop';
 import { unplacedOneOffMsMax } from '#manager/tasks/orchestrator/reaper/plan';
 import { DataCluster, type Settings } from '#manager/tasks/scheduler/volumes/testing/data-cluster';
 import {
+  Annotations,
   ContainerSpec,
   ContainerStatus,
   CreateOneOffTaskRequest,
+  CreateSecretRequest,
   EarlierRevision,
+  FileTarget,
   GenericResource,
   ListTasksRequestFilters,
   Mount,
@@ -28,8 +31,11 @@ import {
   Placement,
   ReleaseStatus,
   ReleaseStatusState,
+  ReplicatedJob,
   ResourceRequirements,
   Resources,
+  SecretReference,
+  SecretSpec,
   Service,
   type ServiceSpec,
   Task,
@@ -83,6 +89,35 @@ function specWith(container: Partial<ContainerSpec>, task: Partial<TaskSpec> = {
   const whole = ContainerSpec.create({ image: 'app', ...container });
   return serviceSpec('web', { task: TaskSpec.create({ container: whole, ...task }) });
 }
+
+test('run: a job that `secret update` has skipped → the new data; a rolled-back service keeps its own', async () => {
+  const { store, control } = createFixture();
+  const put = async (text: string): Promise<string> => {
+    const annotations = Annotations.create({ name: 'pw' });
+    const spec = SecretSpec.create({ annotations, data: Buffer.from(text) });
+    const request = CreateSecretRequest.create({ spec, replace: true });
+    return (await control.createSecret(request, context)).secret?.id ?? '';
+  };
+  const [old, newest] = [await put('old'), await put('new')];
+  const job = { replicatedJob: ReplicatedJob.create() };
+  for (const [id, secretName, mode, expected] of [
+    ['job', 'pw', job, newest],
+    ['pinned', 'pw.v1', job, old],
+    ['web', 'pw', {}, old],
+  ] as const) {
+    const file = FileTarget.create({ name: 'pw' });
+    const secrets = [SecretReference.create({ secretId: old, secretName, file })];
+    const spec = {
+      ...specWith({ secrets }),
+      ...mode,
+      annotations: Annotations.create({ name: id }),
+    };
+    await store.update((tx) => tx.create('service', Service.create({ id, spec })));
+    const request = CreateOneOffTaskRequest.create({ serviceId: id });
+    const { task } = await control.createOneOffTask(request, context);
+    assert.equal(task?.spec?.container?.secrets[0]?.secretId, expected, id);
+  }
+});
 
 test('run: any service → no name, label or port that attracts traffic, and no writable data', async () => {
   const word = fc.stringMatching(/^[a-z]{1,8}$/);

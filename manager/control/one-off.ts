@@ -2,6 +2,7 @@
 
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
+import { withNewestData } from '#manager/tasks/one-off/newest-data';
 import { placeOfRun } from '#manager/tasks/one-off/place';
 import { debugSpecOf, runSpecOf } from '#manager/tasks/one-off/specs';
 import {
@@ -36,7 +37,8 @@ function runTask(
   service: Service,
   request: CreateOneOffTaskRequest,
 ): Task {
-  const spec = runSpecOf(provenSpecOf(service) ?? ServiceSpec.create(), request);
+  const proven = runSpecOf(provenSpecOf(service) ?? ServiceSpec.create(), request);
+  const spec = withNewestData(view, service, proven);
   const task = { ...base, spec };
   return { ...task, ...placeOfRun(view, service, request.replica, task) };
 }

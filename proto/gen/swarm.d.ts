@@ -5829,6 +5829,8 @@ export interface UserCertificate {
   readonly authorityId: string;
   /** 0 if a version before 0.6.0 has stored it. */
   readonly issuedAtMs: number;
+  /** The name or IP address by which the user reaches the managers. Their certificates cover it. */
+  readonly serverName: string;
 }
 export declare const UserCertificate: MessageType<UserCertificate>;
 export declare function createUserCertificate(init?: Partial<UserCertificate>): UserCertificate;
@@ -5866,6 +5868,8 @@ export interface Trust {
   readonly generation: string;
   /** Written by the leader, and emptied with each new generation. */
   readonly cutoffs: readonly LoginCutoff[];
+  /** The rule comes from a backup, and may lack later exclusions. It admits no login until its next update. */
+  readonly isSuspended: boolean;
 }
 export declare const Trust: MessageType<Trust>;
 export declare function createTrust(init?: Partial<Trust>): Trust;
@@ -5969,6 +5973,8 @@ export interface CreateUserRequest {
   readonly csr: string;
   /** 0 = the default. */
   readonly validSeconds: number;
+  /** See UserCertificate. Optional. */
+  readonly serverName: string;
 }
 export declare const CreateUserRequest: MessageType<CreateUserRequest>;
 export declare function createCreateUserRequest(init?: Partial<CreateUserRequest>): CreateUserRequest;
@@ -5981,6 +5987,7 @@ export interface RenewUserRequest {
   readonly validSeconds: number;
   /** Earlier certificates stay valid until they expire. */
   readonly keepOld: boolean;
+  readonly serverName: string;
 }
 export declare const RenewUserRequest: MessageType<RenewUserRequest>;
 export declare function createRenewUserRequest(init?: Partial<RenewUserRequest>): RenewUserRequest;

@@ -16289,13 +16289,14 @@ export function readUserSpec(r, end) {
 export const UserSpec = messageType('docker.swarmkit.v1.UserSpec', createUserSpec, writeUserSpec, readUserSpec);
 
 export function createUserCertificate(init) {
-  return { fingerprint: '', expiresAtMs: 0, authorityId: '', issuedAtMs: 0, ...init };
+  return { fingerprint: '', expiresAtMs: 0, authorityId: '', issuedAtMs: 0, serverName: '', ...init };
 }
 export function writeUserCertificate(m, w) {
   if (m.fingerprint !== '') w.uint32(10).string(m.fingerprint);
   if (m.expiresAtMs !== 0) writeUint64(w.uint32(16), m.expiresAtMs);
   if (m.authorityId !== '') w.uint32(26).string(m.authorityId);
   if (m.issuedAtMs !== 0) writeUint64(w.uint32(32), m.issuedAtMs);
+  if (m.serverName !== '') w.uint32(42).string(m.serverName);
   return w;
 }
 export function readUserCertificate(r, end) {
@@ -16317,6 +16318,10 @@ export function readUserCertificate(r, end) {
       }
       case 4: {
         m.issuedAtMs = readUint64(r);
+        break;
+      }
+      case 5: {
+        m.serverName = r.string();
         break;
       }
       default:
@@ -16377,7 +16382,7 @@ export function readUser(r, end) {
 export const User = messageType('docker.swarmkit.v1.User', createUser, writeUser, readUser);
 
 export function createTrust(init) {
-  return { issuer: '', clientId: '', claims: emptyList, excluded: emptyList, isPipeline: false, generation: '', cutoffs: emptyList, ...init };
+  return { issuer: '', clientId: '', claims: emptyList, excluded: emptyList, isPipeline: false, generation: '', cutoffs: emptyList, isSuspended: false, ...init };
 }
 export function writeTrust(m, w) {
   if (m.issuer !== '') w.uint32(10).string(m.issuer);
@@ -16387,6 +16392,7 @@ export function writeTrust(m, w) {
   if (m.isPipeline !== false) w.uint32(40).bool(m.isPipeline);
   if (m.generation !== '') w.uint32(50).string(m.generation);
   if (m.cutoffs !== emptyList) for (const v of m.cutoffs) writeLoginCutoff(v, w.uint32(58).fork()).ldelim();
+  if (m.isSuspended !== false) w.uint32(64).bool(m.isSuspended);
   return w;
 }
 export function readTrust(r, end) {
@@ -16420,6 +16426,10 @@ export function readTrust(r, end) {
       }
       case 7: {
         m.cutoffs = withElement(m.cutoffs, readLoginCutoff(r, readEnd(r)));
+        break;
+      }
+      case 8: {
+        m.isSuspended = r.bool();
         break;
       }
       default:
@@ -16687,12 +16697,13 @@ export function readListUsersResponse(r, end) {
 export const ListUsersResponse = messageType('docker.swarmkit.v1.ListUsersResponse', createListUsersResponse, writeListUsersResponse, readListUsersResponse);
 
 export function createCreateUserRequest(init) {
-  return { spec: undefined, csr: '', validSeconds: 0, ...init };
+  return { spec: undefined, csr: '', validSeconds: 0, serverName: '', ...init };
 }
 export function writeCreateUserRequest(m, w) {
   if (m.spec !== undefined) writeUserSpec(m.spec, w.uint32(10).fork()).ldelim();
   if (m.csr !== '') w.uint32(18).string(m.csr);
   if (m.validSeconds !== 0) w.uint32(24).uint32(m.validSeconds);
+  if (m.serverName !== '') w.uint32(34).string(m.serverName);
   return w;
 }
 export function readCreateUserRequest(r, end) {
@@ -16712,6 +16723,10 @@ export function readCreateUserRequest(r, end) {
         m.validSeconds = r.uint32();
         break;
       }
+      case 4: {
+        m.serverName = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -16721,13 +16736,14 @@ export function readCreateUserRequest(r, end) {
 export const CreateUserRequest = messageType('docker.swarmkit.v1.CreateUserRequest', createCreateUserRequest, writeCreateUserRequest, readCreateUserRequest);
 
 export function createRenewUserRequest(init) {
-  return { name: '', csr: '', validSeconds: 0, keepOld: false, ...init };
+  return { name: '', csr: '', validSeconds: 0, keepOld: false, serverName: '', ...init };
 }
 export function writeRenewUserRequest(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
   if (m.csr !== '') w.uint32(18).string(m.csr);
   if (m.validSeconds !== 0) w.uint32(24).uint32(m.validSeconds);
   if (m.keepOld !== false) w.uint32(32).bool(m.keepOld);
+  if (m.serverName !== '') w.uint32(42).string(m.serverName);
   return w;
 }
 export function readRenewUserRequest(r, end) {
@@ -16749,6 +16765,10 @@ export function readRenewUserRequest(r, end) {
       }
       case 4: {
         m.keepOld = r.bool();
+        break;
+      }
+      case 5: {
+        m.serverName = r.string();
         break;
       }
       default:

@@ -2,6 +2,7 @@
  * The authority that signs the certificates of users. It is not the swarm's root, so a user's
  * certificate means nothing between nodes, and a rotation of that root locks no user out.
  */
+import { isIP } from 'node:net';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
@@ -20,6 +21,15 @@ const validDaysMax = 3_650;
 const authorityValidMs = 20 * 365 * daySeconds * 1000;
 /** Certificates are valid from a little earlier, for machines whose clocks are behind. */
 const backdateMs = 3_600_000;
+
+/** A name that cannot be put into a certificate would lock out all users. */
+const dnsName = /^\w[\w.-]{0,252}$/;
+
+interface Wanted {
+  readonly csr: string;
+  readonly validSeconds: number;
+  readonly serverName?: string;
+}
 
 export interface Issued {
   readonly entry: UserCertificate;
@@ -45,11 +55,19 @@ export function issueCertificate(
   deps: ControlDeps,
   tx: WriteTx,
   name: string,
-  { csr, validSeconds }: { readonly csr: string; readonly validSeconds: number },
+  { csr, validSeconds, serverName = '' }: Wanted,
   uri?: string,
 ): Issued {
   if (validSeconds > validDaysMax * daySeconds) {
     const message = `user ${name}: a certificate is valid for at most ${validDaysMax} days`;
+    throw new ShoalError('invalid_argument', message);
+  }
+  if (
+    serverName !== '' &&
+    !dnsName.test(serverName) &&
+    (!isIP(serverName) || serverName.includes('%'))
+  ) {
+    const message = `user ${name}: the address is neither a DNS name nor an IP address`;
     throw new ShoalError('invalid_argument', message);
   }
   const publicKey = publicKeyOfCsr(csr);
@@ -76,6 +94,7 @@ export function issueCertificate(
     issuedAtMs: Math.floor(nowMs),
     expiresAtMs,
     authorityId: authority.id,
+    serverName,
   };
   return { entry, certPem, authorityPem: authority.certPem };
 }

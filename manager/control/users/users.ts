@@ -176,7 +176,7 @@ function update(deps: ControlDeps, tx: WriteTx, request: UpdateUserRequest): Upd
     hasOlderManager: olderManagers(tx, 'lastingExclusions').length > 0,
   };
   const changed = user.trust && updatedTrust(facts, user.trust, request.trust);
-  const trust = changed?.trust;
+  const trust = changed && { ...changed.trust, isSuspended: false };
   if (trust !== undefined) saveProvider(tx, trust, request.provider);
   else if (request.trust ?? request.provider) {
     const message = `user ${spec.name} has no claims and no issuer: "shoal user trust" makes a rule`;

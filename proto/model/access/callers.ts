@@ -37,6 +37,10 @@ export function callerBy(user: User | undefined, principal: Principal): Caller |
     return spec && !trust ? { ...spec, principal } : 'the user was removed';
   }
   if (!spec || !trust) return 'the rule of the login was removed';
+  if (trust.isSuspended) {
+    const command = `shoal user update ${spec.name}`;
+    return `rule ${spec.name} was restored from a backup, and waits for an admin's "${command}"`;
+  }
   if (trust.generation !== principal.generation) {
     return `a change of rule ${spec.name} has ended all its logins`;
   }

@@ -43,6 +43,13 @@ export function userOf(view: UserView, resource: Resource): User {
   };
 }
 
+/** The names by which users reach the managers. */
+export function serverNamesIn(view: UserView): string[] {
+  return users
+    .all(view)
+    .flatMap((user) => user.certificates.flatMap((one) => one.serverName || []));
+}
+
 export function findUserResource(view: UserView, name: string): Resource | undefined {
   return view.resource
     .where('name', userResourceName(name))

@@ -3,6 +3,7 @@
  * object, which takes the name. The replaced one keeps its id and becomes `NAME.v1`, `NAME.v2`, ….
  */
 import type { Annotations } from '#proto/gen/swarm';
+import { carriedPathLabel } from '../files/carried.ts';
 import { dataNameLengthMax } from '../limits.ts';
 import { settings } from '../settings/table.ts';
 
@@ -21,6 +22,11 @@ export function replacedName({ spec }: Named): string | undefined {
  */
 export function answersTo(object: Named, name: string): boolean {
   return object.spec?.annotations?.name === name || replacedName(object) === name;
+}
+
+/** Whether a deployment has made it from its files, so that it goes with the spec that uses it. */
+export function isPartOfDeployment({ spec }: Named): boolean {
+  return spec?.annotations?.labels[carriedPathLabel] !== undefined;
 }
 
 /** Shortens names that would exceed the limit. */

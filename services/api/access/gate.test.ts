@@ -127,6 +127,8 @@ test('--tlscacert: its clients → admins or their named role; all others → re
   const site = await start(t, { caFile, certFile: bothFile, keyFile: bothFile });
   const ana = await site.user('ana', 'admin');
   await ana.ok(whoami);
+  const far = { Name: 'bo', Role: 'viewer', ServerName: 'swarm.example.com' };
+  await ana.refused(400, /--tlscert lacks/, 'POST /shoal/v1/users/create', far);
   const scoped = await signedBy(root, 'shoal:viewer:a:b', ana).ok(whoami);
   assert.deepEqual(scoped, { Name: 'CN=ana', Role: 'viewer', Stacks: ['a', 'b'], Shared: [] });
   await signedBy(root, 'shoal:veiwer', ana).refused(401, /invalid role/, whoami);

@@ -27,6 +27,7 @@ export function ruleJson(trust: Trust, { providers, authorityPem }: ListUsersRes
       Claims: trust.claims,
       Excluded: trust.excluded,
       Pipeline: trust.isPipeline,
+      ...(trust.isSuspended && { Suspended: true }),
     },
     Provider: {
       CA: caPem,

@@ -18,6 +18,7 @@ import { addRebuildOptions, isRebuild, type RebuildFlags } from './rebuild/flags
 import { rebuild } from './rebuild/rebuild.ts';
 import { unlockKeyOption } from './takeover/flags.ts';
 import { loadTakeover } from './takeover/load.ts';
+import { noteEndedAccess } from './user/restored.ts';
 
 interface BackupFlags extends PassphraseFlags {
   readonly force?: boolean;
@@ -108,11 +109,14 @@ async function restore(
   if (unlockKeyFile !== undefined || force === true) {
     throw new Error('--unlock-key-file and --force need --from-docker');
   }
-  if (fromTarget === undefined) return restoreFile(context, source, flags);
-  const former = passphraseFile === undefined ? undefined : await readFile(passphraseFile);
-  const passphrase = former && decodeLoosely(former).trim();
-  const request = await targetRequestOf(context, source, flags, passphrase);
-  return (isRebuild(flags) ? rebuild : restoreFromTarget)(context, request, flags);
+  if (fromTarget === undefined) await restoreFile(context, source, flags);
+  else {
+    const former = passphraseFile === undefined ? undefined : await readFile(passphraseFile);
+    const passphrase = former && decodeLoosely(former).trim();
+    const request = await targetRequestOf(context, source, flags, passphrase);
+    await (isRebuild(flags) ? rebuild : restoreFromTarget)(context, request, flags);
+  }
+  await noteEndedAccess(context);
 }
 
 export function clusterCommand(context: Context): Command {

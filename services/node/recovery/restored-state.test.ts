@@ -14,10 +14,17 @@ import {
   GitStatusState,
   Node,
   NodeRole,
+  Principal,
   Resource,
   RootCA,
   StoreSnapshot,
+  Trust,
+  User,
+  UserCertificate,
+  UserSpec,
 } from '#proto/gen/swarm';
+import { callerBy } from '#proto/model/access/callers';
+import { users } from '#proto/model/access/users';
 import { backupTargets } from '#proto/model/backups/targets';
 import { followedStacks } from '#proto/model/git/followed';
 import { restoredState } from './restored-state.ts';
@@ -32,6 +39,30 @@ function stateOf(part: Partial<StoreSnapshot>): Uint8Array {
 }
 
 describe('state of a restored cluster', () => {
+  test('users and rules → they stay, but no certificate and no earlier login works', () => {
+    const spec = UserSpec.create({ name: 'ann', role: 'admin' });
+    const saved = [
+      User.create({ spec, certificates: [UserCertificate.create({ fingerprint: 'f' })] }),
+      User.create({ spec, trust: Trust.create({ generation: 'before' }) }),
+    ];
+    const resources = saved.map((one, at) => users.resourceOf(`u${at}`, one));
+    const { chunks } = restoredState(
+      stateOf({ clusters: [cluster], resources }),
+      'n',
+      nowMs,
+      random,
+    );
+    const [user, rule] = StoreSnapshot.decode(Buffer.concat(chunks)).resources.map((one) =>
+      users.of(one),
+    );
+    assert.deepEqual([user?.spec, user?.certificates], [spec, []]);
+    assert.ok(rule?.trust);
+    const login = (generation: string) => Principal.create({ subject: 'ann', generation });
+    assert.match(String(callerBy(rule, login(rule.trust.generation))), /restored from a backup/);
+    const updated = { ...rule, trust: { ...rule.trust, isSuspended: false } };
+    assert.match(String(callerBy(updated, login('before'))), /has ended all its logins/);
+  });
+
   test('any backup → the same cluster, and a new manager signed by its root', () => {
     const state = stateOf({ clusters: [cluster] });
     const { material, chunks } = restoredState(state, 'node-1', nowMs, random);

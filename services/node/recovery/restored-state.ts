@@ -4,6 +4,7 @@
  */
 
 import { ShoalError } from '#lib/errors';
+import { newId } from '#lib/ids';
 import { ipBlocksOverlap, requireIpv4Block } from '#lib/ip/ip-block';
 import type { Random } from '#lib/random';
 import { nodeCertificateExpiryMs, signerOf, textOf } from '#manager/nodes/ca/cluster-signer';
@@ -21,6 +22,7 @@ import {
   Version,
   VolumeOperationKind,
 } from '#proto/gen/swarm';
+import { users } from '#proto/model/access/users';
 import { backupTargets } from '#proto/model/backups/targets';
 import { addressMoves } from '#proto/model/edge/floating';
 import { followedStacks, paused } from '#proto/model/git/followed';
@@ -85,6 +87,16 @@ function withPause(resource: Resource): Resource {
   return { ...resource, payload: followedStacks.resourceOf('', followed).payload };
 }
 
+/** The backup cannot know which certificates, logins and rules were ended after it. */
+function withoutAccess(resource: Resource, random: Random): Resource {
+  if (resource.kind !== users.kind) return resource;
+  const user = users.of(resource);
+  const ended = { generation: newId(random), cutoffs: [], isSuspended: true };
+  const trust = user.trust && { ...user.trust, ...ended };
+  const { payload } = users.resourceOf('', { ...user, certificates: [], trust });
+  return { ...resource, payload };
+}
+
 /** Its upload may have ended after the state was saved. As a failed one, it would discredit that backup. */
 function isOpenBackup(resource: Resource): boolean {
   if (resource.kind !== volumeOperations.kind) return false;
@@ -141,6 +153,7 @@ export function restoredState(
   const nodes = [...nodesClearOf(snapshot, joinNetworks), node];
   const resources = snapshot.resources
     .filter((resource) => !isOpenBackup(resource) && !isEarlierRebuild(resource))
+    .map((resource) => withoutAccess(resource, random))
     .map((resource) => withPause(withoutHolder(withLineage(resource, nodeId, savedMs))));
   return { cluster, material, chunks: [StoreSnapshot.encode({ ...snapshot, nodes, resources })] };
 }

@@ -2,8 +2,9 @@
  * The certificates of the listener. Without `--tlscert`, a manager signs its own with the users'
  * authority, and keeps the key in memory only.
  */
-import { constants } from 'node:crypto';
+import { constants, X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { isIP } from 'node:net';
 import type { DetailedPeerCertificate, SecureContextOptions, TLSSocket } from 'node:tls';
 import { explain, ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
@@ -64,6 +65,13 @@ export function anchorOf({ caPem, pair }: GivenFiles): string {
   return dersOf('CERTIFICATE', pem)
     .map((der) => pemOf('CERTIFICATE', der))
     .join('');
+}
+
+/** Without `--tlscert`, the daemon makes its certificate for the names that users have. */
+export function coversName({ pair }: GivenFiles, name: string): boolean {
+  if (pair === undefined) return true;
+  const certificate = new X509Certificate(pair.certPem);
+  return Boolean(isIP(name) ? certificate.checkIP(name) : certificate.checkHost(name));
 }
 
 export function issueServerPair(

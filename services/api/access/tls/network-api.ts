@@ -10,7 +10,7 @@ import { networkInterfaces } from 'node:os';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { explain, ShoalError } from '#lib/errors';
 import type { ReconcileLoop } from '#lib/reconcile-loop';
-import { authorityIn, type UserView } from '#proto/model/access/users';
+import { authorityIn, serverNamesIn, type UserView } from '#proto/model/access/users';
 import { closeServer } from '../../http/listener.ts';
 import { HttpServer, type HttpServerDeps, serverOptions } from '../../http/server.ts';
 import { localView } from '../../routes/cluster/control.ts';
@@ -21,6 +21,7 @@ import {
   anchorOf,
   clientCertificateOf,
   contextOptions,
+  coversName,
   dayMs,
   type GivenFiles,
   issueServerPair,
@@ -92,7 +93,8 @@ export class NetworkApi {
     const hosts = this.#bound.map(({ host, port }) =>
       urlOf({ host: anyAddress.includes(host) ? own : host, port }),
     );
-    return { hosts, caPem: anchorOf(this.#given) };
+    const canServe = (name: string): boolean => coversName(this.#given, name);
+    return { hosts, caPem: anchorOf(this.#given), canServe };
   }
 
   async #listen(address: TcpAddress): Promise<void> {
@@ -146,12 +148,13 @@ export class NetworkApi {
     const view = this.#view();
     const authority = view && authorityIn(view);
     const { nodeAddr } = this.#deps.backend.swarm.membership();
-    const key = [authority?.id, nodeAddr, Math.floor(clock.now() / dayMs)].join();
+    const named = [nodeAddr, ...new Set(view && serverNamesIn(view))];
+    const key = [authority?.id, ...named, Math.floor(clock.now() / dayMs)].join();
     if (this.#context?.key === key) return this.#context.options;
     const authorities = [this.#given.caPem, authority?.certPem ?? ''].filter(Boolean);
     const pair =
       this.#given.pair ??
-      (authority && issueServerPair(authority, this.#names(nodeAddr), clock.now(), random));
+      (authority && issueServerPair(authority, this.#names(named), clock.now(), random));
     if (pair === undefined || authorities.length === 0) {
       const reason = view
         ? 'the swarm has no users: run "shoal user add"'
@@ -162,11 +165,11 @@ export class NetworkApi {
     return this.#context.options;
   }
 
-  #names(nodeAddr: string): readonly string[] {
+  #names(named: readonly string[]): readonly string[] {
     const { names, addresses } = this.#options;
     const own = Object.values(networkInterfaces()).flatMap((entries) => entries ?? []);
     const all = [
-      ...[...names, this.#deps.backend.machine().hostname, 'localhost', nodeAddr],
+      ...[...names, this.#deps.backend.machine().hostname, 'localhost', ...named],
       ...addresses.map(({ host }) => host),
       ...own.filter(({ scopeid }) => !scopeid).map(({ address }) => address),
     ];

@@ -21,4 +21,6 @@ export interface Reachability {
   readonly hosts: readonly string[];
   /** Vouches for the certificate of `--tlscert`; empty without one. */
   readonly caPem: string;
+  /** False if the certificate of `--tlscert` lacks the name. The daemon's own gets any name. */
+  canServe(name: string): boolean;
 }

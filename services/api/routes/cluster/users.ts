@@ -2,6 +2,7 @@
 
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
+import { printable } from '#lib/text/printable';
 import {
   type IssuedUserResponse,
   type ListUsersResponse,
@@ -32,8 +33,9 @@ function userJson(
     Version: { Index: version },
     CreatedAt: rfc3339(timestampOfMs(createdAtMs)),
     ...specJson(spec ?? UserSpec.create()),
-    Certificates: certificates.map(({ fingerprint, expiresAtMs }) => ({
+    Certificates: certificates.map(({ fingerprint, expiresAtMs, serverName }) => ({
       Fingerprint: fingerprint,
+      ...(serverName && { ServerName: serverName }),
       ExpiresAt: rfc3339(timestampOfMs(expiresAtMs)),
     })),
     ...(trust && all && ruleJson(trust, all)),
@@ -89,6 +91,16 @@ async function createRule(deps: RouteDeps, request: ApiRequest): Promise<Answer>
   return json({ User: rule, Hosts, NodeAddr: swarm.membership().nodeAddr }, 201);
 }
 
+function serverNameOf({ reachability }: RouteDeps, body: Reader): string {
+  const name = body.text('ServerName');
+  if (name === '' || reachability?.()?.canServe(name) !== false) return name;
+  throw new ShoalError(
+    'failed_precondition',
+    `clients would reject this daemon at ${printable(name)}, because its --tlscert lacks that name: ` +
+      'give another --address, or run the command on a manager whose certificate has it',
+  );
+}
+
 async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = deps.backend.swarm.control();
   const body = await readBody(request);
@@ -96,6 +108,7 @@ async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     spec: specOf(body.text('Name'), body),
     csr: body.text('CSR'),
     validSeconds: body.number('ValidSeconds'),
+    serverName: serverNameOf(deps, body),
   };
   return json(issuedJson(deps, await control.createUser(query, callOptions(request))), 201);
 }
@@ -107,6 +120,7 @@ async function renew(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     name: request.param('name'),
     csr: body.text('CSR'),
     validSeconds: body.number('ValidSeconds'),
+    serverName: serverNameOf(deps, body),
     keepOld: body.flag('KeepOld'),
   };
   return json(issuedJson(deps, await control.renewUser(query, callOptions(request))));

@@ -7,6 +7,7 @@ import { explain } from '#lib/errors';
 import { newId } from '#lib/ids';
 import { systemRandom } from '#lib/random';
 import { parseDuration } from '#lib/text/duration';
+import { warningText } from '#lib/text/warning';
 import { createCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
 import type { IssuedJson } from '#services/api-types/users';
@@ -124,9 +125,11 @@ export async function issue(
   const ValidSeconds = flags.expiry === undefined ? 0 : secondsOf(flags.expiry);
   const target = await prepare(context, user, flags);
   const key = generateKey();
-  const body = { ...fields, CSR: createCsr(key, { commonName: user }), ValidSeconds };
+  const chosen = target.host ?? (client.endpoint.tls ? tcpHost(client.host) : undefined);
+  const ServerName = chosen && new URL(chosen).hostname.replace(/^\[|\]$/g, '');
+  const body = { ...fields, CSR: createCsr(key, { commonName: user }), ValidSeconds, ServerName };
   const issued = await client.post<IssuedJson>(path, { body });
-  const known = target.host ?? (client.endpoint.tls ? tcpHost(client.host) : issued.Hosts[0]);
+  const known = chosen ?? issued.Hosts[0];
   const meta = {
     Name: target.name,
     Metadata: {
@@ -149,6 +152,10 @@ export async function issue(
     throw new Error(
       `cannot save the certificate: ${explain(error)}; run "shoal user renew ${user}"`,
     );
+  }
+  if (flags.address !== undefined && !issued.User.Certificates.at(-1)?.ServerName) {
+    const advice = `start shoald with --tls-san ${ServerName}, unless its certificate has that name`;
+    context.note(warningText(`a manager is too old to add the address itself: ${advice}`));
   }
   if (known !== undefined) return;
   context.note(

@@ -9,6 +9,9 @@ import { afterEach, beforeEach, describe, test } from 'node:test';
 import { systemRandom } from '#lib/random';
 import { createRoot } from '#lib/tls/certificate';
 import { generateKey } from '#lib/tls/keys';
+import { User } from '#proto/gen/swarm';
+import { rulesOf } from '#proto/model/access/trust';
+import { users } from '#proto/model/access/users';
 import { ownLevel } from '#proto/model/levels/table';
 import { Site } from '#services/api/access/testing/site';
 import { dayMs, issueServerPair } from '#services/api/access/tls/credentials';
@@ -60,6 +63,20 @@ describe('shoal user login', () => {
   afterEach(() =>
     Promise.all([site.stop(), issuer.stop(), rm(env.DOCKER_CONFIG, { recursive: true })]),
   );
+
+  test('a rule from a backup → no login until an admin updates it', async () => {
+    const login = await trust('all --claim sub=ana --role viewer');
+    await site.api.backend.store.update((tx) => {
+      for (const { id, spec, trust: old } of rulesOf(tx)) {
+        const restored = { spec, trust: { ...old, isSuspended: true } };
+        users.write(tx, id, User.create(restored), tx.resource.get(id)?.annotations);
+      }
+    });
+    assert.match(await user('ls'), /all .* suspended/);
+    assert.match(await asAna(login), /restored from a backup/);
+    assert.match(await user('update all'), /admits logins again/);
+    assert.match(await asAna(login), /viewer of the whole swarm/);
+  });
 
   test('two rules match → the strongest, or the one that the context remembers', async () => {
     const login = await trust('all --claim sub=ana --role viewer');

@@ -102,6 +102,7 @@ export async function update(context: Context, name: string, given: UpdateFlags)
     changesExclusions: flags.excludeAdd.length + flags.excludeRm.length > 0,
   });
   if (user.Trust === undefined) return;
+  if (user.Trust.Suspended) context.note(`Rule ${name} admits logins again.\n`);
   const warnings = ruleWarnings({
     addedClaims: flags.claimAdd,
     excluded: Excluded,

@@ -4,7 +4,7 @@ import { mkdtemp, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'node:test';
-import { Site } from '#services/api/access/testing/site';
+import { Site, Visitor } from '#services/api/access/testing/site';
 import type { Json } from '#services/client/api';
 import { Client } from '#services/client/client';
 import { contextPaths } from '#services/client/contexts';
@@ -71,6 +71,19 @@ describe('shoal user', () => {
     await writeFile(contextPaths(env.DOCKER_CONFIG, 'ana').metaFile, JSON.stringify(meta));
     assert.equal(endpointOf({}, env).host, defaultHost);
     assert.throws(() => endpointOf({ context: 'nope' }, env), /context "nope" not found/);
+  });
+
+  test("user add --address → the daemon's certificate has that name", async () => {
+    const asks = (servername: string) =>
+      new Visitor({ ...bo.options, servername, agent: undefined }).ok('GET /shoal/v1/whoami');
+    const bo = await site.user('bo', 'viewer');
+    await assert.rejects(asks('swarm.example.com'), /altnames/);
+    assert.doesNotMatch(
+      (await user('add cy --role viewer --address swarm.example.com')).err,
+      /warn/,
+    );
+    assert.equal((await asks('swarm.example.com')).Name, 'bo');
+    await prints('add di --role viewer --address *.example.com', /neither a DNS name|invalid/);
   });
 
   test('user add -o, then context import → connects as the user', async () => {

@@ -31,7 +31,7 @@ const formatHelp = 'Print as "json" or through a template';
 const issue: typeof issueNow = async (...args) => (await import('./issue.ts')).issue(...args);
 
 function expiryText({ Certificates, Trust }: UserJson, nowMs: number): string {
-  if (Trust !== undefined) return 'never';
+  if (Trust !== undefined) return Trust.Suspended ? 'suspended' : 'never';
   const last = Certificates.map(({ ExpiresAt }) => ExpiresAt)
     .sort()
     .at(-1);
