@@ -19,6 +19,7 @@ import type { ContainerStatus } from './network/attachment/container-status.ts';
 import type { NetworksDeps, NetworksOptions } from './network/attachment/networks-deps.ts';
 import { Networks } from './network/networks.ts';
 import type { Runtime } from './runtime/types.ts';
+import { CopyExpiry } from './volumes/anonymous/expiry.ts';
 import { PluginVolumes, type PluginVolumesDeps } from './volumes/plugins/plugin-volumes.ts';
 import { VolumeUnmounter } from './volumes/unmounter.ts';
 import { VolumeArchives } from './volumes/volume-archives.ts';
@@ -104,6 +105,8 @@ export async function openMachineCore(
   loaded = standalone;
   const unmounter = new VolumeUnmounter(all);
   unmounter.start();
+  const expiry = new CopyExpiry(all);
+  expiry.start();
   const tasks = (): readonly Task[] =>
     networks.swarm?.tasks().map(({ task, status }) => ({ ...task, status })) ?? [];
   const holdVolumes = (names: readonly string[]) => volumes.hold(names);
@@ -129,6 +132,7 @@ export async function openMachineCore(
       await deps.edgeProxy.close();
       await networks.close();
       await unmounter.stop();
+      await expiry.stop();
       await pluginVolumes?.stop();
     },
   };

@@ -47,7 +47,11 @@ export function managerCalls(
   return {
     ...deps.daemonCalls,
     ...archiveCalls(volumeArchives),
-    ...mountCalls({ carriedVolumes: deps.machine.taskFiles.carriedVolumes, hasBindSource }),
+    ...mountCalls({
+      carriedVolumes: deps.machine.taskFiles.carriedVolumes,
+      anonymous: volumes.anonymous,
+      hasBindSource,
+    }),
     ...workCalls(volumeWork, deps.clock),
     ...transferCalls(volumeWork, deps.clock),
     ...imageCalls(deps.runtime.content, deps.clock),

@@ -1,18 +1,23 @@
 /** Tells managers what a deployment's mounts would find on this node. */
 import { Limiter } from '#lib/limiter';
 import type { Handlers } from '#lib/rpc/types';
+import type { AnonymousVolumes } from '#machine/volumes/anonymous/anonymous-volumes';
 import type { CarriedVolumes } from '#machine/volumes/carried/carried-volumes';
 import type { AgentService, CarriedVolumeState } from '#proto/gen/shoal';
 
 export interface MountCallsDeps {
   readonly carriedVolumes: Pick<CarriedVolumes, 'stateOf'>;
+  readonly anonymous: Pick<AnonymousVolumes, 'writtenPaths'>;
   hasBindSource(path: string): Promise<boolean>;
 }
 
 export function mountCalls({
   carriedVolumes,
+  anonymous,
   hasBindSource,
-}: MountCallsDeps): Required<Pick<Handlers<typeof AgentService>, 'inspectMounts'>> {
+}: MountCallsDeps): Required<
+  Pick<Handlers<typeof AgentService>, 'inspectMounts' | 'findWrittenPaths'>
+> {
   // A path on a share that hangs blocks a thread, and must not take a second one.
   const lookups = new Limiter(1);
   return {
@@ -31,5 +36,8 @@ export function mountCalls({
       }
       return { missingSources, volumes };
     },
+    findWrittenPaths: async ({ taskId, paths }, { signal }) => ({
+      paths: await anonymous.writtenPaths(taskId, paths, signal),
+    }),
   };
 }

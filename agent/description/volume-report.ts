@@ -6,12 +6,18 @@
 import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import { isDiscarded } from '#machine/volumes/anonymous/anonymous-volumes';
 import type { PluginVolumes } from '#machine/volumes/plugins/plugin-volumes';
 import { asideOf } from '#machine/volumes/records';
 import type { LocalVolumes, Removal, Volume } from '#machine/volumes/volumes';
 import { trackingOf } from '#machine/volumes/work/rules';
 import type { VolumeWork } from '#machine/volumes/work/volume-work';
-import { createNodeVolume, type NodeDescription, NodeVolume } from '#proto/gen/swarm';
+import {
+  createNodeVolume,
+  type DiscardedVolume,
+  type NodeDescription,
+  NodeVolume,
+} from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
 import { reportedVolumesBytesMax } from '#proto/model/limits';
 import { timestampOfMs } from '#proto/model/time';
@@ -42,12 +48,13 @@ export type ReportedVolumes = Pick<
  * Volumes with options come first, because managers refuse them to operators, who could otherwise
  * push them out of the list. Next are those that were moved or backed up. The others follow, oldest
  * first, so that another volume does not change what the managers know about those in use.
+ * The files of ended tasks come last, and no replica can need them.
  */
 export function reportedVolumes(
   volumes: readonly Volume[],
   removals: readonly Removal[],
 ): ReportedVolumes {
-  const all = volumes.filter(isReported).map(nodeVolumeOf);
+  const all = volumes.filter((one) => isReported(one) && !isDiscarded(one)).map(nodeVolumeOf);
   const secondsOf = ({ createdAt }: NodeVolume): number => createdAt?.seconds ?? 0;
   all.sort(
     (a, b) =>
@@ -56,7 +63,8 @@ export function reportedVolumes(
       secondsOf(a) - secondsOf(b) ||
       (a.name < b.name ? -1 : 1),
   );
-  const listed = fitting(all, reportedVolumesBytesMax);
+  const copies = volumes.filter(isDiscarded).toSorted(oldestFirst).map(nodeVolumeOf);
+  const listed = fitting([...all, ...copies], reportedVolumesBytesMax);
   const present = new Set(volumes.map(({ name }) => name));
   const removed = removals
     .filter(({ name }) => !present.has(name))
@@ -74,6 +82,16 @@ function isReported({ labels, options, ownerTaskId }: Volume): boolean {
   return ownerTaskId === '' && Object.keys(options).length > 0;
 }
 
+function oldestFirst(a: Volume, b: Volume): number {
+  return (a.aside?.atMs ?? 0) - (b.aside?.atMs ?? 0);
+}
+
+function discardedOf(volume: Volume): DiscardedVolume | undefined {
+  if (!isDiscarded(volume) || volume.origin === undefined) return undefined;
+  const { service: serviceName, path, isCovered } = volume.origin;
+  return { serviceName, path, isCovered, setAsideAt: timestampOfMs(volume.aside?.atMs ?? 0) };
+}
+
 function nodeVolumeOf(volume: Volume): NodeVolume {
   const { name, driver, options, createdAt, damage } = volume;
   const { id: trackedId = '', generation = 0 } = trackingOf(volume) ?? {};
@@ -88,6 +106,7 @@ function nodeVolumeOf(volume: Volume): NodeVolume {
     trackedId,
     generation,
     setAside: asideOf(volume)?.kind ?? '',
+    discarded: discardedOf(volume),
     createdAt: createdMs > 0 ? timestampOfMs(Math.floor(createdMs / 1000) * 1000) : undefined,
     createdMs: createdMs > 0 ? createdMs % 1000 : 0,
   });

@@ -42,6 +42,7 @@ async function findImage(
     architecture: image.platform.architecture,
     isImported: image.isImported,
     isTakenOver: image.isTakenOver === true,
+    volumes: image.volumes ?? [],
     ageMs: Math.max(0, Math.round(clock.now() - image.namedAtMs)),
   };
 }

@@ -26,6 +26,7 @@ export function containerStatusOf(
           exitCode: container.kind === 'exited' ? container.code : 0,
           isExitCodeUnknown: container.kind === 'exited' && container.isCodeUnknown === true,
           anonymousPaths: executor.anonymousPaths?.(task) ?? [],
+          writtenPaths: before.container?.writtenPaths ?? [],
           imageDigest: created?.imageDigest ?? before.container?.imageDigest ?? '',
         })
       : before.container,

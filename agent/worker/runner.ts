@@ -166,6 +166,11 @@ export class Runner {
     this.#wakeUp();
   }
 
+  noteWritten(writtenPaths: readonly string[]): void {
+    const { container } = this.#status;
+    if (container !== undefined) this.#amend({ container: { ...container, writtenPaths } });
+  }
+
   /** Call when something has arrived that the task may wait for. */
   retry(): void {
     this.#replan();

@@ -25,6 +25,7 @@ import type { Reporter } from './reporter.ts';
 import { Runner, type RunnerDeps } from './runner.ts';
 import type { TaskFile } from './task-file.ts';
 import type { StoredTask, TaskChange } from './task-record.ts';
+import { WrittenFiles, type WrittenFilesDeps } from './written-files.ts';
 
 /**
  * How long saved tasks whose containers must be started wait for a manager after the start of the
@@ -52,6 +53,7 @@ export interface WorkerDeps extends Omit<RunnerDeps, OwnRunnerDeps> {
   readonly containers: ContainerTaskExecutor;
   /** That of `containers`, or one for tasks that only attach a container to a network. */
   executorOf(task: Task): TaskExecutor;
+  readonly volumes: Pick<WrittenFilesDeps, 'anonymous'>;
   readonly file: TaskFile;
   readonly marker: BootMarker;
   readonly reporter: Reporter;
@@ -70,6 +72,7 @@ export class Worker {
   readonly #runners = new Map<string, Runner>();
   readonly #loops = new Set<Promise<void>>();
   readonly #files: ReconcileLoop;
+  readonly #written: WrittenFiles;
   #isStopped = false;
   /** Whether a manager has sent all tasks of this node. Only then can orphans be recognized. */
   #isComplete = false;
@@ -85,6 +88,8 @@ export class Worker {
       ...deps,
       round: (signal) => abortable(this.#restoreFiles(), signal),
     });
+    const runners = (): Runner[] => [...this.#runners.values()];
+    this.#written = new WrittenFiles({ ...deps, anonymous: deps.volumes.anonymous, runners });
   }
 
   /** Resumes every saved task without asking a manager. */
@@ -92,6 +97,7 @@ export class Worker {
     this.#managersDueMs = this.#deps.clock.monotonic() + managersWaitMs;
     for (const stored of this.#deps.file.tasks.values()) this.#startRunner(stored);
     this.#files.start();
+    this.#written.start();
     this.#retryIfOutdated();
   }
 
@@ -197,7 +203,7 @@ export class Worker {
     this.#isStopped = true;
     this.#saveRetry?.cancel();
     for (const runner of this.#runners.values()) runner.stop();
-    await Promise.all([...this.#loops, this.#files.stop()]);
+    await Promise.all([...this.#loops, this.#files.stop(), this.#written.stop()]);
     this.#statuses.flush();
     await this.#catchUp();
     await this.#deps.file.close();
@@ -312,6 +318,8 @@ export class Worker {
     const runner = this.#runners.get(taskId);
     if (runner?.isRemoved === false) this.#statuses.offer(runner.task, status);
     if (status.state >= TaskState.RUNNING && carriesFiles(runner?.task.spec)) this.#files.wake();
+    if (status.state >= TaskState.RUNNING && status.container?.anonymousPaths.length)
+      this.#written.wake();
     void this.#save({ kind: 'status', taskId, status });
   }
 

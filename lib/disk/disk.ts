@@ -38,6 +38,11 @@ export interface FileStatus extends FileAccess {
   readonly modifiedMs: number;
 }
 
+export type VisitFile = (file: {
+  readonly sizeBytes: number;
+  readonly modifiedMs: number;
+}) => 'stop' | undefined;
+
 export interface Disk {
   /** A crash keeps or loses each aligned piece of this size of a write as a whole. */
   readonly sectorBytes: number;
@@ -84,6 +89,11 @@ export interface Disk {
   list(directory: string): Promise<string[]>;
   /** Whether the directory exists and is not empty. It does not read the whole directory. */
   hasEntries(directory: string): Promise<boolean>;
+  /**
+   * Visits the regular files of a tree that a container may be writing to, in any order and without
+   * other mounts. Rejects with `ShoalError('unavailable')` if a part of it cannot be read.
+   */
+  visitFiles(directory: string, visit: VisitFile, signal?: AbortSignal): Promise<void>;
   /** Whether the directory is on a file system whose files never reach a disk. */
   isInMemory(directory: string): Promise<boolean>;
   /** Creates the directory and its parents, unless they exist. It syncs nothing. */

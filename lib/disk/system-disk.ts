@@ -26,6 +26,7 @@ import {
 import { dirname, join, resolve } from 'node:path';
 import { hasCode, ShoalError, unlessCode, unlessMissing } from '../errors.ts';
 import { syncFileSystem } from '../files/sync.ts';
+import { visitFiles } from '../files/visit-files.ts';
 import { type Disk, type DiskFile, type OpenMode, ownerOnly } from './disk.ts';
 import { withPath } from './problem.ts';
 import { removeTrees } from './remove-trees.ts';
@@ -209,6 +210,7 @@ export const systemDisk: Disk = {
     const entries = await unlessMissing(opendir(directory));
     return entries !== undefined && (await entries.read().finally(() => entries.close())) !== null;
   },
+  visitFiles,
   isInMemory: async (directory) => memoryFileSystems.has((await statfs(directory)).type),
   makeDirectory,
   makeDurableDirectory,

@@ -1,5 +1,4 @@
 /** Finds or creates the sources of a container's mounts on this node, and renders the mounts. */
-import { createHash } from 'node:crypto';
 import { isAbsolute, posix } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
@@ -13,14 +12,17 @@ import {
   rootTargetRefusal,
   subpathRefusal,
 } from '#proto/model/validate/mount';
+import { anonymousPathsMax } from '#proto/model/volumes/anonymous';
 import { namedVolumeMounts, sourceKey } from '#proto/model/volumes/mounts';
 import type { ImageInfo } from '../images/types.ts';
 import type { MountRequest, Runtime } from '../runtime/types.ts';
+import { anonymousVolumeName } from '../volumes/anonymous/anonymous-volumes.ts';
 import type { BindSource } from '../volumes/bind-sources.ts';
 import { containerFilesAdvice, isContainerFilesPath, isSocketPath } from '../volumes/node-paths.ts';
 import { isPluginMount } from '../volumes/plugins/container-mounts.ts';
 import type { PluginVolumes } from '../volumes/plugins/plugin-volumes.ts';
 import { isPluginDriver } from '../volumes/plugins/requests.ts';
+import type { Origin } from '../volumes/records.ts';
 import { comingSubpathOf, requireUnmoved, subpathOf } from '../volumes/subpaths.ts';
 import { containersWith } from '../volumes/volume-users.ts';
 import type { LocalVolumes, Volume, VolumeDemands } from '../volumes/volumes.ts';
@@ -40,6 +42,8 @@ export interface MountInput {
   readonly localVolumes?: TaskVolumes | undefined;
   /** The volumes that get their files and folders when the container starts. */
   readonly carriedVolumes?: readonly string[];
+  /** Without an origin, an anonymous volume is removed with its container, whatever files it has. */
+  readonly originOf?: (path: string) => Origin | undefined;
 }
 
 /** The parts of the machine that mounts need. */
@@ -237,7 +241,7 @@ async function requirePropagation(
 
 async function prepareVolume(
   mount: Mount,
-  { taskId, context, demands, carriedVolumes = [] }: OneMountInput,
+  { taskId, context, demands, carriedVolumes = [], originOf }: OneMountInput,
   { disk, volumes, pluginVolumes, signal, fill }: MountDeps,
 ): Promise<Pick<MountRequest, 'source' | 'volume' | 'plugin'>> {
   const { labels = {}, driverConfig, subpath = '', nocopy = false } = mount.volumeOptions ?? {};
@@ -272,9 +276,12 @@ async function prepareVolume(
       return { source, volume: found.name, plugin: { driver: found.driver, takesContent } };
     }
   }
-  const volume = await volumes.provide(request, demands);
+  const replica = isAnonymous ? originOf?.(mount.target) : undefined;
+  const origin = replica && { ...replica, imageFiles: 0 };
+  const volume = await volumes.provide({ ...request, origin }, demands);
   return volumes.use([volume.name], async () => {
     if (takesContent) await fill(volume, mount.target);
+    await volumes.anonymous.noteFilled(volume);
     const find = carriedVolumes.includes(volume.name) ? comingSubpathOf : subpathOf;
     return { source: await find(disk, volume, subpath), volume: volume.name };
   });
@@ -337,9 +344,6 @@ function requireInside(mount: Mount, subpath: string, where: 'image' | 'volume')
   if (refusal !== undefined) throw invalid(mount, refusal);
 }
 
-/** Each status of the task has these paths, so they must stay small. */
-const anonymousPathsMax = 8;
-
 /** Where the container of a task has volumes that its spec does not name, also those of a takeover. */
 export function anonymousPathsOf({ id, spec }: Task, mounts: readonly MountRequest[]): string[] {
   const mayBeNamed = (path: string): boolean =>
@@ -356,11 +360,6 @@ export function anonymousPathsOf({ id, spec }: Task, mounts: readonly MountReque
 
 export function isSameTarget(a: string, b: string): boolean {
   return posix.join('/', a, '/') === posix.join('/', b, '/');
-}
-
-/** Derived from the task, so that preparing it twice creates one volume. */
-function anonymousVolumeName(taskId: string, target: string): string {
-  return createHash('sha256').update(`${taskId} ${target}`).digest('hex');
 }
 
 const typeNames: Readonly<Record<MountType, string>> = {

@@ -66,6 +66,13 @@ export interface Registries {
     isOptional?: boolean,
     stack?: string,
   ): Promise<RemoteImage>;
+  /** The paths that the image of a full name declares with `VOLUME`. Errors: those of `resolve`. */
+  volumesOf?(
+    reference: string,
+    auth: RegistryAuth | undefined,
+    signal: AbortSignal,
+    stack?: string,
+  ): Promise<readonly string[]>;
   /**
    * Checks credentials. Returns an identity token, which replaces the password in later logins, or
    * ''. Errors: unauthenticated, unavailable.

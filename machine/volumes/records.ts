@@ -24,7 +24,7 @@ export interface Tracking {
   readonly operationId?: string;
 }
 
-const asideKinds = ['moved', 'outdated', 'replaced'] as const;
+const asideKinds = ['moved', 'outdated', 'replaced', 'discarded'] as const;
 export type AsideKind = (typeof asideKinds)[number];
 
 /** Is written before a copy gets its new name, so that one rename sets it aside. */
@@ -34,6 +34,19 @@ export interface Aside {
   readonly formerName: string;
   /** It has been opened for writing under its new name. */
   readonly isUsed?: boolean;
+  /** When a copy of the kind `discarded` was set aside. It keeps its name. */
+  readonly atMs?: number;
+}
+
+/** The replica whose task has an anonymous volume. */
+export interface Origin {
+  readonly service: string;
+  readonly slot: number;
+  readonly path: string;
+  /** See `coveringMount`. */
+  readonly isCovered: boolean;
+  /** How many files with content the image has given it; absent if that is not known. */
+  readonly imageFiles?: number;
 }
 
 export interface VolumeRecord {
@@ -45,6 +58,7 @@ export interface VolumeRecord {
   readonly ownerTaskId: string;
   readonly tracking?: Tracking | undefined;
   readonly aside?: Aside | undefined;
+  readonly origin?: Origin | undefined;
 }
 
 /** Where the data of a volume is that was taken over from a Docker Engine. */
@@ -75,9 +89,9 @@ export function asideOf({ name, aside }: Pick<Volume, 'name' | 'aside'>): Aside 
 
 /** The volume's record as it is stored. */
 export function recordOf(volume: Volume): VolumeRecord {
-  const { options, createdAt, ownerTaskId, tracking, aside } = volume;
+  const { options, createdAt, ownerTaskId, tracking, aside, origin } = volume;
   const { [setAsideLabel]: _, ...labels } = volume.labels;
-  return { labels, options, createdAt, ownerTaskId, tracking, aside };
+  return { labels, options, createdAt, ownerTaskId, tracking, aside, origin };
 }
 
 export const recordFile = 'volume.json';
@@ -227,12 +241,17 @@ export function parseRecord(text: string): VolumeRecord | string {
   if (!isObject(value)) return 'is not the record of a volume';
   const [labels, options] = [value.labels ?? {}, value.options ?? {}];
   const times = { createdAt: value.createdAt ?? '', ownerTaskId: value.ownerTaskId ?? '' };
-  const { tracking, aside } = value;
+  const { tracking, aside, origin } = value;
   const wrongType = 'has a field of the wrong type';
   if (!isTexts(labels) || !isTexts(options) || !isTexts(times)) return wrongType;
   if (tracking !== undefined && !isTracking(tracking)) return wrongType;
   if (aside !== undefined && !isAside(aside)) return wrongType;
-  const optional = { ...(tracking && { tracking }), ...(aside && { aside }) };
+  if (origin !== undefined && !isOrigin(origin)) return wrongType;
+  const optional = {
+    ...(tracking && { tracking }),
+    ...(aside && { aside }),
+    ...(origin && { origin }),
+  };
   return { ...blank, ...(times as Texts), labels, options, ...optional };
 }
 
@@ -245,6 +264,10 @@ function isAside(value: unknown): value is Aside {
   return [value.name, value.formerName].every(
     (name) => typeof name === 'string' && namePattern.test(name),
   );
+}
+
+function isOrigin(value: unknown): value is Origin {
+  return isObject(value) && typeof value.service === 'string' && typeof value.path === 'string';
 }
 
 function isTexts(value: unknown): value is Texts {

@@ -4,7 +4,7 @@ import { deepEqual } from '#proto/model/equal';
 import { type VolumeOptions, volumeOptionsProblem } from '#proto/model/validate/volume-options';
 import { namePattern, type Volume } from './records.ts';
 
-export interface VolumeRequest extends Pick<Volume, 'name' | 'labels' | 'options'> {
+export interface VolumeRequest extends Pick<Volume, 'name' | 'labels' | 'options' | 'origin'> {
   readonly ownerTaskId: string;
 }
 

@@ -11,8 +11,8 @@ import { KeyedMutex } from '#lib/keyed-mutex';
 import { type Logger, nullLogger } from '#lib/log';
 import { deepEqual } from '#proto/model/equal';
 import { hasFileSystem, type VolumeOptions } from '#proto/model/validate/volume-options';
-import { anonymousLabel } from '#proto/model/volumes/report';
 import type { NodeConditions } from '../conditions/node-conditions.ts';
+import { AnonymousVolumes, isDiscarded } from './anonymous/anonymous-volumes.ts';
 import { finishReplacements, type ReplaceablePlace, Replacement } from './archive/replacement.ts';
 import { BindSources } from './bind-sources.ts';
 import type { ContainingMount } from './file-system.ts';
@@ -20,7 +20,7 @@ import { FileSystems, type FileSystemsDeps } from './file-systems.ts';
 import { Fillings, fillingDirectory } from './fillings.ts';
 import { type VolumeAccess, VolumeGate } from './gate.ts';
 import { VolumeLinks } from './links.ts';
-import { dataDirectory, namePattern, recordOf, type Volume, VolumeRecords } from './records.ts';
+import { dataDirectory, namePattern, type Volume, VolumeRecords } from './records.ts';
 import { type Removal, Removals } from './removals.ts';
 import {
   type LinkRequest,
@@ -34,7 +34,7 @@ import {
   type VolumeRequest,
 } from './requests.ts';
 import type { Fences } from './work/fences.ts';
-import { Shelf } from './work/shelf.ts';
+import { Shelf, type ShelfDeps } from './work/shelf.ts';
 
 export type { Removal, Volume, VolumeDemands, VolumeRequest };
 
@@ -65,6 +65,7 @@ export class LocalVolumes {
   readonly gate = new VolumeGate();
   /** The changes that moves, restores and backups make. */
   readonly shelf: Shelf;
+  readonly anonymous: AnonymousVolumes;
   readonly #directory: string;
   readonly #clock: Clock;
   readonly #disk: Disk;
@@ -100,7 +101,7 @@ export class LocalVolumes {
       },
     });
     this.#fillings = new Fillings(options.directory, deps.disk);
-    this.shelf = new Shelf(options.directory, {
+    const parts: ShelfDeps = {
       ...{ clock: deps.clock, disk: deps.disk, fences: deps.fences, gate: this.gate },
       ...{ records: this.#records, removals: this.#removals, fileSystems: this.#fileSystems },
       exclusively: (name, work) => this.#mutex.run(name, work),
@@ -109,7 +110,9 @@ export class LocalVolumes {
         await this.#delete(volume.name, false);
       },
       onChange: (change) => this.#changed(change),
-    });
+    };
+    this.shelf = new Shelf(options.directory, parts);
+    this.anonymous = new AnonymousVolumes(options.directory, parts);
   }
 
   /** Calls `listener` after a volume was created, removed or found damaged, until the result is called. */
@@ -182,6 +185,8 @@ export class LocalVolumes {
         throw new ShoalError('failed_precondition', present.damage);
       }
       if (demands?.isUnapproved === true) refuseOptions(present ?? request);
+      // A copy that a user mounts may get new data, and must not expire.
+      if (present && isDiscarded(present)) await this.anonymous.makeOrdinary(present);
       return this.#create(request);
     });
   }
@@ -254,10 +259,10 @@ export class LocalVolumes {
     await this.#records.makeDirectory(name);
     // An interrupted creation may have left the note of an earlier removal.
     if (isWhole) return this.#removals.forget(name).then(() => present);
-    const { labels, ownerTaskId } = request;
+    const { labels, ownerTaskId, origin } = request;
     // A repair sets no time: the managers would take the volume for a new one.
     const createdAt = present !== undefined ? '' : new Date(this.#clock.now()).toISOString();
-    await this.#records.write(name, { labels, options, createdAt, ownerTaskId });
+    await this.#records.write(name, { labels, options, createdAt, ownerTaskId, origin });
     await this.#removals.forget(name);
     this.#changed(present === undefined ? { action: 'create', name } : undefined);
     return this.inspect(name);
@@ -452,21 +457,23 @@ export class LocalVolumes {
     return failures;
   }
 
-  /** Keeps an anonymous volume from being removed with its task, or by a plain prune. */
+  /** Keeps an anonymous volume from being removed with its task, by a plain prune, or by its age. */
   disown(name: string): Promise<void> {
     return this.#mutex.run(name, async () => {
       const volume = await this.find(name);
-      if (!volume?.ownerTaskId) return;
-      const { [anonymousLabel]: _, ...labels } = volume.labels;
-      await this.#records.write(name, recordOf({ ...volume, labels, ownerTaskId: '' }));
-      this.#changed();
+      if (volume === undefined || (volume.ownerTaskId === '' && !isDiscarded(volume))) return;
+      await this.anonymous.makeOrdinary(volume);
     });
   }
 
-  /** Removes the anonymous volumes of a task, except those that `isUsed` by other containers. */
+  /**
+   * Removes the anonymous volumes of a task, except those that `isUsed` by other containers. Those
+   * to which a replica has written are set aside instead.
+   */
   async removeOwnedBy(taskId: string, isUsed?: (name: string) => Promise<boolean>): Promise<void> {
     for (const { name, ownerTaskId } of await this.list()) {
-      if (ownerTaskId === taskId && !(await isUsed?.(name))) await this.remove(name, []);
+      if (ownerTaskId !== taskId || (await this.anonymous.setAside(name))) continue;
+      if (!(await isUsed?.(name))) await this.remove(name, []);
     }
   }
 }

@@ -40,6 +40,7 @@ import { unimplementedHandlers } from './unimplemented.ts';
 import { userLoginHandlers } from './users/logins.ts';
 import { sessionHandlers } from './users/sessions.ts';
 import { userHandlers } from './users/users.ts';
+import { discardHandlers } from './volumes/discards.ts';
 import { volumeHandlers } from './volumes/handlers.ts';
 
 export type { ControlDeps, GroupMember, Membership } from './types.ts';
@@ -82,6 +83,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group(sessionHandlers),
     ...group(takeoverHandlers),
     ...group(volumeHandlers),
+    ...group(discardHandlers),
     ...group(backupHandlers),
     ...group(rebuildHandlers),
     ...group(unimplementedHandlers),

@@ -115,6 +115,24 @@ export declare function createInspectMountsResponse(init?: Partial<InspectMounts
 export declare function readInspectMountsResponse(reader: Reader, end: number): InspectMountsResponse;
 export declare function writeInspectMountsResponse(message: InspectMountsResponse, writer: Writer): Writer;
 
+export interface FindWrittenPathsRequest {
+  readonly taskId: string;
+  /** As in `ContainerStatus.anonymous_paths`. */
+  readonly paths: readonly string[];
+}
+export declare const FindWrittenPathsRequest: MessageType<FindWrittenPathsRequest>;
+export declare function createFindWrittenPathsRequest(init?: Partial<FindWrittenPathsRequest>): FindWrittenPathsRequest;
+export declare function readFindWrittenPathsRequest(reader: Reader, end: number): FindWrittenPathsRequest;
+export declare function writeFindWrittenPathsRequest(message: FindWrittenPathsRequest, writer: Writer): Writer;
+
+export interface FindWrittenPathsResponse {
+  readonly paths: readonly string[];
+}
+export declare const FindWrittenPathsResponse: MessageType<FindWrittenPathsResponse>;
+export declare function createFindWrittenPathsResponse(init?: Partial<FindWrittenPathsResponse>): FindWrittenPathsResponse;
+export declare function readFindWrittenPathsResponse(reader: Reader, end: number): FindWrittenPathsResponse;
+export declare function writeFindWrittenPathsResponse(message: FindWrittenPathsResponse, writer: Writer): Writer;
+
 export interface CarriedVolumeState {
   readonly name: string;
   /** The volume has other files than the project has given it, so it takes no edits. */
@@ -914,6 +932,8 @@ export interface NodeImage {
   readonly ageMs: number;
   /** A takeover has copied the name from the node's Docker Engine, and nothing has set it since. */
   readonly isTakenOver: boolean;
+  /** The paths that the image declares with VOLUME. */
+  readonly volumes: readonly string[];
 }
 export declare const NodeImage: MessageType<NodeImage>;
 export declare function createNodeImage(init?: Partial<NodeImage>): NodeImage;
@@ -1961,6 +1981,7 @@ export declare const AgentService: {
     readonly restoreVolume: Method<RestoreVolumeRequest, RestoreVolumeResponse, true, false>;
     readonly removeVolume: Method<RemoveNodeVolumeRequest, RemoveNodeVolumeResponse, false, false>;
     readonly inspectMounts: Method<InspectMountsRequest, InspectMountsResponse, false, false>;
+    readonly findWrittenPaths: Method<FindWrittenPathsRequest, FindWrittenPathsResponse, false, false>;
     readonly adoptVolumes: Method<AdoptVolumesRequest, AdoptVolumesResponse, false, false>;
     readonly stageVolumes: Method<StageVolumesRequest, VolumeWorkResponse, false, false>;
     readonly sendVolume: Method<TransferRequest, TransferResponse, true, true>;

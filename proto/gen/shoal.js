@@ -251,6 +251,59 @@ export function readInspectMountsResponse(r, end) {
 }
 export const InspectMountsResponse = messageType('shoal.v1.InspectMountsResponse', createInspectMountsResponse, writeInspectMountsResponse, readInspectMountsResponse);
 
+export function createFindWrittenPathsRequest(init) {
+  return { taskId: '', paths: emptyList, ...init };
+}
+export function writeFindWrittenPathsRequest(m, w) {
+  if (m.taskId !== '') w.uint32(10).string(m.taskId);
+  if (m.paths !== emptyList) for (const v of m.paths) w.uint32(18).string(v);
+  return w;
+}
+export function readFindWrittenPathsRequest(r, end) {
+  const m = createFindWrittenPathsRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.taskId = r.string();
+        break;
+      }
+      case 2: {
+        m.paths = withElement(m.paths, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FindWrittenPathsRequest = messageType('shoal.v1.FindWrittenPathsRequest', createFindWrittenPathsRequest, writeFindWrittenPathsRequest, readFindWrittenPathsRequest);
+
+export function createFindWrittenPathsResponse(init) {
+  return { paths: emptyList, ...init };
+}
+export function writeFindWrittenPathsResponse(m, w) {
+  if (m.paths !== emptyList) for (const v of m.paths) w.uint32(10).string(v);
+  return w;
+}
+export function readFindWrittenPathsResponse(r, end) {
+  const m = createFindWrittenPathsResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.paths = withElement(m.paths, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FindWrittenPathsResponse = messageType('shoal.v1.FindWrittenPathsResponse', createFindWrittenPathsResponse, writeFindWrittenPathsResponse, readFindWrittenPathsResponse);
+
 export function createCarriedVolumeState(init) {
   return { name: '', isWritten: false, taken: '', declined: '', ...init };
 }
@@ -2684,7 +2737,7 @@ export function readImageLocation(r, end) {
 export const ImageLocation = messageType('shoal.v1.ImageLocation', createImageLocation, writeImageLocation, readImageLocation);
 
 export function createNodeImage(init) {
-  return { digest: '', mediaType: '', size: 0, os: '', architecture: '', isImported: false, ageMs: 0, isTakenOver: false, ...init };
+  return { digest: '', mediaType: '', size: 0, os: '', architecture: '', isImported: false, ageMs: 0, isTakenOver: false, volumes: emptyList, ...init };
 }
 export function writeNodeImage(m, w) {
   if (m.digest !== '') w.uint32(10).string(m.digest);
@@ -2695,6 +2748,7 @@ export function writeNodeImage(m, w) {
   if (m.isImported !== false) w.uint32(48).bool(m.isImported);
   if (m.ageMs !== 0) writeInt64(w.uint32(56), m.ageMs);
   if (m.isTakenOver !== false) w.uint32(9360).bool(m.isTakenOver);
+  if (m.volumes !== emptyList) for (const v of m.volumes) w.uint32(13682).string(v);
   return w;
 }
 export function readNodeImage(r, end) {
@@ -2732,6 +2786,10 @@ export function readNodeImage(r, end) {
       }
       case 1170: {
         m.isTakenOver = r.bool();
+        break;
+      }
+      case 1710: {
+        m.volumes = withElement(m.volumes, r.string());
         break;
       }
       default:
@@ -5877,6 +5935,14 @@ export const AgentService = {
       path: '/shoal.v1.Agent/InspectMounts',
       request: InspectMountsRequest,
       response: InspectMountsResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    findWrittenPaths: {
+      path: '/shoal.v1.Agent/FindWrittenPaths',
+      request: FindWrittenPathsRequest,
+      response: FindWrittenPathsResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

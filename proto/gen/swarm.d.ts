@@ -26,6 +26,7 @@ export declare const BackupOmissionKind: {
   readonly UNPINNED_IMAGE: 2;
   readonly BIND: 3;
   readonly PLUGIN_VOLUME: 4;
+  readonly ANONYMOUS_VOLUME: 5;
 };
 export type BackupOmissionKind = (typeof BackupOmissionKind)[keyof typeof BackupOmissionKind];
 
@@ -1856,15 +1857,31 @@ export interface NodeVolume {
   /** See `TrackedVolume`. Empty for other volumes, and for copies that are set aside. */
   readonly trackedId: string;
   readonly generation: number;
-  /** For a copy that is set aside: `moved`, `outdated` or `replaced`. */
+  /** For a copy that is set aside: `moved`, `outdated`, `replaced` or `discarded`. */
   readonly setAside: string;
   /** The milliseconds of `created_at`, which has whole seconds. 0 if they are not known. */
   readonly createdMs: number;
+  /** Set for a copy of the kind `discarded`. */
+  readonly discarded: DiscardedVolume | undefined;
 }
 export declare const NodeVolume: MessageType<NodeVolume>;
 export declare function createNodeVolume(init?: Partial<NodeVolume>): NodeVolume;
 export declare function readNodeVolume(reader: Reader, end: number): NodeVolume;
 export declare function writeNodeVolume(message: NodeVolume, writer: Writer): Writer;
+
+/** An anonymous volume to which a task has written files, and which was set aside after its end. */
+export interface DiscardedVolume {
+  readonly serviceName: string;
+  /** Where the task had it. */
+  readonly path: string;
+  readonly setAsideAt: Timestamp | undefined;
+  /** The service mounted a directory above the path, so the copy does not expire. */
+  readonly isCovered: boolean;
+}
+export declare const DiscardedVolume: MessageType<DiscardedVolume>;
+export declare function createDiscardedVolume(init?: Partial<DiscardedVolume>): DiscardedVolume;
+export declare function readDiscardedVolume(reader: Reader, end: number): DiscardedVolume;
+export declare function writeDiscardedVolume(message: DiscardedVolume, writer: Writer): Writer;
 
 /** A problem of a node that an operator should know of. It ends when its cause does. */
 export interface NodeCondition {
@@ -1953,10 +1970,12 @@ export interface ContainerStatus {
   readonly exitCode: number;
   /** Shoal only. If the task was created without a digest: that of its container's image. */
   readonly imageDigest: string;
-  /** Shoal only. Where the container has anonymous volumes, which are removed with its task. */
+  /** Shoal only. Where the container has anonymous volumes, which no later task gets. */
   readonly anonymousPaths: readonly string[];
   /** Shoal only. The exit code 0 may stand for any other, as after a WebAssembly module. */
   readonly isExitCodeUnknown: boolean;
+  /** Shoal only. Those of `anonymous_paths` to which the task has written files. The node looks from time to time, so the list may be late. */
+  readonly writtenPaths: readonly string[];
 }
 export declare const ContainerStatus: MessageType<ContainerStatus>;
 export declare function createContainerStatus(init?: Partial<ContainerStatus>): ContainerStatus;
@@ -5373,6 +5392,24 @@ export declare function createUnapprovedVolumes(init?: Partial<UnapprovedVolumes
 export declare function readUnapprovedVolumes(reader: Reader, end: number): UnapprovedVolumes;
 export declare function writeUnapprovedVolumes(message: UnapprovedVolumes, writer: Writer): Writer;
 
+/** The paths at which a user has agreed that new tasks of a service start without the written files of their anonymous volumes. */
+export interface AcceptedDiscards {
+  readonly paths: readonly string[];
+}
+export declare const AcceptedDiscards: MessageType<AcceptedDiscards>;
+export declare function createAcceptedDiscards(init?: Partial<AcceptedDiscards>): AcceptedDiscards;
+export declare function readAcceptedDiscards(reader: Reader, end: number): AcceptedDiscards;
+export declare function writeAcceptedDiscards(message: AcceptedDiscards, writer: Writer): Writer;
+
+export interface AcceptDiscardsRequest {
+  readonly serviceId: string;
+  readonly paths: readonly string[];
+}
+export declare const AcceptDiscardsRequest: MessageType<AcceptDiscardsRequest>;
+export declare function createAcceptDiscardsRequest(init?: Partial<AcceptDiscardsRequest>): AcceptDiscardsRequest;
+export declare function readAcceptDiscardsRequest(reader: Reader, end: number): AcceptDiscardsRequest;
+export declare function writeAcceptDiscardsRequest(message: AcceptDiscardsRequest, writer: Writer): Writer;
+
 /** Accompanies a change of a service by a user who is not an admin. */
 export interface VolumeRights {
   /** The volumes that an admin has shared with the user. */
@@ -7107,6 +7144,7 @@ export declare const ControlService: {
     readonly moveVolume: Method<MoveVolumeRequest, VolumeOperationStatus, false, false>;
     readonly useVolume: Method<UseVolumeRequest, LeftVolumes, false, false>;
     readonly abandonVolume: Method<AbandonVolumeRequest, LeftVolumes, false, false>;
+    readonly acceptDiscards: Method<AcceptDiscardsRequest, AcceptedDiscards, false, false>;
     readonly getVolumeOperation: Method<GetVolumeOperationRequest, VolumeOperationStatus, false, false>;
     readonly listVolumeOperations: Method<ListVolumeOperationsRequest, ListVolumeOperationsResponse, false, false>;
     readonly cancelVolumeOperation: Method<CancelVolumeOperationRequest, VolumeOperationStatus, false, false>;

@@ -23,6 +23,7 @@ export const BackupOmissionKind = globalThis.Object.freeze({
   UNPINNED_IMAGE: 2,
   BIND: 3,
   PLUGIN_VOLUME: 4,
+  ANONYMOUS_VOLUME: 5,
 });
 
 export const TargetDamageKind = globalThis.Object.freeze({
@@ -4367,7 +4368,7 @@ export function readFloatingReport(r, end) {
 export const FloatingReport = messageType('docker.swarmkit.v1.FloatingReport', createFloatingReport, writeFloatingReport, readFloatingReport);
 
 export function createNodeVolume(init) {
-  return { name: '', driver: '', nodeBound: false, createdAt: undefined, hasOptions: false, optionsDigest: '', isDamaged: false, trackedId: '', generation: 0, setAside: '', createdMs: 0, ...init };
+  return { name: '', driver: '', nodeBound: false, createdAt: undefined, hasOptions: false, optionsDigest: '', isDamaged: false, trackedId: '', generation: 0, setAside: '', createdMs: 0, discarded: undefined, ...init };
 }
 export function writeNodeVolume(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
@@ -4381,6 +4382,7 @@ export function writeNodeVolume(m, w) {
   if (m.generation !== 0) writeUint64(w.uint32(72), m.generation);
   if (m.setAside !== '') w.uint32(82).string(m.setAside);
   if (m.createdMs !== 0) w.uint32(8800).uint32(m.createdMs);
+  if (m.discarded !== undefined) writeDiscardedVolume(m.discarded, w.uint32(13682).fork()).ldelim();
   return w;
 }
 export function readNodeVolume(r, end) {
@@ -4432,6 +4434,10 @@ export function readNodeVolume(r, end) {
         m.createdMs = r.uint32();
         break;
       }
+      case 1710: {
+        m.discarded = readDiscardedVolume(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -4439,6 +4445,45 @@ export function readNodeVolume(r, end) {
   return m;
 }
 export const NodeVolume = messageType('docker.swarmkit.v1.NodeVolume', createNodeVolume, writeNodeVolume, readNodeVolume);
+
+export function createDiscardedVolume(init) {
+  return { serviceName: '', path: '', setAsideAt: undefined, isCovered: false, ...init };
+}
+export function writeDiscardedVolume(m, w) {
+  if (m.serviceName !== '') w.uint32(10).string(m.serviceName);
+  if (m.path !== '') w.uint32(18).string(m.path);
+  if (m.setAsideAt !== undefined) writeTimestamp(m.setAsideAt, w.uint32(26).fork()).ldelim();
+  if (m.isCovered !== false) w.uint32(32).bool(m.isCovered);
+  return w;
+}
+export function readDiscardedVolume(r, end) {
+  const m = createDiscardedVolume();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceName = r.string();
+        break;
+      }
+      case 2: {
+        m.path = r.string();
+        break;
+      }
+      case 3: {
+        m.setAsideAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.isCovered = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const DiscardedVolume = messageType('docker.swarmkit.v1.DiscardedVolume', createDiscardedVolume, writeDiscardedVolume, readDiscardedVolume);
 
 export function createNodeCondition(init) {
   return { type: '', summary: '', message: '', refusesTasks: false, ...init };
@@ -4645,7 +4690,7 @@ export function readImage(r, end) {
 export const Image = messageType('docker.swarmkit.v1.Image', createImage, writeImage, readImage);
 
 export function createContainerStatus(init) {
-  return { containerId: '', pid: 0, exitCode: 0, imageDigest: '', anonymousPaths: emptyList, isExitCodeUnknown: false, ...init };
+  return { containerId: '', pid: 0, exitCode: 0, imageDigest: '', anonymousPaths: emptyList, isExitCodeUnknown: false, writtenPaths: emptyList, ...init };
 }
 export function writeContainerStatus(m, w) {
   if (m.containerId !== '') w.uint32(10).string(m.containerId);
@@ -4654,6 +4699,7 @@ export function writeContainerStatus(m, w) {
   if (m.imageDigest !== '') w.uint32(9362).string(m.imageDigest);
   if (m.anonymousPaths !== emptyList) for (const v of m.anonymousPaths) w.uint32(9522).string(v);
   if (m.isExitCodeUnknown !== false) w.uint32(12160).bool(m.isExitCodeUnknown);
+  if (m.writtenPaths !== emptyList) for (const v of m.writtenPaths) w.uint32(13682).string(v);
   return w;
 }
 export function readContainerStatus(r, end) {
@@ -4683,6 +4729,10 @@ export function readContainerStatus(r, end) {
       }
       case 1520: {
         m.isExitCodeUnknown = r.bool();
+        break;
+      }
+      case 1710: {
+        m.writtenPaths = withElement(m.writtenPaths, r.string());
         break;
       }
       default:
@@ -15006,6 +15056,59 @@ export function readUnapprovedVolumes(r, end) {
 }
 export const UnapprovedVolumes = messageType('docker.swarmkit.v1.UnapprovedVolumes', createUnapprovedVolumes, writeUnapprovedVolumes, readUnapprovedVolumes);
 
+export function createAcceptedDiscards(init) {
+  return { paths: emptyList, ...init };
+}
+export function writeAcceptedDiscards(m, w) {
+  if (m.paths !== emptyList) for (const v of m.paths) w.uint32(10).string(v);
+  return w;
+}
+export function readAcceptedDiscards(r, end) {
+  const m = createAcceptedDiscards();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.paths = withElement(m.paths, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AcceptedDiscards = messageType('docker.swarmkit.v1.AcceptedDiscards', createAcceptedDiscards, writeAcceptedDiscards, readAcceptedDiscards);
+
+export function createAcceptDiscardsRequest(init) {
+  return { serviceId: '', paths: emptyList, ...init };
+}
+export function writeAcceptDiscardsRequest(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  if (m.paths !== emptyList) for (const v of m.paths) w.uint32(18).string(v);
+  return w;
+}
+export function readAcceptDiscardsRequest(r, end) {
+  const m = createAcceptDiscardsRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 2: {
+        m.paths = withElement(m.paths, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AcceptDiscardsRequest = messageType('docker.swarmkit.v1.AcceptDiscardsRequest', createAcceptDiscardsRequest, writeAcceptDiscardsRequest, readAcceptDiscardsRequest);
+
 export function createVolumeRights(init) {
   return { shared: emptyList, keepsSpec: false, ...init };
 }
@@ -20678,6 +20781,14 @@ export const ControlService = {
       path: '/docker.swarmkit.v1.Control/AbandonVolume',
       request: AbandonVolumeRequest,
       response: LeftVolumes,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    acceptDiscards: {
+      path: '/docker.swarmkit.v1.Control/AcceptDiscards',
+      request: AcceptDiscardsRequest,
+      response: AcceptedDiscards,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

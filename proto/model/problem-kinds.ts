@@ -92,6 +92,12 @@ export const problemKinds = {
   'writes-lost':
     'a volume was [recovered without a command](backups.md#recovery-without-a-command). It is ' +
     'listed until you remove the old copy or its node',
+  'files-set-aside':
+    'a task that had written to an [anonymous volume](volumes.md#anonymous-volumes) has ended, ' +
+    'and no user had agreed to lose the files. It is listed until the copies expire or you remove them',
+  'volume-bypassed':
+    "a service mounts a directory above its image's `VOLUME`, and so writes its files to an " +
+    '[anonymous volume](volumes.md#anonymous-volumes)',
   rebuild:
     'a [rebuild](rebuild.md) has not finished, or the swarm is a rehearsal. It makes no ' +
     'backups, and sends no alerts',

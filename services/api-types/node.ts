@@ -8,6 +8,7 @@ import type { imageSummaryJson } from '../api/convert/image.ts';
 import type { historyJson } from '../api/convert/image-details.ts';
 import type { infoJson, versionJson } from '../api/convert/info.ts';
 import type { usageJson } from '../api/convert/run/usage.ts';
+import type { checkChange } from '../api/routes/anonymous/routes.ts';
 import type { Asking } from '../api/routes/build/callbacks.ts';
 import type { listsJson } from '../api/routes/image/disk-usage.ts';
 import type { foundJson } from '../api/routes/image/search.ts';
@@ -38,6 +39,7 @@ export type FoundImageJson = ReturnType<typeof foundJson>;
 
 export type VolumeJson = ReturnType<typeof volumeJson>;
 /** An item of `GET /shoal/v1/volumes`, which lists the volumes of all nodes. */
+export type AnonymousVolumesJson = Awaited<ReturnType<typeof checkChange>>;
 export type NodeMountsJson = ReturnType<typeof nodeMountsJson>;
 export type NodeVolumeJson = Item<ReturnType<typeof clusterVolumesJson>>;
 

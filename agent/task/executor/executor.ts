@@ -57,6 +57,7 @@ import { expandNames, expandTemplate, templateContextOf } from '#proto/model/tem
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import type { DependencyStore } from '../../secrets/dependency-store.ts';
 import type { ContainerView } from '../next-step.ts';
+import { originOf } from '../origins.ts';
 import type { Survivor } from '../surviving-files.ts';
 import type {
   ContainerTaskExecutor,
@@ -196,6 +197,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
         taskId: task.id,
         context,
         localVolumes: task.localVolumes,
+        originOf: (path: string) => originOf(task, path),
       };
       const findImage = async (reference: string): Promise<ImageInfo> => {
         const login = isSameRegistry(reference, spec.image) ? auth : undefined;

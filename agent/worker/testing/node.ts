@@ -233,7 +233,7 @@ export class Node {
     const stores = { file, dependencies, diskWatch: this.disk.watch, tables: { setHealthy } };
     const marker = await openBootMarker(roots.execRoot, { disk, log, readKernelFile: () => 'id' });
     const parts = { ...stores, marker, containers, executorOf, reporter, isRefused, onBroken };
-    this.#worker = new Worker({ ...shared, ...parts });
+    this.#worker = new Worker({ ...shared, ...parts, volumes });
     this.#worker.start();
     reporter.run(this.#stop.signal).catch(onBroken);
     reporter.connected();

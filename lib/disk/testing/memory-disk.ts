@@ -6,7 +6,14 @@
 import { resolve } from 'node:path';
 import { ShoalError } from '../../errors.ts';
 import type { Random } from '../../random.ts';
-import { type Disk, type DiskFile, type FileStatus, type OpenMode, ownerOnly } from '../disk.ts';
+import {
+  type Disk,
+  type DiskFile,
+  type FileStatus,
+  type OpenMode,
+  ownerOnly,
+  type VisitFile,
+} from '../disk.ts';
 import { MemoryInode, statusOf } from './memory-inode.ts';
 
 export type DiskOperation = 'write' | 'sync' | 'open' | 'rename' | 'remove' | 'syncDirectory';
@@ -254,6 +261,8 @@ export class MemoryDisk {
         for (const path of paths) await removeTree(path);
       },
       hasEntries: (directory) => perform('open', directory, () => this.#list(directory).length > 0),
+      visitFiles: (directory, visit) =>
+        perform('open', directory, () => this.#visit(directory, visit)),
       isInMemory: (directory) => perform('open', directory, () => isWithin(this.#tmpfs, directory)),
       makeDirectory: (directory, permissions) =>
         perform('open', directory, () => {
@@ -388,6 +397,14 @@ export class MemoryDisk {
       .filter((path) => path.startsWith(prefix) && !path.slice(prefix.length).includes('/'))
       .map((path) => path.slice(prefix.length))
       .sort();
+  }
+
+  #visit(directory: string, visit: VisitFile): void {
+    for (const [path, inode] of this.#names) {
+      if (!isWithin(directory, path)) continue;
+      const file = { sizeBytes: inode.content().length, modifiedMs: inode.status.modifiedMs };
+      if (visit(file) === 'stop') return;
+    }
   }
 
   #change(directory: string, apply: (names: Map<string, MemoryInode>) => void): void {

@@ -34,6 +34,7 @@ export class ContainerdContent implements ImageContent {
       platform: found.config.platform,
       isImported: found.digest === '',
       isTakenOver: found.origin === 'takeover',
+      volumes: found.volumes,
       namedAtMs: store.namingTimes.of(found.name, msOfTimestamp(image?.updatedAt)),
     };
   }

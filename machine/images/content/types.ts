@@ -9,6 +9,8 @@ export interface StoredImage {
   readonly isImported: boolean;
   /** Whether a takeover has copied the name from Docker, and nothing has set it since. */
   readonly isTakenOver?: boolean;
+  /** The paths that the image declares with `VOLUME`. */
+  readonly volumes?: readonly string[];
   /** When the image got this name on this node, in milliseconds since 1970. */
   readonly namedAtMs: number;
 }

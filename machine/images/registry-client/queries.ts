@@ -69,6 +69,26 @@ export class RegistryQueries implements Registries, TagDigests {
     });
   }
 
+  volumesOf(
+    text: string,
+    auth: RegistryAuth | undefined,
+    signal: AbortSignal,
+    stack?: string,
+  ): Promise<readonly string[]> {
+    const { digest, tag } = parseReference(text);
+    return this.withRepository(text, auth, stack, signal, async (repository) => {
+      const read = async (name: string) =>
+        parseManifest((await repository.manifest(name, signal)).bytes, `manifest of ${text}`);
+      const root = await read(digest || tag);
+      // The platforms of an image come from one Dockerfile.
+      const part = root.kind === 'index' && root.manifests.find(({ platform }) => isReal(platform));
+      const manifest = part ? await read(part.digest) : root;
+      if (manifest.kind === 'index') return [];
+      const bytes = await repository.document(manifest.config.digest, signal);
+      return parseImageConfig(bytes, `configuration of ${text}`).volumes;
+    });
+  }
+
   async digestOf(
     text: string,
     credentials: string,

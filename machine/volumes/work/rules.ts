@@ -61,7 +61,7 @@ export function trackingOf(volume: Volume): Tracking | undefined {
 /** Whether the leader has said that another node owns the volume, and the rename is still due. */
 export function isOutdated(volume: Volume): boolean {
   const { aside, name } = volume;
-  return aside?.formerName === name && aside.kind !== 'replaced';
+  return aside?.formerName === name && (aside.kind === 'moved' || aside.kind === 'outdated');
 }
 
 /** Whether `found` is the volume in this or an earlier generation. */

@@ -4,6 +4,7 @@ import type { ReadTx } from '#manager/state/store/types';
 import { type BackupOmission, BackupOmissionKind as Kind, MountType } from '#proto/gen/swarm';
 import { digestIn, savedImages } from '#proto/model/backups/saved-images';
 import { backupTargets } from '#proto/model/backups/targets';
+import { writtenPathsIn } from '#proto/model/volumes/anonymous';
 import { isDisposable } from '#proto/model/volumes/away';
 import { isDataPath } from '#proto/model/volumes/data-mounts';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
@@ -39,9 +40,18 @@ function mounts(view: ReadTx): BackupOmission[] {
   );
 }
 
+function anonymousVolumes(view: ReadTx): BackupOmission[] {
+  return view.service.all().flatMap((service) =>
+    view.task
+      .where('service', service.id)
+      .flatMap((task) => writtenPathsIn(task, service.spec))
+      .map((name) => ({ kind: Kind.ANONYMOUS_VOLUME, name, place: serviceName(service) })),
+  );
+}
+
 /** Empty without a target, because nothing would come back then. */
 export function omissionsOf(view: ReadTx): BackupOmission[] {
   if (backupTargets.resources(view).length === 0) return [];
-  const all = [...images(view), ...volumes(view), ...mounts(view)];
+  const all = [...images(view), ...volumes(view), ...mounts(view), ...anonymousVolumes(view)];
   return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
 }

@@ -39,6 +39,7 @@ function aboutOmissions(view: ReadTx): string[] {
       [Kind.UNPINNED_IMAGE]: `Load image ${name} again, unless a registry has it.`,
       [Kind.BIND]: `Put ${name} on the machines that run service ${place}: bind mounts get no backup.`,
       [Kind.PLUGIN_VOLUME]: `Install the plugin of volume ${name} for service ${place}.`,
+      [Kind.ANONYMOUS_VOLUME]: `Service ${place} starts without its files in ${name}: anonymous volumes get no backup.`,
     };
     return texts[kind];
   });

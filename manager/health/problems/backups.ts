@@ -11,6 +11,7 @@ import {
   type VolumeBackupStatus,
 } from '#proto/gen/swarm';
 import { targetName } from '#proto/model/backups/targets';
+import { judgeDiscardedFiles } from './anonymous-volumes.ts';
 import { judgeLostWrites } from './lost-writes.ts';
 import { ids, ofService, type Symptom, symptom } from './symptom.ts';
 
@@ -63,5 +64,6 @@ export function judgeBackups(view: ReadTx, nowMs: number): Symptom[] {
     ...targets.flatMap(judgeTarget),
     ...volumes.flatMap((one) => judgeVolume(view, one)),
     ...judgeLostWrites(view),
+    ...judgeDiscardedFiles(view, nowMs),
   ];
 }

@@ -35,6 +35,7 @@ import { restartPolicyOf, stopGraceMs } from '#proto/model/spec-defaults';
 import { isRunning, isWanted } from '#proto/model/task-state';
 import { msOfDuration, msOfTimestamp } from '#proto/model/time';
 import { recoveryPolicyOf } from '#proto/model/volumes/away';
+import { judgeCoveredVolumes } from './anonymous-volumes.ts';
 import { isAway } from './nodes.ts';
 import { outageDeadlineMs, type ServiceFacts } from './outages.ts';
 import { judgePrimary } from './primary.ts';
@@ -327,6 +328,7 @@ export async function judgeService(scope: ServiceFacts): Promise<Symptom[]> {
     judgeRollout,
     judgeFollowing,
     judgeSchedule,
+    judgeCoveredVolumes,
   ];
   return judges.flatMap((judge) => judge(scope, findings));
 }

@@ -22,6 +22,7 @@ import { settings } from '#proto/model/settings/table';
 import { hasSameTopic } from '#proto/model/settings/validate';
 import { newestFirst, type StoredKind } from '#proto/model/stored/stored-kind';
 import { observedState } from '#proto/model/task-state';
+import { acceptedDiscards } from '#proto/model/volumes/anonymous';
 import { unapprovedVolumes } from '#proto/model/volumes/approval';
 import {
   type ReplicaKey,
@@ -199,10 +200,12 @@ function catchUp(tx: WriteTx, record: ReplicaVolumes, task: Task): ReplicaVolume
 
 /** The approvals of removed services, and the oldest records of such services beyond the limit. */
 function surplusResources(view: ReadTx): string[] {
-  const approvals = unapprovedVolumes.resources(view).filter(({ id }) => {
-    const serviceId = id.slice(unapprovedVolumes.idOf('').length);
-    return !view.service.get(serviceId) && view.task.where('service', serviceId).length === 0;
-  });
+  const approvals = [unapprovedVolumes, acceptedDiscards].flatMap((kind) =>
+    kind.resources(view).filter(({ id }) => {
+      const serviceId = id.slice(kind.idOf('').length);
+      return !view.service.get(serviceId) && view.task.where('service', serviceId).length === 0;
+    }),
+  );
   const orphansOf = (kind: StoredKind<ReplicaVolumes>): Resource[] =>
     newestFirst(kind.resources(view)).filter(
       (one) => view.service.where('name', kind.of(one).serviceName).length === 0,

@@ -91,6 +91,9 @@ const levels = {
   /** The leader holds a swarm that is being rebuilt, and a node isolates the tasks of a rehearsal. */
   rebuilds: 6,
   routeWaits: 6,
+
+  /** A node knows and keeps the files in anonymous volumes, and the leader stores consent to lose them. */
+  writtenFiles: 7,
 } as const satisfies Record<string, Level>;
 
 export type Feature = keyof typeof levels;

@@ -17,6 +17,7 @@ interface KindRow {
 }
 
 const kinds = {
+  'shoal.accepted-discards': { isPublic: true, hasEvents: false, needs: 'nothing' },
   'shoal.acme-account': { hasEvents: false, needs: 'nothing' },
   'shoal.address-move': { hasEvents: false, needs: 'nothing' },
   'shoal.admitted-image': { hasEvents: false, needs: 'nothing' },

@@ -1,5 +1,6 @@
 /** The volumes of all nodes as the API shows them, with their backups and open operations. */
 import {
+  type DiscardedVolume,
   type Node,
   NodeVolume,
   type VolumeBackupStatus,
@@ -33,6 +34,10 @@ function backupsJson({ volume, schedule, warning }: VolumeBackupStatus) {
     ...ifSet('Schedule', schedule),
     ...ifSet('Warning', warning),
   };
+}
+
+function discardedJson({ serviceName, path, setAsideAt }: DiscardedVolume) {
+  return { Service: serviceName, Path: path, At: rfc3339(setAsideAt) };
 }
 
 function openOperationJson(status: VolumeOperationStatus) {
@@ -96,8 +101,9 @@ export function clusterVolumesJson(nodes: readonly Node[], facts: StorageFacts) 
       ...ifSet('Damaged', volume.isDamaged),
       // The data exists only on this node.
       ...ifSet('NodeBound', volume.nodeBound),
-      // For a copy that is set aside: `moved`, `outdated` or `replaced`.
+      // For a copy that is set aside: `moved`, `outdated`, `replaced` or `discarded`.
       ...ifSet('SetAside', volume.setAside),
+      ...ifSet('Discarded', volume.discarded && discardedJson(volume.discarded)),
       // The volume has moved or was restored, and the node is yet to set this copy aside.
       ...ifSet('Outdated', volume.generation < (newest.get(volume.trackedId) ?? 0)),
       ...ifSet('Backups', backup && backupsJson(backup)),

@@ -129,7 +129,14 @@ function nodeSupportJson(node: Node) {
 }
 
 /** By the number of `BackupOmission.Kind`. */
-const omissionKinds = ['volume', 'image', 'unpinned-image', 'bind', 'plugin-volume'] as const;
+const omissionKinds = [
+  'volume',
+  'image',
+  'unpinned-image',
+  'bind',
+  'plugin-volume',
+  'anonymous-volume',
+] as const;
 
 /** `Place` is the node of a `volume`, or the service that has a mount. */
 function omissionJson({ kind, name, place }: BackupOmission) {

@@ -2,6 +2,7 @@
 
 import { archiveRoutes } from '../archive/routes.ts';
 import { withAudit } from '../events/audited-routes.ts';
+import { anonymousVolumeRoutes } from './anonymous/routes.ts';
 import { buildRoutes } from './build/build.ts';
 import { alertRoutes } from './cluster/alerts.ts';
 import { backupRoutes } from './cluster/backup.ts';
@@ -86,6 +87,7 @@ export const routeTable: Routes = withAudit([
   ...archiveRoutes,
   ...clusterVolumeRoutes,
   ...mountRoutes,
+  ...anonymousVolumeRoutes,
   ...storageRoutes,
   ...volumeArchiveRoutes,
   ...takeoverStepRoutes,

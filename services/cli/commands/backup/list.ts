@@ -100,6 +100,7 @@ function omissionText({ Kind, Name, Place }: OmissionJson): string {
     'unpinned-image': `${image}: its service has no digest, so load it again after a restore`,
     bind: `the path ${Name} of service ${Place}: bind mounts get no backup`,
     'plugin-volume': `volume ${Name} of service ${Place}: its plugin keeps the data`,
+    'anonymous-volume': `the files in ${Name} of service ${Place}: anonymous volumes get no backup, so mount a named one there`,
   };
   return visible(texts[Kind]);
 }

@@ -38,11 +38,14 @@ const doing = {
   recover: 'recovering',
 } as const;
 
-function statusText({ SetAside, Outdated, Operation, NodeID }: NodeVolumeJson): string {
+function statusText(volume: NodeVolumeJson): string {
+  const { SetAside, Discarded, Outdated, Operation, NodeID } = volume;
   if (Operation !== undefined) {
     const { Kind, To } = Operation;
     return To.NodeID === NodeID ? doing[Kind] : `${doing[Kind]} to ${To.Hostname}`;
   }
+  if (Discarded !== undefined)
+    return `set aside (${Discarded.Path} of ${Discarded.Service}, ${Discarded.At.slice(0, 19)}Z)`;
   if (SetAside !== undefined) return `set aside (${SetAside})`;
   return Outdated ? 'outdated' : '';
 }

@@ -1,0 +1,99 @@
+/**
+ * Follows the anonymous volumes of the node's tasks: reports to which ones a running task has
+ * written, and sets those of an ended task aside. No step of a task waits for this loop.
+ */
+import type { Clock } from '#lib/clock';
+import { explain } from '#lib/errors';
+import type { Logger } from '#lib/log';
+import { ReconcileLoop } from '#lib/reconcile-loop';
+import { abortable } from '#lib/signal';
+import {
+  type AnonymousVolumes,
+  anonymousVolumeName,
+} from '#machine/volumes/anonymous/anonymous-volumes';
+import { TaskState } from '#proto/gen/swarm';
+import { isTerminal } from '#proto/model/task-state';
+import { originOf } from '../task/origins.ts';
+import { isMeantToEnd } from '../task/surviving-files.ts';
+import type { Runner } from './runner.ts';
+
+export const lookMsMin = 5_000;
+const lookMsMax = 5 * 60_000;
+/** A task is left alone this many times as long as all looks have taken. */
+const restFactor = 500;
+
+type Followed = Pick<Runner, 'task' | 'status' | 'noteWritten'>;
+
+export interface WrittenFilesDeps {
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly anonymous: Pick<AnonymousVolumes, 'adopt' | 'writtenPaths' | 'setAside'>;
+  runners(): readonly Followed[];
+}
+
+function pathsOf({ task, status }: Followed): readonly string[] {
+  return isMeantToEnd(task) ? [] : (status.container?.anonymousPaths ?? []);
+}
+
+export class WrittenFiles extends ReconcileLoop {
+  readonly #deps: WrittenFilesDeps;
+  readonly #adopted = new WeakSet<Followed>();
+  /** Ended tasks that need nothing more, and running ones that have written to all their paths. */
+  readonly #settled = new WeakMap<Followed, TaskState>();
+  /** On the monotonic clock. */
+  #lookAtMs = 0;
+
+  constructor(deps: WrittenFilesDeps) {
+    super({ ...deps, timing: 'rough', round: (signal) => abortable(this.#round(signal), signal) });
+    this.#deps = deps;
+  }
+
+  #open(): readonly Followed[] {
+    return this.#deps
+      .runners()
+      .filter((one) => one.status.state >= TaskState.RUNNING && pathsOf(one).length > 0)
+      .filter((one) => this.#settled.get(one) !== one.status.state);
+  }
+
+  async #round(signal: AbortSignal): Promise<number> {
+    const { clock, log } = this.#deps;
+    const startMs = clock.monotonic();
+    const isDue = startMs >= this.#lookAtMs;
+    for (const one of this.#open()) {
+      const { state } = one.status;
+      if (signal.aborted || !(isDue || isTerminal(state))) continue;
+      try {
+        const isSettled = await (isTerminal(state) ? this.#keep(one) : this.#look(one, signal));
+        if (isSettled) this.#settled.set(one, state);
+      } catch (error) {
+        const fields = { task: one.task.id, err: explain(error) };
+        log.debug('an anonymous volume will be examined again', fields);
+      }
+    }
+    const restMs = Math.max(lookMsMin, restFactor * (clock.monotonic() - startMs));
+    if (isDue) this.#lookAtMs = clock.monotonic() + Math.min(lookMsMax, restMs);
+    if (this.#open().length === 0) return Number.POSITIVE_INFINITY;
+    return clock.now() + this.#lookAtMs - clock.monotonic();
+  }
+
+  async #look(one: Followed, signal: AbortSignal): Promise<boolean> {
+    const { anonymous } = this.#deps;
+    const paths = pathsOf(one);
+    for (const path of this.#adopted.has(one) ? [] : paths) {
+      const origin = originOf(one.task, path);
+      if (origin !== undefined) await anonymous.adopt(one.task.id, origin);
+    }
+    this.#adopted.add(one);
+    const known = one.status.container?.writtenPaths ?? [];
+    const others = paths.filter((path) => !known.includes(path));
+    const found = await anonymous.writtenPaths(one.task.id, others, signal);
+    if (found.length > 0) one.noteWritten([...known, ...found]);
+    return found.length === others.length;
+  }
+
+  async #keep(one: Followed): Promise<boolean> {
+    for (const path of pathsOf(one))
+      await this.#deps.anonymous.setAside(anonymousVolumeName(one.task.id, path));
+    return true;
+  }
+}

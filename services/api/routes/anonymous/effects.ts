@@ -1,0 +1,92 @@
+/** Decides what a change of a service does to the anonymous volumes of its tasks. Pure. */
+import type { ReadTx } from '#manager/state/store/types';
+import { type Mount, MountType, type Service, type ServiceSpec, type Task } from '#proto/gen/swarm';
+import { unmetConstraint } from '#proto/model/constraint';
+import { carriedOf } from '#proto/model/files/carried';
+import { hasSameHostPorts, makesSameContainer } from '#proto/model/revision/container-identity';
+import { isWanted } from '#proto/model/task-state';
+import {
+  anonymousPathsIn,
+  coveringMount,
+  filesMatter,
+  isAccepted,
+  keepsData,
+  mountAt,
+  normalPath,
+} from '#proto/model/volumes/anonymous';
+
+/** As the orchestrator decides it, except that new reservations are taken to fit. */
+function keepsContainer(
+  view: ReadTx,
+  { spec, status, endpoint, nodeId }: Task,
+  after: ServiceSpec,
+) {
+  if (spec?.container === undefined || after.task === undefined) return false;
+  const { image = '' } = after.task.container ?? {};
+  const digest = status?.container?.imageDigest;
+  const isPinnedNow = Boolean(digest) && image.endsWith(`@${digest}`);
+  const own = isPinnedNow ? { ...spec, container: { ...spec.container, image } } : spec;
+  const node = view.node.get(nodeId);
+  return (
+    makesSameContainer(own, after.task, view.cluster.all()[0]?.spec?.taskDefaults?.logDriver) &&
+    hasSameHostPorts(endpoint?.spec, after.endpoint) &&
+    !(node && unmetConstraint(after.task.placement?.constraints ?? [], node))
+  );
+}
+
+export interface Ending {
+  readonly task: Task;
+  /** Its anonymous volumes whose files matter, and whose loss no user has accepted. */
+  readonly paths: readonly string[];
+}
+
+/** The tasks that the change ends. With fewer replicas, that may be any. No `after` is a removal. */
+export function endingTasks(
+  view: ReadTx,
+  service: Service,
+  after: ServiceSpec | undefined,
+): Ending[] {
+  const shrinks = (after?.replicated?.replicas ?? 0) < (service.spec?.replicated?.replicas ?? 0);
+  return view.task.where('service', service.id).flatMap((task) => {
+    const paths = anonymousPathsIn(task, after ?? service.spec).filter(
+      (path) => !isAccepted(view, service.id, path),
+    );
+    if (paths.length === 0 || !isWanted(task)) return [];
+    return after && !shrinks && keepsContainer(view, task, after) ? [] : { task, paths };
+  });
+}
+
+/** The paths at which the tasks of `spec` get anonymous volumes, if their files matter. */
+export function anonymousPathsFor(spec: ServiceSpec, imageVolumes: readonly string[]): string[] {
+  const { mounts = [], labels = {} } = spec.task?.container ?? {};
+  const carried = carriedOf(labels).mounted.map(({ target }) => normalPath(target));
+  const ofImage = imageVolumes
+    .map(normalPath)
+    .filter((path) => mountAt(spec.task, path) === undefined && !carried.includes(path));
+  const own = mounts.filter(isPlainAnonymous).map(({ target }) => normalPath(target));
+  return [...new Set([...ofImage, ...own])].filter((path) => filesMatter(spec, path));
+}
+
+function isPlainAnonymous({ type, source, readonly, volumeOptions }: Mount): boolean {
+  const hasOptions = Object.keys(volumeOptions?.driverConfig?.options ?? {}).length > 0;
+  return type === MountType.VOLUME && source === '' && !readonly && !hasOptions;
+}
+
+export interface Bypass {
+  readonly path: string;
+  readonly mount: Mount;
+}
+
+/** The image's volumes that take files away from a mount above them. */
+export function bypassesOf(spec: ServiceSpec, imageVolumes: readonly string[]): Bypass[] {
+  return anonymousPathsFor(spec, imageVolumes).flatMap((path) => {
+    const mount = coveringMount(spec.task, path);
+    return mount ? { path, mount } : [];
+  });
+}
+
+export function dataTargetsOf(spec: ServiceSpec | undefined): string[] {
+  return (spec?.task?.container?.mounts ?? [])
+    .filter(keepsData)
+    .map(({ target }) => normalPath(target));
+}
