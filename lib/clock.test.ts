@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { systemClock, type Timing, within, withRoughTimers } from './clock.ts';
@@ -109,3 +110,15 @@ for (const [answerMs, expected] of [
     assert.equal(clock.pendingCount, 0);
   });
 }
+
+test('fake clock: a timer is set after real files were read → no time passes before that', async () => {
+  const clock = new FakeClock();
+  let firedAtMs: number | undefined;
+  const working = (async () => {
+    for (let count = 0; count < 20; count++) await readFile('/proc/self/stat');
+    clock.schedule(10, () => (firedAtMs = clock.monotonic()));
+  })();
+  await clock.advanceAsync(100);
+  await working;
+  assert.equal(firedAtMs, 10);
+});

@@ -2,6 +2,7 @@
  * The clock of tests and of the simulator: it moves only when told to. Timers run in order of due
  * time, then of creation, so that a run is repeatable.
  */
+import { assert } from '../assert.ts';
 import type { Clock, Timer } from '../clock.ts';
 
 interface Pending {
@@ -70,7 +71,7 @@ export class FakeClock implements Clock {
     this.#elapsedMs = end;
   }
 
-  /** Like `advance`, but lets promises settle after each timer. */
+  /** Like `advance`, but lets promises and real files settle after each timer. */
   async advanceAsync(durationMs: number): Promise<void> {
     const end = this.#elapsedMs + durationMs;
     await settle();
@@ -103,7 +104,21 @@ export class FakeClock implements Clock {
   }
 }
 
-/** Resolves after every promise that needs neither timers nor I/O has settled. */
+/** Only a request that blocks, such as the read of an idle pipe, takes this long. */
+const fileRequestMsMax = 60_000;
+
+function hasFileRequest(): boolean {
+  return process.getActiveResourcesInfo().some((type) => /^(FSReq|CloseReq)/.test(type));
+}
+
+/**
+ * Resolves after every promise has settled that needs no timer, socket, thread or child process. It
+ * waits for real files: otherwise the speed of the disk would decide how much fake time they take.
+ */
 export async function settle(): Promise<void> {
-  await new Promise((resolve) => setImmediate(resolve));
+  const endMs = performance.now() + fileRequestMsMax;
+  do {
+    assert(performance.now() < endMs, 'a request for a real file ends');
+    await new Promise((resolve) => setImmediate(resolve));
+  } while (hasFileRequest());
 }

@@ -61,6 +61,12 @@ class Bench {
     assert.ok(isOver, 'it ends');
     return work;
   }
+
+  /** The fake time of a stop can be over before a busy machine has ended the process. */
+  async assertEnds(program: WireguardProgram): Promise<void> {
+    const endMs = performance.now() + filesMsMax;
+    while (await program.isRunning()) assert.ok(performance.now() < endMs, 'the process ends');
+  }
 }
 
 async function withBench(story: (bench: Bench) => Promise<void>): Promise<void> {
@@ -84,7 +90,7 @@ test('wireguard-go: started → runs in the foreground, and a restarted agent fi
     const later = bench.program();
     assert.equal(await later.isRunning(), true);
     await bench.pass(later.stop());
-    assert.equal(await first.isRunning(), false);
+    await bench.assertEnds(first);
     await bench.pass(later.stop());
   }));
 
@@ -94,7 +100,7 @@ test('wireguard-go: ignores SIGTERM → killed', () =>
     const program = bench.program();
     await bench.pass(program.start());
     await bench.pass(program.stop());
-    assert.equal(await program.isRunning(), false);
+    await bench.assertEnds(program);
   }));
 
 test('wireguard-go: ends at once or creates no interface → error, nothing left running', () =>
@@ -103,7 +109,7 @@ test('wireguard-go: ends at once or creates no interface → error, nothing left
     const program = bench.program();
     const hint = /creates no interface: run "wireguard-go -f wg" by hand to see why/;
     await assert.rejects(bench.pass(program.start()), hint);
-    assert.equal(await program.isRunning(), false);
+    await bench.assertEnds(program);
     bench.stand = ['true'];
     await assert.rejects(bench.pass(program.start()), hint);
   }));
