@@ -147,7 +147,7 @@ async function stacks(): Promise<void> {
 
 async function failing(): Promise<void> {
   const onWorker = ['service', 'create', '-d', '--constraint=node.hostname==w1'];
-  const local = ['--mount', 'source=disk,target=/data'];
+  const local = ['--mount', 'source=disk,target=/data,volume-driver=local'];
   const first = await containerOf('files');
   await lab.lab('kill', 'w1');
   await lab.lab('start', 'w1');
