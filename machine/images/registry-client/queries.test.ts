@@ -105,6 +105,22 @@ describe('resolve', () => {
     await assert.rejects(liar.resolve('reg.test/web:1', undefined, never), withCode('data_loss'));
   });
 
+  it('an index → the volumes of its first image', async () => {
+    const documents = new Map<string, string>();
+    const put = (value: object) => {
+      const text = JSON.stringify(value);
+      const digest = sha256Digest(Buffer.from(text));
+      documents.set(digest, text);
+      return { digest, size: text.length };
+    };
+    const config = put({ ...platform, rootfs: {}, config: { Volumes: { '/data': {} } } });
+    const attestation = { ...put({}), platform: { os: 'unknown', architecture: 'unknown' } };
+    const index = put({ manifests: [attestation, { ...put({ config, layers: [] }), platform }] });
+    const queries = queriesTo(({ url }) => answer(200, documents.get(url.split('/').at(-1) ?? '')));
+    const volumes = await queries.volumesOf(`reg.test/web:1@${index.digest}`, undefined, never);
+    assert.deepEqual(volumes, ['/data']);
+  });
+
   it('unknown image → not_found; registry unreachable → unavailable', async () => {
     const absent = queriesTo(() => answer(404));
     await assert.rejects(absent.resolve('reg.test/x', undefined, never), withCode('not_found'));

@@ -6,6 +6,7 @@ import { stackOf } from '#proto/model/access/roles';
 import { hostnameOf } from '#proto/model/node/basics';
 import { isScheduled } from '#proto/model/schedule/status';
 import { isWanted } from '#proto/model/task-state';
+import { writtenPathsIn } from '#proto/model/volumes/anonymous';
 import { followDependencies, followLogins, type Verdicts } from './dependents.ts';
 import { edgeEffects } from './edge.ts';
 import { keepsQuorum, type Loss, rankOf, votersLeft } from './loss.ts';
@@ -46,6 +47,18 @@ function rehearse(loss: Loss, hit: readonly Service[], verdicts: Verdicts): void
   }
 }
 
+/** Adds the files that no other task gets. */
+function withFiles(
+  { view, node }: Loss,
+  { id, spec }: Pick<Service, 'id' | 'spec'>,
+  detail: string,
+): string {
+  const tasks = view.task.where('service', id).filter(({ nodeId }) => nodeId === node.id);
+  const paths = [...new Set(tasks.flatMap((task) => writtenPathsIn(task, spec)))];
+  if (paths.length === 0) return detail;
+  return `${detail}; loses the files in ${paths.join(', ')} (anonymous volume)`;
+}
+
 function serviceEffects(loss: Loss): LossEffect[] {
   const { view, node } = loss;
   const lost = view.task.where('node', node.id).filter(isWanted);
@@ -64,7 +77,7 @@ function serviceEffects(loss: Loss): LossEffect[] {
     objectName: spec?.annotations?.name ?? id,
     serviceId: id,
     stack: stackOf(spec?.annotations),
-    detail: printable(verdict.detail, detailLengthMax),
+    detail: printable(withFiles(loss, { id, spec }, verdict.detail), detailLengthMax),
   }));
   return effects.sort((a, b) => rankOf(b) - rankOf(a) || (a.objectName < b.objectName ? -1 : 1));
 }

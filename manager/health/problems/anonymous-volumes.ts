@@ -74,7 +74,7 @@ function judgeCopies(service: Service, oldest: Copy, hasOthers: boolean): Sympto
       cause:
         `a task had written files to this anonymous volume, and no later task gets them. They are ` +
         `set aside on ${hostname} until ${until}, in volume ${name}${others}`,
-      hints: [hint(remedy, 'volume', 'backup', '--node', hostname, '-o', 'old.tar', name)],
+      hints: [hint(remedy, 'volume', 'backup', '--node', hostname, '--output', 'old.tar', name)],
       patienceMs: 0,
     },
   );

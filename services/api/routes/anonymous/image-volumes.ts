@@ -37,7 +37,7 @@ export async function imageVolumesOf(
   const stack = stackOf(spec.annotations);
   const own = user === undefined || coversStack(user, stack) ? stack : undefined;
   const ofRegistry = async (signal: AbortSignal): Promise<Volumes> =>
-    backend.registries.volumesOf?.(name, auth, signal, own);
+    backend.registries.volumesOf?.(name, auth, signal, own) ?? [];
   const located = backend.resolveImage(name, request.signal);
   return (
     (await unlessFailed(located.then((location) => location?.image?.volumes))) ??

@@ -1,0 +1,115 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { must } from '#lib/assert';
+import { omissionsOf } from '#manager/data/backups/omissions';
+import { forecastOf } from '#manager/health/forecast/forecast';
+import type { TestCluster } from '#manager/tasks/orchestrator/testing/test-cluster';
+import {
+  BackupOmissionKind,
+  BackupTarget,
+  ContainerSpec,
+  ContainerStatus,
+  type DiscardedVolume,
+  Mount,
+  MountType,
+  NodeDescription,
+  NodeVolume,
+  TaskStatus,
+} from '#proto/gen/swarm';
+import { backupTargets } from '#proto/model/backups/targets';
+import { openProblems } from '#proto/model/problems';
+import { timestampOfMs } from '#proto/model/time';
+import { acceptedDiscards, discardedKeptMs } from '#proto/model/volumes/anonymous';
+import { changeNode, pass, started } from './testing/watch.ts';
+
+const path = '/srv/data';
+
+function reportCopies(
+  cluster: TestCluster,
+  ...copies: readonly Partial<DiscardedVolume>[]
+): Promise<void> {
+  const plain = {
+    serviceName: 'db',
+    path,
+    isCovered: false,
+    setAsideAt: timestampOfMs(cluster.clock.now()),
+  };
+  const volumes = copies.map((one, n) =>
+    NodeVolume.create({ name: `copy${n}`, setAside: 'discarded', discarded: { ...plain, ...one } }),
+  );
+  return changeNode(cluster.store, 'n1', {
+    description: NodeDescription.create({ hostname: 'n1', volumes }),
+  });
+}
+
+/** Returns the node of the task. */
+async function reportFiles(cluster: TestCluster, writtenPaths: readonly string[]): Promise<string> {
+  const task = must(cluster.running('db')[0], 'a task runs');
+  const container = ContainerStatus.create({ anonymousPaths: [path], writtenPaths });
+  const status = TaskStatus.create({ ...task.status, container });
+  await cluster.store.update((tx) => tx.update('task', { ...task, status }));
+  return task.nodeId;
+}
+
+function withVolumeAt(target: string) {
+  const mounts = [Mount.create({ type: MountType.VOLUME, source: 'db', target })];
+  return { replicas: 1, task: { container: ContainerSpec.create({ image: 'a', mounts }) } };
+}
+
+test('files set aside: one problem names the oldest copy, until a user agrees to lose them', async (t) => {
+  const [cluster, { list }] = await started(t);
+  await cluster.createService('db', { replicas: 1, image: 'a' });
+  await reportCopies(cluster, {}, { setAsideAt: timestampOfMs(cluster.clock.now() - 1_000) });
+  await pass(cluster, 5);
+  assert.deepEqual(list(), ['warning files-set-aside db:/srv/data']);
+  const [problem] = openProblems(cluster.store.view);
+  assert.equal(problem?.command, 'shoal volume backup --node n1 --output old.tar copy1');
+  await cluster.store.update((tx) => acceptedDiscards.put(tx, 'db', { paths: [path] }));
+  await pass(cluster, 45);
+  assert.deepEqual(list(), []);
+});
+
+test('files set aside: too old, or of a removed service → not listed, unless they never expire', async (t) => {
+  const [cluster, { list }] = await started(t);
+  await cluster.createService('db', { replicas: 1, image: 'a' });
+  const setAsideAt = timestampOfMs(cluster.clock.now() - discardedKeptMs);
+  const covered = { setAsideAt, path: '/covered', isCovered: true };
+  await reportCopies(cluster, { setAsideAt }, { serviceName: 'gone' }, covered);
+  await pass(cluster, 5);
+  assert.deepEqual(list(), ['warning files-set-aside db:/covered']);
+});
+
+test('a volume above the anonymous one: listed once the task writes, until the mount is right', async (t) => {
+  const [cluster, { list }] = await started(t);
+  await cluster.createService('db', withVolumeAt('/srv'));
+  await pass(cluster, 5);
+  await reportFiles(cluster, []);
+  await pass(cluster, 30);
+  assert.deepEqual(list(), []);
+  await reportFiles(cluster, [path]);
+  await pass(cluster, 30);
+  assert.deepEqual(list(), ['warning volume-bypassed db']);
+  await cluster.updateService('db', withVolumeAt(path));
+  await pass(cluster, 30);
+  assert.deepEqual(list(), []);
+});
+
+test('written files: the forecast and the omissions of backups count them, and no empty volume', async (t) => {
+  const [cluster] = await started(t);
+  await cluster.createService('db', { replicas: 1, image: 'a' });
+  await pass(cluster, 5);
+  await cluster.store.update((tx) => backupTargets.put(tx, 'nas', BackupTarget.create()));
+  const seen = (nodeId: string) => {
+    const { view } = cluster.store;
+    const node = must(view.node.get(nodeId), nodeId);
+    const voters = [{ nodeId: 'm', reachable: true }];
+    const loss = { view, node, voters, imageGaps: new Map(), nowMs: cluster.clock.now() };
+    const { effects } = forecastOf({ ...loss, planRun: () => assert.fail() });
+    return [effects[0]?.detail.split('; ').slice(1), omissionsOf(view)];
+  };
+  assert.deepEqual(seen(await reportFiles(cluster, [])), [[], []]);
+  assert.deepEqual(seen(await reportFiles(cluster, [path])), [
+    ['loses the files in /srv/data (anonymous volume)'],
+    [{ kind: BackupOmissionKind.ANONYMOUS_VOLUME, name: path, place: 'db' }],
+  ]);
+});
