@@ -7,6 +7,7 @@ import { printable } from '#lib/text/printable';
 import { durationText } from '#lib/text/units';
 import { builtLabel } from '#proto/model/images/built';
 import { settings } from '#proto/model/settings/table';
+import { isMasked, withMaskedOptions, withoutPasswords } from '#proto/model/volumes/passwords';
 import type { MountJson, ReferenceFileJson, ServiceSpecJson } from '#services/api-types/specs';
 import { essential, modeOf, withNormalLists } from './compare.ts';
 import { imageLabel, stackLabel } from './stack-labels.ts';
@@ -133,6 +134,19 @@ function environmentChanges(
   });
 }
 
+/** Masks hide that the password of a share differs. A spec that has a mask itself cannot tell. */
+function passwordChanges(before: ServiceSpecJson, after: ServiceSpecJson): FieldChangeJson[] {
+  const optionsAt = ({ TaskTemplate }: ServiceSpecJson, target: string) =>
+    TaskTemplate.ContainerSpec.Mounts?.find(({ Target }) => Target === target)?.VolumeOptions
+      ?.DriverConfig?.Options ?? {};
+  return (after.TaskTemplate.ContainerSpec.Mounts ?? []).flatMap(({ Target }) => {
+    const [old, young] = [optionsAt(before, Target), optionsAt(after, Target)];
+    if (isDeepStrictEqual(old, young) || isMasked(old) || isMasked(young)) return [];
+    const isHidden = isDeepStrictEqual(withoutPasswords(old), withoutPasswords(young));
+    return isHidden ? { Field: `Mounts.${Target}.Password`, Kind: 'changed' } : [];
+  });
+}
+
 /** Shows the name of a secret or config in place of its id, which says nothing to people. */
 function dataReference(
   file: ReferenceFileJson | null | undefined,
@@ -149,12 +163,13 @@ function withoutStackLabels(labels: Fields = {}): Fields {
   return own;
 }
 
-function withOwnLabels(mount: MountJson): Fields {
+function shownMount(mount: MountJson): Fields {
   const { VolumeOptions } = mount;
+  const DriverConfig = withMaskedOptions(VolumeOptions?.DriverConfig);
   const Labels = withoutStackLabels(VolumeOptions?.Labels);
   return VolumeOptions === undefined
     ? { ...mount }
-    : { ...mount, VolumeOptions: { ...VolumeOptions, Labels } };
+    : { ...mount, VolumeOptions: { ...VolumeOptions, Labels, DriverConfig } };
 }
 
 function shown(spec: ServiceSpecJson, networkNames: ReadonlyMap<string, string>): Fields {
@@ -164,7 +179,7 @@ function shown(spec: ServiceSpecJson, networkNames: ReadonlyMap<string, string>)
   const fields = {
     ...container,
     ContainerLabels: withoutStackLabels(Labels),
-    Mounts: Mounts?.map(withOwnLabels),
+    Mounts: Mounts?.map(shownMount),
     Secrets: Secrets?.map((one) => dataReference(one.File, one.SecretName, one.SecretID)),
     Configs: Configs?.map((one) => dataReference(one.File, one.ConfigName, one.ConfigID)),
     ...task,
@@ -202,5 +217,6 @@ export function serviceChanges(
   return [
     ...differences('', '', shown(before, networkNames), shown(after, networkNames)),
     ...environmentChanges(envOf(before), envOf(after)),
+    ...passwordChanges(before, after),
   ];
 }

@@ -19,6 +19,7 @@ import { bind, type Match, type Route, type Router } from '../http/router.ts';
 import { callOptions } from '../routes/cluster/control.ts';
 import { requireContainer } from '../routes/container/find.ts';
 import type { RouteDeps } from '../routes/deps.ts';
+import { confinedAnswer } from './confine/answers.ts';
 import { confinedBackend, taskOf } from './confine/backend.ts';
 import { confinedControl, enteringControl } from './confine/control.ts';
 import { Scope } from './confine/scope.ts';
@@ -80,7 +81,7 @@ export class Gate {
         const confine = (copy: Backend): Backend => this.#confine(user, copy);
         const requireEntry = scope.requireEntry.bind(scope);
         const confinement = { whole: deps.backend, confine, requireEntry };
-        return await route.handle({ ...deps, backend, user, confinement }, request);
+        return confinedAnswer(await route.handle({ ...deps, backend, user, confinement }, request));
       } catch (error) {
         if (isShoalError(error, 'permission_denied')) record(deps, request, action, error.message);
         throw error;

@@ -1,15 +1,24 @@
 /** Prints inspected objects as indented JSON, or with a template. */
 
+import { isObject } from '#lib/objects';
+import { withMaskedMounts, withMaskedOptions } from '#proto/model/volumes/passwords';
 import { formatFunctions } from '#lib/template/functions';
 import { parseTemplate } from '#lib/template/parse';
 import { renderTemplate } from '#lib/template/template';
 import type { Context } from '../context.ts';
 
+/** The daemon shows admins the passwords of shares, as Docker does. */
+function withoutPasswords(object: unknown): unknown {
+  if (isObject(object) && 'Mountpoint' in object) return withMaskedOptions(object);
+  return JSON.parse(withMaskedMounts(JSON.stringify(object)));
+}
+
 export function printInspected(
   context: Context,
-  objects: readonly unknown[],
+  found: readonly unknown[],
   format: string | undefined,
 ): void {
+  const objects = found.map(withoutPasswords);
   if (format === undefined || format === '') {
     context.print(`${JSON.stringify(objects, null, 4)}\n`);
     return;

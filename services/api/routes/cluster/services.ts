@@ -54,6 +54,7 @@ import {
   withStoredAddresses,
   withStoredNotation,
 } from './service-spec.ts';
+import { withStoredPasswords } from './stored-passwords.ts';
 import { swapWarnings, withSwapSettings } from './swap.ts';
 
 const filterKeys = ['id', 'label', 'mode', 'name', 'runtime'] as const;
@@ -117,7 +118,7 @@ async function inspect({ backend, user }: RouteDeps, request: ApiRequest): Promi
 async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = deps.backend.swarm.control();
   const read = withSwapSettings(await readServiceSpec(deps, control, request), request);
-  const spec = withRequestAuth(withPlainSettings(read), request);
+  const spec = withRequestAuth(withPlainSettings(withStoredPasswords(read)), request);
   await refuseIgnoredFeatures(control, request, spec);
   const query = CreateServiceRequest.create({ spec, mark: parseMark(request.header(markHeader)) });
   const { service } = await control.createService(query, callOptions(request));
@@ -177,7 +178,7 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const rollback = rollbackOf(request);
   const read = await readServiceSpec(deps, control, request);
   const current = await resolveService(control, request, request.param('id'));
-  const plain = withPlainSettings(read, current.spec);
+  const plain = withPlainSettings(withStoredPasswords(read, current), current.spec);
   const whole = withSwapSettings(withStoredAddresses(plain, current), request, current);
   const routed = rollback === Rollback.NONE ? withRoutePorts(whole, current) : undefined;
   const sent = withStoredNotation(routed?.spec ?? whole, current);
