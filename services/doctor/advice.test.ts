@@ -13,7 +13,7 @@ const healthy: Facts = {
 };
 
 function fixes(change: Partial<Facts>): (string | undefined)[] {
-  return findingsOf({ ...healthy, ...change }).map(({ fix }) => fix);
+  return findingsOf({ ...healthy, ...change }).map(({ Remedy }) => Remedy);
 }
 
 test('doctor: programs are missing on a machine with dnf → its commands and package names', () => {

@@ -21,7 +21,7 @@ const healthy: Facts = {
 /** The findings as `LEVEL MESSAGE`. */
 function check(machine: Partial<Machine>, others: Partial<Facts> = {}): readonly string[] {
   const facts = { ...healthy, ...others, machine: { ...healthyMachine, ...machine } };
-  return findingsOf(facts).map(({ level, message }) => `${level} ${message}`);
+  return findingsOf(facts).map(({ Kind, Text }) => `${Kind} ${Text}`);
 }
 
 const builder = (version: string | undefined): Partial<Machine> => ({
@@ -71,8 +71,8 @@ test('doctor: a healthy machine → no finding; with one fault → one finding',
 test('doctor: beside a Docker Engine → no command stops or prunes that engine', () => {
   for (const [fault] of faults) {
     const machine = { ...healthyMachine, ...fault, isDockerRunning: true };
-    for (const { fix = '' } of findingsOf({ ...healthy, machine })) {
-      assert.doesNotMatch(fix, /docker/);
+    for (const { Remedy } of findingsOf({ ...healthy, machine })) {
+      assert.doesNotMatch(Remedy, /docker/);
     }
   }
   assert.match(check({ isDockerRunning: true }).join(), /Stopping the engine stops its containers/);
@@ -81,8 +81,8 @@ test('doctor: beside a Docker Engine → no command stops or prunes that engine'
 test('doctor: features that the network probe misses → each with a command', async () => {
   const probe = await probeBareNode();
   assert.ok(probe.lacks.length > 8);
-  for (const lack of probe.lacks) assert.ok(describeLack(lack, 'apt-get').fix, lack.code);
-  const levels = probe.lacks.map((lack) => describeLack(lack, 'apt-get').level);
+  for (const lack of probe.lacks) assert.ok(describeLack(lack, 'apt-get').Remedy, lack.code);
+  const levels = probe.lacks.map((lack) => describeLack(lack, 'apt-get').Kind);
   assert.ok(levels.includes('problem') && levels.includes('advice'));
 });
 
@@ -142,8 +142,8 @@ test('doctor: before joining → what would fail is a problem', () => {
   const machine = { ...healthyMachine, isDockerRunning: true };
   assert.deepEqual(
     findingsAtEntrance({ machine, info, peers })
-      .filter(({ level }) => level === 'problem')
-      .map(({ message }) => message),
+      .filter(({ Kind }) => Kind === 'problem')
+      .map(({ Text }) => Text),
     [
       'Without a, no container starts: b',
       'the manager m1:2377 cannot be reached: refused; add the address of this machine to its firewall. If it is there already, run "shoal doctor" on that manager',
@@ -223,8 +223,8 @@ test('doctor: a small MTU → advice only with an IPv6 network, and never a comm
     findingsOf({ ...healthy, machine, overlays: [{ name: 'web', subnets }] });
   assert.deepEqual(found('10.0.0.0/24'), []);
   const [finding, ...others] = found('10.0.0.0/24', 'fd00:1::/64');
-  assert.match(finding?.message ?? '', /^the MTU of eth0 is 1400 bytes.* create web without IPv6/);
-  assert.deepEqual([finding?.fix, others], [undefined, []]);
+  assert.match(finding?.Text ?? '', /^the MTU of eth0 is 1400 bytes.* create web without IPv6/);
+  assert.deepEqual([finding?.Remedy, others], ['', []]);
 });
 
 test('doctor: the swarm hides networks of the machine → names the block and the overlay', () => {

@@ -18,30 +18,31 @@ function check(firewallTables: readonly FirewallTable[], info: DaemonInfo = idle
 }
 
 const fixes = (tables: readonly FirewallTable[]): readonly (string | undefined)[] =>
-  check(tables).map(({ fix }) => fix);
+  check(tables).map(({ Remedy }) => Remedy);
 
 describe('firewall: closed ports and forwarding → the commands of the program that manages it', () => {
   test('ufw', () => {
     const [tunnel, encrypted, decrypted, forward, ...others] = check(nft(ufwRules));
     assert.deepEqual(others, []);
     assert.deepEqual(tunnel, {
-      topic: 'Firewall',
-      level: 'problem',
-      message:
+      Name: 'Firewall',
+      Kind: 'problem',
+      Harm: 'none',
+      Text:
         'port 4789/udp is closed by the chain ip filter INPUT: containers on other nodes cannot ' +
         'reach those on this node; admit each other node, with its address for NODE_ADDRESS',
-      fix: 'ufw allow from NODE_ADDRESS to any port 4789 proto udp',
+      Remedy: 'ufw allow from NODE_ADDRESS to any port 4789 proto udp',
     });
     assert.deepEqual(
-      [encrypted?.level, encrypted?.fix],
+      [encrypted?.Kind, encrypted?.Remedy],
       ['advice', 'ufw allow from NODE_ADDRESS to any port 51821 proto udp'],
     );
     assert.deepEqual(
-      [decrypted?.level, decrypted?.fix],
+      [decrypted?.Kind, decrypted?.Remedy],
       ['advice', 'ufw allow in on shoal-wg to any port 4790 proto udp'],
     );
-    assert.match(forward?.message ?? '', /FORWARD drops packets from and to containers/);
-    assert.equal(forward?.fix, 'ufw route allow in on up0 && ufw route allow out on up0');
+    assert.match(forward?.Text ?? '', /FORWARD drops packets from and to containers/);
+    assert.equal(forward?.Remedy, 'ufw route allow in on up0 && ufw route allow out on up0');
   });
 
   test('firewalld', () => {
@@ -122,7 +123,7 @@ describe('firewall: the policy of a Docker Engine', () => {
     const ShoalWarnings = [{ Code: lack.code, Subject: lack.subject, Message: 'any words' }];
     const coded = { ...idleInfo, Warnings: ['any words'], ShoalWarnings };
     for (const info of [member, coded, { ...idleInfo, Warnings: [lack.message] }]) {
-      assert.match(check(legacy(jump), info)[0]?.message ?? '', /FORWARD drops packets/);
+      assert.match(check(legacy(jump), info)[0]?.Text ?? '', /FORWARD drops packets/);
     }
   });
 });
@@ -159,7 +160,7 @@ const cases: readonly (readonly [rule: string, isClosed: boolean])[] = [
 
 test('firewall: a rule before a dropping policy → closed only if no packet may pass', () => {
   for (const [rule, isClosed] of cases) {
-    const messages = check(inputChain(rule)).map(({ message }) => message);
+    const messages = check(inputChain(rule)).map(({ Text }) => Text);
     assert.equal(
       messages.some((text) => text.includes('4789/udp')),
       isClosed,
@@ -170,7 +171,7 @@ test('firewall: a rule before a dropping policy → closed only if no packet may
 
 test("firewall: decrypted packets → judged at WireGuard's interface, not the swarm's", () => {
   const isClosed = (rule: string): boolean =>
-    check(inputChain(rule)).some(({ message }) => message.includes('4790/udp'));
+    check(inputChain(rule)).some(({ Text }) => Text.includes('4790/udp'));
   assert.equal(isClosed('udp dport { 4789, 51821 } accept'), true);
   assert.equal(isClosed('iifname "eth0" accept'), true);
   assert.equal(isClosed('iifname "shoal-wg" accept'), false);
@@ -180,7 +181,7 @@ test("firewall: decrypted packets → judged at WireGuard's interface, not the s
 test('firewall: members of a swarm → their own ports, and only their address family', () => {
   const Swarm = { ...idleInfo.Swarm, NodeID: 'n1', NodeAddr: '192.0.2.1' };
   const ports = (info: DaemonInfo, tables = inputChain()): readonly string[] =>
-    check(tables, info).map(({ level, message }) => `${level} ${message.split(' ')[1]}`);
+    check(tables, info).map(({ Kind, Text }) => `${Kind} ${Text.split(' ')[1]}`);
   const encrypted = ['advice 51821/udp', 'advice 4790/udp'];
   assert.deepEqual(ports({ ...idleInfo, Swarm }), ['problem 4789/udp', ...encrypted]);
   const manager = {
@@ -201,7 +202,7 @@ test('firewall: forwarding between two networks → advice, unless a table drops
   const advice = (change: Partial<Machine>): string => {
     const machine: Machine = { ...healthyMachine, forwarded: ['ip', 'ip6'], links, ...change };
     return checkRouting({ machine })
-      .map(({ message }) => message.split(', so')[0])
+      .map(({ Text }) => Text.split(', so')[0])
       .join();
   };
   const withChain = (table: string, policy: string): Partial<Machine> => ({
@@ -226,6 +227,6 @@ test('firewall: it drops VRRP → a finding, but only on a node that speaks it',
     const [finding] = checkVrrp({
       machine: { ...machine, edge: { ...machine.edge, vrrpFamilies: [4] } },
     });
-    assert.match(finding?.fix ?? '', /NODE_ADDRESS.*(112|vrrp)/);
+    assert.match(finding?.Remedy ?? '', /NODE_ADDRESS.*(112|vrrp)/);
   }
 });

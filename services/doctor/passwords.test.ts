@@ -11,6 +11,6 @@ test('plain variables that look like passwords → their names, and no value', (
   ];
   const findings = checkPasswords({ environments });
   assert.equal(findings.length, 1);
-  assert.match(findings[0]?.message ?? '', /^service web .*: PGPASSWORD, api_key, URL\./);
+  assert.match(findings[0]?.Text ?? '', /^service web .*: PGPASSWORD, api_key, URL\./);
   assert.doesNotMatch(JSON.stringify(findings), /hunter2/);
 });

@@ -67,9 +67,9 @@ function isChecked(topic: Topic, { settings }: Facts): boolean {
   return settings !== undefined || !topic.startsWith('CIS');
 }
 
-function renderFinding({ level, message, fix }: Finding): string {
-  const label = level === 'problem' ? 'PROBLEM' : 'advice ';
-  return `  ${label}  ${message}\n${fix === undefined ? '' : `           ${fix}\n`}`;
+function renderFinding({ Kind, Text, Remedy }: Finding): string {
+  const label = Kind === 'problem' ? 'PROBLEM' : 'advice ';
+  return `  ${label}  ${Text}\n${Remedy === '' ? '' : `           ${Remedy}\n`}`;
 }
 
 function summaryOf(topic: Topic, facts: Facts): string {
@@ -82,7 +82,7 @@ export function renderReport(findings: readonly Finding[], facts: Facts): string
   return topics
     .filter((topic) => isChecked(topic, facts))
     .map((topic) => {
-      const found = findings.filter((finding) => finding.topic === topic);
+      const found = findings.filter((finding) => finding.Name === topic);
       const summary = summaryOf(topic, facts);
       const note = summary === '' ? '' : ` (${summary})`;
       return found.length === 0

@@ -23,15 +23,15 @@ function check(machine: Partial<Machine>, Routes?: RouteJson[], edgeNode = 'n1')
   });
 }
 
-const levelsOf = (findings: readonly Finding[]): string => findings.map((f) => f.level).join();
+const levelsOf = (findings: readonly Finding[]): string => findings.map((f) => f.Kind).join();
 
 test('doctor: no HAProxy and a taken port → problems only on a node that should serve', () => {
   const takenPorts = [{ port: 80, owner: 'nginx (process 7)' }];
   const edge = { hasHaproxy: false, isRunning: false, takenPorts };
   const findings = check({ edge }, [route]);
   assert.equal(levelsOf(findings), 'problem,problem');
-  assert.equal(findings[0]?.fix, 'apt-get install haproxy');
-  assert.match(findings[1]?.message ?? '', /^port 80\/tcp is taken by nginx \(process 7\)/);
+  assert.equal(findings[0]?.Remedy, 'apt-get install haproxy');
+  assert.match(findings[1]?.Text ?? '', /^port 80\/tcp is taken by nginx \(process 7\)/);
   assert.equal(levelsOf(check({ edge }, [])), 'advice,advice');
   assert.equal(levelsOf(check({ edge }, [route], 'n2')), '');
 });
@@ -40,20 +40,20 @@ test('doctor: a worker serves routes behind a firewall → the commands that ope
   const edge = { ...healthyMachine.edge, isRunning: true };
   const findings = check({ edge, firewallTables: parseNftRuleset(ufwRules, 'up0') });
   assert.deepEqual(
-    findings.map(({ level, fix }) => `${level} ${fix}`),
+    findings.map(({ Kind, Remedy }) => `${Kind} ${Remedy}`),
     ['problem ufw allow 80/tcp', 'problem ufw allow 443/tcp'],
   );
 });
 
 test('doctor: HAProxy without filters → says that requests may run twice', () => {
   const [finding] = check({ edge: { ...healthyMachine.edge, lacksFilters: true } }, []);
-  assert.match(finding?.message ?? '', /clients may repeat a request.*install HAProxy 2.6/);
+  assert.match(finding?.Text ?? '', /clients may repeat a request.*install HAProxy 2.6/);
 });
 
 test('doctor: HAProxy runs and does not answer → a problem', () => {
   const findings = check({ edge: { ...healthyMachine.edge, isRunning: true, silentPids: [7] } });
   assert.equal(levelsOf(findings), 'problem');
-  assert.match(findings[0]?.message ?? '', /^HAProxy \(process 7\) does not answer/);
+  assert.match(findings[0]?.Text ?? '', /^HAProxy \(process 7\) does not answer/);
 });
 
 test('doctor: the leader advises doctor → repeated only for other nodes', () => {
@@ -65,7 +65,7 @@ test('doctor: the leader advises doctor → repeated only for other nodes', () =
     info: { ...idleInfo, Swarm: { ...idleInfo.Swarm, NodeID: 'n1' } },
   };
   assert.deepEqual(
-    checkProblems(facts as Facts).map(({ fix }) => fix),
+    checkProblems(facts as Facts).map(({ Remedy }) => Remedy),
     ['journalctl -u shoald', 'shoal doctor'],
   );
 });
@@ -79,7 +79,7 @@ test('doctor: a manager does not reach its own address → doctor is advised onl
   const peers = ['a:1', 'b:1'].map((address) => ({ address, problem: 'timed out' }));
   const findings = checkPeers({ machine: healthyMachine, info: { ...idleInfo, Swarm }, peers });
   assert.deepEqual(
-    findings.map(({ message }) => message.includes('doctor')),
+    findings.map(({ Text }) => Text.includes('doctor')),
     [false, true],
   );
 });

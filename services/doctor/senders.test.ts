@@ -31,11 +31,11 @@ function check(
     settings: undefined,
     peers: [],
     registries: [],
-  }).find(({ message }) => message.includes(port));
+  }).find(({ Text }) => Text.includes(port));
 }
 
 function admitted(finding: Finding | undefined): string[] {
-  return finding?.fix?.match(/(?<=saddr |-s )\S+/g) ?? [];
+  return finding?.Remedy?.match(/(?<=saddr |-s )\S+/g) ?? [];
 }
 
 test('firewall: rules for some senders → a command for exactly the nodes that stay out', () => {
@@ -57,7 +57,7 @@ test('firewall: rules for some senders → a command for exactly the nodes that 
 test('firewall: nodes with IPv6 → judged and admitted in that family', () => {
   const finding = check(chainWith('ip6 saddr 2001:db8::2 accept'), ['2001:db8::2', '2001:db8::3']);
   assert.equal(
-    finding?.fix,
+    finding?.Remedy,
     'nft insert rule inet f input ip6 saddr 2001:db8::3 udp dport 4789 accept',
   );
 });
@@ -80,7 +80,7 @@ test('firewall: a port of the swarm → advice only if a rule certainly admits e
     ['iifname "eth0" udp dport 4789 accept', false],
     ['meta mark 0x1 drop; udp dport 4789 accept', false],
   ] as const) {
-    assert.equal(check(chainWith(rules))?.level, isOpen ? 'advice' : undefined, rules);
+    assert.equal(check(chainWith(rules))?.Kind, isOpen ? 'advice' : undefined, rules);
   }
   assert.equal(check(chainWith('', 'accept')), undefined);
 });
@@ -89,23 +89,23 @@ test('firewall: an open rule → the command deletes it only after it has admitt
   const tables = parseNftRuleset(ufwRules.replace('tcp dport 2377', 'udp dport 4789'), 'up0');
   const allow = (node: string): string => `ufw allow from ${node} to any port 4789 proto udp`;
   const deletion = 'ufw delete allow 4789/udp';
-  assert.equal(check(tables)?.fix, [...peers.map(allow), deletion].join(' && '));
-  assert.equal(check(tables, [])?.fix, `${allow('NODE_ADDRESS')}   # at last: ${deletion}`);
+  assert.equal(check(tables)?.Remedy, [...peers.map(allow), deletion].join(' && '));
+  assert.equal(check(tables, [])?.Remedy, `${allow('NODE_ADDRESS')}   # at last: ${deletion}`);
 });
 
 test('firewall: a rule is open in the other IP version → no command names an address that it rejects', () => {
   const rules = '-P INPUT DROP\n-A INPUT -p udp -m udp --dport 4789 -j ACCEPT';
   const open = [parseIptables(rules, 'ip6tables-legacy')];
   const deletion = 'ip6tables-legacy -D INPUT -p udp --dport 4789 -j ACCEPT';
-  assert.deepEqual([check(open)?.fix, check(open, [])?.fix], [deletion, deletion]);
+  assert.deepEqual([check(open)?.Remedy, check(open, [])?.Remedy], [deletion, deletion]);
   assert.deepEqual(admitted(check(open, [...peers, '2001:db8::2'])), ['2001:db8::2']);
   assert.deepEqual(admitted(check([parseIptables(rules, 'iptables-legacy')])), peers);
 });
 
 test('firewall: the port for moves on a worker → commands with the addresses of the nodes', () => {
   const closed = check(chainWith('ip saddr 192.0.2.2 accept'), peers, '7946/tcp');
-  assert.deepEqual([closed?.level, admitted(closed)], ['advice', ['192.0.2.3']]);
+  assert.deepEqual([closed?.Kind, admitted(closed)], ['advice', ['192.0.2.3']]);
   const open = check(chainWith('tcp dport 7946 accept'), peers, '7946/tcp');
   assert.deepEqual(admitted(open), peers);
-  assert.match(open?.message ?? '', /nft delete rule inet f input handle/);
+  assert.match(open?.Text ?? '', /nft delete rule inet f input handle/);
 });

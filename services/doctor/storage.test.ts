@@ -24,7 +24,7 @@ function factsOf(storage?: Partial<Storage>, missing: readonly CopyProgram[] = [
 }
 
 function linesOf(facts: Facts): readonly string[] {
-  return checkStorage(facts).map(({ level, message, fix }) => `${level}: ${message} | ${fix}`);
+  return checkStorage(facts).map(({ Kind, Text, Remedy }) => `${Kind}: ${Text} | ${Remedy}`);
 }
 
 test('doctor: a missing program → advice, or one problem where backups need it', () => {

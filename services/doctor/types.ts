@@ -1,7 +1,9 @@
 /** What `shoal doctor` reads of a machine, and what it reports. */
+
 import type { ProgramName } from '#lib/process/programs';
 import type { FirewallTable } from '#machine/network/firewall/verdict';
 import type { IpFamily } from '#machine/network/types';
+import type { Finding as SharedFinding } from '#proto/model/findings/finding';
 import type { Lack } from '#proto/model/reasons/lacks';
 import type { RoutesJson } from '#services/api-types/edge';
 import type { FollowedStacksJson } from '#services/api-types/git';
@@ -26,14 +28,20 @@ export const topics = [
 ] as const;
 export type Topic = (typeof topics)[number];
 
-export interface Finding {
+/** A problem breaks something; advice is about a risk, or about features that may be unused. */
+export type Level = 'problem' | 'advice';
+
+/** Its remedy is shell commands. It has no harm, because the doctor changes nothing. */
+export interface Finding extends SharedFinding<Level> {
+  readonly Name: Topic;
+}
+
+/** A finding in `--format json` and in a bug report. */
+export interface FindingJson {
   readonly topic: Topic;
-  /** A problem breaks something; advice is about a risk, or about features that may be unused. */
-  readonly level: 'problem' | 'advice';
-  /** Complete, without a full stop. */
+  readonly level: Level;
   readonly message: string;
-  /** Shell commands, or undefined if the message says what to do. */
-  readonly fix?: string | undefined;
+  readonly fix?: string;
 }
 
 export interface Link {

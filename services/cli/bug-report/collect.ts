@@ -8,7 +8,7 @@ import type { InfoJson } from '#services/api-types/node';
 import { ApiError } from '#services/client/api';
 import { type Client, staleHeader } from '#services/client/client';
 import type { MachineReader } from '#services/doctor/read/machine';
-import type { Finding } from '#services/doctor/types';
+import type { FindingJson } from '#services/doctor/types';
 import * as fields from './fields.ts';
 import type { AnyShape } from './shape.ts';
 
@@ -28,7 +28,7 @@ export type Part = { readonly name: string } & (
 export interface CollectOptions {
   readonly logFile: string | undefined;
   /** Runs the checks of `shoal doctor` with this client. */
-  examine(client: Reader): Promise<readonly Finding[]>;
+  examine(client: Reader): Promise<readonly FindingJson[]>;
 }
 
 export interface CollectDeps {

@@ -13,7 +13,7 @@ import type {
 } from '#services/api-types/node';
 import type { StatusJson, SwarmProblemJson } from '#services/api-types/status';
 import type { BackupStatusJson } from '#services/api-types/storage';
-import type { Finding } from '#services/doctor/types';
+import type { FindingJson } from '#services/doctor/types';
 import { type AnyShape, keep, type Shape } from './shape.ts';
 
 export const version = {
@@ -60,7 +60,7 @@ export const settings: AnyShape = {
   },
 };
 
-export const finding = { ...keep('topic', 'level'), message: 'text' } satisfies Shape<Finding>;
+export const finding = { ...keep('topic', 'level'), message: 'text' } satisfies Shape<FindingJson>;
 
 // The id and the name of a route's problem have its path, which may be a webhook's secret.
 const problem = {

@@ -11,6 +11,7 @@ import type { StatusJson } from '#services/api-types/status';
 import type { BackupStatusJson } from '#services/api-types/storage';
 import { ApiError, unlessRefused } from '#services/client/api';
 import type { Client } from '#services/client/client';
+import { findingJson } from '#services/doctor/finding';
 import { reachPeers, reachRegistries } from '#services/doctor/read/reach';
 import { findingsAtEntrance, findingsOf, renderReport } from '#services/doctor/report';
 import type { DaemonInfo, Facts, Finding, SwarmSettings } from '#services/doctor/types';
@@ -167,9 +168,10 @@ async function examine(context: Context, flags: DoctorFlags): Promise<void> {
   if (flags.log !== undefined) throw new Error('--log is only for a report: add --report FILE');
   const facts = await readFacts(context, client(), flags);
   const findings = findingsOf(facts);
-  const isHealthy = findings.every(({ level }) => level !== 'problem');
+  const isHealthy = findings.every(({ Kind }) => Kind !== 'problem');
   const isJson = flags.json === true || flags.format === 'json';
-  if (isJson) print(`${JSON.stringify({ isHealthy, findings }, null, 2)}\n`);
+  if (isJson)
+    print(`${JSON.stringify({ isHealthy, findings: findings.map(findingJson) }, null, 2)}\n`);
   else print(renderReport(findings, facts));
   if (!isHealthy) throw new Exit(1);
 }
@@ -185,7 +187,7 @@ async function report(context: Context, flags: DoctorFlags, version: string): Pr
     file,
     logFile,
     version,
-    examine: async (client) => findingsOf(await readFacts(context, client, flags)),
+    examine: async (client) => findingsOf(await readFacts(context, client, flags)).map(findingJson),
   });
 }
 
@@ -208,9 +210,7 @@ export function doctorCommand(context: Context, version: string): Command {
 }
 
 function noteFindings({ note }: Context, findings: readonly Finding[]): void {
-  for (const { message, fix } of findings) {
-    note(warningText(message, fix ?? ''));
-  }
+  for (const { Text, Remedy } of findings) note(warningText(Text, Remedy));
 }
 
 /** Never rejects: joining may succeed nevertheless, and else the daemon says what is wrong. */
@@ -246,14 +246,14 @@ export async function joinWithWarnings(
   const findings = await findBeforeJoin(context, addresses);
   noteFindings(
     context,
-    findings.filter(({ level }) => level === 'problem'),
+    findings.filter(({ Kind }) => Kind === 'problem'),
   );
   try {
     await join();
   } catch (error) {
     noteFindings(
       context,
-      findings.filter(({ topic, level }) => topic === 'Firewall' && level === 'advice'),
+      findings.filter(({ Name, Kind }) => Name === 'Firewall' && Kind === 'advice'),
     );
     throw error;
   }

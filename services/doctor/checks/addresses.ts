@@ -1,7 +1,9 @@
 /** Compares the addresses of the swarm with the networks of this machine. Pure. */
+
 import { formatIpBlock, ipBlockCovers, ipBlocksOverlap, requireIpv4Block } from '#lib/ip/ip-block';
 import { defaultGatewayRange, ipv4Blocks } from '#proto/model/mesh/gateway-range';
 import { type Claim, type Clash, clashesOf, clashKind } from '#proto/model/node/clashes';
+import { findingIn } from '../finding.ts';
 import type { Facts, Finding } from '../types.ts';
 
 const unknownNode = 'the node that "shoal status" names';
@@ -29,11 +31,9 @@ export function checkAddresses({ machine, info, overlays = [], listed }: Facts):
     known.some(({ Severity, Cause }) => (isSerious ? Severity !== 'advice' : Cause === cause));
   return clashesOf(claims, ipv4Blocks(own), range)
     .filter((clash, _, all) => !isListed(clash) && !all.some((other) => isWider(clash, other)))
-    .map(({ isSerious, cause, remedy }) => ({
-      topic: 'Network',
-      level: isSerious ? 'problem' : 'advice',
-      message: `this machine ${cause}. ${remedy}`,
-    }));
+    .map(({ isSerious, cause, remedy }) =>
+      findingIn('Network', isSerious ? 'problem' : 'advice', `this machine ${cause}. ${remedy}`),
+    );
 }
 
 /**
@@ -46,13 +46,14 @@ export function checkBridgeSubnets({ machine, info }: Facts): Finding[] {
   const range = requireIpv4Block(info?.Swarm.GatewayRange || defaultGatewayRange);
   return ipv4Blocks(own.filter((subnet) => routed.includes(subnet)))
     .filter((block) => !ipBlocksOverlap(block, range))
-    .map((block) => ({
-      topic: 'Network',
-      level: 'problem',
-      message:
+    .map((block) =>
+      findingIn(
+        'Network',
+        'problem',
         `${formatIpBlock(block)} is the subnet of both the network "bridge" and another ` +
-        "network of this machine, such as one of Docker's, so one of them cannot be reached. " +
-        'Stop the containers on "bridge", and restart shoald, which then chooses another subnet',
-      fix: 'systemctl restart shoald',
-    }));
+          "network of this machine, such as one of Docker's, so one of them cannot be reached. " +
+          'Stop the containers on "bridge", and restart shoald, which then chooses another subnet',
+        'systemctl restart shoald',
+      ),
+    );
 }

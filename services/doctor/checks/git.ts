@@ -1,7 +1,7 @@
 /** Checks that every manager has the programs for the stacks that follow a repository. Pure. */
 import { installCommandFor } from '#lib/process/packages';
 import { isProgramName, programs } from '#lib/process/programs';
-import { adviceOn } from '../finding.ts';
+import { adviceOn, findingIn } from '../finding.ts';
 import type { Facts, Finding } from '../types.ts';
 
 function unchecked(hostname: string): Finding {
@@ -13,15 +13,16 @@ export function checkGit({ followed }: Pick<Facts, 'followed'>): Finding[] {
   return (followed?.Lacks ?? []).flatMap(({ Hostname, Programs, Silent, PackageManager }) =>
     Silent
       ? unchecked(Hostname)
-      : Programs.filter(isProgramName).map((name) => ({
-          topic: 'Swarm',
-          // A repository may need only one of these two.
-          level: name === 'sops' || name === 'age' ? 'advice' : 'problem',
-          message: `manager ${Hostname} lacks ${name}, which it needs as the leader to ${programs[name].use}`,
-          fix:
+      : Programs.filter(isProgramName).map((name) =>
+          findingIn(
+            'Swarm',
+            // A repository may need only one of these two.
+            name === 'sops' || name === 'age' ? 'advice' : 'problem',
+            `manager ${Hostname} lacks ${name}, which it needs as the leader to ${programs[name].use}`,
             name === 'sops'
               ? 'install a release of sops in /usr/local/bin'
               : installCommandFor(PackageManager, name),
-        })),
+          ),
+        ),
   );
 }

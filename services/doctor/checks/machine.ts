@@ -3,7 +3,7 @@ import { installCommandFor, packagesCommand } from '#lib/process/packages';
 import { needsNetavark, versionProblem } from '#machine/builds/buildah/version';
 import { isKernelCode, kernelFeatures } from '#proto/model/reasons/kernel-features';
 import type { CodedWarning, LackCode } from '#proto/model/reasons/lacks';
-import { adviceOn, problemIn } from '../finding.ts';
+import { adviceOn, findingIn, problemIn } from '../finding.ts';
 import { swarmLink } from '../ports.ts';
 import type { Facts, Finding } from '../types.ts';
 
@@ -32,7 +32,7 @@ const fatalCodes: readonly LackCode[] = ['no-namespaces', 'no-veth', 'no-isolati
 
 export function describeLack({ code, message }: CodedWarning, packageManager: string): Finding {
   const level = fatalCodes.some((fatal) => fatal === code) ? 'problem' : 'advice';
-  return { topic: 'Kernel', level, message, fix: fixFor(code, packageManager) };
+  return findingIn('Kernel', level, message, fixFor(code, packageManager));
 }
 
 export function checkKernel({ machine }: Facts): Finding[] {

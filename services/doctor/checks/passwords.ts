@@ -1,4 +1,5 @@
 /** Finds variables of services that look like passwords. Pure. It reports names, never values. */
+import { adviceOn } from '../finding.ts';
 import type { Facts, Finding } from '../types.ts';
 
 const passwordName =
@@ -23,6 +24,6 @@ export function checkPasswords({ environments = [] }: Pick<Facts, 'environments'
       `service ${service} seems to have passwords in plain variables, which viewers can read, ` +
       `also in its history: ${names.join(', ')}. Put new passwords into secrets`;
     const fix = `shoal service update --env-rm ${first} --secret-env-add ${first}=SECRET ${service}`;
-    return [{ topic: 'Swarm', level: 'advice', message, fix }];
+    return [adviceOn('Swarm', message, fix)];
   });
 }

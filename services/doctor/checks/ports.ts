@@ -5,7 +5,7 @@ import { type Arrival, closingChain, isOpen, type NodePort } from '#machine/netw
 import type { FirewallTable } from '#machine/network/firewall/verdict';
 import { hostTable } from '#machine/network/names';
 import { wireguardLink, wireguardTable } from '#machine/network/wireguard/numbers';
-import { adviceOn, problemIn } from '../finding.ts';
+import { adviceOn, findingIn, problemIn } from '../finding.ts';
 import {
   admit,
   anyNode,
@@ -103,14 +103,13 @@ export function checkPorts(facts: EntranceFacts, ports: readonly NeededPort[]): 
       const manager = managerOf(chain, tables);
       const known = addressesOf(sources).filter((address) => address !== anyNode);
       const closed = known.length === 0 ? 'closed' : `closed to ${known.join(', ')}`;
-      return {
+      return findingIn(
         topic,
-        level: needed.isRequired ? 'problem' : 'advice',
-        message:
-          `port ${needed.port}/${needed.protocol} is ${closed} by the chain ${chain}: ` +
+        needed.isRequired ? 'problem' : 'advice',
+        `port ${needed.port}/${needed.protocol} is ${closed} by the chain ${chain}: ` +
           `${needed.use}${placeholderNote(sources)}${kept(manager)}`,
-        fix: admit(manager, chain, needed, sources),
-      };
+        admit(manager, chain, needed, sources),
+      );
     }),
   );
 }

@@ -2,6 +2,7 @@
 
 import { groupBy } from '#lib/collections';
 import { clashKind } from '#proto/model/node/clashes';
+import { adviceOn, findingIn } from '../finding.ts';
 import type { Facts, Finding, Listed, Topic } from '../types.ts';
 
 /** More findings of one topic and level would hide the rest of the report. */
@@ -19,12 +20,12 @@ const topicsByType: Readonly<Record<string, Topic>> = {
 };
 
 function findingOf({ Kind, Severity, Object: { Type }, text, Remedy, Command }: Listed): Finding {
-  return {
-    topic: topicsByKind[Kind] ?? topicsByType[Type] ?? 'Swarm',
-    level: Severity === 'advice' ? 'advice' : 'problem',
-    message: Remedy === '' ? text : `${text}. ${Remedy}`,
-    fix: Command === '' ? undefined : Command,
-  };
+  return findingIn(
+    topicsByKind[Kind] ?? topicsByType[Type] ?? 'Swarm',
+    Severity === 'advice' ? 'advice' : 'problem',
+    Remedy === '' ? text : `${text}. ${Remedy}`,
+    Command,
+  );
 }
 
 /** The user has already followed the advice to run doctor on this node. */
@@ -38,14 +39,17 @@ function seenFrom(nodeId: string | undefined, problem: Listed): Listed {
 export function checkProblems({ listed = [], info }: Facts): Finding[] {
   if (typeof listed === 'string') {
     const message = `the problems of the swarm are unknown: ${listed}`;
-    return [{ topic: 'Swarm', level: 'advice', message }];
+    return [adviceOn('Swarm', message)];
   }
   const all = listed.map((problem) => findingOf(seenFrom(info?.Swarm.NodeID, problem)));
-  const groups = groupBy(all, ({ topic, level }) => `${topic} ${level}`);
+  const groups = groupBy(all, ({ Name, Kind }) => `${Name} ${Kind}`);
   return [...groups.values()].flatMap((findings) => {
     const next = findings[findingsMax];
     if (next === undefined) return findings;
     const message = `and ${findings.length - findingsMax} more`;
-    return [...findings.slice(0, findingsMax), { ...next, message, fix: 'shoal status --all' }];
+    return [
+      ...findings.slice(0, findingsMax),
+      { ...next, Text: message, Remedy: 'shoal status --all' },
+    ];
   });
 }

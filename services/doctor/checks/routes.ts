@@ -50,6 +50,6 @@ export function checkRoutes(facts: Facts): Finding[] {
         use: unreached,
         isRequired: isRequired && facts.machine.links.length === 1,
       })),
-    ).map((closed): Finding => ({ ...closed, topic })),
+    ).map((closed): Finding => ({ ...closed, Name: topic })),
   ];
 }

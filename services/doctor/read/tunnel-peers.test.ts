@@ -26,5 +26,5 @@ test('tunnel peers: nft fails → doctor says that it could not check, and why',
     peers: [],
     registries: [],
   });
-  assert.match(findings.map(({ message }) => message).join('\n'), /could not check.*not permitted/);
+  assert.match(findings.map(({ Text }) => Text).join('\n'), /could not check.*not permitted/);
 });

@@ -1,7 +1,7 @@
 /** Runs the commands of firewalls on lab hosts, and shows what a machine outside the swarm reaches. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import type { Finding } from '#services/doctor/types';
+import type { FindingJson } from '#services/doctor/types';
 import type { Lab } from '../support/lab.ts';
 import { type } from '../support/manual.ts';
 import { waitFor } from '../support/wait.ts';
@@ -24,9 +24,9 @@ export function paste(lab: Lab, host: string, script: string): Promise<string> {
   return lab.mustExec(host, 'chroot', firewallRoot, 'sh', '-ec', script);
 }
 
-export async function firewallFindings(lab: Lab, host: string): Promise<Finding[]> {
+export async function firewallFindings(lab: Lab, host: string): Promise<FindingJson[]> {
   const { stdout } = await type(lab, host, 'shoal doctor --json');
-  const { findings }: { readonly findings: readonly Finding[] } = JSON.parse(stdout);
+  const { findings }: { readonly findings: readonly FindingJson[] } = JSON.parse(stdout);
   return findings.filter(({ topic }) => topic === 'Firewall' || topic === 'Routes');
 }
 

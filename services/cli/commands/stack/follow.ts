@@ -125,8 +125,8 @@ async function follow(context: Context, stack: string, flags: FollowFlags): Prom
         )
       : 'Anyone who can push there deploys with your rights.\n',
   );
-  for (const { message, fix } of checkGit({ followed }))
-    context.note(warningText(`${message}: ${fix}`));
+  for (const { Text, Remedy } of checkGit({ followed }))
+    context.note(warningText(`${Text}: ${Remedy}`));
   if (flags.detach !== true) await report(context, stack);
 }
 
