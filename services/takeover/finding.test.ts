@@ -9,7 +9,7 @@ test('finding: each JSON form → is read and written again without a change', (
     { ...plain, severity: 'differs' },
     { ...plain, severity: 'blocks', node: 'w1', nodeId: 'n1', blocksAllGroups: true },
     { ...plain, severity: 'differs', deletesData: true, harm: 'data' },
-    { ...plain, severity: 'differs', harm: 'unknown' },
+    { ...plain, severity: 'differs', atFinish: true, harm: 'unknown' },
   ];
   for (const json of forms) assert.deepEqual(findingJson(findingOf(json)), json);
 });

@@ -26,6 +26,8 @@ export interface Finding extends SharedFinding<ObjectKind> {
   readonly BlocksAllGroups?: boolean;
   /** A move deletes a volume. Only `--discard-anonymous-volumes` agrees to that. */
   readonly DeletesVolume?: boolean;
+  /** `finish` does the harm, not `move`. */
+  readonly AtFinish?: boolean;
 }
 
 /** A finding in `--format json`, and in the inventory that a node sends. */
@@ -37,6 +39,7 @@ export interface FindingJson {
   readonly nodeId?: string;
   readonly blocksAllGroups?: boolean;
   readonly deletesData?: boolean;
+  readonly atFinish?: boolean;
   /** Absent if there is none. */
   readonly harm?: Harm;
   readonly problem: string;
@@ -45,6 +48,19 @@ export interface FindingJson {
 
 export function isBlocking({ Refuses }: Pick<Finding, 'Refuses'>): boolean {
   return Refuses === true;
+}
+
+/** The finding as a line of its own, whose text names the object. */
+export function withSubject({ Kind, Name, Node, Text, Remedy, Harm }: Finding): SharedFinding {
+  const place = Kind === 'node' || Node === undefined ? '' : `on ${Node}`;
+  const subject = [Kind, Name, place].filter(Boolean).join(' ');
+  return {
+    Kind,
+    Name: subject,
+    Text: `${subject}: ${Text}`,
+    Remedy: Remedy.replace(/\.$/, ''),
+    Harm,
+  };
 }
 
 export function findingJson(finding: Finding): FindingJson {
@@ -57,6 +73,7 @@ export function findingJson(finding: Finding): FindingJson {
       nodeId: finding.NodeId,
       blocksAllGroups: finding.BlocksAllGroups,
       deletesData: finding.DeletesVolume,
+      atFinish: finding.AtFinish,
       harm: finding.Harm === 'none' ? undefined : finding.Harm,
     }),
     problem: finding.Text,
@@ -77,6 +94,7 @@ export function findingOf(json: FindingJson): Finding {
       NodeId: json.nodeId,
       BlocksAllGroups: json.blocksAllGroups,
       DeletesVolume: json.deletesData,
+      AtFinish: json.atFinish,
     }),
   };
 }

@@ -47,7 +47,7 @@ function swarm() {
       call('sync');
       return { m1: 2377, m2: 2400, w1: 2377 };
     },
-    confirm: async () => true,
+    consent: async () => undefined,
     progress: () => undefined,
     note: () => undefined,
   };
@@ -80,7 +80,10 @@ describe('finish', () => {
 
   test('a group in Docker, a node that is down, or no consent → nothing changes', async () => {
     const { calls, state, deps } = swarm();
-    await assert.rejects(finishTakeover({ ...deps, confirm: async () => false }), /add --yes/);
+    await assert.rejects(
+      finishTakeover({ ...deps, consent: () => Promise.reject(new Error('no')) }),
+      /^Error: no$/,
+    );
     state.left = ['The group db runs in Docker.'];
     await assert.rejects(finishTakeover(deps), /cannot finish yet:\n {2}The group db/);
     state.left = [];
@@ -91,8 +94,8 @@ describe('finish', () => {
 
   test('a deployment to Docker while the question is open → refused', async () => {
     const { state, deps } = swarm();
-    const confirm = async (): Promise<boolean> => state.left.push('The group new runs.') > 0;
-    await assert.rejects(finishTakeover({ ...deps, confirm }), /The group new/);
+    const consent = async (): Promise<void> => void state.left.push('The group new runs.');
+    await assert.rejects(finishTakeover({ ...deps, consent }), /The group new/);
     assert.equal(state.record.phase, 'moving');
   });
 });

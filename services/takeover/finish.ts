@@ -23,16 +23,12 @@ export interface FinishDeps {
   whatIsLeft(): Promise<readonly string[]>;
   /** Brings Docker's last changes in. Returns the port of each node that has an Engine. */
   sync(): Promise<Readonly<Record<string, number>>>;
-  /** Resolves to whether the operator wants to go on. */
-  confirm(warning: string): Promise<boolean>;
+  /** Throws unless the operator agrees to the harm of finishing. */
+  consent(): Promise<void>;
   progress(text: string): void;
   /** Gets what the operator must know about a node, as soon as it is known. */
   note(hostname: string, text: string): void;
 }
-
-const warning =
-  'This stops and disables the Docker Engine on every node. There is no way back: ' +
-  '"shoal takeover undo" no longer works.';
 
 export async function finishTakeover(deps: FinishDeps): Promise<'finished' | 'was-finished'> {
   const { takeover } = await deps.records.read();
@@ -41,9 +37,6 @@ export async function finishTakeover(deps: FinishDeps): Promise<'finished' | 'wa
   }
   if (takeover.value.phase === 'finished') return 'was-finished';
   const record = takeover.value.phase === 'moving' ? await begin(takeover, deps) : takeover;
-  if (record === undefined) {
-    throw new Error('the takeover is not finished; nothing has changed: answer y, or add --yes');
-  }
 
   const { ports = {}, nodeId: ownId } = record.value;
   // Workers first, and last the node on which the operator works.
@@ -67,17 +60,16 @@ export async function finishTakeover(deps: FinishDeps): Promise<'finished' | 'wa
   return 'finished';
 }
 
-/** Returns undefined if the operator declines. */
 async function begin(
   { value, version }: Versioned<TakeoverRecord>,
   deps: FinishDeps,
-): Promise<Versioned<TakeoverRecord> | undefined> {
+): Promise<Versioned<TakeoverRecord>> {
   const check = async (): Promise<void> => {
     requireNothing(await deps.whatIsLeft());
     requireNothing(downNodes(await deps.nodes()));
   };
   await check();
-  if (!(await deps.confirm(warning))) return undefined;
+  await deps.consent();
   deps.progress("reading Docker's last changes");
   const ports = await deps.sync();
   // The question may have been open for a long time.

@@ -79,7 +79,7 @@ test('check: a takeover has started → asks each node; a blocker there gives ex
       problem: 'p',
       remedy: 'r',
     } as const;
-    const result = { ...inventory(nodeId, {}), findings: [finding] };
+    const result = { ...inventory(nodeId, {}), findings: [finding], coversHost: true };
     const answers: Answers = {
       'GET /version': { body: { Platform: { Name: 'Shoal' } } },
       'GET /info': { body: { Swarm: { LocalNodeState: 'active', ControlAvailable: true } } },

@@ -1,15 +1,12 @@
 /** `shoal takeover finish`: connects the procedure with the operator, shoald and the Engine. */
-import { warningText } from '#lib/text/warning';
-import { confirms } from '#services/terminal/ask';
+
 import type { TerminalContext } from '#services/terminal/context';
 import { connectShoal } from '../connect-shoal.ts';
 import { type FinishNode, finishTakeover, requireNothing } from '../finish.ts';
 import type { DockerFlags } from '../flags.ts';
-import { keptAdvice } from '../move/replicas.ts';
+import { agreeToFinish, answeringNodes } from '../move/finish-harms.ts';
 import { leftInDocker, readStatus } from '../move/status.ts';
-import { readGroups } from '../move/stored.ts';
 import type { Systems } from '../move/systems.ts';
-import { readMembers } from '../move/view.ts';
 import { remoteSteps } from '../node/remote.ts';
 import { ShoalTakeover } from '../shoal.ts';
 import { withSystems } from './systems.ts';
@@ -30,11 +27,7 @@ export async function finish(
     stepsOf: (nodeId) => remoteSteps(client, nodeId),
     whatIsLeft: () => withSystems(context, flags, readStatus).then(leftInDocker),
     sync: () => withSystems(context, flags, sync),
-    confirm: async (warning) => {
-      for (const text of await withSystems(context, flags, keptWarnings))
-        context.note(warningText(text));
-      return flags.yes === true || confirms(context, warning);
-    },
+    consent: () => withSystems(context, flags, agreeToFinish),
     progress: (text) => context.note(`${text}\n`),
     note: (hostname, text) => notes.set(text, [...(notes.get(text) ?? []), hostname]),
   }).finally(() => {
@@ -45,16 +38,6 @@ export async function finish(
       ? '\nThe takeover is finished. Shoal runs the swarm, and the docker command talks to Shoal.\n'
       : "The takeover was finished before. Do not delete Docker's directory: the volumes are in it.\n",
   );
-}
-
-/** After the takeover, a new task no longer gets the anonymous volumes that it had in Docker. */
-async function keptWarnings(systems: Systems): Promise<string[]> {
-  const warnings: string[] = [];
-  for (const { value: record } of await readGroups(systems)) {
-    const members = await readMembers(systems.shoal, record.group.services);
-    warnings.push(...members.flatMap((member) => keptAdvice(record, member)));
-  }
-  return warnings;
 }
 
 async function nodesOf({ shoal }: Systems): Promise<FinishNode[]> {
@@ -68,13 +51,7 @@ async function nodesOf({ shoal }: Systems): Promise<FinishNode[]> {
 
 async function sync(systems: Systems): Promise<Record<string, number>> {
   const survey = await systems.survey([]);
-  const nodes = await systems.docker.nodes();
-  requireNothing(
-    nodes.flatMap(({ ID, Description }) => {
-      const reason = survey.silent.get(ID);
-      return reason === undefined ? [] : `node ${Description?.Hostname ?? ID}: ${reason}`;
-    }),
-  );
+  const nodes = await answeringNodes(systems, survey);
   requireNothing((await survey.sync({})).map(({ subject, problem }) => `${subject}: ${problem}`));
   return Object.fromEntries(
     nodes.map(({ ID, ManagerStatus }) => [

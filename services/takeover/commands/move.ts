@@ -5,9 +5,8 @@ import { Exit, interruptedCode } from '#lib/process/exit';
 import type { TerminalContext } from '#services/terminal/context';
 import type { MoveFlags, UndoFlags } from '../flags.ts';
 import { FailedMove, moveGroups } from '../move/move.ts';
-import { type UndoOptions, undoGroups } from '../move/undo.ts';
+import { undoGroups } from '../move/undo.ts';
 import { withSystems } from './systems.ts';
-import { acceptsLosses } from './undo-question.ts';
 
 /**
  * A lost ssh connection must not leave a group stopped. Progress goes to standard error only, so
@@ -56,11 +55,8 @@ export async function undo(
   flags: UndoFlags,
 ): Promise<void> {
   outliveTerminal();
-  const accepts: UndoOptions['accepts'] = (changes, data) =>
-    acceptsLosses(context, flags.yes === true, changes, data);
-  const options = { timeoutMs: flags.timeout, anywhere: flags.anywhere === true, accepts };
+  const options = { timeoutMs: flags.timeout, anywhere: flags.anywhere === true };
   const names = await withSystems(context, flags, (systems) => undoGroups(systems, name, options));
-  if (names === undefined) throw new Error('the undo was cancelled');
   context.print(
     names.length === 0 ? `${name ?? 'Everything'} runs in Docker.\n` : summary(names, 'Docker'),
   );

@@ -31,6 +31,21 @@ describe('cluster restore --from-docker', () => {
       assert.match(advice, /\(m1, w1\) are shown as Down.*1 volume: db_data on w1\..*Autolock/);
     }));
 
+  test('a cut log → a script restores it only with --yes', () =>
+    withSample('plain', async ({ swarmDir, dockerRoot }) => {
+      const { store, member } = await readDockerState(swarmDir, undefined);
+      const log = new LogWriter().entry().snapshot(store).entry().files();
+      const copy = join(dockerRoot, 'copy');
+      await writeFolder(copy, new Map([...memberFiles(member), ...log]));
+      const [[name, content]] = [...log] as [[string, Uint8Array]];
+      await truncate(join(copy, name), content.length - 20);
+      const words = [...restore, '--from-docker', copy];
+      const refused = await shoal(words, { answers });
+      assert.deepEqual([refused.code, refused.seen], [1, []]);
+      assert.match(refused.err, /ends within a record.*add --yes/s);
+      assert.equal((await shoal([...words, '--yes'], { answers })).code, 0);
+    }));
+
   test('a service that does not work, in a cut log → a warning, and a restore only with --force', () =>
     withSample('plain', async ({ swarmDir, dockerRoot }) => {
       const { store, member } = await readDockerState(swarmDir, undefined);
@@ -44,8 +59,9 @@ describe('cluster restore --from-docker', () => {
       const words = [...restore, '--from-docker', copy, '--listen-addr', 'eth0'];
       const refused = await shoal(words, { answers });
       assert.deepEqual([refused.code, refused.seen], [1, []]);
-      assert.match(refused.err, /ends within a record.*service front.*awslogs.*use --force/s);
-      const { code, out, seen } = await shoal([...words, '--force'], { answers });
+      assert.match(refused.err, /service front.*awslogs.*use --force/s);
+      const { code, out, err, seen } = await shoal([...words, '--force'], { answers });
+      assert.match(err, /ends within a record/);
       assert.deepEqual(
         [code, seen[0]?.request],
         [0, 'POST /shoal/v1/cluster/restore?listenAddr=eth0'],

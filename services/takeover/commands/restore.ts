@@ -8,12 +8,13 @@ import { systemDisk } from '#lib/disk/system-disk';
 import { ShoalError } from '#lib/errors';
 import { systemRandom } from '#lib/random';
 import { counted } from '#lib/text/human';
-import { warningText } from '#lib/text/warning';
 import { readVersion } from '#lib/version';
 import { StoreSnapshot } from '#proto/gen/swarm';
+import type { Finding as SharedFinding } from '#proto/model/findings/finding';
 import { hostnameOf } from '#proto/model/node/basics';
 import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { sealBackup } from '#services/node/recovery/backup-file';
+import { requireConsent } from '#services/terminal/consent';
 import type { TerminalContext } from '#services/terminal/context';
 import { type Finding, isBlocking } from '../finding.ts';
 import { convertState } from '../import/convert.ts';
@@ -28,6 +29,7 @@ const passphraseBytes = 32;
 export interface DockerRestoreFlags {
   readonly unlockKeyFile?: string;
   readonly force?: boolean;
+  readonly yes?: boolean;
 }
 
 export interface DockerBackup {
@@ -60,6 +62,16 @@ function review(context: TerminalContext, all: readonly Finding[], isForced: boo
   if (blockers.length === 0 || isForced) return;
   const remedy = 'use --force to restore the swarm anyway, and repair them in Shoal';
   throw new Error(`nothing was restored, because some objects do not work in Shoal: ${remedy}`);
+}
+
+function cutLog(version: number): SharedFinding {
+  return {
+    Kind: 'cut-log',
+    Name: '',
+    Text: `the log ends within a record, so changes after entry ${version} are missing: Docker was writing during the backup, or the copy is incomplete`,
+    Remedy: 'Use another copy if you have one',
+    Harm: 'data',
+  };
 }
 
 /** Describes each volume that a replica waits for, such as `db_data on w1`. */
@@ -98,13 +110,10 @@ export async function backupFromDocker(
   const swarmDir = await swarmDirIn(directory);
   const unlockKey = await askUnlockKey(context, swarmDir, flags.unlockKeyFile);
   const docker = await readDockerState(swarmDir, unlockKey);
-  if (docker.isCut) {
-    const why = 'Docker was writing during the backup, or the copy is incomplete';
-    const effect = `Changes after entry ${docker.store.version} are missing`;
-    context.note(warningText(`the log ends within a record: ${why}.`, `${effect}.`));
-  }
   const { store, findings } = convertState(docker.store, []);
   review(context, findings, flags.force === true);
+  const yes = flags.yes === true || flags.force === true;
+  if (docker.isCut) await requireConsent(context, { yes }, [cutLog(docker.store.version)]);
   const head = {
     clusterId: docker.member.clusterId,
     createdAt: new Date(context.nowMs()).toISOString(),

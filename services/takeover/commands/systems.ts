@@ -5,10 +5,9 @@ import { messageOf } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { withInterrupt } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
-import { warningText } from '#lib/text/warning';
 import { NodeStatusState, type StoreSnapshot, TaskState } from '#proto/gen/swarm';
 import type { Client } from '#services/client/client';
-import { confirms } from '#services/terminal/ask';
+import { requireConsent } from '#services/terminal/consent';
 import type { TerminalContext } from '#services/terminal/context';
 import { connectShoal } from '../connect-shoal.ts';
 import { connectEngine } from '../engine.ts';
@@ -112,6 +111,7 @@ async function readSurvey(
     groups: groupsOf(docker, inventories, fixed),
     versions: new Map(docker.services.map(({ id, meta }) => [id, meta?.version?.index ?? 0])),
     completedTaskIds: new Set(completed.map(({ id }) => id)),
+    findings: judged,
     blockersOf: (group) => blockersOf(group, judged),
     attachedNodesOf: (group) => attachedNodesOf(docker, group),
     sync: (homes) => inTime('shoald', longCallMs, takeover.sync(withHomes(store, homes))),
@@ -129,19 +129,6 @@ async function connectTwin(host: string, shoal: Client): Promise<Client> {
   engine.close();
   const remedy = "give the socket of this node's Engine with --docker-host";
   throw new Error(`the Docker Engine at ${host} belongs to another swarm: ${remedy}`);
-}
-
-/** A script cannot answer, so it gets the warning and goes on. */
-async function confirm(
-  context: TerminalContext,
-  { yes }: SystemsFlags,
-  text: string,
-): Promise<boolean> {
-  const warning = text.split('\n').map(visible).join('\n');
-  if (yes !== true && context.console().hasKeyboard) return confirms(context, warning);
-  const [first = '', ...details] = text.split('\n');
-  context.note(warningText(first, ...details.map((line) => line.trim())));
-  return true;
 }
 
 /** Runs `work`. The Engine is connected at its first use, because it is gone after `finish`. */
@@ -171,7 +158,7 @@ export async function withSystems<T>(
     monotonicMs: () => systemClock.monotonic(),
     sleep: (ms) => sleep(systemClock, ms),
     say: (line) => context.note(`${visible(line)}\n`),
-    confirm: (warning) => confirm(context, flags, warning),
+    consent: (findings) => requireConsent(context, flags, findings),
     withInterrupt: (task) => withInterrupt(context, task),
   };
   try {

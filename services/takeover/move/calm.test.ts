@@ -1,12 +1,23 @@
 /** What a move expects of replicas that have failed before. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import type { Finding } from '#proto/model/findings/finding';
 import { shortfallOf } from './compare.ts';
 import { moveGroups } from './move.ts';
 import { isStarting } from './tasks.ts';
 import type { FakeTask } from './testing/fake-swarm.ts';
-import { assertRunsIn, attempt, type Command, move, settled, undo } from './testing/shop.ts';
+import {
+  answering,
+  assertRunsIn,
+  attempt,
+  type Command,
+  move,
+  settled,
+  textOf,
+  undo,
+} from './testing/shop.ts';
 import { specOf, World } from './testing/world.ts';
 import { verifyGroups } from './verify.ts';
 import type { Member } from './view.ts';
@@ -26,9 +37,8 @@ function recovered(seed: number, former = flap): World {
 }
 
 /** Has too little time to wait for a recovery. */
-function hastyMove(answer: boolean, asked: string[]): Command {
-  const confirm = async (warning: string): Promise<boolean> => asked.push(warning) > 0 && answer;
-  return (systems) => moveGroups({ ...systems, confirm }, 'shop', 4_000);
+function hastyMove(answer: boolean, asked: Finding[]): Command {
+  return answering(answer, asked, (systems) => moveGroups(systems, 'shop', 4_000));
 }
 
 test('move: a replica has recovered in Docker at any time, and fails in Shoal → never a success', async () => {
@@ -54,11 +64,11 @@ test('verify: a replica had recovered in Docker, and fails after the move → re
 test('move: a replica is in doubt until the deadline → asks once, before anything stops', async () => {
   for (const answer of [false, true]) {
     const world = recovered(1);
-    const asked: string[] = [];
+    const asked: Finding[] = [];
     const message = await attempt(world, hastyMove(answer, asked));
     assert.equal(asked.length, 1);
-    assert.match(asked.join(), /service flap has only just started/);
-    assert.match(message, answer ? /^$/ : /was cancelled/);
+    assert.match(textOf(asked), /service flap has only just started/);
+    assert.match(message, answer ? /^$/ : /nothing was changed/);
     assert.equal(world.starts.get('flap'), answer ? 2 : 1);
   }
 });
@@ -68,7 +78,7 @@ test('move: only an older spec has failed → no doubt, and the replica counts',
     1,
     specOf('flap', { TaskTemplate: { ...flap.TaskTemplate, ForceUpdate: 1 } }),
   );
-  const asked: string[] = [];
+  const asked: Finding[] = [];
   assert.equal(await attempt(world, hastyMove(false, asked)), '');
   assert.deepEqual([asked, world.record?.value.baseline.running], [[], { idflap: 1 }]);
 });

@@ -5,7 +5,7 @@ import { doubtsOf } from './steady.ts';
 import type { Systems } from './systems.ts';
 import { isStarting } from './tasks.ts';
 import { type Member, readMembers } from './view.ts';
-import { Halt, until } from './waiting.ts';
+import { until } from './waiting.ts';
 
 export class Calm {
   readonly #systems: Systems;
@@ -34,12 +34,12 @@ export class Calm {
   async confirm({ name }: Group, members: readonly Member[]): Promise<void> {
     const doubts = this.#doubts(members);
     if (doubts.length === 0) return;
-    const lines = doubts.map((doubt) => `\n  ${doubt}`).join('');
-    const risk = `Group ${name} stops again and returns to Docker unless these keep running in Shoal`;
-    this.#isConfirmed = await this.#systems.confirm(`${risk}:${lines}`);
-    if (this.#isConfirmed) return;
-    const remedy = 'repair these services or scale them to 0, and try again';
-    throw new Halt('failed', `the move of group ${name} was cancelled: ${remedy}`);
+    const Text = `group ${name} stops again and returns to Docker unless these keep running in Shoal: ${doubts.join('; ')}`;
+    const Remedy = 'Repair these services or scale them to 0, and try again';
+    await this.#systems.consent([
+      { Kind: 'crash-loop', Name: name, Text, Remedy, Harm: 'unknown' },
+    ]);
+    this.#isConfirmed = true;
   }
 
   #doubts(members: readonly Member[]): string[] {

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Finding } from '#proto/model/findings/finding';
 import { stackLabel } from '#services/service-spec/stack-labels';
 import { moveGroups } from './move.ts';
-import { assertRunsIn, attempt, settled, timeoutMs } from './testing/shop.ts';
+import { answering, assertRunsIn, attempt, settled, timeoutMs } from './testing/shop.ts';
 import { specOf, type World } from './testing/world.ts';
 
 const stacks = ['shop', 'wiki'].map((stack) =>
@@ -11,19 +12,22 @@ const stacks = ['shop', 'wiki'].map((stack) =>
 
 /** Returns the questions and the error of a move. */
 async function moveWith(world: World, name: string | undefined, answer: boolean): Promise<string> {
-  const asked: string[] = [];
-  const confirm = async (warning: string): Promise<boolean> => asked.push(warning) > 0 && answer;
-  const error = await attempt(world, (all) => moveGroups({ ...all, confirm }, name, timeoutMs));
-  return [...asked, error].join('\n');
+  const asked: Finding[] = [];
+  const move = answering(answer, asked, (all) => moveGroups(all, name, timeoutMs));
+  const error = await attempt(world, move);
+  return [...asked.map(({ Text }) => Text), error].join('\n');
 }
 
 test('move: the group is more than was named → asks first, also if it has the name of a stack', async () => {
   const world = settled(1, stacks);
   assert.match(
     await moveWith(world, 'wiki', false),
-    /group shop, so these stop too:\n {2}service shop_web\n {2}container tool\n.*cancelled/,
+    /group shop, so these stop too: service shop_web, container tool\nnothing was changed/,
   );
-  assert.match(await moveWith(world, 'shop', false), /too:\n {2}service wiki_web\n.*\n.*cancelled/);
+  assert.match(
+    await moveWith(world, 'shop', false),
+    /too: service wiki_web, .*\nnothing was changed/,
+  );
   assertRunsIn(world, 'docker', stacks);
   assert.match(await moveWith(world, 'wiki_web', true), /container tool\n$/);
   assertRunsIn(world, 'shoal', stacks);

@@ -1,17 +1,18 @@
 /** Tells the operator when a move stops more than was named. */
+
+import type { Finding } from '#proto/model/findings/finding';
 import { stackLabel } from '#services/service-spec/stack-labels';
+import { listed } from '../commands/report-text.ts';
 import type { Group } from '../plan/types.ts';
-import type { Service, Survey, Systems } from './systems.ts';
+import type { Service, Survey } from './systems.ts';
 
-const namesMax = 20;
-
-/** Undefined if `name` covers the whole group. `services` are Docker's. Pure. */
-function extentWarning(
+/** Empty if `name` covers the whole group. `services` are Docker's. Pure. */
+export function extentFindings(
   name: string,
   group: Group,
   { inventories }: Survey,
   services: readonly Service[],
-): string | undefined {
+): Finding[] {
   const stacks = new Map(services.map(({ ID, Spec }) => [ID, Spec.Labels?.[stackLabel]]));
   const members = [
     ...group.services.map((one) => ({ kind: 'service', ...one, owner: stacks.get(one.id) })),
@@ -22,22 +23,8 @@ function extentWarning(
   ];
   // A group may have the name of one of its stacks, so its own name does not cover it.
   const others = members.filter((one) => one.name !== name && one.owner !== name);
-  if (others.length === 0 || others.length === members.length) return undefined;
-  const lines = others.slice(0, namesMax).map((one) => `\n  ${one.kind} ${one.name}`);
-  const rest = others.length > namesMax ? `\n  and ${others.length - namesMax} more` : '';
-  return `${name} can only move with its whole group ${group.name}, so these stop too:${lines.join('')}${rest}`;
-}
-
-/** Throws if the operator declines. Returns whether there was a question, which takes time. */
-export async function confirmExtent(
-  systems: Systems,
-  name: string,
-  groups: readonly Group[],
-  survey: Survey,
-  services: readonly Service[],
-): Promise<boolean> {
-  const warnings = groups.flatMap((group) => extentWarning(name, group, survey, services) ?? []);
-  if (warnings.length === 0) return false;
-  if (await systems.confirm(warnings.join('\n'))) return true;
-  throw new Error('the move was cancelled, and nothing has stopped');
+  if (others.length === 0 || others.length === members.length) return [];
+  const names = listed(others.map((one) => `${one.kind} ${one.name}`));
+  const Text = `${name} can only move with its whole group ${group.name}, so these stop too: ${names}`;
+  return [{ Kind: 'whole-group', Name: group.name, Text, Remedy: '', Harm: 'value' }];
 }

@@ -1,12 +1,14 @@
 /** Replicas keep their images and the data of their anonymous volumes, in both directions. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import type { Finding } from '#proto/model/findings/finding';
 import { runs } from '#test/support/runs';
 import type { DockerImage } from '../node/steps.ts';
 import { problemsIn } from './compare.ts';
 import { imageObstacles, replicasIn } from './replicas.ts';
-import { attempt, move, timeoutMs, undo } from './testing/shop.ts';
+import { answering, attempt, type Command, move, textOf, timeoutMs, undo } from './testing/shop.ts';
 import { type Fate, nodeIds, specOf, World } from './testing/world.ts';
 import { undoGroups } from './undo.ts';
 import { verifyGroups } from './verify.ts';
@@ -37,13 +39,10 @@ function imageInDocker(world: World): string | undefined {
 
 /** Returns what the undo says about data, and declines it. */
 async function dataLosses(world: World): Promise<string> {
-  let shown = '';
-  const accepts = async (_: unknown, data: readonly string[]): Promise<boolean> => {
-    shown = data.join('\n');
-    return false;
-  };
-  await attempt(world, (all) => undoGroups(all, 'db', { timeoutMs, anywhere: false, accepts }));
-  return shown;
+  const shown: Finding[] = [];
+  const decline: Command = (all) => undoGroups(all, 'db', { timeoutMs, anywhere: false });
+  await attempt(world, answering(false, shown, decline));
+  return textOf(shown.filter(({ Harm }) => Harm === 'data'));
 }
 
 test('move and undo: killed, interrupted or failing, with a rebuilt tag → the same images and data', async () => {

@@ -3,18 +3,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import type { Finding } from '#proto/model/findings/finding';
 import { blocks } from '../import/findings.ts';
 import type { UnsharedVolume } from '../node/steps.ts';
 import { problemsIn } from './compare.ts';
 import { moveGroups } from './move.ts';
 import { leftInDocker, readStatus } from './status.ts';
 import {
+  answering,
   assertRunsIn,
   attempt,
   type Command,
   move,
   settled,
   shop,
+  textOf,
   timeoutMs,
   undo,
 } from './testing/shop.ts';
@@ -188,16 +191,15 @@ test('status: a killed move → names both commands', async () => {
   assert.match(await left(world), /takeover move shop" continues it.*takeover undo shop" reverts/);
 });
 
-test('undo: a service was changed in Shoal → lists the change first, and can be declined', async () => {
+test('undo: a service was changed in Shoal → lists the change, and a script is refused', async () => {
   const world = settled(1, [web]);
   await attempt(world, move);
   const scaled = { ...web, Mode: { Replicated: { Replicas: 3 } } };
   world.shoal.deploy(scaled);
   assert.deepEqual(await differences(world), ['spec of service web']);
-  const shown: string[] = [];
-  const accepts = async (losses: readonly string[]): Promise<boolean> => shown.push(...losses) < 0;
-  await attempt(world, (all) => undoGroups(all, 'web', { timeoutMs, anywhere: false, accepts }));
-  assert.deepEqual(shown, ['service web: Replicas: 1 → 3']);
+  const shown: Finding[] = [];
+  assert.match(await attempt(world, answering(undefined, shown, undo)), /add --yes/);
+  assert.equal(textOf(shown), 'the undo loses a change: service web: Replicas: 1 → 3');
   assertRunsIn(world, 'shoal', [scaled]);
 });
 
@@ -217,7 +219,7 @@ test('undo: Docker has drained the node with the data → refused, unless --anyw
   nodeOf(world, 'docker', world.data.get('db')?.[1]).availability = 'drain';
   assert.match(await attempt(world, undo), /db has data on node \w+, where Docker cannot start it/);
   assert.equal(world.shoal.running('db').length, 1);
-  const options = { timeoutMs, anywhere: true, accepts: async () => true };
+  const options = { timeoutMs, anywhere: true };
   assert.equal(await attempt(world, (systems) => undoGroups(systems, 'shop', options)), '');
   assert.equal(world.docker.running('db').length, 1);
 });

@@ -8,12 +8,16 @@
  *
  * Only an undo that a node refuses goes back, from leaving-shoal to entering-shoal.
  */
+
 import { messageOf } from '#lib/errors';
+import type { Finding } from '#proto/model/findings/finding';
+import type { Group } from '../plan/types.ts';
 import { pruneWarning } from '../pruning.ts';
 import type { GroupRecord, Versioned } from '../record.ts';
 import { Claim } from './claim.ts';
+import { askingOnce, moveHarms } from './consent.ts';
 import { enterShoal } from './enter-shoal.ts';
-import { confirmExtent } from './extent.ts';
+import { extentFindings } from './extent.ts';
 import { checkReturn, giveBack, runsInShoal } from './give-back.ts';
 import { leaveDocker, parkAgain, type Synced, stopLimitMs } from './leave-docker.ts';
 import { groupsNamed, unknownName } from './names.ts';
@@ -147,15 +151,34 @@ async function moveGroup(
   throw new Halt('failed', `${what}, and runs there: pause its deployments, and try again`);
 }
 
+/** The groups with this name, or all, and the harm that their moves do. */
+async function chosenGroups(
+  systems: Systems,
+  name: string | undefined,
+  survey: Survey,
+  moved: readonly string[],
+): Promise<{ groups: readonly Group[]; findings: readonly Finding[] }> {
+  const services =
+    name === undefined ? [] : await retried(systems, () => systems.docker.services());
+  const groups = name === undefined ? survey.groups : groupsNamed(name, survey.groups, services);
+  const inDocker = groups.filter((group) => !moved.includes(group.name));
+  const harms = moveHarms(inDocker, survey);
+  if (name === undefined) return { groups, findings: harms };
+  if (groups.length === 0) throw unknownName(name);
+  const extent = inDocker.flatMap((group) => extentFindings(name, group, survey, services));
+  return { groups, findings: [...extent, ...harms] };
+}
+
 /**
  * Moves the groups with this name, or all. A group that cannot begin to move is skipped and reported
  * at the end; a move that fails ends the command. Returns the names of the groups.
  */
 export async function moveGroups(
-  systems: Systems,
+  given: Systems,
   name: string | undefined,
   timeoutMs: number,
 ): Promise<string[]> {
+  const systems = askingOnce(given);
   const begun = (await readGroups(systems)).map(({ value }) => value);
   // An interrupted group may be stopped, so it does not wait for a survey.
   const urgent = begun.filter(({ phase, group }) => {
@@ -171,15 +194,11 @@ export async function moveGroups(
   };
   for (const { group } of urgent) await moveOne(group.name, undefined);
   if (name !== undefined && urgent.length > 0) return [name];
-  let survey: Survey | undefined = await surveyNow(systems);
-  let { groups } = survey;
-  if (name !== undefined) {
-    const services = await retried(systems, () => systems.docker.services());
-    groups = groupsNamed(name, groups, services);
-    if (groups.length === 0) throw unknownName(name);
-    const inDocker = groups.filter((group) => !moved.includes(group.name));
-    if (await confirmExtent(systems, name, inDocker, survey, services)) survey = undefined;
-  }
+  const first = await surveyNow(systems);
+  const { groups, findings } = await chosenGroups(systems, name, first, moved);
+  await systems.consent(findings);
+  // A question takes time.
+  let survey = findings.length === 0 ? first : undefined;
   const refusals: unknown[] = [];
   for (const group of groups) {
     try {

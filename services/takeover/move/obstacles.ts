@@ -2,7 +2,7 @@
 import { unlessInvalid } from '#lib/errors';
 import type { NodeJson, TaskJson } from '#services/api-types/cluster';
 import { accepts } from '#services/service-spec/placement';
-import type { Finding } from '../finding.ts';
+import { type Finding, withSubject } from '../finding.ts';
 import { blocks } from '../import/findings.ts';
 import type { Group } from '../plan/types.ts';
 import { hasHighSlot, hasVolumePerSlot, homesOf } from './homes.ts';
@@ -123,9 +123,9 @@ export function obstacleFindings(
   ];
 }
 
-export function obstacleText({ Kind, Name, Node, Text, Remedy }: Finding): string {
-  const subject = [Kind, Name, Node && `on ${Node}`].filter(Boolean).join(' ');
-  return `${subject}: ${Text}. ${Remedy}`;
+export function obstacleText(finding: Finding): string {
+  const { Text, Remedy } = withSubject(finding);
+  return `${Text}. ${Remedy}`;
 }
 
 /** Names the first job or update that a move must not interrupt. */

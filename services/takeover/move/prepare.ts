@@ -1,4 +1,5 @@
 /** Does all the work of a move that is possible while the group still runs in Docker. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { Limiter } from '#lib/limiter';
 import type { UnsharedVolume } from '../node/steps.ts';
@@ -6,6 +7,7 @@ import type { Group } from '../plan/types.ts';
 import type { GroupRecord } from '../record.ts';
 import { Calm } from './calm.ts';
 import { compareSpecs, ofGroup, problemsIn } from './compare.ts';
+import { moveHarms } from './consent.ts';
 import { nodesOf, obstacleFindings, obstacleText, workInProgress } from './obstacles.ts';
 import { brokenServices, recordOf } from './record-of.ts';
 import type { Survey, Systems } from './systems.ts';
@@ -114,6 +116,7 @@ export async function prepareMove(
       return docker;
     };
     const before = await look();
+    await systems.consent(moveHarms([group], survey));
     const needs = [group.images, group.volumes, [...survey.inventories.keys()]];
     if (!isDeepStrictEqual(needs, prepared)) await prepareNodes(systems, group, survey, before);
     prepared = needs;

@@ -1,4 +1,5 @@
 /** What a move reads and changes. Any call may fail, also after it has taken effect. */
+import type { Finding as SharedFinding } from '#proto/model/findings/finding';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { Finding } from '../finding.ts';
 import type { Comparison, Inventory, NodeSteps } from '../node/steps.ts';
@@ -51,6 +52,7 @@ export interface Survey {
   /** By service id. */
   readonly versions: ReadonlyMap<string, number>;
   readonly completedTaskIds: ReadonlySet<string>;
+  readonly findings: readonly Finding[];
   blockersOf(group: Group): readonly Finding[];
   /** The ids of the nodes on which stand-alone containers use the group's networks. */
   attachedNodesOf(group: Group): readonly string[];
@@ -76,8 +78,8 @@ export interface Systems {
   sleep(ms: number): Promise<void>;
   /** Prints one line of progress. */
   say(line: string): void;
-  /** Shows a warning while nothing has stopped, and returns whether the operator goes on. */
-  confirm(warning: string): Promise<boolean>;
+  /** Shows the findings while nothing has stopped. Throws unless the operator agrees to their harm. */
+  consent(findings: readonly SharedFinding[]): Promise<void>;
   /** Runs `work` with a signal that Ctrl-C aborts. At other times Ctrl-C ends the command. */
   withInterrupt<T>(work: (interrupted: AbortSignal) => Promise<T>): Promise<T>;
 }

@@ -1,5 +1,7 @@
 /** Gives groups back to Docker. */
+
 import { messageOf } from '#lib/errors';
+import type { Finding, Harm } from '#proto/model/findings/finding';
 import type { GroupRecord, Versioned } from '../record.ts';
 import { Claim } from './claim.ts';
 import { checkReturn, giveBack, type ReturnOptions, runsInShoal } from './give-back.ts';
@@ -11,9 +13,22 @@ import type { Systems } from './systems.ts';
 import { isHalt, retried } from './waiting.ts';
 import { lossesOf } from './way-back.ts';
 
-export interface UndoOptions extends ReturnOptions {
-  /** Shows the changes that will be lost, and the data that is at stake. Returns whether to go on. */
-  accepts(changes: readonly string[], data: readonly string[]): Promise<boolean>;
+function lossFindings(
+  Name: string,
+  changes: readonly string[],
+  data: readonly string[],
+): Finding[] {
+  const finding = (Kind: string, Harm: Harm, Text: string): Finding => ({
+    Kind,
+    Name,
+    Text,
+    Remedy: '',
+    Harm,
+  });
+  return [
+    ...changes.map((text) => finding('lost-change', 'value', `the undo loses a change: ${text}`)),
+    ...data.map((text) => finding('left-data', 'data', text)),
+  ];
 }
 
 async function chosenGroups(
@@ -58,13 +73,13 @@ async function undoGroup(
 
 /**
  * Gives back the groups with this name, or all. Nothing stops unless all of them can return. Returns
- * their names, or undefined if the operator has declined.
+ * their names.
  */
 export async function undoGroups(
   systems: Systems,
   name: string | undefined,
-  options: UndoOptions,
-): Promise<string[] | undefined> {
+  options: ReturnOptions,
+): Promise<string[]> {
   const chosen = await chosenGroups(systems, name);
   const returning = chosen.map(({ value }) => value);
   const running = chosen.filter(({ value }) => runsInShoal(value));
@@ -73,19 +88,18 @@ export async function undoGroups(
   for (const stored of chosen.filter((one) => !running.includes(one))) {
     await undoGroup(systems, stored, options).catch((error: unknown) => failures.push(error));
   }
-  const changes: string[] = [];
-  const data: string[] = [];
+  const findings: Finding[] = [];
   for (const { value } of failures.length === 0 ? running : []) {
     try {
       const views = await checkReturn(systems, value, returning, options.anywhere);
-      changes.push(...lossesOf(value, views));
-      data.push(...(await dataLossesOf(systems, value, views)));
+      const data = await dataLossesOf(systems, value, views);
+      findings.push(...lossFindings(value.group.name, lossesOf(value, views), data));
     } catch (error) {
       failures.push(error);
     }
   }
   if (failures.length > 0) throw failures.length === 1 ? failures[0] : new AggregateError(failures);
-  if (changes.length + data.length > 0 && !(await options.accepts(changes, data))) return undefined;
+  await systems.consent(findings);
   for (const stored of running) await undoGroup(systems, stored, options);
   return returning.map(({ group }) => group.name);
 }

@@ -1,4 +1,5 @@
 /** Reads what the Docker Engine of a node has beside the objects of the swarm. Changes nothing. */
+
 import { groupBy } from '#lib/collections';
 import { volumeOptionsProblem } from '#proto/model/validate/volume-options';
 import { isNodeLocal } from '#proto/model/volumes/data-mounts';
@@ -11,6 +12,7 @@ import { listStandalone } from './containers/list.ts';
 import { listContainers } from './containers/source.ts';
 import { settingsFindings } from './daemon-json/engine-settings.ts';
 import { type DockerVolume, listVolumes } from './docker-volumes.ts';
+import { jobFindings, thisHost } from './host/jobs.ts';
 import { type ImageJson, referencesOf } from './images.ts';
 import { type DockerPlugin, isVolumePlugin, listPlugins } from './plugins.ts';
 import { runningTasksOf } from './replicas.ts';
@@ -132,13 +134,14 @@ export async function readStorage(
   };
 }
 
-export async function readInventory(engine: Client): Promise<Inventory> {
+export async function readInventory(engine: Client, host = thisHost): Promise<Inventory> {
   const [storage, standalone, ofSettings] = await Promise.all([
     readStorage(engine),
     listStandalone(engine),
     settingsFindings(engine),
   ]);
-  const findings = [...storage.findings, ...standalone.findings, ...ofSettings];
+  const ofJobs = await jobFindings(storage.hostname, host);
+  const findings = [...storage.findings, ...standalone.findings, ...ofSettings, ...ofJobs];
   return {
     ...storage,
     containers: standalone.containers,

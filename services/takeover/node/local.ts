@@ -1,9 +1,13 @@
 /** The steps of this node: connects them to its Docker Engine, its machine and its own API. */
+
 import { join } from 'node:path';
 import type { Disks } from '#lib/disk/space';
 import { ShoalError } from '#lib/errors';
+import { readProcNet } from '#lib/linux/kernel-files';
 import type { Logger } from '#lib/log';
+import { runCommand } from '#lib/process/command';
 import type { Machine } from '#machine/machine';
+import { hasChain } from '#machine/network/kernel/open';
 import { usersOf } from '#machine/volumes/volume-users';
 import type { Swarm } from '#services/api/backend';
 import { Client } from '#services/client/client';
@@ -15,6 +19,7 @@ import { type ContainerSteps, containerSteps } from './containers/steps.ts';
 import { examine } from './examine.ts';
 import { findEngine } from './find-engine.ts';
 import type { GuardDeps } from './guard.ts';
+import { firewallFindings } from './host/firewall.ts';
 import { type CopyDeps, copyImages } from './images.ts';
 import { readDockerTasks, readInventory } from './inventory.ts';
 import { type PluginDeps, sharePlugins } from './plugins.ts';
@@ -177,7 +182,11 @@ function stepsOf(call: Call): NodeSteps {
   const ofContainers = async (): Promise<ContainerSteps> =>
     containerSteps({ engine: await connect(), shoal, clock });
   return {
-    inventory: async () => readInventory(await connect()),
+    inventory: async () => {
+      const found = await readInventory(await connect());
+      const ofRules = await firewallFindings(found.hostname, { runCommand, readProcNet, hasChain });
+      return { ...found, findings: [...found.findings, ...ofRules] };
+    },
     prepare: ({ images }, progress) => prepare(call, images, progress),
     running: async (members) =>
       runningOf(members, await listBoth({ engine: await connect(), shoal }), clock.now()),

@@ -3,7 +3,8 @@
 import { type ErrorCode, httpStatusOf } from '#lib/errors';
 import { ApiError, linesOf, path } from '#services/client/api';
 import type { Client } from '#services/client/client';
-import { findingOf } from '../finding.ts';
+import { type Finding, findingOf } from '../finding.ts';
+import { differs } from '../import/findings.ts';
 import type { Inventory, InventoryJson, NodeSteps, Progress } from './steps.ts';
 
 interface Line<Result> {
@@ -11,6 +12,19 @@ interface Line<Result> {
   readonly result?: Result;
   readonly error?: string;
   readonly code?: ErrorCode;
+}
+
+function inventoryOf({ findings, coversHost, ...rest }: InventoryJson): Inventory {
+  const unread = (problem: string): Finding =>
+    differs({ kind: 'node', name: rest.hostname }, problem, 'Upgrade its shoald', 'unknown');
+  const ofHost = [
+    unread('Its shoald is too old to look for cron jobs and timers that prune Docker'),
+    {
+      ...unread('Its shoald is too old to look for rules in DOCKER-USER, which a reboot ends'),
+      AtFinish: true,
+    },
+  ];
+  return { ...rest, findings: [...findings.map(findingOf), ...(coversHost ? [] : ofHost)] };
 }
 
 /**
@@ -37,8 +51,7 @@ export function remoteSteps(client: Client, nodeId: string): NodeSteps {
   /** Commands act on the node that an inventory names, so a node may speak only for itself. */
   async function inventory(): Promise<Inventory> {
     const found = await run<InventoryJson>('inventory', {});
-    if (nodeId === '' || found.nodeId === nodeId)
-      return { ...found, findings: found.findings.map(findingOf) };
+    if (nodeId === '' || found.nodeId === nodeId) return inventoryOf(found);
     const message = `its Docker Engine is locked, or is no longer node ${nodeId}: see "docker info" there`;
     throw new ApiError(httpStatusOf('failed_precondition'), message);
   }

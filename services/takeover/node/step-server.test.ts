@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
 import { after, before, beforeEach, describe, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
@@ -95,6 +96,19 @@ describe('steps through the API', () => {
       { severity: 'blocks', kind: 'volume', name: 'v', problem: 'p', remedy: 'r' },
     ]);
     assert.deepEqual((await remoteSteps(client, workerId).inventory()).findings, findings);
+  });
+
+  test('an inventory of 0.6.0, which does not cover the host → unknown harm for move and finish', async () => {
+    const line = `${JSON.stringify({ result: inventory(workerId, {}) })}\n`;
+    const older = { open: async () => Readable.from([Buffer.from(line)]) } as unknown as Client;
+    const { findings } = await remoteSteps(older, workerId).inventory();
+    assert.deepEqual(
+      findings.map(({ Harm, AtFinish }) => [Harm, AtFinish]),
+      [
+        ['unknown', undefined],
+        ['unknown', true],
+      ],
+    );
   });
 
   test('an inventory that names another node, or none → refused', async () => {

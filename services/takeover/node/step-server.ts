@@ -73,7 +73,11 @@ export interface StepServerDeps {
 function resultJson(step: StepName, result: unknown): unknown {
   if (step !== 'inventory') return result ?? null;
   const inventory = result as Inventory;
-  return { ...inventory, findings: inventory.findings.map(findingJson) } satisfies InventoryJson;
+  return {
+    ...inventory,
+    findings: inventory.findings.map(findingJson),
+    coversHost: true,
+  } satisfies InventoryJson;
 }
 
 export class StepServer {

@@ -124,13 +124,15 @@ export interface Inventory {
   readonly volumes: readonly InventoryVolume[];
   readonly images: readonly DockerImage[];
   readonly networkSettings: readonly NetworkSettings[];
-  /** About its containers, volumes, plugins and daemon.json. */
+  /** About its containers, volumes, plugins and daemon.json, and the jobs and firewall of its host. */
   readonly findings: readonly Finding[];
 }
 
 /** An inventory as a node sends it. */
 export interface InventoryJson extends Omit<Inventory, 'findings'> {
   readonly findings: readonly FindingJson[];
+  /** Whether the findings cover the host's jobs and firewall. Nodes of 0.6.0 read neither. */
+  readonly coversHost?: boolean;
 }
 
 /** The part of a group that may run on one node. */

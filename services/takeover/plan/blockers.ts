@@ -1,4 +1,5 @@
-/** Tells which findings keep a group from moving. */
+/** Tells which findings keep a group from moving, and which need the operator's consent. */
+import { isHarmful } from '#proto/model/findings/finding';
 import { type Finding, isBlocking } from '../finding.ts';
 import type { Group } from './types.ts';
 
@@ -33,6 +34,13 @@ function concerns(group: Group, finding: Finding): boolean {
 /** Findings about the swarm or a node block every group. */
 export function blockersOf(group: Group, findings: readonly Finding[]): Finding[] {
   return findings.filter((finding) => isBlocking(finding) && concerns(group, finding));
+}
+
+/** The harm that a move of the group does. The deletion of a volume has its own flag. */
+export function harmsOf(group: Group, findings: readonly Finding[]): Finding[] {
+  return findings
+    .filter((one) => isHarmful(one) && !isBlocking(one) && !one.DeletesVolume && !one.AtFinish)
+    .filter((one) => concerns(group, one));
 }
 
 /** What deletes data blocks until the operator accepts that. */

@@ -150,6 +150,21 @@ async function testStart(): Promise<void> {
   assert.deepEqual(await containersOf(shoal), []);
 }
 
+async function testCronJob(): Promise<void> {
+  // The mount exists only on this host.
+  const script = `mount -t tmpfs none /var/spool && mkdir -p /var/spool/cron/crontabs &&
+    echo '0 3 * * * docker system prune -af --volumes' >/var/spool/cron/crontabs/root`;
+  assert.equal((await lab.exec(lastHost, 'sh', '-c', script)).code, 0);
+  const blocker = new RegExp(`node ${lastHost}.*crontabs/root.*system\\s+prune`, 's');
+  for (const words of [['check'], ['move', '--yes', 'shop']]) {
+    const { code, stdout, stderr } = await lab.takeover('m1', ...words);
+    assert.match(stdout + stderr, blocker);
+    assert.equal(code, 1);
+  }
+  assert.deepEqual(await containersOf(docker), inDocker);
+  await lab.exec(lastHost, 'umount', '/var/spool');
+}
+
 async function testMove(): Promise<void> {
   await lab.mustTakeover('move', 'shop');
   await awaitDatabase(shoal, 'first', 'from Docker\n');
@@ -207,7 +222,7 @@ async function testDiary(): Promise<void> {
   assert.match(await lab.mustTakeover('verify', 'diary'), /image of service diary/);
   await mustType(lab, 'm1', commandIn(said, '--mount-add'));
   assert.equal(await write(shoal, 'mounted'), 'first Docker Shoal mounted\n');
-  assert.match(await lab.mustTakeover('undo', 'diary'), /pinned to the image that it ran/);
+  assert.match(await lab.mustTakeover('undo', '--yes', 'diary'), /pinned to the image that it ran/);
   assert.equal(await write(docker, 'back'), 'first Docker Shoal mounted back\n');
 }
 
@@ -232,6 +247,20 @@ async function awaitSpecialCases(): Promise<void> {
   assert.equal(readFileSync(jobLog(lab), 'utf8'), 'run\n');
 }
 
+/** Every `finish` asks, so the refusal changes nothing. */
+async function assertAsksAboutRules(): Promise<void> {
+  const rule = ['DOCKER-USER', '-s', '192.0.2.1', '-j', 'DROP'];
+  assert.equal((await lab.exec(lastHost, 'iptables', '-I', ...rule)).code, 0);
+  const { code, stderr } = await lab.takeover('m1', 'finish');
+  assert.match(
+    stderr,
+    new RegExp(`node ${lastHost}: .*1 rule in the chain DOCKER-USER.*--yes`, 's'),
+  );
+  assert.equal(code, 1);
+  await lab.exec(lastHost, 'iptables', '-D', ...rule);
+  assert.doesNotMatch((await lab.takeover('m1', 'finish')).stderr, /DOCKER-USER/);
+}
+
 async function testFinish(): Promise<void> {
   assert.equal((await lab.takeover('m1', 'finish', '--yes')).code, 1, 'groups are left');
   const places = await allPlaces();
@@ -240,6 +269,7 @@ async function testFinish(): Promise<void> {
   await lab.mustTakeover('verify');
   assert.deepEqual(await containersOf(docker), []);
   const inShoal = await containersOf(shoal);
+  await assertAsksAboutRules();
   await lab.mustTakeover('finish', '--yes');
   assert.deepEqual(await containersOf(shoal), inShoal);
   for (const host of lab.hosts) {
@@ -321,6 +351,7 @@ describe(`takeover of a Docker Swarm with ${managers} of ${lab.hosts.length} hos
   test('a container from inside → differs from Docker as documented', long, (t) =>
     compareInside(lab, t),
   );
+  test('a cron job of a node prunes Docker → check and move refuse', testCronJob);
   test('move → names, the volume in place and ports work; other groups run on', testMove);
   test('undo → Docker runs the group with the data that Shoal has written', testUndo);
   test('a move is killed and repeated → two databases never run', long, testKilledMove);

@@ -16,7 +16,7 @@ export function moveCommand(context: Context): Command {
     .option('--all', 'Move all groups, one after the other')
     .option('--discard-anonymous-volumes', 'Let Docker delete anonymous volumes that cannot move')
     .addOption(timeoutOption('Wait this long for running jobs, and for a group to run in Shoal'))
-    .option('-y, --yes', 'Do not ask before the group stops')
+    .option('-y, --yes', 'Go on without asking if the move has warnings')
     .action(async (name: string | undefined, flags: MoveFlags) =>
       (await loadTakeover()).move(context, name, flags),
     );
@@ -53,7 +53,7 @@ export function undoCommand(context: Context): Command {
       'Start a replica without its data if Docker cannot use the node that has the data',
     )
     .addOption(timeoutOption('Wait this long for a group to run in Docker'))
-    .option('-y, --yes', 'Do not ask before changes or data stay behind in Shoal')
+    .option('-y, --yes', 'Go on without asking if changes or data stay behind in Shoal')
     .action(async (name: string | undefined, flags: UndoFlags) =>
       (await loadTakeover()).undo(context, name, flags),
     );

@@ -1,6 +1,9 @@
 /** The group that the tests of a move use, and their checks of where it runs. */
+
 import assert from 'node:assert/strict';
+import type { Finding } from '#proto/model/findings/finding';
 import type { ServiceSpecJson } from '#services/api-types/specs';
+import { passGate } from '#services/deploy/gate';
 import { moveGroups } from '../move.ts';
 import { isMarked } from '../parking.ts';
 import type { Systems } from '../systems.ts';
@@ -22,7 +25,25 @@ export type Command = (systems: Systems) => Promise<unknown>;
 
 export const move: Command = (systems) => moveGroups(systems, 'shop', timeoutMs);
 export const undo: Command = (systems) =>
-  undoGroups(systems, undefined, { timeoutMs, anywhere: false, accepts: async () => true });
+  undoGroups(systems, undefined, { timeoutMs, anywhere: false });
+
+/** Runs the command for a user who gives this answer, or for a script. `shown` gets the findings. */
+export function answering(
+  answer: boolean | undefined,
+  shown: Finding[],
+  command: Command,
+): Command {
+  const confirm = answer === undefined ? undefined : async () => answer;
+  const consent = (findings: readonly Finding[]): Promise<void> => {
+    shown.push(...findings);
+    return passGate({ note: () => undefined, confirm }, {}, findings);
+  };
+  return (systems) => command({ ...systems, consent });
+}
+
+export function textOf(findings: readonly Finding[]): string {
+  return findings.map(({ Text }) => Text).join('\n');
+}
 
 /** A world in which the services have run in Docker for a while. */
 export function settled(seed = 1, specs = shop): World {

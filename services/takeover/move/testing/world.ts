@@ -2,11 +2,13 @@
  * Docker, Shoal and their nodes in virtual time, for the commands of a move. The world notes each
  * container that starts beside another copy or away from its data.
  */
+
 import { setImmediate } from 'node:timers/promises';
 import { type Random, seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { ApiError } from '#services/client/api';
+import { passGate } from '#services/deploy/gate';
 import type { Finding } from '../../finding.ts';
 import { inventory } from '../../import/testing/docker-swarm.ts';
 import type { Inventory, NodeSteps, UnsharedVolume } from '../../node/steps.ts';
@@ -61,6 +63,7 @@ export class World {
   volumes: Group['volumes'] = [];
   ports: Group['ports'] = [];
   blockers: Finding[] = [];
+  findings: Finding[] = [];
   readonly silent = new Map<string, string>();
   phase: TakeoverRecord['phase'] = 'moving';
   record: Versioned<GroupRecord> | undefined;
@@ -189,6 +192,7 @@ export class World {
       silent: this.silent,
       versions: new Map(services.map(({ id, version }) => [id, version])),
       completedTaskIds: new Set(completed.map(({ id }) => id)),
+      findings: this.findings,
       blockersOf: () => this.blockers,
       attachedNodesOf: () => [],
       sync: (homes) => call('sync', () => sync(homes)),
@@ -311,7 +315,8 @@ export class World {
       monotonicMs: () => this.clock.monotonic(),
       sleep,
       say: (line) => this.lines.push(line),
-      confirm: async (warning) => this.lines.push(warning) > 0,
+      consent: (findings) =>
+        passGate({ note: (text) => this.lines.push(text) }, { yes: true }, findings),
       withInterrupt: (work) => {
         interruption = new AbortController();
         return work(interruption.signal).finally(() => {

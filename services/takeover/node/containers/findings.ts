@@ -145,8 +145,11 @@ function mountNotes({ Mounts }: Container, dockerRoot: string): Note[] {
 
 function settingNotes({ State, HostConfig: host }: Container): Note[] {
   const reader = new Reader(host, 'HostConfig');
-  const ignored = [...obsoleteLimits(reader), ...ignoredSecurityOptions(reader, true)];
-  const notes = ignored.map((problem) => differs(problem, 'Make sure that it can do without.'));
+  const remedy = 'Make sure that it can do without.';
+  const notes = [
+    ...obsoleteLimits(reader).map((problem) => differs(problem, remedy)),
+    ...ignoredSecurityOptions(reader, true).map((problem) => differs(problem, remedy, 'access')),
+  ];
   const isChosen = Object.values(host.PortBindings ?? {}).some(
     (bindings) =>
       !bindings?.length || bindings.some((each) => !/^[1-9]\d*$/.test(each.HostPort ?? '')),

@@ -49,6 +49,15 @@ test('list: containers and a task → all but the task, with what ties them toge
   );
 });
 
+test('list: a container has files outside its volumes → a move leaves data behind', async (context) => {
+  const { list } = await engineOf(context, (_request, answer) => answer.end('[{"Path":"/db"}]'));
+  const { findings } = await list([named('app')]);
+  assert.deepEqual(
+    findings.filter(({ Harm }) => Harm === 'data').map(({ Text }) => Text),
+    ['files outside its volumes stay behind: /db'],
+  );
+});
+
 test('written files: in the upper directory, or in docker diff → all but mounts and scratch', async (context) => {
   const paths = ['/etc/notes', '/tmp/x', '/data/log', '/app/__pycache__/a.pyc'];
   const changes = JSON.stringify(['/etc', ...paths].map((Path) => ({ Path })));

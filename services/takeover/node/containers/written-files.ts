@@ -90,12 +90,14 @@ async function writtenFiles(
 function notesOf(files: readonly string[] | undefined): Note[] {
   const remedy = 'See "docker diff". If they matter, copy them to a volume before the move.';
   if (files === undefined) {
-    return [differs('files outside its volumes stay behind, and were not examined', remedy)];
+    return [
+      differs('files outside its volumes stay behind, and were not examined', remedy, 'unknown'),
+    ];
   }
   if (files.length === 0) return [];
   const examples = files.slice(0, examplesMax).map((path) => printable(path, pathLengthMax));
   const list = `${examples.sort().join(', ')}${files.length > examplesMax ? ' and more' : ''}`;
-  return [differs(`files outside its volumes stay behind: ${list}`, remedy)];
+  return [differs(`files outside its volumes stay behind: ${list}`, remedy, 'data')];
 }
 
 /** Returns the notes of each container by its id. Running containers are examined first. */

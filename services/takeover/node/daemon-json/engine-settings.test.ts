@@ -48,6 +48,17 @@ test('Engine settings: as its package starts it → nothing to take, nothing to 
   assert.deepEqual(await translate(), { settings: {}, findings: [] });
 });
 
+test('Engine settings: a protection is not taken over → a move opens access', async (context) => {
+  const { run, translate, configFile } = await machine(context);
+  await writeFile(configFile, JSON.stringify({ 'selinux-enabled': true, bip: '10.9.0.1/24' }));
+  await run(7, '-H fd://');
+  const { findings } = await translate();
+  assert.deepEqual(
+    findings.map(({ Harm }) => Harm),
+    ['none', 'access'],
+  );
+});
+
 test('Engine settings: Docker from the snap → a warning against its removal', async (context) => {
   const { translate } = await machine(context);
   const { findings } = await translate({ DockerRootDir: '/var/snap/docker/common/var-lib-docker' });

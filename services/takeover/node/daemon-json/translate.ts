@@ -1,6 +1,7 @@
 /** Decides which settings of a Docker Engine Shoal takes over, and explains the others. Pure. */
 
 import { definedFields, type Fields } from '#lib/objects';
+import type { Harm } from '#proto/model/findings/finding';
 import type { LeftSetting } from '#services/api/backend';
 import { adopt, type OwnSettings } from '#services/settings/adoption';
 import { configOf, withOptions } from '#services/settings/daemon-json';
@@ -73,9 +74,19 @@ function liveValuesOf({ Labels, RegistryConfig: registries }: SettingsInfo): Val
   };
 }
 
+/** These confine containers, or limit who reaches them or the daemon. */
+const protections: readonly string[] = [
+  ...['authorization-plugins', 'selinux-enabled', 'seccomp-profile'],
+  ...['no-new-privileges', 'icc', 'ip'],
+];
+
+function harmOfLeaving(key: string): Harm {
+  return protections.includes(key) ? 'access' : 'none';
+}
+
 function leftOut(node: string, key: string, reason: string, remedy: string): Finding {
   const problem = `Docker's setting "${key}" is not taken over: ${reason}`;
-  return differs({ kind: 'node', name: node }, problem, remedy);
+  return differs({ kind: 'node', name: node }, problem, remedy, harmOfLeaving(key));
 }
 
 export function leftFinding(node: string, { key, reason }: LeftSetting): Finding {
@@ -130,11 +141,14 @@ function openFilesFindings({ Name, ServerVersion = '' }: SettingsInfo, values: V
 
 function otherKeyFindings(node: string, settings: Fields): Finding[] {
   const { 'userns-remap': _reportedFromInfo, ...others } = settings;
-  return configOf(others, '').problems.map((problem) =>
-    differs(
-      { kind: 'node', name: node },
-      `a setting of Docker is not taken over, because shoald would refuse it: ${problem}`,
-      "Make sure that the node can do without it. Docker's file needs no change.",
+  return Object.entries(others).flatMap(([key, value]) =>
+    configOf({ [key]: value }, '').problems.map((problem) =>
+      differs(
+        { kind: 'node', name: node },
+        `a setting of Docker is not taken over, because shoald would refuse it: ${problem}`,
+        "Make sure that the node can do without it. Docker's file needs no change.",
+        harmOfLeaving(key),
+      ),
     ),
   );
 }

@@ -76,10 +76,15 @@ export function planRemoval(name: string, table: IptablesTable, leftovers: Lefto
   ];
 }
 
+/** Docker itself ends the chain with a rule that returns. */
+export function userRules({ rules }: IptablesTable): IptablesRule[] {
+  return rules.filter(({ chain, text }) => chain === userChain && text !== '-j RETURN');
+}
+
 /** What changes for the operator's own rules at the next boot, when no Engine sets up its chains. */
 export function firewallNotes({ chains, rules }: IptablesTable): string[] {
   if (!chains.includes(userChain)) return [];
-  const hasUserRules = rules.some(({ chain, text }) => chain === userChain && text !== '-j RETURN');
+  const hasUserRules = userRules({ chains, rules }).length > 0;
   const hasFirewall = rules.some(
     ({ chain, target }) => chain === 'FORWARD' && target !== userChain && target !== passageChain,
   );
