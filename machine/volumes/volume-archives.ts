@@ -1,7 +1,9 @@
 /** Saves volumes of this node as tar archives and restores them. */
+
 import { readdir } from 'node:fs/promises';
 import { ShoalError } from '#lib/errors';
 import type { Task } from '#proto/gen/swarm';
+import { refusedAs } from '#proto/model/reasons/refusals';
 import type { ContainerInfo, Runtime } from '../runtime/types.ts';
 import { workspacePrefix } from './archive/replacement.ts';
 import { noteSockets, removeDevices } from './archive/special-files.ts';
@@ -94,16 +96,17 @@ export class VolumeArchives {
   }
 
   async #refuseOverwriting(name: string, mountpoint: string): Promise<void> {
+    const details = refusedAs('replaces-files');
     const users = await this.#usersOf(name);
     if (users.length > 0) {
       const reason = `volume is in use - [${users.join(', ')}]`;
       const advice = 'stop its containers, or use --force to replace the files under them';
-      throw new ShoalError('already_exists', `restore ${name}: ${reason}: ${advice}`);
+      throw new ShoalError('already_exists', `restore ${name}: ${reason}: ${advice}`, { details });
     }
     const content = (await readdir(mountpoint)).filter((each) => !each.startsWith(workspacePrefix));
     if (content.length === 0) return;
     const message = `restore ${name}: volume is not empty: use --force to replace its content`;
-    throw new ShoalError('already_exists', message);
+    throw new ShoalError('already_exists', message, { details });
   }
 
   /** Containers that have ended do not count: they see the restored files if they start again. */

@@ -15,6 +15,7 @@ export type RefusalCode =
   | 'other-data'
   | 'out-of-sequence'
   | 'registry-denied'
+  | 'replaces-files'
   | 'unknown-path'
   | 'wrong-passphrase';
 

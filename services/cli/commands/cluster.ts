@@ -156,6 +156,7 @@ export function clusterCommand(context: Context): Command {
     )
     .addOption(unlockKeyOption())
     .option('--force', 'With --from-docker: restore even if some objects do not work in Shoal')
+    .option('-y, --yes', 'Go on without asking if data would be missing')
     .option(
       '--advertise-addr <string>',
       'Where other nodes reach this one (IP or interface, optional :PORT)',

@@ -137,7 +137,8 @@ export function volumes(): void {
     assert.equal(restored.code, 0, restored.stderr);
     const copy = await lab.mustDocker('m3', 'run', '--rm', '-v', 'copy:/d', ...read);
     assert.equal(copy, starts);
-    assert.match((await lab.shoal('m2', ...restore)).stderr, /volume is not empty: use --force/);
+    assert.match((await lab.shoal('m2', ...restore)).stderr, /replaces all its files.*add --yes/s);
+    assert.equal((await lab.shoal('m2', ...restore, '--yes')).code, 0);
     await m1('service', 'rm', 'db');
     await waitFor('removed', deadlineMs, () => w1('volume', 'rm', 'data'));
     await lab.mustDocker('m3', 'volume', 'rm', 'copy');

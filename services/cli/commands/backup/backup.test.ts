@@ -14,7 +14,11 @@ function posted({ seen }: Outcome): unknown[] {
 test('backup target: create and update → send only the given fields; warnings are shown', async () => {
   const body = { Target: { Name: 't', URL: '/mnt' }, IsNew: true, Warnings: ['keep the password'] };
   const route = 'POST /shoal/v1/backup-targets';
-  const answers = { [`${route}/create`]: { body }, [`${route}/t/update`]: { body } };
+  const answers = {
+    [`${route}/create`]: { body },
+    [`${route}/t/update`]: { body },
+    'GET /services': { body: [] },
+  };
   const run = (line: string): Promise<Outcome> =>
     shoal(`backup target ${line}`.split(' '), { answers });
   const created = await run('create t --url /mnt --password-secret key');
@@ -100,7 +104,7 @@ test('backup restore: no, a yes from a pipe, or --dry-run → nothing begins', a
   ];
   for (const run of runs) assert.deepEqual(posted(run), [{ DryRun: true }]);
   assert.deepEqual([runs[0]?.code, runs[1]?.code, runs[2]?.code], [1, 1, 0]);
-  assert.match(runs[1]?.err ?? '', /without a terminal, add --yes/);
+  assert.match(runs[1]?.err ?? '', /without what was written.*add --yes/s);
 });
 
 test('volume recover --all: → each task of a lost node once, and names what it cannot recover', async () => {

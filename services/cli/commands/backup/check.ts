@@ -1,6 +1,7 @@
 /** `shoal backup check` and `repair`: ask the leader, wait, and say what it has found. */
+
 import type { BackupsJson, BackupTargetJson } from '#services/api-types/storage';
-import { confirms } from '#services/terminal/ask';
+import { requireConsent } from '#services/terminal/consent';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { backupId, backupTime } from '../../output/operations.ts';
@@ -63,11 +64,11 @@ async function check(context: Context, named: readonly string[], flags: CheckFla
   report(context, await run(context, 'check', names, flags));
 }
 
-async function requireConsent(
+async function agreeToRemoval(
   context: Context,
   target: string,
   ids: readonly string[],
-  { yes }: CheckFlags,
+  flags: CheckFlags,
 ): Promise<void> {
   const { Backups } = await context.client().get<BackupsJson>('/shoal/v1/backups', { target });
   const lines = ids.map((ID) => {
@@ -76,12 +77,10 @@ async function requireConsent(
     return `  ${backupId(backup)} of ${backup.VolumeName ?? "the cluster's state"}, made at ${backupTime(backup)}\n`;
   });
   context.note(`These backups lack data:\n${lines.join('')}`);
-  if (yes === true) return;
-  if (!context.console().hasKeyboard) {
-    throw new Error('no backup was removed: without a terminal, add --yes');
-  }
-  const warning = 'They are removed, with the files that plain restic could still get from them.';
-  if (!(await confirms(context, warning))) throw new Error('no backup was removed');
+  const Text = 'they are removed, with the files that plain restic could still get from them';
+  await requireConsent(context, flags, [
+    { Kind: 'damaged-backups', Name: target, Text, Remedy: '', Harm: 'data' },
+  ]);
 }
 
 async function repair(context: Context, name: string, flags: CheckFlags): Promise<void> {
@@ -89,7 +88,7 @@ async function repair(context: Context, name: string, flags: CheckFlags): Promis
   const [{ Damage, CheckError } = {}] = repaired;
   const ids = flags.remove === true && CheckError === undefined ? (Damage?.BackupIDs ?? []) : [];
   if (ids.length === 0) return report(context, repaired);
-  await requireConsent(context, name, ids, flags);
+  await agreeToRemoval(context, name, ids, flags);
   report(context, await run(context, 'repair', [name], flags, ids));
 }
 

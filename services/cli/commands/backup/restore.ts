@@ -1,10 +1,12 @@
 /** Restores and recovers volumes: says what would be lost, asks, and then restores what it said. */
+
 import { Option } from 'commander';
 import { capitalize } from '#lib/text/human';
 import { humanDuration } from '#lib/text/human-duration';
+import type { Finding } from '#proto/model/findings/finding';
 import type { OperationJson } from '#services/api-types/storage';
 import { path } from '#services/client/api';
-import { confirms } from '#services/terminal/ask';
+import { requireConsent } from '#services/terminal/consent';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { backupId, backupTime, operationText } from '../../output/operations.ts';
@@ -73,24 +75,16 @@ function planText({ kind, operation }: Plan, nowMs: number): string {
   return `${capitalize(operationText(operation))}:\n${[...lines, ...notes].join('')}`;
 }
 
-const consequences: Readonly<Record<Kind, string>> = {
-  restore:
-    'The tasks restart without what was written after the backup.\n' +
-    'The present data is not deleted: it is set aside as a volume with another name.',
-  recover:
-    'The tasks start without what was written after the backup.\n' +
-    'If the lost node returns, it sets its copy aside as a volume with another name.',
+const consequences: Readonly<Record<Kind, Pick<Finding, 'Text' | 'Remedy'>>> = {
+  restore: {
+    Text: 'the tasks restart without what was written after the backup',
+    Remedy: 'The present data is not deleted: it is set aside as a volume with another name',
+  },
+  recover: {
+    Text: 'the tasks start without what was written after the backup',
+    Remedy: 'If the lost node returns, it sets its copy aside as a volume with another name',
+  },
 };
-
-async function requireConsent(context: Context, kind: Kind, { yes }: RestoreFlags): Promise<void> {
-  if (yes !== true && context.console().hasKeyboard) {
-    if (await confirms(context, consequences[kind])) return;
-    throw new Error('nothing was changed');
-  }
-  context.note(`${consequences[kind]}\n`);
-  if (yes !== true)
-    throw new Error(`nothing was changed: without a terminal, add --yes to ${kind}`);
-}
 
 /** Names the backup by its id, so that a newer one cannot take the place of the one that was shown. */
 function begin(
@@ -131,7 +125,9 @@ export async function carryOut(
   if (plans.length > 1 && flags.node === undefined) {
     context.note('The scheduler may choose other nodes.\n');
   }
-  if (flags.to === undefined) await requireConsent(context, first.kind, flags);
+  const { kind, name } = first;
+  const loss: Finding = { Kind: kind, Name: name, ...consequences[kind], Harm: 'data' };
+  await requireConsent(context, flags, flags.to === undefined ? [loss] : []);
   const begun: OperationJson[] = [];
   const refusals: unknown[] = [];
   for (const plan of plans) {

@@ -4,8 +4,12 @@ import type { Command } from 'commander';
 import { ago } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
 import { warningText } from '#lib/text/warning';
+import type { Finding } from '#proto/model/findings/finding';
+import type { ServiceJson } from '#services/api-types/cluster';
 import type { BackupTargetJson, SavedTargetJson } from '#services/api-types/storage';
 import { path } from '#services/client/api';
+import { dataReferences } from '#services/deploy/service/references';
+import { requireConsent } from '#services/terminal/consent';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
@@ -21,6 +25,7 @@ interface SpecFlags {
   readonly schedule?: string;
   readonly keep?: string;
   readonly checkSchedule?: string;
+  readonly yes?: boolean;
 }
 
 export function routeOf(name: string): string {
@@ -38,12 +43,38 @@ function bodyOf({ url, passwordSecret, secret, schedule, keep, checkSchedule }: 
   };
 }
 
+/** The backups have all volumes and all secrets of the swarm. */
+async function agreeToReaders(
+  context: Context,
+  flags: SpecFlags,
+  before: () => Promise<Partial<BackupTargetJson>>,
+): Promise<void> {
+  const given = [flags.passwordSecret, flags.secret].flatMap((name) => name || []);
+  if (given.length === 0) return;
+  const { PasswordSecret, Secret } = await before();
+  const services = await context.client().get<ServiceJson[]>('/services');
+  const added = [...new Set(given)].filter((name) => name !== PasswordSecret && name !== Secret);
+  const findings = added.flatMap((Name): Finding[] => {
+    const readers = services
+      .filter(({ Spec }) =>
+        dataReferences(Spec).some((one) => one.kind === 'secret' && one.name === Name),
+      )
+      .map(({ Spec }) => Spec.Name);
+    if (readers.length === 0) return [];
+    const Text = `the tasks of ${readers.sort().join(', ')} would get access to the backups, because they can read secret ${Name}`;
+    const Remedy = 'Give the target a secret of its own';
+    return [{ Kind: 'shared-secret', Name, Text, Remedy, Harm: 'access' }];
+  });
+  await requireConsent(context, flags, findings);
+}
+
 function printSaved(context: Context, { Target, Warnings }: SavedTargetJson): void {
   for (const warning of Warnings) context.note(warningText(warning));
   context.print(`${Target.Name}\n`);
 }
 
 async function create(context: Context, Name: string, flags: SpecFlags): Promise<void> {
+  await agreeToReaders(context, flags, async () => ({}));
   const body = { Name, ...bodyOf(flags) };
   const saved = await context.client().post<SavedTargetJson>(`${targetsPath}/create`, { body });
   const done = saved.IsNew ? 'Created a restic repository' : 'Opened the restic repository';
@@ -52,6 +83,7 @@ async function create(context: Context, Name: string, flags: SpecFlags): Promise
 }
 
 async function update(context: Context, name: string, flags: SpecFlags): Promise<void> {
+  await agreeToReaders(context, flags, () => context.client().get(routeOf(name)));
   const options = { body: bodyOf(flags) };
   printSaved(context, await context.client().post(`${routeOf(name)}/update`, options));
 }
@@ -95,7 +127,8 @@ function addSpecOptions(command: ShoalCommand, isNew: boolean): ShoalCommand {
     .option('--secret <string>', 'Secret with the credentials of the storage')
     .option('--schedule <cron>', "When to back up the cluster's state (default: hourly), or off")
     .option('--keep <rules>', "Backups of the cluster's state to keep (daily=7,weekly=4)")
-    .option('--check-schedule <cron>', 'When to check the repository (default: daily), or off');
+    .option('--check-schedule <cron>', 'When to check the repository (default: daily), or off')
+    .option('-y, --yes', 'Go on without asking if services can read one of the secrets');
 }
 
 export function targetCommand(context: Context): Command {

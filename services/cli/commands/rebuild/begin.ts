@@ -3,9 +3,10 @@
 import { must } from '#lib/assert';
 import { visible } from '#lib/text/visible';
 import { warningText } from '#lib/text/warning';
+import type { Finding } from '#proto/model/findings/finding';
 import type { RebuildJson, TargetRestoreJson } from '#services/api-types/target-restore';
 import { hasStatus } from '#services/client/api';
-import { confirms } from '#services/terminal/ask';
+import { requireConsent } from '#services/terminal/consent';
 import type { Context } from '../../context.ts';
 import { noteSteps, postRestore } from '../cluster-from-target.ts';
 import { machinesOf, type RebuildFlags } from './flags.ts';
@@ -22,16 +23,23 @@ export interface Begun {
   readonly allowsEmpty: boolean;
 }
 
+function allowsLoss({ yes, allowEmpty }: RebuildFlags): boolean {
+  return yes === true || allowEmpty === true;
+}
+
 /** Throws unless the user agrees to the volumes that start empty. Returns whether there are any. */
 async function agreesToLoss(context: Context, plan: RebuildJson, flags: RebuildFlags) {
   if (plan.Phase !== 'restoring' || !plan.Volumes.some(({ Outcome }) => Outcome === 'lost'))
     return false;
-  if (flags.allowEmpty === true) return true;
-  const warning = 'The replicas of the volumes that start empty will run without their data.';
-  if (context.console().hasKeyboard && (await confirms(context, warning))) return true;
-  throw new Error(
-    'no task was started: add --allow-empty to go on without the data of those volumes',
-  );
+  const loss: Finding = {
+    Kind: 'empty-volumes',
+    Name: '',
+    Text: 'the replicas of the volumes that start empty will run without their data',
+    Remedy: '',
+    Harm: 'data',
+  };
+  await requireConsent(context, { yes: allowsLoss(flags) }, [loss]);
+  return true;
 }
 
 async function restoreState(
@@ -45,7 +53,7 @@ async function restoreState(
     Rehearsal: flags.rehearse === true,
     Machines: machinesOf(flags),
     SkipVolumes: flags.skipVolume,
-    AllowEmpty: flags.allowEmpty === true,
+    AllowEmpty: allowsLoss(flags),
     DryRun: flags.dryRun === true,
   };
   const { Plan, NodeID, BackupID, Warnings } = await postRestore(context, body, flags);

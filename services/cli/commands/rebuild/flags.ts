@@ -11,6 +11,7 @@ export interface RebuildFlags extends TargetFlags, SshFlags {
   readonly rehearse?: boolean;
   readonly dryRun?: boolean;
   readonly allowEmpty?: boolean;
+  readonly yes?: boolean;
   readonly skipVolume: readonly string[];
   /** In milliseconds. */
   readonly waitTimeout?: number;

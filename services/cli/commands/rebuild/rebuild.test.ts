@@ -40,7 +40,7 @@ test('rebuild --dry-run: → prints the plan and what is left for the user', asy
 
 test('rebuild: a volume would start empty, and nobody agrees → no second request', async () => {
   const { err, seen } = await restore('--replace m1=self');
-  assert.match(err, /add --allow-empty/);
+  assert.match(err, /without their data.*add --yes/s);
   assert.equal(seen.filter(({ request }) => request.startsWith('POST')).length, 1);
 });
 

@@ -1,8 +1,9 @@
 /** `shoal user`: who may use the API over the network, and with which role. */
 
 import type { Command } from 'commander';
+import type { Finding } from '#proto/model/findings/finding';
 import type { UserJson, UserSpecJson } from '#services/api-types/users';
-import { confirms } from '#services/terminal/ask';
+import { requireConsent } from '#services/terminal/consent';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { printObject } from '../../output/inspect.ts';
@@ -76,9 +77,10 @@ async function whoami(context: Context, format: string | undefined): Promise<voi
   else printObject(context, user, format);
 }
 
-async function rotate(context: Context, force: boolean | undefined): Promise<void> {
-  const warning = "This will lock out all users until they are renewed on a manager's unix socket.";
-  if (force !== true && !(await confirms(context, warning))) return;
+async function rotate(context: Context, flags: { force?: boolean; yes?: boolean }): Promise<void> {
+  const Text = "this locks out all users until they are renewed on a manager's unix socket";
+  const finding: Finding = { Kind: 'all-users', Name: '', Text, Remedy: '', Harm: 'value' };
+  await requireConsent(context, { yes: flags.yes || flags.force }, [finding]);
   await context.client().post('/shoal/v1/users/rotate-ca');
   context.note('All certificates are revoked. Issue new ones with "shoal user renew".\n');
 }
@@ -122,9 +124,10 @@ function addCertificateCommands(user: ShoalCommand, context: Context): void {
   user
     .command('rotate-ca')
     .description("Replace the users' authority and revoke all certificates")
-    .option('-f, --force', 'Go ahead without asking')
+    .option('-y, --yes', 'Go ahead without asking')
+    .option('-f, --force', 'The same as --yes')
     .examples('shoal user rotate-ca')
-    .action(({ force }) => rotate(context, force));
+    .action((flags) => rotate(context, flags));
 }
 
 function addLoginCommands(user: ShoalCommand, context: Context): void {

@@ -1,8 +1,11 @@
 /** `shoal volume backup` and `restore`: a volume of any node as a tar archive. */
+
 import { createReadStream } from 'node:fs';
+import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { path } from '#services/client/api';
 import { saveFile } from '#services/client/save-file';
 import { isTyped } from '#services/terminal/ask';
+import { requireConsent } from '#services/terminal/consent';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 
@@ -39,19 +42,41 @@ interface RestoreFlags {
   readonly node?: string;
   readonly input?: string;
   readonly force?: boolean;
+  readonly yes?: boolean;
 }
 
+async function upload(
+  context: Context,
+  name: string,
+  { input, node }: RestoreFlags,
+  force: true | undefined,
+): Promise<readonly string[]> {
+  const stream = input === undefined ? context.input() : createReadStream(input);
+  const route = path`/shoal/v1/volumes/${name}/archive`;
+  const answer = context
+    .client()
+    .put<{ Notes: readonly string[] }>(route, { query: { node, force }, stream });
+  return (await answer).Notes;
+}
+
+/** The node refuses to replace files unless the user has agreed. `--force` is another name of `--yes`. */
 async function restore(context: Context, name: string, flags: RestoreFlags): Promise<void> {
   if (flags.input === undefined && isTyped(context)) {
     throw new Error('give the archive with -i FILE or on standard input');
   }
-  const stream = flags.input === undefined ? context.input() : createReadStream(flags.input);
-  const query = { node: flags.node, force: flags.force };
-  const { Notes } = await context
-    .client()
-    .put<{ Notes: readonly string[] }>(path`/shoal/v1/volumes/${name}/archive`, { query, stream });
-  for (const note of Notes) context.note(`Note: ${note}\n`);
-  if (flags.force) context.note(`Note: if ${name} has backups, run "shoal backup run ${name}"\n`);
+  let force = flags.force || flags.yes || undefined;
+  const notes = await upload(context, name, flags, force).catch(async (error: unknown) => {
+    if (!isRefusedAs(error, 'replaces-files')) throw error;
+    const Text = `volume ${name} has files or is in use, and the archive replaces all its files`;
+    const Remedy = `To keep a copy, first run "shoal volume backup"`;
+    await requireConsent(context, {}, [
+      { Kind: 'replaces-files', Name: name, Text, Remedy, Harm: 'data' },
+    ]);
+    force = true;
+    return upload(context, name, flags, force);
+  });
+  for (const note of notes) context.note(`Note: ${note}\n`);
+  if (force) context.note(`Note: if ${name} has backups, run "shoal backup run ${name}"\n`);
   context.print(`${name}\n`);
 }
 
@@ -71,6 +96,7 @@ export function addArchives(volume: ShoalCommand, context: Context): void {
     .option('-i, --input <file>', 'File with the archive (default: STDIN)')
     .option('--node <node>', 'Node that has or gets the volume (default this node)')
     .option('-f, --force', 'Replace the content of a volume that is in use or not empty')
+    .option('-y, --yes', 'The same as --force')
     .examples('shoal volume restore --node w1 data < data.tar')
     .action((name: string, flags: RestoreFlags) => restore(context, name, flags));
 }

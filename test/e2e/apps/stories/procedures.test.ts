@@ -40,8 +40,7 @@ const neighbours: Readonly<Record<string, { flags?: string; volumes: Record<stri
 /** Returns all that the command prints. Answers a question with yes, as the error says. */
 async function sh(host: string, line: string, expectedCode = 0): Promise<string> {
   const { code, stdout, stderr } = await type(lab, host, line);
-  if (stderr.includes('without a terminal, add --yes'))
-    return sh(host, `${line} --yes`, expectedCode);
+  if (stderr.includes('add --yes')) return sh(host, `${line} --yes`, expectedCode);
   assert.equal(code, expectedCode, `${line} on ${host}:\n${stdout}${stderr}`);
   return stdout + stderr;
 }

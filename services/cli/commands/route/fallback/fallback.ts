@@ -3,13 +3,14 @@
 import { messageOf } from '#lib/errors';
 import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
-import { warningText } from '#lib/text/warning';
 import { fallbackPorts } from '#proto/model/edge/option-values';
+import type { Finding } from '#proto/model/findings/finding';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { RevisionJson } from '#services/api-types/history';
 import type { ContainerSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import { path } from '#services/client/api';
 import type { DeployContext } from '#services/deploy/context';
+import type { ConsentFlags } from '#services/deploy/gate';
 import {
   fallbackLabel,
   isFallbackSpec,
@@ -18,6 +19,7 @@ import {
 import { sendService } from '#services/deploy/service/send';
 import { DryRunClient } from '#services/deploy/stack/dry-run';
 import { waitFor } from '#services/deploy/wait/wait';
+import { requireConsent } from '#services/terminal/consent';
 import type { ShoalCommand } from '../../../command.ts';
 import type { Context } from '../../../context.ts';
 import { targetOf } from '../../service/change.ts';
@@ -185,6 +187,14 @@ function reasonOf(error: unknown): string {
     : messageOf(error);
 }
 
+function bypassFindings({ Name, EndpointSpec }: ServiceSpecJson): Finding[] {
+  if (!EndpointSpec?.Ports?.some((it) => it.Protocol === 'udp' && it.PublishedPort === 443))
+    return [];
+  const Text = `clients with HTTP/3 will reach ${Name} past the edge and its protections, also for hosts that have moved`;
+  const Remedy = 'Turn HTTP/3 off, and remove UDP port 443';
+  return [{ Kind: 'http3', Name, Text, Remedy, Harm: 'access' }];
+}
+
 async function putBehindEdge(context: Context, service: ServiceJson): Promise<void> {
   const client = context.client();
   const { ID, Spec } = service;
@@ -204,25 +214,19 @@ async function putBehindEdge(context: Context, service: ServiceJson): Promise<vo
     await update(context, ID, { spec: Spec, replacesTasks: true });
     throw isInterrupt ? cause : new Error(`${refusal}, and runs as before: ${reasonOf(cause)}`);
   }
-  if (Spec.EndpointSpec?.Ports?.some((it) => it.Protocol === 'udp' && it.PublishedPort === 443)) {
-    context.note(
-      warningText(
-        `clients with HTTP/3 reach ${Spec.Name} past the edge, also for hosts that have ` +
-          'moved: turn HTTP/3 off, and remove UDP port 443',
-      ),
-    );
-  }
 }
 
-async function run(context: Context, name: string): Promise<void> {
+async function run(context: Context, name: string, flags: ConsentFlags): Promise<void> {
   const client = context.client();
   const read = (): Promise<ServiceJson> => client.get<ServiceJson>(path`/services/${name}`);
   const service = await read();
   const ports = isFallbackSpec(service.Spec)
     ? fallbackPorts.parse(service.Spec.Labels?.[fallbackLabel] ?? '')
     : undefined;
-  if (ports === undefined) await putBehindEdge(context, service);
-  else {
+  if (ports === undefined) {
+    await requireConsent(context, flags, bypassFindings(service.Spec));
+    await putBehindEdge(context, service);
+  } else {
     const problem =
       (await checks.proxyProblem(client, service.ID, ports, [])) ??
       checks.edgeProblem(await checks.routesOf(client, service.ID));
@@ -243,6 +247,7 @@ export function addFallbackCommand(route: ShoalCommand, context: Context): void 
         'at most once. If its sites do not come back, the service is restored.',
     )
     .argument('<service>')
+    .option('-y, --yes', 'Go on without asking if HTTP/3 would bypass the edge')
     .examples('shoal route fallback proxy_traefik')
-    .action((name: string) => run(context, name));
+    .action((name: string, flags: ConsentFlags) => run(context, name, flags));
 }
