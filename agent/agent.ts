@@ -350,6 +350,7 @@ export class Agent {
       ...{ file, reporter, dependencies },
       marker: await openBootMarker(this.#options.execRoot, deps),
       tables: this.tables,
+      describeNode: () => this.description,
       isRefused: () => this.#session.wasRefused,
     });
     await dependencies.load();

@@ -27,6 +27,7 @@ export function containerStatusOf(
           isExitCodeUnknown: container.kind === 'exited' && container.isCodeUnknown === true,
           anonymousPaths: executor.anonymousPaths?.(task) ?? [],
           writtenPaths: before.container?.writtenPaths ?? [],
+          folderKinds: before.container?.folderKinds ?? {},
           imageDigest: created?.imageDigest ?? before.container?.imageDigest ?? '',
         })
       : before.container,

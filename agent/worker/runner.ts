@@ -166,9 +166,9 @@ export class Runner {
     this.#wakeUp();
   }
 
-  noteWritten(writtenPaths: readonly string[]): void {
+  noteContainer(fields: Partial<NonNullable<TaskStatus['container']>>): void {
     const { container } = this.#status;
-    if (container !== undefined) this.#amend({ container: { ...container, writtenPaths } });
+    if (container !== undefined) this.#amend({ container: { ...container, ...fields } });
   }
 
   /** Call when something has arrived that the task may wait for. */

@@ -20,6 +20,7 @@ import type { DependencyStore } from '../secrets/dependency-store.ts';
 import { survivorsOf } from '../task/surviving-files.ts';
 import type { ContainerTaskExecutor, TaskExecutor } from '../task/types.ts';
 import type { BootMarker } from './boot-marker.ts';
+import { FolderWatch, type FolderWatchDeps, foldersOf } from './folder-watch.ts';
 import { InterimStatuses } from './interim-statuses.ts';
 import type { Reporter } from './reporter.ts';
 import { Runner, type RunnerDeps } from './runner.ts';
@@ -49,7 +50,9 @@ type OwnRunnerDeps =
   | 'onStatus'
   | 'onForgotten';
 
-export interface WorkerDeps extends Omit<RunnerDeps, OwnRunnerDeps> {
+export interface WorkerDeps
+  extends Omit<RunnerDeps, OwnRunnerDeps>,
+    Pick<FolderWatchDeps, 'disk' | 'describeNode'> {
   readonly containers: ContainerTaskExecutor;
   /** That of `containers`, or one for tasks that only attach a container to a network. */
   executorOf(task: Task): TaskExecutor;
@@ -73,6 +76,7 @@ export class Worker {
   readonly #loops = new Set<Promise<void>>();
   readonly #files: ReconcileLoop;
   readonly #written: WrittenFiles;
+  readonly #folders: FolderWatch;
   #isStopped = false;
   /** Whether a manager has sent all tasks of this node. Only then can orphans be recognized. */
   #isComplete = false;
@@ -90,6 +94,7 @@ export class Worker {
     });
     const runners = (): Runner[] => [...this.#runners.values()];
     this.#written = new WrittenFiles({ ...deps, anonymous: deps.volumes.anonymous, runners });
+    this.#folders = new FolderWatch({ ...deps, runners });
   }
 
   /** Resumes every saved task without asking a manager. */
@@ -98,6 +103,7 @@ export class Worker {
     for (const stored of this.#deps.file.tasks.values()) this.#startRunner(stored);
     this.#files.start();
     this.#written.start();
+    this.#folders.start();
     this.#retryIfOutdated();
   }
 
@@ -203,7 +209,12 @@ export class Worker {
     this.#isStopped = true;
     this.#saveRetry?.cancel();
     for (const runner of this.#runners.values()) runner.stop();
-    await Promise.all([...this.#loops, this.#files.stop(), this.#written.stop()]);
+    await Promise.all([
+      ...this.#loops,
+      this.#files.stop(),
+      this.#written.stop(),
+      this.#folders.stop(),
+    ]);
     this.#statuses.flush();
     await this.#catchUp();
     await this.#deps.file.close();
@@ -320,6 +331,7 @@ export class Worker {
     if (status.state >= TaskState.RUNNING && carriesFiles(runner?.task.spec)) this.#files.wake();
     if (status.state >= TaskState.RUNNING && status.container?.anonymousPaths.length)
       this.#written.wake();
+    if (runner !== undefined && foldersOf(runner.task).length > 0) this.#folders.wake();
     void this.#save({ kind: 'status', taskId, status });
   }
 

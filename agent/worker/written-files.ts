@@ -22,7 +22,7 @@ const lookMsMax = 5 * 60_000;
 /** A task is left alone this many times as long as all looks have taken. */
 const restFactor = 500;
 
-type Followed = Pick<Runner, 'task' | 'status' | 'noteWritten'>;
+type Followed = Pick<Runner, 'task' | 'status' | 'noteContainer'>;
 
 export interface WrittenFilesDeps {
   readonly clock: Clock;
@@ -87,7 +87,7 @@ export class WrittenFiles extends ReconcileLoop {
     const known = one.status.container?.writtenPaths ?? [];
     const others = paths.filter((path) => !known.includes(path));
     const found = await anonymous.writtenPaths(one.task.id, others, signal);
-    if (found.length > 0) one.noteWritten([...known, ...found]);
+    if (found.length > 0) one.noteContainer({ writtenPaths: [...known, ...found] });
     return found.length === others.length;
   }
 

@@ -5,6 +5,7 @@ import { ShoalError } from '#lib/errors';
 import { abortable, settleAll } from '#lib/signal';
 import type { Mount, Task, TaskVolumes } from '#proto/gen/swarm';
 import { createDriver, createMount, createMountVolumeOptions, MountType } from '#proto/gen/swarm';
+import { settings } from '#proto/model/settings/table';
 import type { TemplateContext } from '#proto/model/template';
 import { expandTemplate } from '#proto/model/template';
 import {
@@ -18,6 +19,7 @@ import type { ImageInfo } from '../images/types.ts';
 import type { MountRequest, Runtime } from '../runtime/types.ts';
 import { anonymousVolumeName } from '../volumes/anonymous/anonymous-volumes.ts';
 import type { BindSource } from '../volumes/bind-sources.ts';
+import { isOnShare } from '../volumes/folder-kinds.ts';
 import { containerFilesAdvice, isContainerFilesPath, isSocketPath } from '../volumes/node-paths.ts';
 import { isPluginMount } from '../volumes/plugins/container-mounts.ts';
 import type { PluginVolumes } from '../volumes/plugins/plugin-volumes.ts';
@@ -102,6 +104,10 @@ export async function prepareMounts(input: MountInput, deps: MountDeps): Promise
   const ofImage = missingVolumes(expanded, input.imageVolumes);
   const all = [...expanded, ...ofImage.map((mount) => withDriver(mount, input.volumeDriver))];
   const demands = demandsOf(input, expanded);
+  for (const [at, mount] of expanded.entries()) {
+    const key = sourceKey(input.mounts[at]?.source ?? '');
+    if (input.localVolumes?.shares.includes(key)) await requireShare(mount, deps.disk);
+  }
   // A volume that appears after a failure would be missed by the cleanup.
   return settleAll(
     all.map((mount) => prepareMount(mount, { ...input, demands: demands.get(mount.source) }, deps)),
@@ -217,6 +223,17 @@ async function prepareBindSource(
   await disk.makeDirectory(source, 0o755);
   await requirePropagation(mount, source, volumes);
   return found;
+}
+
+/** A node that lacks the share has an empty folder in its place. The share's own server has the files. */
+async function requireShare(mount: Mount, disk: Disk): Promise<void> {
+  const path = await disk.realPath(mount.source).catch(() => mount.source);
+  if ((await isOnShare(disk, path)) || (await disk.hasEntries(path).catch(() => true))) return;
+  throw invalid(
+    mount,
+    `${mount.source} was on a shared file system, but is not on this node, and has no files: mount ` +
+      `the share, or add ${mount.target} to the label ${settings.volumesShared.name}`,
+  );
 }
 
 /** The mounts of linked volumes must not reach the node, where they would hide their records. */

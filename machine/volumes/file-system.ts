@@ -64,6 +64,8 @@ export function mountPointsIn(mountinfo: string, directory: string): readonly st
 /** The mount that has a path, and whether it receives mounts from others or also passes them on. */
 export interface ContainingMount {
   readonly point: string;
+  /** Of its file system, such as `ext4` or `fuse.sshfs`. */
+  readonly type: string;
   readonly isShared: boolean;
   readonly isSlave: boolean;
 }
@@ -77,9 +79,10 @@ export function mountContaining(mountinfo: string, path: string): ContainingMoun
     const isParent = point === path || path.startsWith(point === '/' ? '/' : `${point}/`);
     // A later mount at the same point hides the earlier one.
     if (point === '' || !isParent || point.length < (found?.point.length ?? 0)) continue;
-    const optional = fields.slice(6, fields.indexOf('-', 6));
+    const end = fields.indexOf('-', 6);
+    const [optional, type = ''] = [fields.slice(6, end), fields[end + 1]];
     const hasField = (name: string): boolean => optional.some((field) => field.startsWith(name));
-    found = { point, isShared: hasField('shared:'), isSlave: hasField('master:') };
+    found = { point, type, isShared: hasField('shared:'), isSlave: hasField('master:') };
   }
   return found;
 }

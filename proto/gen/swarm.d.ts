@@ -1378,6 +1378,8 @@ export interface LeavingTask {
   readonly isStopping: boolean;
   /** How long that may take: its grace period, and the time for the requests of its routes. */
   readonly stopMsMax: number;
+  /** A folder of the node with its data. No replacement starts elsewhere. */
+  readonly folder: string;
 }
 export declare const LeavingTask: MessageType<LeavingTask>;
 export declare function createLeavingTask(init?: Partial<LeavingTask>): LeavingTask;
@@ -1976,6 +1978,8 @@ export interface ContainerStatus {
   readonly isExitCodeUnknown: boolean;
   /** Shoal only. Those of `anonymous_paths` to which the task has written files. The node looks from time to time, so the list may be late. */
   readonly writtenPaths: readonly string[];
+  /** Shoal only. By the source of a writable bind mount: "data", "configuration" or "shared". The node lists only those of which it knows more than their paths say. */
+  readonly folderKinds: Readonly<Record<string, string>>;
 }
 export declare const ContainerStatus: MessageType<ContainerStatus>;
 export declare function createContainerStatus(init?: Partial<ContainerStatus>): ContainerStatus;
@@ -5317,6 +5321,8 @@ export interface VolumePlace {
   readonly outdatedRemoval: Timestamp | undefined;
   /** See `NodeVolume`. */
   readonly createdMs: number;
+  /** For the folder of a bind mount: its entry in `ContainerStatus.folder_kinds`, if it has one. */
+  readonly folderKind: string;
 }
 export declare const VolumePlace: MessageType<VolumePlace>;
 export declare function createVolumePlace(init?: Partial<VolumePlace>): VolumePlace;
@@ -5344,6 +5350,8 @@ export interface TaskVolumes {
   readonly note: string;
   /** Only on a pending task: a user has allowed it to start without the data that it waits for. */
   readonly mayLeave: boolean;
+  /** The bind mounts whose data was on a shared file system. The node refuses an empty local folder. */
+  readonly shares: readonly string[];
 }
 export declare const TaskVolumes: MessageType<TaskVolumes>;
 export declare function createTaskVolumes(init?: Partial<TaskVolumes>): TaskVolumes;

@@ -2998,7 +2998,7 @@ export function readNodeDrain(r, end) {
 export const NodeDrain = messageType('docker.swarmkit.v1.NodeDrain', createNodeDrain, writeNodeDrain, readNodeDrain);
 
 export function createLeavingTask(init) {
-  return { serviceId: '', serviceName: '', slot: 0, problem: '', isStuck: false, isStopping: false, stopMsMax: 0, ...init };
+  return { serviceId: '', serviceName: '', slot: 0, problem: '', isStuck: false, isStopping: false, stopMsMax: 0, folder: '', ...init };
 }
 export function writeLeavingTask(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
@@ -3008,6 +3008,7 @@ export function writeLeavingTask(m, w) {
   if (m.isStuck !== false) w.uint32(40).bool(m.isStuck);
   if (m.isStopping !== false) w.uint32(48).bool(m.isStopping);
   if (m.stopMsMax !== 0) writeUint64(w.uint32(56), m.stopMsMax);
+  if (m.folder !== '') w.uint32(66).string(m.folder);
   return w;
 }
 export function readLeavingTask(r, end) {
@@ -3041,6 +3042,10 @@ export function readLeavingTask(r, end) {
       }
       case 7: {
         m.stopMsMax = readUint64(r);
+        break;
+      }
+      case 8: {
+        m.folder = r.string();
         break;
       }
       default:
@@ -4690,7 +4695,7 @@ export function readImage(r, end) {
 export const Image = messageType('docker.swarmkit.v1.Image', createImage, writeImage, readImage);
 
 export function createContainerStatus(init) {
-  return { containerId: '', pid: 0, exitCode: 0, imageDigest: '', anonymousPaths: emptyList, isExitCodeUnknown: false, writtenPaths: emptyList, ...init };
+  return { containerId: '', pid: 0, exitCode: 0, imageDigest: '', anonymousPaths: emptyList, isExitCodeUnknown: false, writtenPaths: emptyList, folderKinds: emptyMap, ...init };
 }
 export function writeContainerStatus(m, w) {
   if (m.containerId !== '') w.uint32(10).string(m.containerId);
@@ -4700,6 +4705,11 @@ export function writeContainerStatus(m, w) {
   if (m.anonymousPaths !== emptyList) for (const v of m.anonymousPaths) w.uint32(9522).string(v);
   if (m.isExitCodeUnknown !== false) w.uint32(12160).bool(m.isExitCodeUnknown);
   if (m.writtenPaths !== emptyList) for (const v of m.writtenPaths) w.uint32(13682).string(v);
+  if (m.folderKinds !== emptyMap) for (const k of globalThis.Object.keys(m.folderKinds)) {
+    w.uint32(15282).fork().uint32(10).string(k);
+    w.uint32(18).string(m.folderKinds[k]);
+    w.ldelim();
+  }
   return w;
 }
 export function readContainerStatus(r, end) {
@@ -4733,6 +4743,19 @@ export function readContainerStatus(r, end) {
       }
       case 1710: {
         m.writtenPaths = withElement(m.writtenPaths, r.string());
+        break;
+      }
+      case 1910: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.folderKinds = withEntry(m.folderKinds, key, value);
         break;
       }
       default:
@@ -14804,7 +14827,7 @@ export function readReplicaVolumes(r, end) {
 export const ReplicaVolumes = messageType('docker.swarmkit.v1.ReplicaVolumes', createReplicaVolumes, writeReplicaVolumes, readReplicaVolumes);
 
 export function createVolumePlace(init) {
-  return { name: '', nodeId: '', hostname: '', state: 0, taskId: '', createdAt: undefined, outdatedRemoval: undefined, createdMs: 0, ...init };
+  return { name: '', nodeId: '', hostname: '', state: 0, taskId: '', createdAt: undefined, outdatedRemoval: undefined, createdMs: 0, folderKind: '', ...init };
 }
 export function writeVolumePlace(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
@@ -14815,6 +14838,7 @@ export function writeVolumePlace(m, w) {
   if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(50).fork()).ldelim();
   if (m.outdatedRemoval !== undefined) writeTimestamp(m.outdatedRemoval, w.uint32(58).fork()).ldelim();
   if (m.createdMs !== 0) w.uint32(8800).uint32(m.createdMs);
+  if (m.folderKind !== '') w.uint32(15282).string(m.folderKind);
   return w;
 }
 export function readVolumePlace(r, end) {
@@ -14852,6 +14876,10 @@ export function readVolumePlace(r, end) {
       }
       case 1100: {
         m.createdMs = r.uint32();
+        break;
+      }
+      case 1910: {
+        m.folderKind = r.string();
         break;
       }
       default:
@@ -14897,13 +14925,14 @@ export function readVolumeReset(r, end) {
 export const VolumeReset = messageType('docker.swarmkit.v1.VolumeReset', createVolumeReset, writeVolumeReset, readVolumeReset);
 
 export function createTaskVolumes(init) {
-  return { expected: emptyList, unapproved: emptyList, note: '', mayLeave: false, ...init };
+  return { expected: emptyList, unapproved: emptyList, note: '', mayLeave: false, shares: emptyList, ...init };
 }
 export function writeTaskVolumes(m, w) {
   if (m.expected !== emptyList) for (const v of m.expected) w.uint32(10).string(v);
   if (m.unapproved !== emptyList) for (const v of m.unapproved) w.uint32(18).string(v);
   if (m.note !== '') w.uint32(26).string(m.note);
   if (m.mayLeave !== false) w.uint32(8800).bool(m.mayLeave);
+  if (m.shares !== emptyList) for (const v of m.shares) w.uint32(15282).string(v);
   return w;
 }
 export function readTaskVolumes(r, end) {
@@ -14925,6 +14954,10 @@ export function readTaskVolumes(r, end) {
       }
       case 1100: {
         m.mayLeave = r.bool();
+        break;
+      }
+      case 1910: {
+        m.shares = withElement(m.shares, r.string());
         break;
       }
       default:

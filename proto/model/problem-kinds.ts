@@ -114,6 +114,9 @@ export const adviceKinds = {
   'node-needed': 'something would stop [without one of the nodes](lost-node.md)',
   'no-alerts': 'the swarm has no [receiver of alerts](alerts.md)',
   'no-backup': 'a service writes to a volume that has no scheduled backup',
+  'data-in-folder':
+    'a service that could run on several nodes keeps [data in a folder](volumes.md#bind-mounts) of ' +
+    'one, so it waits while that node is away',
   'split-data':
     'replicas have [different files](volumes.md#replicas-that-share-files) in a volume or a ' +
     'bind-mounted directory',

@@ -24,9 +24,13 @@ export function isTogether({ mount }: Combination): boolean {
 
 /** Whether a replica waits for the node that has its data. */
 export function isTied({ mount }: Combination): boolean {
-  return ['volume', 'volume per slot', 'read-only volume', 'volume of all replicas'].includes(
-    mount,
-  );
+  return [
+    'volume',
+    'volume per slot',
+    'read-only volume',
+    'volume of all replicas',
+    'bind',
+  ].includes(mount);
 }
 
 /** Whether all replicas mount one name, so that no node can take a second copy of it. */
@@ -56,8 +60,8 @@ export function mayLackRoom(
   if (isGlobal(combination)) return order === 'start-first';
   // Old tasks may lie anyhow, and each counts against the limit of its node.
   if (change === 'new settings' && combination.placement === 'one per node') return true;
-  const keepsFolder = combination.mount === 'bind' && replicas === 1;
-  if (keepsFolder && (order === 'start-first' || release !== 'none')) return true;
+  // A canary needs the node of its slot's folder.
+  if (combination.mount === 'bind' && release !== 'none') return true;
   const spare = roomOn(combination, nodes) - replicas;
   if (change !== 'rollback' && release !== 'none') {
     return spare < (release === 'blue-green' ? replicas : Math.ceil(replicas / 2));

@@ -2,7 +2,6 @@
  * What users do with a service. Each combination lives through all of it, so each triple of two
  * settings and an action occurs, too. The services of one swarm take each step together.
  */
-import { isDataPath } from '#proto/model/volumes/data-mounts';
 import {
   allowedNodes,
   type Change,
@@ -49,7 +48,7 @@ async function update(subject: Subject, change: Change = 'update'): Promise<void
 
 /** Replicas stay with the files of their bind mounts if their nodes have room. */
 async function updateInPlace(subject: Subject): Promise<void> {
-  const { combination, swarm, name, setting } = subject;
+  const { combination, swarm, name } = subject;
   const places = (seen: Seen): string =>
     runningOf(seen)
       .map(({ slot, node }) => `${slot}@${node}`)
@@ -57,8 +56,7 @@ async function updateInPlace(subject: Subject): Promise<void> {
       .join();
   const before = places(await swarm.see(name));
   await update(subject);
-  if (combination.mount !== 'bind' || !isDataPath(setting.directory) || fillsNode(combination))
-    return;
+  if (!combination.mount.startsWith('bind') || fillsNode(combination)) return;
   await subject.expect('the replicas keep their folders', (seen) =>
     places(seen) === before ? undefined : `they were at ${before}`,
   );
@@ -180,7 +178,9 @@ function drained(subject: Subject, node: string, isCareful: boolean, before: See
   if (!isCareful)
     return allOf(isEmpty, runs(isTied(combination) ? elsewhere : subject.fitting(others)));
   const used = new Set(running.map((it) => it.node));
+  // A folder does not move.
   const hasPlace =
+    combination.mount !== 'bind' &&
     roomOn(combination, others) >= running.length &&
     (!sharesVolume(combination) ||
       allowedNodes(combination, others).some(({ name }) => !subject.visited.has(name)));

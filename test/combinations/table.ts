@@ -42,6 +42,7 @@ export const table = {
     'volume of all replicas',
     'anonymous volume',
     'bind',
+    'bind for logs',
     'tmpfs',
   ],
   port: ['none', 'ingress', 'host', 'any host port'],
@@ -63,7 +64,7 @@ export const defaults = Object.fromEntries(
 export interface Setting {
   readonly name: string;
   readonly port: number;
-  /** A directory that all nodes have. */
+  /** A directory that all nodes have, and that is no path of the system. */
   readonly directory: string;
   /** What a node has of the resources that the service reserves. */
   readonly capacity: Pick<Resources, 'nanoCpus' | 'memoryBytes'>;
@@ -146,9 +147,10 @@ function mountsOf({ mount }: Combination, { name, directory }: Setting): Mount[]
     'volume of all replicas': volume,
     'anonymous volume': { ...volume, source: '' },
     bind: { type: MountType.BIND, source: directory },
+    'bind for logs': { type: MountType.BIND, source: directory, target: '/var/log/app' },
     tmpfs: { type: MountType.TMPFS },
   };
-  return [Mount.create({ ...kinds[mount], target: '/data' })];
+  return [Mount.create({ target: '/data', ...kinds[mount] })];
 }
 
 function endpointOf({ port: kind }: Combination, { port }: Setting): EndpointSpec | undefined {

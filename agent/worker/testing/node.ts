@@ -233,7 +233,13 @@ export class Node {
     const stores = { file, dependencies, diskWatch: this.disk.watch, tables: { setHealthy } };
     const marker = await openBootMarker(roots.execRoot, { disk, log, readKernelFile: () => 'id' });
     const parts = { ...stores, marker, containers, executorOf, reporter, isRefused, onBroken };
-    this.#worker = new Worker({ ...shared, ...parts, volumes });
+    this.#worker = new Worker({
+      ...shared,
+      ...parts,
+      volumes,
+      disk,
+      describeNode: executorDeps.describeNode,
+    });
     this.#worker.start();
     reporter.run(this.#stop.signal).catch(onBroken);
     reporter.connected();

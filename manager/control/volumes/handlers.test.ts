@@ -110,13 +110,17 @@ test('GetNodeDrain: during a move → the task that is left, and the progress of
   );
 });
 
-test('anonymous volumes: → a drain names all, and the status of backups those below the volume', async (t) => {
+test('anonymous volumes: → a drain names those with files, and the status of backups those below the volume', async (t) => {
   const [cluster, control] = await bench(t);
   await backUp(cluster);
   const task = must(cluster.data.wanted()[0], 'the database runs');
   const root = task.spec?.container?.mounts[0]?.target;
   const warningsWith = async (path: string): Promise<string[]> => {
-    const container = ContainerStatus.create({ containerId: task.id, anonymousPaths: [path] });
+    const container = ContainerStatus.create({
+      containerId: task.id,
+      anonymousPaths: [path],
+      writtenPaths: [path],
+    });
     await cluster.data.store.update((tx) => {
       const stored = must(tx.task.get(task.id), 'the task exists');
       tx.update('task', { ...stored, status: TaskStatus.create({ ...stored.status, container }) });
@@ -126,7 +130,7 @@ test('anonymous volumes: → a drain names all, and the status of backups those 
     return [warnings.join(), volumes.map(({ warning }) => warning).join()];
   };
   const [drain = '', beside] = await warningsWith(`${root}-cache`);
-  assert.match(drain, /^task db\.1\.\w+ has an anonymous volume at .*-cache\. .*"docker cp db\.1/);
+  assert.match(drain, /^task db\.1\.\w+ has written files to .* at .*-cache, .*"docker cp db\.1/);
   assert.equal(beside, '');
   assert.match(
     (await warningsWith(`${root}/pg`))[1] ?? '',

@@ -6,9 +6,10 @@ import { leavingVolumes } from '#manager/data/volumes/drain/plan';
 import { tasksInDrain } from '#manager/data/volumes/drain/tasks';
 import { drainWarnings } from '#manager/data/volumes/guard';
 import { resolveMove } from '#manager/data/volumes/move-request';
-import { abandonVolume, useVolume } from '#manager/data/volumes/places';
+import { abandonVolume, useFolder, useVolume } from '#manager/data/volumes/places';
 import { cancelOperation } from '#manager/data/volumes/transitions';
 import type { ReadTx } from '#manager/state/store/types';
+import { isFolder } from '#manager/tasks/scheduler/volumes/volume-plan';
 import type { NodeDrain, VolumeOperation } from '#proto/gen/swarm';
 import { msOfTimestamp } from '#proto/model/time';
 import { volumeOperations } from '#proto/model/volumes/operations';
@@ -33,7 +34,11 @@ export function volumeHandlers(deps: ControlDeps): Required<Pick<ControlHandlers
     },
     useVolume: (request) =>
       store.update((tx) =>
-        useVolume(tx, request, requireNode(tx, requireId('node', request.node))),
+        (isFolder(request.name) ? useFolder : useVolume)(
+          tx,
+          request,
+          requireNode(tx, requireId('node', request.node)),
+        ),
       ),
     abandonVolume: (request) => store.update((tx) => abandonVolume(tx, request)),
     getVolumeOperation: async ({ id }) => statusOf(deps, requireOperation(store.view, id)),

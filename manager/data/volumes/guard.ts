@@ -16,16 +16,14 @@ import type { Node, Task, TrackedVolume, VolumePlace } from '#proto/gen/swarm';
 import { unmetConstraint } from '#proto/model/constraint';
 import { hostnameOf, isLost } from '#proto/model/node/basics';
 import { isOneOff } from '#proto/model/one-off';
-import { settings } from '#proto/model/settings/table';
 import { taskName } from '#proto/model/task-name';
 import { isWanted } from '#proto/model/task-state';
 import { mayLeaveVolumes } from '#proto/model/volumes/away';
-import { isOnNode, isReplica } from '#proto/model/volumes/drain';
+import { isOnNode } from '#proto/model/volumes/drain';
 import { keeperOf } from '#proto/model/volumes/kept';
-import { dataPathsOf, staysTogether } from '#proto/model/volumes/local-data';
+import { leftFiles } from '#proto/model/volumes/left-files';
 import { namedVolumeMounts } from '#proto/model/volumes/mounts';
 import { namesOn } from '#proto/model/volumes/names';
-import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
 import { mountedNames, volumeUsers } from '#proto/model/volumes/users';
@@ -168,40 +166,9 @@ function anonymousPathsOf(task: Task): readonly string[] {
   return (paths ?? []).map((path) => printable(path, 200));
 }
 
-/** A replica that stays together with others does not leave its folder, unless its volumes move. */
-function folderWarnings(view: ReadTx, node: Node): string[] {
-  const replicas = view.task
-    .where('node', node.id)
-    .filter((one) => isReplica(one) && isOnNode(one));
-  const all = replicas.flatMap((task) => {
-    const spec = view.service.get(task.serviceId)?.spec;
-    const stays = staysTogether(spec) && nodeBoundSources(task.spec).length === 0;
-    const fate = stays
-      ? `${settings.volumesTogether.name} keeps the service there`
-      : 'a task on another node starts without them';
-    return namesOn(task, dataPathsOf(task.spec, spec), node).map(
-      (path) =>
-        `service ${task.serviceAnnotations?.name} writes to the folder ${printable(path, 200)} ` +
-        `of node ${hostnameOf(node)}. Its files do not move, so ${fate}`,
-    );
-  });
-  return cut([...new Set(all)], (more) => `the tasks write to ${more} more folders`);
-}
-
-/** Names the anonymous volumes and the folders of the node's tasks. No replacement gets their files. */
+/** Names the files that the replacements of the node's tasks do not get, as last reported. */
 export function drainWarnings(view: ReadTx, node: Node): string[] {
-  const all = view.task.where('node', node.id).flatMap((task) =>
-    anonymousPathsOf(task).map((path) => {
-      const name = taskName(task);
-      return (
-        `task ${name} has an anonymous volume at ${path}. Its files do not move, and are deleted ` +
-        `when the task leaves the history of its service. Until then, "docker cp ${name}:${path} ." ` +
-        `on node ${hostnameOf(node)} saves them`
-      );
-    }),
-  );
-  const anonymous = cut(all, (more) => `the tasks have ${more} more anonymous volumes`);
-  return [...anonymous, ...folderWarnings(view, node)];
+  return leftFiles(view, node).map(({ Text, Remedy }) => (Remedy ? `${Text}. ${Remedy}` : Text));
 }
 
 /** Says what the backups of a volume lack, because an anonymous volume covers a directory in it. */

@@ -1,6 +1,7 @@
 /** Changes which data replicas use, without copying or deleting any. */
 
 import { printable } from '#lib/text/printable';
+import { type Folder, moveFolders } from '#manager/state/places/folders';
 import { handOver } from '#manager/state/places/hand-over';
 import { Heirs, inherit } from '#manager/state/places/heirs';
 import { readHomes } from '#manager/state/places/homes';
@@ -20,22 +21,26 @@ import {
   type VolumePlace,
 } from '#proto/gen/swarm';
 import { hostnameOf, isLost } from '#proto/model/node/basics';
-import { isActive } from '#proto/model/node/occupancy';
+import { isActive, occupies } from '#proto/model/node/occupancy';
 import { runsToItsEnd } from '#proto/model/one-off';
 import { asSet } from '#proto/model/revision/lists';
 import { VolumeHolds } from '#proto/model/volumes/holds';
+import { withoutEndSlash } from '#proto/model/volumes/local-data';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
 import { mountedNames, volumeUsers } from '#proto/model/volumes/users';
 import { refuseBusy } from './begin.ts';
+import { folderRemovalWarnings, tiedReplicas } from './folders.ts';
 import { neededOn, removalWarnings } from './guard.ts';
 import { refusal, volumesText } from './nodes.ts';
 import { nameOfTask, nameOfWork } from './obstacles.ts';
 
+type Place = Pick<VolumePlace, 'name' | 'nodeId' | 'hostname'>;
+
 /** A replica, as its next task, and where it has its data. */
 interface Home {
   readonly task: Task;
-  readonly place: VolumePlace;
+  readonly place: Place;
 }
 
 function homesOf(view: ReadTx, name: string): Home[] {
@@ -54,14 +59,14 @@ function homesOf(view: ReadTx, name: string): Home[] {
 }
 
 /** The user must name a node that is up, because its data may be the newest. */
-function chooseLeft(view: ReadTx, homes: readonly Home[], from: string, what: string): VolumePlace {
+function chooseLeft(view: ReadTx, homes: readonly Home[], from: string, what: string): Place {
   const places = homes
     .map(({ place }) => place)
     .filter(({ nodeId, hostname }) => ['', nodeId, hostname].includes(from));
   const [first] = places;
   if (first === undefined) {
     const where = from === '' ? 'another node' : `node ${printable(from, 80)}`;
-    throw refusal(what, `no replica of a service has its data in such a volume on ${where}`);
+    throw refusal(what, `no replica of a service has its data under that name on ${where}`);
   }
   const nodes = asSet(places.map(({ hostname, nodeId }) => `${hostname} (${nodeId})`));
   if (nodes.length > 1) {
@@ -70,6 +75,32 @@ function chooseLeft(view: ReadTx, homes: readonly Home[], from: string, what: st
   if (from !== '' || isLost(view.node.get(first.nodeId))) return first;
   const advice = `add --from ${first.hostname} to leave that data behind`;
   throw refusal(what, `the replicas have their data on node ${first.hostname}: ${advice}`);
+}
+
+/**
+ * Ties the replicas that have the folder on another node to this one, where the user has put a copy.
+ * A copy that was made while a task was writing would be outdated, so no task may run.
+ */
+export function useFolder(
+  tx: WriteTx,
+  { name, fromNode }: UseVolumeRequest,
+  to: Node,
+): LeftVolumes {
+  const what = `cannot use folder ${printable(name, 200)} on node ${hostnameOf(to)}`;
+  const homes = tiedReplicas(tx).filter(({ place }) => place.name === withoutEndSlash(name));
+  const elsewhere = homes.filter(({ place }) => place.nodeId !== to.id);
+  const { nodeId, hostname } = chooseLeft(tx, elsewhere, fromNode, what);
+  const leaving = homes.filter(({ place }) => place.nodeId === nodeId).map(({ task }) => task);
+  const running = tx.task
+    .where('node', nodeId)
+    .filter((task) => occupies(task) && !isLost(tx.node.get(nodeId)))
+    .find((task) => leaving.some(({ serviceId }) => serviceId === task.serviceId));
+  if (running !== undefined) {
+    const advice = 'scale its service to 0, copy the folder, and repeat this command';
+    throw refusal(what, `task ${nameOfTask(running)} still runs on node ${hostname}: ${advice}`);
+  }
+  const names = leaving.flatMap((task) => moveFolders(tx, task, to));
+  return { replicas: asSet(leaving.map(nameOfTask)), names: asSet(names), hostname };
 }
 
 /** Ties the replicas that have the volume on another node to this one, and replaces their tasks. */
@@ -127,7 +158,7 @@ function acceptTwin(tx: WriteTx, twinId: string, ownerId: string, names: readonl
  */
 export function leaveNode(tx: WriteTx, node: Node): string[] {
   const heirs = new Heirs(tx);
-  const warnings = removalWarnings(tx, node, heirs);
+  const warnings = [...removalWarnings(tx, node, heirs), ...folderRemovalWarnings(tx, node)];
   for (const { place } of neededOn(tx, node.id)) inherit(tx, place, heirs.of(place));
   return warnings;
 }
@@ -156,8 +187,10 @@ export function abandonVolume(tx: WriteTx, { name, fromNode }: AbandonVolumeRequ
   const localVolumes = TaskVolumes.create({ mayLeave: true });
   for (const task of tasks) tx.update('task', { ...task, localVolumes });
   const homes = readHomes(tx);
+  const dataFolder = (task: Task): Folder[] =>
+    [homes.folderOf(task) ?? []].flat().filter(({ hasData }) => hasData);
   const others = tasks
-    .flatMap((task) => homes.recordOf(task).places)
+    .flatMap((task) => [...homes.recordOf(task).places, ...dataFolder(task)])
     .filter((place) => place.hostname === hostname)
     .map((place) => place.name);
   return {

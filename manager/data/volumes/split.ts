@@ -12,6 +12,7 @@ import {
 } from '#proto/gen/swarm';
 import { hostnameOf } from '#proto/model/node/basics';
 import { isActive } from '#proto/model/node/occupancy';
+import { commonKinds, folderKindsOf } from '#proto/model/volumes/folders';
 import { dataText, mountsSource, staysTogether } from '#proto/model/volumes/local-data';
 import { namesOn } from '#proto/model/volumes/names';
 import { commonData, togetherLabel } from '#proto/model/volumes/split';
@@ -30,7 +31,8 @@ export function splitOf(
 ): Split | undefined {
   if (!spec?.task?.container?.mounts.length) return undefined;
   const serviceName = spec.annotations?.name.toLowerCase();
-  for (const mount of commonData(view.node.all(), spec)) {
+  const kinds = commonKinds(view.task.where('service', id).filter(isActive).map(folderKindsOf));
+  for (const mount of commonData(view.node.all(), spec, kinds)) {
     const example = Task.create({ serviceId: id, serviceAnnotations: spec.annotations });
     const [name] = namesOn(example, [mount.source]);
     const places = allRecords(view)

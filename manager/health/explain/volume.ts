@@ -4,7 +4,9 @@ import { recoveryOf } from '#manager/tasks/scheduler/volumes/recovery';
 import { type AwaitedVolume, isFolder } from '#manager/tasks/scheduler/volumes/volume-plan';
 import { type Node, NodeRole, type Task, type VolumePlace } from '#proto/gen/swarm';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
+import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
+import { withoutEndSlash } from '#proto/model/volumes/local-data';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { nodeOutages, trackedOn } from '#proto/model/volumes/tracked';
 import { type Finding, type Hint, hint, nodeName, type Scope, updateHint } from './finding.ts';
@@ -47,15 +49,41 @@ export function explainVolume(
   const label = settings.volumesAway.name;
   const isOwn = task.spec?.container?.labels[label] !== undefined;
   const flags = [isOwn ? '--container-label-add' : '--label-add', `${label}=move`];
-  if (isFolder(name)) {
-    const leave = updateHint(scope, 'Start elsewhere, without the files of the folder', ...flags);
-    return { ...finding, hints: [...hints, leave] };
-  }
+  if (isFolder(name))
+    return {
+      ...finding,
+      hints: [...hints, ...folderHints(scope, task, { name, hostname }, flags)],
+    };
   const without = [
     hint('Start without the data of the volume', 'volume', 'abandon', name, '--from', hostname),
     updateHint(scope, 'Only for a cache: do so whenever its node cannot run the task', ...flags),
   ];
   return { ...finding, hints: [...hints, ...withData, ...without] };
+}
+
+/** `awayFlags` give the service the label with which it always leaves. */
+function folderHints(
+  scope: Scope,
+  { spec }: Task,
+  { name, hostname }: Pick<VolumePlace, 'name' | 'hostname'>,
+  awayFlags: readonly string[],
+): Hint[] {
+  const from = ['--from', hostname];
+  const { volumesShared } = settings;
+  const targets = [
+    ...readStored(scope.service.spec?.annotations?.labels, volumesShared),
+    ...(spec?.container?.mounts ?? [])
+      .filter(({ source }) => withoutEndSlash(source) === name)
+      .map(({ target }) => target),
+  ];
+  const shared = ['--label-add', `${volumesShared.name}=${targets.join(',')}`];
+  const copy = 'Put a copy of the folder on another node, and continue there';
+  const noData = 'Only if the folder is a cache, or the same on all nodes: never wait for it';
+  return [
+    hint(copy, 'volume', 'use', name, '--node', 'NODE', ...from),
+    hint('Start without the data of the folder', 'volume', 'abandon', name, ...from),
+    updateHint(scope, noData, ...(targets.length === 0 ? awayFlags : shared)),
+  ];
 }
 
 function useHint(scope: Scope, text: string, { name, nodeId }: VolumePlace, node: Node): Hint {

@@ -17,6 +17,7 @@ import { hasPrimaryCheck, primaryIdOf } from '#proto/model/primary';
 import { isOfKind, openProblems } from '#proto/model/problems';
 import { isUnready } from '#proto/model/ready';
 import { isStandby } from '#proto/model/release/release';
+import { settings } from '#proto/model/settings/table';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { isRunning, isWanted } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
@@ -81,7 +82,10 @@ function whyMissing(aftermath: Aftermath): string {
   }
   const volume = awaitedVolume(waiting);
   if (volume?.nodeId !== node.id) return waiting.status?.err || 'no suitable node';
-  if (isFolder(volume.name)) return `folder ${volume.name} is only on ${host}`;
+  if (isFolder(volume.name)) {
+    const remedy = `if it has no data, add its target to the label ${settings.volumesShared.name}`;
+    return `it waits, because folder ${volume.name} is only on ${host} (${remedy})`;
+  }
   const refusal = recoveries.get(volume.name)?.refusal;
   const where = `volume ${volume.name} is only on ${host} (${backupText(aftermath, volume.name)})`;
   return refusal === undefined ? where : `${where}, and is not recovered: ${refusal}`;

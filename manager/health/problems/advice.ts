@@ -2,6 +2,7 @@
 
 import { groupBy } from '#lib/collections';
 import { configuredVolumes, placeKey } from '#manager/data/backups/configured';
+import { tiedReplicas } from '#manager/data/volumes/folders';
 import { splitOf } from '#manager/data/volumes/split';
 import { type Hint, hint } from '#manager/health/explain/finding';
 import { serviceVolumes } from '#manager/state/places/inventory';
@@ -13,6 +14,7 @@ import { gapOf } from '#proto/model/access/pipeline-gaps';
 import { stackOf } from '#proto/model/access/roles';
 import { rulesOf } from '#proto/model/access/trust';
 import { secretNameOf, swarmLabels } from '#proto/model/alerts/records';
+import { unmetConstraint } from '#proto/model/constraint';
 import { isLeavingEdge } from '#proto/model/edge/edge-settings';
 import { floatingPolicyOf } from '#proto/model/edge/floating';
 import { bypassedPortsOf } from '#proto/model/edge/named-routes';
@@ -36,7 +38,7 @@ import { settings } from '#proto/model/settings/table';
 import { isGlobal } from '#proto/model/spec-defaults';
 import { isDisposable } from '#proto/model/volumes/away';
 import { isDrained } from '#proto/model/volumes/drain';
-import { dataText, localDataOf } from '#proto/model/volumes/local-data';
+import { dataText, localDataOf, staysTogether } from '#proto/model/volumes/local-data';
 import { splitRemedy } from '#proto/model/volumes/split';
 import { hostPortGaps } from './host-ports.ts';
 import { isAway, isRetired, type Voter } from './nodes.ts';
@@ -167,6 +169,23 @@ function aboutBypass(service: Service): Problem[] {
   return [advice('route-bypassed', object, cause, hint('Close the port', ...words))];
 }
 
+/** Names the services that could run on other nodes, and would wait for one instead. */
+function aboutFolders(view: ReadTx): Problem[] {
+  const tied = tiedReplicas(view).filter(({ mayLeave }) => !mayLeave);
+  return [...groupBy(tied, ({ service }) => service)].flatMap(([service, replicas]) => {
+    const constraints = service.spec?.task?.placement?.constraints ?? [];
+    const allowed = view.node.all().filter((node) => !unmetConstraint(constraints, node));
+    if (allowed.length < 2 || staysTogether(service.spec)) return [];
+    const places = replicas.map(({ place }) => `folder ${place.name} of node ${place.hostname}`);
+    const cause = `keeps data in ${listed([...new Set(places)].sort())}, and waits if that node is away`;
+    const help = hint(
+      'Use a named volume, which can move and gets backups, or pin the service with a constraint. ' +
+        `If the folder has no data, add its target to the label ${settings.volumesShared.name}`,
+    );
+    return advice('data-in-folder', ofService(service), cause, help);
+  });
+}
+
 function aboutResults(view: ReadTx): Problem[] {
   return view.service.all().flatMap((service) => {
     if (!isJob(service.spec)) return [];
@@ -263,6 +282,7 @@ export function adviceOf(
     ...aboutClashes(view),
     ...aboutAddressJob(view),
     ...aboutVolumes(view),
+    ...aboutFolders(view),
     ...aboutSplitData(view),
     ...aboutResults(view),
     ...aboutSignatures(view),

@@ -1,17 +1,29 @@
 /**
- * Remembers on which node each replica has written to its bind mounts. Nodes do not report folders,
- * so the record has only the node on which the replica has run last. It outlives the service.
+ * Remembers on which node each replica has written to its bind mounts, and what that node has found
+ * in them: it cannot be asked once it is down. The record has only the node on which the replica has
+ * run last. It outlives the service.
  */
 import { type ReadTx, slotKey, type WriteTx } from '#manager/state/store/types';
-import { ReplicaVolumes, type ServiceSpec, type Task, VolumePlace } from '#proto/gen/swarm';
+import {
+  type Node,
+  ReplicaVolumes,
+  type ServiceSpec,
+  type Task,
+  TaskState,
+  VolumePlace,
+} from '#proto/gen/swarm';
 import { compareCreation } from '#proto/model/clocks/creation-order';
 import { unmetConstraint } from '#proto/model/constraint';
-import { hostnameOf } from '#proto/model/node/basics';
+import { hostnameOf, isDown } from '#proto/model/node/basics';
 import { isActive } from '#proto/model/node/occupancy';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { newestFirst, StoredKind } from '#proto/model/stored/stored-kind';
+import { observedState } from '#proto/model/task-state';
 import { volumeNoteStart } from '#proto/model/volumes/away';
-import { dataPathsOf, staysTogether } from '#proto/model/volumes/local-data';
+import { dataFoldersOf, type FolderKinds, folderKindsOf } from '#proto/model/volumes/folders';
+import { dataPathsOf, staysTogether, withoutEndSlash } from '#proto/model/volumes/local-data';
+import { sourceKey } from '#proto/model/volumes/mounts';
+import { namesOn } from '#proto/model/volumes/names';
 import { type ReplicaKey, replicaVolumesKey } from '#proto/model/volumes/replica-volumes';
 import { hasSurelyRun } from './learn.ts';
 
@@ -21,7 +33,29 @@ export const replicaFolders = new StoredKind('shoal.replica-folders', ReplicaVol
 const pathsMax = 8;
 
 function pathsOf(view: ReadTx, task: Task): string[] {
-  return dataPathsOf(task.spec, view.service.get(task.serviceId)?.spec).slice(0, pathsMax);
+  return dataPathsOf(task.spec, view.service.get(task.serviceId)?.spec);
+}
+
+function pathsWithData(view: ReadTx, task: Task, kinds: FolderKinds): string[] {
+  const folders = dataFoldersOf(task, view.service.get(task.serviceId)?.spec, kinds);
+  return folders.map(({ source }) => withoutEndSlash(source));
+}
+
+/** Those with data come first. */
+function placesOf(view: ReadTx, task: Task, nodeId = task.nodeId): VolumePlace[] {
+  const node = view.node.get(nodeId);
+  if (node === undefined) return [];
+  const kinds = folderKindsOf(task);
+  const withData = pathsWithData(view, task, kinds);
+  return [...new Set([...withData, ...pathsOf(view, task)])].slice(0, pathsMax).map((name) => {
+    const folderKind = withData.includes(name) ? 'data' : (kinds[name] ?? 'configuration');
+    return VolumePlace.create({ name, nodeId, hostname: hostnameOf(node), folderKind });
+  });
+}
+
+/** A leader of version 0.6.0 stores no kinds, so the paths decide about its records. */
+function kindsOf(places: readonly VolumePlace[]): FolderKinds {
+  return Object.fromEntries(places.map(({ name, folderKind }) => [name, folderKind]));
 }
 
 /** Undefined unless the task follows its folders. Replicas that stay together have one record. */
@@ -36,21 +70,31 @@ export function folderKeyOf(
   return { serviceName, replica: String(staysTogether(spec) ? 1 : task.slot) };
 }
 
-/** While a replica moves to another node, its older task counts. */
-function currentPlaces(view: ReadTx, task: Task, key: ReplicaKey): readonly VolumePlace[] {
-  const stored = replicaFolders.get(view, replicaVolumesKey(key));
+/** The tasks with folders that share the task's record, oldest first. */
+function matesOf(view: ReadTx, task: Task): Task[] {
   const tasks = staysTogether(view.service.get(task.serviceId)?.spec)
     ? view.task.where('service', task.serviceId)
     : view.task.where('slot', slotKey(task.serviceId, task.slot));
-  const started = tasks
-    .filter((one) => hasSurelyRun(one) && pathsOf(view, one).length > 0)
-    .sort(compareCreation);
+  return tasks.filter((one) => pathsOf(view, one).length > 0).sort(compareCreation);
+}
+
+/** While a replica moves to another node, its older task counts. */
+function currentPlaces(view: ReadTx, task: Task, key: ReplicaKey): readonly VolumePlace[] {
+  const stored = replicaFolders.get(view, replicaVolumesKey(key));
+  const started = matesOf(view, task).filter(hasSurelyRun);
   const witness = started.find(isActive) ?? (stored ? undefined : started.at(-1));
-  const node = witness && view.node.get(witness.nodeId);
-  if (witness === undefined || node === undefined) return stored?.places ?? [];
-  return pathsOf(view, witness).map((name) =>
-    VolumePlace.create({ name, nodeId: node.id, hostname: hostnameOf(node) }),
-  );
+  const places = witness ? placesOf(view, witness) : [];
+  return places.length > 0 ? places : (stored?.places ?? []);
+}
+
+/** The node of a first task may have failed before it could report the start. */
+function doubtfulPlaces(view: ReadTx, task: Task): readonly VolumePlace[] {
+  const silent = matesOf(view, task).findLast((one) => {
+    const [node, state] = [view.node.get(one.nodeId), observedState(one)];
+    const isUnreported = state >= TaskState.ASSIGNED && state < TaskState.STARTING;
+    return node !== undefined && isDown(node) && (isUnreported || state === TaskState.ORPHANED);
+  });
+  return silent ? placesOf(view, silent) : [];
 }
 
 /** The records with the same slot and one of the task's paths, newest first. */
@@ -78,27 +122,65 @@ function companionRecords(view: ReadTx, task: Task, key: ReplicaKey): ReplicaVol
 }
 
 /** Where the replica has written to the task's folders, also under another service's name. */
-export function folderOf(view: ReadTx, task: Task): VolumePlace | undefined {
-  const key = folderKeyOf(view, task);
-  if (key === undefined) return undefined;
+function formerPlaces(view: ReadTx, task: Task, key: ReplicaKey): readonly VolumePlace[] {
+  const own = currentPlaces(view, task, key);
+  if (own.length > 0) return own;
   const isAllowed = ({ nodeId }: VolumePlace): boolean => {
     const node = view.node.get(nodeId);
-    return !node || !unmetConstraint(task.spec?.placement?.constraints ?? [], node);
+    return node !== undefined && !unmetConstraint(task.spec?.placement?.constraints ?? [], node);
   };
-  // A replica stays on its node if its path changes: the user may have renamed the folder there.
-  return (
-    currentPlaces(view, task, key)[0] ??
-    [...companionRecords(view, task, key), ...formerRecords(view, task, key)]
-      .flatMap(({ places }) => places)
-      .find(isAllowed)
-  );
+  const related = [...companionRecords(view, task, key), ...formerRecords(view, task, key)];
+  return related.find(({ places }) => places.some(isAllowed))?.places ?? doubtfulPlaces(view, task);
 }
 
-/** Empty unless the task leaves the files of its replica on another node. */
+/** The node on which a replica has its folders. `name` is one of them, with templates expanded. */
+export interface Folder extends Pick<VolumePlace, 'name' | 'nodeId' | 'hostname'> {
+  /** Without data, the replica only prefers that node. */
+  readonly hasData: boolean;
+}
+
+/** `dockerNodeId` is the node on which a Docker Swarm has run the replica since its last task here. */
+export function folderOf(view: ReadTx, task: Task, dockerNodeId = ''): Folder | undefined {
+  const key = folderKeyOf(view, task);
+  if (key === undefined) return undefined;
+  const inDocker = placesOf(view, task, dockerNodeId);
+  const places = inDocker.length > 0 ? inDocker : formerPlaces(view, task, key);
+  const [first] = places;
+  if (first === undefined) return undefined;
+  const [paths, sources] = [pathsOf(view, task), pathsWithData(view, task, kindsOf(places))];
+  // A replica stays on its node if its path changes: the user may have renamed the folder there.
+  const isRenamed = ({ name, folderKind }: VolumePlace): boolean =>
+    sources.length > 0 && !paths.includes(name) && ['data', ''].includes(folderKind);
+  const withData = places.find(({ name }) => sources.includes(name)) ?? places.find(isRenamed);
+  const { name, nodeId, hostname } = withData ?? first;
+  const [expanded = name] = namesOn(task, [name], view.node.get(nodeId));
+  return { name: expanded, nodeId, hostname, hasData: withData !== undefined };
+}
+
+/** Empty unless the task leaves the data of its replica on another node. */
 export function folderNote(view: ReadTx, task: Task, nodeId: string): string {
-  const place = folderOf(view, task);
-  if (place === undefined || place.nodeId === nodeId) return '';
-  return `${volumeNoteStart} another folder "${place.name}": its files stay on node ${place.hostname}`;
+  const folder = folderOf(view, task);
+  if (folder?.hasData !== true || folder.nodeId === nodeId) return '';
+  return `${volumeNoteStart} another folder "${folder.name}": its files stay on node ${folder.hostname}`;
+}
+
+/** The sources of the task's mounts through which its replica has had its data on a share. */
+export function sharesOf(view: ReadTx, task: Task): string[] {
+  const key = folderKeyOf(view, task);
+  const kinds = key ? kindsOf(formerPlaces(view, task, key)) : {};
+  return dataFoldersOf(task, view.service.get(task.serviceId)?.spec, {})
+    .filter(({ source }) => kinds[withoutEndSlash(source)] === 'shared')
+    .map(({ source }) => sourceKey(source));
+}
+
+/** Notes that the node has the folders of the task's replica now. Returns those with data. */
+export function moveFolders(tx: WriteTx, task: Task, to: Node): string[] {
+  const key = folderKeyOf(tx, task);
+  if (key === undefined) return [];
+  const moved = { nodeId: to.id, hostname: hostnameOf(to) };
+  const places = formerPlaces(tx, task, key).map((place) => ({ ...place, ...moved }));
+  replicaFolders.put(tx, replicaVolumesKey(key), ReplicaVolumes.create({ ...key, places }));
+  return namesOn(task, pathsWithData(tx, task, kindsOf(places)), to).slice();
 }
 
 /** Makes it the newest record, so that a renamed service follows the one that was removed last. */

@@ -21,7 +21,7 @@ import { VolumeHolds } from '#proto/model/volumes/holds';
 import { staysTogether } from '#proto/model/volumes/local-data';
 import { lastWithContainer } from '#proto/model/volumes/node-bound';
 import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
-import { folderOf } from './folders.ts';
+import { type Folder, folderOf } from './folders.ts';
 import { Heirs } from './heirs.ts';
 import { homeOf, mayHaveData, type NodeLookup, volumesOf } from './places.ts';
 import { allRecords, currentRecord, replicaOf, tasksOf } from './records.ts';
@@ -40,7 +40,7 @@ export interface Homes {
   /** The current spec of the task's service. */
   specOf(task: Task): ServiceSpec | undefined;
   /** See `folderOf`. */
-  folderOf(task: Task): VolumePlace | undefined;
+  folderOf(task: Task, dockerNodeId?: string): Folder | undefined;
   /** Has no places if the replica never had a task on a node. See also `commonRecord`. */
   recordOf(task: Task): ReplicaVolumes;
   /** The replicas of all services, also of removed ones, with data in a volume of this name. */
@@ -102,7 +102,7 @@ export function readHomes(view: ReadTx): Homes {
   const common = new Map<string, ReplicaVolumes | undefined>();
   return {
     specOf,
-    folderOf: (task) => folderOf(view, task),
+    folderOf: (task, dockerNodeId) => folderOf(view, task, dockerNodeId),
     recordOf: (task) => {
       const key = replicaOf(view, task);
       if (key === undefined) return ReplicaVolumes.create();

@@ -26,7 +26,7 @@ import { reportedVolume } from '#proto/model/volumes/report';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { mountedNames } from '#proto/model/volumes/users';
 import { claim } from './claim.ts';
-import { folderNote } from './folders.ts';
+import { folderNote, sharesOf } from './folders.ts';
 import { learn } from './learn.ts';
 
 /** Undefined for a task that has no service, or no volume on its node. */
@@ -97,13 +97,14 @@ export function putRecord(tx: WriteTx, record: ReplicaVolumes): void {
 export function claimVolumes(tx: WriteTx, task: Task, node: Node): TaskVolumes | undefined {
   const sources = new Set(sourceKeysOf(namedVolumeMounts(task.spec)));
   const ofFolder = folderNote(tx, task, node.id);
-  if (sources.size === 0 && ofFolder === '') return undefined;
+  const shares = sharesOf(tx, task);
+  if (sources.size === 0 && ofFolder === '' && shares.length === 0) return undefined;
   const unapproved = unapprovedOf(tx, sourceServiceId(task)).filter((source) =>
     sources.has(source),
   );
   const key = replicaOf(tx, task);
   if (key === undefined)
-    return TaskVolumes.create({ ...task.localVolumes, unapproved, note: ofFolder });
+    return TaskVolumes.create({ ...task.localVolumes, unapproved, shares, note: ofFolder });
   const before = currentRecord(tx, key, tasksOf(tx, key, task.serviceId));
   const { record, expected, note } = claim(before, task, node, (id) => tx.node.get(id));
   putRecord(tx, record);
@@ -111,6 +112,7 @@ export function claimVolumes(tx: WriteTx, task: Task, node: Node): TaskVolumes |
   return TaskVolumes.create({
     expected,
     unapproved,
+    shares,
     note: isNewGlobal ? backupNote(tx, task, node) : note || ofFolder,
   });
 }

@@ -3,6 +3,7 @@
  * tasks, and whether anything has changed that could let one of them be placed.
  */
 
+import { replicaFolders } from '#manager/state/places/folders';
 import type { Change, Commit, ReadTx } from '#manager/state/store/types';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { rulesIn, rulesOf } from '#proto/model/images/signatures';
@@ -42,6 +43,7 @@ const holdKinds: readonly string[] = [
   volumeOperations.kind,
   trackedVolumes.kind,
   replicaVolumes.kind,
+  replicaFolders.kind,
 ];
 
 export class Mirror {

@@ -21,7 +21,7 @@ import { Pipeline } from './pipeline.ts';
 import { inheritsRoom, notePredecessors } from './predecessors.ts';
 import { planReplacements } from './replacements.ts';
 import { makePicker } from './spread.ts';
-import { planByFolder } from './volumes/folder-plan.ts';
+import { planByDataFolder, planByFolder } from './volumes/folder-plan.ts';
 import { keepsRoom, withKeptRoom } from './volumes/kept-room.ts';
 import { planNear } from './volumes/near.ts';
 import type { RemovedWriters } from './volumes/removed-writers.ts';
@@ -59,6 +59,17 @@ function planPreassigned(task: Task, nodes: NodeSet, homes: Homes): Decision {
   return { kind: 'explain', task, reason: pipeline.explain() };
 }
 
+/** Returns the tasks about which `decide` says nothing in `left`. */
+function decideSome(
+  decide: ((task: Task) => Decision | undefined) | undefined,
+  tasks: readonly Task[],
+): { readonly decisions: readonly Decision[]; readonly left: readonly Task[] } {
+  if (decide === undefined) return { decisions: [], left: tasks };
+  const decisions = tasks.flatMap((task) => decide(task) ?? []);
+  const decided = new Set(decisions.map(({ task }) => task));
+  return { decisions, left: tasks.filter((task) => !decided.has(task)) };
+}
+
 function planGroup(
   all: readonly Task[],
   nodes: NodeSet,
@@ -81,15 +92,16 @@ function planGroup(
   const planFree = (tasks: readonly Task[]): Decision[] => {
     // After a takeover, Docker has written last.
     const { decisions, left } = planByFormerNodes(tasks, formerNodes, pipeline, nodes);
-    const tied = hasData ? left.flatMap((task) => byData(task) ?? []) : [];
-    const decided = new Set(tied.map(({ task }) => task));
-    const free = left.filter((task) => !decided.has(task));
-    return [...decisions, ...tied, ...planAnywhere(free, group, pipeline, nodes)];
+    const tied = decideSome(hasData ? byData : undefined, left);
+    return [...decisions, ...tied.decisions, ...planAnywhere(tied.left, group, pipeline, nodes)];
   };
-  const plan = (tasks: readonly Task[]): Decision[] =>
-    nodeBoundSources(first.spec).length === 0
-      ? planFree(tasks)
-      : planByVolumes(tasks, input, planFree);
+  const plan = (tasks: readonly Task[]): Decision[] => {
+    const byFolder = (task: Task): Decision | undefined =>
+      planByDataFolder(task, input, formerNodes(task));
+    const { decisions, left } = decideSome(hasData ? byFolder : undefined, tasks);
+    const hasVolumes = nodeBoundSources(first.spec).length > 0;
+    return [...decisions, ...(hasVolumes ? planByVolumes(left, input, planFree) : planFree(left))];
+  };
   return isTogether ? all.flatMap((task) => planTogether(task, input) ?? plan([task])) : plan(all);
 }
 

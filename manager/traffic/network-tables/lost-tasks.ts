@@ -4,19 +4,19 @@ import { type Task, TaskState } from '#proto/gen/swarm';
 import { compareCreation } from '#proto/model/clocks/creation-order';
 import { isCanary, isSideBySide } from '#proto/model/release/release';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
-import { nodeBoundSources } from '#proto/model/volumes/node-bound';
+import { hasLocalData } from '#proto/model/volumes/folders';
 
 /**
  * - `awaited`: the task runs on if its node returns.
  * - `given up`: it is stopped if its node returns. Until then it may serve its open connections.
- * - `fenced`: its replacement has another copy of its volumes, so what it writes now is lost.
+ * - `fenced`: its replacement has another copy of its data, so what it writes now is lost.
  */
 export type Fate = 'awaited' | 'given up' | 'fenced';
 
 export function fateOf(view: ReadTx, task: Task): Fate {
   if (isActive(task.desiredState)) return 'awaited';
   if (!isReplaced(view, task)) return task.isLost ? 'awaited' : 'given up';
-  return nodeBoundSources(task.spec).length > 0 ? 'fenced' : 'given up';
+  return hasLocalData(task, view.service.get(task.serviceId)?.spec) ? 'fenced' : 'given up';
 }
 
 /** The tasks whose fate may change with this one. */

@@ -94,6 +94,8 @@ const levels = {
 
   /** A node knows and keeps the files in anonymous volumes, and the leader stores consent to lose them. */
   writtenFiles: 7,
+  /** As the leader, it lets a replica wait for the node that has its folders. */
+  folderWaits: 7,
 } as const satisfies Record<string, Level>;
 
 export type Feature = keyof typeof levels;

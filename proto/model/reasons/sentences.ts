@@ -84,7 +84,7 @@ export function sentenceOf(reason: Reason): string {
 }
 
 export function volumeText({ volume, hostname, obstacle }: Fields): string {
-  return `volume "${volume}" is on node ${hostname}, ${obstacle}`;
+  return `${volume?.startsWith('/') ? 'folder' : 'volume'} "${volume}" is on node ${hostname}, ${obstacle}`;
 }
 
 export const stoppedFirstNote =

@@ -7,7 +7,8 @@ import { backupPolicyOf } from '../backups/policy.ts';
 import { invalidLabel } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
 import { awayLabelsOf, recoveryPolicyOf } from '../volumes/away.ts';
-import { dataPathsOf, isLocalData } from '../volumes/local-data.ts';
+import { dataFoldersOf } from '../volumes/folders.ts';
+import { isLocalData } from '../volumes/local-data.ts';
 import { driverOptionsOf } from '../volumes/mounts.ts';
 
 const { volumesAway, volumesShared, lossMax, backupSchedule } = settings;
@@ -51,7 +52,7 @@ function obstacleOf(spec: ServiceSpec): string | undefined {
   if ((spec.global ?? spec.globalJob) !== undefined) {
     return 'a global service has its own data on each node: make it a replicated one';
   }
-  const [folder] = dataPathsOf(spec.task, spec);
+  const folder = dataFoldersOf({ spec: spec.task, status: undefined }, spec)[0]?.source;
   if (folder !== undefined) {
     return `folder ${folder} has no backups: use a volume, or add its target to ${volumesShared.name}`;
   }

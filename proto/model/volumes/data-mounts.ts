@@ -1,10 +1,10 @@
 /** Tells which mounts keep data on one node. */
 
 /** Directories that every node has, and in which applications keep no data. */
-const systemPath = /^\/(dev|proc|sys|run|tmp|var\/run|lib\/modules)(\/|$)|^\/$/;
+const systemPath = /^\/(dev|proc|sys|run(?!\/media\/)|tmp|var\/run|lib\/modules)(\/|$)|^\/$/;
 const systemFile = /^\/etc\/(localtime|timezone|hostname|hosts|machine-id|resolv\.conf)$|\.sock$/;
 
-/** Whether tasks may keep data in a bind mount of this path. */
+/** Whether tasks may keep files in a bind mount of this path. `keepsData` says if these are data. */
 export function isDataPath(source: string): boolean {
   return !systemPath.test(source) && !systemFile.test(source);
 }

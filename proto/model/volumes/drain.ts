@@ -10,6 +10,7 @@ import { isDrainedForReboot } from '../node/reboot.ts';
 import { type Labels, settings } from '../settings/table.ts';
 import { serviceModeOf } from '../spec-defaults.ts';
 import { isTerminal, observedState } from '../task-state.ts';
+import { awaitedFoldersOf } from './folders.ts';
 import { lastingSources, namesOn } from './names.ts';
 import { reportedVolume } from './report.ts';
 
@@ -56,16 +57,27 @@ function isBound(task: Task, node: Node | undefined): boolean {
   return names.some((name) => reportedVolume(node, name)?.nodeBound !== false);
 }
 
-/** Whether the task may run on the drained node, because that still has its volumes. */
+/** Whether the task may run on the drained node, because that still has its volumes or keeps its folders. */
 export function awaitsMove(task: Task, service: Service, node: Node | undefined): boolean {
-  if (volumesInDrain(node, service) === undefined) return false;
-  return serviceModeOf(service.spec) === 'replicated' && isBound(task, node);
+  const wish = volumesInDrain(node, service);
+  if (wish === undefined || serviceModeOf(service.spec) !== 'replicated') return false;
+  return (
+    isBound(task, node) || (wish === 'keep' && awaitedFoldersOf(task, service.spec).length > 0)
+  );
+}
+
+/** Whether the task runs on for as long as the drain lasts. */
+export function isKeptInDrain(task: Task, service: Service, node: Node | undefined): boolean {
+  if (volumesInDrain(node, service) !== 'keep') return false;
+  const isGlobal = serviceModeOf(service.spec) === 'global';
+  return isGlobal ? isCarefulDrain(node) && isBound(task, node) : awaitsMove(task, service, node);
 }
 
 /** Whether the task runs on the drained node until another one is ready to take over. */
 export function awaitsSuccessor(task: Task, service: Service, node: Node | undefined): boolean {
   if (!isDrained(node) || observedState(task) !== TaskState.RUNNING) return false;
-  return serviceModeOf(service.spec) === 'replicated' && !isBound(task, node);
+  if (serviceModeOf(service.spec) !== 'replicated') return false;
+  return !isBound(task, node) && !awaitsMove(task, service, node);
 }
 
 /**

@@ -1,19 +1,25 @@
 /** Warns of replicas that name the same volume or folder, and may run on different nodes. */
-import type { Mount, Node, ServiceSpec } from '#proto/gen/swarm';
+import { type Mount, MountType, type Node, type ServiceSpec } from '#proto/gen/swarm';
 import { nodeMatches, parseConstraint } from '../constraint.ts';
 import { activeScalePolicy } from '../scaling/replicas.ts';
 import { settings } from '../settings/table.ts';
 import { replicasOf, serviceModeOf } from '../spec-defaults.ts';
+import { type FolderKinds, keepsData } from './folders.ts';
 import { dataText, isCommon, localDataOf, staysTogether } from './local-data.ts';
 import { reportedVolume } from './report.ts';
 
 export const togetherLabel = `${settings.volumesTogether.name}=true`;
 
 /** Only the nodes know that a volume is a share, if the mount has nothing but its name. */
-export function commonData(nodes: readonly Node[], spec: ServiceSpec | undefined): Mount[] {
+export function commonData(
+  nodes: readonly Node[],
+  spec: ServiceSpec | undefined,
+  kinds: FolderKinds = {},
+): Mount[] {
   if (serviceModeOf(spec).startsWith('global')) return [];
   return localDataOf(spec?.task, spec)
     .filter((mount) => !mount.readonly && isCommon(mount))
+    .filter((mount) => mount.type !== MountType.BIND || keepsData(mount, kinds))
     .filter(({ source }) =>
       nodes.every((node) => reportedVolume(node, source)?.nodeBound !== false),
     );

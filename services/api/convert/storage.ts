@@ -1,4 +1,5 @@
 /** Backups, their targets, and the operations on volumes as the API shows them. */
+
 import { must } from '#lib/assert';
 import type { Timestamp } from '#proto/gen/google';
 import {
@@ -21,6 +22,7 @@ import {
 import { warningPrefix } from '#proto/model/backups/command';
 import { damageNames } from '#proto/model/backups/damage';
 import { nodeStateText } from '#proto/model/events/state-texts';
+import type { Finding } from '#proto/model/findings/finding';
 import { rfc3339 } from '#proto/model/time';
 import { ifSet } from './meta.ts';
 
@@ -202,12 +204,14 @@ function leavingJson(task: LeavingTask) {
     // What holds up the task now, and whether that lasts until a user changes something.
     ...ifSet('Problem', problem),
     ...ifSet('Stuck', isStuck),
+    // It has data in this folder of the node, so its replacement waits for the node.
+    ...ifSet('Folder', task.folder),
     ...ifSet('Stopping', isStopping),
     ...ifSet('StopMilliseconds', isStopping ? stopMsMax : 0),
   };
 }
 
-export function drainJson(node: Node, drain: NodeDrain) {
+export function drainJson(node: Node, drain: NodeDrain, findings?: readonly Finding[]) {
   const { tasksLeft, tasksKept, leavingTasks, volumes, warnings } = drain;
   return {
     NodeID: node.id,
@@ -220,6 +224,8 @@ export function drainJson(node: Node, drain: NodeDrain) {
     ...(leavingTasks.length > 0 && { Leaving: leavingTasks.map(leavingJson) }),
     // Names the data that their replacements do not get.
     ...(warnings.length > 0 && { Warnings: warnings }),
+    // The same with its harm, after a fresh look at the node. Only in a preview.
+    ...ifSet('Findings', findings),
     /** The volumes that are still on the node. */
     Volumes: volumes.map(({ name, move, refusal, isNeeded }) => ({
       Name: name,

@@ -58,6 +58,9 @@ function statusJson(task: Task) {
         ...ifSet('ExitCodeUnknown', container.isExitCodeUnknown || undefined),
         ...ifSet('ImageDigest', container.imageDigest),
         ...listed('AnonymousVolumes', container.anonymousPaths),
+        ...(Object.keys(container.folderKinds).length > 0 && {
+          FolderKinds: container.folderKinds,
+        }),
       },
     }),
     PortStatus: listed('Ports', ports.map(port.encode)),

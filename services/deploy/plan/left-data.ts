@@ -10,6 +10,7 @@ import {
   hasData,
   hasTemplate,
   isTogether,
+  knownMounts,
   mayHoldData,
   nodesFor,
   nodesRunning,
@@ -118,7 +119,10 @@ function changedReplicas(
   };
 }
 
-/** Only a volume that it had under the same name holds a replica against the pull of another. */
+/**
+ * A new volume of the service may be on another node. A replica with a folder then does not get that
+ * one. Otherwise only a volume that it had under the same name holds the replica.
+ */
 function drawnAway(
   now: Comparison,
   old: ServiceSpecJson,
@@ -137,6 +141,12 @@ function drawnAway(
     const places = copies.length > 0 ? copies : users.flatMap((spec) => nodesFor(now, spec));
     return places.some((node) => away.includes(node));
   });
+  if (other !== undefined && mount.kind === 'folder') {
+    return {
+      Text: `service ${next.Name} stays with its ${mount.data}, and may get an empty ${other.data} there`,
+      Remedy: `Bring ${other.data} to ${homes[0]?.Description.Hostname} first`,
+    };
+  }
   return (
     other && {
       Text: `service ${next.Name} may follow ${other.data} to another node, without its ${mount.data}`,
@@ -169,7 +179,7 @@ function lossOf(now: Comparison, old: ServiceSpecJson, mount: DataMount): Loss |
 
 export function leftData(now: Comparison): Finding[] {
   return now.before.flatMap((old) =>
-    dataMounts(old).flatMap((mount): Finding[] => {
+    knownMounts(now, old).flatMap((mount): Finding[] => {
       const loss = mayHoldData(now, mount) ? lossOf(now, old, mount) : undefined;
       return loss === undefined
         ? []

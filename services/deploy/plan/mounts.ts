@@ -1,7 +1,8 @@
 /** The mounts of a service that hold data, and where that data is. Pure. */
 import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
-import { isDataPath, isNodeLocal } from '#proto/model/volumes/data-mounts';
+import { isNodeLocal } from '#proto/model/volumes/data-mounts';
+import { commonKinds, type FolderKinds, keepsData } from '#proto/model/volumes/folders';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
@@ -30,13 +31,30 @@ function withoutLastSlash(path: string): string {
   return path.replace(/(?<=.)\/$/, '');
 }
 
-export function dataMounts({ Name, Labels, TaskTemplate }: ServiceSpecJson): DataMount[] {
+function kindsIn({ tasks }: Pick<Observed, 'tasks'>): FolderKinds {
+  return commonKinds(tasks.map(({ Status }) => Status?.ContainerStatus?.FolderKinds ?? {}));
+}
+
+/** Judges the folders by their paths alone. */
+export function dataMounts(spec: ServiceSpecJson): DataMount[] {
+  return knownMounts({ tasks: [] }, spec);
+}
+
+/** Leaves out configuration and logs. What the nodes have found in a folder counts first. */
+export function knownMounts(
+  observed: Pick<Observed, 'tasks'>,
+  { Name, Labels, TaskTemplate }: ServiceSpecJson,
+): DataMount[] {
   const exempt = readStored(Labels, settings.volumesShared).map(withoutLastSlash);
   return (TaskTemplate.ContainerSpec?.Mounts ?? []).flatMap((mount): DataMount[] => {
     const { Type, Source = '', ReadOnly, VolumeOptions } = mount;
     const { Name: driver = '', Options = {} } = VolumeOptions?.DriverConfig ?? {};
     const isVolume = Type === 'volume' && Source !== '' && Options.type !== 'tmpfs';
-    const isFolder = Type === 'bind' && ReadOnly !== true && isDataPath(Source);
+    const bind = { source: Source, target: mount.Target };
+    const folderKinds = Type === 'bind' ? kindsIn(observed) : {};
+    const isShare = folderKinds[withoutLastSlash(Source)] === 'shared';
+    const isFolder =
+      Type === 'bind' && ReadOnly !== true && keepsData(bind, isShare ? {} : folderKinds);
     if (!(isVolume || isFolder) || /\.Task\.(ID|Name)\b/.test(Source)) return [];
     const kind = isVolume ? 'volume' : 'folder';
     const source = withoutLastSlash(Source).replace(/\{\{ ?\.Service\.Name ?\}\}/g, Name);
@@ -48,7 +66,7 @@ export function dataMounts({ Name, Labels, TaskTemplate }: ServiceSpecJson): Dat
         data: `${kind} ${source}${VolumeOptions?.Subpath ? `/${VolumeOptions.Subpath}` : ''}`,
         target,
         writes: ReadOnly !== true,
-        isLocal: isNodeLocal(driver, Options),
+        isLocal: !isShare && isNodeLocal(driver, Options),
         isExempt: exempt.includes(target),
         schedule: VolumeOptions?.Labels?.[settings.backupSchedule.name],
       },
@@ -78,7 +96,7 @@ export function hasData(spec: ServiceSpecJson, { data }: DataMount): boolean {
   return dataMounts(spec).some((other) => other.data === data);
 }
 
-/** Nodes do not report their folders, so only tasks show where those are. */
+/** Only tasks show where the folders are. */
 export function nodesWith(observed: Observed, mount: DataMount): NodeJson[] {
   const copies =
     mount.kind === 'volume'
@@ -131,7 +149,7 @@ export function commonData(
   const written = (Spec: ServiceSpecJson): DataMount[] =>
     isJob({ Spec }) || replicasOf(Spec) === 0
       ? []
-      : dataMounts(Spec).filter(({ writes, isExempt }) => writes && !isExempt);
+      : knownMounts(observed, Spec).filter(({ writes, isExempt }) => writes && !isExempt);
   const mayMeet = (): boolean =>
     nodesFor(observed, a).some((node) => nodesFor({ ...observed, nodes: [node] }, b).length > 0);
   return written(a).find(

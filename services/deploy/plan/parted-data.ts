@@ -6,6 +6,7 @@ import {
   dataMounts,
   hasTemplate,
   isTogether,
+  knownMounts,
   nodesFor,
   nodesRunning,
   nodesWith,
@@ -25,20 +26,19 @@ interface User {
   readonly isFree: boolean;
 }
 
-/** As in the scheduler, its own volumes count first, then those that exist, then its folders. */
+/** As in the scheduler, its own volumes and folders count first, and then the volumes that exist. */
 function userOf(now: Comparison, spec: ServiceSpecJson): User {
   const old = predecessorOf(now, spec);
   const former = old ? dataMounts(old) : [];
   const had = former.map(({ data }) => data);
-  const local = dataMounts(spec).filter(({ isLocal }) => isLocal);
+  const local = knownMounts(now, spec).filter(({ isLocal }) => isLocal);
   const volumes = local.filter(({ kind }) => kind === 'volume');
   const hasFolders = [former, local].every((all) => all.some(({ kind }) => kind === 'folder'));
   const allowed = nodesFor(now, spec);
   const present = nodesRunning(now, old);
   const home = [
-    volumes.some(({ data }) => had.includes(data)) ? present : [],
+    hasFolders || volumes.some(({ data }) => had.includes(data)) ? present : [],
     volumes.flatMap((mount) => nodesWith(now, mount)),
-    hasFolders ? present : [],
   ]
     .map((nodes) => allowed.filter((node) => nodes.includes(node)))
     .find((nodes) => nodes.length > 0);

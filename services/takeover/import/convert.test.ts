@@ -241,7 +241,8 @@ test('check: mounts that have other contents after the move → named', () => {
     running(mounting({ type: MountType.BIND, source, readonly }));
   assertTold(bind('/var/run/docker.sock'), /^differs.*docker.sock/);
   assertTold(bind('/var/lib/docker/containers', true), /^differs.*data directory/);
-  assertTold(bind('/srv/data'));
+  assertTold(bind('/srv/data'), /^differs.*waits for its node/);
+  assertTold(bind('/srv/data', true));
   assertTold(running(mounting({ type: MountType.VOLUME })), /^differs.*without a name/);
 });
 

@@ -6,8 +6,11 @@ import {
   isSocketPath,
   isVolumesPath,
 } from '#machine/volumes/node-paths';
-import { type Mount, MountType, type Service, type TaskSpec } from '#proto/gen/swarm';
+import { type Mount, MountType, type Service, Task, type TaskSpec } from '#proto/gen/swarm';
 import { isJob } from '#proto/model/revision/iteration';
+import { settings } from '#proto/model/settings/table';
+import { isGlobal } from '#proto/model/spec-defaults';
+import { awaitedFoldersOf } from '#proto/model/volumes/folders';
 import type { Finding } from '../finding.ts';
 import { differs, subjectOf } from './findings.ts';
 
@@ -20,6 +23,20 @@ export function watchesEngine(spec: TaskSpec | undefined): boolean {
   return bindsOf(spec).some(
     ({ source }) => isSocketPath(source) || isSocketDirectory(source) || isVolumesPath(source),
   );
+}
+
+/** Docker cannot say which folders are on a share, so their paths decide until the service has moved. */
+function* folderFindings(service: Service): Generator<Finding> {
+  const task = Task.create({ spec: service.spec?.task });
+  const folders = isGlobal(service) ? [] : awaitedFoldersOf(task, service.spec);
+  if (folders.length === 0) return;
+  const problem =
+    `It keeps data in ${folders.join(', ')}, so each replica waits for its node if that fails. ` +
+    'Docker starts it on another node, without the files';
+  const remedy =
+    'Shoal recognizes a shared file system by itself. For another folder without data, add its ' +
+    `target to the label ${settings.volumesShared.name}`;
+  yield differs(subjectOf('service', service), problem, remedy);
 }
 
 /**
@@ -56,6 +73,7 @@ export function* mountFindings(
     const problem = "It reads Docker's data directory, which has no containers or logs of Shoal";
     yield differs(subject, problem, 'Collect logs through the API or with a log driver');
   }
+  yield* folderFindings(service);
   const isAnonymous = ({ type, source }: Mount): boolean =>
     type === MountType.VOLUME && source === '';
   if (!isExamined && !isJob(service.spec) && task?.container?.mounts.some(isAnonymous)) {

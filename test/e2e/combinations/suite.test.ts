@@ -29,7 +29,7 @@ async function tell(group: readonly Combination[]): Promise<void> {
     const setting = {
       name: `row${number}`,
       port: firstPort + number,
-      directory: lab.images,
+      directory: '/srv',
       capacity,
     };
     return new Subject(row, setting, swarm);

@@ -5,6 +5,7 @@ import { skipWithoutStorageTools as skip } from '../../support/storage-tools.ts'
 import { backupTests } from './backups.ts';
 import { carriedPathTests } from './carried-paths.ts';
 import { disasterTests } from './disaster.ts';
+import { folderTests } from './folders.ts';
 import { lab, outside } from './lab.ts';
 import { moveTests } from './moves.ts';
 
@@ -18,6 +19,7 @@ describe('three managers, and two workers with small disks', () => {
   after(() => lab.down());
 
   describe('moves', moveTests);
+  describe('folders', folderTests);
   describe('carried paths', carriedPathTests);
   describe('backups', { skip }, backupTests);
 });

@@ -44,7 +44,7 @@ export const mutants: readonly Mutant[] = [
       tests: 'manager/tasks/scheduler/volumes/folder',
     },
     name: 'an update moves a replica away from its bind mount',
-    search: 'folderOf(view, task)',
+    search: 'folderOf(view, task, dockerNodeId)',
     replace: 'undefined',
   },
   {

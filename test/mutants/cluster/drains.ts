@@ -9,8 +9,8 @@ export const mutants: readonly Mutant[] = [
   {
     ...{ by, needs, path: 'proto/model/volumes/drain.ts' },
     name: 'a drain stops healthy tasks before their replacements run',
-    search: "=== 'replicated' && !isBound(task, node);",
-    replace: "=== 'replicated' && false;",
+    search: 'return !isBound(task, node) && !awaitsMove(task, service, node);',
+    replace: 'return false;',
   },
   {
     ...{ by, needs, path },

@@ -96,7 +96,8 @@ export function checkRecovery(view: ReadTx, group: RecoveryGroup, silentMs: numb
   refuseHeir(view, names, nodeId, 'the data may not be lost');
   for (const name of names)
     requireFresh(group, name, trackedOn(view, nodeId, name)?.lastBackup, silentMs);
-  return chooseDestination(view, { names, fromNodeId: nodeId, objection: lacksRestic });
+  const request = { names, fromNodeId: nodeId, objection: lacksRestic, needsLostFolders: true };
+  return chooseDestination(view, request);
 }
 
 /** Refuses what `shoal volume recover` would leave to the user's judgement. */

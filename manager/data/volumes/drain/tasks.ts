@@ -12,6 +12,8 @@ import {
   outlastsReplicas,
   volumesInDrain,
 } from '#proto/model/volumes/drain';
+import { awaitedFoldersOf } from '#proto/model/volumes/folders';
+import { namesOn } from '#proto/model/volumes/names';
 
 export function tasksInDrain(view: ReadTx, node: Node): Omit<NodeDrain, 'volumes' | 'warnings'> {
   // A task without a container only attaches a stand-alone container to a network.
@@ -37,6 +39,7 @@ export function tasksInDrain(view: ReadTx, node: Node): Omit<NodeDrain, 'volumes
           problem,
           isStuck,
           isStopping: !isWanted,
+          folder: namesOn(task, awaitedFoldersOf(task, service.spec), node)[0] ?? '',
           stopMsMax: Math.ceil(drainMsOf(task, service) + stopGraceMs(task.spec)),
         }),
       );

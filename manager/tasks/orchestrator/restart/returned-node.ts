@@ -15,8 +15,8 @@ import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { tasksThatFit } from '#proto/model/task-batch';
 import { observedState } from '#proto/model/task-state';
 import { isOnNode } from '#proto/model/volumes/drain';
+import { hasLocalData } from '#proto/model/volumes/folders';
 import { VolumeHolds } from '#proto/model/volumes/holds';
-import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import { mountedNames } from '#proto/model/volumes/users';
 import { compareAge } from '../slot.ts';
 import { hasEnded, isActive, isDrivenOut, runState } from '../task.ts';
@@ -133,7 +133,7 @@ function hasTakenOver(view: ReadTx, service: Service, task: Task, later: Task): 
   if (state === TaskState.RUNNING && isHere) return true;
   // A replacement that is between two runs has taken over only if going back would undo its work.
   if (!wasStarted(later)) return false;
-  const hasOtherData = later.nodeId !== task.nodeId && nodeBoundSources(task.spec).length > 0;
+  const hasOtherData = later.nodeId !== task.nodeId && hasLocalData(task, service.spec);
   const isUpdated = !isUnderWay(service) && !isPaused(service) && !hasCurrentSpec(service, task);
   return hasOtherData || isUpdated;
 }

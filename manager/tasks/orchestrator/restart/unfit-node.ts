@@ -9,7 +9,7 @@ import {
 import { refusalOf } from '#proto/model/node/conditions';
 import { waitsForNode } from '#proto/model/reasons/task';
 import { observedState } from '#proto/model/task-state';
-import { nodeBoundSources } from '#proto/model/volumes/node-bound';
+import { hasLocalData } from '#proto/model/volumes/folders';
 import type { Draft } from '../draft.ts';
 import { placementCheck } from '../placement.ts';
 import { activeTasks, type SlotKey } from '../slot.ts';
@@ -61,7 +61,8 @@ export function blockingNode(draft: Draft, key: SlotKey): string {
     const refusal = refusalOf(node);
     if (refusal === undefined || observedState(task) !== TaskState.RUNNING) continue;
     const fits = placementCheck(spec?.placement);
-    const isBound = key.nodeId !== '' || nodeBoundSources(spec).length > 0;
+    const isBound =
+      key.nodeId !== '' || hasLocalData({ spec, status: task.status }, draft.service.spec);
     if (!isBound && nodes().some((other) => takesTasks(other) && fits(other))) continue;
     return `node ${node?.description?.hostname || task.nodeId}, which takes no new tasks (${refusal.summary})`;
   }

@@ -6,7 +6,7 @@ import { NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
 import { refusalOf } from '#proto/model/node/conditions';
 import { isRunning, observedState } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
-import { nodeBoundSources } from '#proto/model/volumes/node-bound';
+import { hasLocalData } from '#proto/model/volumes/folders';
 import type { Draft } from '../draft.ts';
 import { drainPollMs } from '../limits.ts';
 import { delayEndMs } from '../restart/delay.ts';
@@ -58,7 +58,7 @@ export function stopsBefore(
   if (waits && isStopFirst !== (next.replacement?.oldTaskId === old.id)) return [next];
   if (!isStopFirst) return [];
   // A replica must not leave its data because its node has begun to refuse tasks.
-  const isBound = nodeBoundSources(old.spec).length > 0;
+  const isBound = hasLocalData(old, draft.service.spec);
   if (isBound && refusalOf(draft.info.nodeOf(old.nodeId)) !== undefined) return [];
   if (mustStay(draft, slot)) return [];
   const mayStop = isPrepared(draft, slot, next) || needsAddressOf(next, old);

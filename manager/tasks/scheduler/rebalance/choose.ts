@@ -6,6 +6,7 @@
 import { groupBy } from '#lib/collections';
 import { type Service, type Task, TaskMove, TaskState } from '#proto/gen/swarm';
 import { observedState } from '#proto/model/task-state';
+import { awaitedFoldersOf } from '#proto/model/volumes/folders';
 import { assign } from '../decision.ts';
 import { readyFilter } from '../filters/ready.ts';
 import { failuresMax, type NodeInfo } from '../node-info.ts';
@@ -65,7 +66,10 @@ export function chooseMoves(input: MovesInput, nodes: NodeSet, count: number): T
   return moves;
 }
 
-/** Tasks that run and are the only active one of their slot. Moving a primary would cost a failover. */
+/**
+ * Tasks that run, are the only active one of their slot, and have no data in a folder. Moving a
+ * primary would cost a failover.
+ */
 function movableTasks({ service, tasks, underWay }: MovesInput): Task[] {
   const runs = (task: Task): boolean =>
     task.desiredState === TaskState.RUNNING && observedState(task) === TaskState.RUNNING;
@@ -76,6 +80,7 @@ function movableTasks({ service, tasks, underWay }: MovesInput): Task[] {
   const moving = new Set(underWay.map(({ taskId }) => taskId));
   return tasks
     .filter(({ id }) => id !== service.primary?.taskId)
+    .filter((task) => awaitedFoldersOf(task, service.spec).length === 0)
     .filter((task) => runs(task) && active.get(task.slot) === 1 && !moving.has(task.id));
 }
 

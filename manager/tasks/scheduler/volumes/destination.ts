@@ -1,6 +1,7 @@
 /** Chooses the node that gets volumes, or checks the user's choice: it must run all their tasks. */
 
 import { ShoalError } from '#lib/errors';
+import { folderOf } from '#manager/state/places/folders';
 import { nextTaskOf, type ServiceVolume, serviceVolumes } from '#manager/state/places/inventory';
 import { isBoundTo } from '#manager/state/places/places';
 import { isSlot, tasksOf } from '#manager/state/places/records';
@@ -17,12 +18,14 @@ import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/p
 import { rulesIn } from '#proto/model/images/signatures';
 import { supports } from '#proto/model/levels/nodes';
 import { releaseOf } from '#proto/model/levels/table';
-import { hostnameOf } from '#proto/model/node/basics';
+import { hostnameOf, isLost } from '#proto/model/node/basics';
 import { refusalOf } from '#proto/model/node/conditions';
 import { isActive, occupies } from '#proto/model/node/occupancy';
 import { isOneOff } from '#proto/model/one-off';
+import { settings } from '#proto/model/settings/table';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
+import { mayLeaveVolumes } from '#proto/model/volumes/away';
 import { VolumeHolds } from '#proto/model/volumes/holds';
 import { driverOptionsOf } from '#proto/model/volumes/mounts';
 import { lastingSources, namesOn } from '#proto/model/volumes/names';
@@ -40,6 +43,8 @@ export interface DestinationRequest {
   readonly toNodeId?: string | undefined;
   /** The chosen node may have other volumes of these names. Only with `toNodeId`. */
   readonly mayReplace?: boolean;
+  /** Also a folder on a lost node holds the volumes. Otherwise its replica then waits for that. */
+  readonly needsLostFolders?: boolean;
   /** Why a node cannot take part, for example because it lacks a program; undefined if it can. */
   readonly objection?: (node: Node) => string | undefined;
 }
@@ -251,6 +256,8 @@ export class Destinations {
       request.objection?.(node) ?? objectionInPlace(node) ?? this.#clash(node, request);
     if (reason !== undefined) return reason;
     for (const one of volumesAt(this.#inventory, request.fromNodeId, request.names)) {
+      const apart = this.#folderApart(one, node, request);
+      if (apart !== undefined) return apart;
       const { annotations, task } = one.service.spec ?? {};
       const unmet = unmetConstraint(task?.placement?.constraints ?? [], node);
       if (unmet === undefined) continue;
@@ -260,6 +267,24 @@ export class Destinations {
     const [share] = tasks.flatMap((task) => missingShare(task, from, node) ?? []);
     if (share === undefined) return lackOf(info, tasks);
     return `it lacks volume ${share}, whose driver or options the service does not name: create it there first`;
+  }
+
+  /** A replica needs its volumes and its folders on one node, and only the volumes move. */
+  #folderApart(
+    { service, record }: ServiceVolume,
+    to: Node,
+    { needsLostFolders = false }: DestinationRequest,
+  ): string | undefined {
+    const task = nextTaskOf(service, record);
+    const folder = folderOf(this.#view, task);
+    const { name, labels } = service.spec?.annotations ?? {};
+    if (!folder?.hasData || folder.nodeId === to.id || mayLeaveVolumes(task, labels))
+      return undefined;
+    if (!needsLostFolders && isLost(this.#view.node.get(folder.nodeId))) return undefined;
+    return (
+      `service ${name} keeps data in folder ${folder.name} of node ${folder.hostname}, which does ` +
+      `not move; if that is no data, add its target to the label ${settings.volumesShared.name}`
+    );
   }
 
   /** Volumes of one name on two nodes have different data, so neither may take the other's place. */

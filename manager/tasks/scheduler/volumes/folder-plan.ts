@@ -1,38 +1,73 @@
 /**
- * Keeps a replica on the node of its writable bind mounts while that node can run it. Otherwise it
- * goes elsewhere, as in Swarm, unless its service stays together: the path may be on a share.
+ * Keeps a replica on the node of its writable bind mounts. If one of them has data, the replica waits
+ * for that node as it does for a volume. Otherwise it goes elsewhere when the node cannot run it.
  */
+import { homeOf, type NodeLookup, volumesOf } from '#manager/state/places/places';
 import { NodeStatusState, type Task } from '#proto/gen/swarm';
 import { isActive } from '#proto/model/node/occupancy';
-import { replicasOf } from '#proto/model/spec-defaults';
-import { staysTogether } from '#proto/model/volumes/local-data';
 import { assign, type Decision } from '../decision.ts';
+import { failuresMax } from '../node-info.ts';
 import { without } from '../predecessors.ts';
 import type { VolumeFinderInput } from './volume-finder.ts';
-import { waiting, withoutData } from './volume-plan.ts';
+import {
+  join,
+  pipelineAtHome,
+  waitForOperation,
+  waiting,
+  withCopy,
+  withoutData,
+} from './volume-plan.ts';
 
-/** Undefined if the task may run on any node. */
-export function planByFolder(task: Task, input: VolumeFinderInput): Decision | undefined {
-  const { nodes, homes, pipeline } = input;
-  const place = homes.folderOf(task);
-  if (place === undefined) return undefined;
-  const info = nodes.get(place.nodeId);
-  if (info !== undefined && pipeline.allows(info)) return assign(task, info, nodes);
-  const obstacle = (info && pipeline.awaited(info, task)) ?? 'which was removed from the swarm';
-  const fitsWithout = (leaves: (other: Task) => boolean): boolean =>
-    info !== undefined && pipeline.allows(without(info, leaves));
-  if (fitsWithout((other) => !isActive(other))) {
-    // A node without a session is soon either back or down.
-    const isReady = info?.node.status?.state === NodeStatusState.READY;
-    const reason = isReady ? 'where the task that has its room is still being stopped' : obstacle;
-    return waiting(task, place, { code: 'volume-in-use', obstacle: reason });
+/**
+ * Undefined if no data holds the task, or if its volumes are on the same node and decide. See
+ * `folderOf` for `dockerNodeId`.
+ */
+export function planByDataFolder(
+  task: Task,
+  input: VolumeFinderInput,
+  dockerNodeId: string | undefined,
+): Decision | undefined {
+  const { nodes, homes } = input;
+  const folder = homes.folderOf(task, dockerNodeId);
+  if (folder?.hasData !== true || homes.mayMove(task)) return undefined;
+  const held = waitForOperation(task, homes);
+  if (held !== undefined) return held;
+  const { name, nodeId, hostname } = folder;
+  const away = (obstacle: string, remedy: string): Decision => {
+    const detail = `${remedy}; ${withoutData(name, hostname)}`;
+    return waiting(task, folder, { code: 'volume-away', obstacle, detail });
+  };
+  const nodeOf: NodeLookup = (id) => nodes.get(id)?.node;
+  const volumes = volumesOf(task, homes.recordOf(task).places, nodeOf).flatMap(
+    (volume) => homeOf(volume, nodeOf) ?? [],
+  );
+  const apart = volumes.find((place) => place.nodeId !== nodeId);
+  if (apart !== undefined) {
+    const obstacle = `but volume "${apart.name}" is on node ${apart.hostname}`;
+    return away(obstacle, withCopy(name, hostname, apart.hostname));
   }
-  const spec = homes.specOf(task);
-  // Several replicas that each fill a node can be updated start-first only by changing nodes.
-  const awaitsOldTask =
-    replicasOf(spec) === 1 &&
-    fitsWithout((other) => !isActive(other) || other.serviceId === task.serviceId);
-  if (homes.mayMove(task) || !(staysTogether(spec) || awaitsOldTask)) return undefined;
-  const detail = withoutData(place.name, place.hostname);
-  return waiting(task, place, { code: 'volume-away', obstacle, detail });
+  if (volumes.length > 0) return undefined;
+  const info = nodes.get(nodeId);
+  if (info === undefined) return away('which was removed from the swarm', withCopy(name, hostname));
+  return join(task, { info, name }, { ...input, pipeline: pipelineAtHome(task, info, input) });
+}
+
+/** For a task that may leave its folders. Undefined if it may run on any node. */
+export function planByFolder(task: Task, input: VolumeFinderInput): Decision | undefined {
+  const { nodes, homes, pipeline, group } = input;
+  const folder = homes.folderOf(task);
+  const info = nodes.get(folder?.nodeId ?? '');
+  if (folder === undefined || info === undefined) return undefined;
+  // The node may have lost its share, or its copy of the configuration.
+  const keepsFailing = info.recentFailures(group.revision, group.now) >= failuresMax;
+  if (!folder.hasData && keepsFailing) return undefined;
+  if (pipeline.allows(info)) return assign(task, info, nodes);
+  if (!folder.hasData || !pipeline.allows(without(info, (other) => !isActive(other))))
+    return undefined;
+  // A node without a session is soon either back or down.
+  const obstacle =
+    info.node.status?.state === NodeStatusState.READY
+      ? 'where the task that has its room is still being stopped'
+      : (pipeline.awaited(info, task) ?? 'which cannot run the task');
+  return waiting(task, folder, { code: 'volume-in-use', obstacle });
 }

@@ -3,6 +3,7 @@
  * data, and waits if that node cannot run it or was removed. It goes elsewhere only if a user has
  * asked for that: by the label, or by abandoning or removing the volume.
  */
+import { shellWord } from '#lib/text/shell-quote';
 import type { Homes } from '#manager/state/places/homes';
 import { homeOf, type NodeLookup, volumesOf } from '#manager/state/places/places';
 import {
@@ -24,6 +25,7 @@ import { settings } from '#proto/model/settings/table';
 import { recoveryPolicyOf } from '#proto/model/volumes/away';
 import { isDrained } from '#proto/model/volumes/drain';
 import { activityOf } from '#proto/model/volumes/holds';
+import { dataPathsOf } from '#proto/model/volumes/local-data';
 import { namesOn } from '#proto/model/volumes/names';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import { assign, type Decision } from '../decision.ts';
@@ -173,10 +175,14 @@ function fromBackup(homes: Homes, nodeId: string, name: string): string {
 }
 
 export function withoutData(name: string, hostname: string): string {
-  const label = `set the label ${settings.volumesAway.name}=move`;
-  if (isFolder(name)) return `to start without the data, ${label}`;
-  const command = `shoal volume abandon ${name} --from ${hostname}`;
-  return `to start without the data, run "${command}" or ${label}`;
+  const command = `shoal volume abandon ${shellWord(name)} --from ${hostname}`;
+  return `to start without the data, run "${command}" or set the label ${settings.volumesAway.name}=move`;
+}
+
+/** Shoal copies no folder, so the user does. */
+export function withCopy(folder: string, hostname: string, to = 'NODE'): string {
+  const command = `shoal volume use ${shellWord(folder)} --node ${to} --from ${hostname}`;
+  return `to continue with a copy of the folder, run "${command}"`;
 }
 
 export function waiting(
@@ -191,8 +197,8 @@ function wait(task: Task, { info, name }: Found, obstacle: string, homes: Homes)
   const hostname = hostnameOf(info.node);
   const isUp = info.node.status?.state === NodeStatusState.READY;
   const command = `shoal volume move ${name} --from ${hostname}`;
-  const withData =
-    isUp && isDrained(info.node) && !isFolder(name) ? `to move it, run "${command}"; ` : '';
+  const move = isUp && isDrained(info.node) ? `to move it, run "${command}"; ` : '';
+  const withData = isFolder(name) ? `${withCopy(name, hostname)}; ` : move;
   const spec = ServiceSpec.create({ annotations: task.serviceAnnotations, task: task.spec });
   const recovery =
     !isUp && recoveryPolicyOf(spec) ? '"shoal status" says when it is recovered by itself; ' : '';
@@ -243,7 +249,7 @@ export function awaitedVolume(task: Task): AwaitedVolume | undefined {
 function isBeingLeft(info: NodeInfo, task: Task): boolean {
   if (task.desiredState <= TaskState.READY) return false;
   const namesOf = (one: Task): readonly string[] =>
-    namesOn(one, nodeBoundSources(one.spec), info.node);
+    namesOn(one, [...nodeBoundSources(one.spec), ...dataPathsOf(one.spec, undefined)], info.node);
   const names = namesOf(task);
   const isPredecessor = (other: Task): boolean => {
     if (other.serviceId === task.serviceId) return other.slot === task.slot;

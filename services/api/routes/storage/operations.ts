@@ -1,4 +1,5 @@
 /** Moves volumes and drains nodes, and shows or cancels the operations on volumes. */
+
 import { must } from '#lib/assert';
 import { isShoalError, ShoalError } from '#lib/errors';
 import {
@@ -8,6 +9,7 @@ import {
   NodeSpecAvailability,
   type VolumeOperationStatus,
 } from '#proto/gen/swarm';
+import type { Finding } from '#proto/model/findings/finding';
 import { refusedAs } from '#proto/model/reasons/refusals';
 import { settings } from '#proto/model/settings/table';
 import { drainJson, operationJson } from '../../convert/storage.ts';
@@ -17,6 +19,7 @@ import { type Control, callOptions, olderLeaderError } from '../cluster/control.
 import { resolveNode } from '../cluster/resolve.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { readFields } from './calls.ts';
+import { previewFindings } from './drain-preview.ts';
 import { readReplicas } from './replicas.ts';
 
 /** A node's own reports change its version, too. */
@@ -72,19 +75,25 @@ function isDraining({ spec }: Node, volumes: Volumes): boolean {
   );
 }
 
-async function drainAnswer(control: Control, request: ApiRequest, node: Node): Promise<Answer> {
+async function drainAnswer(
+  control: Control,
+  request: ApiRequest,
+  node: Node,
+  findings?: readonly Finding[],
+): Promise<Answer> {
   const drain = await control.getNodeDrain({ nodeId: node.id }, callOptions(request));
-  return json(drainJson(node, drain));
+  return json(drainJson(node, drain, findings));
 }
 
-async function showDrain({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const control = backend.swarm.control();
+async function showDrain(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const control = deps.backend.swarm.control();
   const node = await resolveNode(control, request, request.param('id'));
   if (node.spec?.availability !== NodeSpecAvailability.DRAIN && !request.flag('preview')) {
     const message = `node ${node.description?.hostname} is not being drained: its availability is not "drain"`;
     throw new ShoalError('failed_precondition', message, { details: refusedAs('not-drained') });
   }
-  return drainAnswer(control, request, node);
+  const findings = request.flag('preview') ? await previewFindings(deps, request, node) : undefined;
+  return drainAnswer(control, request, node, findings);
 }
 
 /** Sets the label together with the availability, so that no task stops as in a plain drain. */
@@ -166,6 +175,7 @@ export const operationRoutes: Routes = [
   route('GET', '/shoal/v1/nodes/{id}/drain', showDrain, {
     role: 'admin',
     description:
-      'Returns the tasks and volumes that a drained node still has; with `preview`, of any node.',
+      'Returns the tasks and volumes that a drained node still has. With `preview`, it takes any ' +
+      'node, and finds the files that a drain with `volumes=move`, `keep` or `plain` leaves behind.',
   }),
 ];

@@ -79,7 +79,7 @@ test('node drain: again after a failed move → repeats that move', async () => 
     [state(1, { ...db, Move: failed }), state(0)],
     [[failed], [failed, succeeded]],
   );
-  assert.deepEqual([code, seen[2]?.body], [0, { From: 'id-w1' }]);
+  assert.deepEqual([code, seen[3]?.body], [0, { From: 'id-w1' }]);
 });
 
 const web = { Name: 'web.1', ServiceID: 's1', Slot: 1 };
@@ -176,10 +176,41 @@ test('node drain: a task is killed → a warning, but none for an earlier kill',
   assert.deepEqual([code, err], [0, `warning: task web.2: ${Status.Err}\n`]);
 });
 
-test('node drain: a task has an anonymous volume → the warning comes first', async () => {
-  const body = { ...on('w1'), TasksLeft: 1, Volumes: [], Warnings: ['files do not move'] };
-  const { code, err } = await drain([{ body }, state(0)], [[]]);
-  assert.deepEqual([code, err], [0, 'warning: files do not move\n']);
+const leftFile = { Kind: 'folder-left', Name: 'db', Text: 'files do not move', Remedy: '' };
+
+for (const command of ['node drain --detach w1', 'node update --availability drain w1']) {
+  test(`${command}: files stay behind, without a terminal → drains only with --yes`, async () => {
+    for (const [preview, flags, drains] of [
+      [{ Findings: [{ ...leftFile, Harm: 'data' }] }, [], false],
+      [{ Findings: [{ ...leftFile, Harm: 'data' }] }, ['--yes'], true],
+      [{ Findings: [{ ...leftFile, Harm: 'none' }], Warnings: [leftFile.Text] }, [], true],
+      // Version 0.6.0 has no findings.
+      [{ Warnings: [leftFile.Text] }, [], false],
+    ] as const) {
+      const node = { ID: 'w1', Version: { Index: 1 }, Spec: {}, Description: {} };
+      const answers = {
+        'GET /shoal/v1/nodes/w1/drain': { body: { ...on('w1'), ...preview } },
+        'POST /shoal/v1/nodes/w1/drain': state(0),
+        'GET /shoal/v1/volume-operations': { body: [] },
+        'GET /nodes/w1': { body: node },
+        'POST /nodes/w1/update': {},
+        'GET /tasks': { body: [] },
+      };
+      const { code, err, seen } = await shoal([...command.split(' '), ...flags], { answers });
+      assert.match(err, drains ? /^warning: files do not move\.\n$/ : /not move.*add --yes/s);
+      const hasChanged = seen.some(({ request }) => request.startsWith('POST'));
+      assert.deepEqual([code, hasChanged], [drains ? 0 : 1, drains]);
+    }
+  });
+}
+
+test('node drain: only a replica with a folder is left → it stops, and the command succeeds', async () => {
+  const tied = { Name: 'db.1', ServiceID: 's1', Slot: 1, Folder: '/srv/db', Stuck: true };
+  const Leaving = [{ ...tied, Problem: 'it waits for its folder' }];
+  const held = { body: { ...on('w1'), NodeState: 'ready', TasksLeft: 1, Volumes: [], Leaving } };
+  const { code, out, err, seen } = await drain([...Array(100).fill(held), state(0)], [[]]);
+  assert.deepEqual([code, out], [0, 'Node w1 is drained\n'], err);
+  assert.ok(seen.some(({ request }) => request.startsWith('POST /nodes/id-w1/update')));
 });
 
 test('node drain: an anonymous volume, at a terminal → drains only after a yes', async () => {
@@ -204,23 +235,11 @@ test('node drain: an anonymous volume, at a terminal → drains only after a yes
   }
 });
 
-test('node drain: the preview fails, at a terminal → drains only if the daemon is older', async () => {
-  for (const [message, drains] of [
-    ['the swarm has no leader', false],
-    ['node w1 is not being drained', true],
-  ] as const) {
-    const answers = {
-      'GET /shoal/v1/nodes/w1/drain': { status: 503, body: { message } },
-      'POST /shoal/v1/nodes/w1/drain': state(0),
-      'GET /shoal/v1/volume-operations': { body: [] },
-    };
-    const { seen } = await shoal(['node', 'drain', '--detach', 'w1'], {
-      answers,
-      isTerminal: true,
-    });
-    assert.equal(
-      seen.some(({ request }) => request.startsWith('POST')),
-      drains,
-    );
-  }
+test('node drain: the preview fails → nothing is drained', async () => {
+  const answers = {
+    'GET /shoal/v1/nodes/w1/drain': { status: 503, body: { message: 'the swarm has no leader' } },
+  };
+  const { code, seen } = await shoal(['node', 'drain', '--detach', 'w1'], { answers });
+  assert.equal(code, 1);
+  assert.ok(seen.every(({ request }) => !request.startsWith('POST')));
 });

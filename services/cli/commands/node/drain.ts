@@ -2,13 +2,12 @@
 
 import { Option } from 'commander';
 import { warningText } from '#lib/text/warning';
-import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { DrainedVolumeJson, DrainJson, OperationJson } from '#services/api-types/storage';
 import { ApiError, filtersParameter, path } from '#services/client/api';
 import { codeOf } from '#services/deploy/wait/reasons';
-import { confirms } from '#services/terminal/ask';
+import { requireConsent } from '#services/terminal/consent';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { failureText, isEnded, type Step, stepOf, successText } from '../../output/operations.ts';
@@ -22,6 +21,7 @@ import {
 import { beginMove } from '../volume/move.ts';
 import { resolveNode } from './find.ts';
 import { LeavingTasks } from './leaving-tasks.ts';
+import { leftFiles } from './left-files.ts';
 import { saveSpec } from './save-spec.ts';
 
 /** Longer than usual grace periods, and the two minutes that a failing replacement gets. */
@@ -32,6 +32,8 @@ export interface DrainFlags extends FollowFlags {
   readonly keepVolumes?: boolean;
   /** The tasks that are left at the end of the drain stop. */
   readonly stopTasks?: boolean;
+  /** The caller stops the replicas with data in a folder, at a later time. */
+  readonly keepsTied?: boolean;
   readonly yes?: boolean;
 }
 
@@ -199,34 +201,17 @@ function notEmptyText(hostname: string, { keepVolumes }: DrainFlags, hasData: bo
   );
 }
 
-/** Asks before a drain that leaves files behind, and returns the warnings. Throws at a no. */
-async function confirmLosses(context: Context, name: string): Promise<readonly string[]> {
-  const preview = context
-    .client()
-    .get<Pick<DrainJson, 'Warnings'>>(routeOf(name), { preview: '1' });
-  // Version 0.3.0 has no preview, and knows of no anonymous volumes.
-  const { Warnings = [] } = await preview.catch((error: unknown) => {
-    if (isRefusedAs(error, 'not-drained')) return { Warnings: [] };
-    throw error;
-  });
-  if (Warnings.length === 0 || (await confirms(context, Warnings.join('\n')))) return Warnings;
-  throw new Error('the drain was cancelled');
-}
-
 /** Throws if a task or a needed volume cannot leave. The node then stays drained. */
 export async function drainNode(context: Context, name: string, flags: DrainFlags): Promise<void> {
   const client = context.client();
-  const asks = flags.yes !== true && context.console().hasKeyboard;
-  const confirmed = asks ? await confirmLosses(context, name) : [];
+  const left = await leftFiles(client, name, flags.keepVolumes === true ? 'keep' : 'move');
+  await requireConsent(context, flags, left);
   const before = await client.get<OperationJson[]>(operationsPath);
   const earlier = new Set(before.filter(isEnded).map(({ ID }) => ID));
   const begun = await client.post<DrainJson>(
     `${routeOf(name)}${flags.keepVolumes === true ? '/keep-volumes' : ''}`,
   );
-  const { NodeID, Hostname, Volumes, Warnings = [] } = begun;
-  for (const warning of Warnings.filter((one) => !confirmed.includes(one))) {
-    context.note(warningText(warning));
-  }
+  const { NodeID, Hostname, Volumes } = begun;
   const failedEarlier = Volumes.filter(({ Move }) => earlier.has(Move?.ID ?? ''));
   await retryMoves(context, { ...begun, Volumes: failedEarlier });
   if (flags.detach === true) return context.print(`${Hostname}\n`);
@@ -238,7 +223,9 @@ export async function drainNode(context: Context, name: string, flags: DrainFlag
     const leaving = new LeavingTasks(context);
     leaving.follow(begun);
     const { drain, moved } = await awaitDrain(follower, NodeID, earlier, leaving);
-    const stops = flags.stopTasks === true && drain.TasksLeft > 0;
+    // The user has agreed that the replicas with data in a folder stop. They do so last.
+    const isOnlyFolders = leaving.areAllTied && !drain.Volumes.some(({ Needed }) => Needed);
+    const stops = drain.TasksLeft > 0 && (flags.stopTasks || (isOnlyFolders && !flags.keepsTied));
     const last = stops ? await stopRest(context, follower, NodeID) : drain;
     await warnOfKills(follower, NodeID, killed);
     const notRunning = await follower.awaitTasks(moved);
@@ -248,7 +235,7 @@ export async function drainNode(context: Context, name: string, flags: DrainFlag
       context.note(warningText(`task ${Name} has no replacement${Problem ? `: ${Problem}` : ''}`));
     }
     const volumes = judgeRest(context, drain);
-    const staying = [...volumes, ...(stops ? [] : leaving.staying(Hostname))];
+    const staying = [...volumes, ...(stops || isOnlyFolders ? [] : leaving.staying(Hostname))];
     if (staying.length > 0) context.note(notEmptyText(Hostname, flags, volumes.length > 0));
     throwAll([...staying, ...notRunning, ...notReplaced]);
     follower.print(drainedText(last));
@@ -262,14 +249,15 @@ export function addDrain(node: ShoalCommand, context: Context): void {
     .description(
       'Move the tasks and the volumes of services off a node, and wait until they run elsewhere. ' +
         'A task runs until its replacement is ready or its volumes are copied. One that cannot ' +
-        'leave keeps running, and the command fails. Run it again to repeat moves that have failed.',
+        'leave keeps running, and the command fails. Run it again to repeat moves that have failed. ' +
+        'If files in folders or anonymous volumes would stay behind, it asks first.',
     )
     .argument('<node>', 'ID or hostname, or "self" for this node')
     .option('-d, --detach', 'Do not wait for the node to become empty')
     .option('--keep-volumes', 'Move no volumes, and let the tasks that use them run on')
     .option('-q, --quiet', 'Do not show progress')
     .addOption(new Option('--stop-tasks', 'Stop the tasks that do not leave').conflicts('detach'))
-    .option('-y, --yes', 'Do not ask at a terminal if tasks leave files behind')
+    .option('-y, --yes', 'Go on although tasks leave files behind')
     .examples('shoal node drain worker1')
     .action(async (name: string, flags: DrainFlags) =>
       drainNode(context, await resolveNode(context.client(), name), flags),

@@ -58,6 +58,11 @@ export class LeavingTasks {
     return this.#present.some(({ Name }) => !this.#givenUp.has(Name));
   }
 
+  /** Whether there are tasks left, and all of them have data in a folder of the node. */
+  get areAllTied(): boolean {
+    return this.#present.length > 0 && this.#present.every(({ Folder }) => Folder !== undefined);
+  }
+
   get steps(): readonly Step[] {
     return this.#present.map(({ Name, Stopping, Problem = 'waits for its replacement' }) => ({
       key: Name,
@@ -75,7 +80,9 @@ export class LeavingTasks {
 
   /** Waits until those that have left run elsewhere. Returns an error for each that does not. */
   async awaitReplacements(follower: Follower, nodeId: string): Promise<readonly Error[]> {
-    const left = [...this.#seen.values()].filter(({ Name }) => !this.#stays(Name));
+    const left = [...this.#seen.values()].filter(
+      ({ Name, Folder }) => !(Folder || this.#stays(Name)),
+    );
     const byService = groupBy(left, ({ ServiceID }) => ServiceID);
     const subject = (name: string): string => `task ${name} has left, but its replacement`;
     return follower.awaitReplicas(subject, async () => {

@@ -8,6 +8,7 @@ import { warningText } from '#lib/text/warning';
 import type { NodeJson, TaskJson } from '#services/api-types/cluster';
 import type { InfoJson } from '#services/api-types/node';
 import { path } from '#services/client/api';
+import { requireConsent } from '#services/terminal/consent';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { markedVersion, newestVersion, versionOf } from '../../output/engine-version.ts';
@@ -20,6 +21,7 @@ import { addPs, printTasksOf, type TaskFlags } from '../tasks.ts';
 import { addCommand } from './add.ts';
 import { addDrain } from './drain.ts';
 import { findNode } from './find.ts';
+import { leftFiles } from './left-files.ts';
 import { warnOfWaits } from './plain-drain.ts';
 import { announceRole } from './role-change.ts';
 import { saveSpec } from './save-spec.ts';
@@ -84,6 +86,7 @@ interface UpdateFlags {
   readonly availability?: string;
   readonly labelAdd: readonly string[];
   readonly labelRm: readonly string[];
+  readonly yes?: boolean;
 }
 
 async function send(context: Context, node: NodeJson, spec: NodeJson['Spec']): Promise<void> {
@@ -104,6 +107,8 @@ async function update(context: Context, name: string, flags: UpdateFlags): Promi
     Role: flags.role ?? node.Spec.Role,
     Availability: flags.availability ?? node.Spec.Availability,
   };
+  if (flags.availability === 'drain')
+    await requireConsent(context, flags, await leftFiles(context.client(), node.ID, 'plain'));
   const change = (): Promise<void> => send(context, node, spec);
   await (flags.availability === 'drain' ? warnOfWaits(context, node, change) : change());
   const warning = healthLabelWarning({ ...node, Spec: spec });
@@ -185,6 +190,7 @@ function addChanging(node: ShoalCommand, context: Context): void {
     .addOption(availabilityOption())
     .listOption('--label-add <list>', 'Set a label on the node (KEY=VALUE)')
     .listOption('--label-rm <list>', 'Remove the label with this key')
+    .option('-y, --yes', 'Drain the node although tasks leave files behind')
     .examples(
       'shoal node update --availability drain worker1',
       'shoal node update --label-add zone=a worker1',

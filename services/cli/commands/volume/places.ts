@@ -36,28 +36,31 @@ async function abandon(context: Context, name: string, { from }: { from?: string
   }
 }
 
+const volumeOrFolder = 'Name of a volume, or path of a folder on the node';
+
 export function addPlaces(volume: ShoalCommand, context: Context): void {
   volume
     .command('use')
-    .summary('Send a replica to the volume of another node')
+    .summary('Send a replica to the volume or folder of another node')
     .description(
       'Send the replicas of a volume to another node that has a volume of that name, and replace ' +
-        'their tasks. Nothing is copied or deleted. The command does not wait for the new tasks.',
+        'their tasks. For the folder of a bind mount, stop the replicas and copy the folder first. ' +
+        'Nothing is copied or deleted. The command does not wait for the new tasks.',
     )
-    .argument('<volume>')
+    .argument('<volume>', volumeOrFolder)
     .requiredOption('--node <node>', 'Node that has the data', notEmpty)
     .option('--from <node>', 'Node to leave; needed unless it is down or removed', notEmpty)
     .examples('shoal volume use db --node worker1 --from worker2')
     .action((name: string, flags: { node: string; from?: string }) => use(context, name, flags));
   volume
     .command('abandon')
-    .summary('Let a replica start without the volume that it waits for')
+    .summary('Let a replica start without the data that it waits for')
     .description(
-      'Let the tasks that wait for a volume start on another node, without its data. Nothing is ' +
-        'deleted. The command does not wait for the tasks.',
+      'Let the tasks that wait for a volume or folder start on another node, without its data. ' +
+        'Nothing is deleted. The command does not wait for the tasks.',
     )
-    .argument('<volume>')
+    .argument('<volume>', volumeOrFolder)
     .option('--from <node>', 'Host name of its node, if tasks wait for several', notEmpty)
-    .examples('shoal volume abandon db')
+    .examples('shoal volume abandon db', 'shoal volume abandon /srv/db --from worker2')
     .action((name: string, flags: { from?: string }) => abandon(context, name, flags));
 }

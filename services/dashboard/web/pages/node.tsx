@@ -77,7 +77,8 @@ function AvailabilityDialog({
       </p>
       {availability === 'drain' && (
         <p class="muted">
-          A replica with a local volume waits for this node. To move the volumes, too, run{' '}
+          A replica with data in a local volume or a folder waits for this node, and new tasks start
+          without the files of anonymous volumes. To move the volumes, too, run{' '}
           <code>shoal node drain {node.Name}</code>.
         </p>
       )}

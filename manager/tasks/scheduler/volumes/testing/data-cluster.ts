@@ -58,6 +58,8 @@ export class Host {
   isConnected = true;
   /** `late`: the last report stays; `empty`: as after a failed read. */
   report: 'whole' | 'late' | 'empty' = 'whole';
+  /** What it finds in the folders of its tasks. */
+  folderKinds: Readonly<Record<string, string>> = {};
   rejectsTasks = false;
   stopsTasks = true;
 }
@@ -381,7 +383,10 @@ export class DataCluster {
     const timestamp = timestampOfMs(this.clock.now());
     const container =
       state === TaskState.READY
-        ? ContainerStatus.create({ containerId: task.id })
+        ? ContainerStatus.create({
+            containerId: task.id,
+            folderKinds: this.host(task.nodeId).folderKinds,
+          })
         : task.status?.container;
     tx.update('task', {
       ...task,

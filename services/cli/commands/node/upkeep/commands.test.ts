@@ -51,7 +51,7 @@ test('node reboot --dry-run → one login, the plan and its warnings', async () 
 });
 
 test('node reboot: no consent, or a wrong unlock key → nothing changes', async () => {
-  assert.match((await reboot('--all', { input: 'n\n' })).err, /answer y, or add --yes/);
+  assert.match((await reboot('--all', { input: 'n\n' })).err, /nothing was changed.*add --yes/);
   assert.match((await reboot('--all -y', { input: 'other\n' })).err, /not the unlock key/);
 });
 

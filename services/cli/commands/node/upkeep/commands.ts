@@ -5,11 +5,11 @@ import { InvalidArgumentError, Option } from 'commander';
 import { messageOf } from '#lib/errors';
 import { readTextFile } from '#lib/files/read-text';
 import { parseDurationMs } from '#lib/text/duration';
-import { warningText } from '#lib/text/warning';
 import { unlockKeyIn } from '#proto/model/unlock-key';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
 import { Display } from '#services/deploy/wait/display';
-import { confirms, readSecret } from '#services/terminal/ask';
+import { readSecret } from '#services/terminal/ask';
+import { requireConsent } from '#services/terminal/consent';
 import { printTable } from '#services/terminal/table';
 import { packageKind } from '#services/terminal/through-ssh';
 import type { ShoalCommand } from '../../../command.ts';
@@ -88,13 +88,11 @@ function upkeepOf(context: Context, flags: Flags): Upkeep {
   const display = new Display({ ...context, live: undefined }, false);
   let unlockKey = '';
   const agree = async (plan: Plan): Promise<boolean> => {
-    const warning = plan.warnings.join('\n');
     if (plan.steps.length > 0) printPlan(context, plan);
-    if (warning !== '' && (flags.yes === true || flags.dryRun === true)) {
-      for (const text of plan.warnings) context.note(warningText(text));
-    } else if (warning !== '' && !(await confirms(context, warning))) {
-      throw new Error('no node was changed: answer y, or add --yes');
-    }
+    for (const line of plan.notes ?? []) context.note(`${line}\n`);
+    const finding = { Kind: 'upkeep', Name: '', Harm: 'value', Remedy: '' } as const;
+    const findings = plan.warnings.map((text) => ({ ...finding, Text: text.replace(/\.$/, '') }));
+    await requireConsent(context, { yes: flags.yes || flags.dryRun }, findings);
     if (flags.dryRun === true) return false;
     if (plan.steps.some(({ node }) => isManager(node))) {
       unlockKey = await askUnlockKey(context, flags);

@@ -5,9 +5,11 @@
 import { messageOf } from '#lib/errors';
 import { Exit } from '#lib/process/exit';
 import { routeLabel } from '#proto/model/edge/route';
+import { isHarmful } from '#proto/model/findings/finding';
 import { type RebootMark, withRebootMark } from '#proto/model/node/reboot';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
+import { mayLeaveData } from './folders.ts';
 import { handOverPrimaries } from './hand-over.ts';
 import {
   batchOf,
@@ -39,6 +41,7 @@ import {
 import {
   canSpareReplica,
   drainedProblem,
+  folderUsers,
   indispensable,
   lastingLosses,
   leftBehind,
@@ -125,11 +128,19 @@ class Reboot {
       if (isOpen(node)) for (const { ServiceID } of tasks) waiting.add(ServiceID);
       refuse(drainedProblem(node, tasks));
       warnings.push(...lastingLosses(node, tasks, services, movesVolumes));
+      // A replica with a folder returns with its node.
+      const left = (await this.#upkeep.swarm.leftFiles(node)).filter(isHarmful);
+      warnings.push(...left.flatMap(({ Kind, Text }) => (Kind === 'folder-left' ? [] : Text)));
+      const tied = folderUsers(tasks, services)
+        .filter((one) => !mayLeaveData(one))
+        .map(({ Spec }) => Spec.Name)
+        .join(', ');
       const users = volumeUsers(tasks, services).join(', ');
       const fate = movesVolumes ? 'moves with its volumes' : 'stops until the node is back';
       const parts = [
         isOpen(node) ? 'finish its reboot' : 'drain and reboot',
         ...(users === '' ? [] : [`what has local volumes ${fate}: ${users}`]),
+        ...(tied === '' ? [] : [`what has data in folders stops until the node is back: ${tied}`]),
         ...primariesOn(node, services).map((name) => `${name} needs a new primary`),
         ...(facts.bootId === localBootId ? ['this machine: repeat the command afterwards'] : []),
       ];

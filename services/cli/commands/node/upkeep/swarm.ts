@@ -8,6 +8,7 @@ import type { Context } from '../../../context.ts';
 import { isEnded, operationText } from '../../../output/operations.ts';
 import { operationsPath } from '../../await-operations.ts';
 import { drainNode } from '../drain.ts';
+import { leftFiles } from '../left-files.ts';
 import type { Swarm } from './types.ts';
 
 const retryMs = 500;
@@ -60,6 +61,8 @@ export function swarmThroughApi(context: Context): Swarm {
         const query = { version: String(Version.Index) };
         await client.post(path`/nodes/${ID}/update`, { query, body: change(Spec) });
       }),
-    drain: ({ ID }, keepVolumes) => drainNode(context, ID, { keepVolumes, yes: true }),
+    leftFiles: ({ ID }) => persist(() => leftFiles(client, ID, 'move')),
+    drain: ({ ID }, keepVolumes) =>
+      drainNode(context, ID, { keepVolumes, yes: true, keepsTied: true }),
   };
 }

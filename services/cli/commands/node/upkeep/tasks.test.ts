@@ -11,7 +11,10 @@ const task = {
 } as unknown as TaskJson;
 
 function lossesOf(spec: object, movesVolumes = false): string {
-  const service = { ID: 's1', Spec: { Name: 'db', TaskTemplate: {}, ...spec } } as ServiceJson;
+  const service = {
+    ID: 's1',
+    Spec: { Name: 'db', TaskTemplate: { ContainerSpec: {} }, ...spec },
+  } as ServiceJson;
   return lastingLosses(node, [task], [service], movesVolumes).join();
 }
 
@@ -20,17 +23,16 @@ test('node reboot: a task would not return, or return without its data → a war
   assert.equal(lossesOf({}), '');
   assert.match(lossesOf({ Labels }), /db on node w1 leaves its data behind/);
   assert.equal(lossesOf({ Labels }, true), '');
-  const TaskTemplate = { RestartPolicy: { Condition: 'none' } };
+  const TaskTemplate = { ContainerSpec: {}, RestartPolicy: { Condition: 'none' } };
   assert.match(lossesOf({ TaskTemplate }), /does not start again/);
 });
 
-test('node reboot: a task has an anonymous volume → a warning with its path', () => {
-  const Status = { State: 'running', ContainerStatus: { AnonymousVolumes: ['/data'] } };
-  const service = { ID: 's1', Spec: { Name: 'db' } } as ServiceJson;
-  const tasks = [{ ...task, Status } as unknown as TaskJson];
-  assert.deepEqual(lastingLosses(node, tasks, [service], true), [
-    'The task of db on node w1 loses its anonymous volumes at /data.',
-  ]);
+test('node reboot: a task has data in a folder → a warning only if it may leave that', () => {
+  const Mounts = [{ Type: 'bind', Source: '/srv/db', Target: '/data' }];
+  const TaskTemplate = { ContainerSpec: { Mounts } };
+  const Labels = { 'shoal.volumes.away': 'move' };
+  assert.equal(lossesOf({ TaskTemplate }, true), '');
+  assert.match(lossesOf({ TaskTemplate, Labels }, true), /db on node w1 leaves its data behind/);
 });
 
 test('spare replica: → only with one on each node, no room elsewhere, and a majority left', () => {

@@ -1,11 +1,9 @@
 /** Says what a reboot means for the tasks of its node. Pure. */
 
-import { printable } from '#lib/text/printable';
-import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
-import { isDataPath } from '#proto/model/volumes/data-mounts';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { isGlobal, isJob } from '#services/deploy/wait/convergence';
+import { dataFolders, mayLeaveData } from './folders.ts';
 import { isOpen, nameOf, readyCount } from './plan.ts';
 
 export function runs({ Status }: TaskJson): boolean {
@@ -30,6 +28,18 @@ export function volumeUsers(
   return servicesOf(tasks.filter(hasVolume), services).map(({ Spec }) => `${Spec.Name}`);
 }
 
+/** The services whose running tasks keep data in a folder of their node. */
+export function folderUsers(
+  tasks: readonly TaskJson[],
+  services: readonly ServiceJson[],
+): ServiceJson[] {
+  return servicesOf(tasks, services).filter((service) =>
+    tasks
+      .filter((task) => task.ServiceID === service.ID && runs(task))
+      .some((task) => dataFolders(service, [task]).length > 0),
+  );
+}
+
 /** The services of those tasks of a drained node that should have left it. */
 export function leftBehind(
   tasks: readonly TaskJson[],
@@ -37,7 +47,8 @@ export function leftBehind(
   movesVolumes: boolean,
 ): ServiceJson[] {
   const leaving = tasks.filter((task) => movesVolumes || !hasVolume(task));
-  return servicesOf(leaving, services).filter((service) => !isGlobal(service));
+  const tied = folderUsers(tasks, services).filter((service) => !mayLeaveData(service));
+  return servicesOf(leaving, services).filter((one) => !isGlobal(one) && !tied.includes(one));
 }
 
 /**
@@ -88,38 +99,16 @@ export function lastingLosses(
 ): string[] {
   const away = settings.volumesAway.name;
   const staying = movesVolumes ? [] : volumeUsers(tasks, services);
-  const running = servicesOf(tasks, services);
-  const anonymous = running.flatMap(({ ID, Spec }) => {
-    const paths = tasks
-      .filter((task) => task.ServiceID === ID && runs(task))
-      .flatMap(({ Status }) => Status.ContainerStatus?.AnonymousVolumes ?? []);
-    if (paths.length === 0) return [];
-    const list = printable([...new Set(paths)].join(', '));
-    return `The task of ${Spec.Name} on node ${nameOf(node)} loses its anonymous volumes at ${list}.`;
-  });
-  const folders = running.flatMap(({ Spec }) => {
-    const { Name = '', Labels, Mode, TaskTemplate } = Spec;
-    const isTogether = Labels?.[settings.volumesTogether.name] === 'true';
-    if (Mode?.Global !== undefined || isTogether || staying.includes(Name)) return [];
-    const shared = readStored(Labels, settings.volumesShared);
-    const paths = (TaskTemplate?.ContainerSpec?.Mounts ?? [])
-      .filter(
-        ({ Type, ReadOnly, Target = '' }) =>
-          Type === 'bind' && !ReadOnly && !shared.includes(Target),
-      )
-      .flatMap(({ Source = '' }) => (isDataPath(Source) ? Source : []));
-    if (paths.length === 0) return [];
-    const list = printable(paths.join(', '));
-    return `If the task of ${Name} leaves node ${nameOf(node)}, its files in ${list} stay behind.`;
-  });
-  const others = running.flatMap(({ Spec: { Name = '', Labels, TaskTemplate } }) => {
+  const withFolders = folderUsers(tasks, services);
+  return servicesOf(tasks, services).flatMap((service) => {
+    const { Name = '', TaskTemplate } = service.Spec;
     const subject = `The task of ${Name} on node ${nameOf(node)}`;
     if (TaskTemplate?.RestartPolicy?.Condition === 'none') {
       return `${subject} does not start again, because its restart condition is none.`;
     }
-    const mayLeave = (TaskTemplate?.ContainerSpec?.Labels?.[away] ?? Labels?.[away]) === 'move';
-    if (!mayLeave || !staying.includes(Name)) return [];
-    return `${subject} leaves its data behind, because of ${away}=move; --move-volumes takes it along.`;
+    const leaves = `${subject} leaves its data behind, because of ${away}=move`;
+    if (!mayLeaveData(service)) return [];
+    if (staying.includes(Name)) return `${leaves}; --move-volumes takes it along.`;
+    return withFolders.includes(service) ? `${leaves}.` : [];
   });
-  return [...anonymous, ...folders, ...others];
 }

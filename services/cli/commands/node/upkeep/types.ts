@@ -1,4 +1,5 @@
 /** What a rolling upgrade or reboot needs of the swarm, of its machines and of the user. */
+import type { Finding } from '#proto/model/findings/finding';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 
 /** What a machine says about itself. */
@@ -55,6 +56,8 @@ export interface Swarm {
   mustHandOver(node: NodeJson): Promise<boolean>;
   /** `change` may be applied more than once. */
   update(node: NodeJson, change: (spec: NodeJson['Spec']) => NodeJson['Spec']): Promise<void>;
+  /** The files that the tasks of the node would leave behind. */
+  leftFiles(node: NodeJson): Promise<readonly Finding[]>;
   /** Rejects if a task that should leave the node cannot. */
   drain(node: NodeJson, keepVolumes: boolean): Promise<void>;
 }
@@ -75,5 +78,8 @@ export interface Upkeep {
 
 export interface Plan {
   readonly steps: readonly { readonly node: NodeJson; readonly text: string }[];
+  /** Each needs the consent of the user. */
   readonly warnings: readonly string[];
+  /** Lines that are only shown. */
+  readonly notes?: readonly string[];
 }

@@ -2,6 +2,7 @@
 import { messageOf } from '#lib/errors';
 import type { NodeJson } from '#services/api-types/cluster';
 import { versionOf } from '../../../output/engine-version.ts';
+import { upgradeNotes } from './folders.ts';
 import { daemonVersionOf, majorityWarnings, nameOf, planUpgrade, runningCounts } from './plan.ts';
 import { awaitReturn, awaitServices, inTurn, refuse, requireMajority, survey } from './steps.ts';
 import type { Package, Upkeep } from './types.ts';
@@ -38,15 +39,17 @@ export async function upgradeNodes(
   const members = await survey(upkeep, selected);
   const wanted = await findPackage(upkeep, selected);
   const nodes = await swarm.nodes();
-  const { turns, problems } = planUpgrade(nodes, members, wanted, await swarm.services());
+  const services = await swarm.services();
+  const { turns, problems } = planUpgrade(nodes, members, wanted, services);
   refuse(problems);
   if (turns.length === 0) return upkeep.print(`No node needs an upgrade to ${wanted.version}`);
   const steps = turns.map(({ node, facts }) => ({
     node,
     text: `upgrade from ${facts.packageVersion || versionOf(node)} to ${wanted.version}`,
   }));
-  if (!(await upkeep.agree({ steps, warnings: majorityWarnings(nodes, turns) }))) return;
   const version = daemonVersionOf(wanted);
+  const notes = upgradeNotes(nodes, services, version);
+  if (!(await upkeep.agree({ steps, warnings: majorityWarnings(nodes, turns), notes }))) return;
   for (const { node } of turns) {
     await inTurn(node, async () => {
       const before = runningCounts(await swarm.services());

@@ -154,7 +154,7 @@ export class Model {
     const serviceOf = (host: Host): ServiceJson =>
       ({
         ID: `db-${host.name}`,
-        Spec: { Name: `db-${host.name}`, Labels: { 'shoal.route': 'a.test' } },
+        Spec: { Name: `db-${host.name}`, Labels: { 'shoal.route': 'a.test' }, TaskTemplate: {} },
         PrimaryStatus: this.#primaryOf(host),
         ServiceStatus: {
           DesiredTasks: Number(host.hasDatabase),
@@ -174,6 +174,7 @@ export class Model {
         this.#step(() => (this.host(ID).hasDatabase ? [taskOf(this.host(ID))] : [])),
       tasksOf: () => this.#step(() => []),
       mustHandOver: async () => false,
+      leftFiles: async () => [],
       volumeWorkOn: () => this.#step(() => []),
       update: ({ ID }, change) =>
         this.#step(() => this.#setSpec(this.host(ID), change(this.host(ID).spec))),
