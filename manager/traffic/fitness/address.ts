@@ -36,18 +36,29 @@ function rankOf(node: Node, { costOf }: AddressFacts): number {
   return addressRankOf(node, costOf(node));
 }
 
+function splitKey({ holders }: Floating): string {
+  return `split ${holders.map(({ id }) => id).sort()}`;
+}
+
+/** The key of a streak, if several nodes hold the address on a LAN and none was told to yield. */
+export function splitKeys(view: ReadTx, sights: Sights): string[] {
+  const floating = floatingOf(view);
+  if (floating?.job !== '' || floating.holders.length < 2) return [];
+  const insists = ({ id, fitness }: Node): boolean =>
+    !fitness?.standsAside && sights.sightOf(id) !== undefined;
+  return floating.holders.every(insists) ? [splitKey(floating)] : [];
+}
+
 /**
  * The holder that must yield, if several have held the address for a while. Of equals, it is the
  * one whose object has changed first, usually the former holder, whose VRRP packets are lost.
  */
-function surplusHolderOf({ holders }: Floating, facts: AddressFacts): Node | undefined {
-  if (holders.length < 2 || holders.some(({ fitness }) => fitness?.standsAside)) return undefined;
-  if (holders.some(({ id }) => facts.sights.sightOf(id) === undefined)) return undefined;
+function surplusHolderOf(floating: Floating, facts: AddressFacts): Node | undefined {
   const periodMs = heartbeatSettingMs(facts.view.cluster.all()[0]?.spec);
-  const looks = facts.streaks.count(`split ${holders.map(({ id }) => id).sort()}`);
+  const looks = facts.streaks.get(splitKey(floating)) ?? 0;
   if (looks < (split.heartbeats * periodMs) / lookMs + split.moreLooks) return undefined;
   const versionOf = ({ meta }: Node): number => meta?.version?.index ?? 0;
-  return holders
+  return floating.holders
     .filter((node) => supports(node, 'fitness'))
     .sort((a, b) => rankOf(b, facts) - rankOf(a, facts) || versionOf(a) - versionOf(b))[0];
 }

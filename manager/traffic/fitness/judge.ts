@@ -15,9 +15,9 @@ import {
 } from '#proto/model/node/fitness';
 import { servingNodes } from '../edge/readiness.ts';
 import type { Sights } from '../network-tables/sight.ts';
-import { addressParts } from './address.ts';
+import { addressParts, splitKeys } from './address.ts';
 import { compareNodes, isAboutPorts } from './compare.ts';
-import type { Streaks } from './streaks.ts';
+import { afterLook, type Streaks } from './streaks.ts';
 
 /** The nodes notice one fault up to two seconds apart. Until all have, the wrong one looks unfit. */
 export const looksToBegin = 4;
@@ -42,20 +42,31 @@ function healthJudge(
   return (node) => hasSoundNode && harmsClients(node);
 }
 
-/** The fitness of each node after one more look, by its id. */
-export function judgeFitness(
-  view: ReadTx,
-  sights: Sights,
-  streaks: Streaks,
-): ReadonlyMap<string, NodeFitness> {
+export interface Judgement {
+  /** By node id. */
+  readonly verdicts: ReadonlyMap<string, NodeFitness>;
+  /** For the next look. */
+  readonly streaks: Streaks;
+}
+
+/** The fitness of each node after one more look. */
+export function judgeFitness(view: ReadTx, sights: Sights, before: Streaks): Judgement {
   const findings = compareNodes(view, sights);
-  const lasts = (node: Node, fault: Fault): boolean => {
-    const isSeen = findings.get(node.id)?.faults.includes(fault) === true;
-    if (isSeen === faultsOf(node).includes(fault)) return isSeen;
-    const looks = streaks.count(`${node.id} ${fault} ${isSeen}`);
-    return isSeen ? looks >= looksToBegin : looks < looksToEnd;
-  };
   const nodes = view.node.all();
+  const isSeen = (node: Node, fault: Fault): boolean =>
+    findings.get(node.id)?.faults.includes(fault) === true;
+  const keyOf = (node: Node, fault: Fault): string => `${node.id} ${fault} ${isSeen(node, fault)}`;
+  const changeKeys = nodes.flatMap((node) =>
+    allFaults
+      .filter((fault) => isSeen(node, fault) !== faultsOf(node).includes(fault))
+      .map((fault) => keyOf(node, fault)),
+  );
+  const streaks = afterLook(before, [...changeKeys, ...splitKeys(view, sights)]);
+  const lasts = (node: Node, fault: Fault): boolean => {
+    const looks = streaks.get(keyOf(node, fault));
+    if (looks === undefined) return isSeen(node, fault);
+    return isSeen(node, fault) ? looks >= looksToBegin : looks < looksToEnd;
+  };
   const lasting = new Map(
     nodes.map((node) => [node.id, allFaults.filter((it) => lasts(node, it))]),
   );
@@ -73,7 +84,7 @@ export function judgeFitness(
       ...(faults.some(isAboutPorts) && portDetails(node, sights)),
     });
   };
-  return new Map(nodes.map((node) => [node.id, fitnessOf(node)]));
+  return { verdicts: new Map(nodes.map((node) => [node.id, fitnessOf(node)])), streaks };
 }
 
 function isAboutLinks(fault: Fault): boolean {

@@ -17,7 +17,7 @@ import { NodeFitness } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
 import type { Sights } from '../network-tables/sight.ts';
 import { judgeFitness } from './judge.ts';
-import { lookMs, Streaks } from './streaks.ts';
+import { lookMs, type Streaks } from './streaks.ts';
 import { successorOf } from './successor.ts';
 
 /** The swarm takes no writes during a handover, so one that has failed is not repeated at once. */
@@ -38,7 +38,7 @@ function matters({ table, object, previous }: Change): boolean {
 
 export class FitnessKeeper extends ReconcileLoop {
   readonly #deps: FitnessKeeperDeps;
-  #streaks = new Streaks();
+  #streaks: Streaks = new Map();
   /** On the monotonic clock. */
   #handoverAtMs = Number.NEGATIVE_INFINITY;
 
@@ -50,15 +50,16 @@ export class FitnessKeeper extends ReconcileLoop {
 
   async #round(signal: AbortSignal): Promise<number> {
     const { store, sights, clock } = this.#deps;
-    this.#streaks = new Streaks(this.#streaks);
     try {
       // First, so that the nodes have had the time of one look to get the last verdict.
       await this.#handOver(signal);
-      await this.#store(judgeFitness(store.view, sights, this.#streaks));
+      const { verdicts, streaks } = judgeFitness(store.view, sights, this.#streaks);
+      this.#streaks = streaks;
+      await this.#store(verdicts);
     } finally {
       await pause(clock, lookMs, signal);
     }
-    if (!this.#streaks.isEmpty) this.wake();
+    if (this.#streaks.size > 0) this.wake();
     return clock.now() + fullReconcilePeriodMs;
   }
 
