@@ -120,6 +120,8 @@ test('one-off: unattended → it starts only while the node has a leader, and en
     assert.equal(await runs(node), false);
     node.isCurrent = true;
     await node.until('running', () => node.stateOf('x') === TaskState.RUNNING);
+    const { request } = (await node.runtime.fake.containers.inspect(containerIdOf('x'))) ?? {};
+    assert.equal(request?.runMsMax, unattendedMsMax + 5_000);
     await node.clock.advanceAsync(unattendedMsMax);
     await node.until('ended', () => hasEnded(node));
     assert.equal(await runs(node), false);

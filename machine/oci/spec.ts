@@ -13,6 +13,7 @@ import type { ImageDefaults } from '../images/registry-client/image-config.ts';
 import type { ContainerRequest } from '../runtime/types.ts';
 import { allCapabilities, renderCapabilities, resolveCapabilities } from './capabilities.ts';
 import { mergeCommandLine, mergeEnvironment, mergeWorkingDirectory } from './command.ts';
+import { deadlineHook } from './deadline.ts';
 import type { HostCapabilities } from './host-capabilities.ts';
 import { renderResources, renderRlimits, renderSysctls } from './limits.ts';
 import { initTarget, renderMounts, rootPropagationOf } from './mounts.ts';
@@ -147,6 +148,7 @@ export function renderSpec(given: SpecInput): OciSpec {
     ...(request.annotations === undefined ? {} : { annotations: request.annotations }),
     mounts: renderMounts(request.mounts, initOf(input), request),
     linux: renderLinux(input, capabilities),
+    ...(request.runMsMax ? { hooks: { createRuntime: [deadlineHook(request.runMsMax)] } } : {}),
   };
 }
 

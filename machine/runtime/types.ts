@@ -131,6 +131,8 @@ export interface ContainerRequest extends ContainerSettings, NodeAccess {
   readonly openStdin: boolean;
   /** Only stored: the default grace period for callers that stop the container. */
   readonly stopGraceMs?: number;
+  /** The container is killed this long after each start, even while no daemon runs. */
+  readonly runMsMax?: number;
   readonly mounts: readonly MountRequest[];
   /** A network namespace that the caller created; empty for host networking. */
   readonly netnsPath: string;

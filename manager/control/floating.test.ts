@@ -266,3 +266,21 @@ test('address job: its node is lost → repeated, and once more when the lost ru
   await swarm.setRun(TaskState.COMPLETE);
   assert.equal(await swarm.jobAfter(doubtMs), undefined);
 });
+
+test('address job: the lost run returns after the repetition → the job runs again when that has ended', async () => {
+  const swarm = await Swarm.with('move-ip');
+  await swarm.jobAfter();
+  await swarm.setRun(TaskState.RUNNING, '1');
+  const [lost] = swarm.store.view.task.where('node', '1');
+  await swarm.report('1', {}, DOWN);
+  for (const pauseMs of [2_000, doubtMs]) {
+    assert.equal(await swarm.jobAfter(pauseMs), 'm2');
+    await swarm.setRun(TaskState.COMPLETE);
+  }
+  await swarm.report('1', {});
+  assert.equal(await swarm.jobAfter(doubtMs), undefined);
+  await swarm.store.update((tx) => tx.remove('task', lost?.id ?? ''));
+  assert.equal(await swarm.jobAfter(), 'm2');
+  await swarm.setRun(TaskState.COMPLETE);
+  assert.equal(await swarm.jobAfter(doubtMs), undefined);
+});

@@ -4,11 +4,15 @@
  */
 import { sleep } from '#lib/clock';
 import { firstOf } from '#lib/signal';
+import type { ContainerRequest } from '#machine/runtime/types';
 import type { Task } from '#proto/gen/swarm';
 import { unattendedMsMax } from '#proto/model/one-off';
 import { AwaitedError } from '../temporary.ts';
 import type { StartObserver, WatchOutcome } from '../types.ts';
 import { ContainerExecutor, type ExecutorDeps } from './executor.ts';
+
+/** A daemon that runs ends the task first, and reports why. */
+const daemonsTurnMs = 5_000;
 
 export interface UnattendedExecutorDeps extends ExecutorDeps {
   /** Whether the node has a session, and has applied that session's assignments. */
@@ -21,6 +25,10 @@ export class UnattendedExecutor extends ContainerExecutor {
   constructor(deps: UnattendedExecutorDeps) {
     super(deps);
     this.#deps = deps;
+  }
+
+  protected override async complete(_: Task, request: ContainerRequest): Promise<ContainerRequest> {
+    return { ...request, runMsMax: unattendedMsMax + daemonsTurnMs };
   }
 
   override async start(task: Task, signal: AbortSignal): Promise<{ pid: number }> {

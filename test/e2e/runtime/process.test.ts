@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
@@ -185,6 +186,16 @@ describe('processes in containers', { skip: reason ?? false }, () => {
     assert.equal((await readdir(pipes())).length, 1);
     await runtime.containers.exec(id, ['sh', '-c', 'touch /tmp/stop'], 10_000);
     await until('nothing is left', async () => (await readdir(pipes())).length === 0);
+  });
+
+  it('a limit on the run → the container is killed while no daemon runs', async () => {
+    const own = ownId('limited');
+    await runtime.containers.create(requestOf(own, image, shell, { runMsMax: 3_000 }));
+    const { pid } = await runtime.containers.start(own);
+    await runtime.close();
+    await until('it has ended', async () => !existsSync(`/proc/${pid}`));
+    runtime = await fixture.open();
+    assert.equal((await runtime.containers.wait(own, never)).code, 137);
   });
 
   it('attach: before the start → all output, input until its end', async () => {

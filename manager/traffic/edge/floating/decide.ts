@@ -85,7 +85,11 @@ export interface MoveFacts {
 
 export function decideMove({ view, floating, move, ageMs, tasks }: MoveFacts): Decision {
   if (move.taskId !== '') return judgeRun(view, move, ageMs);
-  if (tasks.some((task) => isOnNode(task) && !isLost(view.node.get(task.nodeId)))) return rest;
+  if (tasks.some((task) => isOnNode(task) && !isLost(view.node.get(task.nodeId)))) {
+    // A machine that was suspended goes on with its run when it returns, however late that is.
+    const isRunDue = move.isInDoubt || move.failures > 0 || move.variables.length === 0;
+    return isRunDue ? rest : { kind: 'end', move: { ...move, variables: [] } };
+  }
   const target = targetOf(floating, move);
   if (target === undefined || !floating.candidates.includes(target)) return rest;
   const variables = variablesFor(target, floating);
