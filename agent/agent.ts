@@ -97,7 +97,7 @@ export class Agent {
       recentRow: () => this.tables.recentGatewayRow(options.nodeId),
       isLeader: (managerId) => this.#hasSessionWith(managerId),
     });
-    this.#floating = new FloatingLoop(options.nodeId, {
+    this.#floating = new FloatingLoop(options, {
       ...deps,
       floating: deps.machine.floating,
       tables: this.tables,

@@ -1,7 +1,6 @@
 /** Keeps the machine's floating addresses as the gateway table asks, and observes who holds them. */
 import type { Clock } from '#lib/clock';
 import { explain, messageOf } from '#lib/errors';
-import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { printable } from '#lib/text/printable';
 import { type FloatingDesired, type FloatingHost, noAddresses } from '#machine/floating/types';
@@ -12,6 +11,7 @@ import { deepEqual } from '#proto/model/equal';
 import { findNode } from '#proto/model/table-rows';
 import type { NodeEdge } from './edge.ts';
 import { planFloating, vrrpNodesOf } from './floating-plan.ts';
+import { FormerPeers, type FormerPeersDeps } from './former-peers.ts';
 import { hasRoutes } from './plan.ts';
 
 const lookMs = 1_000;
@@ -33,9 +33,13 @@ const asideMs = 15_000;
 
 const never = Number.NEGATIVE_INFINITY;
 
-export interface FloatingLoopDeps {
+export interface FloatingLoopOptions {
+  readonly nodeId: string;
+  readonly dataRoot: string;
+}
+
+export interface FloatingLoopDeps extends FormerPeersDeps {
   readonly clock: Clock;
-  readonly log: Logger;
   readonly floating: FloatingHost;
   readonly tables: Pick<TableSource, 'tables' | 'onChange' | 'isConnected' | 'reportChanged'>;
   readonly edge: Pick<NodeEdge, 'isDismissed' | 'isUnfit'>;
@@ -53,6 +57,7 @@ interface Step {
 export class FloatingLoop extends ReconcileLoop {
   readonly #nodeId: string;
   readonly #deps: FloatingLoopDeps;
+  readonly #formerPeers: FormerPeers;
   #report: FloatingReport | undefined;
   #failure: { readonly message: string; readonly atMs: number } | undefined;
   /** Whether the machine is known to have no floating address. */
@@ -65,10 +70,11 @@ export class FloatingLoop extends ReconcileLoop {
   #connectedAtMs: number;
   #hearsVrrp = false;
 
-  constructor(nodeId: string, deps: FloatingLoopDeps) {
+  constructor({ nodeId, dataRoot }: FloatingLoopOptions, deps: FloatingLoopDeps) {
     super({ ...deps, round: () => this.#round(), subscribe: (wake) => this.#subscribe(wake) });
     this.#nodeId = nodeId;
     this.#deps = deps;
+    this.#formerPeers = new FormerPeers(dataRoot, deps);
     this.#beganAtMs = deps.clock.monotonic();
     this.#fitAtMs = this.#beganAtMs;
     this.#connectedAtMs = this.#beganAtMs;
@@ -86,7 +92,13 @@ export class FloatingLoop extends ReconcileLoop {
 
   /** Call this before the first session: the peers drop a node that reports nothing. */
   async load(): Promise<void> {
+    await this.#formerPeers.load();
     this.#report = (await this.#plan().catch((): Step => ({}))).report;
+  }
+
+  override async stop(): Promise<void> {
+    await super.stop();
+    await this.#formerPeers.stop();
   }
 
   /** Most changes concern tasks, and leave the array of nodes as it is. */
@@ -185,6 +197,8 @@ export class FloatingLoop extends ReconcileLoop {
       if (desired !== undefined) await this.#apply(desired);
       const failed = this.#failure && { canHold: false, problem: this.#failure.message };
       this.#setReport(report && { ...report, ...failed });
+      const [address, vrrp] = [report?.addresses[0], desired?.vrrp];
+      if (address && vrrp && !failed) await this.#formerPeers.follow(address, vrrp);
       await this.#listen();
     } catch (error) {
       log.warn('cannot read the addresses of this machine', { reason: explain(error) });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { ModelFloating } from '#machine/floating/testing/model-floating';
@@ -10,6 +11,8 @@ import { vrrpNodesMax } from '#proto/model/edge/floating';
 import { handicapOf } from '#proto/model/node/fitness';
 import { FloatingLoop } from './floating-loop.ts';
 import { type FloatingPlan, type FloatingSituation, planFloating } from './floating-plan.ts';
+
+const options = { nodeId: 'n1', dataRoot: '/data' };
 
 function rowOf(number: number): TableFloating {
   return TableFloating.create({
@@ -95,8 +98,8 @@ test('floating: a boot without a leader → it waits, then takes part until it i
     reportChanged: () => undefined,
   };
   const edge = { isDismissed: false, isUnfit: false };
-  const deps = { clock, log: nullLogger, floating, tables, edge };
-  const loop = new FloatingLoop('n1', {
+  const deps = { clock, disk: new MemoryDisk().mount(), log: nullLogger, floating, tables, edge };
+  const loop = new FloatingLoop(options, {
     ...deps,
     isSilent: () => false,
     onReport: () => undefined,
@@ -141,8 +144,8 @@ test('floating: a node stands aside, and the leader is lost → it takes part ag
     reportChanged: ignore,
   };
   const edge = { isDismissed: false, isUnfit: false };
-  const deps = { clock, log: nullLogger, floating, tables, edge };
-  const loop = new FloatingLoop('n1', { ...deps, isSilent: () => false, onReport: ignore });
+  const deps = { clock, disk: new MemoryDisk().mount(), log: nullLogger, floating, tables, edge };
+  const loop = new FloatingLoop(options, { ...deps, isSilent: () => false, onReport: ignore });
   loop.start();
   t.after(() => loop.stop());
   await clock.advanceAsync(30_000);
@@ -165,8 +168,8 @@ test('floating: the first route → the check begins once the proxy has had time
     reportChanged: ignore,
   };
   const edge = { isDismissed: false, isUnfit: false };
-  const deps = { clock, log: nullLogger, floating, tables, edge };
-  const loop = new FloatingLoop('n1', { ...deps, isSilent: () => false, onReport: ignore });
+  const deps = { clock, disk: new MemoryDisk().mount(), log: nullLogger, floating, tables, edge };
+  const loop = new FloatingLoop(options, { ...deps, isSilent: () => false, onReport: ignore });
   loop.start();
   t.after(() => loop.stop());
   await clock.advanceAsync(30_000);
@@ -177,4 +180,42 @@ test('floating: the first route → the check begins once the proxy has had time
     checks.push(floating.applied?.vrrp?.check);
   }
   assert.deepEqual(checks, ['none', 'passes']);
+});
+
+test('floating: a peer is removed → it is outbid, also after a reboot, until it takes part again', async (t) => {
+  const [clock, disk, floating] = [new FakeClock(), new MemoryDisk().mount(), new ModelFloating()];
+  await disk.makeDirectory('/data/worker', 0o700);
+  floating.own = [{ device: 'eth0', address: '192.0.2.1/24' }];
+  let table = tableOf([1, 2, 3]);
+  const ignore = (): void => undefined;
+  const tables = {
+    tables: () => [table],
+    onChange: () => ignore,
+    isConnected: true,
+    reportChanged: ignore,
+  };
+  const edge = { isDismissed: false, isUnfit: false };
+  const deps = { clock, disk, log: nullLogger, floating, tables, edge };
+  const boot = async (): Promise<FloatingLoop> => {
+    const loop = new FloatingLoop(options, { ...deps, isSilent: () => false, onReport: ignore });
+    await loop.load();
+    loop.start();
+    t.after(() => loop.stop());
+    return loop;
+  };
+  const outbidIn = async (seconds: number): Promise<string[]> => {
+    floating.outbidden.length = 0;
+    for (let second = 0; second < seconds; second++) await clock.advanceAsync(1_000);
+    return [...new Set(floating.outbidden)];
+  };
+  const first = await boot();
+  assert.deepEqual(await outbidIn(5), []);
+  table = tableOf([1, 2]);
+  for (const seconds of [1, 1, 60, 10]) assert.deepEqual(await outbidIn(seconds), ['192.0.2.3']);
+  await first.stop();
+  table = tableOf([1]);
+  await boot();
+  assert.deepEqual(await outbidIn(2), ['192.0.2.2', '192.0.2.3']);
+  table = tableOf([1, 2, 3]);
+  assert.deepEqual(await outbidIn(20), []);
 });

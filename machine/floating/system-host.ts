@@ -9,16 +9,16 @@ import { join } from 'node:path';
 import { sleep } from '#lib/clock';
 import { unlessMissing } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
-import { receivePackets } from '#lib/linux/sockets';
+import { receivePackets, sendPackets } from '#lib/linux/sockets';
 import { findPackageManager } from '#lib/process/install';
 import { deepEqual } from '#proto/model/equal';
 import type { Kernel } from '../network/kernel/kernel.ts';
 import type { Address } from '../network/kernel/objects.ts';
 import { addressLine } from './config.ts';
 import { findKeepalived, Keepalived, type KeepalivedDeps } from './keepalived.ts';
-import type { FloatingDesired, FloatingFacts, FloatingHost } from './types.ts';
+import { outbidding, vrrpProtocol } from './outbid.ts';
+import type { FloatingDesired, FloatingFacts, FloatingHost, Outbidding } from './types.ts';
 
-const vrrpProtocol = 112;
 /** A holder sends two packets in this time. */
 const listenMs = 1_000;
 
@@ -103,6 +103,11 @@ export class SystemFloatingHost implements FloatingHost {
     const wait = (): Promise<void> => sleep(this.#deps.clock, listenMs);
     const packets = await receivePackets(source, vrrpProtocol, wait);
     return packets.some((packet) => packet[1] === routerId);
+  }
+
+  outbid(wanted: Outbidding): Promise<void> {
+    const packets = wanted.peers.map((peer) => outbidding(wanted, peer));
+    return sendPackets(undefined, packets);
   }
 
   #present(): Address[] {

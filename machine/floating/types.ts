@@ -13,6 +13,11 @@ export interface Vrrp {
   readonly check: 'passes' | 'answers' | 'none';
 }
 
+/** `peers` are machines that must not take `address`, which is the first floating address. */
+export interface Outbidding extends Pick<Vrrp, 'routerId' | 'source' | 'peers'> {
+  readonly address: string;
+}
+
 export interface FloatingDesired {
   /** Each with the full prefix length. */
   readonly addresses: readonly Address[];
@@ -40,4 +45,6 @@ export interface FloatingHost {
   apply(desired: FloatingDesired): Promise<void>;
   /** Listens for a moment. Resolves to whether a holder's packet has reached the address `source`. */
   hearsVrrp(source: string, routerId: number): Promise<boolean>;
+  /** A keepalived that has `source` as a peer then gives the addresses up for two minutes. */
+  outbid(outbidding: Outbidding): Promise<void>;
 }

@@ -5,11 +5,14 @@ import {
   type FloatingFacts,
   type FloatingHost,
   noAddresses,
+  type Outbidding,
 } from '../types.ts';
 
 export class ModelFloating implements FloatingHost {
   applied = noAddresses;
   own: readonly Address[] = [];
+  /** The receiver of each packet. */
+  readonly outbidden: string[] = [];
 
   async read(): Promise<FloatingFacts> {
     const { addresses, vrrp } = this.applied;
@@ -19,6 +22,10 @@ export class ModelFloating implements FloatingHost {
 
   async hearsVrrp(): Promise<boolean> {
     return false;
+  }
+
+  async outbid({ peers }: Outbidding): Promise<void> {
+    this.outbidden.push(...peers);
   }
 
   async apply(desired: FloatingDesired): Promise<void> {

@@ -7,6 +7,7 @@
  */
 import { type Clock, sleep } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
+import { ipPacket } from '#lib/ip/packet';
 import { withNetlink } from '#lib/linux/netlink';
 import { attribute } from '#lib/linux/netlink-format';
 import { type RawPacket, sendPackets } from '#lib/linux/sockets';
@@ -23,12 +24,11 @@ import {
   udp,
 } from './conntrack.ts';
 import type { ConnectionsOperation } from './operations.ts';
-import { bigEndian, octets } from './wire.ts';
+import { bigEndian } from './wire.ts';
 
 const tcpState = { synSent: 1, established: 3 } as const;
 const tcpFlags = { syn: 0x02, synAck: 0x12 } as const;
 const headerBytes = 20;
-const hopsMax = 64;
 /** A socket answers at most two SYNs a second, and another node may have just sent one. */
 const repeatPausesMs = [600, 1_200, 2_400];
 const ended = Number(endedMark);
@@ -142,26 +142,10 @@ function challengeOfServer(flow: Flow): RawPacket {
   return { receiver: flow.tuple('reply').source, data };
 }
 
-/** The kernel fills in the length and the checksum of an IPv4 header. */
 function encodePacket(tuple: Tuple, flags: number): Buffer {
-  const { protocol, source, destination } = tuple;
   const segment = Buffer.alloc(headerBytes);
   segment.writeUInt16BE(tuple.sourcePort, 0);
   segment.writeUInt16BE(tuple.destinationPort, 2);
   segment.set([(headerBytes / 4) << 4, flags], 12);
-  const summed = [source, destination, octets(0, protocol, 0, headerBytes), segment];
-  segment.writeUInt16BE(checksumOf(Buffer.concat(summed)), 16);
-  const start =
-    source.length === 4
-      ? octets(0x45, 0, 0, 0, 0, 0, 0, 0, hopsMax, protocol, 0, 0)
-      : octets(0x60, 0, 0, 0, 0, headerBytes, protocol, hopsMax);
-  return Buffer.concat([start, source, destination, segment]);
-}
-
-/** RFC 1071, for an even number of bytes. */
-function checksumOf(data: Buffer): number {
-  let sum = 0;
-  for (let at = 0; at < data.length; at += 2) sum += data.readUInt16BE(at);
-  while (sum > 0xffff) sum = (sum & 0xffff) + (sum >>> 16);
-  return 0xffff - sum;
+  return ipPacket(tuple, segment, 16);
 }

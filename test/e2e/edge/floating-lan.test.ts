@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import { publishedPort } from './edge-lab.ts';
@@ -152,14 +153,45 @@ function cutNetworks(): void {
   });
 }
 
+/** The host's keepalived runs on, but must stay without the address for many of its timeouts. */
+async function staysOut(host: string, address: string): Promise<void> {
+  await waitFor(`${host} gives the address up`, deadlineMs, async () => {
+    const holders = await lab.hostsWith(address);
+    return holders.length === 1 && holders[0] !== host;
+  });
+  const claims = (): Promise<string> =>
+    lab.inFolder(host, 'kill -0 $(cat vrrp.pid) && grep -c "Entering MASTER" keepalived.log');
+  await sleep(5_000);
+  const earlier = await claims();
+  await sleep(15_000);
+  assert.equal(await claims(), earlier);
+  assert.ok(!(await lab.hostsWith(address)).includes(host));
+}
+
 function removals(): void {
+  test('a holder is excluded while its daemon is stopped → it gives the address up for good', async () => {
+    await setAddresses(...lanAddresses);
+    const holder = await fitHolder();
+    const manager = holder === 'm1' ? 'm2' : 'm1';
+    const constrain = (constraint: string): Promise<unknown> =>
+      waitFor('the update', deadlineMs, () =>
+        lab.mustShoal(manager, 'swarm update --edge-constraint', constraint),
+      );
+    await lab.lab('stop', holder);
+    await constrain(`node.hostname!=${holder}`);
+    await staysOut(holder, lanAddresses[0]);
+    await constrain('');
+    await lab.lab('start', holder);
+    await lab.settled();
+  });
+
   test('the setting is removed → no address, process or file is left', async () => {
     await setAddresses();
     for (const host of lab.hosts)
       await waitFor(`${host} is clean`, deadlineMs, () => isClean(host));
   });
 
-  test('IPv6 alone; a leave and a purge → each hands the address over and leaves nothing', async () => {
+  test('IPv6 alone; a leave, a removal and a purge → each hands the address over and leaves nothing', async () => {
     await setAddresses(lanAddresses[1]);
     await lab.settled();
     await lab.mustShoal('m1', 'node demote m2 m3');
@@ -170,7 +202,16 @@ function removals(): void {
       deadlineMs,
       async () => (await lab.swarmStatus()).Counts?.Managers === 1,
     );
+    await lab.mustShoal('m1', 'node update --label-add shoal.edge.health=fail m1');
+    await waitFor(
+      'the move',
+      deadlineMs,
+      async () => `${await lab.hostsWith(lanAddresses[1])}` === 'm2',
+    );
     await lab.lab('stop', 'm2');
+    await lab.mustShoal('m1', 'node rm --force m2');
+    await staysOut('m2', lanAddresses[1]);
+    await lab.mustShoal('m1', 'node update --label-rm shoal.edge.health m1');
     // The rest of the script would act on the cgroups of the real machine.
     const script = readFileSync(join(root, 'infra/debian/postrm'), 'utf8');
     const release = /^release_addresses\(\) \{.*?^\}/ms.exec(script)?.[0];
@@ -181,7 +222,7 @@ function removals(): void {
       `RUN=/run/shoal KILL_SECONDS=60\n${release}\nrelease_addresses`,
     );
     await waitFor('m2 is clean', deadlineMs, () => isClean('m2'));
-    await lab.silencesMs([lanAddresses[1]], () => lab.mustShoal('m1', 'node rm --force m2 m3'));
+    await lab.silencesMs([lanAddresses[1]], () => lab.mustShoal('m1', 'node rm --force m3'));
   });
 
   test('a single node → it holds the addresses', async () => {
