@@ -54,6 +54,7 @@ import { Autoscaler } from './tasks/autoscale/autoscaler.ts';
 import { JobSchedules } from './tasks/cron/job-schedules.ts';
 import type { SpareGrant } from './tasks/images/access.ts';
 import { type ImageBackups, SpareKeeper } from './tasks/images/spare-keeper.ts';
+import { TagKeeper } from './tasks/images/tag-keeper.ts';
 import { Orchestrator } from './tasks/orchestrator/orchestrator.ts';
 import { settleLostTasks } from './tasks/orchestrator/restart/returned-node.ts';
 import { Judge } from './tasks/releases/judge.ts';
@@ -188,6 +189,7 @@ export class Leader {
   readonly volumeOperations: VolumeOperations;
   readonly backups: BackupKeeper | undefined;
   readonly imageBackups: ImageBackups | undefined;
+  readonly imageTags: TagKeeper;
   readonly alerter: Alerter | undefined;
   readonly deploymentLogs: DeploymentLogs | undefined;
   readonly #deps: LeaderDeps;
@@ -235,6 +237,7 @@ export class Leader {
     this.logBroker = new LogBroker(deps);
     this.backups = backupKeeperOf(as('backups'));
     this.imageBackups = deps.imageAccess && imageBackups(deps.imageAccess, deps);
+    this.imageTags = new TagKeeper({ ...as('images'), agentOf });
     const volumeDeps = volumeDepsOf(as('volumes'), this.backups);
     this.volumeOperations = new VolumeOperations(volumeDeps);
     this.alerter = alerterOf(nodeId, as('alerts'));
@@ -248,6 +251,7 @@ export class Leader {
       protections,
       fitness,
       ...taskLoopsOf(deps),
+      this.imageTags,
       new SpareKeeper({ ...deps, agentOf, backups: this.imageBackups }),
       new LeaderLoop(new Rebalancer(deps), as('rebalancer')),
       new LeaderLoop(new RoleRecorder({ ...deps.raft.status(), nodeId }, deps), as('roles')),
@@ -297,6 +301,7 @@ export class Leader {
 
   #nodeListens(id: string): void {
     this.edge.nodeListens(id);
+    this.imageTags.askSoon(id);
     this.deploymentLogs?.nodeListens(id);
   }
 

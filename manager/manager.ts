@@ -283,8 +283,10 @@ export class Manager {
       }),
     };
     offer(VolumesService, () => this.#serving && volumes);
+    const images = () =>
+      this.#serving && { ...this.#images.handlers, ...this.#serving.imageTags.handlers };
     server.handle(ImagesService, {
-      ...delegate(ImagesService, () => this.#serving && this.#images.handlers, refuse),
+      ...delegate(ImagesService, images, refuse),
       fetch: (request, { peer, signal }) => this.blobs.fetch(request, peer.nodeId, signal),
     });
     server.handle(RelayService, {

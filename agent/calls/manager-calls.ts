@@ -9,6 +9,7 @@ import { containerIdOf } from '#proto/model/container-ids';
 import { isTerminal } from '#proto/model/task-state';
 import type { NodeEdge } from '../edge/edge.ts';
 import { imageCalls } from '../images/image-calls.ts';
+import { tagCalls } from '../images/tag-calls.ts';
 import { taskImageCalls } from '../images/task-images.ts';
 import { logCalls } from '../logs/log-calls.ts';
 import type { NodeTables } from '../tables/tables.ts';
@@ -55,6 +56,7 @@ export function managerCalls(
     ...workCalls(volumeWork, deps.clock),
     ...transferCalls(volumeWork, deps.clock),
     ...imageCalls(deps.runtime.content, deps.clock),
+    ...tagCalls(deps.runtime, deps.clock),
     ...taskImageCalls({ ...deps, imageGate: deps.machine.imageGate, hasBindSource }),
     ...logCalls({ ...deps, containers: deps.runtime.containers, containerIdOf, isActive }),
     ...taskCalls({ ...deps, containerIdOf, nodeId, network }),

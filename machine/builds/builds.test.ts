@@ -69,4 +69,28 @@ describe('what a build needs', () => {
       'example.com/a:1,ann,',
     ]);
   });
+
+  test("a loaded base → the swarm's, unless a build by hand finds the node's own", async () => {
+    const loaded = (name: string) => makeImage(name, 'a', { digest: '' });
+    const noted: string[] = [];
+    const baseOf = async (hasOwn: boolean, isForDeployment: boolean, pulls = false) => {
+      const images = {
+        find: async () => (hasOwn ? loaded('own') : undefined),
+        pull: async () => makeImage('pulled'),
+      };
+      const swarm = { find: async () => loaded('shared'), noteUse: noted.push.bind(noted) };
+      const request = { pulls, isForDeployment, client: fixedClient(new Map(), new Map()) };
+      const deps = { images, swarm, report: async () => {} };
+      return (await findBaseImage({ reference: 'b', platform: undefined }, request, deps, signal))
+        .name;
+    };
+    const names = [
+      baseOf(false, false),
+      baseOf(true, false),
+      baseOf(true, true),
+      baseOf(false, true, true),
+    ];
+    assert.deepEqual(await Promise.all(names), ['shared', 'own', 'shared', 'pulled']);
+    assert.deepEqual(noted, ['docker.io/library/b:latest']);
+  });
 });

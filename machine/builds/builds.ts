@@ -13,6 +13,7 @@ import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import type { Environment } from '#lib/process/start';
 import type { Random } from '#lib/random';
+import type { SwarmBases } from './base-images.ts';
 import { type BuildDeps, type BuildOptions, runBuild } from './build.ts';
 import { Buildah } from './buildah/buildah.ts';
 import { type Results, resultsMax } from './buildah/results.ts';
@@ -52,6 +53,8 @@ export interface CacheUsage {
 export class Builds {
   /** Set by the daemon. Builds in close succession leave no other time to prune the cache. */
   beforeBuild?: (signal: AbortSignal) => Promise<void>;
+  /** Set by the daemon. Returns undefined outside a swarm. */
+  swarmBases?: () => SwarmBases | undefined;
   readonly #options: BuildsOptions;
   readonly #deps: BuildsDeps & BuildDeps;
   readonly #cache: BuildCache;
@@ -119,7 +122,7 @@ export class Builds {
         results: this.#results,
         generations: this.#cache.generations,
       };
-      const own = { request, workspace, report, signal };
+      const own = { request, workspace, report, signal, swarm: this.swarmBases?.() };
       const image = await runBuild({ ...this.#options, ...this.#deps, ...shared, ...own });
       await workspace.giveBack((error) => this.#warn(error));
       return {

@@ -5,9 +5,8 @@ import { deferred } from '#lib/signal';
 import type { Standalone } from '../containers/standalone/standalone.ts';
 import type { LentNetwork, NetworkSettings } from '../containers/standalone/types.ts';
 import type { Platform } from '../images/registry-client/platform.ts';
-import type { Images } from '../images/types.ts';
 import { serveAgent } from './agents.ts';
-import { findBaseImage } from './base-images.ts';
+import { type BaseDeps, findBaseImage } from './base-images.ts';
 import { type BuildPlaces, buildArguments, sharedPaths } from './buildah/arguments.ts';
 import type { Buildah, Endpoint } from './buildah/buildah.ts';
 import type { Generations } from './buildah/generations.ts';
@@ -27,12 +26,12 @@ export interface BuildParts {
   readonly workspace: Workspace;
   readonly results: Results;
   readonly generations: Generations;
+  readonly swarm?: BaseDeps['swarm'];
   readonly report: Report;
   readonly signal: AbortSignal;
 }
 
-export interface NodeHostDeps extends RemoteDeps, BuildParts {
-  readonly images: Pick<Images, 'find' | 'pull'>;
+export interface NodeHostDeps extends RemoteDeps, BuildParts, BaseDeps {
   readonly standalone: Pick<Standalone, 'withNetwork'>;
   readonly sources: Pick<Sources, 'files' | 'stampOf'>;
   readonly endpoint: () => Promise<Endpoint>;

@@ -83,6 +83,8 @@ export interface ImageStoreDeps {
 export class ImageStore {
   /** Set by the daemon. It is called when the node has got an image that a deployment has built. */
   onBuilt?: () => void;
+  /** Set by the daemon. It is called when a tag was set or removed. */
+  onTagChanged?: () => void;
   readonly namingTimes: NamingTimes;
   readonly abandonedLeases: AbandonedLeases;
   readonly #options: ImageStoreOptions;
@@ -179,8 +181,13 @@ export class ImageStore {
   tag(reference: string, name: string, origin?: ImageOrigin): Promise<void> {
     return this.#change(async () => {
       const image = await this.require(reference);
-      if ((await this.#get(name))?.configDigest === image.configDigest) return;
-      await this.#put(name, image.target, origin ?? originOfName(image, name));
+      const present = await this.#get(name);
+      if (present?.configDigest !== image.configDigest) {
+        await this.#put(name, image.target, origin ?? originOfName(image, name));
+      } else if (present.origin === 'import' || present.origin === 'deployment') {
+        // The node that has set a tag last says what it means in the swarm.
+        await this.#write(name, present.target, present.origin);
+      }
     });
   }
 
@@ -258,6 +265,11 @@ export class ImageStore {
     }
     this.#damaged.delete(name);
     this.namingTimes.note(name);
+    this.#noteChange(name);
+  }
+
+  #noteChange(name: string): void {
+    if (!name.includes('@') && !name.startsWith('sha256:')) this.onTagChanged?.();
   }
 
   /** With `sync`, this waits until the garbage collector has removed the unused content. */
@@ -268,6 +280,7 @@ export class ImageStore {
     const deleted = this.#connection.clients.images.delete(request, callOptions);
     await unlessMissing(deleted).finally(() => this.#lookups.clear());
     this.#damaged.delete(name);
+    this.#noteChange(name);
   }
 
   async #get(name: string): Promise<LocalImage | undefined> {

@@ -22,6 +22,7 @@ export interface ImageInfo {
   readonly digest: string;
   /** Like `digest`, but an imported image has one, too. Services are pinned to it. */
   readonly targetDigest?: string;
+  readonly origin?: ImageOrigin;
   /** Digest of the image configuration: Docker's image id. */
   readonly configDigest: string;
   readonly sizeBytes: number;

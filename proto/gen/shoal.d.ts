@@ -829,7 +829,7 @@ export declare function readResolveImageRequest(reader: Reader, end: number): Re
 export declare function writeResolveImageRequest(message: ResolveImageRequest, writer: Writer): Writer;
 
 export interface LocateImageRequest {
-  /** A task that is assigned to the caller and should run; otherwise `permission_denied`. Empty for the spare copy that the leader has asked for. */
+  /** A task that is assigned to the caller and should run; otherwise `permission_denied`. Empty for the spare copy that the leader has asked for, and for the base of a manager's build. */
   readonly taskId: string;
   /** The image of the task or of one of its mounts, as in its spec. */
   readonly reference: string;
@@ -912,6 +912,8 @@ export interface ImageLocation {
   readonly isAbsent: boolean;
   /** Only from `Locate`: no node has offered the image, but one that is not down has not answered. */
   readonly isIncomplete: boolean;
+  /** Only from `Locate`, for a tag: a trusted node has not answered, and may have a newer image. */
+  readonly mayBeOld: boolean;
 }
 export declare const ImageLocation: MessageType<ImageLocation>;
 export declare function createImageLocation(init?: Partial<ImageLocation>): ImageLocation;
@@ -950,6 +952,70 @@ export declare const FindImageRequest: MessageType<FindImageRequest>;
 export declare function createFindImageRequest(init?: Partial<FindImageRequest>): FindImageRequest;
 export declare function readFindImageRequest(reader: Reader, end: number): FindImageRequest;
 export declare function writeFindImageRequest(message: FindImageRequest, writer: Writer): Writer;
+
+export interface ListImageTagsRequest {
+  /** Full names to list even if a pull or a deployment has set them. */
+  readonly names: readonly string[];
+}
+export declare const ListImageTagsRequest: MessageType<ListImageTagsRequest>;
+export declare function createListImageTagsRequest(init?: Partial<ListImageTagsRequest>): ListImageTagsRequest;
+export declare function readListImageTagsRequest(reader: Reader, end: number): ListImageTagsRequest;
+export declare function writeListImageTagsRequest(message: ListImageTagsRequest, writer: Writer): Writer;
+
+export interface NodeTags {
+  readonly tags: readonly NodeTag[];
+  /** The names of the request whose images the node cannot read. */
+  readonly damagedNames: readonly string[];
+}
+export declare const NodeTags: MessageType<NodeTags>;
+export declare function createNodeTags(init?: Partial<NodeTags>): NodeTags;
+export declare function readNodeTags(reader: Reader, end: number): NodeTags;
+export declare function writeNodeTags(message: NodeTags, writer: Writer): Writer;
+
+export interface NodeTag {
+  /** In full form. */
+  readonly name: string;
+  readonly image: NodeImage | undefined;
+  /** A user has loaded, built, committed or tagged the image on this node. */
+  readonly isLoaded: boolean;
+}
+export declare const NodeTag: MessageType<NodeTag>;
+export declare function createNodeTag(init?: Partial<NodeTag>): NodeTag;
+export declare function readNodeTag(reader: Reader, end: number): NodeTag;
+export declare function writeNodeTag(message: NodeTag, writer: Writer): Writer;
+
+export interface NoteTagsRequest {
+  /** The full name of a loaded image on which a deployment builds; may be empty. */
+  readonly base: string;
+}
+export declare const NoteTagsRequest: MessageType<NoteTagsRequest>;
+export declare function createNoteTagsRequest(init?: Partial<NoteTagsRequest>): NoteTagsRequest;
+export declare function readNoteTagsRequest(reader: Reader, end: number): NoteTagsRequest;
+export declare function writeNoteTagsRequest(message: NoteTagsRequest, writer: Writer): Writer;
+
+export interface NoteTagsResponse {
+}
+export declare const NoteTagsResponse: MessageType<NoteTagsResponse>;
+export declare function createNoteTagsResponse(init?: Partial<NoteTagsResponse>): NoteTagsResponse;
+export declare function readNoteTagsResponse(reader: Reader, end: number): NoteTagsResponse;
+export declare function writeNoteTagsResponse(message: NoteTagsResponse, writer: Writer): Writer;
+
+export interface ForgetTagRequest {
+  /** In full form. */
+  readonly name: string;
+}
+export declare const ForgetTagRequest: MessageType<ForgetTagRequest>;
+export declare function createForgetTagRequest(init?: Partial<ForgetTagRequest>): ForgetTagRequest;
+export declare function readForgetTagRequest(reader: Reader, end: number): ForgetTagRequest;
+export declare function writeForgetTagRequest(message: ForgetTagRequest, writer: Writer): Writer;
+
+export interface ForgetTagResponse {
+  readonly isForgotten: boolean;
+}
+export declare const ForgetTagResponse: MessageType<ForgetTagResponse>;
+export declare function createForgetTagResponse(init?: Partial<ForgetTagResponse>): ForgetTagResponse;
+export declare function readForgetTagResponse(reader: Reader, end: number): ForgetTagResponse;
+export declare function writeForgetTagResponse(message: ForgetTagResponse, writer: Writer): Writer;
 
 export interface ReadImageRequest {
   readonly reference: string;
@@ -2012,6 +2078,7 @@ export declare const AgentService: {
     readonly syncLogCopies: Method<SyncLogCopiesRequest, SyncLogCopiesResponse, false, false>;
     readonly readLogCopy: Method<ReadLogCopyRequest, ReadLogCopyResponse, false, false>;
     readonly findImage: Method<FindImageRequest, NodeImage, false, false>;
+    readonly listImageTags: Method<ListImageTagsRequest, NodeTags, false, false>;
     readonly readImage: Method<ReadImageRequest, ImageChunk, false, true>;
     readonly verifyNetworks: Method<VerifyNetworksRequest, VerifyNetworksResponse, false, false>;
     readonly runTakeoverStep: Method<RunTakeoverStepRequest, RunTakeoverStepResponse, false, true>;
@@ -2026,6 +2093,8 @@ export declare const ImagesService: {
     readonly locate: Method<LocateImageRequest, ImageLocation, false, false>;
     readonly findUnused: Method<FindUnusedImagesRequest, UnusedImages, false, false>;
     readonly findAdmitted: Method<FindAdmittedRequest, AdmittedImages, false, false>;
+    readonly noteTags: Method<NoteTagsRequest, NoteTagsResponse, false, false>;
+    readonly forgetTag: Method<ForgetTagRequest, ForgetTagResponse, false, false>;
     readonly fetch: Method<FetchImageRequest, ImageChunk, false, true>;
   };
 };

@@ -2673,7 +2673,7 @@ export function readUnusedImages(r, end) {
 export const UnusedImages = messageType('shoal.v1.UnusedImages', createUnusedImages, writeUnusedImages, readUnusedImages);
 
 export function createImageLocation(init) {
-  return { image: undefined, nodeId: '', hostname: '', isTrusted: false, managerId: '', managerAddress: '', warnings: emptyList, isAbsent: false, isIncomplete: false, ...init };
+  return { image: undefined, nodeId: '', hostname: '', isTrusted: false, managerId: '', managerAddress: '', warnings: emptyList, isAbsent: false, isIncomplete: false, mayBeOld: false, ...init };
 }
 export function writeImageLocation(m, w) {
   if (m.image !== undefined) writeNodeImage(m.image, w.uint32(10).fork()).ldelim();
@@ -2685,6 +2685,7 @@ export function writeImageLocation(m, w) {
   if (m.warnings !== emptyList) for (const v of m.warnings) w.uint32(58).string(v);
   if (m.isAbsent !== false) w.uint32(64).bool(m.isAbsent);
   if (m.isIncomplete !== false) w.uint32(72).bool(m.isIncomplete);
+  if (m.mayBeOld !== false) w.uint32(80).bool(m.mayBeOld);
   return w;
 }
 export function readImageLocation(r, end) {
@@ -2726,6 +2727,10 @@ export function readImageLocation(r, end) {
       }
       case 9: {
         m.isIncomplete = r.bool();
+        break;
+      }
+      case 10: {
+        m.mayBeOld = r.bool();
         break;
       }
       default:
@@ -2828,6 +2833,184 @@ export function readFindImageRequest(r, end) {
   return m;
 }
 export const FindImageRequest = messageType('shoal.v1.FindImageRequest', createFindImageRequest, writeFindImageRequest, readFindImageRequest);
+
+export function createListImageTagsRequest(init) {
+  return { names: emptyList, ...init };
+}
+export function writeListImageTagsRequest(m, w) {
+  if (m.names !== emptyList) for (const v of m.names) w.uint32(10).string(v);
+  return w;
+}
+export function readListImageTagsRequest(r, end) {
+  const m = createListImageTagsRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.names = withElement(m.names, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListImageTagsRequest = messageType('shoal.v1.ListImageTagsRequest', createListImageTagsRequest, writeListImageTagsRequest, readListImageTagsRequest);
+
+export function createNodeTags(init) {
+  return { tags: emptyList, damagedNames: emptyList, ...init };
+}
+export function writeNodeTags(m, w) {
+  if (m.tags !== emptyList) for (const v of m.tags) writeNodeTag(v, w.uint32(10).fork()).ldelim();
+  if (m.damagedNames !== emptyList) for (const v of m.damagedNames) w.uint32(18).string(v);
+  return w;
+}
+export function readNodeTags(r, end) {
+  const m = createNodeTags();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.tags = withElement(m.tags, readNodeTag(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        m.damagedNames = withElement(m.damagedNames, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NodeTags = messageType('shoal.v1.NodeTags', createNodeTags, writeNodeTags, readNodeTags);
+
+export function createNodeTag(init) {
+  return { name: '', image: undefined, isLoaded: false, ...init };
+}
+export function writeNodeTag(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.image !== undefined) writeNodeImage(m.image, w.uint32(18).fork()).ldelim();
+  if (m.isLoaded !== false) w.uint32(24).bool(m.isLoaded);
+  return w;
+}
+export function readNodeTag(r, end) {
+  const m = createNodeTag();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.image = readNodeImage(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.isLoaded = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NodeTag = messageType('shoal.v1.NodeTag', createNodeTag, writeNodeTag, readNodeTag);
+
+export function createNoteTagsRequest(init) {
+  return { base: '', ...init };
+}
+export function writeNoteTagsRequest(m, w) {
+  if (m.base !== '') w.uint32(10).string(m.base);
+  return w;
+}
+export function readNoteTagsRequest(r, end) {
+  const m = createNoteTagsRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.base = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NoteTagsRequest = messageType('shoal.v1.NoteTagsRequest', createNoteTagsRequest, writeNoteTagsRequest, readNoteTagsRequest);
+
+export function createNoteTagsResponse(init) {
+  return { ...init };
+}
+export function writeNoteTagsResponse(m, w) {
+  return w;
+}
+export function readNoteTagsResponse(r, end) {
+  const m = createNoteTagsResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NoteTagsResponse = messageType('shoal.v1.NoteTagsResponse', createNoteTagsResponse, writeNoteTagsResponse, readNoteTagsResponse);
+
+export function createForgetTagRequest(init) {
+  return { name: '', ...init };
+}
+export function writeForgetTagRequest(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  return w;
+}
+export function readForgetTagRequest(r, end) {
+  const m = createForgetTagRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ForgetTagRequest = messageType('shoal.v1.ForgetTagRequest', createForgetTagRequest, writeForgetTagRequest, readForgetTagRequest);
+
+export function createForgetTagResponse(init) {
+  return { isForgotten: false, ...init };
+}
+export function writeForgetTagResponse(m, w) {
+  if (m.isForgotten !== false) w.uint32(8).bool(m.isForgotten);
+  return w;
+}
+export function readForgetTagResponse(r, end) {
+  const m = createForgetTagResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.isForgotten = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ForgetTagResponse = messageType('shoal.v1.ForgetTagResponse', createForgetTagResponse, writeForgetTagResponse, readForgetTagResponse);
 
 export function createReadImageRequest(init) {
   return { reference: '', digest: '', offset: 0, ...init };
@@ -6187,6 +6370,14 @@ export const AgentService = {
       responseStream: false,
       roles: ["manager"],
     },
+    listImageTags: {
+      path: '/shoal.v1.Agent/ListImageTags',
+      request: ListImageTagsRequest,
+      response: NodeTags,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
     readImage: {
       path: '/shoal.v1.Agent/ReadImage',
       request: ReadImageRequest,
@@ -6256,6 +6447,22 @@ export const ImagesService = {
       requestStream: false,
       responseStream: false,
       roles: ["worker","manager"],
+    },
+    noteTags: {
+      path: '/shoal.v1.Images/NoteTags',
+      request: NoteTagsRequest,
+      response: NoteTagsResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["worker","manager"],
+    },
+    forgetTag: {
+      path: '/shoal.v1.Images/ForgetTag',
+      request: ForgetTagRequest,
+      response: ForgetTagResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
     },
     fetch: {
       path: '/shoal.v1.Images/Fetch',

@@ -6866,6 +6866,24 @@ export declare function createHealthCheckResponse(init?: Partial<HealthCheckResp
 export declare function readHealthCheckResponse(reader: Reader, end: number): HealthCheckResponse;
 export declare function writeHealthCheckResponse(message: HealthCheckResponse, writer: Writer): Writer;
 
+/** What a tag means on the trusted node that has set it last. Stored as the payload of a Resource, so that the tag outlasts its node. A tag has one record for each architecture. */
+export interface ImageTag {
+  /** In full form. */
+  readonly name: string;
+  readonly architecture: string;
+  /** Of the index or manifest. */
+  readonly digest: string;
+  readonly nodeId: string;
+  /** When the node set the tag, on the leader's clock. */
+  readonly namedAtMs: number;
+  /** Whether a deployment has built another image on it. */
+  readonly isBase: boolean;
+}
+export declare const ImageTag: MessageType<ImageTag>;
+export declare function createImageTag(init?: Partial<ImageTag>): ImageTag;
+export declare function readImageTag(reader: Reader, end: number): ImageTag;
+export declare function writeImageTag(message: ImageTag, writer: Writer): Writer;
+
 export interface SubscribeLogsRequest {
   readonly selector: LogSelector | undefined;
   readonly options: LogSubscriptionOptions | undefined;

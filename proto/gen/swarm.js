@@ -19427,6 +19427,55 @@ export function readHealthCheckResponse(r, end) {
 }
 export const HealthCheckResponse = messageType('docker.swarmkit.v1.HealthCheckResponse', createHealthCheckResponse, writeHealthCheckResponse, readHealthCheckResponse);
 
+export function createImageTag(init) {
+  return { name: '', architecture: '', digest: '', nodeId: '', namedAtMs: 0, isBase: false, ...init };
+}
+export function writeImageTag(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.architecture !== '') w.uint32(18).string(m.architecture);
+  if (m.digest !== '') w.uint32(26).string(m.digest);
+  if (m.nodeId !== '') w.uint32(34).string(m.nodeId);
+  if (m.namedAtMs !== 0) writeUint64(w.uint32(40), m.namedAtMs);
+  if (m.isBase !== false) w.uint32(48).bool(m.isBase);
+  return w;
+}
+export function readImageTag(r, end) {
+  const m = createImageTag();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.architecture = r.string();
+        break;
+      }
+      case 3: {
+        m.digest = r.string();
+        break;
+      }
+      case 4: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 5: {
+        m.namedAtMs = readUint64(r);
+        break;
+      }
+      case 6: {
+        m.isBase = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ImageTag = messageType('docker.swarmkit.v1.ImageTag', createImageTag, writeImageTag, readImageTag);
+
 export function createSubscribeLogsRequest(init) {
   return { selector: undefined, options: undefined, ...init };
 }

@@ -307,6 +307,8 @@ export interface Backend {
   readonly takeoverSteps?: Pick<Client<typeof AgentService>, 'runTakeoverStep'>;
   /** Looks for an image on all nodes. Undefined unless this node is a manager with a leader. */
   resolveImage(name: string, signal: AbortSignal): Promise<ImageLocation | undefined>;
+  /** Asks the leader to forget a remembered tag. Returns whether it has. */
+  forgetTag(name: string, signal: AbortSignal): Promise<boolean>;
   /** The ids of the images that no service names. Rejects unless the leader answers. */
   findUnusedImages(images: readonly ImageNames[], signal: AbortSignal): Promise<readonly string[]>;
   /** Those of this node's volumes that replicas need. Rejects in a swarm without a leader. */

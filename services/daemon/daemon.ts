@@ -215,6 +215,8 @@ export class Daemon {
     );
     await this.#serveMetrics(version, machine, swarm);
     this.#recordUsage(machine, swarm);
+    machine.builds.swarmBases = () => swarm.node?.bases;
+    machine.runtime.imageStore.onTagChanged = () => swarm.node?.images.noteTags();
     await this.#api.start();
     this.#archive?.start();
     await swarm.resume();
@@ -397,6 +399,7 @@ function makeBackend(swarm: SwarmBackend, machine: Machine, info: () => EngineIn
     agentOf: (nodeId) => swarm.manager().agentOf(nodeId),
     networks: { verifications: (networkId, signal) => verificationsOf(swarm, networkId, signal) },
     resolveImage: async (name, signal) => swarm.node?.images.resolve(name, signal),
+    forgetTag: async (name, signal) => (await swarm.node?.images.forgetTag(name, signal)) === true,
     findUnusedImages: (images, signal) => findUnused(swarm, images, signal),
     findNeededVolumes: (names, signal) => neededVolumesOf(swarm, names, signal),
     gatewayTable: () => swarm.node?.agent.tables.tables().find(({ gateway }) => gateway),

@@ -1,9 +1,10 @@
 /** This node's client of the managers' `Images` service. */
 
 import type { ImageManagers } from '#agent/images/types';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError, unlessCode } from '#lib/errors';
 import { askManagers, type ManagersDeps } from '#lib/rpc/leader-client';
 import type { CallOptions, Client } from '#lib/rpc/types';
+import { ignoreRejection } from '#lib/signal';
 import type { AskLeader } from '#machine/images/signatures/gate';
 import {
   type FetchImageRequest,
@@ -31,19 +32,43 @@ export interface ManagerImagesDeps extends ManagersDeps {
 
 export class ManagerImages implements ImageManagers {
   readonly #deps: ManagerImagesDeps;
+  /** The calls of `noteTags` that are under way, by their base. */
+  readonly #notes = new Set<string>();
 
   constructor(deps: ManagerImagesDeps) {
     this.#deps = deps;
   }
 
+  get isManagerWithLeader(): boolean {
+    return this.#deps.localManager()?.manager.raft.status().leader !== undefined;
+  }
+
   /** Undefined on a worker, and without a leader, when no service can be deployed anyway. */
   async resolve(reference: string, signal: AbortSignal): Promise<ImageLocation | undefined> {
-    if (this.#deps.localManager()?.manager.raft.status().leader === undefined) return undefined;
+    if (!this.isManagerWithLeader) return undefined;
     return this.#ask(finding, signal, (leader, options) => leader.resolve({ reference }, options));
   }
 
   locate(request: LocateImageRequest, signal: AbortSignal): Promise<ImageLocation> {
     return this.#ask(finding, signal, (leader, options) => leader.locate(request, options));
+  }
+
+  /** Does not wait, and ignores a failure: the leader also looks at the tags periodically. */
+  noteTags(base = ''): void {
+    if (this.#notes.has(base)) return;
+    this.#notes.add(base);
+    const call = this.#ask('report its tags', new AbortController().signal, (leader, options) =>
+      leader.noteTags({ base }, options),
+    );
+    ignoreRejection(call.finally(() => this.#notes.delete(base)));
+  }
+
+  /** Returns whether the swarm has forgotten the tag. */
+  async forgetTag(name: string, signal: AbortSignal): Promise<boolean> {
+    const call = this.#ask('remove the tag from the swarm', signal, (leader, options) =>
+      leader.forgetTag({ name }, options),
+    );
+    return (await unlessCode(call, 'unimplemented'))?.isForgotten === true;
   }
 
   readonly findAdmitted: AskLeader = async (request, signal) => {

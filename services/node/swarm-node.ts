@@ -14,6 +14,7 @@ import type { Disks } from '#lib/disk/space';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
+import type { SwarmBases } from '#machine/builds/base-images';
 import type { DefaultsDeps } from '#machine/containers/defaults';
 import { nodePlatform, platformText } from '#machine/images/registry-client/platform';
 import type { Machine } from '#machine/machine';
@@ -23,6 +24,7 @@ import type { Node } from '#proto/gen/swarm';
 import { IssuanceStatusState, NodeRole, ResourceAllocatorService } from '#proto/gen/swarm';
 import { localAddressOf } from './address.ts';
 import { networkAttachments } from './attachments.ts';
+import { type SwarmBasesDeps, swarmBases } from './base-images.ts';
 import { Connections } from './connections.ts';
 import type { NodeCa } from './identity/ca-client.ts';
 import { CloneMark } from './identity/clone-mark.ts';
@@ -73,6 +75,7 @@ export interface SwarmNodeDeps
 
 export class SwarmNode {
   readonly images: ManagerImages;
+  readonly bases: SwarmBases;
   readonly portChange: PortChange;
   readonly #options: SwarmNodeOptions;
   readonly #deps: SwarmNodeDeps;
@@ -124,6 +127,7 @@ export class SwarmNode {
       addresses: () => this.#addresses(),
       localManager,
     });
+    this.bases = swarmBases(this.#copierDeps());
     deps.machine.imageGate.askLeader = this.images.findAdmitted;
     this.#agent = this.#makeAgent(material.nodeId);
     this.#roles = new RoleFollower({
@@ -327,6 +331,12 @@ export class SwarmNode {
     }
   }
 
+  #copierDeps(): SwarmBasesDeps {
+    const { images } = this.#deps.machine.runtime;
+    const platform = platformText(nodePlatform(process.arch));
+    return { ...this.#deps, images, platform, managers: this.images };
+  }
+
   #makeAgent(nodeId: string): Agent {
     const { paths, version, labels } = this.#options;
     const options = {
@@ -346,12 +356,7 @@ export class SwarmNode {
         this.#shareMembers();
         return this.#connections.open(address, '', options);
       }, this.#deps.clock),
-      copier: new ImageCopier({
-        ...this.#deps,
-        images: this.#deps.machine.runtime.images,
-        managers: this.images,
-        platform: platformText(nodePlatform(process.arch)),
-      }),
+      copier: new ImageCopier(this.#copierDeps()),
       connectRelay: (address, id) => this.#connections.transferClient(RelayService, address, id),
       tlsInfo: () => tlsInfoOf(this.material),
       tunnelAddress: () => tunnelAddressOf(this.state),

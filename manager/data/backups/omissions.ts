@@ -14,8 +14,8 @@ import { neededImages } from './images/plan.ts';
 function images(view: ReadTx): BackupOmission[] {
   const saved = new Set(savedImages.all(view).map(({ reference }) => digestIn(reference)));
   const unsaved = backupTargets.all(view).flatMap(({ unsavedImages }) => unsavedImages);
-  return neededImages(view).flatMap(({ reference: name, isBuilt }) => {
-    const isOwn = isBuilt || unsaved.some(({ reference }) => reference === name);
+  return neededImages(view).flatMap(({ reference: name, isBuilt, isBase }) => {
+    const isOwn = isBuilt || isBase || unsaved.some(({ reference }) => reference === name);
     if (!isOwn || saved.has(digestIn(name))) return [];
     return { kind: digestIn(name) ? Kind.IMAGE : Kind.UNPINNED_IMAGE, name, place: '' };
   });

@@ -35,7 +35,7 @@ function aboutOmissions(view: ReadTx): string[] {
   return omissionsOf(view).flatMap(({ kind, name, place }) => {
     const texts = {
       [Kind.VOLUME]: [],
-      [Kind.IMAGE]: `Build image ${name.split('@')[0]} again with "shoal stack deploy --build": the target lacks it.`,
+      [Kind.IMAGE]: `Build image ${name.split('@')[0]} again with "shoal stack deploy --build", or load it: the target lacks it.`,
       [Kind.UNPINNED_IMAGE]: `Load image ${name} again, unless a registry has it.`,
       [Kind.BIND]: `Put ${name} on the machines that run service ${place}: bind mounts get no backup.`,
       [Kind.PLUGIN_VOLUME]: `Install the plugin of volume ${name} for service ${place}.`,
@@ -119,6 +119,7 @@ function aboutVolumes(view: ReadTx, { volumes, nodes, isRehearsal }: Rebuild): s
 function imagesOf(view: ReadTx): string[] {
   const saved = new Set(savedImages.all(view).map(({ reference }) => digestIn(reference)));
   return neededImages(view)
+    .filter(({ isBase }) => !isBase)
     .map(({ reference }) => reference)
     .filter((reference) => saved.has(digestIn(reference)));
 }

@@ -1,7 +1,7 @@
 /** Asks the nodes whether the images of services would outlast the loss of one node. */
 import type { Clock } from '#lib/clock';
 import { getOrCreate } from '#lib/collections';
-import { isShoalError, unlessInvalid } from '#lib/errors';
+import { isShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Client } from '#lib/rpc/types';
 import type { ReadTx } from '#manager/state/store/types';
@@ -11,7 +11,7 @@ import { listed } from '#manager/traffic/edge/publication';
 import type { AgentService } from '#proto/gen/shoal';
 import { LossEffectOutcome, type Node, type Service } from '#proto/gen/swarm';
 import { floatingPolicyOf } from '#proto/model/edge/floating';
-import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
+import { fullImageName, pinnedNameOf, tagsNamed } from '#proto/model/images/remembered-tags';
 import { imagesOf } from '#proto/model/images/signatures';
 import { tagTrustOf } from '#proto/model/images/tag-trust';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
@@ -56,7 +56,8 @@ export class ImageSurvey {
       const isHit = tasks.some(({ nodeId }) => nodeId === lost.id);
       if (!isHit && !isScheduled(service) && service.spec?.annotations?.name !== addressJob) return;
       for (const text of imagesOf(service.spec?.task)) {
-        const image = unlessInvalid(() => imageReferenceText(parseImageReference(text))) ?? text;
+        const name = fullImageName(text) ?? text;
+        const image = tagsNamed(view, name).map(pinnedNameOf)[0] ?? name;
         // A job that has not run yet loses nothing with a node that lacks its image.
         if (!isHit && (await this.#ask(lost, image)) === 'absent') continue;
         const gap = await this.#gapOf(image, lost, others);

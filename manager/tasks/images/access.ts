@@ -1,11 +1,11 @@
 /**
  * A node gets only the images of the tasks that it should run, like their secrets, and the one of
- * which the leader wants a spare copy there.
+ * which the leader wants a spare copy there. A manager gets any, for its builds.
  */
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
 import { imageTasks } from '#manager/tasks/scheduler/volumes/destination';
-import type { Task } from '#proto/gen/swarm';
+import { NodeRole, type Task } from '#proto/gen/swarm';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import { imagesOf } from '#proto/model/images/signatures';
 import { isActive } from '#proto/model/task-state';
@@ -43,6 +43,7 @@ export function authorizeImage(
   // An arriving task may be replaced during the copy, so its id does not count.
   if (
     isSpareCopy(grant, nodeId, reference) ||
+    view.node.get(nodeId)?.role === NodeRole.MANAGER ||
     (isOwn && names(task, reference)) ||
     arrivingTasks(view, nodeId).some((arriving) => names(arriving, reference))
   ) {

@@ -1,7 +1,7 @@
 /** Decides which of the nodes' images a tag stands for, and which node supplies it. Pure. */
 import type { NodeImage } from '#proto/gen/shoal';
-import { type Node, NodeRole } from '#proto/gen/swarm';
-import { tagTrustOf } from '#proto/model/images/tag-trust';
+import { type ImageTag, type Node, NodeRole } from '#proto/gen/swarm';
+import { type TagTrust, tagTrustOf } from '#proto/model/images/tag-trust';
 import { hostnameOf } from '#proto/model/node/basics';
 import { settings } from '#proto/model/settings/table';
 
@@ -9,6 +9,8 @@ import { settings } from '#proto/model/settings/table';
 export interface Holder {
   readonly node: Node;
   readonly image: NodeImage;
+  /** That of the node, unless it only has the image that a remembered tag means. */
+  readonly trust: TagTrust;
   /** When the image got its name, on the leader's monotonic clock. */
   readonly namedAtMs: number;
 }
@@ -17,8 +19,8 @@ export interface Holder {
 export function chooseTag(holders: readonly Holder[]): Holder | undefined {
   const newestFirst = [...holders].sort((a, b) => b.namedAtMs - a.namedAtMs);
   return (
-    newestFirst.find(({ node }) => tagTrustOf(node) === 'trusted') ??
-    newestFirst.find(({ node }) => tagTrustOf(node) === 'fallback')
+    newestFirst.find(({ trust }) => trust === 'trusted') ??
+    newestFirst.find(({ trust }) => trust === 'fallback')
   );
 }
 
@@ -42,7 +44,7 @@ export function tagWarnings(
   silent: readonly Node[],
 ): readonly string[] {
   const source = hostnameOf(chosen.node);
-  const isTrusted = tagTrustOf(chosen.node) === 'trusted';
+  const isTrusted = chosen.trust === 'trusted';
   const warnings: string[] = [];
   if (!isTrusted) warnings.push(`image ${name} is taken from worker ${source}: no manager has it`);
   const newer = holders.find(
@@ -60,6 +62,12 @@ export function tagWarnings(
     warnings.push(`node ${hostnameOf(missed)} did not answer: it may have a newer image ${name}`);
   }
   return warnings;
+}
+
+export function lostWarnings(name: string, lost: readonly ImageTag[]): readonly string[] {
+  return lost.map(
+    ({ digest }) => `image ${name} last meant ${digest}, which no node that is up has`,
+  );
 }
 
 /** Keeps the error of a task short in a large swarm. */

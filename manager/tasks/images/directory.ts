@@ -1,6 +1,6 @@
 /**
- * Finds images on the nodes, for the leader. It asks the nodes each time and stores nothing, so an
- * image can be deployed the moment it is built.
+ * Finds images on the nodes, for the leader. It asks the nodes each time, so an image can be
+ * deployed the moment it is built. For a node that cannot answer, it takes the remembered tags.
  */
 
 import type { Clock } from '#lib/clock';
@@ -16,12 +16,18 @@ import {
   type ImagesService,
   type LocateImageRequest,
 } from '#proto/gen/shoal';
-import { type Node, NodeStatusState } from '#proto/gen/swarm';
+import { type ImageTag, type Node, NodeStatusState, type Service } from '#proto/gen/swarm';
 import {
   familiarImageText,
   imageReferenceText,
   parseImageReference,
 } from '#proto/model/image-reference';
+import {
+  pinnedNameOf,
+  rememberedTags,
+  tagsNamed,
+  unpinnedTagsOf,
+} from '#proto/model/images/remembered-tags';
 import { admittedImages, isImageOf } from '#proto/model/images/signatures';
 import { tagTrustOf } from '#proto/model/images/tag-trust';
 import { supports } from '#proto/model/levels/nodes';
@@ -33,11 +39,13 @@ import {
   chooseTag,
   differByPlatform,
   type Holder,
+  lostWarnings,
   sourceRank,
   tagWarnings,
 } from './choose.ts';
 import { deployedImages } from './deployed.ts';
 import { findDeadlineMs, questionsMax } from './limits.ts';
+import { namedAtMsOf, stillCounts } from './tag-plan.ts';
 import { unusedImages } from './unused.ts';
 
 export interface ImageDirectoryDeps {
@@ -55,6 +63,11 @@ interface Survey {
   readonly silent: Node[];
 }
 
+interface TagSurvey extends Survey {
+  /** The remembered tags whose image no node has offered. */
+  readonly lost: ImageTag[];
+}
+
 const copiesImages = (node: Node): boolean => supports(node, 'imageCopies');
 
 export class ImageDirectory {
@@ -67,7 +80,9 @@ export class ImageDirectory {
     this.#deps = deps;
   }
 
-  readonly handlers: Required<Omit<Handlers<typeof ImagesService>, 'fetch'>> = {
+  readonly handlers: Required<
+    Omit<Handlers<typeof ImagesService>, 'fetch' | 'noteTags' | 'forgetTag'>
+  > = {
     resolve: ({ reference }) => this.resolve(reference),
     locate: async (request, { peer }) => this.#locate(request, peer.nodeId),
     findAdmitted: async (image) => ({
@@ -75,10 +90,11 @@ export class ImageDirectory {
         .all(this.#deps.store.view)
         .filter((one) => one.repository === image.repository && isImageOf(one, image)),
     }),
-    findUnused: async ({ images, keptDeployments }) => {
-      const { store, clock } = this.#deps;
-      const kept = deployedImages(store.view, keptDeployments, clock.now());
-      return { ids: unusedImages(store.view.service.all(), images, kept), keptDeployments };
+    findUnused: async ({ images, keptDeployments }, { peer }) => {
+      const { view } = this.#deps.store;
+      const kept = deployedImages(view, keptDeployments, this.#deps.clock.now());
+      const remembered = { tags: rememberedTags.all(view), node: view.node.get(peer.nodeId) };
+      return { ids: unusedImages(view.service.all(), images, kept, remembered), keptDeployments };
     },
   };
 
@@ -92,7 +108,7 @@ export class ImageDirectory {
       return ImageLocation.create({ isAbsent: !location.image && !location.isIncomplete });
     }
     if (!this.#nodes().every(copiesImages)) return ImageLocation.create();
-    const { holders, silent } = await this.#surveyTag(query);
+    const { holders, silent, lost } = await this.#surveyTag(query);
     if (holders.length + silent.length === 0) {
       // The tags of these nodes do not count for others, but their own tasks use them.
       const ignored = this.#nodes().filter((node) => tagTrustOf(node) === 'ignored');
@@ -103,7 +119,8 @@ export class ImageDirectory {
     if (chosen === undefined || differByPlatform(chosen, holders)) return ImageLocation.create();
     // Docker left this tag to each node. A digest could replace tasks with an older build.
     if (chosen.image.isTakenOver && this.#isUsedUnpinned(text)) return ImageLocation.create();
-    const warnings = tagWarnings(familiarImageText(reference), chosen, holders, silent);
+    const name = familiarImageText(reference);
+    const warnings = [...tagWarnings(name, chosen, holders, silent), ...lostWarnings(name, lost)];
     return { ...this.#locationOf(chosen), warnings };
   }
 
@@ -134,31 +151,43 @@ export class ImageDirectory {
     return search.finally(() => this.#searches.delete(key));
   }
 
-  /** Any node will do, because the receiver verifies what it gets. */
   async #findDigest(query: FindImageRequest, avoided: readonly string[]): Promise<ImageLocation> {
     const nodes = this.#nodes();
-    const rankOf = (node: Node): number => sourceRank(node, avoided);
-    const away = this.#deps.store.view.node
+    const down = this.#deps.store.view.node
       .all()
       .filter((node) => copiesImages(node) && !nodes.includes(node));
+    const { holders, silent } = await this.#surveyDigest(nodes, query, avoided);
+    if (holders[0] !== undefined) return this.#locationOf(holders[0]);
+    const warnings = awayWarnings([...down, ...silent]);
+    return ImageLocation.create({ warnings, isIncomplete: silent.length > 0 });
+  }
+
+  /** Any node will do, because the receiver verifies what it gets. */
+  async #surveyDigest(
+    nodes: readonly Node[],
+    query: FindImageRequest,
+    avoided: readonly string[],
+  ): Promise<Survey> {
+    const rankOf = (node: Node): number => sourceRank(node, avoided);
+    const silent: Node[] = [];
     for (const rank of [...new Set(nodes.map(rankOf))].sort((a, b) => a - b)) {
       const group = nodes.filter((node) => rankOf(node) === rank);
-      const { holders, silent } = await this.#survey(group, query, 'first');
-      if (holders[0] !== undefined) return this.#locationOf(holders[0]);
-      away.push(...silent);
+      const survey = await this.#survey(group, query, 'first');
+      if (survey.holders.length > 0) return survey;
+      silent.push(...survey.silent);
     }
-    const isIncomplete = away.some((node) => nodes.includes(node));
-    return ImageLocation.create({ warnings: awayWarnings(away), isIncomplete });
+    return { holders: [], silent };
   }
 
   async #findTag(query: FindImageRequest, avoided: readonly string[]): Promise<ImageLocation> {
-    const { holders, silent } = await this.#surveyTag(query);
+    const { holders, silent } = await this.#surveyTag(query, avoided);
     const chosen = chooseTag(holders);
     if (chosen === undefined) return ImageLocation.create({ isIncomplete: silent.length > 0 });
     const [source = chosen] = holders
       .filter(({ image }) => image.digest === chosen.image.digest)
       .sort((a, b) => sourceRank(a.node, avoided) - sourceRank(b.node, avoided));
-    return { ...this.#locationOf(source), isTrusted: tagTrustOf(chosen.node) === 'trusted' };
+    const mayBeOld = silent.some((node) => tagTrustOf(node) === 'trusted');
+    return { ...this.#locationOf(source), isTrusted: chosen.trust === 'trusted', mayBeOld };
   }
 
   /** A node that has not described itself has never had a session. */
@@ -169,9 +198,43 @@ export class ImageDirectory {
       .filter((node) => node.status?.state !== NodeStatusState.DOWN);
   }
 
-  #surveyTag(query: FindImageRequest): Promise<Survey> {
-    const nodes = this.#nodes().filter((node) => tagTrustOf(node) !== 'ignored');
-    return this.#survey(nodes, query, 'all');
+  async #surveyTag(query: FindImageRequest, avoided: readonly string[] = []): Promise<TagSurvey> {
+    const { store, clock } = this.#deps;
+    const asked = this.#nodes().filter((node) => tagTrustOf(node) !== 'ignored');
+    const survey = await this.#survey(asked, query, 'all');
+    const awake = this.#nodes().filter((node) => !survey.silent.some(({ id }) => id === node.id));
+    const tags = tagsNamed(store.view, query.reference).filter((tag) =>
+      this.#stillCounts(tag, awake, survey.holders),
+    );
+    // A worker cannot give a remembered tag another meaning, even if its image is lost.
+    const isOverruled = ({ trust, image }: Holder): boolean =>
+      trust !== 'trusted' && tags.some(({ architecture }) => architecture === image.architecture);
+    const holders = survey.holders.filter((holder) => !isOverruled(holder));
+    const lost: ImageTag[] = [];
+    for (const tag of tags) {
+      const pinned = { ...query, reference: pinnedNameOf(tag) };
+      const [copy] = (await this.#surveyDigest(awake, pinned, avoided)).holders;
+      if (copy?.image.digest !== tag.digest) {
+        lost.push(tag);
+        continue;
+      }
+      const namedAtMs = clock.monotonic() - (clock.now() - namedAtMsOf(tag, clock.now()));
+      const image = { ...copy.image, isImported: true, isTakenOver: false };
+      holders.push({ node: copy.node, image, trust: 'trusted', namedAtMs });
+    }
+    return { holders, silent: survey.silent, lost };
+  }
+
+  #stillCounts(tag: ImageTag, awake: readonly Node[], holders: readonly Holder[]): boolean {
+    const { view } = this.#deps.store;
+    const isSeen = holders.some(({ trust }) => trust === 'trusted');
+    const namesIt = (service: Service): boolean => unpinnedTagsOf(service).includes(tag.name);
+    return stillCounts({
+      node: view.node.get(tag.nodeId),
+      hasAnswered: awake.some((node) => node.id === tag.nodeId && tagTrustOf(node) === 'trusted'),
+      isSeen,
+      isNamed: !isSeen && view.service.all().some(namesIt),
+    });
   }
 
   async #survey(
@@ -200,15 +263,16 @@ export class ImageDirectory {
       const [, pinned = image.digest] = query.reference.split('@');
       // An image that was taken over from Docker has its digest only as an alias. The receiver
       // cannot verify that, so it must trust the node as it does for a tag.
-      if (image.digest !== pinned && tagTrustOf(node) !== 'trusted') return;
-      survey.holders.push({ node, image, namedAtMs: clock.monotonic() - image.ageMs });
+      const trust = tagTrustOf(node);
+      if (image.digest !== pinned && trust !== 'trusted') return;
+      survey.holders.push({ node, image, trust, namedAtMs: clock.monotonic() - image.ageMs });
     } catch (error) {
       if (!isShoalError(error)) throw error;
       survey.silent.push(node);
     }
   }
 
-  #locationOf({ node, image }: Holder): ImageLocation {
+  #locationOf({ node, image, trust }: Holder): ImageLocation {
     const managers = this.#deps.managers();
     const manager =
       managers.find(({ nodeId }) => nodeId === node.id) ??
@@ -217,7 +281,7 @@ export class ImageDirectory {
       image,
       nodeId: node.id,
       hostname: hostnameOf(node),
-      isTrusted: tagTrustOf(node) === 'trusted',
+      isTrusted: trust === 'trusted',
       managerId: manager?.nodeId ?? '',
       managerAddress: manager?.address ?? '',
     });

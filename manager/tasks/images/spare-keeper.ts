@@ -1,7 +1,8 @@
 /**
- * The leader's loop that keeps each image of a service on two nodes, if no registry has it. It
- * stores nothing: it asks the nodes, and tells one to copy the image as it would for a task. One
- * copy runs at a time, and none is removed. An image that no node has comes from a backup target.
+ * The leader's loop that keeps each image of a service on two nodes, if no registry has it, and
+ * the image of each remembered tag on all managers. It stores nothing: it asks the nodes, and tells
+ * one to copy the image as it would for a task. One copy runs at a time, and none is removed. An
+ * image that no node has comes from a backup target.
  */
 import { backoffMs } from '#lib/backoff';
 import type { Clock } from '#lib/clock';
@@ -14,6 +15,7 @@ import type { Change, Store } from '#manager/state/store/types';
 import { type AgentService, type NodeImage, PullTaskImagesRequest } from '#proto/gen/shoal';
 import { type Node, NodeRole, type Service } from '#proto/gen/swarm';
 import { isBuilt } from '#proto/model/images/built';
+import { pinnedNameOf, rememberedTags } from '#proto/model/images/remembered-tags';
 import { hostnameOf } from '#proto/model/node/basics';
 import { isActive } from '#proto/model/task-state';
 import type { SpareGrant } from './access.ts';
@@ -25,6 +27,7 @@ import {
   imageUsesOf,
   isInRegistry,
   isSuitable,
+  keepsRemembered,
 } from './spare-plan.ts';
 
 /** Changes are collected for this long. A new image waits as long again, so its tasks come first. */
@@ -61,6 +64,7 @@ interface Tracked {
   /** A full name with the digest. */
   readonly reference: string;
   services: readonly Service[];
+  isRemembered: boolean;
   /** On the monotonic clock. Never, once a registry is known to have the image. */
   dueAtMs: number;
   /** As far as the last check has looked. */
@@ -91,10 +95,11 @@ export class SpareKeeper extends ReconcileLoop {
   }
 
   #follow(changes: readonly Change[]): void {
-    const matters = (change: Change): boolean =>
-      change.table === 'service'
-        ? this.#tracked.size > 0 || imageUsesOf(change.object).length > 0
-        : change.table === 'node' && this.#tracked.size > 0;
+    const matters = ({ table, object }: Change): boolean => {
+      if (table === 'resource') return object.kind === rememberedTags.kind;
+      if (this.#tracked.size > 0) return table === 'service' || table === 'node';
+      return table === 'service' && imageUsesOf(object).length > 0;
+    };
     if (this.#scanAtMs !== never || !changes.some(matters)) return;
     this.#scanAtMs = this.#deps.clock.monotonic() + settleMs;
     this.wake();
@@ -120,19 +125,26 @@ export class SpareKeeper extends ReconcileLoop {
 
   #scan(): void {
     const { store, clock, backups } = this.#deps;
-    const uses = store.view.service.all().flatMap(imageUsesOf);
+    const tags = rememberedTags.all(store.view);
+    const uses = [
+      ...store.view.service.all().flatMap((service) => imageUsesOf(service, tags)),
+      ...tags.map((tag) => ({ service: undefined, reference: pinnedNameOf(tag) })),
+    ];
     const known = this.#tracked;
     const dueAtMs = clock.monotonic() + (this.#scanAtMs === 0 ? firstCheckMs : settleMs);
     this.#tracked = new Map();
     this.#scanAtMs = never;
     for (const [digest, group] of groupBy(uses, ({ reference }) => digestOf(reference))) {
-      const services = group.map(({ service }) => service);
+      const services = group.flatMap(({ service }) => service ?? []);
+      const isRemembered = services.length < group.length;
       const reference = group[0]?.reference ?? '';
       const tracked = known.get(digest) ?? {
         ...{ reference, services, dueAtMs: backups?.isInherited(reference) ? 0 : dueAtMs },
-        ...{ holderIds: [], failures: 0, failuresByNode: new Map() },
+        ...{ isRemembered, holderIds: [], failures: 0, failuresByNode: new Map() },
       };
+      if (isRemembered && tracked.dueAtMs === never) tracked.dueAtMs = dueAtMs;
       tracked.services = services;
+      tracked.isRemembered = isRemembered;
       this.#tracked.set(digest, tracked);
       const mayCopy = tracked.dueAtMs !== never && tracked.failures === 0;
       if (mayCopy && this.#targetOf(tracked) !== undefined) tracked.dueAtMs = clock.monotonic();
@@ -188,7 +200,7 @@ export class SpareKeeper extends ReconcileLoop {
         for (const [index, { id }] of asked.entries()) {
           const image = images[index];
           if (image === undefined) continue;
-          if (isInRegistry(image, tracked.reference)) return 'registry';
+          if (!tracked.isRemembered && isInRegistry(image, tracked.reference)) return 'registry';
           tracked.holderIds = [...tracked.holderIds, id];
           tracked.image = image;
         }
@@ -219,7 +231,9 @@ export class SpareKeeper extends ReconcileLoop {
     return new Set(tasks.filter((task) => isActive(task.desiredState)).map(({ nodeId }) => nodeId));
   }
 
+  /** Apart from the copies on the managers. */
   #hasEnough({ holderIds, services }: Tracked): boolean {
+    if (services.length === 0) return holderIds.length > 0;
     const holders = holderIds.flatMap((id) => this.#deps.store.view.node.get(id) ?? []);
     return holders.filter((node) => isSuitable(node, services)).length >= copiesMin;
   }
@@ -227,15 +241,21 @@ export class SpareKeeper extends ReconcileLoop {
   /** Undefined if the image has enough copies, or no node can take another. */
   #targetOf(tracked: Tracked): Node | undefined {
     const { image, services, holderIds, failuresByNode } = tracked;
-    if (image === undefined || this.#hasEnough(tracked)) return undefined;
+    if (image === undefined || holderIds.length === 0) return undefined;
+    const needsSpare = !this.#hasEnough(tracked);
+    const shouldHave = (node: Node): boolean =>
+      (needsSpare && isSuitable(node, services)) || (tracked.isRemembered && keepsRemembered(node));
+    const nodes = this.#deps.store.view.node
+      .all()
+      .filter((node) => !holderIds.includes(node.id) && shouldHave(node));
+    if (nodes.length === 0) return undefined;
     const withTasks = this.#nodesWithTasks(tracked);
     const loads = new Map<string, number>();
     for (const other of this.#tracked.values()) {
       for (const id of other.holderIds) addCount(loads, id, 1);
     }
     return chooseTarget({
-      ...{ image, services },
-      nodes: this.#deps.store.view.node.all().filter(({ id }) => !holderIds.includes(id)),
+      ...{ image, services, nodes },
       failuresOf: ({ id }) => failuresByNode.get(id) ?? 0,
       hasTask: ({ id }) => withTasks.has(id),
       loadOf: ({ id }) => loads.get(id) ?? 0,
@@ -245,14 +265,15 @@ export class SpareKeeper extends ReconcileLoop {
   /** Returns whether the node has the image now. */
   async #copy(tracked: Tracked, node: Node, signal: AbortSignal): Promise<boolean> {
     const { agentOf, spareGrant, log } = this.#deps;
-    const { reference, services } = tracked;
+    const { reference, services, isRemembered } = tracked;
     const fields = { image: reference, node: hostnameOf(node) };
     const agent = agentOf(node.id);
     try {
       spareGrant.current = { nodeId: node.id, reference };
       const request = PullTaskImagesRequest.create({
         image: reference,
-        isBuilt: services.some(({ spec }) => isBuilt(spec?.annotations, reference)),
+        // The swarm owns these copies like its builds, so their nodes remove them in the end.
+        isBuilt: isRemembered || services.some(({ spec }) => isBuilt(spec?.annotations, reference)),
       });
       await agent?.pullTaskImages(request, { signal, deadlineMs: copyDeadlineMs });
       if ((await this.#ask(node, tracked, signal)) !== undefined) {

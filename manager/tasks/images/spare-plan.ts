@@ -1,12 +1,18 @@
 /** Decides which images need a spare copy, and which nodes may hold one. Pure. */
 import { unlessInvalid } from '#lib/errors';
 import type { NodeImage } from '#proto/gen/shoal';
-import { type Node, NodeRole, NodeStatusState, type Service } from '#proto/gen/swarm';
+import {
+  type ImageTag,
+  type Node,
+  NodeRole,
+  NodeStatusState,
+  type Service,
+} from '#proto/gen/swarm';
 import { nodeMatches, parseConstraints } from '#proto/model/constraint';
-import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
+import { fullImageName, pinnedNameOf } from '#proto/model/images/remembered-tags';
 import { imagesOf } from '#proto/model/images/signatures';
 import { supports } from '#proto/model/levels/nodes';
-import { refusalOf } from '#proto/model/node/conditions';
+import { checkOf, refusalOf } from '#proto/model/node/conditions';
 import { isWasm, platformMatches } from '#proto/model/platform';
 import { stableSpecOf } from '#proto/model/release/release';
 import { isDrained } from '#proto/model/volumes/drain';
@@ -19,19 +25,21 @@ export interface ImageUse {
   readonly reference: string;
 }
 
-/** The pinned images of all specs from which the service may start tasks. */
-export function imageUsesOf(stored: Service): readonly ImageUse[] {
+/** The images of all specs from which the service may start tasks, if their digests are known. */
+export function imageUsesOf(stored: Service, tags: readonly ImageTag[] = []): readonly ImageUse[] {
   return [stored.spec, stored.earlierRevision?.spec, stableSpecOf(stored)].flatMap((spec) => {
     const service = { ...stored, spec };
-    return pinnedImagesOf(service).map((reference) => ({ service, reference }));
+    return pinnedImagesOf(service, tags).map((reference) => ({ service, reference }));
   });
 }
 
-/** Returns full names. A copy has no tag, so it would be of no use to a service without a digest. */
-function pinnedImagesOf({ spec, isHeld }: Service): readonly string[] {
+/** Returns full names. A copy has no tag, so it serves a plain tag only if that is remembered. */
+function pinnedImagesOf({ spec, isHeld }: Service, tags: readonly ImageTag[]): readonly string[] {
   return (isHeld ? [] : imagesOf(spec?.task))
-    .filter((text) => text.includes('@'))
-    .flatMap((text) => unlessInvalid(() => imageReferenceText(parseImageReference(text))) ?? []);
+    .flatMap((text) => fullImageName(text) ?? [])
+    .flatMap((name) =>
+      name.includes('@') ? name : tags.filter((tag) => tag.name === name).map(pinnedNameOf),
+    );
 }
 
 export function answersAboutImages(node: Node): boolean {
@@ -61,10 +69,16 @@ export function isSuitable(node: Node, services: readonly Service[]): boolean {
   return node.role === NodeRole.MANAGER || mayRun(node, services);
 }
 
+/** Whether the node should have the images of remembered tags. Many managers are always drained. */
+export function keepsRemembered(node: Node): boolean {
+  const lacksRoom = node.description?.conditions.some(({ type }) => checkOf(type) === 'disk');
+  return node.role === NodeRole.MANAGER && answersAboutImages(node) && !lacksRoom;
+}
+
 export interface Choice {
   readonly image: Pick<NodeImage, 'os' | 'architecture'>;
   readonly services: readonly Service[];
-  /** The nodes that lack the image. */
+  /** The nodes that lack the image, and should have it. */
   readonly nodes: readonly Node[];
   /** How often a copy of this image to the node has failed. */
   failuresOf(node: Node): number;
@@ -83,7 +97,7 @@ export function chooseTarget(choice: Choice): Node | undefined {
     choice.loadOf(node),
   ];
   const ranked = choice.nodes
-    .filter((node) => isSuitable(node, services) && refusalOf(node) === undefined)
+    .filter((node) => refusalOf(node) === undefined)
     .filter((node) => isWasm(image) || platformMatches(image, node.description?.platform))
     .map((node) => ({ node, rank: rankOf(node) }));
   const order = (a: readonly number[], b: readonly number[]): number =>

@@ -2,12 +2,13 @@
 
 import type { Clock, Timer } from '#lib/clock';
 import { addCount } from '#lib/collections';
-import { ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Client } from '#lib/rpc/types';
 import { deferred } from '#lib/signal';
 import type { Store } from '#manager/state/store/types';
 import type { AgentService, FetchImageRequest, ImageChunk } from '#proto/gen/shoal';
+import { pinnedNameOf, tagsNamed } from '#proto/model/images/remembered-tags';
 import { authorizeImage, type SpareGrant } from './access.ts';
 import { callsPerNodeMax, stallMsMax, streamsMax } from './limits.ts';
 
@@ -33,8 +34,7 @@ export class BlobTransfers {
     callerId: string,
     callSignal: AbortSignal,
   ): AsyncGenerator<ImageChunk> {
-    const { store, clock, spareGrant, agentOf } = this.#deps;
-    const { nodeId, digest, offset } = request;
+    const { store, clock, spareGrant } = this.#deps;
     const reference = authorizeImage(store.view, spareGrant, callerId, request);
     const ended = new AbortController();
     const signal = AbortSignal.any([callSignal, ended.signal]);
@@ -47,8 +47,7 @@ export class BlobTransfers {
       });
     let stall = watch();
     try {
-      const chunks = agentOf(nodeId).readImage({ reference, digest, offset }, { signal });
-      for await (const chunk of chunks) {
+      for await (const chunk of this.#read({ ...request, reference }, signal)) {
         stall.cancel();
         stall = watch();
         yield chunk;
@@ -56,6 +55,29 @@ export class BlobTransfers {
     } finally {
       stall.cancel();
       release();
+    }
+  }
+
+  /** A node has the image of a remembered tag only under its digest. */
+  async *#read(request: FetchImageRequest, signal: AbortSignal): AsyncGenerator<ImageChunk> {
+    const { store, agentOf } = this.#deps;
+    const { nodeId, digest } = request;
+    let { offset } = request;
+    const names = [
+      request.reference,
+      ...tagsNamed(store.view, request.reference).map(pinnedNameOf),
+    ];
+    for (const reference of names) {
+      try {
+        const chunks = agentOf(nodeId).readImage({ reference, digest, offset }, { signal });
+        for await (const chunk of chunks) {
+          offset += chunk.data.length;
+          yield chunk;
+        }
+        return;
+      } catch (error) {
+        if (!isShoalError(error, 'not_found') || reference === names.at(-1)) throw error;
+      }
     }
   }
 

@@ -1,7 +1,7 @@
-/** Decides which images of a node no service names. When in doubt, an image counts as named. Pure. */
+/** Decides which images of a node the swarm does not need. When in doubt, it needs an image. Pure. */
 import { ShoalError, unlessInvalid } from '#lib/errors';
 import type { ImageNames } from '#proto/gen/shoal';
-import type { Service } from '#proto/gen/swarm';
+import { type ImageTag, type Node, NodeRole, type Service } from '#proto/gen/swarm';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import { imagesOf } from '#proto/model/images/signatures';
 import { nameCountOf, unusedQueryNamesMax } from '#proto/model/images/unused-query';
@@ -50,6 +50,24 @@ function isNamed({ id, names, digests }: ImageNames, { keys, fragments }: Named)
   return [...fragments].some((fragment) => all.some((key) => key.includes(fragment)));
 }
 
+export interface Remembered {
+  readonly tags: readonly ImageTag[];
+  /** The node that asks. */
+  readonly node: Node | undefined;
+}
+
+/** A manager keeps the copies of remembered tags, but a prune may remove a tag of its own. */
+function addRemembered({ keys }: Named, { tags, node }: Remembered, images: readonly ImageNames[]) {
+  const ownNames = new Set(images.flatMap(({ names }) => names));
+  for (const { name, digest, nodeId, isBase } of tags) {
+    if (isBase) keys.add(name);
+    // On its own node, a record may lag behind the tag.
+    if (nodeId === node?.id) continue;
+    if (keys.has(name) || (node?.role === NodeRole.MANAGER && !ownNames.has(name)))
+      keys.add(digest);
+  }
+}
+
 /**
  * Returns their ids. `kept` are further names or digests.
  * Errors: invalid_argument if there are too many names.
@@ -58,6 +76,7 @@ export function unusedImages(
   services: readonly Service[],
   images: readonly ImageNames[],
   kept: readonly string[] = [],
+  remembered: Remembered = { tags: [], node: undefined },
 ): readonly string[] {
   const count = images.reduce((sum, image) => sum + nameCountOf(image), 0);
   if (count > unusedQueryNamesMax) {
@@ -68,5 +87,6 @@ export function unusedImages(
   const named: Named = { keys: new Set(), fragments: new Set() };
   const references = specs.flatMap((spec) => imagesOf(spec?.task));
   for (const text of new Set([...references, ...kept])) addReference(named, text);
+  addRemembered(named, remembered, images);
   return images.filter((image) => !isNamed(image, named)).map(({ id }) => id);
 }

@@ -28,6 +28,7 @@ const kinds = {
   'shoal.certificate': { hasEvents: true, needs: 'nothing' },
   'shoal.confirmed-protections': { hasEvents: false, needs: 'nothing' },
   'shoal.deployment': { isPublic: true, hasEvents: true, needs: 'nothing' },
+  'shoal.image-tag': { hasEvents: false, needs: 'nothing' },
   'shoal.login-provider': { hasEvents: false, needs: 'logins' },
   'shoal.followed-stack': { hasEvents: false, needs: 'followedStacks' },
   'shoal.node-outage': { hasEvents: false, needs: 'nothing' },

@@ -132,6 +132,7 @@ export class FakeBackend implements Backend {
     cacheRecords: async () => [],
   };
   resolveImage: Backend['resolveImage'] = async () => undefined;
+  forgetTag: Backend['forgetTag'] = async () => false;
   findUnusedImages: Backend['findUnusedImages'] = async (images) => images.map(({ id }) => id);
   findNeededVolumes: Backend['findNeededVolumes'] = async () => [];
   gatewayTable: Backend['gatewayTable'] = () => undefined;

@@ -5,6 +5,7 @@ import { imageUsesOf } from '#manager/tasks/images/spare-plan';
 import type { BackupTarget, SavedImage } from '#proto/gen/swarm';
 import { digestIn } from '#proto/model/backups/saved-images';
 import { isBuilt } from '#proto/model/images/built';
+import { fullImageName, pinnedNameOf, rememberedTags } from '#proto/model/images/remembered-tags';
 import { imagesOf } from '#proto/model/images/signatures';
 import { msOfTimestamp } from '#proto/model/time';
 
@@ -15,15 +16,25 @@ export interface NeededImage {
   /** The full name with its digest, or the name in the spec if that has no digest. */
   readonly reference: string;
   readonly isBuilt: boolean;
+  /** No service runs it: it is the loaded base of a build. */
+  readonly isBase?: true;
 }
 
-/** One entry for each image from which a service may start tasks. A registry may have it. */
+/**
+ * One entry for each image from which a service may start tasks, and for each loaded base of a build.
+ * A registry may have it.
+ */
 export function neededImages(view: ReadTx): NeededImage[] {
   const all = new Map<string, NeededImage>();
+  const tags = rememberedTags.all(view);
+  const isUnknown = (text: string): boolean =>
+    !/@|\{\{/.test(text) && !tags.some(({ name }) => name === fullImageName(text));
+  for (const tag of tags.filter(({ isBase }) => isBase))
+    all.set(tag.digest, { reference: pinnedNameOf(tag), isBuilt: false, isBase: true });
   for (const stored of view.service.all().filter(({ isHeld }) => !isHeld)) {
-    for (const reference of imagesOf(stored.spec?.task).filter((one) => !/@|\{\{/.test(one)))
+    for (const reference of imagesOf(stored.spec?.task).filter(isUnknown))
       all.set(reference, { reference, isBuilt: false });
-    for (const { service, reference } of imageUsesOf(stored)) {
+    for (const { service, reference } of imageUsesOf(stored, tags)) {
       if (all.get(digestIn(reference))?.isBuilt) continue;
       const built = isBuilt(service.spec?.annotations, reference);
       all.set(digestIn(reference), { reference, isBuilt: built });

@@ -6,6 +6,7 @@ import type { ImageBackups } from '#manager/tasks/images/spare-keeper';
 import type { BackupTarget, SavedImage } from '#proto/gen/swarm';
 import { digestIn, imagesIn } from '#proto/model/backups/saved-images';
 import { accessTo, backupTargets } from '#proto/model/backups/targets';
+import { tagsNamed } from '#proto/model/images/remembered-tags';
 import type { ImageAccess } from './types.ts';
 
 function copiesOf(view: ReadTx, reference: string): (readonly [BackupTarget, SavedImage])[] {
@@ -17,11 +18,13 @@ function copiesOf(view: ReadTx, reference: string): (readonly [BackupTarget, Sav
 }
 
 export function imageBackups(images: ImageAccess, { store, log }: LeaderLoopDeps): ImageBackups {
-  /** A deployment without a build looks the tag up. Another node may have a newer image under it. */
+  /** A deployment without a build looks the tag up. It may mean a newer image by now. */
   async function freeTagOf(reference: string): Promise<string | undefined> {
     const [name = ''] = reference.split('@');
     const hasTag = name.lastIndexOf(':') > name.lastIndexOf('/');
-    return hasTag && (await images.locate(name)).image === undefined ? name : undefined;
+    const hasMoved = tagsNamed(store.view, name).some((tag) => tag.digest !== digestIn(reference));
+    if (!hasTag || hasMoved) return undefined;
+    return (await images.locate(name)).image === undefined ? name : undefined;
   }
   return {
     isInherited: (reference) =>

@@ -11,6 +11,7 @@ import { layerUsage } from './disk-usage.ts';
 import { emitImageEvent } from './events.ts';
 import { findDamaged, requestedImage } from './find-image.ts';
 import { imageFilter } from './image-filters.ts';
+import { forgetTag, refuseCopy } from './remembered.ts';
 import { planRemoval } from './removal-plan.ts';
 import { imagesOfServices } from './service-images.ts';
 import { containersByImage, usedImageIds } from './users.ts';
@@ -46,12 +47,17 @@ export async function remove(deps: RouteDeps, request: ApiRequest): Promise<Answ
     const { name } = damaged;
     return json(await removeImage(deps, name, { name, configDigest: name, labels: {} }));
   }
+  const forgotten = await forgetTag(deps.backend, wanted, request.signal);
+  if (forgotten !== undefined) return json([{ Untagged: shortImageName(forgotten) }]);
   const found = await requestedImage(deps.backend, request, 'platforms');
+  const force = request.flag('force');
+  const records = all.filter(({ configDigest }) => configDigest === found.configDigest);
+  if (!force) refuseCopy(deps.backend, wanted, records);
   const { names, keepsImage } = planRemoval({
     wanted,
     found,
-    force: request.flag('force'),
-    records: all.filter(({ configDigest }) => configDigest === found.configDigest),
+    force,
+    records,
     users: containersByImage(await containers.list(), all).get(found.configDigest) ?? [],
   });
   const changes: Change[] = [];
