@@ -10,7 +10,7 @@ import { repositoryOf } from '#machine/images/match';
 import type { RegistryAuth } from '#machine/images/registry-client/credentials';
 import type { ImageInfo, Images } from '#machine/images/types';
 import type { ImageLocation } from '#proto/gen/shoal';
-import { acceptsWorkerTag } from '#proto/model/images/tag-trust';
+import { acceptsWorkerTag, isUnreachable, withWorkerAdvice } from '#proto/model/images/tag-trust';
 import type { Copy, ImageCopier } from './image-copier.ts';
 
 /** A registry nearby answers within this time, and the other nodes are not asked at all. */
@@ -77,9 +77,10 @@ export async function fetchMissingImage(
   } catch (error) {
     if (signal.aborted || !isShoalError(error) || error.code === 'invalid_argument') throw error;
     const location = (await search) ?? (await copier.locate(wanted, [], silentNodeWaitMs));
+    if (location === undefined) throw error;
     const takesAnyNode = isPinned(wanted) || acceptsWorkerTag(reference, error);
-    if (location === undefined || !(location.isTrusted || takesAnyNode)) throw error;
-    return copier.copy(wanted, location);
+    if (location.isTrusted || takesAnyNode) return copier.copy(wanted, location);
+    throw isUnreachable(error) ? withWorkerAdvice(error, reference, location) : error;
   }
 }
 

@@ -131,6 +131,18 @@ test('copy: the registry withholds a tag → a manager may supply it, a worker m
   assert.equal(world.layer, layer);
 });
 
+test('copy: the registry is unreachable → a manager may supply the tag, a worker may not', async () => {
+  for (const code of ['unavailable', 'deadline_exceeded'] as const) {
+    const world = new ImageWorld();
+    world.registry = () => Promise.reject(new ShoalError(code, 'no route'));
+    const root = (await world.addNode('w1')).seed('app:1', 'of the worker');
+    await assert.rejects(world.fetch('app:1'), new RegExp(`no route; worker w1 .* app:1@${root}`));
+    (await world.addNode('m1')).seed('app:1', layer);
+    await world.fetch('app:1');
+    assert.equal(world.layer, layer);
+  }
+});
+
 test('access: not the image of an own task that should run, or not its blob → refused', async () => {
   const world = new ImageWorld();
   const source = await world.addNode('w1');

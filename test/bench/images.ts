@@ -2,8 +2,10 @@
  * `npm run bench -- images`: the time from `service create` to a running task on a worker without
  * the image. It comes from another node or from a registry in the lab.
  */
+
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
+import type { DistributionJson } from '#services/api-types/node';
 import { mustRun } from '../e2e/support/command.ts';
 import { Lab } from '../e2e/support/lab.ts';
 import { labScript } from '../e2e/support/lab-folder.ts';
@@ -102,7 +104,10 @@ async function timeCopy(lab: Lab, { image: { name, isLoaded }, holder }: Case): 
     await lab.mustDocker(holder, 'tag', `${registry}/${name}`, name);
     await lab.mustDocker(holder, 'rmi', `${registry}/${name}`);
   }
-  return timeStart(lab, name);
+  if (holder === 'm1') return timeStart(lab, name);
+  // A worker's tag does not count, because the lab cannot reach Docker Hub.
+  const found = await lab.get<DistributionJson>('m1', `/distribution/${name}/json?from=nodes`);
+  return timeStart(lab, `${name}@${found.Descriptor.digest}`);
 }
 
 export async function runImages(options: BenchOptions): Promise<boolean> {

@@ -113,7 +113,7 @@ before(async () => {
   const proxy = `--https-proxy ${server.proxy} --no-proxy ${switchAddress},docker.io`;
   lab.environment.SHOALD_ARGS = `-H tcp://0.0.0.0:2376 ${proxy}`;
   await lab.up('--managers', '3', '--workers', '1');
-  await lab.loadImages(['w1']);
+  await lab.loadImages(['m1', 'w1']);
   await server.start();
   await shoal(`user add olga --role operator --stack shop -o ${server.path('olga.tar')}`);
   await asOlga(`context import olga ${server.path('olga.tar')}`);

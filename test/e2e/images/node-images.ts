@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { after, test } from 'node:test';
 import { lab } from '../support/small-lab.ts';
+import { waitFor } from '../support/wait.ts';
 
 /** Returns a function that sends a request to the registry of the host. */
 async function registryOf(host: string): Promise<(...args: string[]) => Promise<string>> {
@@ -50,12 +51,26 @@ async function runOwn(name: string, host: string): Promise<readonly string[]> {
 export function imagesOfNodes(): void {
   after(() => lab.clear());
 
-  test('a tag made on the worker, then made again → each version runs on the manager', async () => {
-    const warning = 'image own:1 is taken from worker w1: no manager has it';
+  test('a tag made on the worker, without a registry → runs only there, and the error has advice', async () => {
+    const id = await pushOwn('w1', 'untrusted');
+    assert.deepEqual((await runOwn('there', 'w1')).slice(1), ['started', id]);
+    const create = 'service create -d --name here --constraint node.hostname==m1 own:1';
+    const advice = /load the image on a manager, deploy own:1@sha256:\w+, or give w1 the label/;
+    assert.match((await lab.shoal('m1', ...create.split(' '))).stderr, advice);
+    await waitFor('the task is rejected', 60_000, async () =>
+      (await lab.tasks('m1', 'here')).some(({ Status }) => advice.test(Status.Err ?? '')),
+    );
+    await lab.mustDocker('m1', 'service', 'rm', 'here', 'there');
+  });
+
+  test('a tag made on a trusted worker, then made again → each version runs on the manager', async () => {
+    await lab.mustDocker('m1', 'node', 'update', '--label-add', 'shoal.image-tags=trusted', 'w1');
     for (const name of ['first', 'second']) {
       const id = await pushOwn('w1', name);
-      assert.deepEqual(await runOwn(name, 'm1'), [warning, 'started; image copied from w1', id]);
+      const [warning, , image] = await runOwn(name, 'm1');
+      assert.deepEqual([warning, image], ['', id]);
     }
+    await lab.mustDocker('m1', 'node', 'update', '--label-rm', 'shoal.image-tags', 'w1');
   });
 
   test('the tag made on the manager → the worker runs that instead of its own', async () => {

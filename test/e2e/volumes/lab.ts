@@ -17,7 +17,9 @@ export const outside = makeLabFolder();
 export const shared = join(outside, 'shared');
 
 export class VolumesLab extends Lab {
-  async loadBusybox(hosts: readonly string[]): Promise<void> {
+  /** m1 always gets it, because a worker's tag does not count without a registry. */
+  async loadBusybox(others: readonly string[]): Promise<void> {
+    const hosts = [...new Set(['m1', ...others])];
     await buildImages(this.images);
     const archive = join(this.images, 'busybox.tar');
     await Promise.all(hosts.map((host) => this.mustDocker(host, 'load', '-qi', archive)));

@@ -14,8 +14,9 @@ import type { ImageLocation } from '#proto/gen/shoal';
 import { coversStack, stackOf } from '#proto/model/access/roles';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import { loginOf } from '#proto/model/images/login';
-import { coverOf, isAdmitted, rulesOf } from '#proto/model/images/signatures';
-import { acceptsWorkerTag } from '#proto/model/images/tag-trust';
+import { fullImageName } from '#proto/model/images/remembered-tags';
+import { coverOf, imagesOf, isAdmitted, rulesOf } from '#proto/model/images/signatures';
+import { acceptsWorkerTag, isUnreachable, withWorkerAdvice } from '#proto/model/images/tag-trust';
 import { isWasm } from '#proto/model/platform';
 import { refusedAs } from '#proto/model/reasons/refusals';
 import { shortImageName } from '../../convert/image.ts';
@@ -102,9 +103,6 @@ async function resolveDigest(
   );
 }
 
-const isUnreachable = (error: unknown): error is ShoalError =>
-  isShoalError(error, 'unavailable') || isShoalError(error, 'deadline_exceeded');
-
 function unconfirmed(name: string, node: string, digest: string, failure: unknown): string {
   const image = shortImageName(name);
   const what = isUnreachable(failure) ? 'did not answer' : 'did not confirm the tag';
@@ -129,6 +127,39 @@ async function locate(
   }
 }
 
+/** Where the digest is from that the service keeps without an answer; undefined without one. */
+async function keptOrigin(
+  deps: RouteDeps,
+  request: ApiRequest,
+  name: string,
+): Promise<FailedLookup['kept']> {
+  const digest = request.text('keeps');
+  if (digest === '') return undefined;
+  const present = await locate(deps, request, `${name}@${digest}`);
+  return present?.image?.isImported === true ? 'nodes' : 'registry';
+}
+
+function isDeployed({ backend }: RouteDeps, pinned: string): boolean {
+  const services = backend.swarm.localStore().view.service.all();
+  return services.some(({ spec }) => imagesOf(spec?.task).map(fullImageName).includes(pinned));
+}
+
+/**
+ * While the registry is unreachable, a worker may only repeat what a service already runs under the
+ * tag. Otherwise this throws: with status 422 if the service would keep an earlier build.
+ */
+async function checkWorkerTag(
+  deps: RouteDeps,
+  request: ApiRequest,
+  name: string,
+  { failure, location }: { readonly failure: ShoalError; readonly location: ImageLocation },
+): Promise<void> {
+  if (isDeployed(deps, `${name}@${location.image?.digest}`)) return;
+  const error = withWorkerAdvice(failure, name, location);
+  const mustStop = request.flag('check') && (await keptOrigin(deps, request, name)) === 'nodes';
+  throw mustStop ? new HttpError(422, error.message) : error;
+}
+
 /** Throws an error with status 422 if the deployment that asks must stop. */
 async function checkDeployment(
   deps: RouteDeps,
@@ -136,11 +167,8 @@ async function checkDeployment(
   name: string,
   facts: Pick<FailedLookup, 'failure' | 'standIn' | 'isAbsent'>,
 ): Promise<void> {
-  const digest = request.text('keeps');
-  const present = digest === '' ? undefined : await locate(deps, request, `${name}@${digest}`);
-  const origin = present?.image?.isImported === true ? 'nodes' : 'registry';
   const hasLogin = registryAuth(request) !== undefined;
-  const verdict = verdictOf({ ...facts, hasLogin, kept: digest === '' ? undefined : origin });
+  const verdict = verdictOf({ ...facts, hasLogin, kept: await keptOrigin(deps, request, name) });
   if (verdict === undefined) return;
   const image = shortImageName(name);
   const reason = messageOf(facts.failure);
@@ -173,7 +201,10 @@ async function inspectOnNodes(
 ): Promise<Answer | undefined> {
   const location = await locate(deps, request, name);
   const isTag = !name.includes('@');
-  const counts = !isTag || location?.isTrusted === true || acceptsWorkerTag(name, failure);
+  const isOfWorker = isTag && location?.image !== undefined && !location.isTrusted;
+  if (isOfWorker && isUnreachable(failure))
+    await checkWorkerTag(deps, request, name, { failure, location });
+  const counts = !isOfWorker || isUnreachable(failure) || acceptsWorkerTag(name, failure);
   const standIn = counts ? location?.image : undefined;
   if (isTag && request.flag('check') && !isUnreachable(failure)) {
     const isAbsent = location?.isAbsent === true;

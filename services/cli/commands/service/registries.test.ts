@@ -153,6 +153,26 @@ test('stack deploy: refused, but a node has the image → goes on if it was buil
   assert.deepEqual([pulled.code, (await deploy(web, '-d', auth)).code], [0, 1]);
 });
 
+test('stack deploy: the registry is unreachable → a worker can only confirm what runs', async (t) => {
+  await start(t);
+  const workerHas = (digit: string): void => {
+    const image = NodeImage.create({ digest: `sha256:${digit.repeat(64)}`, isImported: true });
+    nodesSay({ image, hostname: 'w1' });
+  };
+  const advice = /worker w1 has r\.test\/web:1, but .* load the image on a manager/;
+  const images = (): string[] =>
+    harness.backend.store.view.service.all().map(({ spec }) => spec?.task?.container?.image ?? '');
+  await deploy(web, '-d', auth);
+  registry.isDown = true;
+  workerHas('a');
+  assert.equal((await deploy(web, '-d', auth)).err, '');
+  workerHas('b');
+  const { code, err } = await deploy(web, '-d', auth);
+  assert.deepEqual([code, advice.test(err)], [1, true]);
+  assert.match((await run(['service', 'create', '-d', 'r.test/web:1'])).err, advice);
+  assert.deepEqual(images().sort(), ['r.test/web:1', `r.test/web:1@${registry.digest}`]);
+});
+
 test('a tag that neither the registry nor a node has → no change in the whole stack', async (t) => {
   await start(t);
   await deploy(web, '-d', auth);
