@@ -149,3 +149,11 @@ for (const { line, answers, answersToFlag = answers, isHarmful, changes } of cas
       { seed: 1, numRuns: 10, examples: usualUsers.map((user) => [user]) },
     ));
 }
+
+test('volume restore: the input cannot be read twice → no question, and no second upload', async () => {
+  const words = ['volume', 'restore', '-i', '/dev/null', 'db'];
+  const options = { answers: archiveCase(true).answers, isTerminal: true, input: 'y\n' };
+  const { code, err, seen } = await shoal(words, options);
+  assert.deepEqual([code, seen.length], [1, 1]);
+  assert.match(err, /volume is not empty/);
+});

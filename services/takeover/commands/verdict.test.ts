@@ -182,3 +182,18 @@ test('check: a move would delete a volume → blocks, unless the flag of that mo
   assert.equal(verdictOf(found).groups[0]?.blockers.length, 1);
   assert.ok(!verdictOf({ ...found, discardsVolumes: true }).isBlocked);
 });
+
+test('check and plan --format json: a blocker → has the same fields in both', () => {
+  const finding = {
+    ...differs({ kind: 'service', name: 'db' }, 'p', 'r', 'data'),
+    DeletesVolume: true,
+  };
+  const inventories = [inventory('n1', { findings: [finding] })];
+  const found = { ...beforeStart({ services: [service('db')] }), inventories };
+  const json = {
+    ...{ severity: 'blocks', kind: 'service', name: 'db', nodeId: 'n1' },
+    ...{ deletesData: true, harm: 'data', problem: 'p', remedy: 'r' },
+  };
+  assert.deepEqual(JSON.parse(renderCheck(found, 'json').text).findings, [json]);
+  assert.deepEqual(JSON.parse(renderPlan(found, 'json').text).groups[0].blockers, [json]);
+});

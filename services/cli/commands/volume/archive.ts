@@ -1,6 +1,7 @@
 /** `shoal volume backup` and `restore`: a volume of any node as a tar archive. */
 
 import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { path } from '#services/client/api';
 import { saveFile } from '#services/client/save-file';
@@ -67,8 +68,10 @@ async function restore(context: Context, name: string, flags: RestoreFlags): Pro
   let force = flags.force || flags.yes || undefined;
   const notes = await upload(context, name, flags, force).catch(async (error: unknown) => {
     if (!isRefusedAs(error, 'replaces-files')) throw error;
+    // The first attempt has used up the start of a pipe, so only a file can be sent again.
+    if (flags.input === undefined || !(await stat(flags.input)).isFile()) throw error;
     const Text = `volume ${name} has files or is in use, and the archive replaces all its files`;
-    const Remedy = `To keep a copy, first run "shoal volume backup"`;
+    const Remedy = 'To keep a copy, first run "shoal volume backup"';
     await requireConsent(context, {}, [
       { Kind: 'replaces-files', Name: name, Text, Remedy, Harm: 'data' },
     ]);
