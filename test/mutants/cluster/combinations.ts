@@ -50,6 +50,16 @@ export const mutants: readonly Mutant[] = [
   {
     ...{
       by,
+      path: 'manager/tasks/scheduler/volumes/folder-plan.ts',
+      tests: 'manager/tasks/scheduler/volumes/folder',
+    },
+    name: 'a replica does not wait for the node of its folder',
+    search: 'folder?.hasData !== true || homes.mayMove(task)',
+    replace: 'folder?.hasData !== true || homes !== undefined',
+  },
+  {
+    ...{
+      by,
       path: 'manager/tasks/scheduler/plan.ts',
       tests: 'manager/tasks/scheduler/volumes/removed',
     },

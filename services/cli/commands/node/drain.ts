@@ -231,8 +231,9 @@ export async function drainNode(context: Context, name: string, flags: DrainFlag
     const notRunning = await follower.awaitTasks(moved);
     const notReplaced = await leaving.awaitReplacements(follower, NodeID);
     follower.display.leave();
-    for (const { Name, Problem } of stops ? (drain.Leaving ?? []) : []) {
-      context.note(warningText(`task ${Name} has no replacement${Problem ? `: ${Problem}` : ''}`));
+    for (const { Name, Problem, Folder } of stops ? (drain.Leaving ?? []) : []) {
+      const why = Folder ? `it waits for folder ${Folder} of node ${Hostname}` : Problem;
+      context.note(warningText(`task ${Name} has no replacement${why ? `: ${why}` : ''}`));
     }
     const volumes = judgeRest(context, drain);
     const staying = [...volumes, ...(stops || isOnlyFolders ? [] : leaving.staying(Hostname))];

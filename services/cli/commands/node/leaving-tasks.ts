@@ -64,10 +64,11 @@ export class LeavingTasks {
   }
 
   get steps(): readonly Step[] {
-    return this.#present.map(({ Name, Stopping, Problem = 'waits for its replacement' }) => ({
-      key: Name,
-      text: `task ${Name}: ${Stopping ? 'stopping' : Problem}`,
-    }));
+    return this.#present.map(({ Name, Stopping, Folder, Problem }) => {
+      const wait = Folder ? `stops last, because its data is in folder ${Folder}` : Problem;
+      const text = Stopping ? 'stopping' : (wait ?? 'waits for its replacement');
+      return { key: Name, text: `task ${Name}: ${text}` };
+    });
   }
 
   /** An error for each task that cannot leave. */
