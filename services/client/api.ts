@@ -48,8 +48,21 @@ export async function unlessRefused<T>(
   }
 }
 
-/** Undefined if the daemon or its leader lacks the route, or a proxy does not pass it. */
-export function unlessUnsupported<T>(call: Promise<T>): Promise<T | undefined> {
+/** Undefined if the daemon or its leader lacks the route. */
+export async function unlessUnsupported<T>(call: Promise<T>): Promise<T | undefined> {
+  try {
+    return await call;
+  } catch (error) {
+    if (isUnknownPath(error) || hasStatus(error, 501)) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Also undefined if a proxy or the user's role forbids the call, or hides its object. That says nothing
+ * about what exists, so a check must not take it for an empty answer.
+ */
+export function unlessDenied<T>(call: Promise<T>): Promise<T | undefined> {
   return unlessRefused(call, 403, 404, 501);
 }
 

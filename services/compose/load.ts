@@ -9,12 +9,7 @@ import { flag, type Reader, shape, text, textOrTexts } from './document/readers.
 import { readEach } from './document/wrong-keys.ts';
 import { withoutConflicts } from './model/conflicts.ts';
 import { effectiveDependencies } from './model/depends-on.ts';
-import {
-  type EnvFile,
-  environmentOf,
-  type WrittenValue,
-  writtenValues,
-} from './model/env-files.ts';
+import { type EnvFile, environmentOf, type Reading, writtenValues } from './model/env-files.ts';
 import type { Environment } from './model/environment.ts';
 import { checkDottedKeys, effectiveNames } from './model/name-checks.ts';
 import {
@@ -71,8 +66,8 @@ export interface Loaded {
   readonly warnings: readonly string[];
   /** Variables that the files use without a default, and that have no value. */
   readonly unset: readonly string[];
-  /** By service: the lines of its env files from which it gets another value than the written one. */
-  readonly interpreted: ReadonlyMap<string, readonly WrittenValue[]>;
+  /** By service: the lines of its env files from which the other format takes another value. */
+  readonly interpreted: ReadonlyMap<string, readonly Reading[]>;
   /** By service. */
   readonly envFiles: ReadonlyMap<string, readonly EnvFile[]>;
   /** Builds an error that names the place of an option of a service. */
@@ -88,7 +83,7 @@ function isInactive(service: Node, active: readonly string[]): boolean {
 
 const obeyedPullPolicies: readonly string[] = ['always', 'missing', 'if_not_present'];
 
-function readCompleteService(node: Node): [ProjectService, WrittenValue[], EnvFile[]] {
+function readCompleteService(node: Node): [ProjectService, Reading[], EnvFile[]] {
   const whole = withoutConflicts(readService(node), node);
   const { environment = {}, env_file = [], label_file, profiles: _, ...service } = whole;
   if (service.build === undefined) {
@@ -96,8 +91,9 @@ function readCompleteService(node: Node): [ProjectService, WrittenValue[], EnvFi
     if (platform !== undefined) node.source.ignored.add('platform');
     if (!obeyedPullPolicies.includes(pull_policy)) node.source.ignored.add('pull_policy');
   }
-  const ofFiles = environmentOf(env_file, environment);
-  const interpreted = [...writtenValues(env_file).values()].filter(
+  const readings = [...writtenValues(env_file).values()];
+  const ofFiles = environmentOf(env_file, environment, readings);
+  const interpreted = readings.filter(
     ({ place: { key }, value }) => !Object.hasOwn(environment, key) && ofFiles[key] !== value,
   );
   const complete = {
@@ -114,7 +110,7 @@ function readServices(
   warnings: Set<string>,
 ): Pick<Project, 'services'> & Pick<Loaded, 'interpreted' | 'envFiles'> {
   const read: Record<string, ProjectService> = {};
-  const interpreted = new Map<string, WrittenValue[]>();
+  const interpreted = new Map<string, Reading[]>();
   const envFiles = new Map<string, EnvFile[]>();
   readEach(services, ([name, node]) => {
     if (isInactive(node, active)) {

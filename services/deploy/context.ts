@@ -4,7 +4,7 @@ import type { VersionName } from '#proto/model/revision/deployment';
 import type { DeploymentJson } from '#services/api-types/deployments';
 import type { Api } from '#services/client/api';
 import type { FieldChangeJson } from '#services/service-spec/changes';
-import type { Finding } from './plan/types.ts';
+import type { GateContext } from './gate.ts';
 
 export interface LiveLine {
   /** Stays the same while the text changes. */
@@ -52,7 +52,7 @@ export interface DeployJournal {
   flush(): Promise<void>;
 }
 
-export interface DeployContext {
+export interface DeployContext extends GateContext {
   client(): Api;
   /** Receives results. */
   print(text: string): void;
@@ -64,16 +64,12 @@ export interface DeployContext {
   readonly live?: LiveProgress | undefined;
   /** Receives the steps of a deployment in place of `print`, which would get `text`. */
   readonly onStep?: ((step: Step, text: string) => void) | undefined;
-  /** Receives the findings of a plan, besides `note`. */
-  readonly onFinding?: ((finding: Finding) => void) | undefined;
   /** Receives the daemon's warnings about services in place of `note`. */
   readonly onWarning?: ((text: string) => void) | undefined;
   /** Receives what a rollback leaves undone, as a clause. */
   readonly onLeftOver?: ((text: string) => void) | undefined;
   /** Without it, a deployment has no log, and its record begins with its first change. */
   readonly journal?: DeployJournal | undefined;
-  /** Asks whether to go on despite the findings. Absent if nobody can answer. */
-  readonly confirm?: (() => Promise<boolean>) | undefined;
   /** Receives the number of a deployment before its first change. */
   readonly onBegin?: ((number: number) => void) | undefined;
   nowMs(): number;

@@ -21,6 +21,8 @@ export interface Finding<Kind extends string = string> {
   /** What to do instead, without a full stop. Empty if the text says it. */
   readonly Remedy: string;
   readonly Harm: Harm;
+  /** Each later check finds it again, so consent to it is stored for good. */
+  readonly Lasts?: true;
   /** The change cannot go on, whatever the user answers. */
   readonly Refuses?: true;
 }

@@ -11,9 +11,9 @@ import type { GitOrder, GitOutcome } from '#proto/model/git/order';
 import { imageWaitMsOf, secretNamesOf } from '#proto/model/git/spec';
 import { hasStatus } from '#services/client/api';
 import { registryHeaders } from '#services/client/registry-auth';
+import { Refusal } from '#services/deploy/gate';
 import { Journal } from '#services/deploy/history/journal';
 import { errorText } from '#services/deploy/history/run';
-import { StrictRefusal } from '#services/deploy/plan/review';
 import { undoCancelledPush } from '#services/deploy/stack/undo';
 import { isConnectionLoss } from '#services/deploy/wait/lost-daemon';
 import { shortCommit } from '#services/service-spec/version-text';
@@ -37,7 +37,6 @@ function flagsOf(order: GitOrder, message: string): DeployCommandFlags {
     // A commit that leaves an image line alone must not move its service to another digest.
     resolveImage: 'changed',
     isFromGit: true,
-    strict: true,
     waitMsMax: gitLimits.waitMs,
     rollbackOnFailure: true,
   };
@@ -84,11 +83,11 @@ async function deployCheckout(
   try {
     return { result: 'deployed', ...(await deploy(context, stack, flagsOf(order, found.subject))) };
   } catch (cause) {
-    if (cause instanceof StrictRefusal) {
-      const some = cause.warnings.slice(0, gitLimits.warnings);
+    if (cause instanceof Refusal) {
+      const some = cause.findings.slice(0, gitLimits.warnings);
       return {
         result: 'refused',
-        warnings: some.map(({ key, text }) => ({ key, text: printable(shown(text)) })),
+        warnings: some.map(({ key, Text }) => ({ key, text: printable(shown(Text)) })),
       };
     }
     const missing = shortened(shown(missingImages(cause).join('; ')));

@@ -2,12 +2,15 @@
  * Runs command lines in tests, against a daemon that answers from a table on a socket in a
  * temporary directory. Output is collected, and the clock advances only during sleeps.
  */
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer, type IncomingHttpHeaders, type Server } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { refusedAs } from '#proto/model/reasons/refusals';
+import { refusalHeader } from '#services/api/http/writer';
 import { Client } from '#services/client/client';
 import { fakeReader } from '#services/doctor/testing/machine';
 import type { Machine } from '#services/doctor/types';
@@ -17,6 +20,8 @@ import type { Stream } from '#services/terminal/screen/live';
 import type { Context } from '../context.ts';
 import { makeProgram } from '../program.ts';
 import { run } from '../run.ts';
+
+const unknownPath = refusalHeader(refusedAs('unknown-path'));
 
 export interface Seen {
   /** For example `POST /services/create?version=3`, percent-decoded. */
@@ -80,7 +85,11 @@ function makeServer(answers: Answers, seen: Seen[]): Server {
       const body = isJson ? JSON.parse(text) : text;
       seen.push({ request: `${request.method} ${url}`, body, headers: request.headers });
       const key = `${request.method} ${url.split('?')[0]}`;
-      const found = answers[key] ?? { status: 404, body: { message: `${key} not found` } };
+      const found = answers[key] ?? {
+        status: 404,
+        headers: unknownPath,
+        body: { message: `${key} not found` },
+      };
       const turn = asked.get(key) ?? 0;
       asked.set(key, turn + 1);
       const list: readonly Answer[] = Array.isArray(found) ? found : [found];

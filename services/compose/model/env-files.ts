@@ -101,7 +101,7 @@ function disagreement({ line, lastLine }: EnvEntry, written: string | undefined)
 }
 
 /** `given` has the variables of the service beside those of the project. */
-function addEitherFormat(values: Values, file: EnvFile, given: Source): void {
+function addEitherFormat(values: Values, file: EnvFile, given: Source, others: Reading[]): void {
   const { source } = file.node;
   const written = unlessRefused(() => asWritten(file, source));
   if (written === undefined) {
@@ -118,6 +118,7 @@ function addEitherFormat(values: Values, file: EnvFile, given: Source): void {
   for (const entry of new Map(entries.map((one) => [one.name, one])).values()) {
     if (written.has(entry.name) && values.get(entry.name) === entry.value) continue;
     const place = { file: file.name, line: entry.line, key: entry.name };
+    others.push({ place, value: entry.value, format: 'compose' });
     remark(source, place, disagreement(entry, written.get(entry.name)));
   }
 }
@@ -133,10 +134,14 @@ function addComposeFormat(values: Values, file: EnvFile, given: Source): void {
   }
 }
 
-/** Later files win. Their values may use `own`, the variables that the service sets itself. */
+/**
+ * Later files win. Their values may use `own`, the variables that the service sets itself. `others`
+ * gets Compose's reading of the lines that are taken as they are written.
+ */
 export function environmentOf(
   files: readonly EnvFile[],
   own: Readonly<Record<string, string | null>>,
+  others: Reading[] = [],
 ): Record<string, string> {
   const values: Values = new Map();
   for (const file of files) {
@@ -144,7 +149,7 @@ export function environmentOf(
     const variable = (name: string): string | undefined =>
       source.variable(name) ?? (Object.hasOwn(own, name) ? (own[name] ?? undefined) : undefined);
     parsedAt(file.node, () => {
-      if (file.format === 'either') addEitherFormat(values, file, { ...source, variable });
+      if (file.format === 'either') addEitherFormat(values, file, { ...source, variable }, others);
       else if (file.format === 'compose') addComposeFormat(values, file, { ...source, variable });
       else for (const [name, value] of asWritten(file, source)) values.set(name, value);
     });
@@ -152,21 +157,22 @@ export function environmentOf(
   return Object.fromEntries(values);
 }
 
-/** A line of an env file, with the value that `docker stack` and Shoal 0.2.0 take from it. */
-export interface WrittenValue {
+/** A line of an env file, with the value that one format takes from it. */
+export interface Reading {
   readonly place: Place;
+  readonly format: 'raw' | 'compose';
   readonly value: string;
 }
 
 /** Returns the last line that sets each variable, also from files that `docker stack` refuses. */
-export function writtenValues(files: readonly EnvFile[]): ReadonlyMap<string, WrittenValue> {
-  const values = new Map<string, WrittenValue>();
+export function writtenValues(files: readonly EnvFile[]): ReadonlyMap<string, Reading> {
+  const values = new Map<string, Reading>();
   for (const { name: file, text, node } of files) {
     for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
       const [, key, value] = /^\s*([^\s=#][^\s=]*)=(.*)$/s.exec(line) ?? [];
       if (key === undefined) continue;
       const place = { file, line: index + 1, key };
-      values.set(key, { place, value: value || (node.source.variable(key) ?? '') });
+      values.set(key, { place, format: 'raw', value: value || (node.source.variable(key) ?? '') });
     }
   }
   return values;

@@ -9,7 +9,7 @@ import { Exit } from '#lib/process/exit';
 import { Mask, MaskedWriter } from '#lib/text/mask';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { leaseMs, logLimits, type VersionName } from '#proto/model/revision/deployment';
-import { type Api, path, unlessUnsupported } from '#services/client/api';
+import { type Api, path, unlessDenied } from '#services/client/api';
 import type { DeployContext, DeployJournal, LiveProgress, Progress } from '../context.ts';
 import { writeOnce } from '../wait/elections.ts';
 import { errorText } from './run.ts';
@@ -117,7 +117,7 @@ export class Journal implements DeployJournal {
     const body = { Commit: commit, Message: message };
     const target = path`/shoal/v1/stacks/${this.#options.stack}/records`;
     const opening = writeOnce(() => client.post<{ ID: string }>(target, { body }));
-    this.#id = (await unlessUnsupported(opening))?.ID;
+    this.#id = (await unlessDenied(opening))?.ID;
     if (this.#id !== undefined) this.#renewSoon();
     this.#sendSoon();
     return this.#id;

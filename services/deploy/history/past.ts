@@ -7,7 +7,7 @@ import type {
   KeptRevisionJson,
 } from '#services/api-types/deployments';
 import type { RevisionJson } from '#services/api-types/history';
-import { type Api, path, unlessUnsupported } from '#services/client/api';
+import { type Api, path, unlessDenied } from '#services/client/api';
 import type { DeployContext } from '../context.ts';
 import { checkStackName, stackFilter } from '../stack/objects.ts';
 import { deploymentsOf, type PastDeployment, type ServiceHistory } from './deployments.ts';
@@ -38,7 +38,7 @@ export function readRecords(
   stack: string,
   query: { readonly tasks?: boolean; readonly all?: boolean } = {},
 ): Promise<DeploymentsJson | undefined> {
-  return unlessUnsupported(
+  return unlessDenied(
     client.get<DeploymentsJson>(path`/shoal/v1/stacks/${stack}/deployments`, query),
   );
 }
@@ -57,7 +57,7 @@ export async function readPast(client: Api, stack: string): Promise<Past> {
     services.push({
       name: service.Spec.Name,
       service,
-      revisions: (await unlessUnsupported(history)) ?? [],
+      revisions: (await unlessDenied(history)) ?? [],
     });
   }
   const removed: RemovedService[] = [];

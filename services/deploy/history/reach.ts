@@ -31,11 +31,10 @@ export async function withoutImage(
   return built.filter((spec) => gone.includes(imageOf(spec)));
 }
 
-/** Returns the oldest deployment that a rollback can reach. Undefined if no image is gone. */
-export async function findReach(
-  client: Api,
-  { services, deployments }: Past,
-): Promise<number | undefined> {
+/** The number of the oldest deployment that a rollback can reach, unless it reaches all or none. */
+export type Reach = number | 'all' | 'none';
+
+export async function findReach(client: Api, { services, deployments }: Past): Promise<Reach> {
   const others = services.filter(({ service }) => !isJob(service));
   const needs = deployments.map((_, at) =>
     others.flatMap((history) => {
@@ -50,8 +49,9 @@ export async function findReach(
   const last = deployments.findLastIndex(
     ({ record }, at) => record?.State !== 'failed' && needs[at]?.some((one) => gone.includes(one)),
   );
-  const later = last === -1 ? [] : deployments.slice(last + 1);
-  return later.find(({ number, record }) => number && record?.State !== 'failed')?.number;
+  if (last === -1) return 'all';
+  const later = deployments.slice(last + 1);
+  return later.find(({ number, record }) => number && record?.State !== 'failed')?.number ?? 'none';
 }
 
 /** Throws if a rollback would give a service an image that is gone. */
@@ -63,7 +63,7 @@ export async function requireImages(
   const names = (await withoutImage(client, specs)).map(({ Name }) => Name);
   if (names.length === 0) return;
   const reach = await findReach(client, past);
-  const other = reach === undefined ? '' : `, or choose deployment ${reach} or a later one`;
+  const other = typeof reach !== 'number' ? '' : `, or choose deployment ${reach} or a later one`;
   const message = `no node that is up has the earlier image of ${names.join(', ')}`;
   throw new Error(`${message}: deploy the earlier sources with --build${other}`);
 }

@@ -1,7 +1,9 @@
 /** Decides what `stack rollback` does with each service. It only reads. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { visible } from '#lib/text/visible';
 import { keptProtections } from '#proto/model/edge/lost-protections';
+import { routeKey } from '#proto/model/edge/route';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { KeptRevisionJson } from '#services/api-types/deployments';
@@ -125,6 +127,33 @@ async function planChange(
 
 function keptNotes({ spec, kept = [] }: PlannedService): string[] {
   return kept.map((label) => `service ${spec.Name} keeps the protection ${visible(label)}`);
+}
+
+/** `spec` with the protections of the other services that have one of its routes now. */
+function withInherited({ services }: Past, spec: ServiceSpecJson): ServiceSpecJson {
+  const keys = routesOf(spec).map(routeKey);
+  const Labels = services
+    .filter(({ service }) => routesOf(service.Spec).some((route) => keys.includes(routeKey(route))))
+    .reduce((all, { service }) => keptProtections(service.Spec.Labels, all), spec.Labels ?? {});
+  return isDeepStrictEqual(Labels, spec.Labels ?? {}) ? spec : { ...spec, Labels };
+}
+
+/**
+ * Lets a route keep its protections when it returns to another service. No revision has such a spec,
+ * so it is sent like that of a removed service.
+ */
+function withRouteProtections(past: Past, plan: RollbackPlan): RollbackPlan {
+  const heirs = plan.services.filter(({ spec }) => withInherited(past, spec) !== spec);
+  const sent = [
+    ...plan.returning,
+    ...heirs.map(({ spec, service }) => ({ spec, service, networkNames: {} })),
+  ];
+  const returning = sent.map((one) => ({ ...one, spec: withInherited(past, one.spec) }));
+  const notes = returning
+    .filter(({ spec }, at) => spec !== sent[at]?.spec)
+    .map(({ spec }) => `service ${spec.Name} gets the protections that its routes have now`);
+  const services = plan.services.filter((one) => !heirs.includes(one));
+  return { ...plan, returning, services, notes: [...plan.notes, ...notes] };
 }
 
 /** Such a rollback would wait for the migration again or, under a leader of 0.3.0, run without it. */
@@ -269,7 +298,7 @@ export async function planRollback(
     const runs = service === undefined && isJob({ Spec }) && !Spec.Labels?.[settings.schedule.name];
     if (runs) notes.push(`job ${Spec.Name} was removed, so it returns and runs again`);
   }
-  return {
+  const plan = {
     returning,
     removals,
     services: [...(flags.runJobs === true ? jobs : []), ...all.filter((one) => !runsOnce(one))],
@@ -277,4 +306,5 @@ export async function planRollback(
     notes: [...stableNotes, ...notes, ...all.flatMap(keptNotes)],
     refusals: refusals.map((text) => new Error(text)),
   };
+  return flags.keepProtections === true ? withRouteProtections(past, plan) : plan;
 }

@@ -7,7 +7,7 @@ import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, path } from '#services/client/api';
 import { isSameService } from '#services/service-spec/compare';
 import type { DeployContext } from '../context.ts';
-import type { ReviewFlags } from '../plan/review.ts';
+import type { GateFlags } from '../gate.ts';
 import type { Handover } from '../routes/handover.ts';
 import { networkIdOrName, withReferenceIds } from '../service/reference-ids.ts';
 import { dataReferences, withDataIds } from '../service/references.ts';
@@ -24,7 +24,7 @@ import { writeOnce } from '../wait/elections.ts';
 import type { WaitFlags } from '../wait/wait.ts';
 import type { PlanFlags, PlannedService, ReturningService, RollbackPlan } from './rollback-plan.ts';
 
-export interface RollbackFlags extends PlanFlags, WaitFlags, ReviewFlags {
+export interface RollbackFlags extends PlanFlags, WaitFlags, GateFlags {
   readonly message?: string;
   /** For removed services, whose registry logins are not kept. */
   readonly loginHeaders?: StackSource['loginHeaders'] | undefined;

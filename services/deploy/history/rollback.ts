@@ -8,22 +8,20 @@ import { ago } from '#lib/text/human';
 import { visible } from '#lib/text/visible';
 import { checkVersionName } from '#proto/model/revision/deployment';
 import type { ServiceJson } from '#services/api-types/cluster';
-import type { ServiceSpecJson } from '#services/api-types/specs';
-import { type Api, path } from '#services/client/api';
-import { editedLabel, stackLabel } from '#services/service-spec/stack-labels';
+import { path } from '#services/client/api';
 import { shortCommit, versionText } from '#services/service-spec/version-text';
 import type { DeployContext } from '../context.ts';
+import { Gate } from '../gate.ts';
 import { copiesFor, type Edit, editsOf, lostEdits, warnOfKeptEdits } from '../paths/edits.ts';
 import type { Copy } from '../paths/inspect.ts';
+import { findingsOfChanges } from '../plan/changes.ts';
 import { observe } from '../plan/observe.ts';
 import { plan, planHandovers } from '../plan/plan.ts';
-import { undoneData, undoneRotation } from '../plan/repairs.ts';
-import { Review } from '../plan/review.ts';
+import { earlierData } from '../plan/returning-data.ts';
 import { type Finding, named } from '../plan/types.ts';
 import { noteAddresses } from '../routes/addresses.ts';
 import { Handover } from '../routes/handover.ts';
-import { findReplacement, warnOfNewerData, warnOfRouteSecrets } from '../service/newer-data.ts';
-import { dataReferences } from '../service/references.ts';
+import { warnOfNewerData, warnOfRouteSecrets } from '../service/newer-data.ts';
 import { continuesRollback, sendService } from '../service/send.ts';
 import { silenced } from '../stack/announce.ts';
 import { DryRunClient } from '../stack/dry-run.ts';
@@ -54,28 +52,9 @@ async function rehearse(context: DeployContext, rollback: Rollback): Promise<Dep
   }
 }
 
-/** Finds the secrets and configs that were updated by hand, and whose earlier data returns. */
-async function returningData(
-  client: Api,
-  stack: string,
-  wanted: readonly ServiceSpecJson[],
-): Promise<Finding[]> {
-  const references = new Map(wanted.flatMap(dataReferences).map((one) => [one.id, one]));
-  const findings: Finding[] = [];
-  for (const reference of references.values()) {
-    const { kind, name } = reference;
-    const replaced = await findReplacement(client, reference);
-    if (replaced === undefined) continue;
-    const labels = replaced.newer.Spec.Labels ?? {};
-    const isOwn = labels[stackLabel] === stack;
-    if (isOwn && editedLabel in labels) findings.push(undoneData(kind, name));
-    if (!isOwn && kind === 'secret') findings.push(undoneRotation(name));
-  }
-  return findings;
-}
-
 interface PreparedRollback extends Rollback {
   readonly hasChanges: boolean;
+  readonly findings: readonly Finding[];
   readonly edits: readonly Edit[];
   /** The volumes of which the plan has said that they keep their files. */
   readonly keeping: readonly Copy[];
@@ -87,6 +66,7 @@ export async function prepare(
   stack: string,
   past: Past,
   draft: Omit<Rollback, 'handover'>,
+  gate = new Gate(context, draft.flags),
 ): Promise<PreparedRollback> {
   const {
     flags,
@@ -122,14 +102,22 @@ export async function prepare(
   const keeping = (await copiesFor(context.client(), edits)).filter(
     ({ state }) => state === undefined || (state.Written && !state.Declined),
   );
+  const changes = [
+    ...changed.map((after) => ({
+      before: running.find(({ Spec }) => Spec.Name === after.Name),
+      after,
+    })),
+    ...removals.map((before) => ({ before, after: undefined })),
+  ];
+  // A rollback reads no file that the user could correct.
   const findings = [
     ...lostEdits(edits, keeping),
     ...plan({ ...observed, ...desired, takers: handover.takers }),
-    ...(await returningData(context.client(), stack, changed)),
-  ];
+    ...(await earlierData(context.client(), stack, changed)),
+    ...(await findingsOfChanges(context.client(), changes)),
+  ].map((one) => ({ ...one, Remedy: '' }));
   await warnOfNewerData(context, planned);
-  // A rollback reads no file that the user could correct.
-  await new Review(context, flags).accept(findings.map((one) => ({ ...one, Remedy: '' })));
+  await gate.pass(findings);
   const checked = tried.map(({ spec }) => spec);
   return {
     ...draft,
@@ -137,6 +125,7 @@ export async function prepare(
     checked,
     edits,
     keeping,
+    findings,
     hasChanges: changed.length + removals.length > 0,
   };
 }
@@ -191,6 +180,7 @@ async function applyAfresh(
   context: DeployContext,
   stack: string,
   flags: RollbackFlags,
+  gate: Gate,
 ): Promise<void> {
   await context.sleep(2 * changeRenewalMs, new AbortController().signal);
   const past = await requirePast(context, stack);
@@ -200,8 +190,7 @@ async function applyAfresh(
     findTarget(stack, past, flags.to),
     flags,
   );
-  const draft = { plan: planned, flags: { ...flags, yes: true } };
-  await apply(context, past, await prepare(context, stack, past, draft));
+  await apply(context, past, await prepare(context, stack, past, { plan: planned, flags }, gate));
 }
 
 /** Returns the sentence for the summary. */
@@ -228,7 +217,8 @@ export async function returnStack(
   const since = undone && originOf(undone).CreatedAt;
   const specs = [...planned.returning, ...planned.services].map(({ spec }) => spec);
   if (since !== undefined) await warnOfRouteSecrets(context, specs, Date.parse(since));
-  const prepared = await prepare(context, stack, past, { plan: planned, flags });
+  const gate = new Gate(context, flags);
+  const prepared = await prepare(context, stack, past, { plan: planned, flags }, gate);
   const { commit } = planned;
   const preparing = flags.sick ? [] : past.unnumbered.filter(({ State }) => State === 'running');
   for (const { Commit, Actor: actor } of preparing) {
@@ -246,7 +236,7 @@ export async function returnStack(
     const hasCutOff = last?.State === 'running' && last.Error === undefined;
     await run.carryOut(flags, (marked) =>
       hasCutOff
-        ? applyAfresh(marked, stack, { ...flags, to: String(restored) })
+        ? applyAfresh(marked, stack, { ...flags, to: String(restored) }, gate)
         : apply(marked, past, prepared),
     );
   } else {

@@ -43,6 +43,8 @@ export async function awaitTurn(
 export interface Intent extends VersionName, Omit<DeploymentMark, 'number'> {
   readonly stack: string;
   readonly changes: readonly string[];
+  /** The names of the variables that the files use, and that have a value. */
+  readonly variables?: readonly string[];
 }
 
 export function errorText(error: unknown): string {
@@ -93,7 +95,9 @@ export class Run extends Api {
       (await readRecords(client, intent.stack))?.Deployments.find(
         (one) => ID !== undefined && one.ID === ID && one.Number === run.number,
       );
-    await writeOnce(() => client.post<unknown>(target, { body }), findOwn);
+    const variables = `${intent.variables ?? ''},`.slice(0, deploymentLimits.variableChars);
+    const query = { variables: variables.slice(0, variables.lastIndexOf(',')) || undefined };
+    await writeOnce(() => client.post<unknown>(target, { body, query }), findOwn);
     context.journal?.handOver();
     return run;
   }

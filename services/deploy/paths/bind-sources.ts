@@ -4,7 +4,7 @@ import { messageOf } from '#lib/errors';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { NodeMountsJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import { type Api, unlessUnsupported } from '#services/client/api';
+import { type Api, unlessDenied } from '#services/client/api';
 import { errorAt } from '#services/compose/document/node';
 import type { Loaded } from '#services/compose/load';
 import { type BindMount, bindMountsOf } from '#services/compose/specs/bind-mounts';
@@ -102,7 +102,7 @@ export function missingSources(input: SourcesInput, answers: Answers): Finding[]
 export async function inspectSources(client: Api, input: SourcesInput): Promise<BindSources> {
   const sources = [...new Set([...input.wanted, ...input.running].flatMap(sourcesOf))];
   if (sources.length === 0) return { findings: [], absent: [] };
-  const nodes = (await unlessUnsupported(client.get<NodeJson[]>('/nodes'))) ?? [];
+  const nodes = (await unlessDenied(client.get<NodeJson[]>('/nodes'))) ?? [];
   const ids = nodes.map(({ ID }) => ID);
   const answers = (await inspectMounts(client, ids, 'BindSources', sources)).flatMap((answer) =>
     nodes.filter(({ ID }) => ID === answer.NodeID).map((node) => ({ ...answer, node })),

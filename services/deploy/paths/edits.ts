@@ -111,8 +111,8 @@ export function unstagedEdits(
       carriedVolumesOf(spec)
         .filter((volume) => changing.includes(volume))
         .map((volume) => ({
-          Kind: 'data-shared',
-          Harm: 'data',
+          Kind: 'edit-early',
+          Harm: 'none',
           Name: spec.Name,
           Text: `the stable tasks of service ${spec.Name} get your edit at once, because they share volume ${volume} with the new ones. Once a task has written there, an abort does not undo the edit`,
           Remedy: 'Mount the path with ro, which gives each task its own files',

@@ -4,7 +4,7 @@ import { levelFor, levelOfVersion } from '#proto/model/levels/table';
 import { inspectedMountsMax } from '#proto/model/limits';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { NodeMountsJson, NodeVolumeJson } from '#services/api-types/node';
-import { type Api, unlessUnsupported } from '#services/client/api';
+import { type Api, unlessDenied, unlessUnsupported } from '#services/client/api';
 import type { DeployContext } from '../context.ts';
 
 export const inspectPath = '/shoal/v1/mounts/inspect';
@@ -31,7 +31,7 @@ export async function inspectMounts(
   const answers: NodeMountsJson[] = [];
   for (let at = 0; at < values.length; at += inspectedMountsMax) {
     const body = { NodeIDs, [field]: values.slice(at, at + inspectedMountsMax) };
-    const answer = await unlessUnsupported(
+    const answer = await unlessDenied(
       client.post<{ Nodes: NodeMountsJson[] }>(inspectPath, { body }),
     );
     answers.push(...(answer?.Nodes ?? []));
@@ -73,7 +73,7 @@ export async function surveyVolumes(
   listed: readonly NodeVolumeJson[],
   names: readonly string[],
 ): Promise<Survey> {
-  const nodes = (await unlessUnsupported(client.get<NodeJson[]>('/nodes'))) ?? [];
+  const nodes = await client.get<NodeJson[]>('/nodes');
   const ids = nodes.map(({ ID }) => ID);
   const answers = await inspectMounts(client, ids, 'Volumes', [...new Set(names)]);
   const found = answers.flatMap(({ NodeID, Volumes }) => {

@@ -5,6 +5,7 @@
 import { groupBy } from '#lib/collections';
 import { nearestWord } from '#lib/text/nearest-word';
 import { shellWord } from '#lib/text/shell-quote';
+import type { Harm } from '#proto/model/findings/finding';
 import { normalImageName } from '#proto/model/revision/lists';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
@@ -28,6 +29,13 @@ export function exemption({ target }: DataMount): string {
   return `For a cache or a shared file system, add ${settings.volumesShared.name}: ${target} to deploy.labels`;
 }
 
+/** A split does harm if a task then misses data that exists. Otherwise the user only gets advice. */
+export function harmOfSplit(now: Comparison, mount: DataMount): Harm {
+  const isInUse = [...now.before, ...now.foreign].some((spec) => hasData(spec, mount));
+  const exists = nodesWith(now, mount).length > 0 || (isInUse && mayHoldData(now, mount));
+  return exists ? 'data' : 'none';
+}
+
 /** On how many nodes at once the service may use the data. */
 function spreadOf(now: Comparison, spec: ServiceSpecJson, data: string): number {
   const mount = dataMounts(spec).find((one) => one.data === data);
@@ -47,7 +55,7 @@ function missingCopies(now: Comparison, spec: ServiceSpecJson, mount: DataMount)
   const copy = (node: string): string =>
     `tar -C FOLDER -c . | shoal volume restore --node ${shellWord(node)} --force ${mount.source}`;
   const Remedy = `Copy the path there with "${nodes.map(copy).join(' && ')}"`;
-  return [{ Kind: 'volume-missing', Harm: 'data', Name: spec.Name, Text, Remedy }];
+  return [{ Kind: 'volume-missing', Harm: 'none', Name: spec.Name, Text, Remedy }];
 }
 
 function isGlobal({ Mode }: ServiceSpecJson): boolean {
@@ -70,7 +78,7 @@ function globalFinding(now: Comparison, spec: ServiceSpecJson, mount: DataMount)
   return [
     {
       Kind: 'data-split',
-      Harm: 'data',
+      Harm: harmOfSplit(now, mount),
       Name: spec.Name,
       Text: `service ${spec.Name} is global, and sees the files of ${other.Name} in volume ${mount.source} on only one node`,
       Remedy: `Make it a replicated service; once it exists, that needs "shoal service rm ${spec.Name}" first. ${exemption(mount)} of ${spec.Name}`,
@@ -95,7 +103,7 @@ function placementFinding(now: Comparison, spec: ServiceSpecJson, mount: DataMou
     return [
       {
         Kind: 'data-split',
-        Harm: 'data',
+        Harm: harmOfSplit(now, mount),
         Name,
         Text: `the replicas of service ${Name} get different data: each node has its own ${data}`,
         Remedy: `If they can share their files, which a database cannot, ${together}. ${exemption(mount)}`,
@@ -185,6 +193,7 @@ export function missingVolumes(now: Comparison): Finding[] {
   return now.wanted
     .flatMap(dataMounts)
     .filter((mount) => now.externalVolumes.includes(mount.source))
+    .filter((mount) => !now.before.some((old) => hasData(old, mount)))
     .filter((mount) => !hasTemplate(mount) && !mayHoldData(now, mount))
     .map(({ source }) => {
       const similar =

@@ -2,13 +2,13 @@
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { DataSpecJson, ServiceSpecJson } from '#services/api-types/specs';
-import { type Api, unlessUnsupported } from '#services/client/api';
+import { type Api, hasStatus, unlessUnsupported } from '#services/client/api';
 import { stackLabel } from '#services/service-spec/stack-labels';
 import { stackFilter } from '../stack/objects.ts';
 import { dataMounts } from './mounts.ts';
 import { aliasesOf, mayClash } from './names.ts';
 import { configNamesOf } from './settings-texts.ts';
-import type { Observed, SharedNetworks } from './types.ts';
+import type { List, Observed, SharedNetworks } from './types.ts';
 
 /** Their names must fit into the head of a request. */
 const configsPerRequest = 100;
@@ -27,6 +27,29 @@ interface VolumesJson {
   readonly Warnings?: readonly string[];
 }
 
+/** Undefined if the daemon lacks the list, or does not let the user read it. */
+type Read = <T>(list: List, call: Promise<T>) => Promise<T | undefined>;
+
+function readerInto(denied: Set<List>): Read {
+  return (list, call) =>
+    unlessUnsupported(call).catch((error: unknown) => {
+      if (!hasStatus(error, 403)) throw error;
+      denied.add(list);
+      return undefined;
+    });
+}
+
+/** All other services count as foreign, also those of its stack. */
+export async function observeService(client: Api, service: ServiceJson): Promise<Observed> {
+  const denied = new Set<List>();
+  const [services, data] = await Promise.all([
+    client.get<ServiceJson[]>('/services'),
+    readData(client, readerInto(denied), `service=${service.ID}`),
+  ]);
+  const foreign = services.filter(({ ID }) => ID !== service.ID).map(({ Spec }) => Spec);
+  return { running: [service], foreign, ...data, denied: [...denied].sort() };
+}
+
 export async function observe(
   client: Api,
   stack: string,
@@ -35,14 +58,16 @@ export async function observe(
 ): Promise<Observed> {
   const specs = [...running.map(({ Spec }) => Spec), ...wanted];
   const hasData = specs.flatMap(dataMounts).length > 0;
+  const denied = new Set<List>();
+  const read = readerInto(denied);
   const [foreign, data] = await Promise.all([
     hasData || wanted.some((spec) => mayClash(stack, spec)) ? readForeign(client, stack) : [],
     hasData
-      ? readData(client, stack)
+      ? readData(client, read, stackFilter(stack))
       : { tasks: [], nodes: [], volumes: [], knowsAllVolumes: false },
   ]);
-  const shared = foreign.length > 0 ? await readShared(client, specs, foreign) : undefined;
-  return { running, foreign, shared, ...data };
+  const shared = foreign.length > 0 ? await readShared(client, read, specs, foreign) : undefined;
+  return { running, foreign, shared, ...data, denied: [...denied].sort() };
 }
 
 async function readForeign(client: Api, stack: string): Promise<ServiceSpecJson[]> {
@@ -52,10 +77,11 @@ async function readForeign(client: Api, stack: string): Promise<ServiceSpecJson[
 
 async function readShared(
   client: Api,
+  read: Read,
   own: readonly ServiceSpecJson[],
   foreign: readonly ServiceSpecJson[],
 ): Promise<SharedNetworks | undefined> {
-  const networks = (await unlessUnsupported(client.get<NetworkJson[]>('/networks'))) ?? [];
+  const networks = (await read('networks', client.get<NetworkJson[]>('/networks'))) ?? [];
   const networkNames = new Map(networks.map(({ Id, Name }) => [Id, Name]));
   const networksOf = (spec: ServiceSpecJson): string[] => [...aliasesOf(spec, networkNames).keys()];
   const ours = new Set(own.flatMap(networksOf));
@@ -65,7 +91,7 @@ async function readShared(
   const configs: DataSpecJson[] = [];
   for (let at = 0; at < names.length; at += configsPerRequest) {
     const filters = names.slice(at, at + configsPerRequest).map((name) => `name=${name}`);
-    const found = await unlessUnsupported(client.list<ConfigJson>('/configs', filters));
+    const found = await read('configs', client.list<ConfigJson>('/configs', filters));
     configs.push(...(found ?? []).map(({ Spec }) => Spec));
   }
   return { networkNames, configs };
@@ -73,14 +99,13 @@ async function readShared(
 
 async function readData(
   client: Api,
-  stack: string,
+  read: Read,
+  taskFilter: string,
 ): Promise<Pick<Observed, 'tasks' | 'nodes' | 'volumes' | 'knowsAllVolumes'>> {
   const [tasks = [], nodes = [], volumes] = await Promise.all([
-    unlessUnsupported(
-      client.list<TaskJson>('/tasks', [stackFilter(stack), 'desired-state=running']),
-    ),
-    unlessUnsupported(client.get<NodeJson[]>('/nodes')),
-    unlessUnsupported(client.get<VolumesJson>('/shoal/v1/volumes')),
+    read('tasks', client.list<TaskJson>('/tasks', [taskFilter, 'desired-state=running'])),
+    read('nodes', client.get<NodeJson[]>('/nodes')),
+    read('volumes', client.get<VolumesJson>('/shoal/v1/volumes')),
   ]);
   return {
     tasks,

@@ -18,6 +18,7 @@ import {
   type Observed,
   type Situation,
 } from './types.ts';
+import { uncheckedData, uncheckedNames } from './unchecked.ts';
 
 function compare(situation: Situation): Comparison {
   const { running, wanted, prunes } = situation;
@@ -64,6 +65,8 @@ const parts = [
   nameClashes,
   ignoredAddresses,
   repeatedOneShots,
+  uncheckedData,
+  uncheckedNames,
 ];
 
 export function plan(situation: Situation): Finding[] {

@@ -53,7 +53,7 @@ export function rejectionOf(
 }
 
 /** After a failed deployment nothing is questioned: the fault may have been outside the service. */
-function isUnwanted(past: Past, name: string, revision: RevisionJson): boolean {
+export function isUnwanted(past: Past, name: string, revision: RevisionJson): boolean {
   const record = past.records?.find((one) => one.Number === revision.Deployment?.Number);
   const rollback = rollbackOf(revisionsOf(past, name), revision);
   return rollback !== undefined && record?.State !== 'failed' && !isGitActor(rollback.Actor ?? '');

@@ -21,7 +21,11 @@ export interface Observed {
   readonly knowsAllVolumes: boolean;
   /** The sources of mounts that are known to hold no data on any node. */
   readonly withoutData?: readonly string[];
+  /** The lists that the user may not read. They are empty here, which proves nothing. */
+  readonly denied?: readonly List[];
 }
+
+export type List = 'tasks' | 'nodes' | 'volumes' | 'networks' | 'configs';
 
 export interface SharedNetworks {
   /** By id, for all networks. */
@@ -79,6 +83,7 @@ export type Finding = AnyFinding<
   | 'source-missing'
   | 'path-unfit'
   | 'edit-kept'
+  | 'edit-early'
   | 'backup-lost'
   | 'leftover'
   | 'stack-replaced'

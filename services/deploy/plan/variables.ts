@@ -19,11 +19,13 @@ export interface VariablesInput {
   readonly before: readonly ServiceSpecJson[];
   readonly wanted: readonly ServiceSpecJson[];
   readonly unread: VariableOrigin['unread'];
-  /** Whether what runs may have had variables. If not, another default is an edit of the file. */
+  /** Without `former`: whether what runs may have had variables. If not, another default is an edit. */
   readonly hadVariables: boolean;
   readonly changedSecrets: readonly string[];
-  /** The names of the variables that had a value in the push that runs. */
+  /** The names of the variables that had a value in the deployment that runs. */
   readonly former?: readonly string[] | undefined;
+  /** The deployment changes nothing, and so leaves no record that would end a finding. */
+  readonly isUnchanged?: boolean;
 }
 
 /** What the deployment does to a setting. `lost` means that its holes had other values. */
@@ -85,7 +87,7 @@ function effectOn(old: ServiceSpecJson | undefined, spec: ServiceSpecJson, gap: 
 }
 
 function judge(
-  { unread, hadVariables }: VariablesInput,
+  { unread, hadVariables, former }: VariablesInput,
   owner: string,
   gap: Gap,
   effect: Effect,
@@ -115,7 +117,8 @@ function judge(
         },
       ];
     }
-    if (effect !== 'lost' || (fallback !== undefined && !hadVariables)) return [];
+    const hadValue = former?.includes(name) ?? hadVariables;
+    if (effect !== 'lost' || (fallback !== undefined && !hadValue)) return [];
     const Text = `${cause}, so ${fallback ? 'the default replaces' : 'it loses'} its present value`;
     return [{ Kind: 'value-lost', Harm: 'value', Name, Text, Remedy }];
   });
@@ -184,9 +187,10 @@ function ofObjects(input: VariablesInput, kind: 'volume' | 'secret' | 'config'):
 
 /** For the settings that cannot be compared with what runs, such as a build's arguments. */
 function lostVariables(
-  { loaded, former = [] }: VariablesInput,
+  { loaded, former = [], isUnchanged }: VariablesInput,
   found: readonly Finding[],
 ): Finding[] {
+  if (isUnchanged === true) return [];
   return loaded.unset
     .filter(
       (name) => former.includes(name) && !found.some(({ Name }) => Name.endsWith(` $${name}`)),
@@ -209,7 +213,7 @@ export function missingValues(input: VariablesInput): Finding[] {
   return [...distinct.values(), ...lostVariables(input, findings)];
 }
 
-/** The values that run as an env file writes them, which is now read in Compose's format. */
+/** The values that run as one format reads an env file, which is now read in the other. */
 export function rereadValues({
   stack,
   loaded,
@@ -222,12 +226,12 @@ export function rereadValues({
     return lines
       .filter(({ place, value }) => running.get(place.key) === value)
       .map(
-        ({ place: { file, key } }): Finding => ({
+        ({ place: { file, key }, format }): Finding => ({
           Kind: 'value-lost',
           Harm: 'value',
           Name: `service ${old.Name} environment ${key}`,
-          Text: `service ${old.Name}: ${key} gets another value, because ${file} is now read in Compose's format`,
-          Remedy: 'To keep the value, name the file as {path: FILE, format: raw}',
+          Text: `service ${old.Name}: ${key} gets another value, because ${file} is now read ${format === 'raw' ? "in Compose's format" : 'as it is written'}`,
+          Remedy: `To keep the value, name the file as {path: FILE${format === 'raw' ? ', format: raw' : ''}}`,
         }),
       );
   });

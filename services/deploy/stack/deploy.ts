@@ -15,13 +15,13 @@ import { asksForHostAccess, policyWarning } from '#services/compose/specs/host-a
 import { type StackSpecs, stackSpecs } from '#services/compose/specs/stack-specs';
 import { versionText } from '#services/service-spec/version-text';
 import type { DeployContext } from '../context.ts';
+import { Gate, refuseHarm } from '../gate.ts';
 import { isUnfinished } from '../history/deployments.ts';
 import { acceptOwnRollbacks } from '../history/rollback.ts';
 import { awaitTurn, errorText, type Intent, Run } from '../history/run.ts';
 import { noteWayBack } from '../history/way-back.ts';
 import { editsOf, warnOfKeptEdits } from '../paths/edits.ts';
 import { planPaths } from '../paths/plan.ts';
-import { Review, refuseHarm } from '../plan/review.ts';
 import { named } from '../plan/types.ts';
 import { noteAddresses } from '../routes/addresses.ts';
 import { readPolicy } from '../service/policy.ts';
@@ -33,7 +33,6 @@ import { type ImageWork, planImages } from './own-images.ts';
 import { type Draft, type Prepared, prepare } from './prepare.ts';
 import { pruneObjects } from './prune.ts';
 import { refuserOf } from './refusals.ts';
-import { warnOfReinterpreted } from './reinterpreted.ts';
 import { type Deployed, type DeployFlags, pullingServices } from './service-deployer.ts';
 import type { StackSource } from './source.ts';
 import { applyStack } from './steps.ts';
@@ -63,13 +62,12 @@ async function draftOf(
   const refuse = refuserOf(stack, loaded);
   refuseAmbiguousNames(refuse, 'secret', specs.secrets);
   refuseAmbiguousNames(refuse, 'config', specs.configs);
-  await warnOfReinterpreted(context, stack, loaded);
   return { stack, source, specs, refuse, flags, paths, images: new Map(), ownImages: new Map() };
 }
 
-async function showPlan(context: DeployContext, draft: Draft, review: Review): Promise<void> {
+async function showPlan(context: DeployContext, draft: Draft, gate: Gate): Promise<void> {
   const { findings, isChecked } = await prepare(context, draft);
-  await review.accept(findings);
+  await gate.pass(findings);
   const unchecked =
     ' The daemon is too old for a dry run, or does not let this user make one: only a ' +
     'deployment finds out whether it accepts the files, and whether secrets differ.';
@@ -81,10 +79,10 @@ async function withImages(
   context: DeployContext,
   draft: Draft,
   work: ImageWork,
-  review: Review,
+  gate: Gate,
 ): Promise<Draft> {
   if (work.pending.size === 0) return draft;
-  await review.accept((await prepare(context, { ...draft, ownImages: work.pending })).findings);
+  await gate.pass((await prepare(context, { ...draft, ownImages: work.pending })).findings);
   const ownImages = await work.finish().catch((error: unknown) => {
     context.note('Nothing was changed in the swarm.\n');
     throw error;
@@ -92,13 +90,14 @@ async function withImages(
   return { ...draft, ownImages };
 }
 
-function intentOf({ stack, past, specs, flags, steps }: Prepared): Intent {
+function intentOf({ stack, past, specs, flags, steps, source }: Prepared): Intent {
   const names = flags.prune === true ? past.services.map(({ name }) => name) : [];
   return {
     stack,
     commit: flags.commit,
     message: flags.message,
     restored: 0,
+    variables: [...(source.variables?.given ?? [])],
     removed: names.filter((name) => !named(specs.services, name)),
     changes: steps
       .filter(({ Kind }) => Kind !== 'service')
@@ -110,17 +109,18 @@ function intentOf({ stack, past, specs, flags, steps }: Prepared): Intent {
 async function begin(
   context: DeployContext,
   draft: Draft,
-  review: Review,
+  gate: Gate,
 ): Promise<readonly [Prepared, Run?]> {
   for (;;) {
     await awaitTurn(context, draft.stack, draft.flags);
     const prepared = await prepare(context, draft);
     if (prepared.past.records?.at(-1)?.State === 'running') continue;
-    await review.accept(prepared.findings);
+    await gate.pass(prepared.findings);
     const resumes = draft.flags.isFromGit && prepared.past.deployments.slice(-1).some(isUnfinished);
     if (!prepared.isChecked) {
       context.note(
-        'No dry run is possible here, so the daemon checks each change as it is made.\n',
+        'No dry run is possible here, so the daemon checks each change as it is made. The plan ' +
+          'cannot tell whether secrets change, or whether changes by hand are undone.\n',
       );
     } else if (prepared.steps.length === 0 && !resumes) return [prepared];
     try {
@@ -226,16 +226,16 @@ export async function deployStack(
   const pulls = pullingServices(stack, source).length > 0;
   const result = { after: 0, pulls, variables: [...(source.variables?.given ?? [])] };
   if (flags.dryRun === true) {
-    await showPlan(plain, { ...draft, ownImages: await work.finish() }, new Review(plain, flags));
+    await showPlan(plain, { ...draft, ownImages: await work.finish() }, new Gate(plain, flags));
     return result;
   }
   await repeatable(plain, () =>
     withSummary(plain, flags, async (context) => {
-      const review = new Review(context, flags);
+      const gate = new Gate(context, flags);
       const [prepared, run] = await begin(
         context,
-        await withImages(context, draft, work, review),
-        review,
+        await withImages(context, draft, work, gate),
+        gate,
       );
       result.after = prepared.past.records?.at(-1)?.Number ?? 0;
       return deploy(context, prepared, run);

@@ -1,22 +1,21 @@
 /** Tries a deployment in a dry run of the daemon, and makes its plan. It changes nothing. */
 
-import { warningText } from '#lib/text/warning';
-import { isGitActor } from '#proto/model/events/actor';
 import type { Api } from '#services/client/api';
-import type { Loaded } from '#services/compose/load';
 import { withRouteSecrets } from '#services/compose/specs/route-secrets';
 import type { DeployContext, Step } from '../context.ts';
-import { readPast, wholeHistory } from '../history/past.ts';
+import { refuseHarm } from '../gate.ts';
+import { readPast } from '../history/past.ts';
 import { editsOf, lostEdits } from '../paths/edits.ts';
 import { rememberedChoice, withPathLabels } from '../paths/labels.ts';
 import type { PathPlan } from '../paths/plan.ts';
+import { findingsOfChanges, type ServiceChange } from '../plan/changes.ts';
+import { doubtsOf, inPush } from '../plan/doubts.ts';
 import { observe } from '../plan/observe.ts';
 import { plan, planHandovers } from '../plan/plan.ts';
 import { undoneRepairs } from '../plan/repairs.ts';
-import { refuseHarm } from '../plan/review.ts';
+import { rejectedData } from '../plan/returning-data.ts';
 import { undoneRollbacks } from '../plan/rolled-back.ts';
 import { type Desired, type Finding, named } from '../plan/types.ts';
-import { missingValues, rereadValues } from '../plan/variables.ts';
 import { Handover } from '../routes/handover.ts';
 import { silenced } from './announce.ts';
 import { DryRunClient, ReadingClient } from './dry-run.ts';
@@ -73,40 +72,57 @@ function desiredBy({ stack, specs, flags, source }: Draft): Desired {
   return { wanted: specs.services, prunes: flags.prune === true, externalVolumes, files };
 }
 
-/** A plan is made again after a build or a wait. */
-const warnedOf = new WeakSet<Loaded>();
+/** Without a dry run of the daemon, any service of the files may change. */
+function changesOf({ past, specs, flags }: Deployment, applied?: Applied): ServiceChange[] {
+  const running = past.services.map(({ service }) => service);
+  const changed =
+    applied?.services.flatMap(({ spec, sent, unchanged }) => (unchanged ? [] : (sent ?? spec))) ??
+    specs.services;
+  const pruned = running.filter(({ Spec }) => flags.prune && !named(specs.services, Spec.Name));
+  return [
+    ...changed.map((after) => ({
+      before: running.find(({ Spec }) => Spec.Name === after.Name),
+      after,
+    })),
+    ...pruned.map((before) => ({ before, after: undefined })),
+  ];
+}
 
-/** Nobody reads the warnings of a push, so its doubts are findings. A person gets warnings. */
-async function doubtsOf(context: DeployContext, prepared: Prepared): Promise<Finding[]> {
+/** The findings that need the specs as the daemon gets them, with digests and ids. */
+async function findingsOfUpdates(
+  client: Api,
+  { past, flags, ownImages, paths }: Prepared,
+  applied: Applied,
+): Promise<Finding[]> {
+  const before = past.services.map(({ service }) => service.Spec);
+  const updates = applied.services.flatMap(({ sent }) => sent ?? []);
+  // The spec of a service is not known before its image is built.
+  const isBuilt = [...ownImages.values()].every((image) => image !== undefined);
+  const silent = paths.copies.filter(({ state }) => state === undefined);
+  return [
+    ...applied.findings,
+    ...lostEdits(editsOf(before, updates), silent),
+    ...(await undoneRollbacks(client, past, updates, flags.isFromGit === true && isBuilt)),
+    ...(await rejectedData(client, past, updates)),
+    ...undoneRepairs(past, updates),
+  ];
+}
+
+async function allFindings(client: Api, prepared: Prepared, applied?: Applied): Promise<Finding[]> {
   const { stack, source, flags, past, specs, steps } = prepared;
   const { loaded, variables } = source;
-  const before = past.services.map(({ service }) => service.Spec);
-  const last = past.records?.findLast(({ State }) => State === 'succeeded');
-  const followsPerson = flags.isFromGit === true && !isGitActor(last?.Actor ?? '');
-  const lastPush = wholeHistory(past).findLast(
-    ({ record }) => record?.State === 'succeeded' && !record.Restored,
-  );
-  const findings = missingValues({
-    ...{ stack, loaded, before, wanted: specs.services, unread: variables?.unread },
-    hadVariables: variables?.hasEnvFiles === true || followsPerson,
-    former: flags.isFromGit ? lastPush?.record?.Variables : undefined,
-    changedSecrets: steps
-      .filter(({ Action, Kind }) => Action === 'update' && Kind === 'secret')
-      .map(({ Name }) => Name),
-  });
-  if (flags.isFromGit === true) {
-    return [
-      ...findings,
-      ...rereadValues({ stack, loaded, before }),
-      ...((await source.doubts?.()) ?? []),
-    ];
-  }
-  for (const { Kind, Text } of warnedOf.has(loaded) ? [] : findings) {
-    // The reader of the files has named an unread `.env`.
-    if (Kind !== 'env-unread') context.note(warningText(`${Text}.`));
-  }
-  warnedOf.add(loaded);
-  return [];
+  const isPush = flags.isFromGit === true;
+  const findings = [
+    ...prepared.findings,
+    ...doubtsOf({
+      ...{ stack, loaded, variables, past, isPush, wanted: specs.services },
+      steps: applied && steps,
+      ofFiles: (await source.doubts?.()) ?? [],
+    }),
+    ...(await findingsOfChanges(client, changesOf(prepared, applied))),
+    ...(applied ? await findingsOfUpdates(client, prepared, applied) : []),
+  ];
+  return isPush ? findings.map(inPush) : findings;
 }
 
 /** Returns the services in the order that the daemon accepts. With `--dry-run`, shows the steps. */
@@ -138,34 +154,21 @@ export async function prepare(context: DeployContext, given: Draft): Promise<Pre
   ];
   refuseHarm(context, findings);
   const steps: Step[] = [];
-  const listening = { ...silenced(context), onStep: (step: Step) => void steps.push(step) };
+  const shown = flags.dryRun === true ? context : silenced(context);
+  const onStep = (step: Step, text: string): void => {
+    steps.push(step);
+    if (shown.onStep === undefined) shown.print(text);
+    else shown.onStep(step, text);
+  };
   const deployment = { ...unchecked, handover, findings, steps };
-  const applied = await rehearse(flags.dryRun === true ? context : listening, deployment).catch(
-    (error: unknown) => {
-      context.note('Nothing was changed.\n');
-      throw error;
-    },
-  );
-  findings.push(...(await doubtsOf(context, deployment)));
-  if (applied === undefined) return deployment;
-  const updates = applied.services.flatMap(({ sent }) => sent ?? []);
-  // The spec of a service is not known before its image is built.
-  const isBuilt = [...draft.ownImages.values()].every((image) => image !== undefined);
-  const undone = [
-    ...(await undoneRollbacks(
-      context.client(),
-      past,
-      updates,
-      flags.isFromGit === true && isBuilt,
-    )),
-    ...undoneRepairs(past, updates),
-  ];
-  const silent = paths.copies.filter(({ state }) => state === undefined);
-  const doubts = lostEdits(editsOf(before, updates), silent);
+  const applied = await rehearse({ ...shown, onStep }, deployment).catch((error: unknown) => {
+    context.note('Nothing was changed.\n');
+    throw error;
+  });
   return {
     ...deployment,
-    specs: { ...specs, services: applied.services.map(({ spec }) => spec) },
-    findings: [...findings, ...applied.findings, ...doubts, ...undone],
-    isChecked: true,
+    specs: { ...specs, services: applied?.services.map(({ spec }) => spec) ?? services },
+    findings: await allFindings(context.client(), deployment, applied),
+    isChecked: applied !== undefined,
   };
 }

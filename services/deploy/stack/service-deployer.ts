@@ -14,8 +14,8 @@ import { withPinnedImage } from '#services/service-spec/pinned-image';
 import { chooseRoutePorts } from '#services/service-spec/route-ports';
 import { imageLabel } from '#services/service-spec/stack-labels';
 import type { DeployContext } from '../context.ts';
+import type { GateFlags } from '../gate.ts';
 import type { Past } from '../history/past.ts';
-import type { ReviewFlags } from '../plan/review.ts';
 import { digestOf, rejectionOf } from '../plan/rolled-back.ts';
 import { refuseFileWithoutFallback } from '../routes/fallback-file.ts';
 import { type KnownImages, needsNoImageYet, pinImage } from '../service/pin-image.ts';
@@ -32,7 +32,7 @@ import { settledServices } from './parts.ts';
 import { inFileTerms } from './refusals.ts';
 import type { StackSource } from './source.ts';
 
-export interface DeployFlags extends WaitFlags, ReviewFlags, VersionName {
+export interface DeployFlags extends WaitFlags, GateFlags, VersionName {
   readonly build?: boolean;
   /** Overrides the key of the files, and the stack's earlier choice. */
   readonly carryPaths?: boolean;

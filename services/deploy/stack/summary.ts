@@ -3,13 +3,13 @@
 import { durationText } from '#lib/text/units';
 import { warningText } from '#lib/text/warning';
 import type { DeployContext } from '../context.ts';
-import type { ReviewFlags } from '../plan/review.ts';
+import type { GateFlags } from '../gate.ts';
 import type { WaitFlags } from '../wait/wait.ts';
 
 /** `work` returns the sentence that says what it has done. */
 export async function withSummary(
   context: DeployContext,
-  { detach, quiet, dryRun }: WaitFlags & ReviewFlags,
+  { detach, quiet, dryRun }: WaitFlags & GateFlags,
   work: (context: DeployContext) => Promise<string>,
 ): Promise<void> {
   if (detach === true || quiet === true || dryRun === true) return void (await work(context));

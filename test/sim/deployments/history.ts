@@ -4,6 +4,7 @@ import { must } from '#lib/assert';
 import { messageOf } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { TaskState } from '#proto/gen/swarm';
+import { isHarmful } from '#proto/model/findings/finding';
 import type { Api } from '#services/client/api';
 import { loadCompose } from '#services/compose/load';
 import type { DeployContext } from '#services/deploy/context';
@@ -175,7 +176,8 @@ class History {
         client: () => this.#api,
         print: () => undefined,
         note: () => undefined,
-        onFinding: (finding) => findings.push(finding),
+        onFinding: (finding) => findings.push(finding as Finding),
+        confirm: async () => true,
         nowMs: () => cluster.nowMs,
         sleep: (ms) => cluster.sleep(Math.max(ms, pollMsMin)),
         onInterrupt: () => () => undefined,
@@ -223,6 +225,11 @@ class History {
       assert.ok(
         findings.some((finding) => tells(finding, fact)),
         `the plan has missed ${fact.join(' ')}`,
+      );
+      const isLoss = ['data-left', 'route-lost'].includes(fact[0]);
+      assert.ok(
+        !isLoss || findings.some((finding) => tells(finding, fact) && isHarmful(finding)),
+        `the plan has only advised against ${fact.join(' ')}`,
       );
       this.#cluster.count(fact[0]);
     }

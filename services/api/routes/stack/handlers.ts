@@ -1,9 +1,13 @@
-/** The history of a stack, the plan of a rollback, and the rollback. */
+/** The history of a stack, the plans of a rollback and of a service's update, and the rollback. */
 
 import { createHash } from 'node:crypto';
 import { ShoalError } from '#lib/errors';
+import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { RollbackPlanJson, StackHistoryJson } from '#services/api-types/stacks';
+import { path } from '#services/client/api';
 import type { DeployContext, Step } from '#services/deploy/context';
+import { withKeys } from '#services/deploy/gate';
 import { nextNumber, usualTarget } from '#services/deploy/history/deployments';
 import { Journal } from '#services/deploy/history/journal';
 import { pastJson } from '#services/deploy/history/json';
@@ -11,9 +15,12 @@ import { type Past, readPast, wholeHistory } from '#services/deploy/history/past
 import { prepare, returnStack } from '#services/deploy/history/rollback';
 import { findTarget, planRollback } from '#services/deploy/history/rollback-plan';
 import type { RollbackFlags } from '#services/deploy/history/rollback-steps';
+import { planService } from '#services/deploy/plan/single-service';
+import { specJson } from '../../convert/history.ts';
 import type { Answer } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
+import { readServiceSpec } from '../cluster/service-spec.ts';
 import type { RouteDeps } from '../deps.ts';
 import { answerWith } from './run.ts';
 
@@ -34,11 +41,13 @@ function flagsOf(request: ApiRequest): RollbackFlags {
   };
 }
 
-async function planOf(
-  context: DeployContext,
-  request: ApiRequest,
-  past: Past,
-): Promise<RollbackPlanJson> {
+interface Planned {
+  readonly shown: RollbackPlanJson;
+  /** The keys of its findings. A client that sends the plan's id agrees to them. */
+  readonly accepted: readonly string[];
+}
+
+async function planOf(context: DeployContext, request: ApiRequest, past: Past): Promise<Planned> {
   // Without a record, there is no lease and no place for the result.
   if (past.records === undefined) {
     const advice = 'upgrade all managers, or use "shoal stack rollback"';
@@ -52,10 +61,14 @@ async function planOf(
   const Warnings: string[] = [];
   const note = (text: string): void => void Warnings.push(text.trim());
   const onStep = (step: Step): void => void Steps.push(step);
-  await prepare({ ...context, note, print: note, onStep }, stack, past, { plan, flags });
+  const { findings } = await prepare({ ...context, note, print: note, onStep }, stack, past, {
+    plan,
+    flags,
+  });
   const shown = { Steps, Warnings, Notes: plan.notes };
   const facts = JSON.stringify([nextNumber(past.deployments), target.number, shown]);
-  return { ID: createHash('sha256').update(facts).digest('hex'), ...shown };
+  const ID = createHash('sha256').update(facts).digest('hex');
+  return { shown: { ID, ...shown }, accepted: withKeys(findings).map(({ key }) => key) };
 }
 
 export function history(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -67,9 +80,18 @@ export function history(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 }
 
 export function plan(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
-  return answerWith(deps, request, async (context) =>
-    planOf(context, request, await pastOf(context, request)),
-  );
+  return answerWith(deps, request, async (context) => {
+    const { shown } = await planOf(context, request, await pastOf(context, request));
+    return shown;
+  });
+}
+
+export async function servicePlan(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const spec = specJson(await readServiceSpec(deps, deps.backend.swarm.control(), request));
+  return answerWith(deps, request, async ({ client }) => {
+    const service = await client().get<ServiceJson>(path`/services/${request.param('id')}`);
+    return { Findings: await planService(client(), service, spec as ServiceSpecJson) };
+  });
 }
 
 /** The leader refuses it if another deployment begins after `past` was read. */
@@ -80,13 +102,14 @@ export function rollBack(deps: RouteDeps, request: ApiRequest): Promise<Answer> 
   }
   return answerWith(deps, request, async (context) => {
     const past = await pastOf(context, request);
-    const { ID, Steps } = await planOf(context, request, past);
-    if (ID !== request.text('plan')) {
+    const { shown, accepted } = await planOf(context, request, past);
+    if (shown.ID !== request.text('plan')) {
       throw new HttpError(409, `stack ${stack} has changed since the plan: check the new plan`);
     }
-    if (Steps.length === 0) return {};
+    if (shown.Steps.length === 0) return {};
+    const flags = { ...flagsOf(request), accepted };
     const journal = new Journal({ stack }, { client: context.client, clock: deps.clock });
-    await journal.keep(() => returnStack(journal.attach(context), stack, past, flagsOf(request)));
+    await journal.keep(() => returnStack(journal.attach(context), stack, past, flags));
     return {};
   });
 }

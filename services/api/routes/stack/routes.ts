@@ -2,7 +2,7 @@
 import type { Handler } from '../../http/router.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 
-function lazy(name: 'history' | 'plan' | 'rollBack'): Handler<RouteDeps> {
+function lazy(name: 'history' | 'plan' | 'rollBack' | 'servicePlan'): Handler<RouteDeps> {
   return async (deps, request) => (await import('./handlers.ts'))[name](deps, request);
 }
 
@@ -11,6 +11,11 @@ export const stackRoutes: Routes = [
     role: 'viewer',
     description:
       'Lists the deployments of a stack with their changes, as `stack history` does. `all=1` adds those without a number.',
+  }),
+  route('POST', '/shoal/v1/services/{id}/plan', lazy('servicePlan'), {
+    role: 'operator',
+    description:
+      'Returns the findings of an update to the spec in the body, and changes nothing. A finding whose `Harm` is not `none` needs consent.',
   }),
   route('POST', '/shoal/v1/stacks/{name}/rollback/plan', lazy('plan'), {
     role: 'operator',

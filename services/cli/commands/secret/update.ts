@@ -12,7 +12,7 @@ import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 import type { DataJson, ServiceJson } from '#services/api-types/cluster';
 import type { StatusJson } from '#services/api-types/status';
-import { hasStatus, path, unlessUnsupported } from '#services/client/api';
+import { hasStatus, path, unlessDenied } from '#services/client/api';
 import type { Client } from '#services/client/client';
 import { awaitProtections } from '#services/deploy/routes/protections';
 import {
@@ -91,7 +91,7 @@ function runsOnUpdate(service: ServiceJson): boolean {
 async function jobsToSkip(client: Client, users: readonly ServiceJson[]): Promise<ServiceJson[]> {
   const jobs = users.filter(runsOnUpdate);
   if (jobs.length === 0) return [];
-  const status = await unlessUnsupported(client.get<StatusJson>('/shoal/v1/status'));
+  const status = await unlessDenied(client.get<StatusJson>('/shoal/v1/status'));
   return jobs.filter(({ Spec }) => Spec.Name !== status?.EdgeAddress?.Job);
 }
 

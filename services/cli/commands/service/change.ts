@@ -10,6 +10,8 @@ import type { ServiceSpecJson } from '#services/api-types/specs';
 import { path } from '#services/client/api';
 import type { Client } from '#services/client/client';
 import { registryHeaders } from '#services/client/registry-auth';
+import type { ConsentFlags } from '#services/deploy/gate';
+import { planService } from '#services/deploy/plan/single-service';
 import { noteAddresses, routesText } from '#services/deploy/routes/addresses';
 import { awaitProtections, hasProtections } from '#services/deploy/routes/protections';
 import { warnOfNewerData } from '#services/deploy/service/newer-data';
@@ -26,6 +28,7 @@ import {
 import { checkJob, isJob, rolloutOf } from '#services/deploy/wait/convergence';
 import { type Target, type WaitFlags, waitFor } from '#services/deploy/wait/wait';
 import { isSameService } from '#services/service-spec/compare';
+import { requireConsent } from '#services/terminal/consent';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { readEnvironment } from '../../environment.ts';
@@ -82,6 +85,7 @@ async function create(
   const headers = await loginHeaders(context, spec, flags);
   const pin = { headers, skipFlag, mayBeMissing: needsNoImageYet(spec, flags.detach) };
   const body = flags.resolveImage === false ? spec : await pinImage(context, spec, pin);
+  await requireConsent(context, flags, await planService(context.client(), undefined, body));
   const answer = await createService(context.client(), body, headers);
   showWarnings(context, answer);
   context.print(`${answer.ID}\n`);
@@ -101,14 +105,21 @@ async function resolved(context: Context, flags: ServiceFlags): Promise<ServiceF
   };
 }
 
-export async function rollback(context: Context, name: string, flags: WaitFlags): Promise<void> {
+export async function rollback(
+  context: Context,
+  name: string,
+  flags: WaitFlags & ConsentFlags,
+): Promise<void> {
   const client = context.client();
   const service = await client.get<ServiceJson>(path`/services/${name}`);
+  const { PreviousSpec } = service;
+  if (PreviousSpec)
+    await requireConsent(context, flags, await planService(client, service, PreviousSpec));
   await sendService(context, service, service.Spec, { rollback: 'previous' });
   context.print(`${name}\n`);
-  if (service.PreviousSpec) await warnOfNewerData(context, [service.PreviousSpec]);
+  if (PreviousSpec) await warnOfNewerData(context, [PreviousSpec]);
   await waitFor(context, [{ id: service.ID, name, isRollback: true }], flags);
-  if (hasProtections(service.PreviousSpec)) await awaitProtections(context, [service.ID], flags);
+  if (hasProtections(PreviousSpec)) await awaitProtections(context, [service.ID], flags);
 }
 
 async function update(context: Context, name: string, flags: ServiceFlags): Promise<void> {
@@ -125,6 +136,7 @@ async function update(context: Context, name: string, flags: ServiceFlags): Prom
   const headers = await loginHeaders(context, spec, flags);
   const pin = { headers, skipFlag, serviceId: service.ID };
   const body = mayPin ? await pinImage(context, spec, pin) : spec;
+  await requireConsent(context, flags, await planService(client, service, body));
   const query = { registryAuthFrom: 'spec' };
   await sendService(context, service, body, query, headers);
   context.print(`${name}\n`);
@@ -184,7 +196,7 @@ async function runNow(context: Context, name: string, flags: WaitFlags): Promise
 }
 
 /** Flags that do not change the service. */
-const waitFlags = new Set(['detach', 'quiet', 'waitTimeout']);
+const waitFlags = new Set(['detach', 'quiet', 'waitTimeout', 'yes']);
 
 async function updateOrRollback(context: Context, command: Command, name: string): Promise<void> {
   const flags = readServiceFlags(command, true);

@@ -20,6 +20,7 @@ export interface ServiceFlags extends WaitFlags, Readonly<Partial<Record<Rollout
   readonly args?: string;
   readonly force?: boolean;
   readonly rollback?: boolean;
+  readonly yes?: boolean;
   readonly entrypoint?: string;
   readonly workdir?: string;
   readonly user?: string;

@@ -109,6 +109,7 @@ const general: Group = {
     { flags: '--with-registry-auth', text: 'Send your login for the registry to the nodes' },
     { flags: '-d, --detach', text: 'Do not wait for the service to converge' },
     { flags: '-q, --quiet', text: 'Do not show progress' },
+    { flags: '-y, --yes', text: 'Go on even if that risks data or opens access' },
   ],
 };
 

@@ -5,18 +5,21 @@ import type { ServiceJson } from '#services/api-types/cluster';
 import type { RollbackJson } from '#services/api-types/history';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { path, unlessRefused } from '#services/client/api';
+import type { ConsentFlags } from '#services/deploy/gate';
 import { withoutImage } from '#services/deploy/history/reach';
+import { planService } from '#services/deploy/plan/single-service';
 import { awaitProtections } from '#services/deploy/routes/protections';
 import { warnOfNewerData } from '#services/deploy/service/newer-data';
 import { showWarnings } from '#services/deploy/service/send';
 import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
 import { changeText } from '#services/service-spec/changes';
+import { requireConsent } from '#services/terminal/consent';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { waitTimeoutOption } from '../wait-option.ts';
 import { rollback } from './change.ts';
 
-interface RollbackFlags extends WaitFlags {
+interface RollbackFlags extends WaitFlags, ConsentFlags {
   readonly to?: string;
   readonly dryRun?: boolean;
   readonly keepReplicas?: boolean;
@@ -30,7 +33,8 @@ async function run(context: Context, name: string, flags: RollbackFlags): Promis
     throw new Error('--dry-run, --keep-replicas and --replace-missing need --to REVISION');
   }
   const client = context.client();
-  const { ID } = await client.get<ServiceJson>(path`/services/${name}`);
+  const service = await client.get<ServiceJson>(path`/services/${name}`);
+  const { ID } = service;
   const revision = path`/shoal/v1/services/${ID}/history/${to}`;
   // The rollback itself says why a revision or its spec is missing.
   const { Spec } = (await unlessRefused(client.get<{ Spec?: ServiceSpecJson }>(revision))) ?? {};
@@ -39,6 +43,8 @@ async function run(context: Context, name: string, flags: RollbackFlags): Promis
     const advice = 'choose a later one, or deploy the earlier sources with --build';
     throw new Error(`no node that is up has the image of revision ${to}: ${advice}`);
   }
+  const findings = Spec ? await planService(client, service, Spec) : [];
+  await requireConsent(context, { yes: dryRun || flags.yes }, findings);
   const query = {
     to,
     dryRun: String(dryRun),
@@ -75,6 +81,7 @@ export function addRollbackCommand(service: ShoalCommand, context: Context): voi
     .option('--replace-missing', 'With --to: find removed secrets, configs and networks by name')
     .option('-d, --detach', 'Do not wait for the service to converge')
     .option('-q, --quiet', 'Do not show progress')
+    .option('-y, --yes', 'Go on even if that risks data or opens access')
     .addOption(waitTimeoutOption())
     .examples('shoal service rollback web', 'shoal service rollback --to 3 --keep-replicas web')
     .action((name: string, flags: RollbackFlags) => run(context, name, flags));

@@ -244,7 +244,7 @@ describe('stack deploy with relative paths', () => {
     await deploy();
     await setVolumes([{ name: 's_path.data' }]);
     assert.match((await deploy()).out, /^Path/);
-    await deploy('--carry-paths=false');
+    await deploy('--carry-paths=false --yes');
     await deploy();
     assert.doesNotMatch((await deploy()).out, /^Path/);
   });
@@ -321,7 +321,7 @@ describe('stack deploy with relative paths', () => {
     const file = (source: string): string =>
       `services: {db: {image: b, volumes: ["${source}:/d"]}}`;
     write({ 'compose.yml': file(`/${workerId}/data`) });
-    await deploy();
+    await deploy('--yes');
     write({ 'compose.yml': file('./data') });
     const { code, err } = await deploy('--carry-paths --strict');
     assert.deepEqual([code, err.match(/warning:/g)?.length], [1, 1]);

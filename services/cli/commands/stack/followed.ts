@@ -1,7 +1,7 @@
 /** Reads the stacks that follow a repository, for the commands that affect them. */
 import { warningText } from '#lib/text/warning';
 import type { FollowedStackJson, FollowedStacksJson } from '#services/api-types/git';
-import { unlessUnsupported } from '#services/client/api';
+import { unlessDenied } from '#services/client/api';
 import { shellText } from '#services/dashboard/model/text';
 import type { DeployContext } from '#services/deploy/context';
 import type { Context } from '../../context.ts';
@@ -14,7 +14,7 @@ export async function readFollowed(
   stack?: string,
 ): Promise<readonly FollowedStackJson[]> {
   const call = context.client().get<FollowedStacksJson>(listPath, { stack, brief: true });
-  return (await unlessUnsupported(call))?.Stacks ?? [];
+  return (await unlessDenied(call))?.Stacks ?? [];
 }
 
 /** The command that gives a stack these settings. */

@@ -62,7 +62,7 @@ describe('stack history', () => {
     await deploy('a: {image: "a:2"}, b: {image: "b:1"}, old: {image: c}');
     await succeed('service scale -d s_a=3');
     await succeed('service update -d --env-add X=1 s_b');
-    await deploy('a: {image: "a:3"}, b: {image: "b:1"}', ' --prune');
+    await deploy('a: {image: "a:3"}, b: {image: "b:1"}', ' --prune --yes');
     const all = ['1 deploy s_a,s_b,s_old', '2 deploy s_a', '3 other s_b', '4 deploy s_a,s_b'];
     assert.deepEqual(await listed(), all);
     const { out } = await succeed('stack history s');
@@ -183,7 +183,7 @@ describe('stack rollback', () => {
     const services = 'a: {image: a, secrets: [key]}, b: {image: b, secrets: [key]}';
     await deploy(services, '', 'secrets: {key: {external: true}}');
     await succeed('secret update -d key -', 'two');
-    const { err } = await succeed('stack rollback -d s');
+    const { err } = await succeed('stack rollback -d --yes s');
     assert.equal(err.match(/uses key\.v1, .*the next "stack deploy" applies again/g)?.length, 1);
   });
 

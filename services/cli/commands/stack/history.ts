@@ -72,7 +72,8 @@ async function history(context: Context, stack: string, flags: HistoryFlags): Pr
   const rows = deployments.flatMap((each) => rowsOf(each, flags.trunc, context));
   printTable(context, heads, rows, flags);
   const reach = await findReach(context.client(), past);
-  if (reach !== undefined)
+  if (reach === 'none') context.note('No rollback is possible: the earlier images are gone.\n');
+  else if (reach !== 'all')
     context.note(`A rollback reaches back to deployment ${reach}: earlier images are gone.\n`);
 }
 

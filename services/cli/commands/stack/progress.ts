@@ -1,10 +1,10 @@
 /** How `stack deploy` and `stack rollback` talk to the user. */
 import { systemClock } from '#lib/clock';
 import type { DeployContext } from '#services/deploy/context';
+import type { GateFlags } from '#services/deploy/gate';
 import { Journal } from '#services/deploy/history/journal';
-import type { ReviewFlags } from '#services/deploy/plan/review';
 import type { WaitFlags } from '#services/deploy/wait/wait';
-import { confirms } from '#services/terminal/ask';
+import { askerOf } from '#services/terminal/consent';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import type { FormatFlags } from '../../output/format-option.ts';
@@ -12,8 +12,8 @@ import type { FormatFlags } from '../../output/format-option.ts';
 export function addPlanOptions(command: ShoalCommand): ShoalCommand {
   return command
     .option('-m, --message <text>', 'Say why, for "stack history"')
-    .option('--strict', 'Change nothing if the plan warns of lost data, routes or protections')
-    .option('-y, --yes', 'Go on without asking if the plan has warnings');
+    .option('--strict', 'Change nothing if the plan has any warning, even mere advice')
+    .option('-y, --yes', 'Go on even if that risks data, opens access or takes away a value');
 }
 
 /** Runs the command with a context whose output also goes into the log of its deployment. */
@@ -28,7 +28,7 @@ export async function withJournal(
 
 export function deployContext(
   context: Context,
-  flags: FormatFlags & ReviewFlags & WaitFlags,
+  flags: FormatFlags & GateFlags & WaitFlags,
 ): DeployContext {
   if (flags.format === 'json') {
     // Standard output then has only the steps.
@@ -40,13 +40,9 @@ export function deployContext(
   }
   const hasLiveLines =
     context.live && context.printStyled && !(flags.dryRun || flags.detach || flags.quiet);
-  const { hasKeyboard, showsErrors } = context.console();
-  // A script that captures the question could wait for ever.
-  const canAsk = hasKeyboard && showsErrors;
-  const ask = (): Promise<boolean> => confirms(context, 'The plan has warnings.');
   return {
     ...context,
-    confirm: canAsk ? ask : undefined,
+    confirm: askerOf(context),
     onStep: ({ Kind, Action }, text) => {
       if (!hasLiveLines || Kind !== 'service' || Action === 'remove') context.print(text);
       else context.journal?.write(text);

@@ -83,7 +83,7 @@ describe('deployments', () => {
     assert.deepEqual([out, /s_a/.test(err), /s_b/.test(err)], ['', false, true]);
   });
 
-  test('a finding → --strict refuses, a terminal asks, a script goes on', async () => {
+  test('findings → --strict refuses advice, which a script passes; a terminal asks before harm', async () => {
     await deploy(idle('a'));
     const { version } = harness.backend.store;
     await deploy(idle('b'), '--strict', 1);
@@ -100,7 +100,8 @@ describe('deployments', () => {
     );
     await run('stack rollback -d s', { isTerminal: true, env: { TERM: 'dumb' }, input: 'n\n' }, 1);
     await run('stack rollback -d s', { isTerminal: true, input: 'y\n' });
-    await deploy(user, '-d --strict', 0, key('fresh'));
+    await deploy(user, '-d', 1, key('fresh'));
+    await deploy(user, '-d --yes', 0, key('fresh'));
     await deploy(user, '-d --strict', 0, key('later'));
   });
 
@@ -120,8 +121,8 @@ describe('deployments', () => {
       `a: {image: "a@sha256:${String(digit).repeat(64)}", ${more}}`;
     for (const digit of [1, 2]) await deploy(file(digit));
     await run('stack rollback -d s');
-    await deploy(idle('b'), '-d --prune');
-    await run('stack rollback -d s');
+    await deploy(idle('b'), '-d --prune --yes');
+    await run('stack rollback -d --yes s');
     assert.match((await deploy(file(2), '--strict', 1)).err, /revision 2, which was rolled back/);
     await run('service update -d --env-add POOL=5 s_a');
     assert.match((await deploy(file(3), '--strict', 1)).err, /loses a change by .*Env\.POOL/);
@@ -188,17 +189,17 @@ describe('deployments', () => {
     const objects = 'secrets: {k: {content: x}}\nnetworks: {n: }';
     for (const tag of [1, 2])
       await deploy(`a: {image: "a:${tag}", secrets: [k], networks: [n]}`, '-d', 0, objects);
-    await deploy(idle('b'), '-d --prune');
+    await deploy(idle('b'), '-d --prune --yes');
     for (const [flag, expected] of [
       ['-q', 'a:2'],
       ['-q', 'a:2'],
       ['--to=1', 'a:1'],
       ['--to=3', 'b:1'],
     ]) {
-      await run(`stack rollback -d ${flag} s`);
+      await run(`stack rollback -d --yes ${flag} s`);
       assert.equal(await images(), expected, flag);
     }
-    await deploy(idle('b'), '-d --prune');
+    await deploy(idle('b'), '-d --prune --yes');
     assert.match(
       (await run('stack rollback -d --to=1 s', {}, 1)).err,
       /secret s_k was removed.*--skip-removed/,
@@ -224,6 +225,28 @@ describe('deployments', () => {
     assert.doesNotMatch(err, /loses a protection/);
   });
 
+  for (const [what, flag, old] of [
+    ['is renamed', '--prune', ''],
+    ['hands its route over', '--yes', 'a: {image: "a:1"}, '],
+  ]) {
+    test(`a service ${what}, the route gains a protection, and that fails → the route keeps it`, async () => {
+      await harness.backend.store.update((tx) => {
+        for (const node of tx.node.all()) tx.update('node', { ...node, description: undefined });
+      });
+      await deploy(
+        'a: {image: "a:1", ports: ["81:81"], deploy: {labels: {shoal.route: "a.test:80"}}}',
+      );
+      const labels = '{shoal.route: "a.test:80", shoal.route.allow: 192.0.2.0/24}';
+      const next = `${old}b: {image: "a:2", ports: ["81:81"], deploy: {labels: ${labels}}}`;
+      await deploy(next, `${flag} --rollback-on-failure --wait-timeout=1s`, 1);
+      const { Labels } = (await harness.get('/services/s_a')).Spec;
+      assert.deepEqual(
+        [Labels['shoal.route'], Labels['shoal.route.allow']],
+        ['a.test:80', '192.0.2.0/24'],
+      );
+    });
+  }
+
   test('it drops a protection → the daemon warns only if the plan has not', async () => {
     const file = (labels: string): string =>
       `a: {image: "a:1", scale: 0, deploy: {labels: {shoal.route: ${labels}}}}`;
@@ -233,7 +256,7 @@ describe('deployments', () => {
     });
     for (const [flags, count] of [
       ['--dry-run', 1],
-      ['-d', 1],
+      ['-d --yes', 1],
       ['--yes', 2],
     ] as const) {
       await deploy(guarded);
@@ -242,7 +265,10 @@ describe('deployments', () => {
       assert.doesNotMatch(err, /no longer protected/);
     }
     await deploy(guarded);
-    assert.match((await deploy(file('b.test'))).err, /no longer protected by shoal.route.allow/);
+    assert.match(
+      (await deploy(file('b.test'), '-d --yes')).err,
+      /no longer protected by shoal.route.allow/,
+    );
   });
 
   test('a rollback to a commit → returns to its deployment', async () => {

@@ -1,30 +1,40 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { Harness } from '#services/api/testing/harness';
 import { shoal } from '../../testing/shoal.ts';
 
-test("a service has values as written, and gets Compose's → one warning, without the values", async (t) => {
+const lines = 'A="Xy7"\nB=Xy7$$\nPLAIN=1\nOWN="1"\n';
+/** `docker stack` refuses this line, so the whole file is read in Compose's format. */
+const composeOnly = 'export C=1\n';
+
+/** Returns a function that deploys an env file, and resolves to the variables that it is refused for. */
+async function start(t: TestContext): Promise<(text: string, flag?: string) => Promise<string>> {
   const harness = await Harness.start();
   t.after(() => harness.stop());
-  const { directory } = harness;
+  const { directory, socketPath: socket } = harness;
   const file = join(directory, 'compose.yml');
-  await writeFile(join(directory, 'db.env'), 'A="Xy7"\nB=Xy7$$\nPLAIN=1\nOWN="1"\n');
-  const deploy = async (entry: string, ...flags: string[]): Promise<string> => {
-    const options = `env_file: [${entry}], environment: {OWN: '"1"'}`;
-    await writeFile(file, `services: {db: {image: a, ${options}}}`);
-    const args = ['stack', 'deploy', '-d', '--resolve-image=never', '-c', file, ...flags, 'shop'];
-    const { code, err } = await shoal(args, { socket: join(directory, 'docker.sock') });
-    assert.equal(code, 0, err);
-    return err;
+  await writeFile(file, `services: {db: {image: a, env_file: db.env, environment: {OWN: '"1"'}}}`);
+  return async (text, flag = '-q') => {
+    await writeFile(join(directory, 'db.env'), text);
+    const args = ['stack', 'deploy', '-d', '--resolve-image=never', '-c', file, flag, 'shop'];
+    const { code, err } = await shoal(args, { socket });
+    assert.doesNotMatch(err, /Xy7/);
+    const names = [...err.matchAll(/shop_db: (\w+) gets another value/g)].map(([, name]) => name);
+    return code === 0 ? 'deployed' : names.join();
   };
-  const warning =
-    /db\.env, line 1: A gets another value in the service shop_db.*\n.* B \(line 2\)\n/;
-  assert.doesNotMatch(await deploy('{path: db.env, format: raw}'), /another value/);
-  assert.match(await deploy('{path: db.env}', '--dry-run'), warning);
-  const changing = await deploy('{path: db.env}');
-  assert.match(changing, warning);
-  assert.doesNotMatch(changing, /Xy7/);
-  assert.doesNotMatch(await deploy('{path: db.env}'), /another value/);
-});
+}
+
+for (const [change, before, after] of [
+  ['gains', lines, lines + composeOnly],
+  ['loses', lines + composeOnly, lines],
+] as const) {
+  test(`an env file ${change} a line that only Compose reads → other values need consent, once`, async (t) => {
+    const deploy = await start(t);
+    assert.equal(await deploy(before), 'deployed');
+    assert.equal(await deploy(after), 'A,B');
+    assert.equal(await deploy(after, '--yes'), 'deployed');
+    assert.equal(await deploy(`${after}D=1\n`), 'deployed');
+  });
+}

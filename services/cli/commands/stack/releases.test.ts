@@ -72,13 +72,16 @@ describe('stack rollback to a canary', () => {
   const endings: Record<string, () => Promise<string>> = {
     replaced: () => deploy(9),
     aborted: () => run('service abort -d s_a'),
-    pruned: () => run(`${command} -d`, 'services: {b: {image: b}}'),
+    pruned: () => run(`${command} -d --yes`, 'services: {b: {image: b}}'),
   };
   for (const [name, end] of Object.entries(endings)) {
     test(`it was scaled and ${name} → the stable version`, async () => {
       for (const count of [3, 4]) await run(`service scale -d s_a=${count}`);
       await end();
-      assert.match(await run('stack rollback -d --to 2 s'), /keeps the stable version, revision 1/);
+      assert.match(
+        await run('stack rollback -d --yes --to 2 s'),
+        /keeps the stable version, revision 1/,
+      );
       assert.equal((await run('stack history s')).match(/abcdef8/g)?.length, 1);
       assert.equal(await image(), 'a:7');
     });

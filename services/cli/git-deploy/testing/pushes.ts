@@ -140,15 +140,21 @@ export class Pushes {
     });
   }
 
+  /** Changes the checkout without a commit, and returns the path of its Compose file. */
+  write(files: Readonly<Record<string, string>>): string {
+    for (const [name, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(this.#directory, name)), { recursive: true });
+      writeFileSync(join(this.#directory, name), text);
+    }
+    return join(this.#directory, 'compose.yml');
+  }
+
   /** `meanwhile` runs whenever the deployment waits. */
   push(
     files: Readonly<Record<string, string>>,
     meanwhile?: () => Promise<unknown>,
   ): Promise<GitOutcome> {
-    for (const [name, text] of Object.entries(files)) {
-      mkdirSync(dirname(join(this.#directory, name)), { recursive: true });
-      writeFileSync(join(this.#directory, name), text);
-    }
+    this.write(files);
     this.commit = sha256Hex(this.commit).slice(0, 40);
     return this.sync('', meanwhile);
   }

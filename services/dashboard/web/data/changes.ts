@@ -1,9 +1,12 @@
 /** The changes that the page makes to the cluster. Each resolves with the daemon's warnings. */
+
+import type { Finding } from '#proto/model/findings/finding';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import type { DistributionJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { BackupRunJson } from '#services/api-types/storage';
 import { distributionPath, withPinnedImage } from '#services/service-spec/pinned-image';
+import { type Agreed, requireAgreed } from '../../model/consent.ts';
 import { get, post } from './api.ts';
 
 /** The leader writes objects too, for example during a rollout. */
@@ -12,19 +15,30 @@ const attemptsMax = 3;
 export type Warnings = readonly string[];
 
 /** Edits the current spec, so that changes made since the dialog opened are kept. */
-async function update<S>(path: string, edit: (spec: S) => S): Promise<Warnings> {
+async function update<S>(path: string, edit: (spec: S) => S | Promise<S>): Promise<Warnings> {
   for (let attempt = 1; ; attempt++) {
     const { Spec, Version } = await get<{ Spec: S; Version: { Index: number } }>(path);
     try {
       const answer = await post<{ Warnings?: Warnings | null }>(
         `${path}/update?version=${Version.Index}`,
-        edit(Spec),
+        await edit(Spec),
       );
       return answer.Warnings ?? [];
     } catch (error) {
       if (attempt === attemptsMax || !isRefusedAs(error, 'out-of-sequence')) throw error;
     }
   }
+}
+
+/** Returns the spec, or throws `NeedsConsent`. */
+async function checked(
+  id: string,
+  spec: ServiceSpecJson,
+  agreed: Agreed,
+): Promise<ServiceSpecJson> {
+  const { Findings } = await post<{ Findings: Finding[] }>(`/shoal/v1/services/${id}/plan`, spec);
+  requireAgreed(Findings, agreed);
+  return spec;
 }
 
 export function setAvailability(nodeId: string, Availability: string): Promise<Warnings> {
@@ -38,11 +52,29 @@ export function scale(serviceId: string, Replicas: number): Promise<Warnings> {
   }));
 }
 
-export function restart(serviceId: string): Promise<Warnings> {
+export function restart(serviceId: string, agreed: Agreed): Promise<Warnings> {
   return update<ServiceSpecJson>(`/services/${serviceId}`, (spec) => {
     spec.TaskTemplate.ForceUpdate = (spec.TaskTemplate.ForceUpdate ?? 0) + 1;
-    return spec;
+    return checked(serviceId, spec, agreed);
   });
+}
+
+export function rollbackPath(serviceId: string, to: number, keepsReplicas: boolean): string {
+  return `/shoal/v1/services/${serviceId}/rollback?to=${to}&keepReplicas=${keepsReplicas}`;
+}
+
+export async function rollBack(
+  serviceId: string,
+  to: number,
+  keepsReplicas: boolean,
+  agreed: Agreed,
+): Promise<Warnings> {
+  const revision = `/shoal/v1/services/${serviceId}/history/${to}`;
+  const { Spec } = await get<{ Spec?: ServiceSpecJson }>(revision);
+  // The rollback itself says why a spec is missing.
+  if (Spec !== undefined) await checked(serviceId, Spec, agreed);
+  await post(rollbackPath(serviceId, to, keepsReplicas));
+  return [];
 }
 
 /** Resolves when the backup has begun. */
@@ -64,9 +96,10 @@ export function setImage(
   serviceId: string,
   image: string,
   found: DistributionJson | undefined,
+  agreed: Agreed,
 ): Promise<Warnings> {
   return update<ServiceSpecJson>(`/services/${serviceId}`, (spec) => {
     spec.TaskTemplate.ContainerSpec.Image = image;
-    return found === undefined ? spec : withPinnedImage(spec, found);
+    return checked(serviceId, found === undefined ? spec : withPinnedImage(spec, found), agreed);
   });
 }

@@ -2,6 +2,9 @@
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { messageOf } from '#lib/errors';
+import type { Finding } from '#proto/model/findings/finding';
+import { type Agreed, NeedsConsent } from '../../model/consent.ts';
+import { capitalized } from '../../model/text.ts';
 import type { Warnings } from '../data/changes.ts';
 import { Notice, type Parent } from './layout.tsx';
 
@@ -49,7 +52,12 @@ interface ConfirmProps extends DialogProps {
   readonly isDisabled?: boolean;
   /** The command line that does the same. */
   readonly command: string;
-  run(): Promise<Warnings>;
+  /** If it throws `NeedsConsent`, the dialog shows the findings and asks again. */
+  run(agreed: Agreed): Promise<Warnings>;
+}
+
+function sentencesOf({ Text, Remedy }: Finding): string {
+  return `${capitalized(Text)}.${Remedy && ` ${Remedy}.`}`;
 }
 
 /** Asks before a change. Stays open to show a refusal or warnings. */
@@ -65,13 +73,17 @@ export function Confirm({
   children,
 }: ConfirmProps): VNode {
   const [state, setState] = useState<{ isBusy?: true; error?: string; warnings?: Warnings }>({});
+  const [harms, setHarms] = useState<readonly Finding[]>([]);
   const submit = (event: Event): void => {
     event.preventDefault();
     if (state.isBusy) return;
     setState({ isBusy: true });
-    run().then(
+    run(harms.map(({ Text }) => Text)).then(
       (warnings) => (warnings.length === 0 ? onClose() : setState({ warnings })),
-      (error: unknown) => setState({ error: messageOf(error) }),
+      (error: unknown) => {
+        if (error instanceof NeedsConsent) setHarms(error.findings);
+        setState(error instanceof NeedsConsent ? {} : { error: messageOf(error) });
+      },
     );
   };
   if (state.warnings !== undefined) {
@@ -86,6 +98,7 @@ export function Confirm({
     <Dialog title={title} onClose={onClose}>
       <form class="column" onSubmit={submit}>
         {children}
+        <Notice tone="warn">{harms.map(sentencesOf).join('\n')}</Notice>
         <code class="command">{command}</code>
         <Notice>{state.error}</Notice>
         <footer>
@@ -94,11 +107,11 @@ export function Confirm({
           </button>
           <button
             type="submit"
-            class={isDanger ? 'danger' : 'primary'}
+            class={isDanger || harms.length > 0 ? 'danger' : 'primary'}
             disabled={isDisabled === true}
             aria-busy={state.isBusy === true}
           >
-            {verb}
+            {harms.length > 0 ? 'Go on anyway' : verb}
           </button>
         </footer>
       </form>

@@ -3,6 +3,7 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { messageOf } from '#lib/errors';
 import { isUnderWay } from '#services/service-spec/release-text';
+import type { Agreed } from '../../model/consent.ts';
 import { isJob } from '../../model/health.ts';
 import { counted, withoutDigest } from '../../model/text.ts';
 import type { ServiceRow } from '../../overview.ts';
@@ -59,14 +60,14 @@ function UpdateDialog({ service, onClose }: OfService & Closable): VNode {
   const [image, setText] = useState(withoutDigest(service.Image));
   const [missing, setMissing] = useState<string | undefined>(undefined);
   const isMissing = image === missing;
-  const run = async (): Promise<Warnings> => {
+  const run = async (agreed: Agreed): Promise<Warnings> => {
     const found = await findImage(image).catch((error: unknown) => {
       if (hasStatus(error, 0, 400)) throw error;
       if (isMissing) return undefined;
       setMissing(image);
       throw new Error(`${image} was not found, or needs a login: ${messageOf(error)}`);
     });
-    return setImage(service.ID, image, found);
+    return setImage(service.ID, image, found, agreed);
   };
   return (
     <Confirm
@@ -116,7 +117,7 @@ export function ServiceActions({ service }: OfService): VNode {
             title={`${again} ${Name}?`}
             verb={again}
             command={`shoal service update --force ${Name}`}
-            run={() => restart(ID)}
+            run={(agreed) => restart(ID, agreed)}
             onClose={close}
           >
             <p>{isJob(service) ? 'A new run of the job starts now.' : replaceEffect(service)}</p>

@@ -6,6 +6,7 @@ import type { FieldChangeJson, RevisionJson, RollbackJson } from '#services/api-
 import { releaseLines } from '#services/service-spec/release-text';
 import { shortDigest } from '../../model/text.ts';
 import { get, post } from '../data/api.ts';
+import { rollBack, rollbackPath } from '../data/changes.ts';
 import { useLoad } from '../data/hooks.ts';
 import { useLive } from '../data/live.ts';
 import { Action, type Closable, CloseFooter, Confirm, Dialog } from '../parts/dialog.tsx';
@@ -52,7 +53,7 @@ function RestoreDialog({
   onClose,
 }: OfService & Closable & { readonly to: number }): VNode {
   const [keepsReplicas, setKeepsReplicas] = useState(false);
-  const path = `/shoal/v1/services/${service.ID}/rollback?to=${to}&keepReplicas=${keepsReplicas}`;
+  const path = rollbackPath(service.ID, to, keepsReplicas);
   const { value, error } = useLoad((dryRun) => post<RollbackJson>(dryRun), `${path}&dryRun=1`, [
     service.Version,
   ]);
@@ -64,7 +65,7 @@ function RestoreDialog({
       isDisabled={value === undefined}
       onClose={onClose}
       command={`shoal service rollback --to ${to}${keepsReplicas ? ' --keep-replicas' : ''} ${service.Name}`}
-      run={() => post(path).then(() => [])}
+      run={(agreed) => rollBack(service.ID, to, keepsReplicas, agreed)}
     >
       {value === undefined ? <Pending error={error} /> : <Changes changes={value.Changes} />}
       {value?.Changes.length === 0 && <p>This changes nothing.</p>}

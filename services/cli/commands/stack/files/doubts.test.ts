@@ -42,7 +42,7 @@ function load(keys: string, files: Files, top = ''): Promise<StackSource> {
   });
 }
 
-/** Deploys, and returns the findings. By hand, it is strict. */
+/** Deploys, and returns the findings. */
 async function push(
   keys: string,
   files: Files = {},
@@ -59,7 +59,7 @@ async function push(
     note: (text: string) => (notes += text),
     onFinding: (finding: Finding) => found.push(finding),
   };
-  const flags = { resolveImage: 'never', detach: true, isFromGit, strict: !isFromGit };
+  const flags = { resolveImage: 'never', detach: true, isFromGit, yes: true };
   await deployStack(context, 's', await load(keys, files, top), flags);
   assert.doesNotMatch(notes + JSON.stringify(found), /hunter/);
   return found.map(idOf);
@@ -105,9 +105,11 @@ describe('the doubts of a push', () => {
     }
   });
 
-  test('a lost value by hand, with --strict → only a warning', async () => {
+  test('a lost value by hand → the same finding', async () => {
     await push('environment: [PW]', { vars: 'PW=hunter2' });
-    assert.deepEqual(await push('environment: [PW]', {}, '', false), []);
+    assert.deepEqual(await push('environment: [PW]', {}, '', false), [
+      'value-lost service s_web environment PW $PW',
+    ]);
     assert.match(notes, /warning: .* loses its present value/);
   });
 
