@@ -152,3 +152,12 @@ test('node description: volumes change → one new description for all; no chang
   assert.deepEqual([sent.length, reads], [1, 3], 'the same volumes are not sent again');
   await describer.stop();
 });
+
+test('volume report: a name fits several stacks → it has the stack that has created it', () => {
+  const labels = { 'com.docker.stack.namespace': 'shop' };
+  const all = ['bank_eu_db', 'shop_db', 'shop_eu_db'].map((name) => volume(name, { labels }));
+  assert.deepEqual(
+    reportedVolumes(all, []).volumes.map(({ stack }) => stack),
+    ['', '', 'shop'],
+  );
+});

@@ -18,6 +18,7 @@ import {
   type NodeDescription,
   NodeVolume,
 } from '#proto/gen/swarm';
+import { stackLabel } from '#proto/model/access/roles';
 import { deepEqual } from '#proto/model/equal';
 import { reportedVolumesBytesMax } from '#proto/model/limits';
 import { timestampOfMs } from '#proto/model/time';
@@ -92,6 +93,12 @@ function discardedOf(volume: Volume): DiscardedVolume | undefined {
   return { serviceName, path, isCovered, setAsideAt: timestampOfMs(volume.aside?.atMs ?? 0) };
 }
 
+/** The report has little room, so only a name that fits several stacks gets its stack. */
+function stackOfVolume({ name, labels }: Volume): string {
+  const stack = labels[stackLabel] ?? '';
+  return /_.*_/.test(name) && name.startsWith(`${stack}_`) ? stack : '';
+}
+
 function nodeVolumeOf(volume: Volume): NodeVolume {
   const { name, driver, options, createdAt, damage } = volume;
   const { id: trackedId = '', generation = 0 } = trackingOf(volume) ?? {};
@@ -102,6 +109,7 @@ function nodeVolumeOf(volume: Volume): NodeVolume {
     nodeBound: isNodeLocal(driver, options),
     hasOptions: Object.keys(options).length > 0,
     optionsDigest: optionsDigest(options),
+    stack: stackOfVolume(volume),
     isDamaged: damage !== undefined,
     trackedId,
     generation,

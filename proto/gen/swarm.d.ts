@@ -1865,6 +1865,8 @@ export interface NodeVolume {
   readonly createdMs: number;
   /** Set for a copy of the kind `discarded`. */
   readonly discarded: DiscardedVolume | undefined;
+  /** The stack that has created it, if its name also fits another. Empty from older nodes. */
+  readonly stack: string;
 }
 export declare const NodeVolume: MessageType<NodeVolume>;
 export declare function createNodeVolume(init?: Partial<NodeVolume>): NodeVolume;

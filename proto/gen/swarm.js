@@ -4373,7 +4373,7 @@ export function readFloatingReport(r, end) {
 export const FloatingReport = messageType('docker.swarmkit.v1.FloatingReport', createFloatingReport, writeFloatingReport, readFloatingReport);
 
 export function createNodeVolume(init) {
-  return { name: '', driver: '', nodeBound: false, createdAt: undefined, hasOptions: false, optionsDigest: '', isDamaged: false, trackedId: '', generation: 0, setAside: '', createdMs: 0, discarded: undefined, ...init };
+  return { name: '', driver: '', nodeBound: false, createdAt: undefined, hasOptions: false, optionsDigest: '', isDamaged: false, trackedId: '', generation: 0, setAside: '', createdMs: 0, discarded: undefined, stack: '', ...init };
 }
 export function writeNodeVolume(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
@@ -4388,6 +4388,7 @@ export function writeNodeVolume(m, w) {
   if (m.setAside !== '') w.uint32(82).string(m.setAside);
   if (m.createdMs !== 0) w.uint32(8800).uint32(m.createdMs);
   if (m.discarded !== undefined) writeDiscardedVolume(m.discarded, w.uint32(13682).fork()).ldelim();
+  if (m.stack !== '') w.uint32(14322).string(m.stack);
   return w;
 }
 export function readNodeVolume(r, end) {
@@ -4441,6 +4442,10 @@ export function readNodeVolume(r, end) {
       }
       case 1710: {
         m.discarded = readDiscardedVolume(r, readEnd(r));
+        break;
+      }
+      case 1790: {
+        m.stack = r.string();
         break;
       }
       default:

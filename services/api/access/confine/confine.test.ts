@@ -372,6 +372,21 @@ describe('confinement', () => {
     await olga.ok('POST /containers/shop_unlisted/exec', { Cmd: ['sh'] });
   });
 
+  test('operator: a volume of a stack with a longer name, which no service mounts → refused', async () => {
+    const volumes = [
+      NodeVolume.create({ name: 'shop_eu_left', nodeBound: true, stack: 'shop_eu' }),
+      NodeVolume.create({ name: 'shop_eu_own', nodeBound: true, stack: 'shop' }),
+    ];
+    await store.update((tx) => {
+      const node = must(tx.node.get(workerId), 'the worker exists');
+      const description = NodeDescription.create({ ...node.description, volumes });
+      tx.update('node', { ...node, description });
+    });
+    const spec = (name: string): object => serviceOf('shop', name, volume(`shop_eu_${name}`));
+    await olga.refused(403, /belongs to another stack/, 'POST /services/create', spec('left'));
+    await olga.ok('POST /services/create', spec('own'));
+  });
+
   test('operator: the reads and actions of an own service → allowed', async () => {
     await olga.ok(`POST ${await updatePath('shop_app')}`, serviceOf('shop', 'app'));
     for (const read of ['history', 'history/1', 'explain', 'rebalance', 'task']) {

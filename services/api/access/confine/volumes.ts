@@ -111,8 +111,13 @@ export function volumeObjection(
   if (others.some(({ other }) => hasDriverSettings(other)) || view.node.all().some(isSpecialOn)) {
     return `${what}, which exists with a driver or driver options`;
   }
-  // The name shop_eu_data fits the stacks shop and shop_eu.
-  const isTaken = others.some(
+  // The name shop_eu_data fits the stacks shop and shop_eu, and a volume outlasts its services.
+  const existing = view.node
+    .all()
+    .flatMap(({ description }) => description?.volumes ?? [])
+    .map(({ name, stack }) => ({ stack, start: name, isOpen: false }))
+    .filter((other) => overlap(names, other));
+  const isTaken = [...others, ...existing].some(
     ({ stack, start }) => !coversStack(user, stack) && start.startsWith(`${stack}_`),
   );
   return isTaken ? `${what}, which belongs to another stack` : undefined;
