@@ -118,7 +118,7 @@ export async function openMachineCore(
     imageGate,
     volumeArchives: new VolumeArchives({ ...all, tasks, sync: syncFileSystem }),
     containers: new NodeContainers({ ...all, holdVolumes, own: standalone }),
-    taskFiles: new TaskFiles(options, all),
+    taskFiles: new TaskFiles(options, { ...all, volumeWork }),
     containerStatus: (id) => {
       const network = networks.status(id);
       const record = standalone.find(id);

@@ -5,6 +5,9 @@ import { ShoalError } from '../errors.ts';
 import { type Call, call, checked, SystemError, tryCall } from './native.ts';
 import { type Thread, tryCallsOn } from './threads.ts';
 
+const setSignal = 10;
+const setLease = 1024;
+const readLease = 0;
 const setPipeSize = 1031;
 /** LOCK_EX and LOCK_NB. */
 const lockWithoutWaiting = 2 | 4;
@@ -39,6 +42,21 @@ export async function resizeFifo(path: string, bytes: number): Promise<void> {
 export function tryLock(fd: number): boolean {
   const result = tryCall('flock', fd, lockWithoutWaiting);
   return result !== -os.errno.EAGAIN && checked('lock a file', result) === 0;
+}
+
+/**
+ * Whether any process has this regular file open or mapped for writing: the kernel then refuses a
+ * read lease. Also true if it grants no leases on the file.
+ */
+export function mayBeOpenForWriting(path: string): boolean {
+  const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  try {
+    // A writer that arrives before the close would send SIGIO, which ends a process. SIGURG does not.
+    call(`choose the signal for ${path}`, 'fcntl', fd, setSignal, os.signals.SIGURG);
+    return tryCall('fcntl', fd, setLease, readLease) < 0;
+  } finally {
+    closeSync(fd);
+  }
 }
 
 /** Duplicates a descriptor of another process, for a file that cannot be opened again. */

@@ -17,7 +17,8 @@ function boot(memory: MemoryDisk) {
   const volumes = new LocalVolumes({ directory: '/shoal/volumes' }, deps);
   const runCommand = () => Promise.reject(new Error('not expected'));
   const roots = { dataRoot: '/shoal', execRoot: '/run/shoal' };
-  const files = new TaskFiles(roots, { ...deps, runtime, volumes, runCommand });
+  const volumeWork = { whileFrozen: () => assert.fail() };
+  const files = new TaskFiles(roots, { ...deps, runtime, volumes, volumeWork, runCommand });
   const mounts = [createMount({ type: MountType.VOLUME, source: 'db', target: '/data' })];
   const input = { mounts, imageVolumes: ['/cache'], taskId: 't1', context: undefined };
   const prepare = () =>

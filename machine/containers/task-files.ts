@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { ImageInfo } from '../images/types.ts';
 import type { ContainerInfo, MountRequest } from '../runtime/types.ts';
-import { CarriedVolumes } from '../volumes/carried/carried-volumes.ts';
+import { CarriedVolumes, type CarriedVolumesDeps } from '../volumes/carried/carried-volumes.ts';
 import { type EtcFilesInput, etcMounts, readNodeResolvConf, writeEtcFiles } from './etc-files.ts';
 import { Inheritances } from './inheritances.ts';
 import {
@@ -22,7 +22,7 @@ export interface TaskFilesOptions {
   readonly execRoot: string;
 }
 
-export type TaskFilesDeps = MountParts & SecretFilesDeps;
+export type TaskFilesDeps = MountParts & SecretFilesDeps & Pick<CarriedVolumesDeps, 'volumeWork'>;
 
 export class TaskFiles {
   readonly inheritances: Inheritances;

@@ -1,6 +1,6 @@
 /**
  * Counts who needs a volume outside a running container, and holds new writers back while the
- * volume is frozen for a backup.
+ * volume is frozen for a backup or an edit of carried files.
  */
 import { ShoalError } from '#lib/errors';
 import { abortable, deferred } from '#lib/signal';
@@ -36,10 +36,19 @@ export class VolumeGate {
   /** Counts the caller as a user until the result is called. */
   async enter(names: readonly string[], access: VolumeAccess): Promise<() => void> {
     while (access === 'write') {
-      const freeze = [...this.#freezes].find((each) => overlap(each.names, names));
+      const freeze = this.#freezeOf(names);
       if (freeze === undefined) break;
-      await freeze.end;
+      await freeze;
     }
+    return this.enterAtOnce(names, access);
+  }
+
+  #freezeOf(names: readonly string[]): Promise<void> | undefined {
+    return [...this.#freezes].find((each) => overlap(each.names, names))?.end;
+  }
+
+  /** Like `enter`, for the caller that has closed the gate. */
+  enterAtOnce(names: readonly string[], access: VolumeAccess): () => void {
     const end = deferred<void>();
     const hold = { names, access, end: end.promise };
     this.#holds.add(hold);
@@ -49,12 +58,14 @@ export class VolumeGate {
     };
   }
 
-  /** Runs `work` once the present writers have left. New ones wait until it has ended. */
+  /** Runs `work` once the present writers and freezes have ended. New ones wait for it. */
   async whileClosed<T>(
     names: readonly string[],
     signal: AbortSignal,
     work: () => Promise<T>,
   ): Promise<T> {
+    for (let other = this.#freezeOf(names); other !== undefined; other = this.#freezeOf(names))
+      await abortable(other, signal);
     const end = deferred<void>();
     const freeze = { names, end: end.promise };
     this.#freezes.add(freeze);
@@ -83,6 +94,11 @@ export class VolumeGate {
       }
       end.resolve();
     };
+  }
+
+  /** The end of the container's freeze; undefined if it is not frozen. */
+  thawOf(containerId: string): Promise<void> | undefined {
+    return this.#frozen.get(containerId);
   }
 
   /** Runs a health check outside freezes. It repeats one that a freeze has interrupted. */

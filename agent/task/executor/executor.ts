@@ -106,7 +106,7 @@ export interface ExecutorDeps extends DefaultsDeps, ListeningDeps {
   readonly network: TaskNetwork;
   readonly taskFiles: TaskFiles;
   readonly imageGate: Pick<ImageGate, 'admit'>;
-  readonly volumes: { readonly gate: Pick<VolumeGate, 'probe'> };
+  readonly volumes: { readonly gate: Pick<VolumeGate, 'probe' | 'thawOf'> };
   readonly dependencies: DependencyStore;
   readonly log: Logger;
   describeNode(): NodeDescription;
@@ -380,7 +380,9 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       await this.#deps.network.waitForDrain(task.id, signal, task);
       if (signal.aborted) throw signal.reason;
     }
-    const { clock, runtime } = this.#deps;
+    const { clock, runtime, volumes } = this.#deps;
+    // The stop would thaw the container during an edit of its carried files.
+    if (carriesFiles(task.spec)) await volumes.gate.thawOf(containerIdOf(task.id));
     const isUnhealthy = this.#health.get(containerIdOf(task.id))?.status === 'unhealthy';
     const graceMs = isUnhealthy ? unhealthyGraceMs(task.spec) : stopGraceMs(task.spec);
     const startMs = clock.monotonic();

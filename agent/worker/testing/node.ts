@@ -194,6 +194,7 @@ export class Node {
     const volumes = new LocalVolumes({ directory: '/data/volumes' }, { ...shared, readMounts });
     const roots = { dataRoot: '/data', execRoot: '/run' };
     const runCommand = async () => ({ code: 0, stdout: '', stderr: '' });
+    const volumeWork = { whileFrozen: () => Promise.reject(new Error('no task has files')) };
     const executorDeps: ExecutorDeps = {
       volumes,
       copier: noCopies,
@@ -201,7 +202,7 @@ export class Node {
       ...shared,
       runtime,
       network: this.network,
-      taskFiles: new TaskFiles(roots, { ...shared, runtime, volumes, runCommand }),
+      taskFiles: new TaskFiles(roots, { ...shared, runtime, volumes, volumeWork, runCommand }),
       dependencies,
       readKernelFile: (path) => (path.endsWith('/net/tcp') ? this.tcpTable : this.processStatus),
       describeNode: () => createNodeDescription({ hostname: 'node1' }),

@@ -17,9 +17,14 @@ import { join, posix } from 'node:path';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { systemDisk } from '#lib/disk/system-disk';
+import { nullLogger } from '#lib/log';
 import { sha256Hex } from '#lib/sha256';
+import { FakeClock } from '#lib/testing/fake-clock';
 import { type ArchiveEntry, type Owner, packArchive } from '#proto/model/files/archive';
+import type { ContainerRequest } from '../../runtime/types.ts';
 import { type ArchiveBench, withBench } from '../testing/archive-bench.ts';
+import { Fences } from '../work/fences.ts';
+import { VolumeWork } from '../work/volume-work.ts';
 import { CarriedVolumes, type VolumeUse } from './carried-volumes.ts';
 import { readMark, writeMark } from './marks.ts';
 import { overwrite } from './overwrite.ts';
@@ -44,11 +49,39 @@ function archiveOf(files: Files): Buffer {
 async function volumeIn(bench: ArchiveBench, name = 'html') {
   const { mountpoint } = await bench.create(name);
   const disk = { syncDirectory: systemDisk.syncDirectory, syncFileSystem: async () => {} };
-  const carried = new CarriedVolumes({ disk, volumes: bench.volumes });
+  const { volumes, runtime } = bench;
+  const deps = { clock: new FakeClock(), disk: systemDisk, log: nullLogger };
+  const fences = await Fences.open(join(bench.directory, 'volumes'), deps);
+  const volumeWork = await VolumeWork.open({
+    ...deps,
+    fences,
+    volumes,
+    runtime,
+    hostname: () => 'w1',
+  });
+  const carried = new CarriedVolumes({ disk, volumes, volumeWork });
   const mounts = [{ subpath: '', writes: true }];
   const at = (path: string): string => join(mountpoint, path);
   return {
     at,
+    disk,
+    fences,
+    /** Starts a container that mounts this path of the volume. */
+    run: async (id: string, path = '', options: readonly string[] = []): Promise<void> => {
+      const mount = { type: 'bind', source: at(path), target: '/data', options, volume: name };
+      const request = {
+        id,
+        name: id,
+        image: 'app',
+        labels: {},
+        mounts: [mount],
+        command: [],
+        args: [],
+      };
+      runtime.addImage('app');
+      await runtime.containers.create(request as unknown as ContainerRequest);
+      await runtime.containers.start(id);
+    },
     start: (files: Files | undefined, use: Partial<VolumeUse> = {}) =>
       carried.ready({ name, archive: files && archiveOf(files), user: own, mounts, ...use }),
     restore: (files: Files, overrulesJob = false) =>
@@ -266,5 +299,88 @@ test(
       await volume.start({ a: '2' });
       await writeFile(volume.at('upload'), 'data');
       assert.deepEqual([await restored(), (await volume.state())?.declined], ['2', '']);
+    }),
+);
+
+test(
+  'carried volumes: a write just before the freeze → it stays, and so do all files',
+  asRoot,
+  (t) =>
+    withBench(async (bench) => {
+      const volume = await volumeIn(bench);
+      await volume.start({ a: '1', b: '1' });
+      await volume.run('old');
+      const { containers } = bench.runtime;
+      const { pause } = containers;
+      const { mock } = t.mock.method(containers, 'pause', async (id: string) => {
+        await writeFile(volume.at('b'), 'data');
+        await pause(id);
+      });
+      await volume.start({ a: '2' });
+      assert.deepEqual(await volume.files(), { a: '1', b: 'data' });
+      assert.equal((await volume.state())?.declined, sha256Hex(archiveOf({ a: '2' })));
+      assert.equal((await containers.inspect('old'))?.state, 'running');
+      assert.deepEqual(volume.fences.operationIds, []);
+      await volume.start({ a: '3' });
+      assert.equal(mock.callCount(), 1, 'a volume with data freezes no container');
+    }),
+);
+
+test(
+  'carried volumes: an edit removes files that a task holds → they stay for its writes',
+  asRoot,
+  () =>
+    withBench(async (bench) => {
+      const volume = await volumeIn(bench);
+      await volume.start({ a: '1', open: '1', mounted: '1', read: '1' });
+      await volume.run('writer', 'mounted');
+      await volume.run('reader', 'read', ['ro']);
+      const [writing, reading] = [
+        await open(volume.at('open'), 'a'),
+        await open(volume.at('read')),
+      ];
+      await volume.start({ a: '2' });
+      await writing.write('+row');
+      await Promise.all([writing.close(), reading.close()]);
+      await bench.runtime.containers.stop('writer', 0, 'kill');
+      await volume.restore({ a: '2' });
+      assert.deepEqual(await volume.files(), { a: '2', open: '1+row', mounted: '1' });
+    }),
+);
+
+test('carried volumes: a held file is released unchanged → the edit is completed', asRoot, () =>
+  withBench(async (bench) => {
+    const volume = await volumeIn(bench);
+    await volume.start({ a: '1', held: '1' });
+    await volume.run('old', 'held');
+    await assert.rejects(
+      volume.start({ a: '2', 'held/b': '2' }),
+      /"held" for writing, so a folder/,
+    );
+    assert.deepEqual(await volume.files(), { a: '1', held: '1' });
+    await volume.start({ a: '2' });
+    await bench.runtime.containers.stop('old', 0, 'kill');
+    await volume.restore({ a: '2' });
+    assert.deepEqual(await volume.files(), { a: '2' });
+    const taken = sha256Hex(archiveOf({ a: '2' }));
+    assert.deepEqual(await volume.state(), { taken, declined: '', isWritten: false });
+  }),
+);
+
+test(
+  'carried volumes: the daemon dies in an edit, and a task then writes → the write stays',
+  asRoot,
+  (t) =>
+    withBench(async (bench) => {
+      const volume = await volumeIn(bench);
+      await volume.start({ a: '1' });
+      await volume.run('old');
+      t.mock.method(volume.disk, 'syncFileSystem', () => Promise.reject(new Error('died')), {
+        times: 1,
+      });
+      await assert.rejects(volume.start({ a: '2' }), /died/);
+      await writeFile(volume.at('a'), 'data');
+      await volume.start({ a: '2' });
+      assert.deepEqual(await volume.files(), { a: 'data' });
     }),
 );

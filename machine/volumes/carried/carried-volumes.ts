@@ -1,13 +1,16 @@
 /** Keeps the volumes that stand for paths of a project in step with that project's files. */
 import { chown, open, opendir } from 'node:fs/promises';
+import { must } from '#lib/assert';
 import type { Disk } from '#lib/disk/disk';
-import { ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError } from '#lib/errors';
 import { entryPath, FileError, makeDirectories, toBytes } from '#lib/files/walk';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import { sha256Hex } from '#lib/sha256';
-import { type Owner, unpackArchive } from '#proto/model/files/archive';
+import { type ArchiveEntry, type Owner, unpackArchive } from '#proto/model/files/archive';
+import type { ContainerInfo } from '../../runtime/types.ts';
 import type { Volume } from '../records.ts';
 import type { LocalVolumes } from '../volumes.ts';
+import type { VolumeWork } from '../work/volume-work.ts';
 import { contentOf, listingOf, readListing } from './content.ts';
 import { decide, isSettled, type Mark, type Offer, root } from './decide.ts';
 import { readMark, writeMark } from './marks.ts';
@@ -33,6 +36,7 @@ export interface CarriedState extends Pick<Mark, 'taken' | 'declined'> {
 export interface CarriedVolumesDeps {
   readonly disk: Pick<Disk, 'syncDirectory' | 'syncFileSystem'>;
   readonly volumes: Pick<LocalVolumes, 'find' | 'hold' | 'use'>;
+  readonly volumeWork: Pick<VolumeWork, 'whileFrozen'>;
 }
 
 export class CarriedVolumes {
@@ -46,35 +50,26 @@ export class CarriedVolumes {
   /** Gives the volume the files of the archive if it may take them, and the folders to mount. */
   ready(use: VolumeUse): Promise<void> {
     const { name, archive, mounts, user } = use;
-    const { volumes } = this.#deps;
-    return this.#mutex.run(name, () =>
-      volumes.use([name], async () => {
-        const volume = await volumes.find(name);
-        if (volume === undefined) {
-          const reason = `volume ${name} is gone, or has another driver than local`;
-          throw new ShoalError('failed_precondition', `${reason}, so it cannot take carried files`);
-        }
-        if (archive !== undefined) await this.#offer(volume, archive, use);
+    return this.#mutex.run(name, async () => {
+      if (archive !== undefined) await this.#offer(name, offerOf(archive, use));
+      await this.#using(name, async (volume) => {
         if (use.isCopiedIn) await requireFiles(volume, use);
         for (const { subpath, writes } of mounts)
           await provideFolder(volume, subpath, writes ? user : root);
-      }),
-    );
+      });
+    });
   }
 
   /** Brings back the files of a task that has outlived those with other files, unless there is data. */
   restore(name: string, archive: Uint8Array, overrulesJob: boolean): Promise<void> {
-    const { volumes } = this.#deps;
     return this.#mutex.run(name, async () => {
-      const volume = await volumes.find(name);
+      const volume = await this.#deps.volumes.find(name);
       if (volume === undefined) return;
       const { taken, declined, content, isFromJob } = await readMark(volume.mountpoint);
       if ([taken, declined].includes(sha256Hex(archive)) || (isFromJob && !overrulesJob)) return;
-      await volumes.use([name], async () => {
-        // To decline the archive would silence the warning of the next plan.
-        if (await isWritten(volume, content)) return;
-        await this.#offer(volume, archive, { name, archive, user: root, mounts: [] });
-      });
+      // To decline the archive would silence the warning of the next plan.
+      if (await this.#using(name, (found) => isWritten(found, content))) return;
+      await this.#offer(name, offerOf(archive, { name, archive, user: root, mounts: [] }));
     });
   }
 
@@ -93,50 +88,110 @@ export class CarriedVolumes {
     });
   }
 
-  async #offer(
-    volume: Volume,
-    archive: Uint8Array,
-    { mounts, user, isFromJob = false }: VolumeUse,
-  ): Promise<void> {
-    const { name, mountpoint } = volume;
-    const { disk } = this.#deps;
-    const entries = unpackArchive(archive);
-    if (entries[0]?.kind !== 'folder') {
-      throw new ShoalError('invalid_argument', `the archive for volume ${name} is not a folder`);
+  #using<T>(name: string, work: (volume: Volume) => Promise<T>): Promise<T> {
+    const { volumes } = this.#deps;
+    return volumes.use([name], async () => {
+      const volume = await volumes.find(name);
+      if (volume !== undefined) return work(volume);
+      const reason = `volume ${name} is gone, or has another driver than local`;
+      throw new ShoalError('failed_precondition', `${reason}, so it cannot take carried files`);
+    });
+  }
+
+  async #save({ mountpoint }: Volume, mark: Mark): Promise<void> {
+    await writeMark(mountpoint, mark);
+    await this.#deps.disk.syncDirectory(mountpoint);
+  }
+
+  async #offer(name: string, offer: FileOffer): Promise<void> {
+    // Most volumes keep their files, and the containers of a database must not be frozen to learn that.
+    const outdated = await this.#using(name, async (volume) => {
+      const before = await readMark(volume.mountpoint);
+      if (isSettled(before, offer)) return undefined;
+      const present = await readListing(volume.mountpoint);
+      const { action, mark } = decide(before, offer, present && contentOf(present));
+      return action === 'keep' ? this.#save(volume, mark).then(() => undefined) : volume;
+    });
+    if (outdated === undefined) return;
+    const { disk, volumeWork } = this.#deps;
+    let after: Mark | undefined;
+    try {
+      await volumeWork.whileFrozen(name, async (frozen, signal) => {
+        after = await this.#edit(outdated, offer, frozen, signal);
+      });
+    } catch (error) {
+      // The freeze also fails if a container was stopped, although the edit is complete.
+      if (after === undefined) throw isShoalError(error, 'deadline_exceeded') ? late(name) : error;
     }
-    const offer: Offer = {
-      digest: sha256Hex(archive),
-      content: contentOf(listingOf(entries)),
-      writer: mounts.some(({ writes }) => writes) ? user : root,
-      isFromJob,
-      writesFile: mounts.some(
-        ({ subpath, writes }) =>
-          writes && entries.some(({ path, kind }) => path === subpath && kind === 'file'),
-      ),
-    };
+    // The containers run again, and need not wait for the disk.
+    await this.#using(name, async (volume) => {
+      await disk.syncFileSystem(volume.mountpoint, 'the carried files');
+      await this.#save(volume, must(after, 'the edit has ended'));
+    });
+  }
+
+  /** Decides again, because a container may have written before its freeze. Returns the new mark. */
+  async #edit(
+    volume: Volume,
+    offer: FileOffer,
+    frozen: readonly ContainerInfo[],
+    signal: AbortSignal,
+  ): Promise<Mark> {
+    const { name, mountpoint } = volume;
     const before = await readMark(mountpoint);
-    if (isSettled(before, offer)) return;
     const present = await readListing(mountpoint);
     const { action, mark } = decide(before, offer, present && contentOf(present));
-    const save = (one: Mark): Promise<void> =>
-      writeMark(mountpoint, one).then(() => disk.syncDirectory(mountpoint));
-    if (action === 'keep') return save(mark);
-    await save({ ...before, isUpdating: true });
+    if (action === 'keep') return mark;
+    const writable = frozen
+      .flatMap(({ request }) => request.mounts)
+      .filter((mount) => mount.volume === name && !mount.options.includes('ro'));
+    // Writers outlive a crash of the daemon, and what they then write would be taken for torn files.
+    if (writable.length === 0) await this.#save(volume, { ...before, isUpdating: true });
     const files = new Map(action === 'update' ? present : []);
     // Older tasks run on after an update that stops halfway, and what they write must count as data.
     const halfway = (): Mark => {
       const content = contentOf(files);
       return content === before.content ? before : { ...before, taken: '', content };
     };
-    const isDone = await updateFiles(mountpoint, files, entries, mark.owner).catch(
-      async (error: unknown) => {
-        await save(halfway());
-        throw error;
-      },
-    );
-    await disk.syncFileSystem(mountpoint, 'the carried files');
-    await save(isDone ? mark : { ...halfway(), declined: offer.digest });
+    const update = { entries: offer.entries, user: mark.owner, writable, signal };
+    const outcome = await updateFiles(mountpoint, files, update).catch(async (error: unknown) => {
+      await this.#save(volume, halfway());
+      throw error;
+    });
+    if (outcome === 'changed') return { ...halfway(), declined: offer.digest };
+    // The next offer of the archive removes the rest.
+    return outcome === 'done' ? mark : { ...mark, taken: '', content: contentOf(files) };
   }
+}
+
+function late(name: string): ShoalError {
+  const why = 'its disk is slow, or a backup or a copy into it is running';
+  return new ShoalError('unavailable', `volume ${name} cannot take the edit in time: ${why}`);
+}
+
+interface FileOffer extends Offer {
+  readonly entries: readonly ArchiveEntry[];
+}
+
+function offerOf(
+  archive: Uint8Array,
+  { name, mounts, user, isFromJob = false }: VolumeUse,
+): FileOffer {
+  const entries = unpackArchive(archive);
+  if (entries[0]?.kind !== 'folder') {
+    throw new ShoalError('invalid_argument', `the archive for volume ${name} is not a folder`);
+  }
+  return {
+    entries,
+    digest: sha256Hex(archive),
+    content: contentOf(listingOf(entries)),
+    writer: mounts.some(({ writes }) => writes) ? user : root,
+    isFromJob,
+    writesFile: mounts.some(
+      ({ subpath, writes }) =>
+        writes && entries.some(({ path, kind }) => path === subpath && kind === 'file'),
+    ),
+  };
 }
 
 async function isWritten({ mountpoint }: Volume, content: string): Promise<boolean> {

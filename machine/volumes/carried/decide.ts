@@ -16,7 +16,7 @@ export interface Mark {
   readonly owner: Owner;
   /** The digest of the archive that it has not taken, if the last task brought such a one. */
   readonly declined: string;
-  /** Set while the files are being updated, so that a crash does not turn them into data. */
+  /** Set during an update while no writer runs, so that a crash does not turn the files into data. */
   readonly isUpdating: boolean;
   /** The last task was meant to end, so its files stay when it is gone. */
   readonly isFromJob: boolean;

@@ -1,6 +1,6 @@
 /**
- * Makes the files of a volume equal to an archive, in place: running containers keep their mounts of
- * its folders and files. They may change the volume meanwhile, so no step follows a link out of it.
+ * Makes the files of a volume equal to an archive, in place: frozen containers keep their mounts of
+ * its folders and files. A user may thaw them meanwhile, so no step follows a link out of the volume.
  */
 import {
   chmod,
@@ -16,10 +16,20 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import { posix } from 'node:path';
-import { hasCode, unlessMissing } from '#lib/errors';
-import { entryPath, makeDirectories, type Place, pathOnly, toBytes, walk } from '#lib/files/walk';
+import { hasCode, ShoalError, unlessMissing } from '#lib/errors';
+import {
+  entryPath,
+  fromBytes,
+  makeDirectories,
+  type Place,
+  pathOnly,
+  toBytes,
+  walk,
+} from '#lib/files/walk';
 import type { ArchiveEntry, Owner } from '#proto/model/files/archive';
-import { listingOf } from './content.ts';
+import type { MountRequest } from '../../runtime/types.ts';
+import { type Listing, listingOf } from './content.ts';
+import { heldPaths } from './held.ts';
 import { overwrite } from './overwrite.ts';
 
 const temporaryName = '.shoal-carried';
@@ -86,27 +96,62 @@ async function writeEntry(folder: FileHandle, entry: ArchiveEntry, owner: Owner)
   }
 }
 
+export interface Update {
+  readonly entries: readonly ArchiveEntry[];
+  /** Gets the entries that have no owner. */
+  readonly user: Owner;
+  /** The writable mounts of the volume in containers that have not ended. */
+  readonly writable: readonly MountRequest[];
+  readonly signal: AbortSignal;
+}
+
 /**
- * It removes only files that are in the listing `present`, and notes each of its changes there. Entries
- * without an owner get `user`. It syncs nothing. Returns false if it has stopped at a file to which a
- * program has written meanwhile.
+ * `postponed`: a file that the archive lacks has stayed, because a container can still write to it.
+ * `changed`: it has stopped at a file to which a program has written meanwhile.
+ */
+export type Outcome = 'done' | 'postponed' | 'changed';
+
+/** The paths that must stay. Throws if the archive has a folder or a link in place of such a file. */
+async function requireRoom(
+  mountpoint: string,
+  present: Listing,
+  { entries, writable }: Update,
+): Promise<ReadonlySet<string>> {
+  const kinds = new Map(entries.map(({ path, kind }) => [toBytes(path), kind]));
+  const leaving = [...present.keys()].filter((path) => kinds.get(path) !== 'file');
+  const held = await heldPaths(mountpoint, leaving, writable);
+  const blocked = leaving.find((path) => held.has(path) && kinds.has(path));
+  if (blocked === undefined) return held;
+  throw new ShoalError(
+    'failed_precondition',
+    `a container has opened or mounted the file "${fromBytes(blocked)}" for writing, ` +
+      `so a ${kinds.get(blocked)} cannot replace it: scale its service to 0, and deploy again`,
+  );
+}
+
+/**
+ * It removes only files that are in the listing `present`, and notes each of its changes there. It
+ * syncs nothing.
  */
 export async function updateFiles(
   mountpoint: string,
   present: Map<string, string>,
-  entries: readonly ArchiveEntry[],
-  user: Owner,
-): Promise<boolean> {
+  update: Update,
+): Promise<Outcome> {
+  const { entries, user, signal } = update;
   const wanted = listingOf(entries);
-  const paths = new Set(entries.map(({ path }) => toBytes(path)));
+  const held = await requireRoom(mountpoint, present, update);
+  const kept = new Set([...entries.map(({ path }) => toBytes(path)), ...held]);
   const root = await open(mountpoint);
   try {
     for (const path of present.keys()) {
-      if (wanted.has(path)) continue;
-      await removeFile(root, path, paths);
+      if (wanted.has(path) || held.has(path)) continue;
+      signal.throwIfAborted();
+      await removeFile(root, path, kept);
       present.delete(path);
     }
     for (const entry of entries) {
+      signal.throwIfAborted();
       const { kind, mode, owner = user } = entry;
       const path = toBytes(entry.path);
       const [folder, name] =
@@ -123,9 +168,9 @@ export async function updateFiles(
         await setAccess(at, mode, owner);
         return true;
       });
-      if (!isDone) return false;
+      if (!isDone) return 'changed';
     }
-    return true;
+    return present.size === wanted.size ? 'done' : 'postponed';
   } finally {
     await root.close();
   }

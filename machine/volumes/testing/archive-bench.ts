@@ -14,6 +14,7 @@ export class ArchiveBench {
   readonly directory: string;
   readonly volumes: LocalVolumes;
   readonly archives: VolumeArchives;
+  readonly runtime: FakeRuntime;
   isSynced = false;
 
   constructor(directory: string) {
@@ -23,9 +24,10 @@ export class ArchiveBench {
       { directory: join(directory, 'volumes') },
       { clock, disk: systemDisk },
     );
+    this.runtime = new FakeRuntime({}, { clock });
     this.archives = new VolumeArchives({
       volumes: this.volumes,
-      runtime: new FakeRuntime({}, { clock }),
+      runtime: this.runtime,
       tasks: () => [],
       sync: async () => {
         this.isSynced = true;

@@ -150,7 +150,7 @@ export class Freezer {
       await fences.change(operationId, (note) => ({ ...note, frozen: [] }));
     } catch (error) {
       // A full disk must not keep the release from deleting the copy that has filled it.
-      log.warn('the thaw after a backup is not saved', {
+      log.warn('the thaw of containers is not saved', {
         operation: operationId,
         err: explain(error),
       });
@@ -173,7 +173,7 @@ export class Freezer {
       return true;
     } catch (error) {
       const fields = { operation: operationId, err: explain(error) };
-      this.#deps.log.warn('the thaw after a backup will be retried', fields);
+      this.#deps.log.warn('the thaw of containers will be retried', fields);
       void this.#keepThawing(operationId);
       return false;
     }

@@ -6,8 +6,10 @@
 import { explain, messageOf, ShoalError } from '#lib/errors';
 import { installAdvice } from '#lib/process/install';
 import type { Repositories, Repository, Snapshot } from '#lib/restic/types';
+import { sha256Hex } from '#lib/sha256';
 import { printable } from '#lib/text/printable';
 import { warningPrefix } from '#proto/model/backups/command';
+import type { ContainerInfo } from '../../runtime/types.ts';
 import type { TreeCopier } from '../copy/types.ts';
 import { recordOf, type Volume } from '../records.ts';
 import { runBefore } from './before.ts';
@@ -20,7 +22,7 @@ import { isCopyOf, namesOf, requireOwned, requireRenamable, volumeIn } from './r
 import { withSources } from './sources.ts';
 import { Staging, withFences } from './staging.ts';
 import type { OnProgress, UseDirectory, VolumeFacts, Work, WorkDeps } from './types.ts';
-import { anonymousData, containersUsing, refuseStandalone, requireIdle } from './users.ts';
+import { anonymousData, containersUsing, isAlive, refuseStandalone, requireIdle } from './users.ts';
 
 export interface CaptureRequest {
   readonly step: 'prepare' | 'finish' | 'live';
@@ -327,6 +329,35 @@ export class VolumeWork {
       await this.#captures.prepare(work, { signal: either, onProgress });
       return 0;
     });
+  }
+
+  /**
+   * Lets `edit` change the volume while nothing else can. It gets the frozen containers, and must end
+   * soon after its signal aborts. Throws a `FencedError` during a move or a restore.
+   */
+  async whileFrozen(
+    name: string,
+    edit: (frozen: readonly ContainerInfo[], signal: AbortSignal) => Promise<void>,
+  ): Promise<void> {
+    const { fences, volumes } = this.#deps;
+    // If a crash leaves the note, the leader releases it like that of any unknown operation.
+    const operationId = `edit-${sha256Hex(name).slice(0, 20)}`;
+    const work = { operationId, term: 0, volumes: [{ name, id: '', generation: 0 }] };
+    const release = await volumes.hold([name], 'read');
+    try {
+      await this.#freezer.freeze(work, new AbortController().signal, async (signal) => {
+        const leave = volumes.gate.enterAtOnce([name], 'write');
+        try {
+          volumes.shelf.refuseFenced(name, await volumes.find(name));
+          await edit((await containersUsing(this.#deps, [name])).filter(isAlive), signal);
+        } finally {
+          leave();
+        }
+      });
+    } finally {
+      release();
+      if (fences.find(operationId)?.frozen.length === 0) await fences.remove(operationId);
+    }
   }
 
   /** Backs up what `capture` has prepared of the volume. */

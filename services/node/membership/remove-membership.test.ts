@@ -36,6 +36,7 @@ function setUp() {
       ...parts,
       runtime,
       volumes,
+      volumeWork: { whileFrozen: () => assert.fail() },
       runCommand: () => assert.fail(),
     }),
     standalone: { has: (id: string) => id === 'own' },

@@ -1,5 +1,7 @@
 /** A stack takes its relative paths to nodes that cannot see them. */
 import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { run } from '../support/command.ts';
 import { long } from '../support/long.ts';
@@ -124,6 +126,7 @@ export function carriedPathTests(): void {
     long,
     failedEdits,
   );
+  test('a task writes during an edit, and to a file that it removes → all arrives', long, race);
   test('a deployment right after a restore → its task starts at the data', long, restoredPath);
 }
 
@@ -171,4 +174,36 @@ async function restoredPath(): Promise<void> {
   await checkout.must(`volume restore --node w1 --input ${archive} paths_path.big`);
   await deploy('--carry-paths');
   assert.equal(await inTask('big', 'wc -c </big/rows'), '8000001\n');
+}
+
+/** The edit removes many files. As soon as one is gone, the old task writes to those that it finds. */
+async function race(): Promise<void> {
+  const names = Array.from({ length: 300 }, (_, index) => [`site/old/${index}`, '']);
+  const writer = `
+    exec 3>>/site/held
+    touch /tmp/ready
+    while set -- /site/old/*; [ $# = 300 ]; do :; done
+    count=0
+    for file; do [ -e "$file" ] && echo row >>"$file" && count=$((count + 1)); done
+    echo $count >/site/count
+    echo row >&3`;
+  const service = `  site:
+    <<: *idle
+    volumes: ["./site:/site"]
+    deploy: {update_config: {order: start-first, monitor: 0s}}`;
+  const compose = `${file.split('services:')[0]}services:\n${service}\n`;
+  checkout.write({ 'compose.yml': compose, ...Object.fromEntries(names) });
+  checkout.write({ 'site/held': '', 'site/page': '1' });
+  await deploy('--carry-paths --yes');
+  await inTask('site', `(${writer}) >/dev/null 2>&1 & until [ -e /tmp/ready ]; do sleep 0.1; done`);
+  for (const path of ['old', 'held'])
+    rmSync(join(checkout.directory, 'site', path), { recursive: true });
+  checkout.write({ 'site/page': '2' });
+  await deploy('--yes');
+  const [written, found, held] = await Promise.all(
+    ['cat /site/count', 'cat /site/old/* 2>&- | wc -l', 'cat /site/held /site/page 2>&1; :'].map(
+      (script) => inTask('site', script),
+    ),
+  );
+  assert.deepEqual([found, held], [written, 'row\n2']);
 }

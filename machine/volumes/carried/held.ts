@@ -1,0 +1,39 @@
+/** Finds the files to which containers could still write after an edit has removed them. */
+import { constants, type FileHandle, open, realpath } from 'node:fs/promises';
+import { relative } from 'node:path';
+import { entryPath, pathOnly, toBytes, walk } from '#lib/files/walk';
+import { mayBeOpenForWriting } from '#lib/linux/files';
+import type { MountRequest } from '../../runtime/types.ts';
+
+async function isOpen(root: FileHandle, path: string): Promise<boolean> {
+  const { directory, name, close } = await walk(root, path, false);
+  const entry = await open(entryPath(directory, name), pathOnly | constants.O_NOFOLLOW).finally(
+    close,
+  );
+  try {
+    return (await entry.stat()).isFile() && mayBeOpenForWriting(`/proc/self/fd/${entry.fd}`);
+  } finally {
+    await entry.close();
+  }
+}
+
+/**
+ * The paths in the volume that are the source of one of the `writable` mounts, and those of the
+ * `files` that are open for writing. The containers must be frozen.
+ */
+export async function heldPaths(
+  mountpoint: string,
+  files: readonly string[],
+  writable: readonly MountRequest[],
+): Promise<ReadonlySet<string>> {
+  if (writable.length === 0) return new Set();
+  const top = await realpath(mountpoint);
+  const held = new Set(writable.map(({ source }) => toBytes(relative(top, source))));
+  const root = await open(mountpoint);
+  try {
+    for (const path of files) if (await isOpen(root, path)) held.add(path);
+    return held;
+  } finally {
+    await root.close();
+  }
+}
