@@ -118,3 +118,9 @@ test('a failed mount → Docker’s words and the reason, without the options', 
     assert.equal(mountFailure(nfs, target, stderr), `${start} :/x:${target}: ${reason}`);
   }
 });
+
+test('a failed mount: a password in the device or the options → not in the error', () => {
+  const share = { type: 'cifs', device: '//ann:hunter2@nas/x', options: 'password=hunter2' };
+  const stderr = `mount: ${target}: cannot mount ${share.device} read-only.`;
+  assert.doesNotMatch(mountFailure(share, target, stderr), /hunter2/);
+});

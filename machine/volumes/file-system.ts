@@ -2,6 +2,7 @@
  * The file system of a volume with options: how mount(8) gets it, and what its answers mean. Pure.
  */
 import { hasFileSystem, type VolumeOptions } from '#proto/model/validate/volume-options';
+import { withoutUrlPasswords } from '#proto/model/volumes/passwords';
 
 export interface FileSystem {
   readonly type: string;
@@ -95,9 +96,9 @@ export function unescapeField(text: string): string {
 
 /** Explains the standard error of mount(8). Never contains the options, which may have a password. */
 export function mountFailure({ type, device }: FileSystem, target: string, stderr: string): string {
-  return (
+  return withoutUrlPasswords(
     `error while mounting volume '${target}': failed to mount local volume: ` +
-    `mount ${device}:${target}: ${reasonOf(type, target, stderr)}`
+      `mount ${device}:${target}: ${reasonOf(type, target, stderr)}`,
   );
 }
 
