@@ -8,7 +8,11 @@ test('options of shares and plugins → only their passwords are hidden', () => 
     ['o', 'addr=nas,password=a=b,vers=3', 'addr=nas,password=***,vers=3'],
     ['o', 'pass=a,,b,password2="c,d",ro', 'pass=***,password2=***,ro'],
     ['o', 'username=ann%hunter2,secret=AQD==', 'username=ann%***,secret=***'],
-    ['o', 'credentials=/etc/smb,secretfile=/k,password=', 'credentials=/etc/smb,secretfile=/k,password='],
+    [
+      'o',
+      'credentials=/etc/smb,secretfile=/k,password=',
+      'credentials=/etc/smb,secretfile=/k,password=',
+    ],
     ['device', '//ann:p@ss@nas/share', '//ann:***@nas/share'],
     ['device', 'nas:/export/a@b', 'nas:/export/a@b'],
     ['sftp-pass', 'hunter2', '***'],

@@ -1,10 +1,10 @@
 /** Prints inspected objects as indented JSON, or with a template. */
 
 import { isObject } from '#lib/objects';
-import { withMaskedMounts, withMaskedOptions } from '#proto/model/volumes/passwords';
 import { formatFunctions } from '#lib/template/functions';
 import { parseTemplate } from '#lib/template/parse';
 import { renderTemplate } from '#lib/template/template';
+import { withMaskedMounts, withMaskedOptions } from '#proto/model/volumes/passwords';
 import type { Context } from '../context.ts';
 
 /** The daemon shows admins the passwords of shares, as Docker does. */

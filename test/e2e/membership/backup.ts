@@ -44,6 +44,7 @@ export function swarmBackup(): void {
     await lab.mustDocker('m1', ...args, '--label', 'owner=backup', 'whoami:1');
     await lab.awaitRunning('m1', 'web', 2);
     await write(lab, 'm1', 'written-last');
+    await lab.mustShoal('m1', 'user add ann --role admin -o', join(lab.directory, 'ann.tar'));
     saved.swarm = await lab.get<SwarmJson>('m1', '/swarm');
     const follower = (await lab.leader('m1')) === 'm3' ? 'm2' : 'm3';
     const args2 = ['cluster', 'backup', '--passphrase-file', passphraseFile, file];
@@ -104,6 +105,8 @@ export function swarmRestore(): void {
     for (const host of ['m1', 'm2', 'm3', 'w1']) await lab.lab('kill', host);
     const restored = await restore('w2', file);
     assert.equal(restored.code, 0, restored.stderr);
+    assert.match(restored.stderr, /shoal user renew ann/);
+    assert.match(await lab.mustShoal('w2', 'user ls'), /ann .* revoked/);
     const swarm = await lab.get<SwarmJson>('w2', '/swarm');
     assert.equal(swarm.ID, saved.swarm?.ID);
     assert.deepEqual(swarm.JoinTokens, saved.swarm?.JoinTokens);

@@ -8,7 +8,8 @@ import type { Chunk } from '../../http/raw-connection.ts';
 
 /** Each chunk of a list has whole items. */
 async function* maskedChunks(chunks: AsyncIterable<Chunk>): AsyncGenerator<Chunk> {
-  for await (const chunk of chunks) yield typeof chunk === 'string' ? withMaskedMounts(chunk) : chunk;
+  for await (const chunk of chunks)
+    yield typeof chunk === 'string' ? withMaskedMounts(chunk) : chunk;
 }
 
 export function confinedAnswer(answer: Answer): Answer {

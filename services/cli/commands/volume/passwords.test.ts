@@ -10,14 +10,18 @@ const options = optionsWith('addr=nas,username=ann,password=swordfish');
 
 function specWith(name: string, Options: object) {
   const mount = { Type: 'volume', Source: 'shop_share', Target: '/share' };
-  return serviceOf('shop', name, { Mounts: [{ ...mount, VolumeOptions: { DriverConfig: { Options } } }] });
+  return serviceOf('shop', name, {
+    Mounts: [{ ...mount, VolumeOptions: { DriverConfig: { Options } } }],
+  });
 }
 
 async function start(t: TestContext): Promise<Site> {
   const site = await Site.start();
   t.after(() => site.stop());
   await site.post('/services/create', serviceOf('shop', 'old'));
-  const { Version } = (await site.api.call('GET', '/services/shop_old')).value as { Version: { Index: number } };
+  const { Version } = (await site.api.call('GET', '/services/shop_old')).value as {
+    Version: { Index: number };
+  };
   await site.post(`/services/shop_old/update?version=${Version.Index}`, specWith('old', options));
   await site.run(specWith('web', options));
   return site;
@@ -56,7 +60,9 @@ test('shoal → masks for an admin, too', async (t) => {
   const site = await start(t);
   const volume = { Name: 'share', Mountpoint: '/v', Options: options };
   const runs = [
-    await shoal(['volume', 'inspect', 'share'], { answers: { 'GET /volumes/share': { body: volume } } }),
+    await shoal(['volume', 'inspect', 'share'], {
+      answers: { 'GET /volumes/share': { body: volume } },
+    }),
   ];
   for (const line of ['service inspect shop_web', 'inspect shop_web', 'service history shop_old']) {
     runs.push(await shoal(line.split(' '), { socket: site.api.socketPath }));
