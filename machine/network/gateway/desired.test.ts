@@ -143,6 +143,16 @@ test('plan: block for standalone containers → routed with and without the mana
   }
 });
 
+test('plan: block for standalone containers → a route without a router reserves it against Docker', () => {
+  const first = { ...desired, localBlock: '172.17.0.0/16' };
+  assert.match(
+    render(planSandbox(first, whole, settings)),
+    /replace 172.17.0.0\/16 dev up0 metric/,
+  );
+  const moved = render(planSandbox({ ...first, localBlock: '172.18.0.0/16' }, partsOf(first)));
+  assert.match(moved, /route delete 172.17.0.0\/16 dev up0 metric/);
+});
+
 test('removal: sandbox and uplink exist → deleted; nothing exists → no link is deleted', () => {
   const rules = (family: string): string => `table ${family} shoal\ndelete table ${family} shoal`;
   const removal = (hasIpv6: boolean, observed: readonly (SandboxState | undefined)[]) =>

@@ -74,6 +74,12 @@ function peerRoutes(link: string, peer: string, hasIpv6: boolean): Route[] {
   return peers.map((destination) => ({ destination, device: link }));
 }
 
+/**
+ * Marks a second route to the node's block, which no packet takes. A Docker Engine avoids only the
+ * subnets of routes without a router when it chooses one for a new network.
+ */
+const reservingMetric = 1_000_000;
+
 /** The node's end of the link to the sandbox. */
 function nodePart(desired: DesiredGateway): Part {
   const { hostLink } = names;
@@ -86,6 +92,8 @@ function nodePart(desired: DesiredGateway): Part {
     const via = destination.includes(':') ? names.uplinkAddress6 : names.uplinkAddress;
     routes.push({ destination, via, device: hostLink });
   }
+  if (desired.localBlock !== undefined)
+    routes.push({ destination: desired.localBlock, device: hostLink, metric: reservingMetric });
   if (desired.hasIpv6) {
     addresses.push(`${names.hostAddress6}/${names.uplinkPrefixLength6}`);
     // Replies to connections from localhost arrive on this link. IPv4 has `route_localnet` for that.
@@ -99,11 +107,11 @@ function nodePart(desired: DesiredGateway): Part {
     links: new Map([[hostLink, up]]),
     addresses: indexAddresses(addresses.map((address) => ({ device: hostLink, address }))),
     routes: indexRoutes(routes),
-    ownsRoute: ({ via, device, isOnlink }) =>
+    ownsRoute: ({ via, device, isOnlink, metric }) =>
       hasBlock &&
       device === hostLink &&
       !isOnlink &&
-      (via === names.uplinkAddress || via === names.uplinkAddress6),
+      (via === names.uplinkAddress || via === names.uplinkAddress6 || metric === reservingMetric),
     // The node keeps its address in an earlier block while containers of that block may use it.
     ownsAddress: ({ device, address }) =>
       !hasOldAddresses && device === hostLink && address.endsWith('/32'),

@@ -103,7 +103,7 @@ test('network: block for standalone containers → chosen again for the first on
   // The first free block has been taken meanwhile.
   const { address } = await network.attach('b'.repeat(64), {}, 'local');
   assert.match(address.v4, /^172\.18\./);
-  const routes = freeBlocks.map((block) => linesWith(`route replace ${block} `).length);
+  const routes = freeBlocks.map((block) => linesWith(`route replace ${block} via `).length);
   assert.deepEqual(routes, [0, 1]);
 });
 
