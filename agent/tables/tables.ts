@@ -93,6 +93,8 @@ export class NodeTables implements TableSource {
   #tables: Tables = new Map();
   readonly #unhealthy = new UnhealthyTasks();
   readonly #primaryChecks = new Map<string, boolean>();
+  /** The tasks whose primary check has failed by a timeout. */
+  readonly #timedOut = new Set<string>();
   /** Belongs to the open stream, and is set once its first message has arrived. */
   #reports: ReportSender | undefined;
   #endStream = new AbortController();
@@ -204,8 +206,10 @@ export class NodeTables implements TableSource {
   }
 
   /** Tells the leader whether a task passes its primary check; undefined if that is unknown. */
-  setPrimaryCheck(taskId: string, passes: boolean | undefined): void {
-    if (this.#primaryChecks.get(taskId) === passes) return;
+  setPrimaryCheck(taskId: string, passes: boolean | undefined, hasTimedOut = false): void {
+    const isSame = this.#primaryChecks.get(taskId) === passes;
+    if (isSame && this.#timedOut.has(taskId) === hasTimedOut) return;
+    this.#timedOut[hasTimedOut ? 'add' : 'delete'](taskId);
     if (passes === undefined) this.#primaryChecks.delete(taskId);
     else this.#primaryChecks.set(taskId, passes);
     this.reportChanged();
@@ -357,6 +361,7 @@ export class NodeTables implements TableSource {
       verified: this.#verified,
       unhealthyTasks: this.#unhealthy.ids,
       primaryChecks: Object.fromEntries(this.#primaryChecks),
+      timedOutTasks: [...this.#timedOut],
     });
     await this.#reports.send(request, { signal, deadlineMs: reportDeadlineMs });
     return clock.now() + idlePeriodMs;

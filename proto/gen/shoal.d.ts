@@ -1716,6 +1716,8 @@ export interface ReportTablesRequest {
   readonly isEdgeUnfit: boolean;
   /** The node stands aside, and the holder's VRRP packets reach it. */
   readonly hearsVrrp: boolean;
+  /** The tasks whose primary check has failed only after a wait, as by a timeout. */
+  readonly timedOutTasks: readonly string[];
 }
 export declare const ReportTablesRequest: MessageType<ReportTablesRequest>;
 export declare function createReportTablesRequest(init?: Partial<ReportTablesRequest>): ReportTablesRequest;

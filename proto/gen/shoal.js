@@ -5004,7 +5004,7 @@ export function readTablePort(r, end) {
 export const TablePort = messageType('shoal.v1.TablePort', createTablePort, writeTablePort, readTablePort);
 
 export function createReportTablesRequest(init) {
-  return { applied: emptyMap, gatewayAddresses: emptyMap, silentNodes: emptyList, verifications: emptyMap, verified: 0, unhealthyTasks: emptyList, versionsOnly: false, busyTasks: emptyList, primaryChecks: emptyMap, answeringNodes: emptyList, edgePorts: undefined, isEdgeUnfit: false, hearsVrrp: false, ...init };
+  return { applied: emptyMap, gatewayAddresses: emptyMap, silentNodes: emptyList, verifications: emptyMap, verified: 0, unhealthyTasks: emptyList, versionsOnly: false, busyTasks: emptyList, primaryChecks: emptyMap, answeringNodes: emptyList, edgePorts: undefined, isEdgeUnfit: false, hearsVrrp: false, timedOutTasks: emptyList, ...init };
 }
 export function writeReportTablesRequest(m, w) {
   if (m.applied !== emptyMap) for (const k of globalThis.Object.keys(m.applied)) {
@@ -5036,6 +5036,7 @@ export function writeReportTablesRequest(m, w) {
   if (m.edgePorts !== undefined) writeEdgePorts(m.edgePorts, w.uint32(170).fork()).ldelim();
   if (m.isEdgeUnfit !== false) w.uint32(176).bool(m.isEdgeUnfit);
   if (m.hearsVrrp !== false) w.uint32(184).bool(m.hearsVrrp);
+  if (m.timedOutTasks !== emptyList) for (const v of m.timedOutTasks) w.uint32(194).string(v);
   return w;
 }
 export function readReportTablesRequest(r, end) {
@@ -5129,6 +5130,10 @@ export function readReportTablesRequest(r, end) {
       }
       case 23: {
         m.hearsVrrp = r.bool();
+        break;
+      }
+      case 24: {
+        m.timedOutTasks = withElement(m.timedOutTasks, r.string());
         break;
       }
       default:

@@ -4382,6 +4382,8 @@ export interface Node {
   readonly joinNetworks: readonly string[];
   /** Absent while the leader has nothing to say about the node. */
   readonly fitness: NodeFitness | undefined;
+  /** Its machine answered the leader's probes while the node was ready. Only then does silence show that the machine is lost. Kept for nodes whose volumes may be recovered automatically. */
+  readonly answersProbes: boolean;
 }
 export declare const Node: MessageType<Node>;
 export declare function createNode(init?: Partial<Node>): Node;
@@ -4488,6 +4490,10 @@ export interface PrimaryStatus {
   readonly unheardId: string;
   /** The tasks that have run as replicas. If one of them begins to pass the check, it was promoted. */
   readonly standbyIds: readonly string[];
+  /** The slot of the task, or the id of its node in a global service. */
+  readonly replica: string;
+  /** The same for members that may claim the role without an election: they have lost it, or have passed beside the primary, and have not been standbys since. */
+  readonly formerReplicas: readonly string[];
 }
 export declare const PrimaryStatus: MessageType<PrimaryStatus>;
 export declare function createPrimaryStatus(init?: Partial<PrimaryStatus>): PrimaryStatus;

@@ -12023,7 +12023,7 @@ export function readMeta(r, end) {
 export const Meta = messageType('docker.swarmkit.v1.Meta', createMeta, writeMeta, readMeta);
 
 export function createNode(init) {
-  return { id: '', meta: undefined, spec: undefined, description: undefined, status: undefined, managerStatus: undefined, attachment: undefined, certificate: undefined, role: 0, attachments: emptyList, vxlanudpport: 0, gatewaySubnet: '', number: 0, cloneAddrs: emptyList, joinNetworks: emptyList, fitness: undefined, ...init };
+  return { id: '', meta: undefined, spec: undefined, description: undefined, status: undefined, managerStatus: undefined, attachment: undefined, certificate: undefined, role: 0, attachments: emptyList, vxlanudpport: 0, gatewaySubnet: '', number: 0, cloneAddrs: emptyList, joinNetworks: emptyList, fitness: undefined, answersProbes: false, ...init };
 }
 export function writeNode(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -12042,6 +12042,7 @@ export function writeNode(m, w) {
   if (m.cloneAddrs !== emptyList) for (const v of m.cloneAddrs) w.uint32(9122).string(v);
   if (m.joinNetworks !== emptyList) for (const v of m.joinNetworks) w.uint32(12802).string(v);
   if (m.fitness !== undefined) writeNodeFitness(m.fitness, w.uint32(14402).fork()).ldelim();
+  if (m.answersProbes !== false) w.uint32(14408).bool(m.answersProbes);
   return w;
 }
 export function readNode(r, end) {
@@ -12111,6 +12112,10 @@ export function readNode(r, end) {
       }
       case 1800: {
         m.fitness = readNodeFitness(r, readEnd(r));
+        break;
+      }
+      case 1801: {
+        m.answersProbes = r.bool();
         break;
       }
       default:
@@ -12378,7 +12383,7 @@ export function readUnaskedLoss(r, end) {
 export const UnaskedLoss = messageType('docker.swarmkit.v1.UnaskedLoss', createUnaskedLoss, writeUnaskedLoss, readUnaskedLoss);
 
 export function createPrimaryStatus(init) {
-  return { taskId: '', nodeId: '', isVacant: false, rivalIds: emptyList, unheardId: '', standbyIds: emptyList, ...init };
+  return { taskId: '', nodeId: '', isVacant: false, rivalIds: emptyList, unheardId: '', standbyIds: emptyList, replica: '', formerReplicas: emptyList, ...init };
 }
 export function writePrimaryStatus(m, w) {
   if (m.taskId !== '') w.uint32(10).string(m.taskId);
@@ -12387,6 +12392,8 @@ export function writePrimaryStatus(m, w) {
   if (m.rivalIds !== emptyList) for (const v of m.rivalIds) w.uint32(34).string(v);
   if (m.unheardId !== '') w.uint32(42).string(m.unheardId);
   if (m.standbyIds !== emptyList) for (const v of m.standbyIds) w.uint32(50).string(v);
+  if (m.replica !== '') w.uint32(58).string(m.replica);
+  if (m.formerReplicas !== emptyList) for (const v of m.formerReplicas) w.uint32(66).string(v);
   return w;
 }
 export function readPrimaryStatus(r, end) {
@@ -12416,6 +12423,14 @@ export function readPrimaryStatus(r, end) {
       }
       case 6: {
         m.standbyIds = withElement(m.standbyIds, r.string());
+        break;
+      }
+      case 7: {
+        m.replica = r.string();
+        break;
+      }
+      case 8: {
+        m.formerReplicas = withElement(m.formerReplicas, r.string());
         break;
       }
       default:

@@ -11,7 +11,7 @@ import { followReadyCheck } from './ready-check.ts';
 
 interface Observers {
   readonly ready: ReadyObserver | undefined;
-  onPrimaryCheck(taskId: string, passes: boolean | undefined): void;
+  onPrimaryCheck(taskId: string, passes: boolean | undefined, hasTimedOut?: boolean): void;
 }
 
 /**
@@ -35,7 +35,7 @@ export function followChecks(
   signal: AbortSignal,
 ): Promise<never>[] {
   const [primary, ready] = [checkOf('primary', spec), checkOf('ready', spec)];
-  const onResult = (passes: boolean | undefined): void => observers.onPrimaryCheck(id, passes);
+  const onResult = observers.onPrimaryCheck.bind(observers, id);
   return [
     primary && followPrimaryCheck(primary, deps, onResult, signal),
     ready && observers.ready && followReadyCheck(ready, deps, observers.ready, signal),

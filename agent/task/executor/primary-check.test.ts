@@ -13,17 +13,29 @@ test('primary check: a late answer, an absent runtime or the end → unknown, no
     () => Promise.reject(new ShoalError('unavailable', 'containerd is away')),
     async () => 1,
     () => sleep(clock, 5_000).then(() => 0),
+    () => sleep(clock, 3_000).then(() => 1),
   ];
   const exec = async (): Promise<ExecResult> => ({
     code: await (answers.shift()?.() ?? new Promise<number>(() => undefined)),
     output: '',
   });
-  const results: (boolean | undefined)[] = [];
+  const results: (boolean | string | undefined)[] = [];
   const stop = new AbortController();
   const deps = { clock, exec, connect: () => assert.fail('a command needs no connection') };
-  const following = followPrimaryCheck(['is'], deps, (it) => results.push(it), stop.signal);
-  for (let step = 0; step < 20; step++) await clock.advanceAsync(500);
+  const note = (passes: boolean | undefined, hasTimedOut = false): void =>
+    void results.push(hasTimedOut ? 'timeout' : passes);
+  const following = followPrimaryCheck(['is'], deps, note, stop.signal);
+  for (let step = 0; step < 28; step++) await clock.advanceAsync(500);
   stop.abort();
   await assert.rejects(following);
-  assert.deepEqual(results, [true, undefined, false, undefined, true, undefined]);
+  assert.deepEqual(results, [
+    true,
+    undefined,
+    false,
+    undefined,
+    true,
+    undefined,
+    'timeout',
+    undefined,
+  ]);
 });

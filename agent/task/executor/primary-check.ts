@@ -10,20 +10,26 @@ const pauseMs = 1_000;
 const lateMs = 2_000;
 
 /**
- * `onResult` gets undefined whenever the result is unknown, also at the end. Rejects when the signal
+ * `onResult` gets undefined whenever the result is unknown, also at the end. A failure that comes late
+ * counts as a timeout, because the check may have a shorter one of its own. Rejects when the signal
  * aborts.
  */
 export async function followPrimaryCheck(
   check: Check,
   deps: ProbeDeps,
-  onResult: (passes: boolean | undefined) => void,
+  onResult: (passes: boolean | undefined, hasTimedOut?: boolean) => void,
   signal: AbortSignal,
 ): Promise<never> {
   try {
     for (;;) {
-      const late = deps.clock.schedule(lateMs, () => onResult(undefined));
+      let isLate = false;
+      const late = deps.clock.schedule(lateMs, () => {
+        isLate = true;
+        onResult(undefined);
+      });
       const result = await runCheck(check, deps, signal).finally(() => late.cancel());
-      onResult(result && result.code === 0);
+      const passes = result && result.code === 0;
+      onResult(passes, isLate && passes === false);
       await sleep(deps.clock, pauseMs, signal);
     }
   } finally {

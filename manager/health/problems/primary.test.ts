@@ -23,3 +23,17 @@ test('primary problems: none for a minute, then two → each is listed once, wit
   assert.deepEqual([list(), begun.length], [['critical several-primaries db'], 2]);
   assert.match(cause(), /^task db\.2 on \S+ gets the connections.* task db\.1 on /);
 });
+
+test('primary problems: only a former primary passes → the problem says why it gets no clients', async (t) => {
+  const [cluster, { list }] = await started(t);
+  const [first, second] = await startMembers(cluster);
+  await elect(cluster, second, first);
+  await cluster.store.update((tx) => {
+    for (const { primary, ...service } of tx.service.all())
+      tx.update('service', { ...service, primary: primary && { ...primary, isVacant: true } });
+  });
+  await pass(cluster, 75);
+  assert.deepEqual(list(), ['critical no-primary db']);
+  const [problem] = openProblems(cluster.store.view);
+  assert.match(problem?.cause ?? '', /passes only in task db\.1 on \S+, which was not promoted/);
+});

@@ -19,18 +19,22 @@ import {
 
 /** An election of Patroni or Redis Sentinel takes about half of this. */
 const vacancyMs = minuteMs;
+const refusedHelp =
+  'Bring the last primary back, promote a replica, or remove its node if that is lost for good. ' +
+  'Read what the members say';
 
 function verdictOn(scope: Scope, running: readonly Task[]): Verdict | undefined {
   const { view, service } = scope;
   const { taskId, nodeId = '', rivalIds = [] } = service.primary ?? {};
   const named = (tasks: readonly Task[]): string => listed(tasks.map((it) => taskWords(view, it)));
   const help = 'The program elects its primary. Test the check, and read what the members say';
-  const hints = [hint(help, 'service', 'logs', '--tail', '20', serviceName(scope))];
+  const logs = ['service', 'logs', '--tail', '20', serviceName(scope)];
+  const hints = [hint(help, ...logs)];
   const suspects = [nodeId, ...running.map((task) => task.nodeId)];
   const common = { severity: ProblemSeverity.CRITICAL, hints, suspects };
   const primary = running.find(({ id }) => id === primaryIdOf(service));
+  const rivals = running.filter(({ id }) => rivalIds.includes(id));
   if (primary !== undefined) {
-    const rivals = running.filter(({ id }) => rivalIds.includes(id));
     if (rivals.length === 0) return undefined;
     const cause = `${named([primary])} gets the connections, but the primary check also passes in ${named(rivals)}`;
     return { ...common, kind: 'several-primaries', cause };
@@ -40,10 +44,15 @@ function verdictOn(scope: Scope, running: readonly Task[]): Verdict | undefined 
   if (checked.length === 0 || checked.length < running.length) return undefined;
   const isLost = taskId !== undefined && isDown(view.node.get(nodeId));
   const lost = isLost ? "the primary's node is down, and " : '';
+  const isRefused = rivals.length > 0;
+  const cause = isRefused
+    ? `the primary check passes only in ${named(rivals)}, which was not promoted and may have old data`
+    : `the primary check does not pass in ${named(checked)}`;
   return {
     ...common,
     kind: 'no-primary',
-    cause: `${lost}the primary check does not pass in ${named(checked)}`,
+    cause: lost + cause,
+    ...(isRefused && { hints: [hint(refusedHelp, ...logs)] }),
     rootId: isLost ? ids.node(nodeId) : undefined,
     patienceMs: vacancyMs,
     deadlineMs: outageMs,

@@ -431,7 +431,8 @@ export class NetworkTables implements Sights {
     const nodeId = this.#callerOf(context);
     const { applied, gatewayAddresses, verifications, silentNodes, unhealthyTasks } = request;
     const parts = [applied, gatewayAddresses, verifications, silentNodes, unhealthyTasks];
-    const counts = [...parts, request.busyTasks, request.answeringNodes, request.primaryChecks].map(
+    const { busyTasks, answeringNodes, primaryChecks, timedOutTasks } = request;
+    const counts = [...parts, busyTasks, answeringNodes, primaryChecks, timedOutTasks].map(
       (part) => Object.keys(part).length,
     );
     if (Math.max(...counts) > reportEntriesMax) {

@@ -86,9 +86,16 @@ function scheduleJson(service: Service, schedule: JobSchedule | undefined) {
 }
 
 /** Empty while a service with a primary check has no primary. */
-function primaryJson({ spec, primary }: Service): { TaskID?: string; NodeID?: string } | undefined {
-  if (primary?.isVacant === false) return { TaskID: primary.taskId, NodeID: primary.nodeId };
-  return hasPrimaryCheck(spec?.task) ? {} : undefined;
+interface PrimaryJson {
+  TaskID?: string;
+  NodeID?: string;
+  StandbyIDs?: readonly string[];
+}
+
+function primaryJson({ spec, primary }: Service): PrimaryJson | undefined {
+  const standbys = primary?.standbyIds.length ? { StandbyIDs: primary.standbyIds } : {};
+  if (primary?.isVacant !== false) return hasPrimaryCheck(spec?.task) ? standbys : undefined;
+  return { TaskID: primary.taskId, NodeID: primary.nodeId, ...standbys };
 }
 
 /** `status` and the service's worst `problem` are given only if the client asked for the status. */

@@ -6,9 +6,12 @@ import assert from 'node:assert/strict';
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
+import type { ServiceJson } from '#services/api-types/cluster';
+import type { StatusJson } from '#services/api-types/status';
 import type { Alert } from '../apps/clients/receiver.ts';
 import { recordPackage, root, throughStandIns, version } from '../apps/stand-ins/upkeep.ts';
 import { lab } from '../support/large-lab.ts';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 
 const managers = ['m1', 'm2', 'm3'];
@@ -65,6 +68,14 @@ async function slotOn(host: string): Promise<number> {
   const node = (await lab.nodes('m1')).find(({ Description }) => Description.Hostname === host);
   const tasks = await lab.awaitRunning('m1', 'db', 3);
   return tasks.find(({ NodeID }) => NodeID === node?.ID)?.Slot ?? assert.fail(`none on ${host}`);
+}
+
+/** A database promotes only members that have run as replicas. */
+async function awaitStandbys(count: number): Promise<void> {
+  await waitFor(`${count} standbys`, deadlineMs, async () => {
+    const { PrimaryStatus } = await lab.get<ServiceJson>('m1', '/services/db');
+    return PrimaryStatus?.StandbyIDs?.length === count;
+  });
 }
 
 async function awaitDown(host: string): Promise<void> {
@@ -157,6 +168,7 @@ for (const fault of ['power-off', 'partition']) {
     const host = await lab.leader('m1');
     const slot = await slotOn(host);
     await promote(t, slot);
+    await awaitStandbys(2);
     await lab.lab(fault, host);
     // Most elections end after the node is down, but some before.
     if (fault === 'partition') await awaitDown(host);
@@ -167,6 +179,32 @@ for (const fault of ['power-off', 'partition']) {
     assert.deepEqual(balanced.map(reached), connections);
   });
 }
+
+test(
+  'a second primary stays, and the true one hangs or its node is down → it gets no client',
+  long,
+  async (t) => {
+    const [rival, present] = [await slotOn('m2'), await slotOn('m3')];
+    await promote(t, present);
+    await awaitStandbys(2);
+    elect(rival, present);
+    await awaitStandbys(1);
+    const connections = balanced.map(reached);
+    const httpd = (await lab.mustExec('m3', 'pgrep', '-x', 'httpd')).trim().split('\n');
+    await lab.mustExec('m3', 'kill', '-STOP', ...httpd);
+    await waitFor('the problem', deadlineMs, async () => {
+      const { Problems } = await lab.get<StatusJson>('m1', '/shoal/v1/status');
+      return Problems.some(({ Cause }) => /passes only in .* was not promoted/.test(Cause));
+    });
+    await lab.mustExec('m3', 'kill', '-CONT', ...httpd);
+    await lab.lab('kill', 'm3');
+    await awaitDown('m3');
+    await lab.lab('start', 'm3');
+    await slotOn('m3');
+    await promote(t, present);
+    assert.deepEqual(balanced.map(reached), connections);
+  },
+);
 
 test('an update → the primary changes once', async (t) => {
   await promote(t, 1);

@@ -3,8 +3,8 @@ import type { ReadTx } from '#manager/state/store/types';
 import { type PrimaryStatus, type Service, type Task, TaskState } from '#proto/gen/swarm';
 import type { RoleReason } from '#proto/model/events/role-changes';
 import { isDown } from '#proto/model/node/basics';
-import { hasPrimaryCheck, primaryIdOf } from '#proto/model/primary';
-import { observedState } from '#proto/model/task-state';
+import { hasPrimaryCheck } from '#proto/model/primary';
+import { isActive, observedState } from '#proto/model/task-state';
 import { fateOf } from '../lost-tasks.ts';
 import type { CheckResult, CheckState } from './results.ts';
 
@@ -17,8 +17,8 @@ const listedMax = 16;
 const settledMs = 10_000;
 /** A node that works reports its results again within this time after its stream has ended. */
 const reportMs = 5_000;
-/** Longer than a check's timeout, a daemon's restart, and the demotion of a former primary. */
-const silenceMs = 30_000;
+/** A database that elects its primary demotes a member in the wrong role within this time. */
+const demotionMs = 30_000;
 
 /**
  * A task on a node that is down may still serve: if only the daemon has died, its program elects no
@@ -38,23 +38,55 @@ export function membersOf(view: ReadTx, service: Service): Task[] {
     .sort((a, b) => a.slot - b.slot || (a.id < b.id ? -1 : 1));
 }
 
+/** Outlasts the task, as the member's data does. */
+function replicaOf({ slot, nodeId }: Task): string {
+  return String(slot || nodeId);
+}
+
+/** Whether the replica of the last primary has a task or will get one, and may have the newest data. */
+function mayReturn(view: ReadTx, { id, primary }: Service): boolean {
+  if (primary === undefined || view.node.get(primary.nodeId) === undefined) return false;
+  return view.task
+    .where('service', id)
+    .filter((task) => replicaOf(task) === primary.replica)
+    .some((task) => task.isLost || isActive(task.desiredState));
+}
+
 interface Member extends CheckResult {
   readonly id: string;
   readonly nodeId: string;
+  readonly replica: string;
   readonly wasRival: boolean;
   readonly wasStandby: boolean;
+  readonly isFormer: boolean;
 }
 
 function isUnheard({ state }: Member): boolean {
   return state === 'unknown' || state === 'down';
 }
 
-/** Whether a task that passes the check takes over from a primary that has not failed it. */
+function hasSettled(member: Member, state: CheckState): boolean {
+  return member.state === state && member.ageMs >= settledMs;
+}
+
+/**
+ * Whether a task that passes the check takes over from the last primary. Only the claim of a standby
+ * shows an election: any other task may have started in the wrong role.
+ */
 function displaces(claimant: Member, primary: Member): boolean {
-  if (primary.state !== 'unknown') return primary.state === 'down';
-  // A former primary may return in its old role, so this claim does not suggest an election.
-  if (!claimant.wasStandby) return Math.min(primary.ageMs, claimant.ageMs) >= silenceMs;
-  return !claimant.wasRival || primary.ageMs >= reportMs;
+  switch (primary.state) {
+    case 'passes':
+      return false;
+    case 'unknown':
+      return claimant.wasStandby && (!claimant.wasRival || primary.ageMs >= reportMs);
+    case 'times-out':
+      return claimant.wasStandby;
+    case 'down':
+      return claimant.wasStandby || claimant.ageMs >= demotionMs;
+    case 'fails':
+    case 'restarts':
+      return true;
+  }
 }
 
 function isStandby({ state, ageMs, wasStandby }: Member): boolean {
@@ -63,6 +95,7 @@ function isStandby({ state, ageMs, wasStandby }: Member): boolean {
       return wasStandby || ageMs >= settledMs;
     case 'passes':
       return wasStandby && ageMs < settledMs;
+    case 'times-out':
     case 'unknown':
       return wasStandby;
     case 'restarts':
@@ -75,8 +108,49 @@ function idsOf(members: readonly Member[]): string[] {
   return members.slice(0, listedMax).map(({ id }) => id);
 }
 
+/** Undefined if the role is vacant. */
+function chooseMember(
+  view: ReadTx,
+  service: Service,
+  members: readonly Member[],
+): Member | undefined {
+  const before = service.primary;
+  const last = members.find(({ id }) => id === before?.taskId);
+  const isOwn = ({ replica }: Member): boolean => replica === before?.replica;
+  const hasResigned = members.some((it) => isOwn(it) && hasSettled(it, 'fails'));
+  const admitsFormer = hasResigned || !mayReturn(view, service);
+  const successors = members
+    .filter((it) => it.state === 'passes' && (admitsFormer || !it.isFormer))
+    .filter((it) => last === undefined || displaces(it, last));
+  const stays = last && (isUnheard(last) ? !before?.isVacant : last.state === 'passes');
+  return (
+    successors.find(({ wasStandby }) => wasStandby) ??
+    successors.find(isOwn) ??
+    successors[0] ??
+    (stays ? last : undefined)
+  );
+}
+
+function formerReplicas(
+  before: PrimaryStatus | undefined,
+  replica: string,
+  others: readonly Member[],
+  isConfirmed: boolean,
+): string[] {
+  const lasting = others.filter((it) => isConfirmed && hasSettled(it, 'passes'));
+  const demoted = others.filter((it) => it.state === 'fails' && isStandby(it));
+  const all = new Set([
+    ...(before?.formerReplicas ?? []),
+    before?.replica ?? '',
+    ...lasting.slice(0, listedMax).map((it) => it.replica),
+  ]);
+  for (const each of ['', replica, ...demoted.map((it) => it.replica)]) all.delete(each);
+  return [...all].slice(0, 2 * listedMax);
+}
+
 /** An unknown result alone changes nothing, so neither does a new leader or a daemon's restart. */
 export function choosePrimary(
+  view: ReadTx,
   service: Service,
   tasks: readonly Task[],
   results: CheckResults,
@@ -84,50 +158,46 @@ export function choosePrimary(
   if (tasks.length === 0 && !hasPrimaryCheck(service.spec?.task)) return undefined;
   const before = service.primary;
   const members = tasks.map(
-    ({ id, nodeId }): Member => ({
-      id,
-      nodeId,
-      ...(results.get(id) ?? { state: 'unknown', ageMs: 0 }),
-      wasRival: before?.rivalIds.includes(id) === true,
-      wasStandby: before?.standbyIds.includes(id) === true,
+    (task): Member => ({
+      id: task.id,
+      nodeId: task.nodeId,
+      replica: replicaOf(task),
+      ...(results.get(task.id) ?? { state: 'unknown', ageMs: 0 }),
+      wasRival: before?.rivalIds.includes(task.id) === true,
+      wasStandby: before?.standbyIds.includes(task.id) === true,
+      isFormer: before?.formerReplicas.includes(replicaOf(task)) === true,
     }),
   );
-  const present = members.find((it) =>
-    isUnheard(it)
-      ? it.id === primaryIdOf(service)
-      : it.id === before?.taskId && it.state === 'passes',
-  );
-  const successors = members.filter(
-    (it) => it.state === 'passes' && (present === undefined || displaces(it, present)),
-  );
-  const chosen = successors.find(({ wasStandby }) => wasStandby) ?? successors[0] ?? present;
-  const place = chosen ? { taskId: chosen.id, nodeId: chosen.nodeId } : before;
+  const chosen = chooseMember(view, service, members);
+  const place = chosen ? { ...chosen, taskId: chosen.id } : before;
   if (place === undefined) return undefined;
-  const others = members.filter(({ id }) => id !== place.taskId);
+  const { taskId, nodeId, replica } = place;
+  const others = members.filter(({ id }) => id !== taskId);
   const rivals = others.filter((it) =>
     it.state === 'unknown' ? it.wasRival : it.state === 'passes',
   );
-  const formerId = place.taskId === before?.taskId ? before.unheardId : before?.taskId;
+  const previousId = taskId === before?.taskId ? before.unheardId : before?.taskId;
   return {
-    ...place,
+    ...{ taskId, nodeId, replica },
     isVacant: chosen === undefined,
     rivalIds: idsOf(rivals),
     standbyIds: idsOf(others.filter(isStandby)),
-    unheardId: members.find((it) => it.id === formerId && isUnheard(it))?.id ?? '',
+    unheardId: members.find((it) => it.id === previousId && isUnheard(it))?.id ?? '',
+    formerReplicas: formerReplicas(before, replica, others, chosen?.state === 'passes'),
   };
 }
 
 /** How long the choice stays valid if no result changes. */
 export function validForMs(results: CheckResults): number {
   return [...results.values()]
-    .flatMap(({ ageMs }) => [reportMs, settledMs, silenceMs].map((limitMs) => limitMs - ageMs))
+    .flatMap(({ ageMs }) => [reportMs, settledMs, demotionMs].map((limitMs) => limitMs - ageMs))
     .filter((leftMs) => leftMs > 0)
     .reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY);
 }
 
-/** Whether a standby has just begun to pass beside the primary, whose result may then be outdated. */
+/** Whether a task has just begun to pass beside the primary, whose result may then be outdated. */
 export function isChallenged(before: PrimaryStatus | undefined, now: PrimaryStatus): boolean {
-  return now.rivalIds.some((id) => now.standbyIds.includes(id) && !before?.rivalIds.includes(id));
+  return now.rivalIds.some((id) => !before?.rivalIds.includes(id));
 }
 
 /** Why a primary has lost its role. `state` is undefined if it is no longer a member. */
@@ -138,5 +208,6 @@ export function whyPrimaryLeft(
 ): RoleReason {
   if (isDown(view.node.get(nodeId))) return 'node-down';
   if (state === undefined || state === 'restarts') return 'stopped';
+  if (state === 'times-out') return 'no-answer';
   return state === 'fails' || isVacant ? 'check-failed' : 'no-answer';
 }

@@ -83,7 +83,7 @@ export class PrimaryKeeper implements Planner {
     const seen = seeResults(this.#seen.get(service.id), states, clock.monotonic());
     this.#seen.set(service.id, seen);
     const before = service.primary;
-    const primary = choosePrimary(service, members, seen.results);
+    const primary = choosePrimary(tx, service, members, seen.results);
     if (deepEqual(primary, before)) return;
     tx.update('service', { ...service, primary });
     if (primary === undefined) return;

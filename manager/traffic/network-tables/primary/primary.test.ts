@@ -26,7 +26,8 @@ function withMembers(body: (members: Members) => Promise<void>): Promise<void> {
   return withCluster(async (bench) => {
     await bench.store.update((tx) => {
       const spec = TaskSpec.create({ container });
-      for (const task of tx.task.all()) tx.update('task', { ...task, spec });
+      for (const task of tx.task.all())
+        tx.update('task', { ...task, spec, slot: Number(task.id.slice(1)) });
       for (const service of tx.service.all())
         tx.update('service', {
           ...service,
@@ -65,6 +66,7 @@ function withMembers(body: (members: Members) => Promise<void>): Promise<void> {
 
 test('primary: its check fails → it keeps its clients until another task passes', () =>
   withMembers(async ({ say, rows }) => {
+    await say(2, false, 11);
     await say(1, false);
     await say(1);
     assert.deepEqual(rows(), ['keeps clients', 'replica']);
@@ -90,10 +92,10 @@ test('primary: a new leader hears only of a promotion → that task takes over a
     assert.deepEqual(rows(), ['replica', 'serves']);
   }));
 
-test('primary: its node is down → it serves until another passes, and its old claim is void', () =>
+test('primary: its node is down → it serves until another is promoted, and its old claim is void', () =>
   withMembers(async ({ bench, say, rows }) => {
     await bench.setNodeState('n1', NodeStatusState.DOWN);
-    await say(2, false);
+    await say(2, false, 11);
     assert.deepEqual(rows(), ['serves', 'replica']);
     await say(2, true);
     assert.deepEqual(rows(), ['given up', 'serves']);
@@ -109,17 +111,20 @@ test("primary: a node reports on another node's task → ignored", () =>
     assert.deepEqual(rows(), ['keeps clients', 'replica']);
   }));
 
-test('primary: a task passes from its start while the primary is slow → it waits for a failure', () =>
-  withMembers(async ({ say, rows, change }) => {
+test('primary: a task passes from its start while the primary is slow → it waits for a lasting failure', () =>
+  withMembers(async ({ say, rows, change, reconnect }) => {
     await say(1);
     await say(2, false, 2);
     await say(2, true);
+    await reconnect();
     for (let check = 0; check < 10; check++) {
       await say(1, undefined, 6);
       await say(1, true, 3);
     }
     assert.deepEqual(rows(), ['serves', 'replica']);
-    await say(1, false);
+    await say(1, false, 9);
+    assert.deepEqual(rows(), ['keeps clients', 'replica']);
+    await say(1, false, 2);
     assert.equal(change(), 't1 t2 check-failed');
   }));
 
@@ -133,13 +138,87 @@ test('primary: a standby restarts slowly after a reboot, and passes → it was n
     assert.deepEqual(rows(), ['serves', 'replica']);
   }));
 
-test('primary: its result stays unknown → any lasting claim takes over in the end', () =>
-  withMembers(async ({ say, rows, change }) => {
+test('primary: its result stays unknown → a task that was not promoted never takes over', () =>
+  withMembers(async ({ say, rows }) => {
     await say(1, undefined, 40);
+    await say(2, true, 600);
+    assert.deepEqual(rows(), ['serves', 'replica']);
+  }));
+
+test('primary: its check times out → it gets no clients, and only a promoted task takes over', () =>
+  withMembers(async ({ bench, say, rows, change, reconnect }) => {
+    await say(1);
+    await say(2, true);
+    await reconnect();
+    for (let check = 0; check < 5; check++) {
+      await bench.report('n1', { primaryChecks: { t1: false }, timedOutTasks: ['t1'] });
+      await say(2, true, 3);
+      await say(1, undefined, 8);
+      assert.deepEqual(rows(), ['keeps clients', 'replica']);
+    }
+    await bench.report('n1', { primaryChecks: { t1: false }, timedOutTasks: ['t1'] });
+    await say(2, false, 11);
+    await say(2, true);
+    assert.equal(change(), 't1 t2 no-answer');
+  }));
+
+test('primary: its node is down, and a task passes from its start → it takes over after 30 s', () =>
+  withMembers(async ({ bench, say, rows, change }) => {
+    await bench.setNodeState('n1', NodeStatusState.DOWN);
     await say(2, true, 29);
     assert.deepEqual(rows(), ['serves', 'replica']);
     await say(2, true, 2);
-    assert.equal(change(), 't1 t2 no-answer');
+    assert.equal(change(), 't1 t2 node-down');
+  }));
+
+/** Task t2 has taken over from t1, which then returns in its old role. */
+function withFormer(body: (members: Members) => Promise<void>): Promise<void> {
+  return withMembers(async (members) => {
+    const { say, change } = members;
+    await say(1, false);
+    await say(2, true);
+    assert.equal(change(), 't1 t2 check-failed');
+    await body(members);
+  });
+}
+
+test("former primary: the true one's node is down → it takes over only once that is removed", () =>
+  withFormer(async ({ bench, say, change, changeLeader }) => {
+    await changeLeader();
+    await bench.setNodeState('n2', NodeStatusState.DOWN);
+    await say(1, true, 600);
+    assert.equal(change(), 't1 t2 check-failed');
+    await bench.store.update((tx) => {
+      tx.remove('task', 't2');
+      tx.remove('node', 'n2');
+    });
+    await say(1, true);
+    assert.match(change(), /^t2 t1/);
+  }));
+
+test('former primary: the true one crashes → the role waits for its next task', () =>
+  withFormer(async ({ bench, say, change }) => {
+    await bench.setTask('t2', { state: TaskState.FAILED });
+    await say(1, true, 600);
+    assert.equal(change(), 't1 t2 check-failed');
+  }));
+
+test('former primary: it has been a standby since → it is promoted like any other', () =>
+  withFormer(async ({ bench, say, change }) => {
+    await say(1, false, 11);
+    await bench.setNodeState('n2', NodeStatusState.DOWN);
+    await say(1, true);
+    assert.equal(change(), 't2 t1 node-down');
+  }));
+
+test('primary: a task has passed beside it for long, and its node goes down → nothing moves', () =>
+  withMembers(async ({ bench, say, rows, reconnect }) => {
+    await say(2, true);
+    await reconnect();
+    await say(1, true, 11);
+    await bench.setNodeState('n1', NodeStatusState.DOWN);
+    await say(2, true, 600);
+    assert.deepEqual(rows(), ['serves', 'replica']);
   }));
 
 test('primary: its node freezes after a pass → a promoted task takes over, and stays', () =>

@@ -2,15 +2,19 @@
 import type { ReportTablesRequest } from '#proto/gen/shoal';
 
 /**
- * A task `restarts` after a reboot of its node, until it is healthy. Its result is `unknown` if its
- * node has none or has not told it, and `down` if its node is down.
+ * A task `restarts` after a reboot of its node, until it is healthy. A check that `times-out` says
+ * nothing about the task's role. The result is `unknown` if the node has none or has not told it,
+ * and `down` if the node is down.
  */
-export type CheckState = 'passes' | 'fails' | 'restarts' | 'unknown' | 'down';
+export type CheckState = 'passes' | 'fails' | 'times-out' | 'restarts' | 'unknown' | 'down';
 
 /** By task id. A node reports a failure for a task that restarts, although it has not asked it. */
 export function reportedStates(report: ReportTablesRequest): Record<string, CheckState> {
-  const restarting = new Set(report.unhealthyTasks);
-  const failureOf = (id: string): CheckState => (restarting.has(id) ? 'restarts' : 'fails');
+  const [restarting, timedOut] = [new Set(report.unhealthyTasks), new Set(report.timedOutTasks)];
+  const failureOf = (id: string): CheckState => {
+    if (timedOut.has(id)) return 'times-out';
+    return restarting.has(id) ? 'restarts' : 'fails';
+  };
   return Object.fromEntries(
     Object.entries(report.primaryChecks).map(([id, passes]) => [
       id,

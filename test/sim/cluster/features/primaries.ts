@@ -1,8 +1,8 @@
 /**
  * A database whose members elect a primary. Each node sends its clients to at most one member, and
  * never to one that has not claimed the role. An undisputed primary keeps the address through every
- * change of the leader and restart of a daemon. A slow primary loses it to a promoted member, but
- * not to one that has claimed the role since its start.
+ * change of the leader and restart of a daemon. A primary that is slow, times out or is on a node
+ * that is down loses it to a promoted member, but not to one that has claimed the role since its start.
  */
 import type { Random } from '#lib/random';
 import type { FakeProgram } from '#machine/runtime/testing/fake-container';
@@ -19,7 +19,6 @@ import {
   RemoveNetworkRequest,
   type Service,
 } from '#proto/gen/swarm';
-import { isDown } from '#proto/model/node/basics';
 import { durationOfMs } from '#proto/model/time';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
@@ -45,8 +44,9 @@ const electionMs = 2_000;
 const reportedMs = 10_000;
 /** Just below the timeout of a check. */
 const slowMs = 9_000;
+const timedOutMs = 11_000;
 /** The database demotes a member that has started in the wrong role after this time. */
-const demotionMs = 12_000;
+const demotionMs = 16_000;
 /** A result lapses, or a promotion reaches the store, within this time. */
 const promptMs = 4_000;
 
@@ -61,6 +61,9 @@ class Database {
   readonly claimants = new Set<string>();
   /** Its checks take long while it claims the role. */
   slow: string | undefined;
+  /** Whether those checks time out. */
+  timesOut = false;
+  timedOutAtMs = Number.NEGATIVE_INFINITY;
   /** Whether the next member starts as a former primary does. */
   expectsFormer = false;
   /** It has claimed the role since its start. */
@@ -89,11 +92,10 @@ class Database {
           this.#answeredAtMs.set(id, this.#cluster.nowMs);
         this.answers.set(id, claims);
         if (claims) this.claimants.add(id);
-        return {
-          code: claims ? 0 : 1,
-          output: '',
-          afterMs: claims && id === this.slow ? slowMs : 0,
-        };
+        if (!claims || id !== this.slow) return { code: claims ? 0 : 1, output: '' };
+        if (!this.timesOut) return { code: 0, output: '', afterMs: slowMs };
+        this.timedOutAtMs = this.#cluster.nowMs + timedOutMs;
+        return { code: 1, output: '', afterMs: timedOutMs };
       },
     };
   }
@@ -152,7 +154,7 @@ class Judge {
     );
     const isAlone = claims.length === 1 && claims[0]?.id === elected && members.includes(elected);
     if (!isAlone || primary?.taskId !== elected || primary.isVacant) this.#disputedAtMs = nowMs;
-    return nowMs - this.#disputedAtMs > reportedMs;
+    return nowMs - Math.max(this.#disputedAtMs, this.#database.timedOutAtMs) > reportedMs;
   }
 
   #judgeChange(before: Service, { primary }: Service): void {
@@ -167,14 +169,14 @@ class Judge {
       this.#cluster.fail('a former primary does not displace the true one', former);
   }
 
-  /** Whether the stored primary is the elected one, has not failed a check, and its node is up. */
+  /** Whether the stored primary is the elected one, and has not denied that. */
   #isTruePrimary({ primary }: Service): boolean {
     const database = this.#database;
-    if (primary?.isVacant !== false || primary.taskId !== database.primary) return false;
+    if (primary === undefined || primary.taskId !== database.primary) return false;
+    if (primary.isVacant && !database.timesOut) return false;
     return (
       database.members.includes(primary.taskId) &&
-      database.hasAnswered(primary.taskId, true, reportedMs) &&
-      !isDown(this.#cluster.view.node.get(primary.nodeId))
+      database.hasAnswered(primary.taskId, true, reportedMs)
     );
   }
 
@@ -262,11 +264,13 @@ async function returnFormer(cluster: SimCluster, database: Database): Promise<vo
   if (victim === undefined || database.slow !== undefined) return;
   if (!database.hasAnswered(database.primary ?? '', true, reportedMs)) return;
   database.slow = database.primary;
+  database.timesOut = cluster.world.random.integer(2) === 0;
   database.expectsFormer = true;
   void cluster.fault('container crash', [victim.host], 0, { detail: ' (returns as a primary)' });
   victim.host.runtime.end(victim.container.id, 1);
   await cluster.sleep(demotionMs);
   database.slow = undefined;
+  database.timesOut = false;
   database.former = undefined;
   database.expectsFormer = false;
 }
