@@ -17,7 +17,7 @@ import { holdsTasks, isHeldBack } from '#proto/model/rebuild';
 import { planOneOffTask } from './control/one-off.ts';
 import { imageBackups } from './data/backups/images/restore.ts';
 import type { ImageAccess } from './data/backups/images/types.ts';
-import { BackupKeeper } from './data/backups/keeper.ts';
+import { BackupKeeper, type BackupKeeperDeps } from './data/backups/keeper.ts';
 import { VolumeChores } from './data/volumes/chores/chores.ts';
 import { Drainer } from './data/volumes/drain/drainer.ts';
 import { VolumeOperations } from './data/volumes/operations.ts';
@@ -75,6 +75,7 @@ const managerWeight = 10;
 export interface LeaderDeps
   extends RandomLoopDeps,
     Pick<DispatcherDeps, 'readTcpTable' | 'isMachineUp'>,
+    Pick<BackupKeeperDeps, 'answersInTunnel'>,
     Pick<NetworkTablesDeps, 'ownGatewayTable'> {
   /** `HOST:PORT` of this manager. */
   readonly advertiseAddr?: string;

@@ -78,6 +78,7 @@ type NodeImages = Pick<Client<typeof AgentService>, 'findImage' | 'readImage'>;
 export type ManagerOptions = RaftOptions;
 export type ManagerDeps = Omit<RaftDeps, 'stateMachine'> &
   Pick<ControlDeps, 'verifier'> &
+  Pick<LeaderDeps, 'answersInTunnel'> &
   Pick<LeaderDeps, 'readTcpTable' | 'isMachineUp' | 'tagDigests' | 'acmeNetwork' | 'gitRunner'> &
   Pick<LeaderDeps, 'alertNetwork' | 'repositories' | 'backUpState' | 'ownGatewayTable'> & {
     /** Connects to the leader, to call nodes. A transfer must not delay the messages of Raft. */

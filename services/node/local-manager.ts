@@ -15,6 +15,8 @@ import { askManagers } from '#lib/rpc/leader-client';
 import type { Server, Transport } from '#lib/rpc/transport';
 import type { Client, Peer } from '#lib/rpc/types';
 import type { ReadProcNet } from '#machine/network/listeners';
+import { answersInTunnel } from '#machine/network/mesh/probe-once';
+import type { OpenProbe } from '#machine/network/mesh/prober';
 import { Manager, type ManagerDeps } from '#manager/manager';
 import type { Member, RaftOptions, StartMode } from '#manager/state/raft/types';
 import { CorruptionError, WalFailure } from '#manager/state/raft/wal/failure';
@@ -56,7 +58,7 @@ export interface LocalManagerOptions {
 export type OutsideDeps = Pick<
   ManagerDeps,
   'tagDigests' | 'verifier' | 'acmeNetwork' | 'alertNetwork' | 'gitRunner' | 'repositories'
->;
+> & { readonly openProbe?: OpenProbe };
 
 export interface LocalManagerDeps extends OutsideDeps {
   /** Replace Raft's defaults, so that the short logs of a simulation have snapshots. */
@@ -99,7 +101,7 @@ export class LocalManager {
   readonly #lockReconciler: LockReconciler;
 
   private constructor(options: LocalManagerOptions, deps: LocalManagerDeps, raftKeys: RaftKeys) {
-    const { clock, random, log, connections, transport } = deps;
+    const { clock, random, log, connections, transport, openProbe } = deps;
     const { clusterId, nodeId } = deps.material();
     const { advertiseAddr, listenAddr, paths, version } = options;
     const backUpState = stateSaver(() => this.manager, { clusterId, nodeId, version }, deps);
@@ -132,6 +134,7 @@ export class LocalManager {
           const { host, port } = parseHostPort(target);
           return transport.isMachineUp(host, port, machineAnswerMs);
         },
+        answersInTunnel: openProbe && ((subnet) => answersInTunnel(subnet, { clock, openProbe })),
         connect: (target, id) => connections.client(RaftPeerService, target, id),
         connectRelay: (target, id, use) =>
           use === 'transfer'

@@ -9,6 +9,7 @@ import { backupTargets, targetName, targetsUsing } from '#proto/model/backups/ta
 import { deepEqual } from '#proto/model/equal';
 import { volumeOperations } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
+import { ReachKeeper } from './recovery/reach.ts';
 import { Recoverer, type RecovererDeps } from './recovery/recoverer.ts';
 import { type Digests, digestsOf } from './state.ts';
 import { TargetUpkeep, type UpkeepDeps } from './upkeep.ts';
@@ -23,6 +24,7 @@ export class BackupKeeper {
   readonly #deps: BackupKeeperDeps;
   readonly #schedules: VolumeSchedules;
   readonly #recoverer: Recoverer;
+  readonly #reach: ReachKeeper;
   /** By the name of the target. */
   readonly #upkeeps = new Map<string, TargetUpkeep>();
   /** The loops of removed targets, until they have ended. */
@@ -34,6 +36,7 @@ export class BackupKeeper {
     this.#deps = deps;
     this.repositories = deps.repositories;
     this.#recoverer = new Recoverer(deps);
+    this.#reach = new ReachKeeper(deps);
     this.#schedules = new VolumeSchedules(
       deps,
       (target) => this.#upkeeps.get(target)?.holdsBackups === true,
@@ -45,11 +48,12 @@ export class BackupKeeper {
     this.#matchTargets();
     this.#schedules.start();
     this.#recoverer.start();
+    this.#reach.start();
   }
 
   async stop(): Promise<void> {
     this.#unwatch?.();
-    const loops = [this.#schedules, this.#recoverer, ...this.#upkeeps.values()];
+    const loops = [this.#schedules, this.#recoverer, this.#reach, ...this.#upkeeps.values()];
     this.#upkeeps.clear();
     await Promise.all([this.#ending, ...loops.map((loop) => loop.stop())]);
   }

@@ -63,7 +63,6 @@ describe('a database with shoal.volumes.away=recover', () => {
       ['shoal.backup.schedule=0 3 * * *'],
       ...flags,
       '--constraint=node.role==worker',
-      '--publish=8080:80',
     );
   });
   after(async () => {
@@ -71,10 +70,12 @@ describe('a database with shoal.volumes.away=recover', () => {
     rmSync(outside, { recursive: true, force: true });
   });
 
-  test('a killed daemon → it waits; then a power cut → it returns as forecast', async () => {
+  test('a killed daemon behind a firewall → it waits; then a power cut → it returns as forecast', async () => {
     const saved = await backUp();
     const forecast = await lab.mustShoal('m1', 'status --without w1');
     assert.match(forecast, /db +pauses +1 starts on w2; volume db is recovered after 2 minutes/);
+    const chain = 'chain in { type filter hook input priority 0; tcp dport 2377 drop; }';
+    await lab.mustExec('w1', 'nft', `table inet closed { ${chain}; }`);
     await lab.lab('kill', 'w1');
     await awaitProblem(/it is not recovered: the machine answers/);
     await lab.lab('power-off', 'w1');

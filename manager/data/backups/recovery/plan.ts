@@ -93,6 +93,13 @@ export function checkRecovery(view: ReadTx, group: RecoveryGroup, silentMs: numb
   if (obstacle !== undefined) throw refusal(obstacle);
   if (!isAgreed)
     throw refusal(`a service that writes to it lacks ${settings.volumesAway.name}=recover`);
+  const node = view.node.get(nodeId);
+  if (node?.answersProbes === false) {
+    throw refusal(
+      `the machine of ${hostnameOf(node)} did not answer the leader's probes while it worked, so ` +
+        'its silence proves nothing: open its TCP port 2377 to the managers',
+    );
+  }
   refuseHeir(view, names, nodeId, 'the data may not be lost');
   for (const name of names)
     requireFresh(group, name, trackedOn(view, nodeId, name)?.lastBackup, silentMs);

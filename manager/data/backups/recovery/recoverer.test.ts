@@ -46,6 +46,7 @@ function withBackup(body: (site: BackupSite) => Promise<void>): Promise<void> {
     await site.addTarget();
     await deploy(site);
     await site.backUp('db');
+    await site.pass(5_000);
     await body(site);
   });
 }
@@ -89,6 +90,23 @@ test('recovery: the target fails → tried again; a user cancels → not again, 
     assert.match(await noteAfter(site, 60), /a user cancelled it/);
   }));
 
+test('recovery: a dead daemon whose machine answers only through the tunnel → none begins', () =>
+  withBackup(async (site) => {
+    site.answers = () => true;
+    await site.setState('w1', 'DOWN');
+    assert.match(await noteAfter(site, 30), /the machine answers the leader/);
+    site.answers = () => false;
+    assert.match(await noteAfter(site, 10), /being recovered/);
+  }));
+
+test('recovery: the machine is silent for a while before its node is down → it begins', () =>
+  withBackup(async (site) => {
+    site.answers = () => false;
+    await site.pass(30_000);
+    await site.setState('w1', 'DOWN');
+    assert.match(await noteAfter(site, 10), /being recovered/);
+  }));
+
 const obstacles: readonly (readonly [string, RegExp, (site: BackupSite) => Promise<unknown>])[] = [
   [
     'a restored swarm',
@@ -97,6 +115,15 @@ const obstacles: readonly (readonly [string, RegExp, (site: BackupSite) => Promi
       site.store.update((tx) =>
         putTarget(tx, { ...site.target(), lineage: 'new', formerLineages: [''] }),
       ),
+  ],
+  [
+    'a firewall has dropped all probes while the node worked',
+    /did not answer the leader's probes while it worked/,
+    async (site) => {
+      site.answers = () => false;
+      for (let minute = 0; minute < 2; minute++) await site.pass(minuteMs);
+      await site.changeLeader();
+    },
   ],
   [
     'a reboot',

@@ -13,17 +13,14 @@ import type { Repositories } from '#lib/restic/types';
 import { shortened } from '#lib/text/printable';
 import { isReady } from '#manager/data/volumes/nodes';
 import { limitText } from '#manager/data/volumes/wording';
-import { machineAnswers } from '#manager/nodes/dispatcher/machine-answers';
 import type { RandomLoopDeps } from '#manager/state/loop/leader-loop';
-import { serviceVolumes } from '#manager/state/places/inventory';
 import type { Change } from '#manager/state/store/types';
-import { type Node, NodeOutage, type Service } from '#proto/gen/swarm';
+import { type Node, NodeOutage } from '#proto/gen/swarm';
 import { accessOf } from '#proto/model/backups/targets';
 import { deepEqual } from '#proto/model/equal';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { refusalOf } from '#proto/model/validate/common';
-import { recoveryPolicyOf } from '#proto/model/volumes/away';
 import { operationOn, volumeOperations } from '#proto/model/volumes/operations';
 import { nodeOutages, trackedOn } from '#proto/model/volumes/tracked';
 import type { Found } from '../restore/doubts.ts';
@@ -35,6 +32,12 @@ import {
   recoveryGroups,
   swarmObstacle,
 } from './plan.ts';
+import {
+  concernsRecovery,
+  type LifeProbes,
+  nodesWithRecoverableVolumes,
+  showsLife,
+} from './reach.ts';
 import { witnessOfLife } from './witnesses.ts';
 
 const lookMs = 5_000;
@@ -43,10 +46,8 @@ const reportMs = 60_000;
 const retry = { firstMs: 60_000, capMs: 30 * 60_000 };
 const noteCharsMax = 500;
 
-export interface RecovererDeps extends RandomLoopDeps {
+export interface RecovererDeps extends RandomLoopDeps, LifeProbes {
   readonly repositories: Repositories;
-  /** Whether a kernel answers at `HOST:PORT`. */
-  readonly isMachineUp?: ((address: string) => Promise<boolean>) | undefined;
 }
 
 /** All times here are on the monotonic clock. */
@@ -87,8 +88,9 @@ export class Recoverer extends ReconcileLoop {
     this.#deps = deps;
   }
 
-  #note({ table, kind, object, previous }: Change): void {
-    if (table === 'service' && recoveryPolicyOf(object.spec) !== undefined) this.wake();
+  #note(change: Change): void {
+    if (concernsRecovery(change)) this.wake();
+    const { table, kind, object, previous } = change;
     if (table !== 'node' || (kind !== 'remove' && isDown(object) === isDown(previous))) return;
     this.#watches.delete(object.id);
     this.wake();
@@ -104,12 +106,9 @@ export class Recoverer extends ReconcileLoop {
     }
     const down = view.node.all().filter(isDown);
     if (down.length === 0) return never;
-    const asks = ({ spec }: Service): boolean => recoveryPolicyOf(spec) !== undefined;
-    const volumes = view.service.all().some(asks)
-      ? serviceVolumes(view).filter(({ service }) => asks(service))
-      : [];
+    const ids = nodesWithRecoverableVolumes(view);
     // A machine that has been watched stays so, because its stored time must remain true.
-    const ids = new Set([...volumes, ...nodeOutages.all(view)].map(({ nodeId }) => nodeId));
+    for (const { nodeId } of nodeOutages.all(view)) ids.add(nodeId);
     for (const node of down)
       if (ids.has(node.id) && !signal.aborted) await this.#attend(node, signal);
     return ids.size === 0 ? never : clock.now() + lookMs;
@@ -129,7 +128,7 @@ export class Recoverer extends ReconcileLoop {
     const witness = witnessOfLife(store.view, node);
     if (witness === undefined) watch.agreedMs = atMs;
     const isWitnessed = witness !== undefined && atMs - watch.agreedMs >= reportMs;
-    const isAlive = isWitnessed || (await machineAnswers(this.#deps, node));
+    const isAlive = isWitnessed || (await showsLife(this.#deps, node));
     if (isAlive || swarmObstacle(store.view) !== undefined) watch.waitsSinceMs = atMs;
     const silentSince = isAlive ? undefined : (stored?.silentSince ?? timestampOfMs(clock.now()));
     const outage = NodeOutage.create({ ...stored, nodeId: node.id, silentSince });

@@ -17,6 +17,7 @@ import {
   serviceSpec,
 } from '#manager/control/testing/fixture';
 import { endOperation } from '#manager/data/volumes/end';
+import { isReady } from '#manager/data/volumes/nodes';
 import { putRecord } from '#manager/state/places/records';
 import {
   Annotations,
@@ -29,6 +30,7 @@ import {
   Mount,
   MountType,
   MountVolumeOptions,
+  type Node,
   NodeDescription,
   NodeStatus,
   NodeStatusState,
@@ -82,6 +84,8 @@ export class BackupSite {
   onCall: ModelStorage['before'] = () => undefined;
   /** For the next leader. */
   imageAccess: ImageAccess | undefined;
+  /** Whether a node's machine answers probes through the tunnel. It ignores all others. */
+  answers = (node: Node): boolean => isReady(node);
   keeper = this.#newKeeper();
 
   /** Runs `body` with the nodes w1, w2 and w3, and the secret `key`. */
@@ -109,6 +113,8 @@ export class BackupSite {
     return new BackupKeeper({
       ...{ store, clock, random, repositories, log: nullLogger },
       imageAccess: this.imageAccess,
+      answersInTunnel: async (subnet) =>
+        store.view.node.all().some((node) => node.gatewaySubnet === subnet && this.answers(node)),
       backUpState: (repository, signal, isManual = false) => {
         const content = Uint8Array.of(1);
         const state = { clusterId: 'cluster-1', hostname: 'm1', isManual, content };
@@ -130,6 +136,9 @@ export class BackupSite {
     await addNode(this.#fixture, id);
     const volumeSupport = VolumeSupport.create({ rsyncVersion: '3', resticVersion: '0.14' });
     await this.describe(id, { hostname, volumeSupport });
+    await this.store.update((tx) =>
+      tx.update('node', { ...must(tx.node.get(id), 'it was added'), gatewaySubnet: id }),
+    );
   }
 
   async describe(id: string, change: Partial<NodeDescription>): Promise<void> {
