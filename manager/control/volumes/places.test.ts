@@ -44,7 +44,7 @@ async function advice(cluster: DataCluster, part: keyof Hint = 'command'): Promi
   const { view } = cluster.store;
   const service = must(view.service.all()[0], 'the service exists');
   const [first] = await explainPending({ view, service, nowMs: 0 }, cluster.wanted());
-  return (first?.finding.hints ?? []).map((one) => one[part]).filter(Boolean);
+  return (first?.diagnosis.hints ?? []).map((one) => one[part]).filter(Boolean);
 }
 
 async function report(

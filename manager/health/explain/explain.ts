@@ -28,7 +28,7 @@ import { isBetweenRuns, nextDueMs } from '#proto/model/schedule/status';
 import { isGlobal } from '#proto/model/spec-defaults';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
 import {
-  type Finding,
+  type Diagnosis,
   hint,
   listedMax,
   nodeName,
@@ -51,7 +51,7 @@ export async function explainService(
 ): Promise<GetServiceExplanationResponse> {
   if (scope.service.isHeld) return explainHold(scope);
   const slots = wantedSlots(scope);
-  const all = await findingsOf(scope, agentOf, slots);
+  const all = await diagnosesOf(scope, agentOf, slots);
   const cut = all.length > listedMax ? `; ${listedMax} of ${all.length} reasons are shown` : '';
   return {
     summary: summaryOf(scope.service, counts, slots.length) + cut,
@@ -60,7 +60,7 @@ export async function explainService(
 }
 
 /** Those that need action come first. Without `agentOf`, no node is asked. */
-export async function findingsOf(
+export async function diagnosesOf(
   scope: Scope,
   agentOf?: AgentOf,
   slots = wantedSlots(scope),
@@ -69,18 +69,21 @@ export async function findingsOf(
   return [
     ...(await explainSlots(scope, slots)),
     ...(agentOf === undefined ? [] : await explainPorts(scope, agentOf)),
-    ...general.flatMap((finding) => (finding === undefined ? [] : { finding, tasks: [] })),
-  ].sort((a, b) => Number(b.finding.needsAction) - Number(a.finding.needsAction));
+    ...general.flatMap((diagnosis) => (diagnosis === undefined ? [] : { diagnosis, tasks: [] })),
+  ].sort((a, b) => Number(b.diagnosis.needsAction) - Number(a.diagnosis.needsAction));
 }
 
 function explainHold(scope: Scope): GetServiceExplanationResponse {
-  const finding: Finding = {
+  const diagnosis: Diagnosis = {
     kind: 'takeover',
     needsAction: false,
     reason: 'Shoal is taking over the swarm, and starts the tasks when their group moves',
     hints: [hint('Find the group of the service', 'takeover', 'status')],
   };
-  return { summary: 'still runs in Docker', problems: [problemOf(scope, { finding, tasks: [] })] };
+  return {
+    summary: 'still runs in Docker',
+    problems: [problemOf(scope, { diagnosis, tasks: [] })],
+  };
 }
 
 /** The slots that should have a running or completed task. */
@@ -100,7 +103,7 @@ function wantedSlots({ view, service, reaped = [] }: Scope): Slot[] {
   });
 }
 
-function skippedNodes(scope: Scope, slots: readonly Slot[]): Finding | undefined {
+function skippedNodes(scope: Scope, slots: readonly Slot[]): Diagnosis | undefined {
   if (!isGlobal(scope.service)) return undefined;
   const served = new Set(slots.map(({ key }) => key.nodeId));
   const others = scope.view.node.all().filter(({ id }) => !served.has(id));
@@ -109,11 +112,11 @@ function skippedNodes(scope: Scope, slots: readonly Slot[]): Finding | undefined
 
 /** The reasons with the most tasks come first. */
 async function explainSlots(scope: Scope, slots: readonly Slot[]): Promise<Explained[]> {
-  const groups = new Map<string, { readonly finding: Finding; readonly tasks: Task[] }>();
-  const add = (finding: Finding | undefined, tasks: readonly Task[]): void => {
-    if (finding === undefined) return;
-    const key = JSON.stringify([finding.kind, finding.reason, finding.refusals]);
-    const group = groups.get(key) ?? { finding, tasks: [] };
+  const groups = new Map<string, { readonly diagnosis: Diagnosis; readonly tasks: Task[] }>();
+  const add = (diagnosis: Diagnosis | undefined, tasks: readonly Task[]): void => {
+    if (diagnosis === undefined) return;
+    const key = JSON.stringify([diagnosis.kind, diagnosis.reason, diagnosis.refusals]);
+    const group = groups.get(key) ?? { diagnosis, tasks: [] };
     groups.set(key, group);
     for (const task of tasks) group.tasks.push(task);
   };
@@ -126,17 +129,17 @@ async function explainSlots(scope: Scope, slots: readonly Slot[]): Promise<Expla
       }
     }
   }
-  for (const { finding, tasks } of await explainPending(scope, pending)) add(finding, tasks);
+  for (const { diagnosis, tasks } of await explainPending(scope, pending)) add(diagnosis, tasks);
   return [...groups.values()].sort((a, b) => b.tasks.length - a.tasks.length);
 }
 
-function problemOf(scope: Scope, { finding, tasks }: Explained): ServiceProblem {
+function problemOf(scope: Scope, { diagnosis, tasks }: Explained): ServiceProblem {
   const listed = tasks.slice(0, listedMax).map(({ id, slot, nodeId }) => {
     const node = scope.view.node.get(nodeId);
     const detail = node === undefined ? nodeId : nodeName(scope, node);
     return { id, name: `${serviceName(scope)}.${isGlobal(scope.service) ? detail : slot}`, detail };
   });
-  return ServiceProblem.create({ ...finding, taskCount: tasks.length, tasks: listed });
+  return ServiceProblem.create({ ...diagnosis, taskCount: tasks.length, tasks: listed });
 }
 
 function summaryOf(service: Service, counts: Counts, slots: number): string {

@@ -12,7 +12,7 @@ import { reasonOf } from '#proto/model/reasons/task';
 import { restartPolicyOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { msOfDuration } from '#proto/model/time';
-import { type Finding, type Hint, hint, type Scope, serviceName, updateHint } from './finding.ts';
+import { type Diagnosis, type Hint, hint, type Scope, serviceName, updateHint } from './finding.ts';
 
 /** These say nothing about the program. Leaders up to version 0.2.0 reject a task to evict it. */
 const outsideCauses: readonly ReasonCode[] = ['machine-stopped', 'evicted'];
@@ -47,7 +47,7 @@ export function failedAttempts(task: Task, slot: Slot): readonly Task[] {
   return attempts;
 }
 
-export function explainFailure(scope: Scope, task: Task): Finding {
+export function explainFailure(scope: Scope, task: Task): Diagnosis {
   const err = task.status?.err || task.status?.message || 'no reason was reported';
   const state = observedState(task);
   if (state === TaskState.COMPLETE) {
@@ -58,15 +58,15 @@ export function explainFailure(scope: Scope, task: Task): Finding {
   }
   const code = reasonOf(task)?.code ?? 'other';
   const advice = adviceHint(scope, task, code);
-  const finding = { needsAction: true, reason: err };
+  const diagnosis = { needsAction: true, reason: err };
   if (state === TaskState.REJECTED) {
     const kind = code === 'no-image' || code === 'image-away' ? 'image' : 'rejected';
     const general = 'Correct this in the service or on the node, or add a constraint to avoid it';
-    return { ...finding, kind, hints: [advice ?? hint(general)] };
+    return { ...diagnosis, kind, hints: [advice ?? hint(general)] };
   }
   const isInOutput = !['bad-command', 'port-taken', ...outsideCauses].includes(code);
   const hints = [...(isInOutput ? [logsHint(scope)] : []), ...(advice ? [advice] : [])];
-  return { ...finding, kind: 'failing', hints, isOutOfMemory: code === 'out-of-memory' };
+  return { ...diagnosis, kind: 'failing', hints, isOutOfMemory: code === 'out-of-memory' };
 }
 
 function logsHint(scope: Scope): Hint {
@@ -85,7 +85,7 @@ function adviceHint(scope: Scope, { spec, status }: Task, code: ReasonCode): Hin
 }
 
 /** For the last task of a slot that the restart policy has given up. */
-export function explainEnd(scope: Scope, task: Task): Finding {
+export function explainEnd(scope: Scope, task: Task): Diagnosis {
   const { condition, maxAttempts } = restartPolicyOf(task.spec);
   const state = observedState(task);
   const again = updateHint(scope, 'Start all tasks again, including those that run', '--force');

@@ -26,7 +26,7 @@ export interface Scope {
 export type Hint = ServiceProblemHint;
 
 /** Why a task does not run. Tasks with the same kind and reason are reported together. */
-export interface Finding {
+export interface Diagnosis {
   readonly kind:
     | 'placement'
     | 'volume'

@@ -1,9 +1,9 @@
 /** Explains why a service does not follow the tag of its image. */
 import { followStatusOf } from '#proto/model/images/follow';
 import { rfc3339 } from '#proto/model/time';
-import { type Finding, hint, type Scope, serviceName, updateHint } from './finding.ts';
+import { type Diagnosis, hint, type Scope, serviceName, updateHint } from './finding.ts';
 
-export function explainFollowing(scope: Scope): Finding | undefined {
+export function explainFollowing(scope: Scope): Diagnosis | undefined {
   const status = followStatusOf(scope.service);
   if (status === undefined || status.problem === '') return undefined;
   const { image, digest, failedDigests, problem, retryAt } = status;

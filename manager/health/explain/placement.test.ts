@@ -27,7 +27,7 @@ import {
   TaskStatus,
 } from '#proto/gen/swarm';
 import { statusFor } from '#proto/model/reasons/task';
-import { type Finding, listedMax } from './finding.ts';
+import { type Diagnosis, listedMax } from './finding.ts';
 import { explainPending } from './placement.ts';
 
 const GiB = 2 ** 30;
@@ -87,7 +87,7 @@ function nodeOf(id: string, { zone = '', isDrained, labels }: Host): Node {
 }
 
 /** Also returns whether the scheduler would place the task. */
-async function explain(hosts: readonly Host[], wants: Wants): Promise<[Finding, boolean]> {
+async function explain(hosts: readonly Host[], wants: Wants): Promise<[Diagnosis, boolean]> {
   const store = createTestStore();
   await store.update((tx) => {
     for (const [index, host] of hosts.entries()) {
@@ -100,12 +100,12 @@ async function explain(hosts: readonly Host[], wants: Wants): Promise<[Finding, 
   const [explained] = await explainPending({ view: store.view, service, nowMs: 0 }, [task]);
   const nodes = [...new Mirror(store.view).nodes.all()];
   return [
-    must(explained, 'one task').finding,
+    must(explained, 'one task').diagnosis,
     nodes.some((info) => new Pipeline(task).allows(info)),
   ];
 }
 
-function commandsOf({ hints = [] }: Finding): string[] {
+function commandsOf({ hints = [] }: Diagnosis): string[] {
   return hints.map(({ command }) => command).filter(Boolean);
 }
 
@@ -143,10 +143,10 @@ test('placement: any cluster → agrees with the scheduler, and each proposed co
     fc.array(host, { minLength: 2, maxLength: 4 }),
     wanted,
     async (hosts, wants) => {
-      const [finding, fits] = await explain(hosts, wants);
-      assert.equal(finding.needsAction, !fits);
-      if (finding.refusals?.[0]?.onlyCount === 0) return;
-      for (const command of commandsOf(finding)) {
+      const [diagnosis, fits] = await explain(hosts, wants);
+      assert.equal(diagnosis.needsAction, !fits);
+      if (diagnosis.refusals?.[0]?.onlyCount === 0) return;
+      for (const command of commandsOf(diagnosis)) {
         const next = afterCommand(command, hosts, wants);
         if (next === undefined) continue;
         tried++;
@@ -203,15 +203,15 @@ test('placement: a new label would drive out another service → does not propos
     ['!=b', '==b', false],
     ['!=c', '==b', true],
   ] as const) {
-    const [finding] = await explain([{ zone: 'a', runs: inZone(needed) }], inZone(wanted));
-    assert.equal(commandsOf(finding).join().includes('--label-'), isProposed, needed + wanted);
+    const [diagnosis] = await explain([{ zone: 'a', runs: inZone(needed) }], inZone(wanted));
+    assert.equal(commandsOf(diagnosis).join().includes('--label-'), isProposed, needed + wanted);
   }
 });
 
 test('placement: a node is drained for its reboot → does not propose to end the drain', async () => {
   const labels = { 'shoal.reboot': 'active:0b0e7a52-5c1f-4d0e-9a3b-6f1d2c3e4a5b' };
-  const [finding] = await explain([{ isDrained: true, labels }], {});
-  assert.deepEqual(commandsOf(finding), []);
+  const [diagnosis] = await explain([{ isDrained: true, labels }], {});
+  assert.deepEqual(commandsOf(diagnosis), []);
 });
 
 test('placement: many nodes → counts all and lists the closest', async () => {
@@ -232,7 +232,7 @@ test('placement: only the old task is in the way → the first remedy is stop-fi
   const scope = { view: createTestStore().view, service, nowMs: 0 };
   const [explained] = await explainPending(scope, [{ ...taskOf('web', '', {}), status }]);
   assert.equal(
-    explained?.finding.hints?.[0]?.command,
+    explained?.diagnosis.hints?.[0]?.command,
     'shoal service update --update-order stop-first web',
   );
 });

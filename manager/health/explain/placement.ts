@@ -14,7 +14,7 @@ import { occupies } from '#proto/model/node/occupancy';
 import { isBlockedByOldTask } from '#proto/model/reasons/task';
 import { openRelease } from '#proto/model/release/release';
 import { conditionsOf, stopFirstHint } from './conditions.ts';
-import { type Finding, hint, type Scope, sliceSize } from './finding.ts';
+import { type Diagnosis, hint, type Scope, sliceSize } from './finding.ts';
 import { judgeNodes, type Verdict } from './refusals.ts';
 import { explainVolume } from './volume.ts';
 
@@ -22,7 +22,7 @@ const capacityConditions = ['resources', 'host-port', 'max-replicas'];
 const addNode = hint('Add a node that meets the conditions, as shown by', 'node', 'add', '--help');
 
 export interface Explained {
-  readonly finding: Finding;
+  readonly diagnosis: Diagnosis;
   readonly tasks: readonly Task[];
 }
 
@@ -35,13 +35,13 @@ export async function explainPending(scope: Scope, pending: readonly Task[]): Pr
   const nodes = await loadNodes(scope, pending);
   return [...groups.values()].map((tasks) => ({
     tasks,
-    finding: withOrderHint(scope, tasks, explainGroup(scope, tasks, nodes)),
+    diagnosis: withOrderHint(scope, tasks, explainGroup(scope, tasks, nodes)),
   }));
 }
 
 /** Adds the remedy for tasks that wait for the resources of those that they replace. */
-function withOrderHint(scope: Scope, tasks: readonly Task[], finding: Finding): Finding {
-  if (!tasks.some(isBlockedByOldTask)) return finding;
+function withOrderHint(scope: Scope, tasks: readonly Task[], diagnosis: Diagnosis): Diagnosis {
+  if (!tasks.some(isBlockedByOldTask)) return diagnosis;
   const { service } = scope;
   // The command turns a rollback into an update, so it always needs the order of updates.
   const flags = [
@@ -50,7 +50,7 @@ function withOrderHint(scope: Scope, tasks: readonly Task[], finding: Finding): 
     ...(isRollback(service) ? ['--rollback-order', 'stop-first'] : []),
   ];
   const remedy = stopFirstHint(scope, flags);
-  return { ...finding, hints: [remedy, ...(finding.hints ?? [])] };
+  return { ...diagnosis, hints: [remedy, ...(diagnosis.hints ?? [])] };
 }
 
 /** Counts the tasks of other services only if they can be in the way. */
@@ -81,7 +81,7 @@ function explainGroup(
   scope: Scope,
   tasks: readonly Task[],
   nodes: ReadonlyMap<string, NodeInfo>,
-): Finding {
+): Diagnosis {
   const task = must(tasks[0], 'a group has a task');
   const objection = policyObjection(neededBy(task.spec?.container?.labels), allowedIn(scope.view));
   if (objection !== undefined) return { kind: 'policy', needsAction: true, reason: objection };
@@ -107,7 +107,7 @@ function explainGroup(
 }
 
 /** `nodes` have no task of a global service. The orchestrator tests only two of the conditions. */
-export function explainSkippedNodes(scope: Scope, nodes: readonly Node[]): Finding | undefined {
+export function explainSkippedNodes(scope: Scope, nodes: readonly Node[]): Diagnosis | undefined {
   const conditions = conditionsOf(scope, Task.create({ spec: scope.service.spec?.task })).filter(
     ({ name }) => name === 'availability' || name === 'constraint',
   );

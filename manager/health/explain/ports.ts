@@ -10,7 +10,7 @@ import { isServing } from '#proto/model/release/transitions';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { isJob } from '#proto/model/revision/iteration';
 import { msOfTimestamp } from '#proto/model/time';
-import { type Finding, hint, type Scope } from './finding.ts';
+import { type Diagnosis, hint, type Scope } from './finding.ts';
 import type { Explained } from './placement.ts';
 
 export type AgentOf = (nodeId: string) => Pick<Client<typeof AgentService>, 'checkTaskPorts'>;
@@ -27,9 +27,11 @@ export async function explainPorts(scope: Scope, agentOf: AgentOf): Promise<Expl
   const published = endpoint?.ports.filter(({ protocol }) => protocol === PortConfigProtocol.TCP);
   if (!published?.length || isJob(spec)) return [];
   const answers = await Promise.all(tasksToAsk(scope).map((task) => ask(task, published, agentOf)));
-  const groups = groupBy(answers.flat(), ({ finding }) => finding.reason);
+  const groups = groupBy(answers.flat(), ({ diagnosis }) => diagnosis.reason);
   return [...groups.values()].flatMap((group) =>
-    group.slice(0, 1).map(({ finding }) => ({ finding, tasks: group.flatMap((it) => it.tasks) })),
+    group
+      .slice(0, 1)
+      .map(({ diagnosis }) => ({ diagnosis, tasks: group.flatMap((it) => it.tasks) })),
   );
 }
 
@@ -67,27 +69,27 @@ async function ask(
     } catch (error) {
       // The task has ended meanwhile.
       if (isShoalError(error) && error.code === 'failed_precondition') break;
-      return [...found, { finding: unknownOf(error), tasks: [task] }];
+      return [...found, { diagnosis: unknownOf(error), tasks: [task] }];
     }
     const port = published.find(({ targetPort }) => targetPort === answer.closedPort);
     if (port === undefined) break;
-    found.push({ finding: findingOf(task, port, answer), tasks: [task] });
+    found.push({ diagnosis: diagnosisOf(task, port, answer), tasks: [task] });
     ports = ports.filter((other) => other !== port.targetPort);
   }
   return found;
 }
 
 /** A node that does not answer, or is too old for the call, proves nothing. */
-function unknownOf(error: unknown): Finding {
+function unknownOf(error: unknown): Diagnosis {
   const reason = 'it is unknown whether the task listens on the targets of its published ports';
   return { kind: 'port', needsAction: false, reason: `${reason}: ${messageOf(error)}` };
 }
 
-export function findingOf(
+export function diagnosisOf(
   task: Task,
   port: PortConfig,
   { instead }: CheckTaskPortsResponse,
-): Finding {
+): Diagnosis {
   const { publishedPort, targetPort } = port;
   const name = publishedPort === 0 ? 'a published port' : `published port ${publishedPort}`;
   const state = instead === '' ? 'nothing listens' : `the task listens ${instead}`;

@@ -10,10 +10,10 @@ import {
 import { isCanary, isSideBySide, releasePolicyOf } from '#proto/model/release/release';
 import { currentStep } from '#proto/model/release/transitions';
 import { msOfTimestamp } from '#proto/model/time';
-import { type Finding, hint, type Scope, serviceName, updateHint } from './finding.ts';
+import { type Diagnosis, hint, type Scope, serviceName, updateHint } from './finding.ts';
 
 /** For a release whose canary runs beside the stable tasks. */
-export function explainRelease(scope: Scope): Finding {
+export function explainRelease(scope: Scope): Diagnosis {
   const { service, nowMs } = scope;
   const release = must(service.release, 'the service has a release');
   const policy = releasePolicyOf(service.spec);

@@ -12,7 +12,7 @@ import { isDependency, reasonOf } from '#proto/model/reasons/task';
 import { isJob } from '#proto/model/revision/iteration';
 import { observedState } from '#proto/model/task-state';
 import { explainEnd, explainFailure, failedAttempts, isFinishedRun, lifeMsOf } from './failures.ts';
-import { type Finding, hint, type Scope, serviceName } from './finding.ts';
+import { type Diagnosis, hint, type Scope, serviceName } from './finding.ts';
 
 /** A task in a crash loop runs some of the time. It counts as recovered after at least this long. */
 export const recoveredAfterMs = 60_000;
@@ -24,7 +24,7 @@ const loopRunMsMax = 10 * 60_000;
 const retriesMsMax = 2 * 60_000;
 
 /** Undefined if the task does what it should. */
-export function explainTask(scope: Scope, task: Task, slot: Slot): Finding | undefined {
+export function explainTask(scope: Scope, task: Task, slot: Slot): Diagnosis | undefined {
   const state = observedState(task);
   const err = task.status?.err ?? '';
   if (state === TaskState.COMPLETE && isJob(scope.service.spec)) return undefined;
@@ -54,7 +54,7 @@ export function explainTask(scope: Scope, task: Task, slot: Slot): Finding | und
   return { kind: 'starting', needsAction, reason: err === '' ? step : `${step}: ${err}` };
 }
 
-function unready(scope: Scope, task: Task): Finding | undefined {
+function unready(scope: Scope, task: Task): Diagnosis | undefined {
   if (!isUnready(task)) return undefined;
   const help = 'The task keeps running. Read what it says, and test the ready check';
   const hints = [hint(help, 'service', 'logs', '--tail', '20', serviceName(scope))];
@@ -80,7 +80,7 @@ function recentCrashes(task: Task, slot: Slot): readonly Task[] {
 }
 
 /** A slow loop needs longer to prove that it has ended. A kill for memory counts by itself. */
-function afterCrashes(scope: Scope, task: Task, slot: Slot): Finding | undefined {
+function afterCrashes(scope: Scope, task: Task, slot: Slot): Diagnosis | undefined {
   const crashes = recentCrashes(task, slot);
   const [last] = crashes;
   if (last === undefined) return undefined;
@@ -103,7 +103,7 @@ export function awaitedService(view: ReadTx, task: Task): Service | undefined {
   return name ? view.service.where('name', name)[0] : undefined;
 }
 
-function dependency({ view }: Scope, task: Task): Finding {
+function dependency({ view }: Scope, task: Task): Diagnosis {
   const reason = task.status?.err ?? '';
   const { code, service: name = '' } = reasonOf(task) ?? {};
   // Their sentences say what to do.

@@ -5,12 +5,12 @@ import { isPaused, isUnderWay } from '#manager/tasks/orchestrator/update/status'
 import { type ServiceRevision, UpdateStatusUpdateState } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
 import { isSideBySide } from '#proto/model/release/release';
-import { type Finding, type Hint, hint, type Scope, serviceName } from './finding.ts';
+import { type Diagnosis, type Hint, hint, type Scope, serviceName } from './finding.ts';
 import { explainRelease } from './release.ts';
 
 const { COMPLETED, ROLLBACK_COMPLETED } = UpdateStatusUpdateState;
 
-export function explainUpdate(scope: Scope): Finding | undefined {
+export function explainUpdate(scope: Scope): Diagnosis | undefined {
   const { view, service } = scope;
   if (isSideBySide(service)) return explainRelease(scope);
   const reason = service.updateStatus?.message ?? '';

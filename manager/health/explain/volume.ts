@@ -9,7 +9,7 @@ import { settings } from '#proto/model/settings/table';
 import { withoutEndSlash } from '#proto/model/volumes/local-data';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { nodeOutages, trackedOn } from '#proto/model/volumes/tracked';
-import { type Finding, type Hint, hint, nodeName, type Scope, updateHint } from './finding.ts';
+import { type Diagnosis, type Hint, hint, nodeName, type Scope, updateHint } from './finding.ts';
 import type { Verdict } from './refusals.ts';
 
 export function explainVolume(
@@ -17,7 +17,7 @@ export function explainVolume(
   task: Task,
   { reason, name, nodeId, hostname, isBrief }: AwaitedVolume,
   judge: (nodeIds: readonly string[]) => Verdict,
-): Finding {
+): Diagnosis {
   if (isBrief) return { kind: 'volume', needsAction: false, reason };
   const { view } = scope;
   const homes = readHomes(view);
@@ -34,8 +34,8 @@ export function explainVolume(
   const { refusals, hints } = judge((heir ? [heir] : nodes).map(({ id }) => id));
   const note = nodeOutages.get(view, nodeId)?.notes[name];
   const whole = note === undefined ? reason : `${reason}; ${note}`;
-  const finding = { kind: 'volume', needsAction: true, reason: whole, refusals } as const;
-  if (place && heir) return { ...finding, hints: [...hints, ...heirHints(scope, place, heir)] };
+  const diagnosis = { kind: 'volume', needsAction: true, reason: whole, refusals } as const;
+  if (place && heir) return { ...diagnosis, hints: [...hints, ...heirHints(scope, place, heir)] };
   const move = hint(
     'Move the volume to a node that can run the task',
     'volume',
@@ -51,14 +51,14 @@ export function explainVolume(
   const flags = [isOwn ? '--container-label-add' : '--label-add', `${label}=move`];
   if (isFolder(name))
     return {
-      ...finding,
+      ...diagnosis,
       hints: [...hints, ...folderHints(scope, task, { name, hostname }, flags)],
     };
   const without = [
     hint('Start without the data of the volume', 'volume', 'abandon', name, '--from', hostname),
     updateHint(scope, 'Only for a cache: do so whenever its node cannot run the task', ...flags),
   ];
-  return { ...finding, hints: [...hints, ...withData, ...without] };
+  return { ...diagnosis, hints: [...hints, ...withData, ...without] };
 }
 
 /** `awayFlags` give the service the label with which it always leaves. */

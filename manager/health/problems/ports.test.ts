@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
-import { findingOf } from '#manager/health/explain/ports';
+import { diagnosisOf } from '#manager/health/explain/ports';
 import type { TestCluster } from '#manager/tasks/orchestrator/testing/test-cluster';
 import { CheckTaskPortsResponse } from '#proto/gen/shoal';
 import {
@@ -93,7 +93,7 @@ test('ports: the task has a health check → no hint to add one', () => {
   const counts = [['NONE'], ['CMD', 'true']].map((words) => {
     const container = ContainerSpec.create({ healthcheck: HealthConfig.create({ test: words }) });
     const task = Task.create({ spec: TaskSpec.create({ container }) });
-    return findingOf(task, port, closed).hints?.length;
+    return diagnosisOf(task, port, closed).hints?.length;
   });
   assert.deepEqual(counts, [2, 1]);
 });

@@ -1,7 +1,7 @@
 /** Finds services whose tasks run, but listen on the target of none of their published ports. */
 import { isShoalError } from '#lib/errors';
 import type { Scope } from '#manager/health/explain/finding';
-import { type AgentOf, answerMsMax, findingOf, tasksToAsk } from '#manager/health/explain/ports';
+import { type AgentOf, answerMsMax, diagnosisOf, tasksToAsk } from '#manager/health/explain/ports';
 import { NodeStatusState, PortConfigProtocol, ProblemSeverity, type Task } from '#proto/gen/swarm';
 import { hasRoutes } from '#proto/model/edge/routes';
 import { hasPrimaryCheck } from '#proto/model/primary';
@@ -42,7 +42,7 @@ async function ask(id: string, scope: Scope, agentOf: FindAgent): Promise<Sympto
     const answer = await agentOf(task.nodeId)?.checkTaskPorts(request, { deadlineMs: answerMsMax });
     if (answer === undefined) return [undecided(id)];
     if (!answer.areAllClosed || !published[0] || !showsSockets(scope, task)) return [];
-    const { reason: cause, hints } = findingOf(task, published[0], answer);
+    const { reason: cause, hints } = diagnosisOf(task, published[0], answer);
     const patienceMs = answer.instead === '' ? slowStartMs : otherPortMs;
     const verdict = { severity: ProblemSeverity.WARNING, cause, hints, patienceMs };
     found.push(symptom(id, ofService(scope.service), { kind: 'ports-closed', ...verdict }));

@@ -1,7 +1,7 @@
-/** Judges the tasks and the last update of a service, by the findings of `service explain`. Pure. */
-import { findingsOf } from '#manager/health/explain/explain';
+/** Judges the tasks and the last update of a service, by the diagnoses of `service explain`. Pure. */
+import { diagnosesOf } from '#manager/health/explain/explain';
 import {
-  type Finding,
+  type Diagnosis,
   type Hint,
   hint,
   listedMax,
@@ -88,7 +88,7 @@ function nodesOf({ view }: Scope, task: Task): readonly string[] {
 }
 
 /** The nodes that would take the tasks if they were ready and active. */
-function onlyUnavailable({ refusals = [] }: Finding): string[] {
+function onlyUnavailable({ refusals = [] }: Diagnosis): string[] {
   const { nodes = [], onlyCount } = refusals.find((one) => one.condition === 'availability') ?? {};
   return nodes.slice(0, onlyCount).map(({ id }) => id);
 }
@@ -99,31 +99,31 @@ function suspectsOf(scope: Scope, { tasks }: Explained): string[] {
 
 /** The absent node that the tasks suffer from, or a service that they wait for. */
 function rootOf(scope: Scope, explained: Explained): string | undefined {
-  const { finding } = explained;
-  const away = [...suspectsOf(scope, explained), ...onlyUnavailable(finding)]
+  const { diagnosis } = explained;
+  const away = [...suspectsOf(scope, explained), ...onlyUnavailable(diagnosis)]
     .flatMap((id) => scope.view.node.get(id) ?? [])
     .find((node) => isAway(node));
   if (away !== undefined) return ids.node(away.id);
-  return finding.awaited && ids.tasks(finding.awaited.id);
+  return diagnosis.awaited && ids.tasks(diagnosis.awaited.id);
 }
 
-function kindOf({ service }: Scope, { kind, isLoop, isOutOfMemory }: Finding): ProblemKind {
+function kindOf({ service }: Scope, { kind, isLoop, isOutOfMemory }: Diagnosis): ProblemKind {
   if (kind === 'volume') return 'waits-for-data';
   if (isOutOfMemory) return 'out-of-memory';
   if (isJob(service.spec) && (kind === 'failing' || kind === 'ended')) return 'job-failed';
   return isLoop ? 'crash-loop' : 'missing-replicas';
 }
 
-function causeOf({ finding, tasks: [task] }: Explained): string {
-  const [refusal] = finding.refusals ?? [];
+function causeOf({ diagnosis, tasks: [task] }: Explained): string {
+  const [refusal] = diagnosis.refusals ?? [];
   // The scheduler's own line names all conditions.
-  if (finding.kind === 'placement' && task?.status?.err) return task.status.err;
-  return finding.kind === 'nodes' && refusal
-    ? `${finding.reason}: ${refusal.reason}`
-    : finding.reason;
+  if (diagnosis.kind === 'placement' && task?.status?.err) return task.status.err;
+  return diagnosis.kind === 'nodes' && refusal
+    ? `${diagnosis.reason}: ${refusal.reason}`
+    : diagnosis.reason;
 }
 
-function isIntervalJob({ service }: Scope, { isCleanExit }: Finding): boolean {
+function isIntervalJob({ service }: Scope, { isCleanExit }: Diagnosis): boolean {
   return isCleanExit === true && restartPolicyOf(service.spec?.task).delayMs >= intervalMsMin;
 }
 
@@ -152,19 +152,19 @@ function isBusy(facts: ServiceFacts, awaited: Service | undefined): boolean {
   return false;
 }
 
-function isTrouble(facts: ServiceFacts, { finding, tasks }: Explained): boolean {
+function isTrouble(facts: ServiceFacts, { diagnosis, tasks }: Explained): boolean {
   const isLate = tasks.some((task) => facts.nowMs > lateAtMs(facts, facts.service, task));
-  if (isIntervalJob(facts, finding)) return isLate;
-  if (finding.needsAction || finding.isOutOfMemory) return true;
-  if (finding.kind === 'ended') return false;
-  return isLate && !isBusy(facts, finding.awaited);
+  if (isIntervalJob(facts, diagnosis)) return isLate;
+  if (diagnosis.needsAction || diagnosis.isOutOfMemory) return true;
+  if (diagnosis.kind === 'ended') return false;
+  return isLate && !isBusy(facts, diagnosis.awaited);
 }
 
 /** Critical if no replica is sound, unless the revision before an update still serves. */
 function severityOf({ view, service }: Scope, troubles: readonly Explained[]): ProblemSeverity {
   if (isJob(service.spec)) return WARNING;
   const unsound = new Set(
-    troubles.flatMap(({ finding, tasks }) => (finding.needsAction ? tasks : [])),
+    troubles.flatMap(({ diagnosis, tasks }) => (diagnosis.needsAction ? tasks : [])),
   );
   const serves = (task: Task): boolean => isRunning(task) && isActive(task) && !unsound.has(task);
   return view.task.where('service', service.id).some(serves) ? WARNING : CRITICAL;
@@ -184,7 +184,7 @@ export function undoHint(service: Service): Hint | undefined {
 }
 
 /** The remedies of a wait for data can lose that data, so none of them is the command to copy. */
-function dataHint(scope: Scope, { hints = [] }: Finding): Hint {
+function dataHint(scope: Scope, { hints = [] }: Diagnosis): Hint {
   const explain = explainHint(scope);
   // The cause says when the leader recovers the volume, or why it cannot.
   if (recoveryPolicyOf(scope.service.spec)) return explain;
@@ -220,7 +220,7 @@ function judgeStart(scope: ServiceFacts, ofTasks: readonly Explained[]): Symptom
   const id = ids.tasks(service.id);
   const listed = problemRecords.get(view, id);
   const starting = ofTasks.find(
-    ({ finding }) => !['ended', 'failing'].includes(finding.kind) && !finding.isCleanExit,
+    ({ diagnosis }) => !['ended', 'failing'].includes(diagnosis.kind) && !diagnosis.isCleanExit,
   );
   if (starting === undefined) return listed && mayGoOn(scope, listed) ? [undecided(id)] : [];
   const deadlineMs = outageDeadlineMs(scope);
@@ -231,7 +231,7 @@ function judgeStart(scope: ServiceFacts, ofTasks: readonly Explained[]): Symptom
   const which = isDown && task ? `no task is ready; ${taskWords(view, task)}: ` : '';
   return [
     symptom(id, ofService(service), {
-      kind: kindOf(scope, starting.finding),
+      kind: kindOf(scope, starting.diagnosis),
       severity: isDown ? CRITICAL : (listed?.severity ?? WARNING),
       cause: `${which}${causeOf(starting)}`,
       hints: [undoHint(service) ?? explainHint(scope)],
@@ -243,32 +243,33 @@ function judgeStart(scope: ServiceFacts, ofTasks: readonly Explained[]): Symptom
   ];
 }
 
-function judgeTasks(scope: ServiceFacts, findings: readonly Explained[]): Symptom[] {
+function judgeTasks(scope: ServiceFacts, diagnoses: readonly Explained[]): Symptom[] {
   const { service } = scope;
   const id = ids.tasks(service.id);
-  const ofTasks = findings
-    .filter(({ finding }) => finding.kind !== 'unready')
+  const ofTasks = diagnoses
+    .filter(({ diagnosis }) => diagnosis.kind !== 'unready')
     .filter(
-      ({ finding, tasks }) => tasks.length > 0 || (finding.kind === 'nodes' && finding.needsAction),
+      ({ diagnosis, tasks }) =>
+        tasks.length > 0 || (diagnosis.kind === 'nodes' && diagnosis.needsAction),
     );
   const troubles = ofTasks.filter((one) => isTrouble(scope, one));
   const [worst] = troubles;
   if (worst === undefined) return judgeStart(scope, ofTasks);
-  const { finding, tasks } = worst;
+  const { diagnosis, tasks } = worst;
   const count = tasks.length > 1 ? `${tasks.length} tasks: ` : '';
   return [
     symptom(id, ofService(service), {
-      kind: kindOf(scope, finding),
+      kind: kindOf(scope, diagnosis),
       severity: severityOf(scope, troubles),
       cause: `${count}${causeOf(worst)}`,
       hints:
-        finding.kind === 'volume'
-          ? [dataHint(scope, finding)]
-          : [...(finding.hints ?? []), explainHint(scope)],
+        diagnosis.kind === 'volume'
+          ? [dataHint(scope, diagnosis)]
+          : [...(diagnosis.hints ?? []), explainHint(scope)],
       rootId: rootOf(scope, worst),
       suspects: suspectsOf(scope, worst),
       // A run that was given up stays failed, and the next one may begin at once.
-      patienceMs: isJob(service.spec) && finding.kind === 'ended' ? 0 : undefined,
+      patienceMs: isJob(service.spec) && diagnosis.kind === 'ended' ? 0 : undefined,
       deadlineMs: outageDeadlineMs(scope),
     }),
   ];
@@ -276,7 +277,7 @@ function judgeTasks(scope: ServiceFacts, findings: readonly Explained[]): Sympto
 
 function rolloutVerdict(
   scope: ServiceFacts,
-  { kind, needsAction, reason, hints }: Finding,
+  { kind, needsAction, reason, hints }: Diagnosis,
 ): Verdict | undefined {
   const { service, nowMs, timeline } = scope;
   const common = { severity: WARNING, hints, rootId: ids.tasks(service.id) };
@@ -292,11 +293,11 @@ function rolloutVerdict(
   return { ...common, kind: 'update-aborted', cause: `an update was rolled back: ${reason}` };
 }
 
-function judgeRollout(scope: ServiceFacts, findings: readonly Explained[]): Symptom[] {
+function judgeRollout(scope: ServiceFacts, diagnoses: readonly Explained[]): Symptom[] {
   const { service } = scope;
   const id = `update/${service.id}`;
-  const found = findings.find(({ finding }) => ['update', 'release'].includes(finding.kind));
-  const verdict = found && rolloutVerdict(scope, found.finding);
+  const found = diagnoses.find(({ diagnosis }) => ['update', 'release'].includes(diagnosis.kind));
+  const verdict = found && rolloutVerdict(scope, found.diagnosis);
   const object = ofService(service);
   const commitId = ids.commit(object.stack ?? '');
   const rootId = [commitId, unreadyProblemId(service.id)].find((it) =>
@@ -307,10 +308,10 @@ function judgeRollout(scope: ServiceFacts, findings: readonly Explained[]): Symp
   return isUpdateOpen(service) ? [undecided(id)] : [];
 }
 
-function judgeFollowing({ service }: Scope, findings: readonly Explained[]): Symptom[] {
-  return findings
-    .filter(({ finding, tasks }) => finding.kind === 'image' && tasks.length === 0)
-    .map(({ finding: { reason: cause, hints } }) =>
+function judgeFollowing({ service }: Scope, diagnoses: readonly Explained[]): Symptom[] {
+  return diagnoses
+    .filter(({ diagnosis, tasks }) => diagnosis.kind === 'image' && tasks.length === 0)
+    .map(({ diagnosis: { reason: cause, hints } }) =>
       symptom(`follow/${service.id}`, ofService(service), {
         ...{ kind: 'tag-not-followed', severity: WARNING, cause, hints },
         ...{ patienceMs: stalledMs, rootId: `update/${service.id}` },
@@ -320,7 +321,7 @@ function judgeFollowing({ service }: Scope, findings: readonly Explained[]): Sym
 
 export async function judgeService(scope: ServiceFacts): Promise<Symptom[]> {
   if (scope.service.isHeld || scope.service.pendingDelete) return [];
-  const findings = await findingsOf(scope);
+  const diagnoses = await diagnosesOf(scope);
   const judges = [
     judgeTasks,
     judgeUnready,
@@ -330,5 +331,5 @@ export async function judgeService(scope: ServiceFacts): Promise<Symptom[]> {
     judgeSchedule,
     judgeCoveredVolumes,
   ];
-  return judges.flatMap((judge) => judge(scope, findings));
+  return judges.flatMap((judge) => judge(scope, diagnoses));
 }

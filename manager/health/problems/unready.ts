@@ -14,8 +14,8 @@ export function unreadyProblemId(serviceId: string): string {
   return `ready/${serviceId}`;
 }
 
-export function judgeUnready({ view, service }: Scope, findings: readonly Explained[]): Symptom[] {
-  const found = findings.filter(({ finding }) => finding.kind === 'unready');
+export function judgeUnready({ view, service }: Scope, diagnoses: readonly Explained[]): Symptom[] {
+  const found = diagnoses.filter(({ diagnosis }) => diagnosis.kind === 'unready');
   const tasks = found.flatMap((one) => one.tasks);
   const [first] = tasks;
   if (first === undefined) return [];
@@ -31,7 +31,7 @@ export function judgeUnready({ view, service }: Scope, findings: readonly Explai
       kind: 'not-ready',
       severity: hasReady ? ProblemSeverity.WARNING : ProblemSeverity.CRITICAL,
       cause: `${taskWords(view, first)}${more}: ${first.status?.err}`,
-      hints: found[0]?.finding.hints,
+      hints: found[0]?.diagnosis.hints,
       suspects: [...tasks, service.primary].flatMap((one) => one?.nodeId ?? []),
       patienceMs: isPlanned ? Number.POSITIVE_INFINITY : unreadyMs,
     }),

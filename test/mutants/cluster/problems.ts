@@ -7,8 +7,8 @@ export const mutants: readonly Mutant[] = [
   {
     ...{ by, needs: ['long crash loop'], path: 'manager/health/problems/services.ts' },
     name: 'a crash loop counts as a slow start',
-    search: 'if (finding.needsAction || finding.isOutOfMemory) return true;',
-    replace: 'if (finding.isOutOfMemory) return true;',
+    search: 'if (diagnosis.needsAction || diagnosis.isOutOfMemory) return true;',
+    replace: 'if (diagnosis.isOutOfMemory) return true;',
   },
   {
     ...{ by, needs: ['long power cut'], path: 'manager/health/problems/nodes.ts' },
