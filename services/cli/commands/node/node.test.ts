@@ -2,11 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { shoal } from '../../testing/shoal.ts';
 
-test('node promote: tasks need a worker → names them and their volumes', async () => {
+test('node promote: tasks need a worker → names them; one that would wait needs consent', async () => {
   const node = {
     ID: 'n',
     Version: { Index: 1 },
     Spec: { Role: 'worker' },
+    Status: { State: 'ready' },
     Description: { Hostname: 'w1' },
   };
   const task = (ServiceID: string, constraint: string): object => ({
@@ -22,12 +23,22 @@ test('node promote: tasks need a worker → names them and their volumes', async
     'GET /services': { body: [{ ID: 's', Spec: { Name: 'db' } }] },
     'POST /nodes/n/update': {},
   };
-  const { code, err } = await shoal(['node', 'promote', 'w1'], { answers });
-  assert.equal(code, 0);
+  const words = ['node', 'promote', 'w1'];
+  const { code, err, seen } = await shoal(words, { answers });
+  assert.deepEqual([code, seen.filter(({ request }) => request.startsWith('POST'))], [1, []]);
   assert.match(
     err,
-    /w1 stops these tasks:\n {2}db.1 needs node.role == worker; move its volume data .*\n$/,
+    /^[^\n]*w1 stops task db.1, which needs node.role == worker.\n {2}Move its volume data [^\n]*\nError.*--yes/,
   );
+  assert.equal((await shoal([...words, '--yes'], { answers })).code, 0);
+  const harmless = [
+    { 'GET /nodes/w1': { body: { ...node, Status: { State: 'down' } } } },
+    { 'GET /tasks': { body: [{ ...task('s', 'node.role==worker'), Slot: undefined }] } },
+  ];
+  for (const other of harmless) {
+    const run = await shoal(words, { answers: { ...answers, ...other } });
+    assert.deepEqual([run.code, run.err.includes('stops task db')], [0, true]);
+  }
 });
 
 test('node update --availability drain: replicas wait for volumes → names them', async () => {

@@ -8,6 +8,7 @@ import { warningText } from '#lib/text/warning';
 import type { NodeJson, TaskJson } from '#services/api-types/cluster';
 import type { InfoJson } from '#services/api-types/node';
 import { path } from '#services/client/api';
+import type { ConsentFlags } from '#services/deploy/gate';
 import { requireConsent } from '#services/terminal/consent';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -89,8 +90,13 @@ interface UpdateFlags {
   readonly yes?: boolean;
 }
 
-async function send(context: Context, node: NodeJson, spec: NodeJson['Spec']): Promise<void> {
-  await announceRole(context, node, spec.Role);
+async function send(
+  context: Context,
+  node: NodeJson,
+  spec: NodeJson['Spec'],
+  flags: ConsentFlags,
+): Promise<void> {
+  await announceRole(context, node, spec.Role, flags);
   await saveSpec(context.client(), node, spec);
 }
 
@@ -109,14 +115,19 @@ async function update(context: Context, name: string, flags: UpdateFlags): Promi
   };
   if (flags.availability === 'drain')
     await requireConsent(context, flags, await leftFiles(context.client(), node.ID, 'plain'));
-  const change = (): Promise<void> => send(context, node, spec);
+  const change = (): Promise<void> => send(context, node, spec, flags);
   await (flags.availability === 'drain' ? warnOfWaits(context, node, change) : change());
   const warning = healthLabelWarning({ ...node, Spec: spec });
   if (warning !== undefined) context.note(warningText(warning));
   context.print(`${name}\n`);
 }
 
-async function setRole(context: Context, names: readonly string[], role: string): Promise<void> {
+async function setRole(
+  context: Context,
+  names: readonly string[],
+  role: string,
+  flags: ConsentFlags,
+): Promise<void> {
   const done = role === 'manager' ? 'promoted to a manager' : 'demoted';
   await forEachName(names, async (name) => {
     const node = await findNode(context, name);
@@ -128,7 +139,7 @@ async function setRole(context: Context, names: readonly string[], role: string)
       context.print(`Node ${name} is already a ${role}.\n`);
       return;
     }
-    await send(context, node, { ...node.Spec, Role: role });
+    await send(context, node, { ...node.Spec, Role: role }, flags);
     context.print(`Node ${name} ${done} in the swarm.\n`);
   });
 }
@@ -190,7 +201,7 @@ function addChanging(node: ShoalCommand, context: Context): void {
     .addOption(availabilityOption())
     .listOption('--label-add <list>', 'Set a label on the node (KEY=VALUE)')
     .listOption('--label-rm <list>', 'Remove the label with this key')
-    .option('-y, --yes', 'Drain the node although tasks leave files behind')
+    .option('-y, --yes', 'Go on without asking if tasks leave files behind, or wait for a volume')
     .examples(
       'shoal node update --availability drain worker1',
       'shoal node update --label-add zone=a worker1',
@@ -200,14 +211,16 @@ function addChanging(node: ShoalCommand, context: Context): void {
     .command('promote')
     .description('Turn workers into managers')
     .argument('<node...>')
+    .option('-y, --yes', 'Go on without asking if a replica would wait for its volume')
     .examples('shoal node promote worker1 worker2')
-    .action((names: string[]) => setRole(context, names, 'manager'));
+    .action((names: string[], flags: ConsentFlags) => setRole(context, names, 'manager', flags));
   node
     .command('demote')
     .description('Turn managers into workers')
     .argument('<node...>')
+    .option('-y, --yes', 'Go on without asking if a replica would wait for its volume')
     .examples('shoal node demote manager3')
-    .action((names: string[]) => setRole(context, names, 'worker'));
+    .action((names: string[], flags: ConsentFlags) => setRole(context, names, 'worker', flags));
   node
     .command('rm')
     .description('Remove nodes that have left or are down')

@@ -1,10 +1,12 @@
 /** Names the tasks that a new role of their node would stop, before it is changed. */
 
 import { unlessInvalid } from '#lib/errors';
-import { warningText } from '#lib/text/warning';
+import { compareNatural } from '#lib/text/natural';
 import { parseConstraint } from '#proto/model/constraint';
+import type { Finding } from '#proto/model/findings/finding';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { confirms } from '#services/terminal/ask';
+import type { ConsentFlags } from '#services/deploy/gate';
+import { requireConsent } from '#services/terminal/consent';
 import type { Context } from '../../context.ts';
 
 function excludes(text: string, role: string): boolean {
@@ -13,8 +15,13 @@ function excludes(text: string, role: string): boolean {
   return (constraint.value.toLowerCase() === role) !== constraint.equal;
 }
 
-/** Asks on a terminal, and otherwise only warns. Throws if the user declines. */
-export async function announceRole(context: Context, node: NodeJson, role: string): Promise<void> {
+/** Other tasks start on another node, so only a replica that would wait needs consent. */
+export async function announceRole(
+  context: Context,
+  node: NodeJson,
+  role: string,
+  flags: ConsentFlags,
+): Promise<void> {
   if (node.Spec.Role === role) return;
   const client = context.client();
   const tasks = await client.list<TaskJson>('/tasks', [`node=${node.ID}`, 'desired-state=running']);
@@ -24,17 +31,25 @@ export async function announceRole(context: Context, node: NodeJson, role: strin
   });
   if (stopped.length === 0) return;
   const services = await client.list<ServiceJson>('/services', []);
-  const lines = stopped.map(({ task: { ServiceID, Slot, Spec }, constraint }) => {
-    const name = services.find(({ ID }) => ID === ServiceID)?.Spec.Name ?? ServiceID;
+  const findings = stopped.map(({ task: { ServiceID, Slot, Spec }, constraint }): Finding => {
+    const service = services.find(({ ID }) => ID === ServiceID)?.Spec.Name ?? ServiceID ?? '';
+    const Name = Slot ? `${service}.${Slot}` : service;
     const volume = Spec.ContainerSpec?.Mounts?.find(
       ({ Type, Source }) => Type === 'volume' && Source,
     );
-    const wait =
-      volume && Slot ? `; move its volume ${volume.Source} first, or it waits for this node` : '';
-    return `${name}${Slot ? `.${Slot}` : ''} needs ${constraint}${wait}`;
+    // On a node that is down, it waits already.
+    const waits = volume !== undefined && Boolean(Slot) && node.Status.State === 'ready';
+    return {
+      Kind: 'role-constraint',
+      Name,
+      Text: `as a ${role}, node ${node.Description.Hostname} stops task ${Name}, which needs ${constraint}`,
+      Remedy: waits ? `Move its volume ${volume.Source} first, or it waits for this node` : '',
+      Harm: waits ? 'value' : 'none',
+    };
   });
-  const head = `as a ${role}, node ${node.Description.Hostname} stops these tasks:`;
-  const warning = [`A${head.slice(1)}`, ...lines.sort()].join('\n  ');
-  if (!context.console().hasKeyboard) context.note(warningText(head, ...lines));
-  else if (!(await confirms(context, warning))) throw new Error('the role was not changed');
+  await requireConsent(
+    context,
+    flags,
+    findings.sort((a, b) => compareNatural(a.Name, b.Name)),
+  );
 }
