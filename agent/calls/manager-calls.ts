@@ -51,6 +51,7 @@ export function managerCalls(
     ...mountCalls({
       carriedVolumes: deps.machine.taskFiles.carriedVolumes,
       anonymous: volumes.anonymous,
+      disk: deps.disk,
       hasBindSource,
     }),
     ...workCalls(volumeWork, deps.clock),

@@ -3,17 +3,20 @@ import { Limiter } from '#lib/limiter';
 import type { Handlers } from '#lib/rpc/types';
 import type { AnonymousVolumes } from '#machine/volumes/anonymous/anonymous-volumes';
 import type { CarriedVolumes } from '#machine/volumes/carried/carried-volumes';
+import { type FolderDisk, isOnShare } from '#machine/volumes/folder-kinds';
 import type { AgentService, CarriedVolumeState } from '#proto/gen/shoal';
 
 export interface MountCallsDeps {
   readonly carriedVolumes: Pick<CarriedVolumes, 'stateOf'>;
   readonly anonymous: Pick<AnonymousVolumes, 'writtenPaths'>;
+  readonly disk: FolderDisk;
   hasBindSource(path: string): Promise<boolean>;
 }
 
 export function mountCalls({
   carriedVolumes,
   anonymous,
+  disk,
   hasBindSource,
 }: MountCallsDeps): Required<
   Pick<Handlers<typeof AgentService>, 'inspectMounts' | 'findWrittenPaths'>
@@ -23,7 +26,9 @@ export function mountCalls({
   return {
     inspectMounts: async (request, { signal }) => {
       const missingSources: string[] = [];
+      const sharedSources: string[] = [];
       for (const path of request.bindSources) {
+        if (await isOnShare(disk, path)) sharedSources.push(path);
         // A path that cannot be examined may exist.
         const look = (): Promise<boolean> => hasBindSource(path).catch(() => true);
         if (!(await lookups.run(look, signal))) missingSources.push(path);
@@ -34,7 +39,7 @@ export function mountCalls({
         const state = await carriedVolumes.stateOf(name);
         if (state !== undefined) volumes.push({ name, ...state });
       }
-      return { missingSources, volumes };
+      return { missingSources, sharedSources, volumes };
     },
     findWrittenPaths: async ({ taskId, paths }, { signal }) => ({
       paths: await anonymous.writtenPaths(taskId, paths, signal),

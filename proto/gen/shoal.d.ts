@@ -109,6 +109,8 @@ export interface InspectMountsResponse {
   readonly missingSources: readonly string[];
   /** Only those that the node has. */
   readonly volumes: readonly CarriedVolumeState[];
+  /** The sources that are on a shared file system. */
+  readonly sharedSources: readonly string[];
 }
 export declare const InspectMountsResponse: MessageType<InspectMountsResponse>;
 export declare function createInspectMountsResponse(init?: Partial<InspectMountsResponse>): InspectMountsResponse;

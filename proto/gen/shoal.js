@@ -223,11 +223,12 @@ export function readInspectMountsRequest(r, end) {
 export const InspectMountsRequest = messageType('shoal.v1.InspectMountsRequest', createInspectMountsRequest, writeInspectMountsRequest, readInspectMountsRequest);
 
 export function createInspectMountsResponse(init) {
-  return { missingSources: emptyList, volumes: emptyList, ...init };
+  return { missingSources: emptyList, volumes: emptyList, sharedSources: emptyList, ...init };
 }
 export function writeInspectMountsResponse(m, w) {
   if (m.missingSources !== emptyList) for (const v of m.missingSources) w.uint32(10).string(v);
   if (m.volumes !== emptyList) for (const v of m.volumes) writeCarriedVolumeState(v, w.uint32(18).fork()).ldelim();
+  if (m.sharedSources !== emptyList) for (const v of m.sharedSources) w.uint32(26).string(v);
   return w;
 }
 export function readInspectMountsResponse(r, end) {
@@ -241,6 +242,10 @@ export function readInspectMountsResponse(r, end) {
       }
       case 2: {
         m.volumes = withElement(m.volumes, readCarriedVolumeState(r, readEnd(r)));
+        break;
+      }
+      case 3: {
+        m.sharedSources = withElement(m.sharedSources, r.string());
         break;
       }
       default:

@@ -31,8 +31,11 @@ function withoutLastSlash(path: string): string {
   return path.replace(/(?<=.)\/$/, '');
 }
 
-function kindsIn({ tasks }: Pick<Observed, 'tasks'>): FolderKinds {
-  return commonKinds(tasks.map(({ Status }) => Status?.ContainerStatus?.FolderKinds ?? {}));
+type Findable = Pick<Observed, 'tasks' | 'shares'>;
+
+function kindsIn({ tasks, shares = [] }: Findable): FolderKinds {
+  const ofTasks = tasks.map(({ Status }) => Status?.ContainerStatus?.FolderKinds ?? {});
+  return commonKinds([...ofTasks, Object.fromEntries(shares.map((path) => [path, 'shared']))]);
 }
 
 /** Judges the folders by their paths alone. */
@@ -42,7 +45,7 @@ export function dataMounts(spec: ServiceSpecJson): DataMount[] {
 
 /** Leaves out configuration and logs. What the nodes have found in a folder counts first. */
 export function knownMounts(
-  observed: Pick<Observed, 'tasks'>,
+  observed: Findable,
   { Name, Labels, TaskTemplate }: ServiceSpecJson,
 ): DataMount[] {
   const exempt = readStored(Labels, settings.volumesShared).map(withoutLastSlash);

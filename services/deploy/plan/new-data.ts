@@ -17,6 +17,7 @@ import {
   hasData,
   hasTemplate,
   isTogether,
+  knownMounts,
   mayHoldData,
   nodesFor,
   nodesRunning,
@@ -38,7 +39,7 @@ export function harmOfSplit(now: Comparison, mount: DataMount): Harm {
 
 /** On how many nodes at once the service may use the data. */
 function spreadOf(now: Comparison, spec: ServiceSpecJson, data: string): number {
-  const mount = dataMounts(spec).find((one) => one.data === data);
+  const mount = knownMounts(now, spec).find((one) => one.data === data);
   if (mount === undefined || !mount.isLocal || mount.isExempt) return 0;
   const limit = isTogether(spec) || hasTemplate(mount) ? 1 : nodesFor(now, spec).length;
   return Math.min(replicasOf(spec) ?? 0, limit);
@@ -89,7 +90,7 @@ function globalFinding(now: Comparison, spec: ServiceSpecJson, mount: DataMount)
 function placementFinding(now: Comparison, spec: ServiceSpecJson, mount: DataMount): Finding[] {
   if (isGlobal(spec)) return globalFinding(now, spec, mount);
   const { Name } = spec;
-  const { data, kind } = mount;
+  const { data } = mount;
   const old = predecessorOf(now, spec);
   const spread = spreadOf(now, spec, data);
   const isSpreadAlready =
@@ -110,26 +111,12 @@ function placementFinding(now: Comparison, spec: ServiceSpecJson, mount: DataMou
       },
     ];
   }
-  const roams = (one: ServiceSpecJson): boolean =>
-    spreadOf(now, one, data) > 0 && nodesFor(now, one).length > 1;
-  if (kind !== 'folder' || !roams(spec) || (old && roams(old))) return [];
-  return [
-    {
-      Kind: 'data-unpinned',
-      Harm: 'data',
-      Name,
-      Text: `service ${Name} can start on several nodes, and each has its own ${data}`,
-      Remedy:
-        'Use a named volume, or add node.hostname==NAME to deploy.placement.constraints; the ' +
-        'service then stops if its node fails. ' +
-        exemption(mount),
-    },
-  ];
+  return [];
 }
 
 export function splitData(now: Comparison): Finding[] {
   return now.wanted.flatMap((spec) =>
-    dataMounts(spec).flatMap((mount) => placementFinding(now, spec, mount)),
+    knownMounts(now, spec).flatMap((mount) => placementFinding(now, spec, mount)),
   );
 }
 

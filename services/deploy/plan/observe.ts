@@ -1,11 +1,14 @@
 /** Reads what the plan needs to know about the swarm. */
+
+import { isDataPath } from '#proto/model/volumes/data-mounts';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { DataSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, hasStatus, unlessUnsupported } from '#services/client/api';
 import { stackLabel } from '#services/service-spec/stack-labels';
+import { inspectMounts } from '../paths/inspect.ts';
 import { stackFilter } from '../stack/objects.ts';
-import { dataMounts } from './mounts.ts';
+import { dataMounts, hasTemplate } from './mounts.ts';
 import { aliasesOf, mayClash } from './names.ts';
 import { configNamesOf } from './settings-texts.ts';
 import type { List, Observed, SharedNetworks } from './types.ts';
@@ -50,6 +53,32 @@ export async function observeService(client: Api, service: ServiceJson): Promise
   return { running: [service], foreign, ...data, denied: [...denied].sort() };
 }
 
+function writesToNode({ TaskTemplate }: ServiceSpecJson): boolean {
+  const mounts = TaskTemplate.ContainerSpec?.Mounts ?? [];
+  return mounts.some(
+    ({ Type, Source = '', ReadOnly }) => Type === 'bind' && !ReadOnly && isDataPath(Source),
+  );
+}
+
+/** Asks the nodes which folders are on a share. A running task has reported that of its own. */
+async function readShares(
+  client: Api,
+  { tasks, nodes }: Pick<Observed, 'tasks' | 'nodes'>,
+  wanted: readonly ServiceSpecJson[],
+): Promise<string[]> {
+  const known = tasks
+    .filter(({ Status }) => Status.State === 'running')
+    .flatMap(({ Spec }) => Spec.ContainerSpec?.Mounts ?? []);
+  const sources = wanted
+    .flatMap(dataMounts)
+    .filter((mount) => mount.kind === 'folder' && !hasTemplate(mount))
+    .map(({ source }) => source)
+    .filter((source) => source.startsWith('/') && known.every(({ Source }) => Source !== source));
+  const ids = nodes.map(({ ID }) => ID);
+  const answers = await inspectMounts(client, ids, 'BindSources', [...new Set(sources)]);
+  return answers.flatMap(({ SharedSources = [] }) => SharedSources);
+}
+
 export async function observe(
   client: Api,
   stack: string,
@@ -57,7 +86,8 @@ export async function observe(
   wanted: readonly ServiceSpecJson[],
 ): Promise<Observed> {
   const specs = [...running.map(({ Spec }) => Spec), ...wanted];
-  const hasData = specs.flatMap(dataMounts).length > 0;
+  // A node may have found data in a folder that looks like configuration.
+  const hasData = specs.some((spec) => dataMounts(spec).length > 0 || writesToNode(spec));
   const denied = new Set<List>();
   const read = readerInto(denied);
   const [foreign, data] = await Promise.all([
@@ -67,7 +97,8 @@ export async function observe(
       : { tasks: [], nodes: [], volumes: [], knowsAllVolumes: false },
   ]);
   const shared = foreign.length > 0 ? await readShared(client, read, specs, foreign) : undefined;
-  return { running, foreign, shared, ...data, denied: [...denied].sort() };
+  const shares = await readShares(client, data, wanted);
+  return { running, foreign, shared, shares, ...data, denied: [...denied].sort() };
 }
 
 async function readForeign(client: Api, stack: string): Promise<ServiceSpecJson[]> {

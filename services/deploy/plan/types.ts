@@ -21,6 +21,8 @@ export interface Observed {
   readonly knowsAllVolumes: boolean;
   /** The sources of mounts that are known to hold no data on any node. */
   readonly withoutData?: readonly string[];
+  /** The sources of new bind mounts that are on a shared file system. */
+  readonly shares?: readonly string[];
   /** The lists that the user may not read. They are empty here, which proves nothing. */
   readonly denied?: readonly List[];
 }
@@ -77,7 +79,6 @@ export type Finding = AnyFinding<
   | 'data-left'
   | 'data-split'
   | 'data-shared'
-  | 'data-unpinned'
   | 'data-overlap'
   | 'volume-missing'
   | 'source-missing'

@@ -124,7 +124,16 @@ async function testOtherNode(): Promise<void> {
   await runsOn('db', 'w1');
 }
 
-async function testLostShare(): Promise<void> {
+async function testShare(): Promise<void> {
+  const file = join(outside, 'share.yml');
+  const plan = async (source: string): Promise<string> => {
+    const web = { image: 'busybox', volumes: [`${source}:/uploads`], deploy: { replicas: 2 } };
+    writeFileSync(file, JSON.stringify({ services: { web } }));
+    return (await lab.shoal('m1', 'stack', 'deploy', '--dry-run', '-c', file, 'site')).stderr;
+  };
+  assert.match(await plan('/srv/db'), /get different data/);
+  assert.doesNotMatch(await plan('/srv/nas'), /get different data/);
+
   await lab.mustShoal('m1', 'service scale files=0');
   for (const host of ['w1', 'w2']) await lab.mustExec(host, 'umount', '--lazy', '/srv/nas');
   await lab.mustShoal('m1', 'service scale -d files=1');
@@ -154,8 +163,8 @@ export function folderTests(): void {
     testOtherNode,
   );
   test(
-    'a share is not mounted → its empty folder is refused',
+    'a share → splits no data; if it is not mounted, its empty folder is refused',
     { skip: skipWithoutStorageTools },
-    testLostShare,
+    testShare,
   );
 }

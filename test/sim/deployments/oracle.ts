@@ -104,7 +104,6 @@ export function risks(before: Scene, after: Scene, past: readonly Scene[]): Fact
       );
       const facts: Fact[] = [];
       if ((roams && mayPart) || nodeCount(users) > 1) facts.push(['data-split', source, service]);
-      if (roams && source.startsWith('/')) facts.push(['data-unpinned', source, service]);
       const isRenamed = replicasOf(before, service).length === 0;
       const holders = (isRenamed ? past : [before]).flatMap((scene) => usersOf(scene, source));
       const had = counterparts(replica, after, before).flatMap(sourcesOf);

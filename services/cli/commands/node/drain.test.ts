@@ -208,7 +208,7 @@ test('node drain: only a replica with a folder is left → it stops, and the com
   const tied = { Name: 'db.1', ServiceID: 's1', Slot: 1, Folder: '/srv/db', Stuck: true };
   const Leaving = [{ ...tied, Problem: 'it waits for its folder' }];
   const held = { body: { ...on('w1'), NodeState: 'ready', TasksLeft: 1, Volumes: [], Leaving } };
-  const { code, out, err, seen } = await drain([...Array(100).fill(held), state(0)], [[]]);
+  const { code, out, err, seen } = await drain([held, held, state(0)], [[]]);
   assert.deepEqual([code, out], [0, 'Node w1 is drained\n'], err);
   assert.ok(seen.some(({ request }) => request.startsWith('POST /nodes/id-w1/update')));
 });

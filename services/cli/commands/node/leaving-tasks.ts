@@ -43,7 +43,8 @@ export class LeavingTasks {
       if (Problem === undefined) continue;
       const sinceMs = this.#problemSinceMs.get(Name) ?? nowMs;
       this.#problemSinceMs.set(Name, sinceMs);
-      if (nowMs - sinceMs >= (Stuck ? stuckMsMin : stalledMsMax)) this.#givenUp.set(Name, Problem);
+      const patienceMs = task.Folder ? 0 : Stuck ? stuckMsMin : stalledMsMax;
+      if (nowMs - sinceMs >= patienceMs) this.#givenUp.set(Name, Problem);
     }
   }
 

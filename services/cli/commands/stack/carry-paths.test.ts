@@ -83,6 +83,7 @@ describe('stack deploy with relative paths', () => {
     await setVolumes([]);
     for (const id of [managerId, workerId]) {
       const inspectMounts = async ({ bindSources, volumes: names }: InspectMountsRequest) => ({
+        sharedSources: [],
         missingSources: bindSources.filter((path) => !path.startsWith(`/${id}`)),
         volumes: id === workerId ? volumes.filter(({ name }) => names.includes(name)) : [],
       });
