@@ -52,7 +52,7 @@ export const problemKinds = {
     'service. It is listed until the service has that again, for at most a day',
   'release-stalled': 'for an hour, a [release](releases.md) has had no verdict',
   'tag-not-followed': 'for an hour, the tag of an image could not be followed',
-  'commit-refused': 'the plan of a [commit](git.md#results) has warnings, so nothing was changed',
+  'commit-refused': 'the plan of a [commit](git.md#results) needs consent, so nothing was changed',
   'commit-failed':
     'a commit could not be deployed. The problem is listed until a commit is deployed ' +
     'successfully',

@@ -162,7 +162,7 @@ function findingOf({ files }: Comparison, { client, dial, owners }: Clash): Find
   const meant = owners.find(({ stack }) => stack === client.stack)?.spec.Name ?? names[0];
   return {
     Kind: 'name-clash',
-    Harm: 'none',
+    Harm: 'data',
     Name: client.spec.Name,
     Text: isAmbiguous
       ? `${start} several stacks: ${names.join(', ')}`

@@ -12,7 +12,7 @@ import {
   nodesWith,
   replicasOf,
 } from './mounts.ts';
-import { exemption, isSameProgram, predecessorOf } from './new-data.ts';
+import { exemption, harmOfSplit, isSameProgram, predecessorOf } from './new-data.ts';
 import type { Comparison, Finding } from './types.ts';
 
 interface User {
@@ -71,7 +71,7 @@ export function partedData(now: Comparison): Finding[] {
       return [
         {
           Kind: 'data-split',
-          Harm: 'data',
+          Harm: harmOfSplit(now, mount),
           Name,
           Text: `services ${other.spec.Name} and ${Name} may run on different nodes, and each node has its own ${mount.data}`,
           Remedy:

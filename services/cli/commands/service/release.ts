@@ -1,14 +1,19 @@
 /** `service promote` and `service abort`: end a step of a release, or the release. */
 
+import type { Command } from 'commander';
 import type { ServiceJson } from '#services/api-types/cluster';
 import { path } from '#services/client/api';
+import type { ConsentFlags } from '#services/deploy/gate';
+import { planService } from '#services/deploy/plan/single-service';
 import { showWarnings } from '#services/deploy/service/send';
 import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
+import { isUnderWay } from '#services/service-spec/release-text';
+import { requireConsent } from '#services/terminal/consent';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { waitTimeoutOption } from '../wait-option.ts';
 
-interface ReleaseFlags extends WaitFlags {
+interface ReleaseFlags extends WaitFlags, ConsentFlags {
   readonly revision?: string;
 }
 
@@ -20,7 +25,11 @@ async function change(
 ): Promise<void> {
   if (flags.revision === '') throw new Error('--revision needs the number of a revision');
   const client = context.client();
-  const { ID: id, ReleaseStatus: seen } = await client.get<ServiceJson>(path`/services/${name}`);
+  const service = await client.get<ServiceJson>(path`/services/${name}`);
+  const { ID: id, ReleaseStatus: seen, PreviousSpec: stable } = service;
+  if (verb === 'abort' && stable !== undefined && isUnderWay(seen)) {
+    await requireConsent(context, flags, await planService(client, service, stable));
+  }
   const revision = flags.revision ?? seen?.Revision.toString();
   // If the step's time ends at this moment, the next step must not be promoted instead.
   const step = verb === 'promote' && seen?.State === 'holding' ? String(seen.Step) : undefined;
@@ -35,8 +44,8 @@ async function change(
 }
 
 export function addReleaseCommands(service: ShoalCommand, context: Context): void {
-  const add = (verb: 'promote' | 'abort', description: string, waitsFor: string): void => {
-    service
+  const add = (verb: 'promote' | 'abort', description: string, waitsFor: string): Command => {
+    return service
       .command(verb)
       .description(description)
       .argument('<service>')
@@ -48,5 +57,8 @@ export function addReleaseCommands(service: ShoalCommand, context: Context): voi
       .action((name: string, flags: ReleaseFlags) => change(context, verb, name, flags));
   };
   add('promote', 'End the current step of a release', 'the next manual step, or the end');
-  add('abort', 'Abort a release and return to the stable tasks', 'the service to converge');
+  add('abort', 'Abort a release and return to the stable tasks', 'the service to converge').option(
+    '-y, --yes',
+    'Go on even if that risks data or opens access',
+  );
 }

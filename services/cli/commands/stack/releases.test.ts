@@ -9,6 +9,7 @@ import {
   FollowedStack,
   GitStatus,
   GitStatusState,
+  ServiceSpec,
   Task,
   TaskState,
   TaskStatus,
@@ -65,6 +66,27 @@ function withCanary(): void {
   });
   afterEach(() => harness.stop());
 }
+
+describe('service abort', () => {
+  withCanary();
+
+  test('the canary has added a protection → refused without consent', async () => {
+    await harness.backend.store.update((tx) => {
+      const service = must(tx.service.all()[0], 'it is deployed');
+      const labelled = (spec: ServiceSpec | undefined, labels: object): ServiceSpec => {
+        const annotations = must(spec?.annotations, 'it has a name');
+        const all = { ...annotations.labels, 'shoal.route': 'a.test', ...labels };
+        return ServiceSpec.create({ ...spec, annotations: { ...annotations, labels: all } });
+      };
+      const spec = labelled(service.spec, { 'shoal.route.allow': '192.0.2.0/24' });
+      tx.update('service', { ...service, spec, previousSpec: labelled(service.previousSpec, {}) });
+    });
+    assert.match(await run('service abort -d s_a', '', 1), /loses a protection.*add --yes/s);
+    assert.equal(await image(), 'a:8');
+    await run('service abort -d --yes s_a');
+    assert.equal(await image(), 'a:7');
+  });
+});
 
 describe('stack rollback to a canary', () => {
   withCanary();

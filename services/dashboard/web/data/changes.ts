@@ -2,9 +2,10 @@
 
 import type { Finding } from '#proto/model/findings/finding';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
+import type { ServiceJson } from '#services/api-types/cluster';
 import type { DistributionJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import type { BackupRunJson } from '#services/api-types/storage';
+import type { BackupRunJson, DrainJson } from '#services/api-types/storage';
 import { distributionPath, withPinnedImage } from '#services/service-spec/pinned-image';
 import { type Agreed, requireAgreed } from '../../model/consent.ts';
 import { get, post } from './api.ts';
@@ -41,7 +42,15 @@ async function checked(
   return spec;
 }
 
-export function setAvailability(nodeId: string, Availability: string): Promise<Warnings> {
+export async function setAvailability(
+  nodeId: string,
+  Availability: string,
+  agreed: Agreed,
+): Promise<Warnings> {
+  if (Availability === 'drain') {
+    const preview = `/shoal/v1/nodes/${nodeId}/drain?preview=1&volumes=plain`;
+    requireAgreed((await get<DrainJson>(preview)).Findings ?? [], agreed);
+  }
   return update<object>(`/nodes/${nodeId}`, (spec) => ({ ...spec, Availability }));
 }
 
@@ -74,6 +83,17 @@ export async function rollBack(
   // The rollback itself says why a spec is missing.
   if (Spec !== undefined) await checked(serviceId, Spec, agreed);
   await post(rollbackPath(serviceId, to, keepsReplicas));
+  return [];
+}
+
+export async function abort(
+  serviceId: string,
+  revision: number,
+  agreed: Agreed,
+): Promise<Warnings> {
+  const { PreviousSpec } = await get<ServiceJson>(`/services/${serviceId}`);
+  if (PreviousSpec !== undefined) await checked(serviceId, PreviousSpec, agreed);
+  await post(`/shoal/v1/services/${serviceId}/abort?revision=${revision}`);
   return [];
 }
 

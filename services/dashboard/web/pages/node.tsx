@@ -70,7 +70,7 @@ function AvailabilityDialog({
       isDanger={availability === 'drain'}
       onClose={onClose}
       command={`shoal node update --availability ${availability} ${node.ID}`}
-      run={() => setAvailability(node.ID, availability)}
+      run={(agreed) => setAvailability(node.ID, availability, agreed)}
     >
       <p>
         {node.Name} runs {counted(running.length, 'task')}. {effect}

@@ -6,6 +6,7 @@ import { figuresText } from '#services/service-spec/release-text';
 import { promoteEffect, stagesOf } from '../../model/routes.ts';
 import { withoutDigest } from '../../model/text.ts';
 import { post } from '../data/api.ts';
+import { abort } from '../data/changes.ts';
 import { useLive } from '../data/live.ts';
 import { Action, type Closable, Confirm } from '../parts/dialog.tsx';
 import { Age, Badge, type OfService } from '../parts/status.tsx';
@@ -34,14 +35,13 @@ function PromoteDialog({ service, release, onClose }: ReleaseProps & Closable): 
 
 function AbortDialog({ service, release, onClose }: ReleaseProps & Closable): VNode {
   const [{ Revision, StableRevision }] = useState(release);
-  const path = `/shoal/v1/services/${service.ID}/abort?revision=${Revision}`;
   return (
     <Confirm
       title={`Abort revision ${Revision} of ${service.Name}?`}
       verb="Abort"
       isDanger
       command={`shoal service abort ${service.Name}`}
-      run={() => post(path).then(() => [])}
+      run={(agreed) => abort(service.ID, Revision, agreed)}
       onClose={onClose}
     >
       <p>The service returns to revision {StableRevision}, and the new tasks stop.</p>
