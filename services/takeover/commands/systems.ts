@@ -7,7 +7,8 @@ import { withInterrupt } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
 import { NodeStatusState, type StoreSnapshot, TaskState } from '#proto/gen/swarm';
 import type { Client } from '#services/client/client';
-import { requireConsent } from '#services/terminal/consent';
+import { Gate } from '#services/deploy/gate';
+import { askerOf } from '#services/terminal/consent';
 import type { TerminalContext } from '#services/terminal/context';
 import { connectShoal } from '../connect-shoal.ts';
 import { connectEngine } from '../engine.ts';
@@ -144,6 +145,7 @@ export async function withSystems<T>(
     engine ??= await connectTwin(flags.dockerHost ?? defaultDockerHost, shoal);
     return engine;
   };
+  const gate = new Gate({ note: context.note, confirm: askerOf(context) }, { yes: flags.yes });
   const systems: Systems = {
     docker: swarmOf('the Docker Engine', connectDocker),
     shoal: swarmOf('shoald', async () => shoal),
@@ -158,7 +160,7 @@ export async function withSystems<T>(
     monotonicMs: () => systemClock.monotonic(),
     sleep: (ms) => sleep(systemClock, ms),
     say: (line) => context.note(`${visible(line)}\n`),
-    consent: (findings) => requireConsent(context, flags, findings),
+    consent: (findings) => gate.pass(findings),
     withInterrupt: (task) => withInterrupt(context, task),
   };
   try {

@@ -59,7 +59,7 @@ test('move: any findings and any answer → the group stops if and only if it is
           (one) => one.Harm !== 'none' && one.Name !== 'other' && !one.AtFinish,
         );
         const isRefused = harms && answer !== true;
-        assert.match(message, isRefused ? /nothing was changed|add --yes/ : /^$/);
+        assert.match(message, isRefused ? /^nothing was changed$|add --yes/ : /^$/);
         assertRunsIn(world, isRefused ? 'docker' : 'shoal', specs);
         assert.equal(world.starts.get('web'), isRefused ? 1 : 2);
       },

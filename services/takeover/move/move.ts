@@ -15,11 +15,11 @@ import type { Group } from '../plan/types.ts';
 import { pruneWarning } from '../pruning.ts';
 import type { GroupRecord, Versioned } from '../record.ts';
 import { Claim } from './claim.ts';
-import { askingOnce, moveHarms } from './consent.ts';
 import { enterShoal } from './enter-shoal.ts';
 import { extentFindings } from './extent.ts';
 import { checkReturn, giveBack, runsInShoal } from './give-back.ts';
 import { leaveDocker, parkAgain, type Synced, stopLimitMs } from './leave-docker.ts';
+import { moveHarms } from './move-harms.ts';
 import { groupsNamed, unknownName } from './names.ts';
 import { prepareMove, surveyNow } from './prepare.ts';
 import { intrudersOf } from './status.ts';
@@ -174,11 +174,10 @@ async function chosenGroups(
  * at the end; a move that fails ends the command. Returns the names of the groups.
  */
 export async function moveGroups(
-  given: Systems,
+  systems: Systems,
   name: string | undefined,
   timeoutMs: number,
 ): Promise<string[]> {
-  const systems = askingOnce(given);
   const begun = (await readGroups(systems)).map(({ value }) => value);
   // An interrupted group may be stopped, so it does not wait for a survey.
   const urgent = begun.filter(({ phase, group }) => {

@@ -7,7 +7,7 @@ import type { Group } from '../plan/types.ts';
 import type { GroupRecord } from '../record.ts';
 import { Calm } from './calm.ts';
 import { compareSpecs, ofGroup, problemsIn } from './compare.ts';
-import { moveHarms } from './consent.ts';
+import { moveHarms } from './move-harms.ts';
 import { nodesOf, obstacleFindings, obstacleText, workInProgress } from './obstacles.ts';
 import { brokenServices, recordOf } from './record-of.ts';
 import type { Survey, Systems } from './systems.ts';

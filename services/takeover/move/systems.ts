@@ -78,7 +78,7 @@ export interface Systems {
   sleep(ms: number): Promise<void>;
   /** Prints one line of progress. */
   say(line: string): void;
-  /** Shows the findings while nothing has stopped. Throws unless the operator agrees to their harm. */
+  /** Shows each finding once, while nothing has stopped. Throws unless the operator agrees to its harm. */
   consent(findings: readonly SharedFinding[]): Promise<void>;
   /** Runs `work` with a signal that Ctrl-C aborts. At other times Ctrl-C ends the command. */
   withInterrupt<T>(work: (interrupted: AbortSignal) => Promise<T>): Promise<T>;

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import type { Finding } from '#proto/model/findings/finding';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import { passGate } from '#services/deploy/gate';
+import { Gate } from '#services/deploy/gate';
 import { moveGroups } from '../move.ts';
 import { isMarked } from '../parking.ts';
 import type { Systems } from '../systems.ts';
@@ -34,11 +34,11 @@ export function answering(
   command: Command,
 ): Command {
   const confirm = answer === undefined ? undefined : async () => answer;
-  const consent = (findings: readonly Finding[]): Promise<void> => {
-    shown.push(...findings);
-    return passGate({ note: () => undefined, confirm }, {}, findings);
-  };
-  return (systems) => command({ ...systems, consent });
+  const gate = new Gate(
+    { note: () => undefined, confirm, onFinding: (one) => shown.push(one) },
+    {},
+  );
+  return (systems) => command({ ...systems, consent: (findings) => gate.pass(findings) });
 }
 
 export function textOf(findings: readonly Finding[]): string {
