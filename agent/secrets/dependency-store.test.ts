@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { isShoalError } from '#lib/errors';
 import type { ContainerSpec } from '#proto/gen/swarm';
 import {
+  createAnnotations,
   createConfig,
   createConfigReference,
   createConfigSpec,
@@ -15,6 +16,7 @@ import {
   createSecretSpec,
   createTask,
 } from '#proto/gen/swarm';
+import { variablesOfLabel } from '#proto/model/secrets/decrypted';
 import { templateContextOf } from '#proto/model/template';
 import { AwaitedError } from '../task/temporary.ts';
 import { DependencyStore } from './dependency-store.ts';
@@ -145,4 +147,17 @@ test('dependencies: no template driver → any data stays as it is', () => {
   const store = storeOf({ a: data }, {}, createDriver());
   const spec = createContainerSpec({ secrets: [secretReference('a')] });
   assert.deepEqual(Buffer.from(store.filesOf(spec, 't', context)[0]?.data ?? []), data);
+});
+
+test("dependencies: a deployment has moved a variable into a secret → a template's `env` still has it", () => {
+  const store = storeOf({}, { site: 'port {{env "PORT"}}' });
+  const annotations = createAnnotations({ labels: { [variablesOfLabel]: 'web' } });
+  const data = Buffer.from('PORT=8080\n');
+  store.putSecret(createSecret({ id: 'vars', spec: createSecretSpec({ annotations, data }) }));
+  const spec = createContainerSpec({
+    labels: { 'shoal.secret-env': 'vars' },
+    secrets: [secretReference('vars')],
+    configs: [configReference('site')],
+  });
+  assert.equal(filesOf(store, spec)['/site'], 'port 8080');
 });

@@ -23,6 +23,9 @@ import {
   createAssignmentsMessage,
 } from '#proto/gen/swarm';
 import { archivesOf, carriedOf, piecesOf } from '#proto/model/files/carried';
+import { secretVariablesOf } from '#proto/model/secret-env';
+import { hasVariables } from '#proto/model/secrets/decrypted';
+import { secretEntries } from '#proto/model/secrets/entries';
 import { maskableText } from '#proto/model/secrets/mask';
 import { type DataSources, expandData, type TemplateContext } from '#proto/model/template';
 import { templateDriver } from '#proto/model/validate/data';
@@ -152,7 +155,8 @@ export class DependencyStore {
    * A template reads the data that its own task references, by target. As in Swarm, it gets other
    * templates and variables as they were written, not expanded.
    */
-  #sourcesOf({ secrets, configs, env }: ContainerSpec, taskId: string): DataSources {
+  #sourcesOf(spec: ContainerSpec, taskId: string): DataSources {
+    const { secrets, configs, env } = spec;
     return {
       secret: (target) => {
         const found = secrets.find(({ file }) => file?.name === target);
@@ -163,10 +167,22 @@ export class DependencyStore {
         return found && this.#configOf(found.configId, found.configName)?.data;
       },
       env: (name) => {
-        const found = env.find((entry) => entry.startsWith(`${name}=`));
+        const isWanted = (entry: string): boolean => entry.startsWith(`${name}=`);
+        const found = env.find(isWanted) ?? this.#decryptedOf(spec, taskId).find(isWanted);
         return found?.slice(name.length + 1) ?? '';
       },
     };
+  }
+
+  /** The variables that a deployment has moved from the spec into secrets. */
+  #decryptedOf(spec: ContainerSpec, taskId: string): string[] {
+    return secretVariablesOf(spec).flatMap(({ name, target }) => {
+      const { secretId = '', secretName: secret = '' } =
+        spec.secrets.find(({ file }) => file?.name === target) ?? {};
+      const found = this.#find(secretId, taskId)?.spec;
+      if (found === undefined || !hasVariables(found.annotations?.labels)) return [];
+      return secretEntries({ name, secret }, found.data, []).entries;
+    });
   }
 
   /** A driver's secret that tasks must not share has a separate id for each task. */

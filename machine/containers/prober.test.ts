@@ -37,3 +37,16 @@ test('prober: the runtime is away or does not answer → no result for the conta
 test('prober: the check cannot be run in the container → unhealthy', async () => {
   assert.equal((await probe('failed_precondition')).kind, 'unhealthy');
 });
+
+test('prober: a failed check prints a secret → masked before the detail is cut', async () => {
+  const deps = {
+    clock: instantClock,
+    limiter: new Limiter(1),
+    exec: async () => ({ code: 1, output: `${'x'.repeat(195)}swordfish` }),
+    connect: () => assert.fail('the check is a command'),
+    onProbe: () => {},
+    masked: (output: string) => output.replace('swordfish', '***'),
+  };
+  const outcome = await probeUntilChange(check, false, deps, new AbortController().signal);
+  assert.match(JSON.stringify(outcome), /x\*\*\*"/);
+});

@@ -18,3 +18,12 @@ test('several secrets → in order, and limited together', async (t) => {
   );
   await assert.rejects(read('A', 'B', 'C'), /more than 262144 bytes/);
 });
+
+test('a plain variable of `service run` → it replaces that line of an env file', async (t) => {
+  const directory = await mkdtemp(join(tmpdir(), 'secret-env-'));
+  t.after(() => rm(directory, { recursive: true }));
+  const source = join(directory, 'variables');
+  await writeFile(source, 'A=1\nB=2\n');
+  const secretEnv = [{ source, secret: 's' }];
+  assert.deepEqual(await readSecretEnv({ env: ['A=mine'], secretEnv }), ['B=2']);
+});

@@ -3,7 +3,12 @@ import { readFile } from 'node:fs/promises';
 import { refuseLargeSecrets, secretEntries } from '#proto/model/secrets/entries';
 import type { ContainerRequest } from '../runtime/types.ts';
 
-/** A later entry replaces an earlier one of the same name. Errors: invalid_argument. */
+const nameOf = (entry: string): string | undefined => entry.split('=', 1)[0];
+
+/**
+ * A later entry replaces an earlier one of the same name. A plain variable, as from `service run
+ * --env`, comes before them all. Errors: invalid_argument.
+ */
 export async function readSecretEnv({
   secretEnv = [],
   env,
@@ -14,7 +19,8 @@ export async function readSecretEnv({
     const data = await readFile(variable.source);
     bytes += data.length;
     refuseLargeSecrets(bytes);
-    entries.push(secretEntries(variable, data, env).entries);
+    entries.push(secretEntries(variable, data, []).entries);
   }
-  return entries.flat();
+  const plain = new Set(env.map(nameOf));
+  return entries.flat().filter((entry) => !plain.has(nameOf(entry)));
 }

@@ -8,6 +8,7 @@ import { entryOf, errorAt, type Node, objectsOf, type Source } from './document/
 import { flag, type Reader, shape, text, textOrTexts } from './document/readers.ts';
 import { readEach } from './document/wrong-keys.ts';
 import { withoutConflicts } from './model/conflicts.ts';
+import { DecryptedEnvironment } from './model/decrypted.ts';
 import { effectiveDependencies } from './model/depends-on.ts';
 import { type EnvFile, environmentOf, type Reading, writtenValues } from './model/env-files.ts';
 import type { Environment } from './model/environment.ts';
@@ -29,7 +30,10 @@ export interface ComposeFile {
 }
 
 export interface Outside
-  extends Pick<Source, 'resolvePath' | 'variable' | 'readFile' | 'findPart'> {
+  extends Pick<
+    Source,
+    'resolvePath' | 'variable' | 'readFile' | 'findPart' | 'isDecrypted' | 'wasEncrypted'
+  > {
   /** The name of the stack, if the command has one. */
   readonly stack?: string | undefined;
   /** Receives the findings, so that the caller has them after an error, too. */
@@ -70,6 +74,8 @@ export interface Loaded {
   readonly interpreted: ReadonlyMap<string, readonly Reading[]>;
   /** By service. */
   readonly envFiles: ReadonlyMap<string, readonly EnvFile[]>;
+  /** By service: its variables whose values stem from an encrypted file. */
+  readonly decrypted: ReadonlyMap<string, readonly string[]>;
   /** Builds an error that names the place of an option of a service. */
   readonly errorIn: (service: string, key: string, problem: string) => Error;
 }
@@ -83,7 +89,7 @@ function isInactive(service: Node, active: readonly string[]): boolean {
 
 const obeyedPullPolicies: readonly string[] = ['always', 'missing', 'if_not_present'];
 
-function readCompleteService(node: Node): [ProjectService, Reading[], EnvFile[]] {
+function readCompleteService(node: Node): [ProjectService, Reading[], EnvFile[], string[]] {
   const whole = withoutConflicts(readService(node), node);
   const { environment = {}, env_file = [], label_file, profiles: _, ...service } = whole;
   if (service.build === undefined) {
@@ -92,7 +98,8 @@ function readCompleteService(node: Node): [ProjectService, Reading[], EnvFile[]]
     if (!obeyedPullPolicies.includes(pull_policy)) node.source.ignored.add('pull_policy');
   }
   const readings = [...writtenValues(env_file).values()];
-  const ofFiles = environmentOf(env_file, environment, readings);
+  const decrypted = new DecryptedEnvironment(node, environment);
+  const ofFiles = environmentOf(env_file, environment, readings, decrypted.ofFiles);
   const interpreted = readings.filter(
     ({ place: { key }, value }) => !Object.hasOwn(environment, key) && ofFiles[key] !== value,
   );
@@ -101,31 +108,34 @@ function readCompleteService(node: Node): [ProjectService, Reading[], EnvFile[]]
     ...(label_file === undefined ? {} : { labels: { ...label_file, ...service.labels } }),
     environment: { ...ofFiles, ...environment },
   };
-  return [complete, interpreted, env_file];
+  return [complete, interpreted, env_file, decrypted.namesIn(complete.environment)];
 }
 
 function readServices(
   services: ReadonlyMap<string, Node>,
   active: readonly string[],
   warnings: Set<string>,
-): Pick<Project, 'services'> & Pick<Loaded, 'interpreted' | 'envFiles'> {
+): Pick<Project, 'services'> & Pick<Loaded, 'interpreted' | 'envFiles' | 'decrypted'> {
   const read: Record<string, ProjectService> = {};
   const interpreted = new Map<string, Reading[]>();
   const envFiles = new Map<string, EnvFile[]>();
+  const decrypted = new Map<string, string[]>();
   readEach(services, ([name, node]) => {
     if (isInactive(node, active)) {
       warnings.add(`service ${name} is left out: no --profile names one of its profiles`);
       return;
     }
-    const [service, lines, files] = readCompleteService(node);
+    const [service, lines, files, names] = readCompleteService(node);
     read[name] = service;
     interpreted.set(name, lines);
     envFiles.set(name, files);
+    decrypted.set(name, names);
   });
   return {
     services: effectiveNames(effectiveDependencies(read, warnings), services),
     interpreted,
     envFiles,
+    decrypted,
   };
 }
 
@@ -192,6 +202,7 @@ export function loadCompose(
     document,
     interpreted: read.interpreted,
     envFiles: read.envFiles,
+    decrypted: read.decrypted,
     warnings: warningsOf(shared),
     unset: [...shared.unset].sort(),
     errorIn: (service, key, problem) => {

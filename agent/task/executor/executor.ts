@@ -304,9 +304,9 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       .whenBroken(id, both)
       ?.then((detail): WatchOutcome => ({ kind: 'unhealthy', detail }));
     const observers = { ready, onPrimaryCheck: this.#deps.onPrimaryCheck };
-    const asked = starting ? [] : followChecks(task, this.#probeDeps(id), observers, both);
+    const asked = starting ? [] : followChecks(task, this.#probeDeps(task, id), observers, both);
     if (!isProbed && !broken && asked.length === 0 && !this.#adoptions.hasFailed(id)) return ended;
-    const probed = isProbed ? this.#probe(id, check, starting, both) : undefined;
+    const probed = isProbed ? this.#probe(task, check, starting, both) : undefined;
     const adopted = this.#adoptions.keepAdopting(task, both);
     try {
       return await Promise.race([ended, probed ?? ended, broken ?? ended, ...asked]);
@@ -319,14 +319,15 @@ export class ContainerExecutor implements ContainerTaskExecutor {
 
   /** Resolves when the container becomes unhealthy or, with `starting`, ready. */
   async #probe(
-    id: string,
+    task: Task,
     check: HealthCheck | undefined,
     starting: StartObserver | undefined,
     signal: AbortSignal,
   ): Promise<WatchOutcome> {
+    const id = containerIdOf(task.id);
     const isStarting = starting !== undefined;
     const outcome: WatchOutcome = check
-      ? await probeUntilChange(check, isStarting, this.#proberDeps(id, starting), signal)
+      ? await probeUntilChange(check, isStarting, this.#proberDeps(task, id, starting), signal)
       : { kind: 'healthy' };
     if (outcome.kind !== 'healthy' || !isStarting || !isRouted(starting.task())) return outcome;
     const view = viewOf(await this.#deps.runtime.containers.inspect(id));
@@ -346,22 +347,23 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     return view.kind === 'running' && (await containers.processIds(id)).includes(view.pid);
   }
 
-  #probeDeps(id: string): ProbeDeps {
-    const { clock, runtime, volumes } = this.#deps;
+  #probeDeps(task: Task, id: string): ProbeDeps {
+    const { clock, dependencies, runtime, volumes } = this.#deps;
     return {
       clock,
+      masked: (output) => dependencies.masked(task, output),
       exec: (command, timeoutMs) => runtime.containers.exec(id, command, timeoutMs),
       connect: (port, signal) => runtime.containers.connect(id, port, signal),
       outsideFreezes: (probe, signal) => volumes.gate.probe(id, probe, signal),
     };
   }
 
-  #proberDeps(id: string, starting: StartObserver | undefined): ProberDeps {
+  #proberDeps(task: Task, id: string, starting: StartObserver | undefined): ProberDeps {
     const status = starting ? 'starting' : 'healthy';
     const first = this.#health.get(id) ?? { status, failures: 0, probes: [] };
     this.#health.set(id, first);
     return {
-      ...this.#probeDeps(id),
+      ...this.#probeDeps(task, id),
       limiter: this.#probes,
       onProbe: (state, probe) => {
         const before = this.#health.get(id) ?? first;

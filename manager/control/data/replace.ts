@@ -11,6 +11,7 @@ import {
   versionName,
   versionNumber,
 } from '#proto/model/revision/data-version';
+import { hasVariables } from '#proto/model/secrets/decrypted';
 import { type Labels, settings } from '#proto/model/settings/table';
 import type { DataKind, DataSpec } from './changes.ts';
 
@@ -28,6 +29,13 @@ export function inheritedLabels<K extends DataKind>(table: TableView<K>, name: s
 
 function hasSameData(a: DataSpec | undefined, b: DataSpec | undefined): boolean {
   return deepEqual(a?.data, b?.data) && (a?.templating?.name ?? '') === (b?.templating?.name ?? '');
+}
+
+/** The replaced version that has the name and the data of `next`. */
+function versionWith<K extends DataKind>(view: ReadTx, kind: K, next: Objects[K]) {
+  const table: TableView<K> = view[kind];
+  const name = next.spec?.annotations?.name ?? '';
+  return table.all().find((one) => replacedName(one) === name && hasSameData(one.spec, next.spec));
 }
 
 /** Returns `NAME.v1`, or the next number that is free. */
@@ -64,6 +72,9 @@ export function replaceData<K extends DataKind>(
     return tx.update(kind, withAnnotations(holder, name, labels));
   }
   tx.update(kind, asReplaced(tx, kind, holder));
+  // Like plain variables, earlier values give the earlier spec, which a rollback may have restored.
+  const earlier = hasVariables(labels) ? versionWith(tx, kind, next) : undefined;
+  if (earlier !== undefined) return tx.update(kind, withAnnotations(earlier, name, labels));
   const bytes = (holder.spec?.data.length ?? 0) + (next.spec?.data.length ?? 0);
   return bytes > dataBytesPerTransactionMax ? undefined : tx.create(kind, next);
 }

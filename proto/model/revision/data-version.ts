@@ -5,6 +5,7 @@
 import type { Annotations } from '#proto/gen/swarm';
 import { carriedPathLabel } from '../files/carried.ts';
 import { dataNameLengthMax } from '../limits.ts';
+import { hasVariables } from '../secrets/decrypted.ts';
 import { settings } from '../settings/table.ts';
 
 interface Named {
@@ -26,7 +27,8 @@ export function answersTo(object: Named, name: string): boolean {
 
 /** Whether a deployment has made it from its files, so that it goes with the spec that uses it. */
 export function isPartOfDeployment({ spec }: Named): boolean {
-  return spec?.annotations?.labels[carriedPathLabel] !== undefined;
+  const labels = spec?.annotations?.labels;
+  return labels?.[carriedPathLabel] !== undefined || hasVariables(labels);
 }
 
 /** Shortens names that would exceed the limit. */

@@ -5,6 +5,7 @@ import { deepEqual } from '../equal.ts';
 import { lacks, supports } from '../levels/nodes.ts';
 import { secretVariablesOf } from '../secret-env.ts';
 import { settings } from '../settings/table.ts';
+import { hasVariables } from './decrypted.ts';
 import { refuseLargeSecrets, secretEntries } from './entries.ts';
 
 interface View {
@@ -39,6 +40,8 @@ export function checkSecretEnv(view: View, spec: ServiceSpec, before?: ServiceSp
     bytes += stored.data.length;
     refuseLargeSecrets(bytes);
     const { warnings, scriptLine } = secretEntries({ name, secret }, stored.data, container.env);
+    // A deployment has written these values, so their quotes are no mistake.
+    if (hasVariables(stored.annotations?.labels)) return [];
     if (scriptLine === undefined || !view.node.all().some(refusesScripts)) return warnings;
     throw new ShoalError(
       'invalid_argument',

@@ -2,6 +2,7 @@
 import { dirname } from 'node:path';
 import { ShoalError } from '#lib/errors';
 import { chargeAt, chargeCopy, charging } from '../document/budget.ts';
+import { DecryptedNames } from '../document/decrypted.ts';
 import { addDotEnv } from '../document/dot-env.ts';
 import { warnAt } from '../document/findings.ts';
 import {
@@ -31,11 +32,13 @@ const longForm = shape({ path: textOrTexts, project_directory: text, env_file: t
 function withVariables(source: Source, item: Node, paths: readonly string[], count: FileCount) {
   const values = new Map<string, string>();
   const variable = (name: string): string | undefined => source.variable(name) ?? values.get(name);
+  const decrypted = new DecryptedNames(source);
   for (const path of paths.filter((given) => given !== '/dev/null')) {
     const file = { text: readNamedFile(item, path, count), name: item.source.resolvePath(path) };
     parsedAt(item, () => addDotEnv(values, file, source));
+    decrypted.add(file, values);
   }
-  return { ...source, variable };
+  return { ...source, variable, isDecrypted: decrypted.isDecrypted };
 }
 
 function exists({ source }: Node, path: string): boolean {

@@ -90,13 +90,22 @@ function usesProjectName({ source, path }: Node, text: string): boolean {
   );
 }
 
+function decryptedIn({ source }: Node, written: string, filled: string): string[] {
+  const names = new Set(written.replaceAll('$$', '').match(/(?<=\$\{?)\w+/g));
+  return [...names].filter((name) => {
+    const value = source.isDecrypted?.(name) ? source.variable(name) : undefined;
+    return value && filled.includes(value);
+  });
+}
+
 function filledIn(node: Node, text: string): Node {
   try {
     const filled = charging(node, () => readingOf(node, text));
     for (const name of filled.unset) node.source.unset.add(name);
     if (filled.isCut) warnAt(node, cutWarning);
     if (usesProjectName(node, text)) warnAt(node, projectNameWarning);
-    return { ...node, value: filled.text, missing: filled.missing, isQuoted: true };
+    const decrypted = decryptedIn(node, text, filled.text);
+    return { ...node, value: filled.text, missing: filled.missing, decrypted, isQuoted: true };
   } catch (error) {
     if (error instanceof FillError) throw errorAt(node, `cannot be filled in: ${error.message}`);
     throw error;

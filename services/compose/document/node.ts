@@ -11,6 +11,10 @@ export interface Source extends Findings {
   readonly resolvePath: (path: string) => string;
   /** A variable of the user's environment, or its default from an env file of `include`. */
   readonly variable: (name: string) => string | undefined;
+  /** Whether the value of the variable stems from an encrypted file. */
+  readonly isDecrypted?: ((name: string) => boolean) | undefined;
+  /** Whether a file had this value only in encrypted form. */
+  readonly wasEncrypted?: ((file: string, value: string) => boolean) | undefined;
   /** The name of the stack, or else `name` of the files. */
   readonly projectName: () => string | undefined;
   /** Throws if the file cannot be read. */
@@ -53,6 +57,8 @@ export interface Node {
   readonly isQuoted?: boolean;
   /** Present in a scalar whose variables were filled in. */
   readonly missing?: Missing;
+  /** The variables from encrypted files that were filled in. */
+  readonly decrypted?: readonly string[];
   readonly tag?: Tag;
   /** Whether the key counts without a value, so that it stays when `!reset` removes its options. */
   readonly isDeclared?: boolean;

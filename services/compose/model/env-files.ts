@@ -7,6 +7,7 @@ import { BudgetError } from '#lib/budget';
 import { decodeText } from '#lib/text/text-file';
 import { envFileWarnings, envLines } from '../../parse/env-file.ts';
 import { chargeText, lineBreak } from '../document/budget.ts';
+import type { DecryptedNames } from '../document/decrypted.ts';
 import { addDotEnv, dotEnvEntries, type EnvEntry } from '../document/dot-env.ts';
 import { type Place, remark } from '../document/findings.ts';
 import { errorAt, isList, isMap, type Node, parsedAt, type Source } from '../document/node.ts';
@@ -142,6 +143,7 @@ export function environmentOf(
   files: readonly EnvFile[],
   own: Readonly<Record<string, string | null>>,
   others: Reading[] = [],
+  decrypted?: DecryptedNames,
 ): Record<string, string> {
   const values: Values = new Map();
   for (const file of files) {
@@ -153,6 +155,7 @@ export function environmentOf(
       else if (file.format === 'compose') addComposeFormat(values, file, { ...source, variable });
       else for (const [name, value] of asWritten(file, source)) values.set(name, value);
     });
+    decrypted?.add(file, values);
   }
   return Object.fromEntries(values);
 }

@@ -8,6 +8,7 @@ import type { Loaded, Project } from '../load.ts';
 import { networkKeysOf } from '../model/name-checks.ts';
 import type { Network } from '../model/objects.ts';
 import { fullName, type Scope } from './scope.ts';
+import { withSecretVariables } from './secret-variables.ts';
 import { serviceSpec } from './service-spec.ts';
 import { startOrder } from './start-order.ts';
 
@@ -83,12 +84,10 @@ export function stackSpecs(
     allowed,
     labels: (own = {}) => ({ ...own, [stackLabel]: stack }),
   };
-  const services = startOrder(loaded).map(([name, service]) =>
-    serviceSpec(name, service, {
-      ...names,
-      errorIn: (key, problem) => errorIn(name, key, problem),
-    }),
-  );
+  const services = startOrder(loaded).map(([name, service]) => {
+    const scope: Scope = { ...names, errorIn: (key, problem) => errorIn(name, key, problem) };
+    return withSecretVariables(serviceSpec(name, service, scope), loaded, name, names.labels);
+  });
   const used = usedNetworks(project);
   const isOutside = ([, { external }]: [string, Network]): boolean => external === true;
   const external = used.filter(isOutside).map(([key, { name }]) => name ?? key);
@@ -99,8 +98,8 @@ export function stackSpecs(
       .map(([key, network]) => networkSpec(key, network, names))
       .sort(byName),
     externalNetworks: [...new Set([...external, ...modes])],
-    secrets: dataSpecs('secrets', names),
+    secrets: [...dataSpecs('secrets', names), ...services.flatMap(({ secrets }) => secrets)],
     configs: dataSpecs('configs', names),
-    services,
+    services: services.map(({ spec }) => spec),
   };
 }

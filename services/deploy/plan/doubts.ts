@@ -1,11 +1,13 @@
 /** Finds where a stack would get other values or files than the author of its files has meant. Pure. */
 import { isGitActor } from '#proto/model/events/actor';
+import { hiddenVariablesIn } from '#proto/model/secrets/decrypted';
 import type { DeploymentJson } from '#services/api-types/deployments';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { Loaded } from '#services/compose/load';
 import { fullName } from '#services/compose/specs/scope';
 import type { Step } from '../context.ts';
 import { type Past, wholeHistory } from '../history/past.ts';
+import { exposedValues } from './exposed-values.ts';
 import { type Finding, named, type VariableOrigin } from './types.ts';
 import { missingValues, rereadValues } from './variables.ts';
 
@@ -37,10 +39,11 @@ function replacingFiles(input: DoubtsInput, before: readonly ServiceSpecJson[]):
     ),
   );
   const ofServices = [...loaded.envFiles].flatMap(([key, files]) => {
-    const [old, next] = [before, wanted].map(
-      (specs) => named(specs, fullName(stack, 'services', key))?.TaskTemplate.ContainerSpec,
-    );
-    const isChanged = old?.Env?.some((entry) => !next?.Env?.includes(entry)) === true;
+    const [old = [], next = []] = [before, wanted].map((specs) => {
+      const { Labels, TaskTemplate } = named(specs, fullName(stack, 'services', key)) ?? {};
+      return [...(TaskTemplate?.ContainerSpec.Env ?? []), ...hiddenVariablesIn(Labels).keys()];
+    });
+    const isChanged = old.some((entry) => !next.includes(entry));
     return isChanged ? files.map(({ name }) => name) : [];
   });
   return [...ofObjects, ...ofServices];
@@ -69,6 +72,7 @@ export function doubtsOf(input: DoubtsInput): Finding[] {
       changedSecrets: updated(input, 'secret'),
     }),
     ...rereadValues({ stack, loaded, before }),
+    ...exposedValues({ stack, loaded, before, wanted }),
     // The reader of the files has warned a person already.
     ...ofFiles.flatMap((doubt): Finding | [] =>
       isPush || replacing.includes(doubt.Name) ? { ...doubt, Harm: 'value', Lasts: true } : [],

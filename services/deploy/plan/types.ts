@@ -96,6 +96,7 @@ export type Finding = AnyFinding<
   | 'address-ignored'
   | 'one-shot-repeats'
   | 'value-lost'
+  | 'value-exposed'
   | 'mount-variable'
   | 'env-unread'
   | 'lfs-pointer'

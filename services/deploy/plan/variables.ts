@@ -4,9 +4,11 @@
  */
 import { own } from '#lib/objects';
 import { contentLines } from '#lib/text/secret-text';
+import { hiddenVariablesIn } from '#proto/model/secrets/decrypted';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { Hole } from '#services/compose/document/node';
 import type { Loaded } from '#services/compose/load';
+import type { Environment } from '#services/compose/model/environment';
 import { cleanPath } from '#services/compose/model/volumes';
 import { type Gap, gapsOf } from '#services/compose/specs/gaps';
 import { fullName } from '#services/compose/specs/scope';
@@ -78,6 +80,9 @@ function fits(text: string, { around }: Gap): boolean {
 
 function effectOn(old: ServiceSpecJson | undefined, spec: ServiceSpecJson, gap: Gap): Effect {
   if (old === undefined) return 'new';
+  const holes =
+    gap.option === 'environment' ? hiddenVariablesIn(old.Labels).get(gap.key) : undefined;
+  if (holes !== undefined) return gap.holes.length > holes ? 'lost' : 'none';
   const [before, after] = [textsOf(old, gap), textsOf(spec, gap)];
   // An item that is only a variable fits any other item of its list, too.
   const filled = gap.around.map((text, at) => text + (gap.holes[at]?.fallback ?? '')).join('');
@@ -132,9 +137,12 @@ function emptiedFiles(
 ): Finding[] {
   const file = envFiles.get(key)?.find(({ text }) => contentLines(text).length === 0);
   const kept = environmentOf(spec);
-  const lost = [...environmentOf(old)].filter(([name, value]) => value && !kept.has(name));
+  const plain = [...environmentOf(old)].flatMap(([name, value]) => (value ? name : []));
+  const lost = [...plain, ...hiddenVariablesIn(old.Labels).keys()].filter(
+    (name) => !kept.has(name),
+  );
   if (file === undefined || lost.length === 0) return [];
-  const names = lost.map(([name]) => name).join(', ');
+  const names = lost.join(', ');
   const Text = `service ${spec.Name} loses ${names}, and its env_file ${file.name} is empty`;
   const Remedy = 'Restore the file, or remove it from env_file';
   return [
@@ -148,11 +156,20 @@ function emptiedFiles(
   ];
 }
 
+/** Puts back the variables that go into secrets, so that their move is no loss. */
+function withAllVariables(spec: ServiceSpecJson, environment: Environment): ServiceSpecJson {
+  const { ContainerSpec: container } = spec.TaskTemplate;
+  const hidden = [...hiddenVariablesIn(spec.Labels).keys()];
+  const Env = [...(container.Env ?? []), ...hidden.map((name) => `${name}=${environment[name]}`)];
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: { ...container, Env } } };
+}
+
 function ofService(input: VariablesInput, key: string): Finding[] {
   const { stack, loaded, before, wanted } = input;
   const name = fullName(stack, 'services', key);
-  const [old, spec] = [named(before, name), named(wanted, name)];
-  if (spec === undefined) return [];
+  const [old, next] = [named(before, name), named(wanted, name)];
+  if (next === undefined) return [];
+  const spec = withAllVariables(next, loaded.project.services[key]?.environment ?? {});
   return [
     ...gapsOf(loaded, 'services', key).flatMap((gap) =>
       judge(input, `service ${name}`, gap, effectOn(old, spec, gap)),

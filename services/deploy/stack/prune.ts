@@ -2,6 +2,7 @@
 
 import { messageOf } from '#lib/errors';
 import { carriedPathLabel } from '#proto/model/files/carried';
+import { hasVariables } from '#proto/model/secrets/decrypted';
 import { settings } from '#proto/model/settings/table';
 import type { DataJson, ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
@@ -15,7 +16,8 @@ import { attempt } from './attempt.ts';
 import { inRemovalOrder, type StackObject, type StackObjects } from './objects.ts';
 
 /**
- * Replaced versions of secrets and configs are left to the managers, who keep them for rollbacks.
+ * Replaced versions of secrets and configs, and secrets with decrypted variables, are left to the
+ * managers, who keep them for rollbacks.
  * An external object that a service uses is in the files, although it may have the stack's label.
  */
 export function leftoversOf(
@@ -29,6 +31,7 @@ export function leftoversOf(
   const paths = new Set(specs.secrets.flatMap(({ Labels }) => Labels?.[carriedPathLabel] ?? []));
   const secrets = found.secrets
     .filter((one) => isCurrent(one) && !keptSecrets.includes(one.Spec.Name))
+    .filter(({ Spec }) => !hasVariables(Spec.Labels))
     .filter(({ Spec }) => !paths.has(Spec.Labels?.[carriedPathLabel] ?? ''));
   const configs = found.configs.filter(isCurrent);
   const used = new Set(specs.services.flatMap(objectsUsedBy));

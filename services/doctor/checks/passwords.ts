@@ -1,16 +1,7 @@
 /** Finds variables of services that look like passwords. Pure. It reports names, never values. */
+import { isPassword } from '#lib/text/password';
 import { adviceOn } from '../finding.ts';
 import type { Facts, Finding } from '../types.ts';
-
-const passwordName =
-  /(PASSWORD|PASSWD|SECRET|TOKEN|(^|_)(PASS|PWD|(API|ACCESS|PRIVATE|SECRET)_?KEY))$/i;
-/** Switches, paths and templates, as in `MARIADB_RANDOM_ROOT_PASSWORD=1`. */
-const harmlessValue = /^(|[01]|true|false|yes|no|\/.*|\{\{.*\}\})$/is;
-const urlWithPassword = /^[a-z][\w+.:-]{0,30}:\/\/[^\s/:@]*:[^\s/@]+@/i;
-
-function isPassword(name: string, value: string): boolean {
-  return urlWithPassword.test(value) || (passwordName.test(name) && !harmlessValue.test(value));
-}
 
 export function checkPasswords({ environments = [] }: Pick<Facts, 'environments'>): Finding[] {
   return environments.flatMap(({ service, env }): Finding[] => {

@@ -46,11 +46,12 @@ secrets: {vars: {external: true}}
 export function secretVariables(): void {
   before(async () => {
     await shoal('secret create pw', await fileWith(`${marker}\n`));
+    await shoal('secret create loud', await fileWith('swordfish\n'));
     await shoal('secret create vars', await fileWith('A=1\r\n'));
   });
   after(async () => {
     await lab.clear();
-    await lab.docker('m1', 'secret', 'rm', 'pw', 'pw.v1', 'pw.v2', 'vars');
+    await lab.docker('m1', 'secret', 'rm', 'pw', 'pw.v1', 'pw.v2', 'vars', 'loud');
     await lab.docker('w1', 'rmi', 'committed');
   });
 
@@ -103,6 +104,20 @@ export function secretVariables(): void {
     assert.equal(code, 1);
     assert.match(stderr, /secret pw is read as an env file, but line 1 is not NAME=VALUE/);
     assert.equal(await lab.mustDocker('w1', 'inspect', '-f', '{{.State.Running}}', id), 'true\n');
+  });
+
+  test('a failed health check and a failed task print the value → the command shows masks', async (t) => {
+    t.after(() => shoal('service rm loud'));
+    const checks = '--health-interval 100ms --health-retries 1 --restart-condition none';
+    const { code, stdout, stderr } = await lab.shoal(
+      'm1',
+      ...`service create --name loud ${quick} ${checks} --secret-env PW=loud`.split(' '),
+      ...['--health-cmd', 'echo "check $PW"; false', 'busybox'],
+      ...['sh', '-c', 'echo "log $PW"; sleep 100000'],
+    );
+    assert.equal(code, 1);
+    assert.match(stderr, /check \*\*\*.*\| log \*\*\*/s);
+    assert.doesNotMatch(stdout + stderr + (await shoal('service ps --no-trunc loud')), /swordfish/);
   });
 
   test('an image without a shell → healthy by HTTP; a wrong port is named', async () => {

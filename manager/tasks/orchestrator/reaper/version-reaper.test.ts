@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { putRevision } from '#manager/state/history/storage';
 import { createTestStore } from '#manager/state/store/testing/test-store';
 import {
   Annotations,
@@ -14,6 +15,7 @@ import {
   SecretReference,
   SecretSpec,
   Service,
+  ServiceRevision,
   ServiceSpec,
   Task,
   TaskSpec,
@@ -21,6 +23,7 @@ import {
   TaskStatus,
 } from '#proto/gen/swarm';
 import { carriedPathLabel } from '#proto/model/files/carried';
+import { variablesOfLabel } from '#proto/model/secrets/decrypted';
 import { settings } from '#proto/model/settings/table';
 import { unusedVersionPeriodMs } from '../limits.ts';
 import { unusedVersions, VersionReaper } from './version-reaper.ts';
@@ -99,4 +102,23 @@ test('versions: carried files → the newest three stay, until the stack no long
   assert.deepEqual(unusedVersions(store.view), versions.slice(0, 2));
   await store.update((tx) => tx.remove('secret', 'html-1'));
   assert.deepEqual(unusedVersions(store.view).toSorted(), versions.toSorted());
+});
+
+test("secrets with a service's decrypted variables → they stay exactly as long as a revision has them", async () => {
+  const store = createTestStore(new FakeClock());
+  await store.update((tx) => {
+    for (const name of ['kept.v1', 'dropped.v2', 'dropped']) {
+      const labels = { ...annotationsOf(name).labels, [variablesOfLabel]: 'web' };
+      const spec = SecretSpec.create({ annotations: Annotations.create({ name, labels }) });
+      tx.create('secret', Secret.create({ id: name, spec }));
+    }
+    const secrets = [SecretReference.create({ secretId: 'kept.v1' })];
+    const task = TaskSpec.create({ container: ContainerSpec.create({ secrets }) });
+    putRevision(
+      tx,
+      's1',
+      ServiceRevision.create({ number: 1, spec: ServiceSpec.create({ task }) }),
+    );
+  });
+  assert.deepEqual(unusedVersions(store.view).toSorted(), ['dropped', 'dropped.v2']);
 });

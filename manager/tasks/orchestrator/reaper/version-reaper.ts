@@ -4,11 +4,13 @@
  */
 import { groupBy } from '#lib/collections';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { serviceRevisions } from '#manager/state/history/storage';
 import type { RandomLoopDeps } from '#manager/state/loop/leader-loop';
 import type { ReadTx } from '#manager/state/store/types';
 import type { Secret, TaskSpec } from '#proto/gen/swarm';
 import { carriedPathLabel } from '#proto/model/files/carried';
 import { replacedName, versionNumber } from '#proto/model/revision/data-version';
+import { hasVariables } from '#proto/model/secrets/decrypted';
 import { carriedVersionsKept, unusedVersionPeriodMs } from '../limits.ts';
 import { hasEnded } from '../task.ts';
 
@@ -37,16 +39,25 @@ function keptCarriedVersions(view: ReadTx): string[] {
     .map(({ id }) => id);
 }
 
+function usedByRevisions(view: ReadTx, secrets: readonly Secret[]): string[] {
+  if (secrets.length === 0) return [];
+  const ids = new Set(serviceRevisions.all(view).flatMap(({ spec }) => dataIdsOf(spec?.task)));
+  return secrets.map(({ id }) => id).filter((id) => ids.has(id));
+}
+
 /**
  * Returns the ids of replaced versions that no service has in its spec or could roll back to, and
- * no task needs.
+ * no task needs. The secrets with a service's decrypted variables are part of its spec: they stay as
+ * long as a revision has them, and no longer.
  */
 export function unusedVersions(view: ReadTx): readonly string[] {
   const versions = tables.flatMap((table) =>
     view[table].all().filter((object) => replacedName(object) !== undefined),
   );
-  if (versions.length === 0) return [];
-  const used = new Set(keptCarriedVersions(view));
+  const variables = view.secret.all().filter(({ spec }) => hasVariables(spec?.annotations?.labels));
+  const candidates = new Set([...versions, ...variables].map(({ id }) => id));
+  if (candidates.size === 0) return [];
+  const used = new Set([...keptCarriedVersions(view), ...usedByRevisions(view, variables)]);
   const use = (spec: TaskSpec | undefined): void => {
     for (const id of dataIdsOf(spec)) used.add(id);
   };
@@ -56,7 +67,7 @@ export function unusedVersions(view: ReadTx): readonly string[] {
     use(earlierRevision?.spec?.task);
   }
   for (const task of view.task.all()) if (!hasEnded(task)) use(task.spec);
-  return versions.map(({ id }) => id).filter((id) => !used.has(id));
+  return [...candidates].filter((id) => !used.has(id));
 }
 
 export class VersionReaper extends ReconcileLoop {

@@ -13,10 +13,11 @@ import { deepEqual } from '#proto/model/equal';
 import { isOneOff } from '#proto/model/one-off';
 import { taskIdLabel } from '#proto/model/task-name';
 import type { Backend, Swarm, VolumeInfo } from '../../backend.ts';
-import type { Control } from '../../routes/cluster/control.ts';
+import { type Control, localView } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
 import { confinedArchive } from './archive.ts';
 import { withoutTokens } from './control.ts';
+import { shownEnv } from './former-values.ts';
 import type { Scope } from './scope.ts';
 import { seesVolume } from './volumes.ts';
 
@@ -70,8 +71,11 @@ function confinedContainers(backend: Backend, scope: Scope): Backend['containers
   // Hides the variables of one-off tasks. A container whose task is gone may have been one.
   const shown = (container: ContainerInfo): ContainerInfo => {
     const task = taskOf(backend, container);
-    const hidesEnv = task === undefined ? taskIdLabel in container.labels : isOneOff(task);
-    return hidesEnv ? { ...container, request: { ...container.request, env: [] } } : container;
+    const { request, labels } = container;
+    if (task === undefined && !(taskIdLabel in labels)) return container;
+    const isShown = task !== undefined && !isOneOff(task);
+    const env = isShown ? shownEnv(scope, localView(backend.swarm), task, request.env) : [];
+    return { ...container, request: { ...request, env } };
   };
   return replacing(containers, {
     list: async () => (await containers.list()).filter(sees).map(shown),

@@ -19,6 +19,7 @@ import { isOneOff } from '#proto/model/one-off';
 import { isActive } from '#proto/model/task-state';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
+import { shownRevisions, shownService, shownTask } from './former-values.ts';
 import { forecastsFor, ownStatus } from './problems.ts';
 import { ownRoutes } from './routes.ts';
 import { type Labelled, notFound, type Scope } from './scope.ts';
@@ -82,17 +83,26 @@ function readFilters(scope: Scope): ReadFilters {
     if (coversStack(user, stack)) return response;
     throw notFound('stack', stack);
   };
+  const taskOf = (task: Task): Task => shownTask(scope, withoutOneOffEnv(task));
+  const withRevisions = <T extends Response<'listServiceRevisions'>>(response: T): T => ({
+    ...response,
+    revisions: shownRevisions(scope, response.revisions),
+  });
   return {
     ...storageFilters(scope),
     getCluster: ({ cluster }) => ({ cluster: cluster && withoutTokens(cluster) }),
     getNode: ({ node }) => ({ node: node && shown(node) }),
     listNodes: ({ nodes }) => ({ nodes: nodes.map(shown) }),
-    getService: ({ service }) => ({ service: seen('service', service, owns) }),
-    listServices: ({ services }) => ({ services: services.filter(owns) }),
+    getService: ({ service }) => ({
+      service: seen('service', service && shownService(scope, service), owns),
+    }),
+    listServices: ({ services }) => ({
+      services: services.filter(owns).map((one) => shownService(scope, one)),
+    }),
     // The ids in the request come from a filtered list.
     listServiceStatuses: (response) => response,
-    listServiceRevisions: ofService,
-    listDeployments: ofStack,
+    listServiceRevisions: (response, ...call) => ofService(withRevisions(response), ...call),
+    listDeployments: (response, request) => ofStack(withRevisions(response), request),
     getDeploymentLog: ofStack,
     listFollowedStacks: (response) => {
       const stacks = response.stacks.filter(({ stack }) => coversStack(user, stack));
@@ -107,8 +117,8 @@ function readFilters(scope: Scope): ReadFilters {
       forecasts: forecastsFor(forecasts, (stack) => coversStack(user, stack)),
     }),
     getRouteAuthority: (response) => response,
-    getTask: ({ task }) => ({ task: seen('task', task && withoutOneOffEnv(task), seesTask) }),
-    listTasks: ({ tasks }) => ({ tasks: tasks.filter(seesTask).map(withoutOneOffEnv) }),
+    getTask: ({ task }) => ({ task: seen('task', task && taskOf(task), seesTask) }),
+    listTasks: ({ tasks }) => ({ tasks: tasks.filter(seesTask).map(taskOf) }),
     getNetwork: ({ network }) => ({ network: seen('network', network, seesNetwork) }),
     listNetworks: ({ networks }) => ({ networks: networks.filter(seesNetwork) }),
     getSecret: ({ secret }) => ({ secret: seen('secret', secret, seesSecret) }),

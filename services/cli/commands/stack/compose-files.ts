@@ -5,6 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { explain } from '#lib/errors';
 import { decodeText } from '#lib/text/text-file';
+import { DecryptedNames } from '#services/compose/document/decrypted';
 import { addDotEnv, parseDotEnv } from '#services/compose/document/dot-env';
 import { type Findings, noFindings, warningsOf } from '#services/compose/document/findings';
 import { type ComposeFile, type Loaded, loadCompose } from '#services/compose/load';
@@ -30,13 +31,19 @@ function textFile(read: FileReader, name: string): ComposeFile {
 
 function variablesOf(
   context: Context,
+  { wasEncrypted }: StackReader,
   envFiles: readonly ComposeFile[],
   { remarks }: Findings,
-): Lookup {
+): { readonly lookup: Lookup; readonly isDecrypted: (name: string) => boolean } {
   const values = new Map<string, string>();
-  const given = { variable: (name: string) => context.variable(name), remarks };
-  for (const file of envFiles) addDotEnv(values, file, given);
-  return (name) => context.variable(name) ?? values.get(name);
+  const given = { variable: (name: string) => context.variable(name), wasEncrypted, remarks };
+  const decrypted = new DecryptedNames(given);
+  for (const file of envFiles) {
+    addDotEnv(values, file, given);
+    decrypted.add(file, values);
+  }
+  const { isDecrypted } = decrypted;
+  return { lookup: (name) => context.variable(name) ?? values.get(name), isDecrypted };
 }
 
 const dotEnvReaders = 'Shoal and docker stack do not read the file; Compose does';
@@ -104,8 +111,9 @@ async function load(
   const files = await readFiles(context, read, paths);
   const directory = first === '-' ? process.cwd() : dirname(resolve(first));
   const findings = noFindings();
-  const lookup = variablesOf(
+  const { lookup, isDecrypted } = variablesOf(
     context,
+    reader,
     envFile.map((name) => textFile(read, name)),
     findings,
   );
@@ -121,6 +129,7 @@ async function load(
     variable,
     resolvePath: (path: string) => resolve(directory, path),
     readFile: read,
+    ...(decrypt && { isDecrypted, wasEncrypted: reader.wasEncrypted }),
     findPart,
     stack,
     findings,

@@ -1,8 +1,6 @@
 /** Gives a deployment the files, builds and logins of this machine. */
 
 import { isShoalError, messageOf } from '#lib/errors';
-import { visible } from '#lib/text/visible';
-import { warningText } from '#lib/text/warning';
 import { registryHeaders } from '#services/client/registry-auth';
 import { planBuilds, withoutBuildSecrets } from '#services/compose/build/plan';
 import type { Project } from '#services/compose/load';
@@ -36,19 +34,6 @@ function secretsOf({ secrets }: Project): string[] {
   });
 }
 
-function warnOfViewers({ note }: Context, { loaded, reader }: ReadStack): void {
-  const paths = new Set([...loaded.envFiles.values()].flat().map(({ name }) => name));
-  for (const path of [...paths].filter((one) => reader.decrypted.has(one))) {
-    const name = visible(reader.doubts.nameOf(path));
-    note(
-      warningText(
-        `viewers can read the decrypted values of ${name} in the service's spec: keep passwords in secrets`,
-      ),
-    );
-  }
-}
-
-/** Adds to the reader's doubts, and returns a finding for each build that it cannot check. */
 async function checkBuilds(
   checkout: Checkout,
   stack: string,
@@ -75,7 +60,6 @@ export async function sourceOf(
   const { checkout } = context;
   const read = await readStack(context, flags, stack);
   const { loaded, reader, variables } = read;
-  warnOfViewers(context, read);
   const secrets = secretsOf(
     flags.build ? loaded.project : withoutBuildSecrets(loaded.project, false),
   );

@@ -90,12 +90,11 @@ describe('encrypted files', { skip: skipWithoutGitTools }, () => {
     }
   });
 
-  test('decrypted values → secret texts, a note about viewers, and no quote in errors', async () => {
-    let notes = '';
+  test('decrypted values → secret texts, and no quote in errors', async () => {
     const context: Loose = {
       checkout: { directory, ageKey: key },
       variable: () => undefined,
-      note: (text: string) => (notes += text),
+      note: () => undefined,
     };
     const env = write('e.env', encrypt('e.env', 'PW="hunter2" # a\nB_unencrypted=public\n'));
     write('s.json', encrypt('s.json', '{"a": [{"b": "x\\"y"}]}'));
@@ -108,12 +107,13 @@ describe('encrypted files', { skip: skipWithoutGitTools }, () => {
         decrypt: true,
       });
     };
-    const texts = (await load('env_file: e.env')).secretTexts();
+    const source = await load('env_file: e.env');
+    const texts = source.secretTexts();
     assert.deepEqual(
       ['hunter2', 'x"y', 'plain', 'public'].map((text) => texts.includes(text)),
       [true, true, true, false],
     );
-    assert.match(notes, /viewers .*e\.env/);
+    assert.deepEqual(source.loaded.decrypted.get('web'), ['PW']);
     await assert.rejects(load('volumes: ["$PW::"]'), /not "\*\*\*::"/);
   });
 

@@ -22,6 +22,8 @@ export class StackReader {
   readonly decrypted = new Map<string, readonly string[]>();
   readonly #context: ReaderContext;
   readonly #decrypts: boolean;
+  /** The values that each decrypted file had in plain text, as sops allows. */
+  readonly #open = new Map<string, ReadonlySet<string>>();
   readonly #known = new Map<string, Buffer>();
 
   constructor(context: ReaderContext, decrypts: boolean) {
@@ -43,6 +45,9 @@ export class StackReader {
     this.#known.set(path, bytes);
     return bytes;
   };
+
+  readonly wasEncrypted = (path: string, value: string): boolean =>
+    this.#open.get(resolve(path))?.has(value.trim()) === false;
 
   /** Adds the doubts about the entries of a carried folder. */
   checkFolder(folder: string, entries: readonly ArchiveEntry[]): void {
@@ -86,6 +91,7 @@ export class StackReader {
     try {
       const plain = sops ? decryptSops(this.#context, sops) : decryptAge(this.#context, path);
       const open = valuesIn(sops?.text ?? '');
+      this.#open.set(resolve(path), open);
       this.decrypted.set(
         resolve(path),
         [...valuesIn(decodeLoosely(plain))].filter((value) => !open.has(value)),

@@ -1,0 +1,89 @@
+/**
+ * Finds the values of encrypted files that a deployment puts where viewers can read them, as into a
+ * command. One that the running service shows already is no finding. Pure.
+ */
+import { isPassword } from '#lib/text/password';
+import { hiddenVariablesIn } from '#proto/model/secrets/decrypted';
+import type { ServiceSpecJson } from '#services/api-types/specs';
+import { isList, isMap, type Node, objectsOf } from '#services/compose/document/node';
+import type { Loaded } from '#services/compose/load';
+import { fullName } from '#services/compose/specs/scope';
+import { type Finding, named } from './types.ts';
+
+export interface ExposureInput {
+  readonly stack: string;
+  readonly loaded: Loaded;
+  readonly before: readonly ServiceSpecJson[];
+  readonly wanted: readonly ServiceSpecJson[];
+}
+
+interface Use {
+  readonly option: string;
+  readonly name: string;
+  readonly value: string;
+}
+
+function usesIn(option: string, { value, decrypted = [], source }: Node): Use[] {
+  if (isList(value) || isMap(value))
+    return [...value.values()].flatMap((one) => usesIn(option, one));
+  return decrypted.map((name) => ({ option, name, value: source.variable(name) ?? '' }));
+}
+
+/** Only a value that looks like a password does harm: an encrypted file may have a tag or a domain, too. */
+function findingOf(owner: string, { option, name, value }: Use): Finding {
+  return {
+    Kind: 'value-exposed',
+    Harm: isPassword(name, value) ? 'access' : 'none',
+    Name: `${owner} $${name}`,
+    Text: `${owner}: viewers can read the decrypted value of ${name} in its ${option}`,
+    Remedy: 'If it is a secret, let the program read it from a variable or from a secret',
+  };
+}
+
+function shows(spec: ServiceSpecJson | undefined, { value }: Use): boolean {
+  return JSON.stringify(spec ?? '').includes(JSON.stringify(value).slice(1, -1));
+}
+
+function ofService({ stack, loaded, before, wanted }: ExposureInput, key: string, node: Node) {
+  const spec = named(wanted, fullName(stack, 'services', key));
+  if (spec === undefined || !isMap(node.value)) return [];
+  const hidden = hiddenVariablesIn(spec.Labels);
+  const environment = loaded.project.services[key]?.environment ?? {};
+  const uses = [
+    ...[...node.value].flatMap(([option, one]) =>
+      option === 'environment' ? [] : usesIn(option, one),
+    ),
+    ...(loaded.decrypted.get(key) ?? [])
+      .filter((name) => !hidden.has(name))
+      .map((name) => ({ option: 'environment', name, value: environment[name] ?? '' })),
+  ];
+  const old = named(before, spec.Name);
+  return uses
+    .filter((use) => shows(spec, use) && !shows(old, use))
+    .map((use) => findingOf(`service ${spec.Name}`, use));
+}
+
+function configNames(specs: readonly ServiceSpecJson[]): string[] {
+  return specs
+    .flatMap(({ TaskTemplate }) => TaskTemplate.ContainerSpec.Configs ?? [])
+    .map(({ ConfigName }) => ConfigName);
+}
+
+/** Only for a config that no service uses yet, so that an edit of its other lines is no finding. */
+function ofConfig({ stack, loaded, before, wanted }: ExposureInput, key: string, node: Node) {
+  const config = loaded.project.configs[key]?.name ?? fullName(stack, 'configs', key);
+  if (configNames(before).includes(config) || !configNames(wanted).includes(config)) return [];
+  const name = String((isMap(node.value) && node.value.get('environment')?.value) || '');
+  const { isDecrypted, variable } = node.source;
+  const whole = isDecrypted?.(name) ? [{ option: 'data', name, value: variable(name) ?? '' }] : [];
+  return [...usesIn('data', node), ...whole].map((use) => findingOf(`config ${config}`, use));
+}
+
+export function exposedValues(input: ExposureInput): Finding[] {
+  const { document } = input.loaded;
+  const findings = [
+    ...[...objectsOf(document, 'services')].flatMap(([key, node]) => ofService(input, key, node)),
+    ...[...objectsOf(document, 'configs')].flatMap(([key, node]) => ofConfig(input, key, node)),
+  ];
+  return [...new Map(findings.map((finding) => [finding.Name, finding])).values()];
+}
