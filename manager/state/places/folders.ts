@@ -16,6 +16,7 @@ import { compareCreation } from '#proto/model/clocks/creation-order';
 import { unmetConstraint } from '#proto/model/constraint';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
 import { isActive } from '#proto/model/node/occupancy';
+import { isRehearsal } from '#proto/model/rebuild';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { newestFirst, StoredKind } from '#proto/model/stored/stored-kind';
 import { observedState } from '#proto/model/task-state';
@@ -166,8 +167,9 @@ export function folderNote(view: ReadTx, task: Task, nodeId: string): string {
 
 /** The sources of the task's mounts through which its replica has had its data on a share. */
 export function sharesOf(view: ReadTx, task: Task): string[] {
+  // A rehearsal must not have production's shares.
   const key = folderKeyOf(view, task);
-  const kinds = key ? kindsOf(formerPlaces(view, task, key)) : {};
+  const kinds = key && !isRehearsal(view) ? kindsOf(formerPlaces(view, task, key)) : {};
   return dataFoldersOf(task, view.service.get(task.serviceId)?.spec, {})
     .filter(({ source }) => kinds[withoutEndSlash(source)] === 'shared')
     .map(({ source }) => sourceKey(source));

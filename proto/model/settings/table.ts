@@ -197,7 +197,7 @@ export const settings = {
   }),
   volumesAway: volumes('shoal.volumes.away', word('wait', 'move', 'recover'), {
     initial: 'wait',
-    help: 'Whether a task waits for the node that has its volumes, moves and gets new ones, or gets their backups',
+    help: 'Whether a task waits for the node that has its volumes and folders, moves without them, or gets the backups of its volumes',
   }),
   recoverAfter: volumes('shoal.volumes.recover-after', duration('2m', '168h'), {
     initial: '10m',

@@ -7,7 +7,7 @@ import { parseExact, stringifyExact } from '#lib/text/exact-json';
 import { shortId } from '#lib/text/human';
 import { isSameTarget } from '#machine/containers/mounts';
 import { fullName, repositoryOf } from '#machine/images/match';
-import { isDataPath } from '#proto/model/volumes/data-mounts';
+import { keepsData } from '#proto/model/volumes/folders';
 import { keeperOf, keptVolumeName } from '#proto/model/volumes/kept';
 import type { MountJson, ServiceSpecJson } from '#services/api-types/specs';
 import { isJob } from '#services/deploy/wait/convergence';
@@ -62,10 +62,13 @@ export function replicasIn(member: Member, engines: Engines): PlacedReplica[] {
   });
 }
 
-/** Whether the replicas write files that outlast a container. */
+/** Whether the replicas write data that outlasts a container. */
 export function hasFiles(spec: ServiceSpecJson, replicas: readonly PlacedReplica[]): boolean {
-  const writes = ({ Type = 'bind', Source = '', ReadOnly }: MountJson): boolean =>
-    !ReadOnly && (Type === 'volume' ? Source !== '' : Type === 'bind' && isDataPath(Source));
+  const writes = ({ Type = 'bind', Source = '', Target, ReadOnly }: MountJson): boolean =>
+    !ReadOnly &&
+    (Type === 'volume'
+      ? Source !== ''
+      : Type === 'bind' && keepsData({ source: Source, target: Target }));
   return mountsOf(spec).some(writes) || replicas.some(({ volumes }) => volumes.length > 0);
 }
 
