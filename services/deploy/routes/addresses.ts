@@ -54,16 +54,16 @@ async function notesOn(
 
 /**
  * Waits for the protections first, and writes to standard error. The command has succeeded, so a
- * refusal here does not fail it.
+ * refusal here does not fail it. Returns the routes, if it has waited for them.
  */
 export async function noteAddresses(
   context: DeployContext,
   services: readonly { readonly id: string; readonly spec: ServiceSpecJson }[],
   flags: WaitFlags,
   before: readonly ServiceJson[] = [],
-): Promise<void> {
+): Promise<readonly RouteJson[]> {
   const routed = services.filter(({ spec }) => routesText(spec) !== '');
-  if (routed.length === 0) return;
+  if (routed.length === 0) return [];
   if (flags.quiet === true) {
     const guarded = routed.filter(({ spec }) => hasProtections(spec)).map(({ id }) => id);
     return awaitProtections(context, guarded, flags);
@@ -75,6 +75,7 @@ export async function noteAddresses(
     const routes = await confirmedRoutes(context, ids, flags);
     const notes = await notesOn(context, routes, flags.detach !== true, isNews);
     for (const note of notes) context.note(`${visible(note)}\n`);
+    return flags.detach === true ? [] : routes;
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
     const { message } = error;
@@ -83,5 +84,6 @@ export async function noteAddresses(
         ? warningText('this swarm does not serve routes: they need Shoal 0.3.0 on all managers')
         : warningText(`the routes cannot be listed: ${message}`),
     );
+    return [];
   }
 }

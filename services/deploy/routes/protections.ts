@@ -4,6 +4,7 @@ import { messageOf } from '#lib/errors';
 import { warningText } from '#lib/text/warning';
 import { lagText } from '#proto/model/edge/lag-text';
 import { isProtectionLabel } from '#proto/model/edge/lost-protections';
+import { settings } from '#proto/model/settings/table';
 import type { RouteJson, RoutesJson } from '#services/api-types/edge';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { ApiError, filtersParameter, hasStatus } from '#services/client/api';
@@ -19,6 +20,18 @@ const poll = { firstMs: 100, capMs: 1_000 };
 
 export function hasProtections(spec: ServiceSpecJson | null | undefined): boolean {
   return Object.keys(spec?.Labels ?? {}).some(isProtectionLabel);
+}
+
+/** `changedSecrets` have got new data. */
+export function protectionsDiffer(
+  before: ServiceSpecJson,
+  after: ServiceSpecJson,
+  changedSecrets: readonly string[] = [],
+): boolean {
+  if (changedSecrets.includes(after.Labels?.[settings.routeUsers.name] ?? '')) return true;
+  return Object.keys({ ...before.Labels, ...after.Labels })
+    .filter(isProtectionLabel)
+    .some((name) => before.Labels?.[name] !== after.Labels?.[name]);
 }
 
 /**
@@ -55,18 +68,34 @@ function lagWarning(routes: readonly RouteJson[]): string | undefined {
   return `${routeName(first)}${more}: ${lagText(names.join(', '))}`;
 }
 
-/** The change is stored, so nothing here fails the command. */
+/** Returns the routes, if it has read them. The change is stored, so a lag is only a warning here. */
 export async function awaitProtections(
   context: DeployContext,
   services: readonly string[],
   flags: WaitFlags,
-): Promise<void> {
-  if (services.length === 0 || flags.detach === true) return;
-  const routes = confirmedRoutes(context, services, flags);
-  const warning = await routes.then(lagWarning, (error: unknown) => {
+): Promise<readonly RouteJson[]> {
+  if (services.length === 0 || flags.detach === true) return [];
+  try {
+    const routes = await confirmedRoutes(context, services, flags);
+    const warning = lagWarning(routes);
+    if (warning !== undefined) context.note(warningText(warning));
+    return routes;
+  } catch (error) {
     if (!(error instanceof ApiError || isConnectionLoss(error))) throw error;
-    if (hasStatus(error, 404, 501)) return undefined;
-    return `cannot check whether all nodes enforce the protections: ${messageOf(error)}`;
-  });
-  if (warning !== undefined) context.note(warningText(warning));
+    const warning = `cannot check whether all nodes enforce the protections: ${messageOf(error)}`;
+    if (!hasStatus(error, 404, 501)) context.note(warningText(warning));
+    return [];
+  }
+}
+
+/**
+ * Fails a command that has changed the protections of these routes, if a node lags. Call it last: a
+ * failure must not stop the rest of the work, or roll the protections back.
+ */
+export function requireEnforced(routes: readonly RouteJson[]): void {
+  if (routes.every(({ LaggingNodes }) => LaggingNodes === undefined)) return;
+  throw new Error(
+    'the change is stored, but not all nodes enforce it: start or reconnect their shoald, or keep ' +
+      'clients away from them. "shoal route ls" shows which nodes lag',
+  );
 }

@@ -9,6 +9,7 @@ import { visible } from '#lib/text/visible';
 import { warningText } from '#lib/text/warning';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { checkVersionName } from '#proto/model/revision/deployment';
+import type { RouteJson } from '#services/api-types/edge';
 import { withoutBuildSecrets } from '#services/compose/build/plan';
 import type { Project } from '#services/compose/load';
 import { asksForHostAccess, policyWarning } from '#services/compose/specs/host-access';
@@ -24,6 +25,7 @@ import { editsOf, warnOfKeptEdits } from '../paths/edits.ts';
 import { planPaths } from '../paths/plan.ts';
 import { named } from '../plan/types.ts';
 import { noteAddresses } from '../routes/addresses.ts';
+import { protectionsDiffer, requireEnforced } from '../routes/protections.ts';
 import { readPolicy } from '../service/policy.ts';
 import { patient } from '../wait/elections.ts';
 import { isConnectionLoss, repeatable } from '../wait/lost-daemon.ts';
@@ -136,6 +138,8 @@ interface Rollout {
   readonly changed: number;
   /** Those that it has not waited for. */
   readonly excused: readonly Deployed[];
+  /** The routes of existing services whose protections or users it has changed. */
+  readonly guarded: readonly RouteJson[];
 }
 
 async function apply(context: DeployContext, prepared: Prepared): Promise<Rollout> {
@@ -155,11 +159,17 @@ async function apply(context: DeployContext, prepared: Prepared): Promise<Rollou
     context.note(warningText(`an earlier failed update stays listed: ${errorText(error)}`));
   });
   await pruneObjects(context, applied, flags, past.records !== undefined);
-  await noteAddresses(context, applied.services, flags, applied.before);
+  const routes = await noteAddresses(context, applied.services, flags, applied.before);
+  const secrets = prepared.steps.filter(({ Kind }) => Kind === 'secret').map(({ Name }) => Name);
+  const guarded = routes.filter(({ ServiceID }) => {
+    const former = applied.before.find(({ ID }) => ID === ServiceID)?.Spec;
+    const spec = applied.services.find(({ id }) => id === ServiceID)?.spec;
+    return former && spec && protectionsDiffer(former, spec, secrets);
+  });
   const changed = applied.services.filter(
     ({ unchanged, spec }) => unchanged === undefined || handover.takers.includes(spec.Name),
   ).length;
-  return { changed, excused };
+  return { changed, excused, guarded };
 }
 
 /** Rolls a failed deployment back or says what runs, and then throws its error. */
@@ -189,9 +199,12 @@ async function deploy(context: DeployContext, prepared: Prepared, run?: Run): Pr
   const { stack, flags, specs } = prepared;
   const work = (marked: DeployContext): Promise<Rollout> =>
     apply(marked, prepared).catch((error: unknown) => fail(context, prepared, run, error));
-  const { changed, excused } = await (run?.carryOut(flags, work) ?? work(context));
-  // The exit code of a command says that all services run.
-  if (flags.isFromGit !== true) await waitForStack(context, excused, flags);
+  const { changed, excused, guarded } = await (run?.carryOut(flags, work) ?? work(context));
+  // The exit code of a command says that all services run, and that their protections hold.
+  if (flags.isFromGit !== true) {
+    await waitForStack(context, excused, flags);
+    requireEnforced(guarded);
+  }
   if (run === undefined) return `Stack ${stack} is up to date`;
   const version = prepared.past.records ? ` ${versionText(run.number, flags.commit)}` : '';
   return `Deployment${version} of stack ${stack} has changed ${changed} of ${specs.services.length} services`;

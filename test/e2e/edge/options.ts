@@ -177,7 +177,7 @@ async function namesStoppedNode(t: TestContext): Promise<void> {
     await lab.mustShoal('m1', 'service update --route-deny-paths /x/y lag');
     assert.doesNotMatch(await lab.mustShoal('m1', errors), /protections/);
     const update = await lab.shoal('m1', 'service', 'update', '--route-allow', '192.0.2.1', 'lag');
-    assert.equal(update.code, 0);
+    assert.equal(update.code, 1);
     assert.match(update.stderr, /warning: lag\.internal: .*w1 may still serve it/);
     await shown(errors, onlyW1);
     assert.deepEqual([await statusOn('m2'), await statusOn('w1')], [403, 200]);

@@ -1,7 +1,10 @@
 /** The commands that wait until the nodes have confirmed the protections of routes. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { FakeClock } from '#lib/testing/fake-clock';
+import { EdgeNodeStatus } from '#proto/gen/swarm';
 import { lagText } from '#proto/model/edge/lag-text';
+import { Harness } from '#services/api/testing/harness';
 import { type Answer, type Outcome, type RunOptions, shoal } from '../../testing/shoal.ts';
 
 const Spec = {
@@ -40,7 +43,6 @@ async function run(
     'POST /shoal/v1/routes/move': { body: moved },
   };
   const outcome = await shoal(line.split(' '), { answers, input: 'ann:one', ...options });
-  assert.equal(outcome.code, 0, outcome.err);
   const looks = outcome.seen.filter(({ request }) => request.startsWith('GET /shoal/v1/routes'));
   return { ...outcome, looks: looks.length };
 }
@@ -49,6 +51,7 @@ for (const line of [
   'service create --no-resolve-image --route a.test --route-users staff app',
   'service create -q --no-resolve-image --route a.test --route-users staff app',
   'service update --route-allow 192.0.2.1 web',
+  'service update --label-add team=a web',
   'service rollback web',
   'service rollback --to 1 web',
   'route move a.test web',
@@ -56,12 +59,14 @@ for (const line of [
 ]) {
   test(`${line}: a node lags → waits for it, and warns once if it does not catch up`, async () => {
     const caughtUp = await run(line, [lagging(), lagging(), confirmed]);
-    assert.deepEqual([caughtUp.looks, caughtUp.err.match(warning)], [3, null]);
-    assert.equal((await run(line, [lagging()])).err.match(warning)?.length, 1);
+    assert.deepEqual([caughtUp.code, caughtUp.looks, caughtUp.err.match(warning)], [0, 3, null]);
+    const { code, err } = await run(line, [lagging()]);
+    assert.equal(err.match(warning)?.length, 1);
+    assert.equal(code, /^s\w+ update (--route|staff)/.test(line) ? 1 : 0, 'it changes who gets in');
   });
 }
 
-test('protections: a node that is down, Ctrl-C, --detach, a failing list → no wait, and exit code 0', async () => {
+test('protections: a node that is down, Ctrl-C, --detach, a failing list → no wait', async () => {
   const line = 'secret update staff -';
   for (const { looks, err } of [
     await run(line, [lagging(true)]),
@@ -69,7 +74,38 @@ test('protections: a node that is down, Ctrl-C, --detach, a failing list → no 
   ]) {
     assert.deepEqual([looks, err.match(warning)?.length], [1, 1]);
   }
-  assert.equal((await run(`${line} -d`, [lagging()])).looks, 0);
+  const detached = await run(`${line} -d`, [lagging()]);
+  assert.deepEqual([detached.looks, detached.code], [0, 0]);
   const { err } = await run(line, [{ status: 503, body: { message: 'no leader' } }]);
   assert.match(err, /cannot check whether all nodes enforce the protections: no leader/);
+});
+
+test('stack deploy: a node lags → fails only if it has changed who gets in, and rolls nothing back', async (t) => {
+  const harness = await Harness.start(new FakeClock());
+  t.after(() => harness.stop());
+  const { control, store } = harness.backend;
+  await store.update((tx) => {
+    for (const node of tx.node.all()) tx.update('node', { ...node, description: undefined });
+  });
+  const { listRoutes } = control;
+  t.mock.method(control, 'listRoutes', async (...args: Parameters<typeof listRoutes>) => {
+    const list = await listRoutes(...args);
+    const laggingNodes = [EdgeNodeStatus.create({ hostname: 'w1', isDown: true })];
+    return { ...list, routes: list.routes.map((one) => ({ ...one, laggingNodes })) };
+  });
+  const deploy = async (tag: number, paths: string, users: string): Promise<number> => {
+    const labels = `shoal.route: "a.test:80", shoal.route.deny-paths: "${paths}", shoal.route.users: s_staff`;
+    const input = `services: {a: {image: "a:${tag}", deploy: {replicas: 0, labels: {${labels}}}}}
+secrets: {staff: {environment: USERS}}`;
+    const words = 'stack deploy --resolve-image=never --rollback-on-failure -c - s'.split(' ');
+    const options = { socket: harness.socketPath, input, env: { USERS: users } };
+    const { code, err } = await shoal(words, options);
+    assert.equal(/not all nodes enforce it/.test(err), code === 1, err);
+    return code;
+  };
+  assert.equal(await deploy(1, '/x', 'ann:one'), 0);
+  assert.equal(await deploy(2, '/x', 'ann:one'), 0);
+  assert.equal(await deploy(2, '/x', 'ann:two'), 1);
+  assert.equal(await deploy(2, '/x,/y', 'ann:two'), 1);
+  assert.equal((await harness.get('/services/s_a')).Spec.Labels['shoal.route.deny-paths'], '/x,/y');
 });

@@ -14,7 +14,7 @@ import type { DataJson, ServiceJson } from '#services/api-types/cluster';
 import type { StatusJson } from '#services/api-types/status';
 import { hasStatus, path, unlessDenied } from '#services/client/api';
 import type { Client } from '#services/client/client';
-import { awaitProtections } from '#services/deploy/routes/protections';
+import { awaitProtections, requireEnforced } from '#services/deploy/routes/protections';
 import {
   type DataReference,
   dataReferences,
@@ -146,10 +146,9 @@ export async function update(
   const follows = (reference: DataReference): boolean =>
     reference.kind === kind && reference.name === spec.Name && reference.id !== newId;
   const all = await client.get<ServiceJson[]>('/services');
-  if (kind === 'secret') {
-    warnOfChain(context, all, spec.Name, data);
-    await awaitProtections(context, idsGuardedBy(all, spec.Name), flags);
-  }
+  if (kind === 'secret') warnOfChain(context, all, spec.Name, data);
+  const guarded = kind === 'secret' ? idsGuardedBy(all, spec.Name) : [];
+  const routes = await awaitProtections(context, guarded, flags);
   const users = all.filter(({ Spec }) => dataReferences(Spec).some(follows));
   const skipped = await jobsToSkip(client, users);
   for (const job of skipped) {
@@ -166,6 +165,7 @@ export async function update(
     await waitFor(context, targets, flags);
     await updateServices(context, services, flags, follows, newId);
   });
+  requireEnforced(routes);
 }
 
 /** One after the other, so that bad data stops at the first service whose update fails. */

@@ -13,7 +13,12 @@ import { registryHeaders } from '#services/client/registry-auth';
 import type { ConsentFlags } from '#services/deploy/gate';
 import { planService } from '#services/deploy/plan/single-service';
 import { noteAddresses, routesText } from '#services/deploy/routes/addresses';
-import { awaitProtections, hasProtections } from '#services/deploy/routes/protections';
+import {
+  awaitProtections,
+  hasProtections,
+  protectionsDiffer,
+  requireEnforced,
+} from '#services/deploy/routes/protections';
 import { warnOfNewerData } from '#services/deploy/service/newer-data';
 import { needsNoImageYet, pinImage } from '#services/deploy/service/pin-image';
 import { requirePolicy } from '#services/deploy/service/policy';
@@ -141,9 +146,11 @@ async function update(context: Context, name: string, flags: ServiceFlags): Prom
   await sendService(context, service, body, query, headers);
   context.print(`${name}\n`);
   await waitFor(context, [{ ...targetOf(service, body), startsRun: flags.force === true }], flags);
-  if (routesText(body) !== routesText(service.Spec)) {
-    await noteAddresses(context, [{ id: service.ID, spec: body }], flags);
-  } else if (hasProtections(body)) await awaitProtections(context, [service.ID], flags);
+  const routes =
+    routesText(body) === routesText(service.Spec)
+      ? await awaitProtections(context, hasProtections(body) ? [service.ID] : [], flags)
+      : await noteAddresses(context, [{ id: service.ID, spec: body }], flags);
+  if (protectionsDiffer(service.Spec, body)) requireEnforced(routes);
 }
 
 /** `update --with-registry-auth` without other changes. */
