@@ -2,11 +2,13 @@
  * Checks all text before it reaches HAProxy's files or its socket, where spaces, semicolons and
  * line ends are syntax. Managers validate routes too, but the node does not rely on that.
  */
+
 import { isIPv4 } from 'node:net';
 import { blockAround, formatIpBlock, parseIpBlock } from '#lib/ip/ip-block';
 import { RouteOptions } from '#proto/gen/shoal';
 import { isFallback } from '#proto/model/edge/fallback';
 import * as values from '#proto/model/edge/option-values';
+import { isCovered } from '#proto/model/edge/waits';
 import {
   backendWeightMax,
   type EdgeBackend,
@@ -80,7 +82,7 @@ export function accept(desired: EdgeDesired, hasLua: boolean): Accepted {
     return [];
   });
   return {
-    routes: [...routes.values()],
+    routes: withHoldsOfLogins([...routes.values()]),
     challenges: new Map(challenges),
     trustedProxies: [...new Set(trustedProxies)].sort(),
     isLeaving: desired.isLeaving,
@@ -122,6 +124,18 @@ function optionsProblem(
   };
   const [invalid] = Object.entries(isValid).find(([, holds]) => !holds) ?? [];
   return invalid && `its option ${invalid} is invalid`;
+}
+
+/** A request waits for a held login service, and must be dropped likewise if its client leaves. */
+function withHoldsOfLogins(routes: readonly EdgeRoute[]): readonly EdgeRoute[] {
+  const held = routes.filter(({ hold }) => hold !== undefined);
+  if (held.length === 0) return routes;
+  return routes.map((route) => {
+    const { authHost, authPath = '' } = route.options ?? {};
+    const [asked = ''] = authPath.split('?');
+    const login = held.find(({ host, path }) => host === authHost && isCovered(asked, [path]));
+    return login === undefined || route.hold !== undefined ? route : { ...route, hold: login.hold };
+  });
 }
 
 function routeProblem({ owner, host, path }: EdgeRoute): string | undefined {

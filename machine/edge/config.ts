@@ -17,9 +17,10 @@ import {
   questionRules,
   type RuleSettings,
   requestRules,
-  type Scheme,
 } from './rules.ts';
+import { hopSocket, hopsStore, hopsTable, keyedServerLines, keyFormat } from './second-hop.ts';
 import { type SlotKind, slotKinds, slotName } from './slots.ts';
+import { type Scheme, schemes } from './types.ts';
 
 export const configFile = 'haproxy.cfg';
 export const certificateList = 'certificates.list';
@@ -35,7 +36,6 @@ export const streamsTable = 'streams';
 /** Follows the name of the server in that table, for WebSockets, event streams and gRPC. */
 export const endlessMark = '/endless';
 
-const schemes: readonly Scheme[] = ['http', 'https'];
 /** The room in a buffer for the headers that options add. */
 const rewriteBytes = passedBytesMax + 1024;
 /**
@@ -152,6 +152,7 @@ function fixedSections(settings: Settings): string[] {
     ]),
     ...section(`backend ${limitsTable}`, [limitsStore]),
     ...section(`backend ${holdsTable}`, [holdsStore]),
+    ...section(`backend ${hopsTable}`, [hopsStore]),
     ...accessLogSection,
     ...schemes.flatMap((scheme) => schemeSections(scheme, settings)),
     ...section('frontend login', [
@@ -286,8 +287,9 @@ function schemeSections(scheme: Scheme, settings: Settings): string[] {
   return [
     ...section(`frontend ${scheme}`, [
       ...bindLines(scheme, settings),
-      `bind ${jailSocket(`${scheme}.sock`, settings)} accept-proxy`,
+      `bind ${jailSocket(hopSocket(scheme), settings)} accept-proxy`,
       noteAnswer,
+      keyFormat,
       ...accessLogDefaults,
       awaitSmallBody,
       'http-request allow if { stopping }',
@@ -302,8 +304,8 @@ function schemeSections(scheme: Scheme, settings: Settings): string[] {
       useSlot,
     ]),
     ...section(`backend successor-${scheme}`, [
-      ...(settings.hasFilters ? [useFilter] : []),
-      `server worker unix@/${scheme}.sock send-proxy-v2 ${protocol}`,
+      ...(settings.hasFilters ? [useFilter, ...keyedServerLines(scheme)] : []),
+      `server worker unix@/${hopSocket(scheme)} send-proxy-v2 ${protocol}`,
     ]),
   ];
 }

@@ -5,6 +5,7 @@
  */
 
 import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { sleep, type Timer } from '#lib/clock';
 import { explain, messageOf, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
@@ -28,6 +29,7 @@ import {
 } from './commands.ts';
 import {
   defaultCertificate,
+  jailDirectory,
   type Listen,
   renderFiles,
   type Settings,
@@ -47,7 +49,9 @@ import {
 import { Master } from './master.ts';
 import { probeTask } from './probe.ts';
 import { type MachineSettings, Program, programPaths, readMachineSettings } from './program.ts';
+import { cutOffCommand } from './second-hop.ts';
 import { slotName, slotOf } from './slots.ts';
+import { Spool } from './spool.ts';
 import { requireFreePorts } from './taken-ports.ts';
 import type {
   BackendTraffic,
@@ -98,6 +102,7 @@ export class Haproxy implements EdgeProxy {
   readonly #accessLog: AccessReader;
   readonly #hangs: HangWatch;
   readonly #holds = new HoldDeadlines();
+  readonly #spool: Spool;
   readonly #turns = new Limiter(1);
   readonly #exitListeners = new Set<() => void>();
   #files: ProxyFiles;
@@ -118,6 +123,11 @@ export class Haproxy implements EdgeProxy {
     this.#workers = new Workers(this.#master);
     this.#accessLog = new AccessReader(options.directory, this.#master, deps);
     this.#hangs = new HangWatch({ ...deps, master: this.#master, activityOf });
+    this.#spool = new Spool(join(options.directory, jailDirectory), {
+      log: deps.log,
+      isHolding: () => this.#holds.isAnyInForce(deps.clock.now()),
+      onCutOff: (key) => void this.#send({ line: cutOffCommand(key) }),
+    });
     this.#files = new ProxyFiles(options.directory);
   }
 
@@ -197,6 +207,7 @@ export class Haproxy implements EdgeProxy {
     return this.#turns.run(() => {
       this.#stopWatching();
       this.#hangs.stop();
+      this.#spool.close();
       return this.#accessLog.close();
     });
   }
@@ -244,6 +255,7 @@ export class Haproxy implements EdgeProxy {
     const digest = settingsDigest(settings);
     await this.#setServed(undefined);
     await this.#files.create();
+    await this.#spool.open(settings.uid);
     const pems = await this.#files.certificates.write(desired.certificates);
     if (served !== undefined && served.worker === (await this.#master.currentWorker())) {
       // Even before a reload: the socket is faster, and works if the reload fails.
@@ -348,6 +360,7 @@ export class Haproxy implements EdgeProxy {
     if (isRunning) await this.#countBeforeEnd();
     await this.#accessLog.close();
     await this.#master.stop();
+    this.#spool.close();
     this.#hangs.stop();
     this.#files = new ProxyFiles(this.#options.directory);
     await rm(this.#options.directory, { recursive: true, force: true });

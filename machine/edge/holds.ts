@@ -6,6 +6,7 @@
 import { abandonedWait } from '#proto/model/edge/access-line';
 import { answer } from './answer.ts';
 import type { Layout } from './layout.ts';
+import { bufferedBytesMax, hopsTable, mayBeAbandoned, spooledMark } from './second-hop.ts';
 import { slotOf } from './slots.ts';
 import type { EdgeRoute } from './types.ts';
 
@@ -36,6 +37,16 @@ local function isInForce(txn, hold)
   return leftMs > 0 and leftMs <= waitMs + ${clockSlackMs}
 end
 
+-- Returns nothing while the client is there, and the first hop would notice that it leaves.
+local function lossOfClient(txn)
+  local key = txn.f:fc_pp_unique_id() or ""
+  if key ~= "" and txn.c:table_conn_cur(key, "${hopsTable}") == 0 then return "${abandonedWait}" end
+  if key:find("${spooledMark}", 1, true) then
+    return txn.c:table_gpc0(key, "${hopsTable}") > 0 and "refused" or nil
+  end
+  return txn.f:req_body_len() > ${bufferedBytesMax} and "refused" or nil
+end
+
 local function wait(txn)
   local hold, slot = txn:get_var("txn.hold"), txn:get_var("txn.target"):match("^[^:]*")
   if not isInForce(txn, hold) then return "released" end
@@ -44,6 +55,8 @@ local function wait(txn)
     -- An old worker never learns that the hold has ended.
     if not isInForce(txn, hold) or txn.f:stopping() == 1 then return "refused" end
     core.msleep(${pollMs} + txn.f:sc2_conn_cur() // ${waitingPerPollMs})
+    local loss = lossOfClient(txn)
+    if loss then return loss end
   end
   return "released"
 end
@@ -55,25 +68,22 @@ core.register_action("hold", { "http-req" }, function(txn)
 end)
 `;
 
-const lookUp = 'var(txn.target),field(1,:),map(node.map)';
+/** The entry of the route's hold, if it has one. */
+export const holdEntry = 'var(txn.target),field(1,:),map(node.map)';
 
 /** The condition that the route has a hold, which may have expired. */
-export const isHeld = `{ ${lookUp} -m found }`;
-
-/**
- * The condition that a request must enter the proxy again by HTTP/2 before it waits. HAProxy 3.0 reads
- * nothing from an HTTP/1 client until it connects to a server, so it would not notice that one has left.
- */
-export const needsSecondHop = `${isHeld} { fc_http_major 1 } !{ req.fhdr(upgrade) -m found }`;
+export const isHeld = `{ ${holdEntry} -m found }`;
 
 export function holdRules(): string[] {
   const hasHold = '{ var(txn.hold) -m found }';
   const refusal = answer(503, 'The service is restarting. Try again in a moment.');
   return [
-    `set-var(txn.hold) ${lookUp}`,
+    `set-var(txn.hold) ${holdEntry}`,
     `track-sc2 var(txn.hold) table ${holdsTable} if ${hasHold}`,
     `lua.hold if ${hasHold}`,
     `${refusal} ${retryAfter} if ${hasHold} !{ var(txn.wait) -m str released }`,
+    // The request may also have waited for its login service, or for a stalled daemon.
+    `${refusal} ${retryAfter} if ${mayBeAbandoned}`,
   ];
 }
 

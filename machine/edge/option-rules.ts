@@ -8,6 +8,7 @@ import { answer } from './answer.ts';
 import { isHeld } from './holds.ts';
 import { cookiesMax } from './login.ts';
 import { deniedBytesMax, letters, type Option } from './option-entries.ts';
+import { hasKey } from './second-hop.ts';
 import { lotCount } from './types.ts';
 
 /** Counts the admitted requests of each client of a service. */
@@ -49,7 +50,7 @@ export const hasAny = '{ var(txn.options) -m len 1: }';
  * login, because the options may change while a request waits for it.
  */
 export const beginOptions: readonly string[] = [
-  `allow unless ${hasAny} || ${isHeld}`,
+  `allow unless ${hasAny} || ${isHeld} || ${hasKey}`,
   'set-var(txn.flags) var(txn.options),field(1,:)',
   'set-var(txn.id) var(txn.options),field(2,:)',
   'set-var(txn.owner) var(txn.options),field(3,:)',

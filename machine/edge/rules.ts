@@ -5,11 +5,11 @@
  */
 import { accessLogRules } from './access-log.ts';
 import { answer } from './answer.ts';
-import { holdRules, needsSecondHop } from './holds.ts';
+import { holdEntry, holdRules } from './holds.ts';
 import type { Link } from './layout.ts';
 import * as options from './option-rules.ts';
-
-export type Scheme = 'http' | 'https';
+import { secondHopRules } from './second-hop.ts';
+import type { Scheme } from './types.ts';
 
 export const headersKiBMax = 48;
 
@@ -80,7 +80,7 @@ export function requestRules(scheme: Scheme, settings: RuleSettings): string[] {
       ...routing(),
       ...toFallback('!routed'),
       `${answer(404, 'No service has a route for this address.')} unless routed`,
-      ...(settings.hasFilters ? secondHopRules : []),
+      ...(settings.hasFilters ? secondHopRules(holdEntry) : []),
       // Applications build links from the whole header, and `a.test:@b.test` would lead to b.test.
       `${answer(400, 'The host is invalid.')} if { req.fhdr(host) -m reg :.*[^0-9] }`,
       dropConnectionOptions,
@@ -152,8 +152,6 @@ export function passingRules(backend: string): string[] {
   ];
 }
 
-/** A request without a slot goes to the current worker as the client has sent it. */
-const secondHopRules = [`unset-var(txn.target) if ${needsSecondHop}`, 'allow unless routed'];
 const routedAcl = 'acl routed var(txn.target) -m found';
 const readHost = 'set-var(txn.host) req.fhdr(host),field(1,:),lower,rtrim(.)';
 const toWildcard = 'regsub("^[a-z0-9_-]+",*)';

@@ -114,3 +114,6 @@ export interface EdgeProxy {
   /** Lets go of the proxy, which keeps serving. */
   close(): Promise<void>;
 }
+
+export const schemes = ['http', 'https'] as const;
+export type Scheme = (typeof schemes)[number];

@@ -1,15 +1,19 @@
 /** Requests wait while their route is held. Needs root and the program haproxy. */
 
 import assert from 'node:assert/strict';
-import { Agent } from 'node:http';
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { Agent, createServer } from 'node:http';
+import { connect } from 'node:net';
 import { test } from 'node:test';
 import { waitingMax } from '#machine/edge/holds';
-import { desiredOf, routeOf } from '#machine/edge/testing/samples';
+import { spoolBytesMax } from '#machine/edge/spool';
+import { backendOf, desiredOf, routeOf } from '#machine/edge/testing/samples';
 import type { EdgeBackend, EdgeDesired, EdgeRoute } from '#machine/edge/types';
 import { RouteOptions } from '#proto/gen/shoal';
 import { parseAccessLine } from '#proto/model/edge/access-line';
 import { waitFor } from '../support/wait.ts';
-import { type Answer, Edge, startApp } from './edge-fixture.ts';
+import { type Answer, Edge, listen, startApp } from './edge-fixture.ts';
 
 const options = { skip: process.getuid?.() === 0 ? false : 'needs root', timeout: 120_000 };
 const hold = { taskId: 'old', waitMs: 300_000 };
@@ -23,6 +27,13 @@ function untilWaiting(edge: Edge, count: number): Promise<unknown> {
     const counts = [...(await edge.ask('show table holds')).matchAll(/conn_cur=(\d+)/g)];
     return counts.reduce((sum, [, each]) => sum + Number(each), 0) === count || undefined;
   });
+}
+
+/** Resolves when the first hops of all large requests have ended. */
+function untilHopsEnd(edge: Edge): Promise<unknown> {
+  const isOver = async (): Promise<boolean> =>
+    !/conn_cur=[^0]/.test(await edge.ask('show table hops'));
+  return waitFor('the end of the first hops', 60_000, isOver);
 }
 
 function refusalOf({ status, headers }: Answer): unknown[] {
@@ -107,6 +118,110 @@ test('hold: the client leaves → its request never runs', options, async (t) =>
   assert.deepEqual(statuses.sort(), [...Array(8).fill(0), 200]);
 });
 
+test(
+  'hold: the client of a large request or a WebSocket leaves → the task gets nothing',
+  options,
+  async (t) => {
+    const app = await startApp(t, 'app');
+    const edge = await Edge.open(t);
+    await edge.proxy.apply(serving([app.backend], { hold }));
+    const upgrade =
+      'Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n';
+    const bodies = [60_000, 70_000, 200_000, 1_000_000, 3_000_000].map((size) => 'x'.repeat(size));
+    const rests = bodies.flatMap((body) => [
+      `Content-Length: ${body.length}\r\n\r\n${body}`,
+      `Transfer-Encoding: chunked\r\n\r\n${body.length.toString(16)}\r\n${body}\r\n0\r\n\r\n`,
+    ]);
+    const sockets = [...rests, upgrade].map((rest) => {
+      const socket = connect(edge.ports.http, '127.0.0.1');
+      socket.write(
+        `${rest === upgrade ? 'GET' : 'POST'} /gone HTTP/1.1\r\nHost: a.test\r\n${rest}`,
+      );
+      return socket;
+    });
+    const session = edge.http2('a.test');
+    t.after(() => session.destroy());
+    const streams = bodies.flatMap((body) =>
+      [{}, { 'content-length': body.length }].map((length) =>
+        session.request({ ':method': 'POST', ':path': '/gone', ...length }).end(body),
+      ),
+    );
+    await untilWaiting(edge, sockets.length + streams.length);
+    await waitFor('all is sent', 60_000, async () => streams.every((it) => it.writableFinished));
+    for (const socket of sockets) socket.destroy();
+    for (const stream of streams) stream.close(8);
+    await untilWaiting(edge, 0);
+    await edge.proxy.apply(serving([app.backend]));
+    assert.equal(await edge.who('a.test/stays'), 'app');
+    assert.deepEqual([app.seen, app.connections], [['GET /stays'], 1]);
+  },
+);
+
+test(
+  'hold: uploads wait → each arrives whole; one that exceeds the memory gets 503',
+  options,
+  async (t) => {
+    const digestOf = (data: Buffer | string): string =>
+      createHash('sha256').update(data).digest('hex');
+    const server = createServer(async (request, response) => {
+      response.end(digestOf(Buffer.concat(await request.toArray())));
+    });
+    t.after(() => server.close());
+    const backend = backendOf('app', { port: await listen(server) });
+    const edge = await Edge.open(t);
+    await edge.proxy.apply(serving([], { hold }));
+    const huge = connect(edge.ports.http, '127.0.0.1').on('error', () => undefined);
+    huge.write(`PUT / HTTP/1.1\r\nHost: a.test\r\nContent-Length: ${2 * spoolBytesMax}\r\n\r\n`);
+    huge.write(Buffer.alloc(spoolBytesMax + 1_000_000));
+    assert.match(String(await once(huge, 'data')), /^HTTP\/1.1 503 .*retry-after/s);
+    huge.destroy();
+    await untilHopsEnd(edge);
+    const bodies = [20_000, 100_000, 1_000_000].map((size) =>
+      Array.from({ length: size }, (_, at) => at).join(),
+    );
+    const answers = bodies.flatMap((body) => [
+      edge.call('a.test/', { method: 'PUT', body }),
+      edge.call('a.test/', {
+        method: 'PUT',
+        body,
+        isPlain: true,
+        headers: { 'transfer-encoding': 'chunked' },
+      }),
+      edge.call2('a.test/', { method: 'PUT', body }),
+    ]);
+    await untilWaiting(edge, answers.length);
+    await edge.proxy.apply(serving([backend]));
+    assert.deepEqual(
+      (await Promise.all(answers)).map(({ body }) => body),
+      bodies.flatMap((body) => Array(3).fill(digestOf(body))),
+    );
+  },
+);
+
+test(
+  'hold: gRPC → a small call waits and keeps its trailers, and a large one is refused',
+  options,
+  async (t) => {
+    const { backend } = await startApp(t, 'app');
+    const edge = await Edge.open(t);
+    await edge.proxy.apply(serving([], { hold }));
+    const headers = { 'content-type': 'application/grpc', te: 'trailers' };
+    const large = await edge.call2('a.test/', {
+      method: 'POST',
+      headers,
+      body: 'x'.repeat(100_000),
+    });
+    assert.deepEqual(refusalOf(large), [503, '5']);
+    const session = edge.http2('a.test');
+    t.after(() => session.destroy());
+    const small = session.request({ ':method': 'POST', ':path': '/', ...headers }).end('data');
+    const trailers = once(small.resume(), 'trailers');
+    await untilWaiting(edge, 1);
+    await edge.proxy.apply(serving([backend], { isH2c: true }));
+    assert.equal((await trailers)[0]['grpc-status'], '5');
+  },
+);
+
 test('hold: protections → they refuse without a wait', options, async (t) => {
   const { backend, seen } = await startApp(t, 'app');
   const edge = await Edge.open(t);
@@ -132,9 +247,19 @@ test(
       desiredOf([...routes, routeOf('site.test', [app.backend], { owner: 'site', options })]);
     await edge.proxy.apply(withSite(serving([], { hold })));
     const answer = edge.who('site.test/');
-    await untilWaiting(edge, 1);
+    const left = new AbortController();
+    const gone = ['data', 'x'.repeat(1_000_000)].map((body) =>
+      assert.rejects(edge.call('site.test/gone', { method: 'PUT', body, signal: left.signal })),
+    );
+    await untilWaiting(edge, 3);
+    left.abort();
+    await Promise.all(gone);
+    await untilHopsEnd(edge);
     await edge.proxy.apply(withSite(serving([login.backend])));
     assert.equal(await answer, 'app');
+    await untilWaiting(edge, 0);
+    assert.equal(await edge.who('site.test/last'), 'app');
+    assert.deepEqual(app.seen, ['GET /', 'GET /last']);
   },
 );
 
@@ -149,11 +274,16 @@ test(
     await edge.proxy.apply(serving([backend], { hold: short }));
     const waiting = edge.call('a.test/', { method: 'POST' });
     await edge.proxy.close();
+    const upload = { method: 'PUT', body: 'x'.repeat(100_000) };
+    const unread = edge.call2('a.test/', upload);
     assert.deepEqual(refusalOf(await waiting), [503, '5']);
+    assert.deepEqual(refusalOf(await unread), [503, '5']);
+    assert.equal(await edge.who('a.test/', upload), 'app');
+    assert.equal(await (await edge.webSocket(t, 'a.test'))('echo'), 'echo');
     await edge.restartDaemon();
     await edge.proxy.apply(serving([backend], { hold: short }));
     assert.equal(await edge.who('a.test/'), 'app');
-    assert.deepEqual(seen, ['GET /']);
+    assert.deepEqual(seen, ['PUT /', 'GET /']);
     // Another length counts from the same start.
     await edge.proxy.apply(serving([backend], { hold: { ...short, waitMs: 2_999 } }));
     assert.equal(await edge.who('a.test/'), 'app');
