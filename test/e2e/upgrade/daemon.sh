@@ -6,9 +6,11 @@ set -euo pipefail
 offset=$1 main=$2 data=$4
 
 if [[ ! -e /run/data ]]; then
-  mkdir -p /run/data /run/backups "$data/../../backups"
+  mkdir -p /run/data /run/backups "$data/../../backups" "$data/../folders"
   mount --bind "$data" /run/data
   mount --bind "$data/../../backups" /run/backups
+  # Folders of the node with data, which would not count as such below /run.
+  mount --bind "$data/../folders" /var/local
   # libfaketime names its shared memory by pid, and hosts have the same pids.
   mount -t tmpfs tmpfs /dev/shm
   cp "$("$(dirname "$0")/../../../infra/fetch.sh" busybox)" /run/busybox

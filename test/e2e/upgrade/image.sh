@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# image.sh FILE: builds the image `files:1`, which serves all files of its container on port 80.
+# image.sh FILE [TAG VOLUME]: builds the image `files:1`, which serves all files of its container on
+# port 80, or the same under another tag and with a VOLUME.
 # Containers mount the node's busybox, so that the archives contain no program.
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
@@ -15,4 +16,5 @@ trap exit TERM
 /busybox httpd -f -h / &
 wait
 SCRIPT
-image_pack "$root" '{"Cmd":["/busybox","sh","/serve"]}' files:1 "$1"
+volumes=${3:+',"Volumes":{"'$3'":{}}'}
+image_pack "$root" '{"Cmd":["/busybox","sh","/serve"]'"$volumes}" "${2:-files:1}" "$1"

@@ -14,6 +14,7 @@ export const commits = {
   '0.3.0': '4d5fd973',
   '0.4.0': '18d08d44',
   '0.5.0': 'd7334cbb',
+  '0.6.0': '8fe92aec',
 } as const;
 export type Version = keyof typeof commits;
 export const versions = Object.keys(commits) as readonly Version[];
@@ -27,7 +28,7 @@ export function archiveOf(version: Version): string {
 }
 
 /** What an archive contains, below the lab's directory. `user` has the files that a user keeps. */
-export const archived: readonly string[] = ['m1/data', 'w1/data', 'backups', 'user'];
+export const archived: readonly string[] = ['m1/data', 'w1/data', 'w1/folders', 'backups', 'user'];
 
 /** The published port of each service. */
 export const ports = {
@@ -38,10 +39,16 @@ export const ports = {
   later: 8085,
   pushed: 8086,
   pair: 8087,
+  queue: 8088,
+  ledger: 8089,
+  sealed: 8090,
 } as const;
 
 export const floatingAddress = '10.77.0.100';
 export const dashboardHost = 'shoal.internal:2443';
+/** How often the primary of `pair` has changed. A boot could account for only one change. */
+export const primaryChanges = 2;
+const metricsAddress = '127.0.0.1:9323';
 
 /** The file `user/saved.json`: what the released version answered before it stopped. */
 export interface Saved {
@@ -61,7 +68,7 @@ export interface Answer {
 export class UpgradeLab extends EdgeLab {
   constructor() {
     super(1, 1);
-    this.environment.SHOALD_ARGS = '-H tcp://0.0.0.0:2376';
+    this.environment.SHOALD_ARGS = `-H tcp://0.0.0.0:2376 --metrics-addr ${metricsAddress}`;
   }
 
   /** Daemons that start from now on are those of `checkout`, and believe that it is `nowMs`. */
@@ -90,6 +97,13 @@ export class UpgradeLab extends EdgeLab {
   read(name: keyof typeof ports, file: string): Promise<string> {
     const url = `http://${this.address('w1')}:${ports[name]}${file}`;
     return waitFor(`${file} of ${name}`, deadlineMs, () => this.curl(url));
+  }
+
+  async primaryChanges(): Promise<number> {
+    const url = `http://${metricsAddress}/metrics`;
+    const metrics = await this.mustExec('m1', 'curl', '-fsSm5', '--noproxy', '*', url);
+    const counts = metrics.match(/(?<=^shoal_role_changes_total.*"primary".*\} )\d+/gm) ?? [];
+    return counts.reduce((sum, count) => sum + Number(count), 0);
   }
 
   /** Waits until the host serves the route. Returns the version of the task that has answered. */

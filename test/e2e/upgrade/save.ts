@@ -2,10 +2,13 @@
  * `npm run save-release -- VERSION`: builds a released version from its commit, uses its features
  * in a lab, and saves what it has stored. Needs root and the history of the repository.
  */
+import assert from 'node:assert/strict';
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { DeploymentsJson } from '#services/api-types/deployments';
 import { startPebble } from '../edge/pebble.ts';
+import { encrypt, provideDecryption } from '../support/age.ts';
 import { mustRun } from '../support/command.ts';
 import { GitServer } from '../support/git-server.ts';
 import { asUser, startIssuer, trust } from '../support/pipeline.ts';
@@ -20,6 +23,7 @@ import {
   floatingAddress,
   isAtLeast,
   ports,
+  primaryChanges,
   root,
   type Saved,
   UpgradeLab,
@@ -54,6 +58,30 @@ services:
     ports: ['${ports.pushed}:80']
     volumes: ['/run/busybox:/busybox:ro']
     deploy: { restart_policy: { delay: 0s } }
+`;
+
+const sealedStack = `
+services:
+  page:
+    image: files:1
+    env_file: settings.env.age
+    ports: ['${ports.sealed}:80']
+    volumes:
+      - /run/busybox:/busybox:ro
+      - ./page:/page
+      - ./site:/site:ro
+      - ./config:/config
+      - ./data:/data
+    deploy: { restart_policy: { delay: 0s }, placement: { constraints: [node.role == worker] } }
+`;
+
+const refusedStack = (volume: string): string => `
+services:
+  store:
+    image: files:1
+    volumes: ['/run/busybox:/busybox:ro', '${volume}:/data']
+    deploy: { restart_policy: { delay: 0s }, placement: { constraints: [node.role == worker] } }
+volumes: { ${volume}: {} }
 `;
 
 const wanted = versions.find((each) => each === process.argv[2]);
@@ -112,6 +140,28 @@ async function useStacksAndUsers(): Promise<void> {
   await shoal('user add olga --role operator --stack shop -o', lab.path('user', 'olga.tar'));
   await docker('w1', 'network create --subnet 172.30.0.0/24 private');
   await docker('w1', 'volume create --label kept=yes spare');
+}
+
+/** Only the manager has loaded the image, and the service has no mount for its VOLUME. */
+async function useLoadedImage(): Promise<void> {
+  const image = join(lab.directory, 'queue.tar');
+  await mustRun(join(import.meta.dirname, 'image.sh'), [image, 'queue:1', '/queue']);
+  await docker('m1', 'load -i', image);
+  const flags = `--restart-delay 0s ${busybox} ${onWorker} -p ${ports.queue}:80`;
+  await shoal(`service create --name queue ${flags} queue:1`);
+  await shoal('service exec queue -- /busybox sh -c', 'echo jobs >/queue/note');
+}
+
+/** The service keeps its data in a folder of the worker, and has the settings for planned work. */
+async function useFolder(): Promise<void> {
+  mkdirSync(lab.path('w1', 'folders/ledger'));
+  writeFileSync(lab.path('w1', 'folders/ledger/note'), 'entries');
+  const folder = '--mount type=bind,src=/var/local/ledger,dst=/data';
+  const waits =
+    '--route ledger.internal:80 --route-wait 10s --hold-routes --ready-http :80/version';
+  await docker('m1', 'node update --availability pause m1');
+  await createService('ledger', `-p ${ports.ledger}:80 ${folder} ${waits}`);
+  await docker('m1', 'node update --availability active m1');
 }
 
 /** Returns a certificate of each kind: of the swarm's authority, by ACME, and from a secret. */
@@ -184,7 +234,7 @@ async function useDeployments(): Promise<void> {
 }
 
 /** The archive gets the repository and the key of its server, so that tests can push to it. */
-async function useGit(): Promise<void> {
+async function useGit(version: Version): Promise<void> {
   const server = new GitServer(lab);
   await server.start();
   const Dockerfile = 'FROM files:1\nCOPY page /page\n';
@@ -193,12 +243,46 @@ async function useGit(): Promise<void> {
   await shoal(`stack follow --git ${server.url} --git-secret git --build pushed`);
   await server.commit('Second', { page: 'second' });
   await shoal('stack sync pushed');
+  if (isAtLeast(version, '0.6.0')) await useBranches(server);
   await server.shell('rm -rf .git/hooks');
   cpSync(server.path(''), lab.path('user', 'git'), { recursive: true });
 }
 
-/** Saves the certificate and key of a login under each rule. The rule `former` has excluded it. */
-async function useLogins(): Promise<void> {
+/** Two more stacks follow the branches of their names. The last commit of `refused` is refused. */
+async function useBranches(server: GitServer): Promise<void> {
+  const follow = (name: string, ...flags: readonly string[]): Promise<string> =>
+    shoal(`stack follow --git ${server.url} --git-secret git --ref ${name} ${name}`, ...flags);
+  const key = lab.path('user', 'age.key');
+  const settings = await encrypt(key, 'VERSION=a sealed value\n');
+  await shoal('secret create age', key);
+  await shoal('secret create registry', userFile('registry', 'registry.example.com ann:sesame\n'));
+  await server.shell('git checkout -qb sealed; mkdir site config');
+  const paths = { page: 'a file', 'site/note': 'a folder', 'config/note': 'a setting' };
+  await server.commit('Seal', {
+    'compose.yml': sealedStack,
+    'settings.env.age': settings,
+    ...paths,
+  });
+  await follow(
+    'sealed',
+    ...'--decrypt-secret age --registry-secret registry --image-wait 5m'.split(' '),
+  );
+  writeNote('w1', 'sealed_path.data', 'uploads');
+
+  await server.shell('git checkout -qb refused main');
+  await server.commit('Store', { 'compose.yml': refusedStack('rows') });
+  await follow('refused');
+  writeNote('w1', 'refused_rows', 'rows');
+  await server.commit('Rename', { 'compose.yml': refusedStack('other') });
+  await assert.rejects(shoal('stack sync refused'), /is refused/);
+  await server.shell('git checkout -q main');
+}
+
+/**
+ * Saves the certificate and key of a login under each rule. The rule `former` has excluded its
+ * login, and `ended` has done so for a while.
+ */
+async function useLogins(version: Version): Promise<void> {
   const { flags } = await startIssuer(lab);
   const logIn = async (rule: string, token: string): Promise<void> => {
     const login = await trust(lab, `${rule} ${flags} --pipeline --claim ref=main --role viewer`);
@@ -206,13 +290,21 @@ async function useLogins(): Promise<void> {
     const show = 'cd $DOCKER_CONFIG/contexts/tls/*/docker; cat cert.pem key.pem';
     userFile(`${rule}.pem`, await asUser(lab, show));
   };
+  // A login takes the first rule by name that admits it.
   await logIn('former', 'first.jwt');
   await shoal('user update former --exclude-add repo:shop');
+  if (isAtLeast(version, '0.6.0')) {
+    await logIn('ended', 'third.jwt');
+    await shoal('user update ended --exclude-add repo:shop');
+    await shoal('user update ended --exclude-rm repo:shop');
+  }
   await logIn('ci', 'second.jwt');
   await shoal(
     `user trust team ${flags} --claim groups=shop --scopes profile --role admin --exclude bo@example.com`,
   );
   await shoal(`swarm update --dashboard-host ${dashboardHost}`);
+  if (isAtLeast(version, '0.6.0'))
+    await shoal('user update team --only-scopes profile --redirect-host localhost');
 }
 
 /** The two replicas of `pair` share a volume and a folder, and the second one is the primary. */
@@ -226,6 +318,14 @@ async function useAvailability(): Promise<void> {
   const shell = '--mount type=bind,src=/run/busybox,dst=/bin/sh,readonly';
   const flags = `${onWorker} -p ${ports.pair}:80 ${mounts} ${replicas} ${shell}`;
   await createService('pair', flags, '--primary-cmd', 'test $VERSION = 2');
+}
+
+/** The record of the role counts both changes. */
+async function changePrimary(): Promise<void> {
+  for (let count = 1; count <= primaryChanges; count++) {
+    await shoal('service update --force --update-monitor 0s pair');
+    await waitFor('the change', deadlineMs, async () => (await lab.primaryChanges()) >= count);
+  }
 }
 
 async function createPlugin(): Promise<void> {
@@ -254,6 +354,15 @@ async function answersOf(version: Version): Promise<Answer[]> {
     m1.push('/shoal/v1/followed-stacks');
     m1.push(...['renamed', 'pushed'].map((name) => `/shoal/v1/stacks/${name}/history`));
   }
+  if (isAtLeast(version, '0.6.0')) {
+    m1.push('/shoal/v1/backups', '/images/queue:1/json');
+    for (const name of ['sealed', 'refused']) {
+      const stack = `/shoal/v1/stacks/${name}`;
+      const { Deployments } = await lab.get<DeploymentsJson>('m1', `${stack}/deployments?all=1`);
+      m1.push(`${stack}/history?all=1`);
+      m1.push(...Deployments.map(({ ID }) => `${stack}/records/${ID}/log`));
+    }
+  }
   const answers: Answer[] = [];
   for (const [host, paths] of Object.entries({ m1, w1 })) {
     for (const path of paths) answers.push({ host, path, body: await lab.get(host, path) });
@@ -264,12 +373,15 @@ async function answersOf(version: Version): Promise<Answer[]> {
 async function save(version: Version): Promise<void> {
   await lab.buildCheckout();
   lab.useDaemon(checkout, Date.now());
+  if (isAtLeast(version, '0.6.0')) provideDecryption(lab);
   await lab.up('--managers', '1', '--workers', '1');
   mkdirSync(lab.path('user'));
   const passphrase = userFile('passphrase', 'correct horse battery');
   let certificates: Saved['certificates'] = {};
   await useServices();
   if (isAtLeast(version, '0.2.0')) await useStacksAndUsers();
+  // The backup of the state saves this image.
+  if (isAtLeast(version, '0.6.0')) await useLoadedImage();
   if (isAtLeast(version, '0.3.0')) {
     await createPlugin();
     await useBackupsAndMoves();
@@ -277,9 +389,13 @@ async function save(version: Version): Promise<void> {
   }
   if (isAtLeast(version, '0.5.0')) {
     await useDeployments();
-    await useGit();
+    await useGit(version);
     await useAvailability();
-    await useLogins();
+    await useLogins(version);
+  }
+  if (isAtLeast(version, '0.6.0')) {
+    await changePrimary();
+    await useFolder();
   }
   if (isAtLeast(version, '0.4.0')) {
     await useProtections();

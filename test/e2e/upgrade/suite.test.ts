@@ -3,7 +3,9 @@ import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { skipWithoutGitTools } from '../../support/git-tools.ts';
 import { assertKept } from '../../upgrade/assert-kept.ts';
+import { provideDecryption } from '../support/age.ts';
 import { mustRun } from '../support/command.ts';
 import { GitServer } from '../support/git-server.ts';
 import { long } from '../support/long.ts';
@@ -16,6 +18,7 @@ import {
   floatingAddress,
   isAtLeast,
   ports,
+  primaryChanges,
   root,
   type Saved,
   UpgradeLab,
@@ -24,6 +27,7 @@ import {
 } from './lab.ts';
 
 const lab = new UpgradeLab();
+const server = new GitServer(lab);
 let saved: Saved;
 
 /** Fields that describe the machine or the moment. All others must stay. */
@@ -127,7 +131,10 @@ function routeAndVolumeTests(): void {
 
   test('a moved volume → its owner serves it, and its backup restores', async () => {
     assert.equal(await lab.read('moved', '/data/note'), 'after the move');
-    await lab.mustShoal('m1', 'backup restore --yes moved');
+    const { code, stderr } = await lab.shoal('m1', 'backup', 'restore', '--yes', 'moved');
+    assert.equal(code, 0, stderr);
+    // From 0.6.0 on, a backup whose receipt cannot be read would be restored with a warning.
+    assert.doesNotMatch(stderr, /receipt/);
     assert.equal(await lab.read('moved', '/data/note'), 'in the backup');
   });
 }
@@ -178,7 +185,7 @@ function deploymentTests(): void {
 
   test('a followed stack → runs its built image, and deploys only the next commit', async () => {
     assert.equal(await lab.read('pushed', '/page'), 'second');
-    const server = new GitServer(lab);
+    rmSync(server.path(''), { recursive: true, force: true });
     cpSync(lab.path('user', 'git'), server.path(''), { recursive: true });
     await server.resume();
     await server.commit('Third', { page: 'third' });
@@ -189,7 +196,57 @@ function deploymentTests(): void {
   });
 }
 
-function loginAndAddressTests(): void {
+/** These use the Git server that `deploymentTests` has started. */
+function branchTests(): void {
+  async function assertCarried(page: string): Promise<void> {
+    const files = ['/version', '/page', '/site/note', '/config/note', '/data/note'];
+    const found = await Promise.all(files.map((file) => lab.read('sealed', file)));
+    assert.deepEqual(found, ['a sealed value', page, 'a folder', 'a setting', 'uploads']);
+  }
+
+  test('carried paths and an encrypted env file → the task has them, and nothing is deployed', async () => {
+    await assertCarried('a file');
+    const history = await lab.mustShoal('m1', 'stack history --no-trunc sealed');
+    await lab.mustShoal('m1', 'stack sync sealed');
+    assert.equal(await lab.mustShoal('m1', 'stack history --no-trunc sealed'), history);
+  });
+
+  test('the next commit of that stack → it is deployed, and keeps the data', {
+    skip: skipWithoutGitTools,
+  }, async () => {
+    await server.shell('git checkout -q sealed');
+    await server.commit('Edit', { page: 'edited' });
+    await lab.mustShoal('m1', 'stack sync sealed');
+    await assertCarried('edited');
+  });
+
+  test('a refused commit → it is refused again, and can be accepted', async () => {
+    await assert.rejects(lab.mustShoal('m1', 'stack sync refused'), /is refused.*refused_rows/s);
+    await lab.mustShoal(
+      'm1',
+      'stack sync refused --accept',
+      await server.shell('git rev-parse refused'),
+    );
+    assert.match(await lab.mustShoal('m1', 'service inspect refused_store'), /refused_other/);
+  });
+}
+
+function nodeDataTests(): void {
+  test("a folder of a node, and an image's VOLUME → their tasks have their files", async () => {
+    assert.equal(await lab.read('ledger', '/data/note'), 'entries');
+    assert.equal(await lab.read('queue', '/queue/note'), 'jobs');
+  });
+
+  test('a ready check → the route leads to the task that passes it', async () => {
+    await lab.routed('m1', 'ledger.internal');
+  });
+
+  test('the record of a role → its changes are still counted', async () => {
+    assert.ok((await lab.primaryChanges()) >= primaryChanges);
+  });
+}
+
+function loginAndAddressTests(version: Version): void {
   const whoami = (rule: string): Promise<string> =>
     lab.curl(
       '--cert',
@@ -203,6 +260,12 @@ function loginAndAddressTests(): void {
     await lab.mustShoal('m1', 'user update former --exclude-rm repo:shop');
     await assert.rejects(whoami('former'), /40[13]/);
   });
+
+  if (isAtLeast(version, '0.6.0')) {
+    test('a login that a former exclusion has ended → it stays invalid', async () => {
+      await assert.rejects(whoami('ended'), /40[13]/);
+    });
+  }
 
   test('the dashboard → offers the provider of the rule for people', async () => {
     const name = ['--resolve', `${dashboardHost}:${lab.address('m1')}`];
@@ -240,7 +303,7 @@ function lastTests(): void {
   });
 }
 
-/** The archive's target is all that is left. It lacks images, so a user loads the image again. */
+/** The archive's target is all that is left. A user loads the image that has no digest again. */
 function disasterTests(version: Version): void {
   before(async () => {
     await lab.onAllHosts('power-off');
@@ -284,12 +347,20 @@ function disasterTests(version: Version): void {
     assert.equal(await lab.read('moved', '/data/note'), 'in the backup');
     assert.equal(await lab.read('front', '/run/secrets/token'), 'a secret');
   });
+
+  if (!isAtLeast(version, '0.6.0')) return;
+  test('a saved image → the swarm fetches it from the target', async () => {
+    assert.match(await lab.read('queue', '/serve'), /httpd/);
+  });
 }
 
 const skip = process.arch !== 'x64' && 'the saved image is for x86-64';
 
 describe('released data', { skip }, () => {
-  before(() => lab.up('--managers', '1', '--workers', '1', '--bare'));
+  before(() => {
+    if (!skipWithoutGitTools) provideDecryption(lab);
+    return lab.up('--managers', '1', '--workers', '1', '--bare');
+  });
   after(() => lab.down());
 
   for (const version of versions) {
@@ -300,7 +371,11 @@ describe('released data', { skip }, () => {
       if (isAtLeast(version, '0.4.0')) protectionAndAlertTests();
       if (isAtLeast(version, '0.5.0')) {
         deploymentTests();
-        loginAndAddressTests();
+        loginAndAddressTests(version);
+      }
+      if (isAtLeast(version, '0.6.0')) {
+        branchTests();
+        nodeDataTests();
       }
       lastTests();
     });

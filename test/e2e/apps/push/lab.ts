@@ -1,8 +1,7 @@
 /** Three managers that build and decrypt, beside Gitea. */
-import { chmodSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gitToolsPath } from '../../../support/git-tools.ts';
+import { provideDecryption } from '../../support/age.ts';
 import { Gitea } from '../../support/gitea.ts';
 import { registryFlags } from '../../support/lab.ts';
 import { waitFor } from '../../support/wait.ts';
@@ -13,19 +12,13 @@ export class PushLab extends AppsLab {
   /** The data for `--git-secret`, under the name that the guide gives it. */
   readonly tokenFile = join(this.directory, 'token');
   token = '';
-  #programs = '';
 
   constructor() {
     super(0, 3);
   }
 
   override async start(): Promise<void> {
-    // The user of a deployment may not be able to read the cache.
-    this.#programs = mkdtempSync(join(tmpdir(), 'shoal-programs-'));
-    chmodSync(this.#programs, 0o755);
-    for (const name of ['age', 'sops'])
-      cpSync(join(gitToolsPath, name), join(this.#programs, name));
-    this.environment.PATH = `${process.env.PATH}:${this.#programs}`;
+    provideDecryption(this);
     this.environment.SHOALD_ARGS = registryFlags;
     await super.start();
     const { gitea } = this;
@@ -38,11 +31,6 @@ export class PushLab extends AppsLab {
     );
     this.token = sha1;
     writeFileSync(this.tokenFile, `${sha1}\n${readFileSync(gitea.caFile)}`);
-  }
-
-  override async down(): Promise<void> {
-    await super.down();
-    rmSync(this.#programs, { recursive: true, force: true });
   }
 
   /** Ends the leader's daemon, and starts it again after `meanwhile` has run with its successor. */
