@@ -1,42 +1,38 @@
-/** A lab in which each host runs either a release or this checkout. */
+/** Two managers and a worker, each of which runs either the last release or this checkout. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { EdgeLab } from '../edge/edge-lab.ts';
 import { mustRun, run } from '../support/command.ts';
 import { waitFor } from '../support/wait.ts';
-import { commits, deadlineMs, root, type Version, versions } from '../upgrade/lab.ts';
+import { commits, root, versions } from '../upgrade/lab.ts';
+import { AppsLab, deadlineMs } from './lab.ts';
 
-export type Build = 'release' | 'checkout';
+type Build = 'release' | 'checkout';
 
 export const release = versions.at(-1) ?? assert.fail('there is no release');
-const commit = commits[release];
 export const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-export const versionOf: Readonly<Record<Build, string>> = { release, checkout: version };
+const commit = commits[release];
 const buildMs = 15 * 60_000;
 
 const hasCommit = (await run('git', ['-C', root, 'cat-file', '-e', commit])).code === 0;
 export const skip = !hasCommit && `the git history lacks ${commit}, the commit of ${release}`;
 
-export class MixedLab extends EdgeLab {
-  readonly builds = new Map<string, Build>();
-  readonly #release: Version;
+export class MixedLab extends AppsLab {
+  readonly #builds = new Map<string, Build>();
   #releasePrograms = '';
 
-  constructor(managers: number, workers: number, older: Version = release) {
-    super(managers, workers);
-    this.#release = older;
+  constructor() {
+    super(1, 2);
   }
 
-  async startAs(build: Build): Promise<void> {
+  /** All hosts begin with the release. */
+  override async start(): Promise<void> {
     const script = join(root, 'infra', 'commit-build.sh');
-    const directory = (
-      await mustRun(script, [commits[this.#release]], { timeoutMs: buildMs })
-    ).trim();
+    const directory = (await mustRun(script, [commit], { timeoutMs: buildMs })).trim();
     this.#releasePrograms = join(directory, 'dist', 'services');
     await this.buildCheckout();
-    for (const host of this.hosts) this.#choose(host, build);
-    await this.start();
+    for (const host of this.hosts) this.#choose(host, 'release');
+    await super.start();
   }
 
   /** Like `mustShoal`, with the client of the release. */
@@ -50,30 +46,31 @@ export class MixedLab extends EdgeLab {
     await this.lab('stop', host);
     this.#choose(host, build);
     await this.lab('start', host);
-    const expected = build === 'release' ? this.#release : version;
-    await waitFor(`${host} runs ${expected}`, deadlineMs, async () => {
-      const { ShoalVersion, Version } = await this.get<Record<string, string>>(host, '/version');
-      return (ShoalVersion ?? Version) === expected;
-    });
+    const expected = build === 'release' ? release : version;
+    await waitFor(`${host} is ready with ${expected}`, deadlineMs, async () =>
+      (await this.nodes('m1')).some(
+        ({ Description, Status }) =>
+          Description.Hostname === host &&
+          Description.Engine?.EngineVersion === expected &&
+          Status.State === 'ready',
+      ),
+    );
   }
 
-  /** Makes one of two managers the leader, by restarting the other. */
+  /** Makes a manager the leader, by restarting the other. */
   async lead(host: string): Promise<void> {
     await waitFor(`${host} leads`, deadlineMs, async () => {
       const leader = await this.leader(host);
-      if (leader !== host)
-        await this.restart(leader, this.builds.get(leader) ?? assert.fail(leader));
-      return leader === host;
+      if (leader === host) return true;
+      await this.restart(leader, this.#builds.get(leader) ?? assert.fail(leader));
+      return false;
     });
   }
 
   #choose(host: string, build: Build): void {
-    this.builds.set(host, build);
+    this.#builds.set(host, build);
     if (build === 'release')
       this.environment.SHOALD = `node ${this.#releasePrograms}/daemon/main.js`;
     else delete this.environment.SHOALD;
-    // The release has no choice of runtimes.
-    const { SHOAL_LAB_RUNTIME = '' } = process.env;
-    this.environment.SHOAL_LAB_RUNTIME = build === 'release' ? '' : SHOAL_LAB_RUNTIME;
   }
 }

@@ -27,7 +27,7 @@ export async function idOf(lab: Lab, host: string): Promise<string> {
 }
 
 /** One line per node as `docker node ls` shows it: `m1 ready manager reachable`. */
-export function show(node: Member): string {
+function show(node: Member): string {
   const { ManagerStatus, Spec, Status, Description } = node;
   const status = ManagerStatus?.Leader === true ? 'leader' : ManagerStatus?.Reachability;
   return `${Description.Hostname} ${Status.State} ${Spec.Role} ${status ?? '-'}`;

@@ -25,12 +25,6 @@ export async function trust(lab: Lab, line: string): Promise<string> {
   return `${shoal} ${/user login .*/.exec(stderr)?.[0] ?? assert.fail(stderr)}`;
 }
 
-/** The flags that name the running issuer in a rule. */
-export async function issuerFlags({ directory }: Lab): Promise<string> {
-  const url = await readFile(join(directory, 'issuer.url'), 'utf8');
-  return `--issuer ${url} --issuer-ca ${directory}/issuer.pem --client-id shoal`;
-}
-
 /** Returns its ADDRESS:PORT, and the flags that name it in a rule. */
 export async function startIssuer(
   lab: Lab,
@@ -49,7 +43,8 @@ export async function startIssuer(
     60_000,
     async () => (await readFile(join(directory, 'issuer.url'), 'utf8')) || undefined,
   );
-  return { address: new URL(url).host, flags: await issuerFlags(lab) };
+  const flags = `--issuer ${url} --issuer-ca ${directory}/issuer.pem --client-id shoal`;
+  return { address: new URL(url).host, flags };
 }
 
 /** Starts an issuer and adds the rule `ci`. Returns two commands that log in, each with its token. */
