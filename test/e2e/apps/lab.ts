@@ -93,9 +93,14 @@ export class AppsLab extends EdgeLab {
     writeFileSync(this.rootFile, await this.cli('route ca'));
   }
 
-  deploy(example: string, stack: string, site = domain): Promise<string> {
-    const words = this.cliArguments(['stack', 'deploy', stack, '-c', exampleFile(example)]);
-    return mustRun('node', words, { env: { DOMAIN: site }, timeoutMs });
+  deploy(
+    example: string,
+    stack: string,
+    site = domain,
+    ...flags: readonly string[]
+  ): Promise<string> {
+    const words = ['stack', 'deploy', stack, '-c', exampleFile(example), ...flags];
+    return mustRun('node', this.cliArguments(words), { env: { DOMAIN: site }, timeoutMs });
   }
 
   /** Gives the image a new layer, as the next build or pull would. */

@@ -1,0 +1,6 @@
+import os, sys
+
+os.environ.setdefault("DJANGO_SETTINGS_MODULE", "site_.settings")
+from django.core.management import execute_from_command_line
+
+execute_from_command_line(sys.argv)
