@@ -40,17 +40,22 @@ export async function fillInPlace(
     await syncFilling(systemDisk, staging);
     // Gathering takes time: a container, here or on another node, may have written in the meantime.
     if ((await readdir(mountpoint)).length > 1 || (await isUsed())) return;
-    const { uid, gid, mode } = await stat(staging);
-    await chown(mountpoint, uid, gid);
-    await chmod(mountpoint, mode & 0o7777);
-    // Names need not be valid UTF-8.
-    for (const entry of await readdir(staging, { encoding: 'buffer' })) {
-      await rename(pathOf(staging, entry), pathOf(mountpoint, entry));
-    }
-    await systemDisk.syncDirectory(mountpoint);
+    await moveContent(staging, mountpoint);
   } finally {
     await removeUnfinished(places);
   }
+}
+
+/** Gives the volume the owner, the mode and the entries of `staging`, and keeps its directory. */
+export async function moveContent(staging: string, mountpoint: string): Promise<void> {
+  const { uid, gid, mode } = await stat(staging);
+  await chown(mountpoint, uid, gid);
+  await chmod(mountpoint, mode & 0o7777);
+  // Names need not be valid UTF-8.
+  for (const entry of await readdir(staging, { encoding: 'buffer' })) {
+    await rename(pathOf(staging, entry), pathOf(mountpoint, entry));
+  }
+  await systemDisk.syncDirectory(mountpoint);
 }
 
 /**

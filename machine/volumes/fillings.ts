@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import { hasFileSystem } from '#proto/model/validate/volume-options';
-import { fillInPlace, syncFilling } from './fill-in-place.ts';
+import { fillInPlace, moveContent, syncFilling } from './fill-in-place.ts';
 import type { Volume } from './records.ts';
 
 /** The first content of a volume is collected here, where no container can see it. */
@@ -21,10 +21,10 @@ export class Fillings {
   }
 
   /**
-   * `gather` writes the content into an empty directory and returns whether there was any. After a
-   * crash, the volume has all of it or nothing. A volume that has content stays as it is, and so
-   * does one that `isUsed`, because its directory is replaced. A volume with a file system of its
-   * own must be mounted, see `fillInPlace`.
+   * `gather` writes the content into an empty directory and returns whether there was any. A volume
+   * that has content stays as it is. Otherwise its directory is replaced, so that a crash leaves all
+   * of the content or nothing. One that `isUsed` must keep its directory, and gets the entries one
+   * by one. A volume with a file system of its own must be mounted, see `fillInPlace`.
    */
   fill(
     { name, mountpoint, options, link }: Volume,
@@ -33,20 +33,20 @@ export class Fillings {
   ): Promise<void> {
     // Each caller checks the volume itself, so the result of the previous one does not matter.
     return this.#mutex.run(name, async () => {
-      const isTaken = async (): Promise<boolean> =>
-        (await this.#disk.hasEntries(mountpoint)) || (await isUsed());
       const staging = join(this.#directory, name, fillingDirectory);
       if (hasFileSystem(options) || link !== undefined) {
         return fillInPlace({ mountpoint, notes: staging }, isUsed, gather);
       }
-      if (await isTaken()) return;
+      if (await this.#disk.hasEntries(mountpoint)) return;
       await this.#disk.removeUntrusted([staging]);
       await this.#disk.makeDirectory(staging, 0o755);
       try {
         if (!(await gather(staging))) return;
         await syncFilling(this.#disk, staging);
-        // Gathering takes time: a container may have mounted the directory in the meantime.
-        if (await isTaken()) return;
+        // Gathering takes time: a container may have mounted the directory, or written to it.
+        const isMounted = await isUsed();
+        if (await this.#disk.hasEntries(mountpoint)) return;
+        if (isMounted) return await moveContent(staging, mountpoint);
         await this.#disk.rename(staging, mountpoint);
         await this.#disk.syncDirectory(join(this.#directory, name));
       } finally {

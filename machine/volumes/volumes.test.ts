@@ -1,5 +1,15 @@
 import assert from 'node:assert/strict';
-import { link, mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import {
+  chmod,
+  link,
+  mkdir,
+  mkdtemp,
+  readdir,
+  readFile,
+  rm,
+  stat,
+  writeFile,
+} from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -110,12 +120,16 @@ test('volume content: filled twice at once → one after the other, the first co
     assert.equal(await contentOf(volume), 'slow');
   }));
 
-test('volume content: used by a container → its directory is not replaced', () =>
+test('volume content: used by a container, but empty → filled, and its directory is not replaced', () =>
   withVolume(async (volumes, volume) => {
     const before = (await stat(volume.mountpoint)).ino;
-    await volumes.fill(volume, async () => true, gatherer('x'));
-    assert.equal((await stat(volume.mountpoint)).ino, before);
-    assert.deepEqual(await readdir(volume.mountpoint), []);
+    const gather = async (directory: string): Promise<boolean> => {
+      await chmod(directory, 0o770);
+      return gatherer('x')(directory);
+    };
+    await volumes.fill(volume, async () => true, gather);
+    const { ino, mode } = await stat(volume.mountpoint);
+    assert.deepEqual([ino, mode & 0o777, await contentOf(volume)], [before, 0o770, 'x']);
   }));
 
 test('volume content: used by a container since gathering began → its directory is not replaced', () =>
