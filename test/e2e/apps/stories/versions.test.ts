@@ -10,9 +10,10 @@ import { skipWithoutGitTools } from '../../../support/git-tools.ts';
 import { encrypt, provideDecryption } from '../../support/age.ts';
 import { isError } from '../../support/daemon-logs.ts';
 import { GitServer } from '../../support/git-server.ts';
+import { waitFor } from '../../support/wait.ts';
 import { postingWriter, protocols } from '../clients/curl.ts';
 import { Writers } from '../clients/writers.ts';
-import { domain } from '../lab.ts';
+import { deadlineMs, domain } from '../lab.ts';
 import { MixedLab, release, skip, version } from '../mixed-lab.ts';
 
 const lab = new MixedLab();
@@ -169,6 +170,16 @@ describe(`an upgrade from ${release}`, { skip: skip || skipWithoutGitTools }, ()
   });
 
   step('the last manager is upgraded', 'all', () => lab.restart('m1', 'checkout'));
+
+  test('after the upgrade → the service that now waits for its folder is named', async () => {
+    const { stdout } = await lab.shoal('m1', 'status', '--all');
+    assert.match(stdout, /site_ledger.*\/var\/local/);
+  });
+
+  test('after the upgrade → the other manager has a copy of the loaded image', async () => {
+    const id = (await lab.mustDocker('m1', 'inspect', '--format', '{{.Id}}', 'redis:7.2')).trim();
+    await waitFor('the copy', deadlineMs, () => lab.mustDocker('m2', 'image', 'inspect', id));
+  });
 
   test('in the end → the services have their data, and no daemon has logged an error', async () => {
     visitors.stop();
