@@ -11,7 +11,8 @@ import { isScheduled } from '#proto/model/schedule/status';
 /** A reference to NAME.v1 stays with that version. */
 function newestId(view: ReadTx, kind: 'secret' | 'config', id: string, name: string): string {
   const used = view[kind].get(id);
-  if (used === undefined || replacedName(used) !== name || isPartOfDeployment(used)) return id;
+  if (used === undefined || replacedName(used) !== name) return id;
+  if (isPartOfDeployment(used.spec?.annotations?.labels)) return id;
   return view[kind].where('name', name.toLowerCase())[0]?.id ?? id;
 }
 

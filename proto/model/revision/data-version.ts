@@ -6,7 +6,7 @@ import type { Annotations } from '#proto/gen/swarm';
 import { carriedPathLabel } from '../files/carried.ts';
 import { dataNameLengthMax } from '../limits.ts';
 import { hasVariables } from '../secrets/decrypted.ts';
-import { settings } from '../settings/table.ts';
+import { type Labels, settings } from '../settings/table.ts';
 
 interface Named {
   readonly spec?: { readonly annotations: Annotations | undefined } | undefined;
@@ -25,9 +25,8 @@ export function answersTo(object: Named, name: string): boolean {
   return object.spec?.annotations?.name === name || replacedName(object) === name;
 }
 
-/** Whether a deployment has made it from its files, so that it goes with the spec that uses it. */
-export function isPartOfDeployment({ spec }: Named): boolean {
-  const labels = spec?.annotations?.labels;
+/** Whether a deployment has made the secret from its files, so that it goes with the spec that uses it. */
+export function isPartOfDeployment(labels: Labels | undefined): boolean {
   return labels?.[carriedPathLabel] !== undefined || hasVariables(labels);
 }
 

@@ -1,6 +1,6 @@
 /** Warns that a rollback returns services to earlier data, but not the name of a secret or config. */
 import { warningText } from '#lib/text/warning';
-import { carriedPathLabel } from '#proto/model/files/carried';
+import { isPartOfDeployment } from '#proto/model/revision/data-version';
 import type { DataJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, path, unlessRefused } from '#services/client/api';
@@ -55,8 +55,8 @@ export async function warnOfNewerData(
       if (seen.has(key)) continue;
       seen.add(key);
       const replaced = await findReplacement(context.client(), reference);
-      // Carried files are part of the deployment, like its specs.
-      if (replaced === undefined || replaced.used.Spec.Labels?.[carriedPathLabel]) continue;
+      // Carried files and decrypted variables are part of the deployment, like its specs.
+      if (replaced === undefined || isPartOfDeployment(replaced.used.Spec.Labels)) continue;
       context.note(warningText(`${warningOf(reference, replaced, spec.Labels?.[stackLabel])}.`));
     }
   }

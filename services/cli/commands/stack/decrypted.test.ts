@@ -78,7 +78,7 @@ describe('stack deploy --decrypt', { skip: skipWithoutGitTools }, () => {
     assert.equal(version(), created);
     await deploy('env_file: env', 'PW=second');
     await deploy('user: nobody', 'PW=second', '--decrypt --prune');
-    assert.equal((await run('stack rollback -d --to 1 s')).code, 0);
+    assert.doesNotMatch((await run('stack rollback -d --to 1 s')).err, /warning/);
     assert.equal(running(), 'PW=first\n');
     const restored = version();
     assert.equal((await deploy('env_file: env', 'PW=first')).code, 0);
