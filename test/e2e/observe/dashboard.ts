@@ -212,6 +212,24 @@ export function dashboardTests(): void {
     await see(/Memory \d+%/, '[aria-label=m1]');
   });
 
+  it('a rollback would leave a volume behind → it is named, and needs a second click', async () => {
+    const update = 'service update -d --mount-add src=shop_rows,dst=/rows shop_web';
+    await lab.mustDocker('m1', ...update.split(' '));
+    await waitFor('the volume', deadlineMs, async () =>
+      (await lab.mustShoal('m1', 'volume ls')).includes('shop_rows'),
+    );
+    await goTo('shop_web');
+    await button('Roll back').click();
+    await see('shop_rows', 'dialog .changes');
+    await page.locator('dialog [type=submit]').click();
+    await see('no longer mounts volume shop_rows', 'dialog');
+    assert.match(await lab.mustDocker('m1', 'service', 'inspect', '--pretty', 'shop_web'), /shop_rows/);
+    await see('Go on anyway', 'dialog');
+    await confirm();
+    await tab('history');
+    await see('Rolled back to revision');
+  });
+
   it('the only fitting node is drained → the service says why it is down', async () => {
     await goTo('w1');
     await button('Drain').click();
