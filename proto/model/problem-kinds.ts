@@ -39,7 +39,9 @@ export const problemKinds = {
   'ports-closed':
     'the tasks have listened only on unpublished ports for 2 minutes, or on no port for 10 minutes',
   'not-ready': 'for a minute, a task has not passed its [ready check](services.md#ready-checks)',
-  'no-primary': 'for a minute, no task has passed the [primary check](services.md#the-primary)',
+  'no-primary':
+    'for a minute, no task has passed the [primary check](services.md#the-primary), ' +
+    'or only one that was not promoted',
   'several-primaries': 'more than one task passes the primary check',
   'job-failed': 'a run of a job has failed, and no later one has succeeded',
   'runs-skipped': 'a scheduled job has skipped three of its last ten scheduled runs',
