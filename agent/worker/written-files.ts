@@ -17,10 +17,10 @@ import { originOf } from '../task/origins.ts';
 import { isMeantToEnd } from '../task/surviving-files.ts';
 import type { Runner } from './runner.ts';
 
-export const lookMsMin = 5_000;
-const lookMsMax = 5 * 60_000;
-/** A task is left alone this many times as long as all looks have taken. */
-const restFactor = 500;
+const lookMsMin = 5_000;
+const lookMsMax = 60_000;
+/** The loop rests this many times as long as it has worked. */
+const restFactor = 100;
 
 type Followed = Pick<Runner, 'task' | 'status' | 'noteContainer'>;
 

@@ -26,7 +26,7 @@ export function judgeCoveredVolumes({ view, service }: Scope): Symptom[] {
   return [...new Set(tasks.flatMap((task) => writtenPathsIn(task, spec)))].flatMap((path) => {
     const mount = coveringMount(spec?.task, path);
     if (mount === undefined) return [];
-    const remedy = `Mount a volume at ${path} itself. The update sets the present files aside, and names the copy from which you can restore them`;
+    const remedy = `Mount a new volume at ${path} itself. The update sets the present files aside, and names the copy from which you can restore them`;
     return symptom(`covered/${id}/${path}`, ofService(service), {
       kind: 'volume-bypassed',
       severity: WARNING,

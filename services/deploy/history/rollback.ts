@@ -14,6 +14,7 @@ import type { DeployContext } from '../context.ts';
 import { Gate } from '../gate.ts';
 import { copiesFor, type Edit, editsOf, lostEdits, warnOfKeptEdits } from '../paths/edits.ts';
 import type { Copy } from '../paths/inspect.ts';
+import { storeConsent } from '../plan/anonymous-volumes.ts';
 import { findingsOfChanges } from '../plan/changes.ts';
 import { observe } from '../plan/observe.ts';
 import { plan, planHandovers } from '../plan/plan.ts';
@@ -115,9 +116,11 @@ export async function prepare(
     ...plan({ ...observed, ...desired, takers: handover.takers }),
     ...(await earlierData(context.client(), stack, changed)),
     ...(await findingsOfChanges(context.client(), changes)),
-  ].map((one) => ({ ...one, Remedy: '' }));
+  ].map((one) => (one.Kind === 'files-discarded' ? one : { ...one, Remedy: '' }));
   await warnOfNewerData(context, planned);
   await gate.pass(findings);
+  // An automatic rollback has asked no user.
+  if (flags.dryRun !== true && !flags.sick) await storeConsent(context.client(), findings);
   const checked = tried.map(({ spec }) => spec);
   return {
     ...draft,

@@ -7,7 +7,7 @@ import { findingsOfChanges } from './changes.ts';
 import { dataMounts } from './mounts.ts';
 import { observeService } from './observe.ts';
 import { plan } from './plan.ts';
-import type { Finding, Observed } from './types.ts';
+import type { Finding, Observed, ServiceChange } from './types.ts';
 import { placesOf } from './unchecked.ts';
 
 /** The command names the routes that it removes, and the daemon warns of the rest. */
@@ -39,9 +39,10 @@ export async function planService(
   client: Api,
   before: ServiceJson | undefined,
   after: ServiceSpecJson,
+  headers?: ServiceChange['headers'],
 ): Promise<Finding[]> {
   return [
     ...(before ? await lossesOf(client, before, after) : []),
-    ...(await findingsOfChanges(client, [{ before, after }])),
+    ...(await findingsOfChanges(client, [{ before, after, headers }])),
   ];
 }

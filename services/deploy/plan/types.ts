@@ -75,12 +75,24 @@ export interface Comparison extends Situation {
   readonly after: readonly ServiceSpecJson[];
 }
 
+export interface ServiceChange {
+  /** Undefined if the service is created. */
+  readonly before: ServiceJson | undefined;
+  /** As the daemon gets it, with digests and ids. Undefined if the service is removed. */
+  readonly after: ServiceSpecJson | undefined;
+  /** They may hold a login for the registry of its image. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+}
+
 export type Finding = AnyFinding<
   | 'data-left'
   | 'data-split'
   | 'data-shared'
   | 'data-overlap'
   | 'volume-missing'
+  | 'volume-anonymous'
+  | 'volume-bypassed'
+  | 'files-discarded'
   | 'source-missing'
   | 'path-unfit'
   | 'edit-kept'

@@ -23,6 +23,7 @@ import { awaitTurn, errorText, type Intent, Run } from '../history/run.ts';
 import { noteWayBack } from '../history/way-back.ts';
 import { editsOf, warnOfKeptEdits } from '../paths/edits.ts';
 import { planPaths } from '../paths/plan.ts';
+import { storeConsent } from '../plan/anonymous-volumes.ts';
 import { named } from '../plan/types.ts';
 import { noteAddresses } from '../routes/addresses.ts';
 import { protectionsDiffer, requireEnforced } from '../routes/protections.ts';
@@ -118,6 +119,7 @@ async function begin(
     const prepared = await prepare(context, draft);
     if (prepared.past.records?.at(-1)?.State === 'running') continue;
     await gate.pass(prepared.findings);
+    await storeConsent(context.client(), prepared.findings);
     const resumes = draft.flags.isFromGit && prepared.past.deployments.slice(-1).some(isUnfinished);
     if (!prepared.isChecked) {
       context.note(

@@ -8,14 +8,14 @@ import { readPast } from '../history/past.ts';
 import { editsOf, lostEdits } from '../paths/edits.ts';
 import { rememberedChoice, withPathLabels } from '../paths/labels.ts';
 import type { PathPlan } from '../paths/plan.ts';
-import { findingsOfChanges, type ServiceChange } from '../plan/changes.ts';
+import { findingsOfChanges } from '../plan/changes.ts';
 import { doubtsOf, inPush } from '../plan/doubts.ts';
 import { observe } from '../plan/observe.ts';
 import { plan, planHandovers } from '../plan/plan.ts';
 import { undoneRepairs } from '../plan/repairs.ts';
 import { rejectedData } from '../plan/returning-data.ts';
 import { undoneRollbacks } from '../plan/rolled-back.ts';
-import { type Desired, type Finding, named } from '../plan/types.ts';
+import { type Desired, type Finding, named, type ServiceChange } from '../plan/types.ts';
 import { Handover } from '../routes/handover.ts';
 import { silenced } from './announce.ts';
 import { DryRunClient, ReadingClient } from './dry-run.ts';
@@ -76,13 +76,14 @@ function desiredBy({ stack, specs, flags, source }: Draft): Desired {
 function changesOf({ past, specs, flags }: Deployment, applied?: Applied): ServiceChange[] {
   const running = past.services.map(({ service }) => service);
   const changed =
-    applied?.services.flatMap(({ spec, sent, unchanged }) => (unchanged ? [] : (sent ?? spec))) ??
-    specs.services;
+    applied?.services.flatMap(({ spec, sent, created, headers, unchanged }) =>
+      unchanged ? [] : { after: sent ?? created ?? spec, headers },
+    ) ?? specs.services.map((after) => ({ after }));
   const pruned = running.filter(({ Spec }) => flags.prune && !named(specs.services, Spec.Name));
   return [
-    ...changed.map((after) => ({
-      before: running.find(({ Spec }) => Spec.Name === after.Name),
-      after,
+    ...changed.map((one) => ({
+      ...one,
+      before: running.find(({ Spec }) => Spec.Name === one.after.Name),
     })),
     ...pruned.map((before) => ({ before, after: undefined })),
   ];

@@ -57,6 +57,10 @@ export interface Deployed {
   readonly spec: ServiceSpecJson;
   /** The update as the daemon got it, with digests and ids. */
   readonly sent?: ServiceSpecJson;
+  /** The same for a new service. */
+  readonly created?: ServiceSpecJson;
+  /** Those of the request, which may hold a login. */
+  readonly headers?: Readonly<Record<string, string>>;
   /** The stored service, if it has that spec already. */
   readonly unchanged?: ServiceJson;
 }
@@ -190,7 +194,7 @@ export async function deployService(
     const answer = await createService(client, body, headers);
     announce(context, { Action: 'create', Kind: 'service', Name: spec.Name });
     showWarnings(named, answer);
-    return { id: answer.ID, spec };
+    return { id: answer.ID, spec, created: body, headers };
   }
   refuseFileWithoutFallback(before.Spec, body);
   const { ForceUpdate } = before.Spec.TaskTemplate;
@@ -220,5 +224,5 @@ export async function deployService(
   const head = `Updating service ${spec.Name} (id: ${before.ID})`;
   announce(context, { Action: 'update', Kind: 'service', Name: spec.Name, Changes }, head);
   showWarnings(named, answer);
-  return { id: before.ID, spec, sent: body };
+  return { id: before.ID, spec, sent: body, headers };
 }

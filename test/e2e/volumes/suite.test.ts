@@ -2,6 +2,7 @@
 import { rmSync } from 'node:fs';
 import { after, before, describe } from 'node:test';
 import { skipWithoutStorageTools as skip } from '../../support/storage-tools.ts';
+import { anonymousVolumeTests } from './anonymous.ts';
 import { backupTests } from './backups.ts';
 import { carriedPathTests } from './carried-paths.ts';
 import { disasterTests } from './disaster.ts';
@@ -20,6 +21,7 @@ describe('three managers, and two workers with small disks', () => {
 
   describe('moves', moveTests);
   describe('folders', folderTests);
+  describe('anonymous volumes', anonymousVolumeTests);
   describe('carried paths', carriedPathTests);
   describe('backups', { skip }, backupTests);
 });

@@ -8,6 +8,7 @@ import { registryLookupDeadlineMs } from '../../limits.ts';
 import { withDeadline } from '../deadline.ts';
 import type { RouteDeps } from '../deps.ts';
 import { findImage } from '../image/find-image.ts';
+import { storedLogin } from '../node/distribution.ts';
 import { registryAuth } from '../registry-auth.ts';
 
 type Volumes = readonly string[] | undefined;
@@ -33,7 +34,7 @@ export async function imageVolumesOf(
   const name = imageReferenceText(reference);
   const local = await unlessFailed(findImage(backend, name).then((image) => image?.volumes));
   if (local !== undefined || reference.digest === undefined) return local;
-  const auth = registryAuth(request);
+  const auth = registryAuth(request) ?? storedLogin(deps, request, name);
   const stack = stackOf(spec.annotations);
   const own = user === undefined || coversStack(user, stack) ? stack : undefined;
   const ofRegistry = async (signal: AbortSignal): Promise<Volumes> =>

@@ -67,7 +67,7 @@ async function localJson({ backend }: RouteDeps, image: ImageInfo): Promise<Answ
 }
 
 /** The login of the query's `service`, if the user may change that and it is for this registry. */
-function storedLogin(
+export function storedLogin(
   { backend, user }: RouteDeps,
   request: ApiRequest,
   name: string,

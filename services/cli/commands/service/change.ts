@@ -11,7 +11,6 @@ import { path } from '#services/client/api';
 import type { Client } from '#services/client/client';
 import { registryHeaders } from '#services/client/registry-auth';
 import type { ConsentFlags } from '#services/deploy/gate';
-import { planService } from '#services/deploy/plan/single-service';
 import { noteAddresses, routesText } from '#services/deploy/routes/addresses';
 import {
   awaitProtections,
@@ -33,13 +32,13 @@ import {
 import { checkJob, isJob, rolloutOf } from '#services/deploy/wait/convergence';
 import { type Target, type WaitFlags, waitFor } from '#services/deploy/wait/wait';
 import { isSameService } from '#services/service-spec/compare';
-import { requireConsent } from '#services/terminal/consent';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { readEnvironment } from '../../environment.ts';
 import { changeEach, forEachName } from '../each.ts';
 import { withNetworkIds } from '../network/service-networks.ts';
 import { waitTimeoutOption } from '../wait-option.ts';
+import { agreeToChange } from './consent.ts';
 import { checkEmptyProtections } from './empty-protections.ts';
 import { readServiceFlags, type ServiceFlags } from './flags.ts';
 import { missingRemovals } from './lists.ts';
@@ -90,7 +89,7 @@ async function create(
   const headers = await loginHeaders(context, spec, flags);
   const pin = { headers, skipFlag, mayBeMissing: needsNoImageYet(spec, flags.detach) };
   const body = flags.resolveImage === false ? spec : await pinImage(context, spec, pin);
-  await requireConsent(context, flags, await planService(context.client(), undefined, body));
+  await agreeToChange(context, flags, undefined, body, headers);
   const answer = await createService(context.client(), body, headers);
   showWarnings(context, answer);
   context.print(`${answer.ID}\n`);
@@ -118,8 +117,7 @@ export async function rollback(
   const client = context.client();
   const service = await client.get<ServiceJson>(path`/services/${name}`);
   const { PreviousSpec } = service;
-  if (PreviousSpec)
-    await requireConsent(context, flags, await planService(client, service, PreviousSpec));
+  if (PreviousSpec) await agreeToChange(context, flags, service, PreviousSpec);
   await sendService(context, service, service.Spec, { rollback: 'previous' });
   context.print(`${name}\n`);
   if (PreviousSpec) await warnOfNewerData(context, [PreviousSpec]);
@@ -141,7 +139,7 @@ async function update(context: Context, name: string, flags: ServiceFlags): Prom
   const headers = await loginHeaders(context, spec, flags);
   const pin = { headers, skipFlag, serviceId: service.ID };
   const body = mayPin ? await pinImage(context, spec, pin) : spec;
-  await requireConsent(context, flags, await planService(client, service, body));
+  await agreeToChange(context, flags, service, body, headers);
   const query = { registryAuthFrom: 'spec' };
   await sendService(context, service, body, query, headers);
   context.print(`${name}\n`);

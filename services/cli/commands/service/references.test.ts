@@ -33,6 +33,7 @@ describe('service create', () => {
       [
         'GET /secrets?filters={"name":{"key":true,"key2":true}}',
         'GET /configs?filters={"name":{"conf":true}}',
+        'POST /shoal/v1/anonymous-volumes/check',
         'POST /services/create',
       ],
     );

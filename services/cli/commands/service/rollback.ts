@@ -7,17 +7,16 @@ import type { ServiceSpecJson } from '#services/api-types/specs';
 import { path, unlessRefused } from '#services/client/api';
 import type { ConsentFlags } from '#services/deploy/gate';
 import { withoutImage } from '#services/deploy/history/reach';
-import { planService } from '#services/deploy/plan/single-service';
 import { awaitProtections } from '#services/deploy/routes/protections';
 import { warnOfNewerData } from '#services/deploy/service/newer-data';
 import { showWarnings } from '#services/deploy/service/send';
 import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
 import { changeText } from '#services/service-spec/changes';
-import { requireConsent } from '#services/terminal/consent';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { waitTimeoutOption } from '../wait-option.ts';
 import { rollback } from './change.ts';
+import { agreeToChange } from './consent.ts';
 
 interface RollbackFlags extends WaitFlags, ConsentFlags {
   readonly to?: string;
@@ -43,8 +42,7 @@ async function run(context: Context, name: string, flags: RollbackFlags): Promis
     const advice = 'choose a later one, or deploy the earlier sources with --build';
     throw new Error(`no node that is up has the image of revision ${to}: ${advice}`);
   }
-  const findings = Spec ? await planService(client, service, Spec) : [];
-  await requireConsent(context, { yes: dryRun || flags.yes }, findings);
+  if (Spec) await agreeToChange(context, flags, service, Spec);
   const query = {
     to,
     dryRun: String(dryRun),

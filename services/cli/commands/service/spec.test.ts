@@ -34,8 +34,11 @@ async function updated(
     answers,
   });
   assert.match(run.err, said);
-  assert.equal(run.seen[1]?.request, 'POST /services/id1/update?version=7&registryAuthFrom=spec');
-  return run.seen[1]?.body as ServiceSpecJson;
+  assert.equal(
+    run.seen.at(-1)?.request,
+    'POST /services/id1/update?version=7&registryAuthFrom=spec',
+  );
+  return run.seen.at(-1)?.body as ServiceSpecJson;
 }
 
 const rollout = {
@@ -334,8 +337,8 @@ describe('service update', () => {
       'POST /services/id1/update': { body: {} },
     };
     const run = await shoal(['service', 'update', '-d', '--rollback', 'web'], { answers });
-    assert.equal(run.seen[1]?.request, 'POST /services/id1/update?version=7&rollback=previous');
-    assert.deepEqual(run.seen[1]?.body, before);
+    assert.equal(run.seen.at(-1)?.request, 'POST /services/id1/update?version=7&rollback=previous');
+    assert.deepEqual(run.seen.at(-1)?.body, before);
     const both = ['service', 'update', '--rollback', '--image', 'x', 'web'];
     const refused = await shoal(both, { answers });
     assert.equal(refused.err, 'Error: other flags may not be combined with --rollback\n');

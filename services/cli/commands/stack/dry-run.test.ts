@@ -200,7 +200,7 @@ describe('stack deploy against a daemon without dry runs', () => {
     assert.deepEqual([code, out], [0, 'Creating network s_default\nCreating service s_a\n']);
     assert.match(err, /too old for a dry run/);
     const writes = seen.map(({ request }) => request).filter((line) => !line.startsWith('GET '));
-    assert.deepEqual(writes, ['POST /shoal/v1/dry-runs']);
+    assert.deepEqual(writes, ['POST /shoal/v1/dry-runs', 'POST /shoal/v1/anonymous-volumes/check']);
   });
 
   test('--dry-run of a viewer, who may not start one → the same plan', async () => {

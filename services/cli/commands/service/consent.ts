@@ -1,0 +1,21 @@
+/** Asks before the change of one service does harm. */
+import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceSpecJson } from '#services/api-types/specs';
+import type { ConsentFlags } from '#services/deploy/gate';
+import { storeConsent } from '#services/deploy/plan/anonymous-volumes';
+import { planService } from '#services/deploy/plan/single-service';
+import { requireConsent } from '#services/terminal/consent';
+import type { Context } from '../../context.ts';
+
+/** `before` is undefined for a new service. `headers` may hold a login for the image's registry. */
+export async function agreeToChange(
+  context: Context,
+  { yes, dryRun }: ConsentFlags & { readonly dryRun?: boolean | undefined },
+  before: ServiceJson | undefined,
+  after: ServiceSpecJson,
+  headers?: Readonly<Record<string, string>>,
+): Promise<void> {
+  const findings = await planService(context.client(), before, after, headers);
+  await requireConsent(context, { yes: dryRun || yes }, findings);
+  if (dryRun !== true) await storeConsent(context.client(), findings);
+}

@@ -1,0 +1,202 @@
+/** What deployments and updates ask about the files in anonymous volumes. */
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, test } from 'node:test';
+import { must } from '#lib/assert';
+import { ShoalError } from '#lib/errors';
+import type { FindWrittenPathsRequest } from '#proto/gen/shoal';
+import { ContainerStatus, NodeDescription, TaskState, TaskStatus } from '#proto/gen/swarm';
+import { ownLevelFields } from '#proto/model/levels/wire';
+import { Harness, type Loose } from '#services/api/testing/harness';
+import { makeTask, managerId, workerId } from '#services/api/testing/objects';
+import { type Outcome, shoal } from '../../testing/shoal.ts';
+
+let harness: Harness;
+let folder = '';
+/** What the worker finds when it is asked. */
+let written: string[] = [];
+/** By the name of a repository. Others cannot be read. */
+const imageVolumes: Readonly<Record<string, readonly string[]>> = { redis: ['/srv/data'], web: [] };
+
+const run = (line: string): Promise<Outcome> =>
+  shoal(line.split(' '), { socket: harness.socketPath });
+const version = (): number => harness.backend.store.version;
+
+function deploy(services: string, flags = ''): Promise<Outcome> {
+  const file = join(folder, 'compose.yml');
+  writeFileSync(file, `services: {${services}}\nvolumes: {data: }\n`);
+  return run(`stack deploy -d -c ${file} s ${flags}`.trim());
+}
+
+const redis = (more = ''): string => `redis: {image: redis, ${more}}`;
+const changed = (value: number): string => redis(`environment: {A: ${value}}`);
+
+async function setLevel(nodeId: string, level: number): Promise<void> {
+  await harness.backend.store.update((tx) => {
+    const node = must(tx.node.get(nodeId), nodeId);
+    const description = NodeDescription.create({ ...node.description, ...ownLevelFields, level });
+    tx.update('node', { ...node, description });
+  });
+}
+
+/** Deploys Redis, and gives it a task on the worker. */
+async function startRedis(writtenPaths: readonly string[] = [], others = ''): Promise<void> {
+  assert.equal((await deploy(`${redis()}, ${others}`)).code, 0);
+  await harness.backend.store.update((tx) => {
+    const service = must(tx.service.where('name', 's_redis')[0], 'it is deployed');
+    const container = ContainerStatus.create({ anonymousPaths: ['/srv/data'], writtenPaths });
+    const status = TaskStatus.create({ state: TaskState.RUNNING, container });
+    tx.create('task', { ...makeTask(service, 1, TaskState.RUNNING, 0), status });
+  });
+}
+
+async function assertRefused(outcome: () => Promise<Outcome>, pattern: RegExp): Promise<void> {
+  const before = version();
+  const { code, err } = await outcome();
+  assert.match(err, pattern);
+  assert.deepEqual([code, version()], [1, before]);
+}
+
+async function assertQuiet(outcome: Promise<Outcome>): Promise<void> {
+  const { code, err } = await outcome;
+  assert.doesNotMatch(err, /anonymous|VOLUME/);
+  assert.equal(code, 0);
+}
+
+const discards = /service s_redis has written files to the anonymous volume at \/srv\/data/;
+
+describe('anonymous volumes', () => {
+  beforeEach(async () => {
+    harness = await Harness.start();
+    folder = mkdtempSync(join(tmpdir(), 'shoal-anonymous-'));
+    written = ['/srv/data'];
+    for (const id of [managerId, workerId]) await setLevel(id, ownLevelFields.level);
+    const findWrittenPaths = async ({ paths }: FindWrittenPathsRequest) => ({
+      paths: paths.filter((path) => written.includes(path)),
+    });
+    harness.backend.agents.set(workerId, { findWrittenPaths } as Loose);
+    const image = {
+      mediaType: '',
+      digest: `sha256:${'a'.repeat(64)}`,
+      sizeBytes: 1,
+      platforms: [],
+    };
+    harness.backend.registries = {
+      resolve: async () => image,
+      login: async () => '',
+      volumesOf: async (name) =>
+        imageVolumes[/(\w+)[:@]/.exec(name)?.[1] ?? ''] ??
+        Promise.reject(new ShoalError('unavailable', 'no answer')),
+    };
+  });
+  afterEach(async () => {
+    await harness.stop();
+    rmSync(folder, { recursive: true });
+  });
+
+  test('a first deployment → advice with the line to add, and no question', async () => {
+    const { code, err } = await deploy(redis());
+    assert.equal(code, 0);
+    assert.match(err, /add "- redis-data:\/srv\/data" to the volumes of redis/);
+    const created = await run('service create -d --name q --replicas 2 redis');
+    assert.match(
+      created.err,
+      /--mount type=volume,source=q-data-\{\{.Task.Slot\}\},target=\/srv\/data/,
+    );
+  });
+
+  test('an update discards written files → one question, whose answer is no change', async () => {
+    await startRedis();
+    await assertRefused(() => deploy(changed(1)), discards);
+    await assertRefused(() => run('service update -d --force s_redis'), discards);
+    assert.match((await deploy(changed(1), '--dry-run --yes')).err, discards);
+    assert.match((await deploy(changed(1), '--yes')).err, discards);
+    const before = version();
+    await assertQuiet(deploy(changed(1)));
+    assert.equal(version(), before);
+    await assertQuiet(deploy(changed(2)));
+    await assertQuiet(run('service update -d --force s_redis'));
+  });
+
+  test('service update --yes → later deployments do not ask', async () => {
+    await startRedis();
+    assert.equal((await run('service update -d --force --yes s_redis')).code, 0);
+    await assertQuiet(deploy(changed(1)));
+  });
+
+  test('a rollback discards written files → asks once', async () => {
+    assert.equal((await deploy(changed(1))).code, 0);
+    await startRedis();
+    await assertRefused(() => run('service rollback -d s_redis'), discards);
+    await assertRefused(() => run('stack rollback -d s'), discards);
+    assert.equal((await run('stack rollback -d --yes s')).code, 0);
+    await assertQuiet(deploy(changed(2)));
+  });
+
+  test('the change keeps the task, or nothing is written, or it is a cache → no question', async () => {
+    await startRedis();
+    const placed = 'placement: {constraints: [node.role==worker]}';
+    await assertQuiet(deploy(`${redis(`deploy: {labels: {a: b}, ${placed}}`)}, web: {image: web}`));
+    await assertQuiet(
+      deploy(redis('init: true, deploy: {labels: {shoal.volumes.shared: /srv/data}}')),
+    );
+    written = [];
+    await assertQuiet(deploy(changed(1)));
+  });
+
+  test('a prune, fewer replicas, another node or a new mount → each asks', async () => {
+    await startRedis([], 'web: {image: web}');
+    await assertRefused(() => deploy('web: {image: web}', '--prune'), discards);
+    const elsewhere = 'deploy: {placement: {constraints: [node.role==manager]}}';
+    for (const more of ['deploy: {replicas: 0}', elsewhere, 'volumes: ["data:/srv/data"]'])
+      await assertRefused(() => deploy(redis(more)), discards);
+  });
+
+  test('the node does not answer → its last report counts, and a doubt is asked once', async () => {
+    await startRedis();
+    harness.backend.agents.clear();
+    await assertRefused(() => deploy(changed(1)), /may have files in the anonymous volume/);
+    assert.equal((await deploy(changed(1), '--yes')).code, 0);
+    await assertQuiet(deploy(changed(2)));
+  });
+
+  test('the node does not answer, but has reported files → a loss', async () => {
+    await startRedis(['/srv/data']);
+    harness.backend.agents.clear();
+    await assertRefused(() => deploy(changed(1)), discards);
+  });
+
+  test('an older node → asks if the managers can store the answer, and otherwise only says so', async () => {
+    await startRedis();
+    await setLevel(workerId, 6);
+    await assertRefused(() => deploy(changed(1)), /is too old to set them aside/);
+    await setLevel(managerId, 6);
+    const { code, err } = await deploy(changed(1));
+    assert.deepEqual([code, /may have files/.test(err)], [0, true]);
+  });
+
+  test('a mount above the VOLUME → asks when a change brings it', async () => {
+    const above = 'volumes: ["data:/srv/"]';
+    const bypass = /mounts volume s_data at \/srv\/?, but its image declares VOLUME \/srv\/data/;
+    await assertRefused(() => deploy(redis(above)), bypass);
+    await assertQuiet(deploy(`redis: {image: web, ${above}}`));
+    await assertRefused(() => deploy(redis(above)), bypass);
+    assert.equal((await deploy(redis(above), '--yes')).code, 0);
+    await assertQuiet(deploy(`redis: {image: "redis:8", ${above}}`));
+  });
+
+  test('the mount is at the VOLUME or read-only, or the file has the anonymous volume → no question', async () => {
+    await assertQuiet(deploy(redis('volumes: ["data:/srv/data/"]')));
+    for (const mounts of ['src=a,dst=/srv,ro', 'src=b,dst=/srv --mount dst=/srv/data'])
+      assert.equal((await run(`service create -d --mount ${mounts} redis`)).code, 0);
+  });
+
+  test('the image cannot be read → asks for a new mount, and not for a new image', async () => {
+    const db = (tag: number): string => `db: {image: "private:${tag}", volumes: ["data:/srv"]}`;
+    await assertRefused(() => deploy(db(1)), /image of service s_db cannot be read/);
+    assert.equal((await deploy(db(1), '--yes')).code, 0);
+    await assertQuiet(deploy(db(2)));
+  });
+});
