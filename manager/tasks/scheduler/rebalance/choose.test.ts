@@ -4,6 +4,9 @@ import { must } from '#lib/assert';
 import { seededRandom } from '#lib/random';
 import {
   Annotations,
+  ContainerSpec,
+  Mount,
+  MountType,
   Node,
   NodeDescription,
   NodeSpec,
@@ -135,4 +138,16 @@ describe('chooseMoves', () => {
       }
     }
   });
+});
+
+test('rebalance: replicas with a bind mount → those with data stay, and those with logs move', () => {
+  for (const [target, moves] of [
+    ['/var/lib/pg', 0],
+    ['/var/log/app', 1],
+  ] as const) {
+    const nodes = nodesOf(['a', 'b']);
+    const mounts = [Mount.create({ type: MountType.BIND, source: '/srv/app', target })];
+    const spec = TaskSpec.create({ container: ContainerSpec.create({ mounts }) });
+    assert.equal(move(nodes, place(nodes, 'app', [2, 0], spec), 5), moves);
+  }
 });

@@ -2,7 +2,14 @@ import assert from 'node:assert/strict';
 import { must } from '#lib/assert';
 import { abandonVolume, leaveNode, useFolder } from '#manager/data/volumes/places';
 import { replicaFolders } from '#manager/state/places/folders';
-import { type Node, NodeSpecAvailability, NodeStatus, NodeStatusState } from '#proto/gen/swarm';
+import {
+  type Node,
+  NodeSpecAvailability,
+  NodeStatus,
+  NodeStatusState,
+  TakeoverGroup,
+} from '#proto/gen/swarm';
+import { takeoverGroups } from '#proto/model/takeover';
 import { asDrained, leftFiles } from '#proto/model/volumes/left-files';
 import { chooseDestination } from './destination.ts';
 import { type DataCluster, nodeMemoryBytes } from './testing/data-cluster.ts';
@@ -196,6 +203,22 @@ story(
     await cluster.run();
     await cluster.connect('c', false);
     await cluster.deploy({ constraints: [] }, 'new');
+    assert.match(await outcome(cluster, 'new'), /^- .*"\/srv\/new" is on node c, which is down/);
+  },
+  folder,
+);
+
+story(
+  'folders: a takeover, and the node on which Docker ran the replica is down → it waits',
+  async (cluster) => {
+    await cluster.connect('c', false);
+    await cluster.deploy({ sources: ['/srv/new'], replicas: 0 }, 'new');
+    await cluster.store.update((tx) => {
+      const serviceId = tx.service.where('name', 'new')[0]?.id ?? '';
+      const places = [{ serviceId, slot: 1, nodeId: 'c' }];
+      takeoverGroups.put(tx, 'new', TakeoverGroup.create({ places }));
+    });
+    await cluster.deploy({ replicas: 1 }, 'new');
     assert.match(await outcome(cluster, 'new'), /^- .*"\/srv\/new" is on node c, which is down/);
   },
   folder,
