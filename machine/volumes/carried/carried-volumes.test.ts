@@ -384,3 +384,29 @@ test(
       assert.deepEqual(await volume.files(), { a: 'data' });
     }),
 );
+
+test(
+  'carried volumes: new files → added after the thaw, and never over one of a task',
+  asRoot,
+  (t) =>
+    withBench(async (bench) => {
+      const volume = await volumeIn(bench);
+      await volume.start({ a: '1' });
+      await volume.run('old');
+      const { containers } = bench.runtime;
+      const { resume } = containers;
+      t.mock.method(
+        containers,
+        'resume',
+        async (id: string) => {
+          assert.deepEqual(await volume.files(), { a: '2' });
+          await writeFile(volume.at('c'), 'data');
+          await resume(id);
+        },
+        { times: 1 },
+      );
+      await volume.start({ a: '2', b: '2', c: '2' });
+      assert.deepEqual(await volume.files(), { a: '2', b: '2', c: 'data' });
+      assert.equal((await volume.state())?.isWritten, true);
+    }),
+);

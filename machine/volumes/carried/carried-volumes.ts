@@ -14,7 +14,7 @@ import type { VolumeWork } from '../work/volume-work.ts';
 import { contentOf, listingOf, readListing } from './content.ts';
 import { decide, isSettled, type Mark, type Offer, root } from './decide.ts';
 import { readMark, writeMark } from './marks.ts';
-import { updateFiles } from './update-files.ts';
+import { type Outcome, type Update, updateFiles } from './update-files.ts';
 
 /** What a task that is about to start needs of such a volume. */
 export interface VolumeUse {
@@ -114,34 +114,34 @@ export class CarriedVolumes {
     });
     if (outdated === undefined) return;
     const { disk, volumeWork } = this.#deps;
-    let after: Mark | undefined;
+    let finish: Finish | undefined;
     try {
       await volumeWork.whileFrozen(name, async (frozen, signal) => {
-        after = await this.#edit(outdated, offer, frozen, signal);
+        finish = await this.#edit(outdated, offer, frozen, signal);
       });
     } catch (error) {
-      // The freeze also fails if a container was stopped, although the edit is complete.
-      if (after === undefined) throw isShoalError(error, 'deadline_exceeded') ? late(name) : error;
+      // The freeze also fails if a container was stopped, although its work is complete.
+      if (finish === undefined) throw isShoalError(error, 'deadline_exceeded') ? late(name) : error;
     }
-    // The containers run again, and need not wait for the disk.
     await this.#using(name, async (volume) => {
+      const mark = await must(finish, 'the freeze has ended')();
       await disk.syncFileSystem(volume.mountpoint, 'the carried files');
-      await this.#save(volume, must(after, 'the edit has ended'));
+      await this.#save(volume, mark);
     });
   }
 
-  /** Decides again, because a container may have written before its freeze. Returns the new mark. */
+  /** Decides again, because a container may have written before its freeze. */
   async #edit(
     volume: Volume,
     offer: FileOffer,
     frozen: readonly ContainerInfo[],
     signal: AbortSignal,
-  ): Promise<Mark> {
+  ): Promise<Finish> {
     const { name, mountpoint } = volume;
     const before = await readMark(mountpoint);
     const present = await readListing(mountpoint);
     const { action, mark } = decide(before, offer, present && contentOf(present));
-    if (action === 'keep') return mark;
+    if (action === 'keep') return async () => mark;
     const writable = frozen
       .flatMap(({ request }) => request.mounts)
       .filter((mount) => mount.volume === name && !mount.options.includes('ro'));
@@ -153,16 +153,27 @@ export class CarriedVolumes {
       const content = contentOf(files);
       return content === before.content ? before : { ...before, taken: '', content };
     };
-    const update = { entries: offer.entries, user: mark.owner, writable, signal };
-    const outcome = await updateFiles(mountpoint, files, update).catch(async (error: unknown) => {
-      await this.#save(volume, halfway());
-      throw error;
-    });
-    if (outcome === 'changed') return { ...halfway(), declined: offer.digest };
-    // The next offer of the archive removes the rest.
-    return outcome === 'done' ? mark : { ...mark, taken: '', content: contentOf(files) };
+    const common = { entries: offer.entries, user: mark.owner, writable };
+    const update = (part: Update['part'], limit?: AbortSignal): Promise<Outcome> =>
+      updateFiles(mountpoint, files, { ...common, part, signal: limit }).catch(
+        async (error: unknown) => {
+          await this.#save(volume, halfway());
+          throw error;
+        },
+      );
+    const isSplit = frozen.length > 0 && action === 'update';
+    const first = await update(isSplit ? 'present' : 'all', signal);
+    return async () => {
+      const outcome = isSplit && first !== 'changed' ? await update('rest') : first;
+      if (outcome === 'changed') return { ...halfway(), declined: offer.digest };
+      // The next offer of the archive removes the files that have stayed.
+      return outcome === 'done' ? mark : { ...mark, taken: '', content: contentOf(files) };
+    };
   }
 }
+
+/** Does the part of an edit for which the containers need not wait. Returns the new mark. */
+type Finish = () => Promise<Mark>;
 
 function late(name: string): ShoalError {
   const why = 'its disk is slow, or a backup or a copy into it is running';

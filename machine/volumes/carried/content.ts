@@ -8,6 +8,8 @@ import { posix } from 'node:path';
 import { hasCode } from '#lib/errors';
 import { entryPath, pathOnly, toBytes } from '#lib/files/walk';
 import { sha256Hex } from '#lib/sha256';
+import { settleAll } from '#lib/signal';
+import { slices } from '#lib/slices';
 import { type ArchiveEntry, archiveBytesMax, archiveEntriesMax } from '#proto/model/files/archive';
 
 /** The kind and the digest of each file and link, by its path as a byte string. */
@@ -27,6 +29,9 @@ export function contentOf(listing: Listing): string {
   return sha256Hex(rows.sort().join('\n'));
 }
 
+/** Containers are frozen while files are read, and on a busy machine each call waits for a processor. */
+export const filesAtOnce = 32;
+
 export const noContent = contentOf(new Map());
 
 /** Containers may change the volume meanwhile, so no step follows a link or opens a device. */
@@ -38,10 +43,17 @@ class VolumeReader {
 
   /** Returns false if the folder has what no archive can have. */
   async readFolder(folder: FileHandle, path: string): Promise<boolean> {
-    for await (const { name } of await opendir(entryPath(folder, '.'), { encoding: 'latin1' })) {
+    const [files, folders]: [string[], string[]] = [[], []];
+    for await (const entry of await opendir(entryPath(folder, '.'), { encoding: 'latin1' })) {
       if (--this.#entriesLeft < 0) return false;
-      if (!(await this.#readEntry(folder, name, posix.join(path, name)))) return false;
+      (entry.isDirectory() ? folders : files).push(entry.name);
     }
+    const read = (name: string): Promise<boolean> =>
+      this.#readEntry(folder, name, posix.join(path, name));
+    for await (const names of slices(files, filesAtOnce)) {
+      if ((await settleAll(names.map(read))).includes(false)) return false;
+    }
+    for (const name of folders) if (!(await read(name))) return false;
     return true;
   }
 

@@ -3,7 +3,10 @@ import { constants, type FileHandle, open, realpath } from 'node:fs/promises';
 import { relative } from 'node:path';
 import { entryPath, pathOnly, toBytes, walk } from '#lib/files/walk';
 import { mayBeOpenForWriting } from '#lib/linux/files';
+import { settleAll } from '#lib/signal';
+import { slices } from '#lib/slices';
 import type { MountRequest } from '../../runtime/types.ts';
+import { filesAtOnce } from './content.ts';
 
 async function isOpen(root: FileHandle, path: string): Promise<boolean> {
   const { directory, name, close } = await walk(root, path, false);
@@ -31,7 +34,10 @@ export async function heldPaths(
   const held = new Set(writable.map(({ source }) => toBytes(relative(top, source))));
   const root = await open(mountpoint);
   try {
-    for (const path of files) if (await isOpen(root, path)) held.add(path);
+    const check = async (path: string): Promise<void> => {
+      if (await isOpen(root, path)) held.add(path);
+    };
+    for await (const paths of slices(files, filesAtOnce)) await settleAll(paths.map(check));
     return held;
   } finally {
     await root.close();

@@ -8,6 +8,7 @@ import {
   constants,
   type FileHandle,
   lchown,
+  link,
   open,
   rename,
   rmdir,
@@ -80,7 +81,13 @@ async function setAccess(at: Buffer, mode: number, owner: Owner): Promise<void> 
   }
 }
 
-async function writeEntry(folder: FileHandle, entry: ArchiveEntry, owner: Owner): Promise<void> {
+/** `place` is `rename`, or `link` if an entry of that name must not be replaced. */
+async function writeEntry(
+  folder: FileHandle,
+  entry: ArchiveEntry,
+  owner: Owner,
+  place: typeof rename,
+): Promise<void> {
   const { path, kind, mode, data } = entry;
   const temporary = entryPath(folder, temporaryName);
   const target = entryPath(folder, toBytes(posix.basename(path)));
@@ -90,19 +97,24 @@ async function writeEntry(folder: FileHandle, entry: ArchiveEntry, owner: Owner)
     else await writeFile(temporary, data, { flag: 'wx', mode: 0o600 });
     await setAccess(temporary, mode, owner);
     await removeIfEmptyFolder(target);
-    await rename(temporary, target);
+    await place(temporary, target);
   } finally {
     await unlessMissing(unlink(temporary));
   }
 }
 
 export interface Update {
+  /**
+   * `present` removes and overwrites files, and needs frozen containers. `rest` follows while they
+   * run: it sets modes and owners, and adds files without replacing any.
+   */
+  readonly part: 'all' | 'present' | 'rest';
   readonly entries: readonly ArchiveEntry[];
   /** Gets the entries that have no owner. */
   readonly user: Owner;
   /** The writable mounts of the volume in containers that have not ended. */
   readonly writable: readonly MountRequest[];
-  readonly signal: AbortSignal;
+  readonly signal: AbortSignal | undefined;
 }
 
 /**
@@ -129,6 +141,45 @@ async function requireRoom(
   );
 }
 
+/** Returns false if a program has written to the path since it was `listed`. */
+async function putFile(
+  folder: FileHandle,
+  entry: ArchiveEntry,
+  listed: string | undefined,
+  { part, user }: Update,
+): Promise<boolean> {
+  const { kind, path, data, owner = user } = entry;
+  if (part === 'rest') {
+    try {
+      await writeEntry(folder, entry, owner, link);
+      return true;
+    } catch (error) {
+      if (hasCode(error, 'EEXIST')) return false;
+      throw error;
+    }
+  }
+  const at = entryPath(folder, toBytes(posix.basename(path)));
+  const outcome = kind === 'file' ? await overwrite(at, data, listed) : 'unfit';
+  if (outcome === 'unfit') await writeEntry(folder, entry, owner, rename);
+  return outcome !== 'changed';
+}
+
+async function removeFiles(
+  root: FileHandle,
+  present: Map<string, string>,
+  held: ReadonlySet<string>,
+  { entries, signal }: Update,
+): Promise<void> {
+  const wanted = listingOf(entries);
+  const kept = new Set([...entries.map(({ path }) => toBytes(path)), ...held]);
+  for (const path of present.keys()) {
+    if (wanted.has(path) || held.has(path)) continue;
+    signal?.throwIfAborted();
+    await removeFile(root, path, kept);
+    present.delete(path);
+  }
+}
+
 /**
  * It removes only files that are in the listing `present`, and notes each of its changes there. It
  * syncs nothing.
@@ -138,34 +189,26 @@ export async function updateFiles(
   present: Map<string, string>,
   update: Update,
 ): Promise<Outcome> {
-  const { entries, user, signal } = update;
+  const { entries, part, user, signal } = update;
   const wanted = listingOf(entries);
-  const held = await requireRoom(mountpoint, present, update);
-  const kept = new Set([...entries.map(({ path }) => toBytes(path)), ...held]);
   const root = await open(mountpoint);
   try {
-    for (const path of present.keys()) {
-      if (wanted.has(path) || held.has(path)) continue;
-      signal.throwIfAborted();
-      await removeFile(root, path, kept);
-      present.delete(path);
-    }
+    if (part !== 'rest')
+      await removeFiles(root, present, await requireRoom(mountpoint, present, update), update);
     for (const entry of entries) {
-      signal.throwIfAborted();
       const { kind, mode, owner = user } = entry;
       const path = toBytes(entry.path);
+      const [listed, line] = [present.get(path), wanted.get(path)];
+      if (part === 'present' && (listed === undefined || listed === line)) continue;
+      signal?.throwIfAborted();
       const [folder, name] =
         kind === 'folder' ? [path, '.'] : [posix.dirname(path), posix.basename(path)];
-      const [listed, line] = [present.get(path), wanted.get(path)];
       const isDone = await using(makeDirectories(root, folder, 0o755), async ({ directory }) => {
-        const at = entryPath(directory, name);
         if (line !== undefined && line !== listed) {
-          const outcome = kind === 'file' ? await overwrite(at, entry.data, listed) : 'unfit';
-          if (outcome === 'changed') return false;
-          if (outcome === 'unfit') await writeEntry(directory, entry, owner);
+          if (!(await putFile(directory, entry, listed, update))) return false;
           present.set(path, line);
         }
-        await setAccess(at, mode, owner);
+        await unlessMissing(setAccess(entryPath(directory, name), mode, owner));
         return true;
       });
       if (!isDone) return 'changed';
