@@ -260,7 +260,7 @@ async function prepareVolume(
   mount: Mount,
   { taskId, context, demands, carriedVolumes = [], originOf }: OneMountInput,
   { disk, volumes, pluginVolumes, signal, fill }: MountDeps,
-): Promise<Pick<MountRequest, 'source' | 'volume' | 'plugin'>> {
+): Promise<Pick<MountRequest, 'source' | 'subpath' | 'volume' | 'plugin'>> {
   const { labels = {}, driverConfig, subpath = '', nocopy = false } = mount.volumeOptions ?? {};
   const driver = driverConfig?.name ?? '';
   if (isPluginDriver(driver) && pluginVolumes === undefined) {
@@ -300,7 +300,8 @@ async function prepareVolume(
     if (takesContent) await fill(volume, mount.target);
     await volumes.anonymous.noteFilled(volume);
     const find = carriedVolumes.includes(volume.name) ? comingSubpathOf : subpathOf;
-    return { source: await find(disk, volume, subpath), volume: volume.name };
+    const source = await find(disk, volume, subpath);
+    return { source, volume: volume.name, ...(subpath !== '' && { subpath }) };
   });
 }
 

@@ -7,7 +7,7 @@ export interface MountRequest {
   readonly target: string;
   /** As in mount(8): `ro`, `rprivate`, `size=65536k`, `mode=1777` … */
   readonly options: readonly string[];
-  /** The directory of the image to mount; empty or absent for all its files. */
+  /** The directory of the image to mount, or that of the local volume at `source`. Empty for all. */
   readonly subpath?: string;
   /** The name of the volume at `source`. The runtime only stores it. */
   readonly volume?: string;

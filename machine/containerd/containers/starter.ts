@@ -18,6 +18,7 @@ import type { ContainersDeps } from './deps.ts';
 import type { ExitWatcher } from './exit-watcher.ts';
 import { type ContainerRecord, exitLabel, startedLabel } from './record.ts';
 import type { RecordStore } from './record-store.ts';
+import { requireOwnSubpaths, subpathMountsOf } from './subpath-check.ts';
 
 /** runc takes 60 ms, but on a node that starts hundreds of containers it waits for a processor. */
 const startDeadlineMs = 120_000;
@@ -110,6 +111,7 @@ export class Starter {
     // Wait before the process starts, so that its exit cannot be missed.
     this.#exits.follow(id);
     try {
+      await this.#checkSubpaths(record);
       const { tasks } = this.#deps.connection.clients;
       const start = tasks.start({ containerId: id, execId: '' }, { deadlineMs: startDeadlineMs });
       const started = await this.#records.starting(id, start);
@@ -120,6 +122,13 @@ export class Starter {
       if (!isUncertain(error)) await this.#exits.deleteTask(id);
       throw explainFailure(record, error);
     }
+  }
+
+  async #checkSubpaths(record: ContainerRecord): Promise<void> {
+    const mounts = subpathMountsOf(record);
+    if (mounts.length === 0) return;
+    const task = await this.#records.task(record.request.id);
+    if (task !== undefined) await requireOwnSubpaths(`/proc/${task.pid}/root`, mounts);
   }
 
   /** A failure here leaves the state of the container as it is. */
