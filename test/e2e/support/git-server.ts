@@ -1,5 +1,5 @@
 /** A Git repository on a lab's switch, served over HTTPS with a token, and by OpenSSH. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { proxyLogin } from '#test/support/tunnel-proxy';
 import { mustRun } from './command.ts';
@@ -16,6 +16,7 @@ export class GitServer {
   readonly url = `https://${switchAddress}:8443/shop`;
   readonly proxy = `http://${proxyLogin}@${switchAddress}:3128`;
   readonly #lab: Lab;
+  #pid: string | undefined;
 
   constructor(lab: Lab) {
     this.#lab = lab;
@@ -42,9 +43,14 @@ export class GitServer {
     await this.resume();
   }
 
-  /** Serves the files that an earlier `start` has made. */
+  /** Serves the files that an earlier `start` has made, in place of those that it serves now. */
   async resume(): Promise<void> {
-    await this.#serve('git', process.execPath, program, this.path(''), '8443');
+    if (this.#pid !== undefined) {
+      const stop = 'kill -KILL $0; while kill -0 $0; do sleep 0.1; done';
+      await this.#lab.mustExec('switch', 'sh', '-c', stop, this.#pid);
+      rmSync(this.#lab.logOf('git'));
+    }
+    this.#pid = await this.#serve('git', process.execPath, program, this.path(''), '8443');
   }
 
   /** Returns a URL whose host only the proxy knows. */
@@ -77,10 +83,11 @@ export class GitServer {
     return this.shell(`git add -A; git commit -qm '${subject}'; git rev-parse HEAD`);
   }
 
-  async #serve(name: string, ...command: readonly string[]): Promise<void> {
-    await this.#lab.spawn('switch', name, ...command);
+  async #serve(name: string, ...command: readonly string[]): Promise<string> {
+    const pid = await this.#lab.spawn('switch', name, ...command);
     await waitFor(name, 60_000, async () =>
       readFileSync(this.#lab.logOf(name), 'utf8').includes('listening'),
     );
+    return pid;
   }
 }
