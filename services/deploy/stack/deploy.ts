@@ -124,7 +124,7 @@ async function begin(
     if (!prepared.isChecked) {
       context.note(
         'No dry run is possible here, so the daemon checks each change as it is made. The plan ' +
-          'cannot tell whether secrets change, or whether changes by hand are undone.\n',
+          'cannot tell whether secrets change, files are discarded, or changes by hand are undone.\n',
       );
     } else if (prepared.steps.length === 0 && !resumes) return [prepared];
     try {

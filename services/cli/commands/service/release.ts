@@ -4,14 +4,13 @@ import type { Command } from 'commander';
 import type { ServiceJson } from '#services/api-types/cluster';
 import { path } from '#services/client/api';
 import type { ConsentFlags } from '#services/deploy/gate';
-import { planService } from '#services/deploy/plan/single-service';
 import { showWarnings } from '#services/deploy/service/send';
 import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
 import { isUnderWay } from '#services/service-spec/release-text';
-import { requireConsent } from '#services/terminal/consent';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { waitTimeoutOption } from '../wait-option.ts';
+import { agreeToChange } from './consent.ts';
 
 interface ReleaseFlags extends WaitFlags, ConsentFlags {
   readonly revision?: string;
@@ -28,7 +27,7 @@ async function change(
   const service = await client.get<ServiceJson>(path`/services/${name}`);
   const { ID: id, ReleaseStatus: seen, PreviousSpec: stable } = service;
   if (verb === 'abort' && stable !== undefined && isUnderWay(seen)) {
-    await requireConsent(context, flags, await planService(client, service, stable));
+    await agreeToChange(context, flags, service, stable);
   }
   const revision = flags.revision ?? seen?.Revision.toString();
   // If the step's time ends at this moment, the next step must not be promoted instead.

@@ -1,6 +1,6 @@
 /** The changes that the page makes to the cluster. Each resolves with the daemon's warnings. */
 
-import type { Finding } from '#proto/model/findings/finding';
+import { type Finding, isHarmful } from '#proto/model/findings/finding';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { DistributionJson } from '#services/api-types/node';
@@ -8,7 +8,7 @@ import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { BackupRunJson, DrainJson } from '#services/api-types/storage';
 import { distributionPath, withPinnedImage } from '#services/service-spec/pinned-image';
 import { type Agreed, requireAgreed } from '../../model/consent.ts';
-import { get, post } from './api.ts';
+import { get, hasStatus, post } from './api.ts';
 
 /** The leader writes objects too, for example during a rollout. */
 const attemptsMax = 3;
@@ -39,6 +39,13 @@ async function checked(
 ): Promise<ServiceSpecJson> {
   const { Findings } = await post<{ Findings: Finding[] }>(`/shoal/v1/services/${id}/plan`, spec);
   requireAgreed(Findings, agreed);
+  const discards = Findings.filter((one) => one.Kind === 'files-discarded' && isHarmful(one));
+  if (discards.length === 0) return spec;
+  const Paths = discards.map(({ Detail }) => Detail);
+  await post(`/shoal/v1/anonymous-volumes/accept?service=${id}`, { Paths }).catch((error: unknown) => {
+    // An older leader cannot store the consent, and the next change asks again.
+    if (!hasStatus(error, 501)) throw error;
+  });
   return spec;
 }
 
