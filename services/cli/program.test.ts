@@ -184,7 +184,7 @@ describe('swarm', () => {
           'POST /shoal/v1/cluster/restore': restore,
         },
       });
-      const sent = seen.map(({ headers }) => String(headers['shoal-passphrase']));
+      const sent = seen.flatMap(({ headers }) => headers['shoal-passphrase'] ?? []);
       return [code, ...sent.map((text) => Buffer.from(text, 'base64').toString())];
     };
     const opened = { body: { NodeID: 'n' } };
@@ -226,8 +226,8 @@ describe('node', () => {
   test('update → the whole spec with the change', async () => {
     const words = ['node', 'update', '--availability', 'drain', '--label-add', 'a=b', 'w2'];
     const run = await shoal(words, { answers });
-    assert.equal(requests(run)[2], 'POST /nodes/idw2/update?version=5');
-    assert.deepEqual(run.seen[2]?.body, {
+    const sent = run.seen.find(({ request }) => request === 'POST /nodes/idw2/update?version=5');
+    assert.deepEqual(sent?.body, {
       Role: 'worker',
       Availability: 'drain',
       Labels: { a: 'b' },
@@ -343,14 +343,14 @@ describe('service', () => {
     );
     const looks = requests(run).filter((request) => request === 'GET /services/id1').length;
     assert.equal(looks, 3 + 5000 / 200);
-    assert.match(requests(run)[2] ?? '', /"_up-to-date":\{"true":true\}/);
+    assert.match(requests(run).join(), /"_up-to-date":\{"true":true\}/);
   });
   test('create and update --image → the digest of the tag and its platforms', async () => {
     const digest = `sha256:${'c'.repeat(64)}`;
     const found = { Descriptor: { digest }, Platforms: [{ architecture: 'amd64', os: 'linux' }] };
     const known = { ...answers, 'GET /distribution/h:5/img:latest/json': { body: found } };
     const run = await shoal(['service', 'create', '-d', 'h:5/img'], { answers: known });
-    const [, sent] = run.seen.map(({ body }) => body as { TaskTemplate: unknown });
+    const sent = run.seen.at(-1)?.body as { TaskTemplate: unknown } | undefined;
     assert.deepEqual(sent?.TaskTemplate, {
       ContainerSpec: { Image: `h:5/img:latest@${digest}` },
       Placement: { Platforms: [{ Architecture: 'amd64', OS: 'linux' }] },
@@ -363,7 +363,7 @@ describe('service', () => {
     ]);
     const unknown = await shoal(['service', 'create', '-d', 'other:1'], { answers });
     assert.match(unknown.err, /^image other:1 could not be accessed on a registry/);
-    assert.equal(requests(unknown)[1], 'POST /services/create');
+    assert.equal(requests(unknown).at(-1), 'POST /services/create');
   });
   const ends: [string, string][] = [
     ['paused', 'service update paused: task failed'],

@@ -44,7 +44,8 @@ export async function* outputOf(
   const query = { stdout: true, stderr: true, ...selection };
   const hasSecrets = Boolean(Spec?.ContainerSpec?.Secrets?.length);
   const route = hasSecrets ? path`/shoal/v1/tasks/${ID}/output` : path`/tasks/${ID}/logs`;
-  const answer = await client.open('GET', route, { query, signal }).catch(refuseUnmasked);
+  const opening = client.open('GET', route, { query, signal });
+  const answer = await (hasSecrets ? opening.catch(refuseUnmasked) : opening);
   const isFramed = answer.headers['content-type'] === 'application/vnd.docker.multiplexed-stream';
   yield* linesIn((isFramed ? readFrames : unframed)(chunksOf(answer)));
 }

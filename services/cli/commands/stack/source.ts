@@ -64,7 +64,8 @@ export async function sourceOf(
     flags.build ? loaded.project : withoutBuildSecrets(loaded.project, false),
   );
   const names = Object.keys(loaded.project.services);
-  context.journal?.spare(names.map((name) => fullName(stack, 'services', name)));
+  // A mask in place of the word `secret` would give that password away, and garble the steps.
+  context.journal?.spare(['secret', ...names.map((name) => fullName(stack, 'services', name))]);
   let checked: Promise<Finding[]> | undefined;
   return {
     loaded,
