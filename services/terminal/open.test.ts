@@ -56,7 +56,8 @@ bbbbbbbbbbbb    \\_ s_web.1   web:latest   w1        Shutdown        Failed 2 mi
 "task: non-zero exit (1): the …"
 `;
 const plainSteps = 'Creating network s_default\nCreating service s_web\n';
-const noDryRun = 'No dry run is possible here, so the daemon checks each change as it is made. The plan ' +
+const noDryRun =
+  'No dry run is possible here, so the daemon checks each change as it is made. The plan ' +
   'cannot tell whether secrets change, files are discarded, or changes by hand are undone.\n';
 const plainProgress = `${noDryRun}\
 s_web: 0 of 1 tasks run (starting)

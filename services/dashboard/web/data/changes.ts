@@ -42,10 +42,12 @@ async function checked(
   const discards = Findings.filter((one) => one.Kind === 'files-discarded' && isHarmful(one));
   if (discards.length === 0) return spec;
   const Paths = discards.map(({ Detail }) => Detail);
-  await post(`/shoal/v1/anonymous-volumes/accept?service=${id}`, { Paths }).catch((error: unknown) => {
-    // An older leader cannot store the consent, and the next change asks again.
-    if (!hasStatus(error, 501)) throw error;
-  });
+  await post(`/shoal/v1/anonymous-volumes/accept?service=${id}`, { Paths }).catch(
+    (error: unknown) => {
+      // An older leader cannot store the consent, and the next change asks again.
+      if (!hasStatus(error, 501)) throw error;
+    },
+  );
   return spec;
 }
 
