@@ -5,6 +5,7 @@ import { skipWithoutClients } from '../../support/current-clients.ts';
 import { long } from '../support/long.ts';
 import { accessLogTests } from './access-logs.ts';
 import { certificateTests } from './certificates.ts';
+import { consentTests } from './consent.ts';
 import { floatingTests } from './floating.ts';
 import { holdTests } from './holds.ts';
 import { lab } from './lab.ts';
@@ -25,6 +26,7 @@ describe('three managers and a worker', () => {
   describe('a floating address', floatingTests);
   describe('releases', releaseTests);
   describe('options', optionTests);
+  describe('deployments that do harm', consentTests);
   describe('from Traefik to routes', { skip: skipWithoutClients, ...long }, traefikTests);
   // Last, because it kills the managers.
   describe('certificates', certificateTests);

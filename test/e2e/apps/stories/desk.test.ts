@@ -48,7 +48,10 @@ class Desk {
 
   /** Runs without a terminal, as in a pipeline. Throws unless the exit code is 0. */
   deploy(...more: readonly string[]): Promise<string> {
-    const words = `stack deploy --build -e .env -c compose.yml ${this.#flags} ${this.#stack}`.split(' ');
+    const words =
+      `stack deploy --build --env-file .env -c compose.yml ${this.#flags} ${this.#stack}`.split(
+        ' ',
+      );
     const env = { PATH: `${process.env.PATH}:${gitToolsPath}`, SOPS_AGE_KEY_FILE: keyFile };
     const command = ['-C', this.#folder, 'node', ...lab.cliArguments([...words, ...more])];
     return mustRun('env', command, { env });

@@ -47,7 +47,7 @@ async function comment(round: number): Promise<void> {
   if (round === 0) await author.install();
   const { path, fields } = author.commentForm();
   await author.browse(path, '-d', `${fields}remark-${round}`);
-  assert.match(await author.browse('/?p=1'), /remark-0/);
+  assert.match(await author.browse('/?p=1', '--location'), /remark-0/);
 }
 
 async function insert(round: number): Promise<void> {
@@ -90,10 +90,15 @@ const examples: Readonly<Record<string, Example>> = {
   wordpress: {
     stack: 'blog',
     images: ['mariadb', 'wordpress'],
-    secrets: ['db-password'],
+    secrets: ['db-password', 'root-password'],
     use: comment,
   },
-  galera: { stack: 'galera', images: ['mariadb'], secrets: ['password'], use: insert },
+  galera: {
+    stack: 'galera',
+    images: ['mariadb'],
+    secrets: ['password', 'root-password'],
+    use: insert,
+  },
   'redis-ha': { stack: 'cache', images: ['redis'], secrets: [], use: push },
   monitoring: {
     stack: 'monitoring',
