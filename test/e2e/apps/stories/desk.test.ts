@@ -92,11 +92,19 @@ describe('a Django application', () => {
   before(() => lab.startWith('pybase', 'nginx', 'postgres', 'redis'));
   after(() => lab.down());
 
-  test("the laptop's file with a route → two changes need no --yes", async (t) => {
+  test("the laptop's file with a route → two changes need no --yes, and Redis needs it once", async (t) => {
     const desk = new Desk('first', '-c compose.first.yml');
     t.after(() => lab.cli('stack rm first'));
     desk.write('.env', desk.read('env.example'));
     await desk.changeTwice();
+
+    // An update of Redis is not harmless, because its queue is in the image's VOLUME.
+    desk.edit('compose.yml', '--protected-mode no', '--protected-mode no --timeout 600');
+    await assert.rejects(desk.deploy(), /exited with 1.*warning: .*first_redis.*\/data.*--yes/s);
+    await desk.deploy('--yes');
+    await lab.cli('service exec first_redis redis-cli save');
+    desk.edit('compose.yml', '--timeout 600', '--timeout 900');
+    await desk.deploy();
   });
 
   test('the file for production → two changes need no --yes', {

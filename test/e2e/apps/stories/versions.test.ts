@@ -181,6 +181,13 @@ describe(`an upgrade from ${release}`, { skip: skip || skipWithoutGitTools }, ()
     await waitFor('the copy', deadlineMs, () => lab.mustDocker('m2', 'image', 'inspect', id));
   });
 
+  test('after the upgrade → an update that discards files from before it is refused', async () => {
+    await assert.rejects(
+      lab.mustShoal('m1', 'service update --force site_queue'),
+      /exited with 1.*warning: .*\/data.*--yes/s,
+    );
+  });
+
   test('in the end → the services have their data, and no daemon has logged an error', async () => {
     visitors.stop();
     assert.equal(await inTask('site_ledger', 'cat /data/ledger'), 'entries');
