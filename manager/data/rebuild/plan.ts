@@ -38,6 +38,7 @@ import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 import { msOfTimestamp } from '#proto/model/time';
 import { awayLabelsOf, isDisposable } from '#proto/model/volumes/away';
+import { dataPathsOf } from '#proto/model/volumes/local-data';
 import { driverOptionsOf, namedVolumeMounts } from '#proto/model/volumes/mounts';
 import { type Host, namesOn } from '#proto/model/volumes/names';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
@@ -151,7 +152,11 @@ function planFolders(view: ReadTx): Partial<RebuildVolume>[] {
     const services = view.service.where('name', record.serviceName);
     if (services.length === 0) return [];
     const fate = withoutBackup(services, reason);
-    return record.places.map(({ name, nodeId }) => ({ name, nodeId, ...fate }));
+    // The record outlives the mount, and the service that had this name before.
+    const mounted = services.flatMap(({ spec }) => dataPathsOf(spec?.task, spec));
+    return record.places
+      .filter(({ name }) => mounted.includes(name))
+      .map(({ name, nodeId }) => ({ name, nodeId, ...fate }));
   });
 }
 

@@ -97,8 +97,8 @@ async function testDrains(): Promise<void> {
 
 async function testAnonymousVolume(): Promise<void> {
   const flags = '--stop-grace-period 0s --constraint node.hostname==w2 --mount type=volume,dst=/q';
-  await lab.mustShoal('m1', `service create -d --name queue ${flags} busybox sleep 100000`);
-  const [task] = await lab.awaitRunning('m1', 'queue', 1, deadlineMs);
+  await lab.mustShoal('m1', `service create -d --name mailer ${flags} busybox sleep 100000`);
+  const [task] = await lab.awaitRunning('m1', 'mailer', 1, deadlineMs);
   const preview = (): Promise<{ Findings?: unknown }> =>
     lab.get('m1', '/shoal/v1/nodes/w2/drain?preview=1');
   assert.deepEqual((await preview()).Findings, []);
@@ -106,8 +106,8 @@ async function testAnonymousVolume(): Promise<void> {
   await lab.mustDocker('w2', 'exec', id, 'sh', '-c', 'echo job >/q/jobs');
   const { code, stderr } = await lab.shoal('m1', 'node', 'drain', 'w2');
   assert.equal(code, 1);
-  assert.match(stderr, /task queue\.1\S* has written files to its anonymous volume at \/q/);
-  await lab.mustShoal('m1', 'service rm queue');
+  assert.match(stderr, /task mailer\.1\S* has written files to its anonymous volume at \/q/);
+  await lab.mustShoal('m1', 'service rm mailer');
 }
 
 async function testOtherNode(): Promise<void> {
