@@ -100,11 +100,10 @@ export function accessTests(): void {
     const server = new GitServer(lab);
     await server.start();
     const idle = 'services:\n  idle: { image: busybox, deploy: { replicas: 0 } }';
-    const commit = await server.commit('Idle', { 'compose.yml': idle });
+    await server.commit('Idle', { 'compose.yml': idle });
     const { stderr } = await onWorker(`${shoal} secret create olgas_git ${server.path('https')}
       ${shoal} stack follow --git ${server.url} --git-secret olgas_git olgas`);
-    assert.match(stderr, /is refused.*\n.*olgas_app is no longer in the files/);
-    await lab.mustShoal('m1', `stack sync --accept ${commit} olgas`);
+    assert.match(stderr, /olgas_app is no longer in the files.*has changed 1 of 1 services/s);
     assert.match(await lab.mustShoal('m1', 'stack history olgas'), /git:user:olga .* olgas_idle/);
     await lab.mustDocker('m1', 'service', 'rm', 'olgas_idle');
   });
