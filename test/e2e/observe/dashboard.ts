@@ -223,7 +223,10 @@ export function dashboardTests(): void {
     await see('shop_rows', 'dialog .changes');
     await page.locator('dialog [type=submit]').click();
     await see('no longer mounts volume shop_rows', 'dialog');
-    assert.match(await lab.mustDocker('m1', 'service', 'inspect', '--pretty', 'shop_web'), /shop_rows/);
+    assert.match(
+      await lab.mustDocker('m1', 'service', 'inspect', '--pretty', 'shop_web'),
+      /shop_rows/,
+    );
     await see('Go on anyway', 'dialog');
     await confirm();
     await tab('history');
