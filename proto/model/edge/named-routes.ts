@@ -1,10 +1,12 @@
 /** Tells the routes that a service names from its fallback. Only the former have options. */
 
 import { PortConfigProtocol, type ServiceSpec } from '#proto/gen/swarm';
+import { readStored } from '../settings/read.ts';
+import { settings } from '../settings/table.ts';
 import { bypassedPorts } from './bypass.ts';
 import { isFallback } from './fallback.ts';
 import { keptProtections, lostProtections } from './lost-protections.ts';
-import { routesOf, type ServiceRoute } from './routes.ts';
+import { defaultPortOf, routesOf, type ServiceRoute } from './routes.ts';
 
 export function namedRoutesOf(spec: ServiceSpec | undefined): readonly ServiceRoute[] {
   return routesOf(spec).filter((route) => !isFallback(route));
@@ -56,5 +58,23 @@ export function withProtectionsOf(
 ): ServiceSpec | undefined {
   if (restored?.annotations === undefined || namedRoutesOf(restored).length === 0) return restored;
   const labels = keptProtections(current?.annotations?.labels, restored.annotations.labels);
-  return { ...restored, annotations: { ...restored.annotations, labels } };
+  return withoutNewBypass(current, {
+    ...restored,
+    annotations: { ...restored.annotations, labels },
+  });
+}
+
+/** A port stays if a route has its number from it, because that route would lead elsewhere. */
+function withoutNewBypass(current: ServiceSpec | undefined, spec: ServiceSpec): ServiceSpec {
+  const open = bypassedPortsOf(current);
+  const opened = bypassedPortsOf(spec).filter((port) => !open.includes(port));
+  if (spec.endpoint === undefined || opened.length === 0) return spec;
+  const ports = spec.endpoint.ports.filter(
+    ({ protocol, targetPort }) =>
+      protocol !== PortConfigProtocol.TCP || !opened.includes(targetPort),
+  );
+  const closed = { ...spec, endpoint: { ...spec.endpoint, ports } };
+  const routes = readStored(spec.annotations?.labels, settings.route);
+  const namesPorts = routes.every(({ port }) => port !== undefined);
+  return namesPorts || defaultPortOf(closed) === defaultPortOf(spec) ? closed : spec;
 }

@@ -115,7 +115,10 @@ export async function prepare(
     ...lostEdits(edits, keeping),
     ...plan({ ...observed, ...desired, takers: handover.takers }),
     ...(await earlierData(context.client(), stack, changed)),
-    ...(await findingsOfChanges(context.client(), changes)),
+    // In an automatic rollback, the daemon keeps such a port closed.
+    ...(await findingsOfChanges(context.client(), changes)).filter(
+      ({ Kind }) => !(flags.keepProtections && Kind === 'protection-bypassed'),
+    ),
   ].map((one) => (one.Kind === 'files-discarded' ? one : { ...one, Remedy: '' }));
   await warnOfNewerData(context, planned);
   await gate.pass(findings);

@@ -68,6 +68,7 @@ export function doubtsOf(input: DoubtsInput): Finding[] {
       ...{ stack, loaded, before, wanted, unread: variables?.unread },
       hadVariables: variables?.hasEnvFiles === true || followsPerson,
       former: last?.Variables,
+      empty: variables?.empty,
       isUnchanged: steps?.length === 0 && !isPush,
       changedSecrets: updated(input, 'secret'),
     }),

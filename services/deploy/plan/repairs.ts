@@ -1,4 +1,5 @@
 /** Finds the manual changes that a deployment would undo. Pure. */
+import { isProtectionLabel } from '#proto/model/edge/lost-protections';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { ReferenceKind } from '#services/parse/reference';
 import {
@@ -16,6 +17,12 @@ function undoes(next: FieldChangeJson, { Field, Kind, Old }: FieldChangeJson): b
   );
 }
 
+/** A protection that returns takes nothing away. */
+function isRepair({ Field, Kind }: FieldChangeJson): boolean {
+  const isOpening = Kind === 'removed' && isProtectionLabel(Field.replace(/^Labels\./, ''));
+  return !isDataVersion(Field) && !isOpening;
+}
+
 function undoneUpdates({ service, revisions }: PastService, spec: ServiceSpecJson): Finding[] {
   const deployed = revisions.findLastIndex(({ Deployment }) => Deployment !== undefined);
   const updates = revisions.slice(deployed + 1).filter(({ Cause }) => Cause === 'update');
@@ -23,7 +30,7 @@ function undoneUpdates({ service, revisions }: PastService, spec: ServiceSpecJso
   const coming = serviceChanges(service.Spec, spec, new Map());
   return updates.flatMap(({ Actor = 'somebody', Changes, Revision }): Finding[] => {
     const undone = (Changes ?? []).filter(
-      (change) => !isDataVersion(change.Field) && coming.some((next) => undoes(next, change)),
+      (change) => isRepair(change) && coming.some((next) => undoes(next, change)),
     );
     if (undone.length === 0) return [];
     return [

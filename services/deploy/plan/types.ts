@@ -47,6 +47,8 @@ export interface VariableOrigin {
   readonly hasEnvFiles: boolean;
   /** The names of those that the files use, and that have a value. */
   readonly given?: ReadonlySet<string>;
+  /** Those that are set and empty, as a pipeline passes a secret that it lacks. */
+  readonly empty?: ReadonlySet<string>;
   /** The `.env` that Compose would read, and this deployment does not. */
   readonly unread?: { readonly path: string; readonly values: ReadonlyMap<string, string> };
 }

@@ -26,6 +26,7 @@ export interface VariablesInput {
   readonly changedSecrets: readonly string[];
   /** The names of the variables that had a value in the deployment that runs. */
   readonly former?: readonly string[] | undefined;
+  readonly empty?: VariableOrigin['empty'] | undefined;
   /** The deployment changes nothing, and so leaves no record that would end a finding. */
   readonly isUnchanged?: boolean;
 }
@@ -221,13 +222,24 @@ function lostVariables(
     }));
 }
 
+function emptiedVariables({ former = [], empty, isUnchanged }: VariablesInput): Finding[] {
+  const names = isUnchanged === true ? [] : former.filter((name) => empty?.has(name));
+  return names.map((name) => ({
+    Kind: 'value-lost',
+    Harm: 'value',
+    Name: `$${name}`,
+    Text: `the variable ${name} had a value in the last deployment, and is empty now`,
+    Remedy: 'Check the --env-file or the secret of the pipeline that sets it',
+  }));
+}
+
 export function missingValues(input: VariablesInput): Finding[] {
   const findings = [
     ...Object.keys(input.loaded.project.services).flatMap((key) => ofService(input, key)),
     ...(['volume', 'secret', 'config'] as const).flatMap((kind) => ofObjects(input, kind)),
   ];
   const distinct = new Map(findings.map((finding) => [finding.Name, finding]));
-  return [...distinct.values(), ...lostVariables(input, findings)];
+  return [...distinct.values(), ...lostVariables(input, findings), ...emptiedVariables(input)];
 }
 
 /** The values that run as one format reads an env file, which is now read in the other. */

@@ -74,7 +74,7 @@ export function volumes(): void {
     for (const order of ['start-first', 'stop-first']) {
       await lab.mustShoal(
         'm1',
-        `service update --update-order ${order} --env-add ROW=${order} rows`,
+        `service update --yes --update-order ${order} --env-add ROW=${order} rows`,
       );
     }
     const rows = await lab.mustShoal('m1', 'service exec rows cat /d/rows');

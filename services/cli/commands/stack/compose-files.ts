@@ -117,11 +117,11 @@ async function load(
     envFile.map((name) => textFile(read, name)),
     findings,
   );
-  const [missing, given] = [new Set<string>(), new Set<string>()];
+  const [missing, given, empty] = [new Set<string>(), new Set<string>(), new Set<string>()];
   const variable: Lookup = (name) => {
     const value = lookup(name);
     if (value === undefined) missing.add(name);
-    else if (value !== '') given.add(name);
+    else (value === '' ? empty : given).add(name);
     return value;
   };
   const named = (): string[] => (variable('COMPOSE_PROFILES') ?? '').split(',');
@@ -140,6 +140,7 @@ async function load(
   const variables: VariableOrigin = {
     hasEnvFiles,
     given,
+    empty,
     ...(isUnread && { unread: { path, values: readDotEnv(context, decrypt, path, findings) } }),
   };
   try {

@@ -212,6 +212,26 @@ for (const value of ['A: $PW', 'A: "%{PW:-dev}"'].map((text) => text.replace('%'
   });
 }
 
+test('consent: a variable is empty, as a missing secret of a pipeline is → asks once', async (t) => {
+  const shop = await Shop.start(t);
+  await shop.deploy(withVariable('A: $PW'), 'none', { PW: 'hunter2' });
+  const { code, err } = await shop.deploy(withVariable('A: $PW'), 'none', { PW: '' });
+  assert.equal(code, 1);
+  assert.match(err, /the variable PW had a value in the last deployment, and is empty now/);
+  assert.equal((await shop.deploy(withVariable('A: $PW'), 'flag', { PW: '' })).code, 0);
+  assert.equal((await shop.deploy(withVariable('A: $PW', 2), 'none', { PW: '' })).code, 0);
+});
+
+test('consent: the file brings back a protection that was removed by hand → no question', async (t) => {
+  const shop = await Shop.start(t);
+  const plain = { isPublished: false, isStartFirst: false };
+  const file = fileOf({ ...plain, volume: 'one', isProtected: true, tag: 1 });
+  await shop.deploy(file, 'none');
+  await shop.run('service update -d --route-allow= shop_web', 'flag');
+  const { code, err } = await shop.deploy(file, 'none');
+  assert.deepEqual([code, (await shop.spec()).Labels['shoal.route.allow']], [0, allowed], err);
+});
+
 test('consent: a variable is deleted from the file, or its default is edited → no question', async (t) => {
   const shop = await Shop.start(t);
   for (const value of ['A: $PW, B: $KEEP, C: "%{N:-1}"', 'B: $KEEP, C: "%{N:-2}"']) {
