@@ -64,7 +64,7 @@ export const defaults = Object.fromEntries(
 export interface Setting {
   readonly name: string;
   readonly port: number;
-  /** A directory that all nodes have, and that is no path of the system. */
+  /** A directory that all nodes have, and that is not a system path. */
   readonly directory: string;
   /** What a node has of the resources that the service reserves. */
   readonly capacity: Pick<Resources, 'nanoCpus' | 'memoryBytes'>;

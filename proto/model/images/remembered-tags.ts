@@ -21,7 +21,7 @@ export function pinnedNameOf({ name, digest }: ImageTag): string {
   return `${name}@${digest}`;
 }
 
-/** Undefined for a template, and for other text that is no name. */
+/** Undefined for a template, and for other text that is not a name. */
 export function fullImageName(text: string): string | undefined {
   return unlessInvalid(() => imageReferenceText(parseImageReference(text)));
 }

@@ -283,7 +283,7 @@ export class Destinations {
     if (!needsLostFolders && isLost(this.#view.node.get(folder.nodeId))) return undefined;
     return (
       `service ${name} keeps data in folder ${folder.name} of node ${folder.hostname}, which does ` +
-      `not move; if that is no data, add its target to the label ${settings.volumesShared.name}`
+      `not move; if the folder has no data, add its target to the label ${settings.volumesShared.name}`
     );
   }
 
