@@ -3231,6 +3231,8 @@ export interface UpdateServiceRequest {
   readonly mark: DeploymentMark | undefined;
   /** The client cannot ask its user, so the leader lists lost data and protections as a problem. */
   readonly isUnasked: boolean;
+  /** The update is a step of a stack's automatic rollback, whose losses are listed, too. */
+  readonly isAutomatic: boolean;
 }
 export declare const UpdateServiceRequest: MessageType<UpdateServiceRequest>;
 export declare function createUpdateServiceRequest(init?: Partial<UpdateServiceRequest>): UpdateServiceRequest;
@@ -4471,6 +4473,8 @@ export interface UnaskedLoss {
   readonly mount: Mount | undefined;
   readonly label: string;
   readonly value: string;
+  /** An automatic rollback has taken it, and not an update through Docker's API. */
+  readonly isAutomatic: boolean;
 }
 export declare const UnaskedLoss: MessageType<UnaskedLoss>;
 export declare function createUnaskedLoss(init?: Partial<UnaskedLoss>): UnaskedLoss;

@@ -8516,7 +8516,7 @@ export function readCreateServiceResponse(r, end) {
 export const CreateServiceResponse = messageType('docker.swarmkit.v1.CreateServiceResponse', createCreateServiceResponse, writeCreateServiceResponse, readCreateServiceResponse);
 
 export function createUpdateServiceRequest(init) {
-  return { serviceId: '', serviceVersion: undefined, spec: undefined, rollback: 0, registryAuthFrom: 0, restoredRevision: 0, volumeRights: undefined, mark: undefined, isUnasked: false, ...init };
+  return { serviceId: '', serviceVersion: undefined, spec: undefined, rollback: 0, registryAuthFrom: 0, restoredRevision: 0, volumeRights: undefined, mark: undefined, isUnasked: false, isAutomatic: false, ...init };
 }
 export function writeUpdateServiceRequest(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
@@ -8528,6 +8528,7 @@ export function writeUpdateServiceRequest(m, w) {
   if (m.volumeRights !== undefined) writeVolumeRights(m.volumeRights, w.uint32(8162).fork()).ldelim();
   if (m.mark !== undefined) writeDeploymentMark(m.mark, w.uint32(8170).fork()).ldelim();
   if (m.isUnasked !== false) w.uint32(8176).bool(m.isUnasked);
+  if (m.isAutomatic !== false) w.uint32(8184).bool(m.isAutomatic);
   return w;
 }
 export function readUpdateServiceRequest(r, end) {
@@ -8569,6 +8570,10 @@ export function readUpdateServiceRequest(r, end) {
       }
       case 1022: {
         m.isUnasked = r.bool();
+        break;
+      }
+      case 1023: {
+        m.isAutomatic = r.bool();
         break;
       }
       default:
@@ -12339,7 +12344,7 @@ export function readService(r, end) {
 export const Service = messageType('docker.swarmkit.v1.Service', createService, writeService, readService);
 
 export function createUnaskedLoss(init) {
-  return { at: undefined, actor: '', mount: undefined, label: '', value: '', ...init };
+  return { at: undefined, actor: '', mount: undefined, label: '', value: '', isAutomatic: false, ...init };
 }
 export function writeUnaskedLoss(m, w) {
   if (m.at !== undefined) writeTimestamp(m.at, w.uint32(10).fork()).ldelim();
@@ -12347,6 +12352,7 @@ export function writeUnaskedLoss(m, w) {
   if (m.mount !== undefined) writeMount(m.mount, w.uint32(26).fork()).ldelim();
   if (m.label !== '') w.uint32(34).string(m.label);
   if (m.value !== '') w.uint32(42).string(m.value);
+  if (m.isAutomatic !== false) w.uint32(48).bool(m.isAutomatic);
   return w;
 }
 export function readUnaskedLoss(r, end) {
@@ -12372,6 +12378,10 @@ export function readUnaskedLoss(r, end) {
       }
       case 5: {
         m.value = r.string();
+        break;
+      }
+      case 6: {
+        m.isAutomatic = r.bool();
         break;
       }
       default:

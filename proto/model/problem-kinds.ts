@@ -50,8 +50,8 @@ export const problemKinds = {
     'an update or a release was rolled back. It is listed until the next good update, ' +
     'deployment or `stack rollback`, for at most a day',
   'unasked-loss':
-    "an update through Docker's API has taken a mount with data or a route's protection from a " +
-    'service. It is listed until the service has that again, for at most a day',
+    "an update through Docker's API, or an automatic rollback, has taken a mount with data or a " +
+    "route's protection from a service. It is listed until the service has that again, for at most a day",
   'release-stalled': 'for an hour, a [release](releases.md) has had no verdict',
   'tag-not-followed': 'for an hour, the tag of an image could not be followed',
   'commit-refused': 'the plan of a [commit](git.md#results) needs consent, so nothing was changed',

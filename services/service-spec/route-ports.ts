@@ -18,9 +18,13 @@ export interface RoutePorts {
   readonly warnings: readonly string[];
 }
 
+export function isTcp({ Protocol }: { readonly Protocol?: string }): boolean {
+  return (Protocol || 'tcp').toLowerCase() === 'tcp';
+}
+
 export function tcpPortsOf({ EndpointSpec }: ServiceSpecJson): TcpPort[] {
   return (EndpointSpec?.Ports ?? [])
-    .filter(({ Protocol }) => (Protocol || 'tcp').toLowerCase() === 'tcp')
+    .filter(isTcp)
     .map(({ TargetPort, HostIP }) => ({ targetPort: TargetPort, hostIp: HostIP ?? '' }));
 }
 

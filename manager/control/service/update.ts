@@ -106,8 +106,7 @@ export async function prepareUpdate(
         ? withRepetitionNoted(service, changed)
         : promoted(tx, changed, { revision, seen: meta, nowMs });
     if (updated === service && isCurrent(service, seen)) return service;
-    const { isUnasked } = request;
-    const noted = withUnaskedLosses(service, updated, { isUnasked, actor: tx.actor, nowMs });
+    const noted = withUnaskedLosses(tx, service, updated, { ...request, nowMs });
     const after = tx.update('service', { ...withLogin(noted, loginOf(spec.task)), meta: seen });
     const cause = restored === 0 ? ServiceRevisionCause.UPDATE : ServiceRevisionCause.ROLLBACK;
     recordChange(tx, { before: service, after, cause, restored, mark: request.mark });
@@ -115,10 +114,8 @@ export async function prepareUpdate(
   };
 }
 
-async function rollBack(
-  deps: ControlDeps,
-  { serviceId, serviceVersion, volumeRights: rights, isUnasked }: UpdateServiceRequest,
-): Promise<Service> {
+async function rollBack(deps: ControlDeps, request: UpdateServiceRequest): Promise<Service> {
+  const { serviceId, serviceVersion, volumeRights: rights } = request;
   const id = requireId('service', serviceId);
   const meta = requireVersion('service', serviceVersion);
   const stored = deps.store.view.service.get(id);
@@ -146,7 +143,7 @@ async function rollBack(
     const seen = versionToUpdate(service, meta);
     const scope = { view: tx, random: deps.random, nowMs, isRollback: true };
     const updated = withNewSpec(scope, service, spec);
-    const noted = withUnaskedLosses(service, updated, { isUnasked, actor: tx.actor, nowMs });
+    const noted = withUnaskedLosses(tx, service, updated, { ...request, nowMs });
     const after = tx.update('service', { ...noted, meta: seen });
     recordChange(tx, { before: service, after, cause: ServiceRevisionCause.ROLLBACK });
     return after;

@@ -1,4 +1,4 @@
-/** Finds what Docker's API has accepted, and Shoal's own commands would have asked about. Pure. */
+/** Finds the losses that Shoal's commands would have asked about, if there had been a user. Pure. */
 import { hint } from '#manager/health/explain/finding';
 import { ProblemSeverity, type Service } from '#proto/gen/swarm';
 import { listedLosses, lossText } from '#proto/model/findings/unasked';
@@ -9,7 +9,9 @@ export function judgeUnasked(service: Service, nowMs: number): Symptom[] {
   if (losses.length === 0) return [];
   const object = ofService(service);
   const texts = losses.map((loss) => lossText(loss, service.spec));
-  const actors = [...new Set(losses.map(({ actor }) => actor))].join(', ');
+  const causes = losses.map(({ actor, isAutomatic }) =>
+    isAutomatic ? 'an automatic rollback' : `an update by ${actor} through Docker's API`,
+  );
   const help = hint(
     'Unless you have meant that, put it back. To find the revision that had it, run',
     ...['service', 'history', object.objectName],
@@ -18,7 +20,7 @@ export function judgeUnasked(service: Service, nowMs: number): Symptom[] {
     symptom(`unasked/${service.id}`, object, {
       kind: 'unasked-loss',
       severity: ProblemSeverity.WARNING,
-      cause: `${texts.join(', and ')}, after an update by ${actors} through Docker's API`,
+      cause: `${texts.join(', and ')}, after ${[...new Set(causes)].join(' and ')}`,
       hints: [help],
       patienceMs: 0,
     }),

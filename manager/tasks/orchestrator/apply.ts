@@ -6,8 +6,10 @@
 import { recordChange } from '#manager/state/history/revisions';
 import type { WriteTx } from '#manager/state/store/types';
 import { ServiceRevisionCause, TaskState } from '#proto/gen/swarm';
+import { withUnaskedLosses } from '#proto/model/findings/unasked';
 import { statusFor } from '#proto/model/reasons/task';
 import { observedState } from '#proto/model/task-state';
+import { msOfTimestamp } from '#proto/model/time';
 import type { Change, ServicePatch, Step } from './plan.ts';
 import { hasEnded, isOutOfReach } from './task.ts';
 
@@ -79,12 +81,17 @@ function applyChange(tx: WriteTx, serviceId: string, change: Change): void {
 function patchService(tx: WriteTx, serviceId: string, patch: ServicePatch): void {
   const stored = tx.service.get(serviceId);
   if (stored === undefined) return;
-  const after = tx.update('service', { ...stored, ...patch });
+  // Orchestrators change the spec only to roll back a failed update.
+  const isRollback = patch.spec !== undefined;
+  const patched = { ...stored, ...patch };
+  const nowMs = msOfTimestamp(patch.updateStatus?.startedAt);
+  const update = { isUnasked: true, isAutomatic: true, nowMs };
+  const noted = isRollback ? withUnaskedLosses(tx, stored, patched, update) : patched;
+  const after = tx.update('service', noted);
   if (patch.updateStatus?.completedAt !== undefined) {
     const completedVersion = after.meta?.version?.index ?? 0;
     tx.update('service', { ...after, updateStatus: { ...patch.updateStatus, completedVersion } });
   }
-  // Orchestrators change the spec only to roll back a failed update.
-  if (patch.spec === undefined) return;
+  if (!isRollback) return;
   recordChange(tx, { before: stored, after, cause: ServiceRevisionCause.AUTO_ROLLBACK });
 }

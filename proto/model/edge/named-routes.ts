@@ -1,12 +1,10 @@
 /** Tells the routes that a service names from its fallback. Only the former have options. */
 
-import { PortConfigProtocol, type ServiceSpec } from '#proto/gen/swarm';
-import { readStored } from '../settings/read.ts';
-import { settings } from '../settings/table.ts';
-import { bypassedPorts } from './bypass.ts';
+import { type PortConfig, PortConfigProtocol, type ServiceSpec } from '#proto/gen/swarm';
+import { bypassedPorts, withoutNewBypass } from './bypass.ts';
 import { isFallback } from './fallback.ts';
 import { keptProtections, lostProtections } from './lost-protections.ts';
-import { defaultPortOf, routesOf, type ServiceRoute } from './routes.ts';
+import { routesOf, type ServiceRoute } from './routes.ts';
 
 export function namedRoutesOf(spec: ServiceSpec | undefined): readonly ServiceRoute[] {
   return routesOf(spec).filter((route) => !isFallback(route));
@@ -16,10 +14,16 @@ export function hasFallback(spec: ServiceSpec | undefined): boolean {
   return routesOf(spec).some(isFallback);
 }
 
+function isTcp({ protocol }: PortConfig): boolean {
+  return protocol === PortConfigProtocol.TCP;
+}
+
+function tcpPortsOf(spec: ServiceSpec | undefined): PortConfig[] {
+  return (spec?.endpoint?.ports ?? []).filter(isTcp);
+}
+
 export function bypassedPortsOf(spec: ServiceSpec | undefined): number[] {
-  const ports = spec?.endpoint?.ports ?? [];
-  const tcp = ports.filter(({ protocol }) => protocol === PortConfigProtocol.TCP);
-  return bypassedPorts(spec?.annotations?.labels, tcp);
+  return bypassedPorts(spec?.annotations?.labels, tcpPortsOf(spec));
 }
 
 /** Whether both specs name one same route. */
@@ -57,24 +61,16 @@ export function withProtectionsOf(
   restored: ServiceSpec | undefined,
 ): ServiceSpec | undefined {
   if (restored?.annotations === undefined || namedRoutesOf(restored).length === 0) return restored;
-  const labels = keptProtections(current?.annotations?.labels, restored.annotations.labels);
-  return withoutNewBypass(current, {
-    ...restored,
-    annotations: { ...restored.annotations, labels },
-  });
-}
-
-/** A port stays if a route has its number from it, because that route would lead elsewhere. */
-function withoutNewBypass(current: ServiceSpec | undefined, spec: ServiceSpec): ServiceSpec {
-  const open = bypassedPortsOf(current);
-  const opened = bypassedPortsOf(spec).filter((port) => !open.includes(port));
-  if (spec.endpoint === undefined || opened.length === 0) return spec;
-  const ports = spec.endpoint.ports.filter(
-    ({ protocol, targetPort }) =>
-      protocol !== PortConfigProtocol.TCP || !opened.includes(targetPort),
+  const kept = keptProtections(current?.annotations?.labels, restored.annotations.labels);
+  const { labels, closed } = withoutNewBypass(
+    { labels: current?.annotations?.labels ?? {}, ports: tcpPortsOf(current) },
+    { labels: kept, ports: tcpPortsOf(restored) },
   );
-  const closed = { ...spec, endpoint: { ...spec.endpoint, ports } };
-  const routes = readStored(spec.annotations?.labels, settings.route);
-  const namesPorts = routes.every(({ port }) => port !== undefined);
-  return namesPorts || defaultPortOf(closed) === defaultPortOf(spec) ? closed : spec;
+  const endpoint = restored.endpoint && {
+    ...restored.endpoint,
+    ports: restored.endpoint.ports.filter(
+      (port) => !(isTcp(port) && closed.includes(port.targetPort)),
+    ),
+  };
+  return { ...restored, annotations: { ...restored.annotations, labels }, endpoint };
 }

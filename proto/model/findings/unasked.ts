@@ -1,8 +1,8 @@
 /**
- * What a client that cannot ask its user, such as `docker`, has taken from a service. The API accepts
- * such an update, and the leader lists its losses as a problem. Pure.
+ * What a change for which no user could be asked has taken from a service: an update by a client such
+ * as `docker`, or an automatic rollback. The leader lists its losses as a problem. Pure.
  */
-import { type Service, type ServiceSpec, UnaskedLoss } from '#proto/gen/swarm';
+import { type Service, type ServiceSpec, type Task, UnaskedLoss } from '#proto/gen/swarm';
 import { lostProtections } from '../edge/lost-protections.ts';
 import { namedRoutesOf } from '../edge/named-routes.ts';
 import { msOfTimestamp, timestampOfMs } from '../time.ts';
@@ -44,16 +44,35 @@ function possibleLosses(before: ServiceSpec | undefined): Partial<UnaskedLoss>[]
   return [...mounts, ...protections];
 }
 
-/** Returns the updated service with the losses of its update, if `actor` could not be asked. */
+interface Transaction {
+  readonly actor: string;
+  readonly task: { where(index: 'service', id: string): readonly Task[] };
+}
+
+interface Update {
+  readonly isUnasked: boolean;
+  /** A rollback that no user has asked for. */
+  readonly isAutomatic: boolean;
+  readonly nowMs: number;
+}
+
+/** Returns the updated service with the losses of its update, if no user was asked about them. */
 export function withUnaskedLosses(
+  { actor, task }: Transaction,
   before: Service,
   after: Service,
-  update: { readonly isUnasked: boolean; readonly actor: string; readonly nowMs: number },
+  { isUnasked, isAutomatic, nowMs }: Update,
 ): Service {
-  const { isUnasked, actor, nowMs } = update;
-  const added = (isUnasked ? possibleLosses(before.spec) : []).map((loss) =>
-    UnaskedLoss.create({ ...loss, actor, at: timestampOfMs(nowMs) }),
-  );
+  // A failed update may have ended before any container could write to its new mounts.
+  const mayMatter = ({ mount }: Partial<UnaskedLoss>): boolean =>
+    !isAutomatic ||
+    mount === undefined ||
+    task
+      .where('service', before.id)
+      .some(({ spec, status }) => status?.container?.containerId && mountsSource(spec, mount));
+  const added = (isUnasked || isAutomatic ? possibleLosses(before.spec) : [])
+    .filter(mayMatter)
+    .map((loss) => UnaskedLoss.create({ ...loss, actor, isAutomatic, at: timestampOfMs(nowMs) }));
   const all = { ...after, unaskedLosses: [...before.unaskedLosses, ...added] };
   return { ...after, unaskedLosses: listedLosses(all, nowMs).slice(0, lossesMax) };
 }

@@ -1,16 +1,11 @@
 /** Decides what `stack rollback` does with each service. It only reads. */
 
-import { isDeepStrictEqual } from 'node:util';
-import { visible } from '#lib/text/visible';
-import { keptProtections } from '#proto/model/edge/lost-protections';
-import { routeKey } from '#proto/model/edge/route';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { KeptRevisionJson } from '#services/api-types/deployments';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, path } from '#services/client/api';
 import { isSameService } from '#services/service-spec/compare';
-import { routesOf } from '#services/service-spec/route-labels';
 import { awaitedBy } from '../stack/wait.ts';
 import { isJob } from '../wait/convergence.ts';
 import {
@@ -23,6 +18,7 @@ import {
   type ServiceHistory,
   usualTarget,
 } from './deployments.ts';
+import { keptNotes, protectedLike, withInherited } from './kept-protections.ts';
 import type { Past } from './past.ts';
 import { releaseStart, stableRevision } from './stable.ts';
 
@@ -39,7 +35,7 @@ export interface PlannedService {
   readonly service: ServiceJson;
   /** The spec that it is to have. */
   readonly spec: ServiceSpecJson;
-  /** The protections that it keeps, as `LABEL=VALUE`. */
+  /** A note for each protection that it keeps. */
   readonly kept?: readonly string[];
   /** Absent if it has that spec. */
   readonly change?: { readonly revision: number; readonly keepsReplicas: boolean };
@@ -103,18 +99,13 @@ async function planChange(
   change: NonNullable<PlannedService['change']>,
   { keepProtections }: PlanFlags,
 ): Promise<PlannedService> {
-  const { Spec } = await client.get<{ Spec?: ServiceSpecJson }>(
+  const { Spec: earlier } = await client.get<{ Spec?: ServiceSpecJson }>(
     path`/shoal/v1/services/${service.ID}/history/${String(change.revision)}`,
   );
   // The daemon says why it has not kept the spec, when it refuses the change.
-  if (Spec === undefined) return { service, spec: service.Spec, change };
-  const earlier = Spec.Labels;
-  if (keepProtections === true && routesOf(Spec).length > 0) {
-    Spec.Labels = keptProtections(service.Spec.Labels, Spec.Labels);
-  }
-  const kept = Object.entries(Spec.Labels ?? {}).flatMap(([name, value]) =>
-    earlier?.[name] === value ? [] : `${name}=${value}`,
-  );
+  if (earlier === undefined) return { service, spec: service.Spec, change };
+  const Spec = keepProtections === true ? protectedLike(service.Spec, earlier) : earlier;
+  const kept = keptNotes(earlier, Spec);
   if (hasSpec(service, Spec, change.keepsReplicas)) return { service, spec: service.Spec, kept };
   const { Mode } = service.Spec;
   return {
@@ -125,33 +116,19 @@ async function planChange(
   };
 }
 
-function keptNotes({ spec, kept = [] }: PlannedService): string[] {
-  return kept.map((label) => `service ${spec.Name} keeps the protection ${visible(label)}`);
-}
-
-/** `spec` with the protections of the other services that have one of its routes now. */
-function withInherited({ services }: Past, spec: ServiceSpecJson): ServiceSpecJson {
-  const keys = routesOf(spec).map(routeKey);
-  const Labels = services
-    .filter(({ service }) => routesOf(service.Spec).some((route) => keys.includes(routeKey(route))))
-    .reduce((all, { service }) => keptProtections(service.Spec.Labels, all), spec.Labels ?? {});
-  return isDeepStrictEqual(Labels, spec.Labels ?? {}) ? spec : { ...spec, Labels };
-}
-
 /**
  * Lets a route keep its protections when it returns to another service. No revision has such a spec,
  * so it is sent like that of a removed service.
  */
 function withRouteProtections(past: Past, plan: RollbackPlan): RollbackPlan {
-  const heirs = plan.services.filter(({ spec }) => withInherited(past, spec) !== spec);
+  const running = past.services.map(({ service }) => service.Spec);
+  const heirs = plan.services.filter(({ spec }) => withInherited(running, spec) !== spec);
   const sent = [
     ...plan.returning,
     ...heirs.map(({ spec, service }) => ({ spec, service, networkNames: {} })),
   ];
-  const returning = sent.map((one) => ({ ...one, spec: withInherited(past, one.spec) }));
-  const notes = returning
-    .filter(({ spec }, at) => spec !== sent[at]?.spec)
-    .map(({ spec }) => `service ${spec.Name} gets the protections that its routes have now`);
+  const returning = sent.map((one) => ({ ...one, spec: withInherited(running, one.spec) }));
+  const notes = sent.flatMap(({ spec }) => keptNotes(spec, withInherited(running, spec)));
   const services = plan.services.filter((one) => !heirs.includes(one));
   return { ...plan, returning, services, notes: [...plan.notes, ...notes] };
 }
@@ -303,7 +280,7 @@ export async function planRollback(
     removals,
     services: [...(flags.runJobs === true ? jobs : []), ...all.filter((one) => !runsOnce(one))],
     commit: stableNotes.length === 0 ? target.record?.Commit : undefined,
-    notes: [...stableNotes, ...notes, ...all.flatMap(keptNotes)],
+    notes: [...stableNotes, ...notes, ...all.flatMap(({ kept = [] }) => kept)],
     refusals: refusals.map((text) => new Error(text)),
   };
   return flags.keepProtections === true ? withRouteProtections(past, plan) : plan;

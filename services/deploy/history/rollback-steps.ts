@@ -101,7 +101,13 @@ async function restoreService(
   }
   keepLiveReplicas(service, body);
   if (isSameService(body, service.Spec)) return { id: service.ID, spec, unchanged: service };
-  await sendService(context, service, body, {}, headers);
+  await sendService(
+    context,
+    service,
+    body,
+    flags.keepProtections ? { automatic: '1' } : {},
+    headers,
+  );
   announce(context, { Action: 'update', Kind: 'service', Name: spec.Name });
   return { id: service.ID, spec };
 }

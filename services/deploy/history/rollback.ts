@@ -115,10 +115,7 @@ export async function prepare(
     ...lostEdits(edits, keeping),
     ...plan({ ...observed, ...desired, takers: handover.takers }),
     ...(await earlierData(context.client(), stack, changed)),
-    // In an automatic rollback, the daemon keeps such a port closed.
-    ...(await findingsOfChanges(context.client(), changes)).filter(
-      ({ Kind }) => !(flags.keepProtections && Kind === 'protection-bypassed'),
-    ),
+    ...(await findingsOfChanges(context.client(), changes)),
   ].map((one) => (one.Kind === 'files-discarded' ? one : { ...one, Remedy: '' }));
   await warnOfNewerData(context, planned);
   await gate.pass(findings);

@@ -66,6 +66,7 @@ export async function rollback({ deps, control, request, service }: Call) {
     spec: withRequestAuth(spec, request),
     restoredRevision: query.revision,
     mark: parseMark(request.header(markHeader)),
+    isAutomatic: request.flag('keepProtections'),
   });
   const copy = request.flag('dryRun') ? await dryRunBackend(deps, request) : undefined;
   await (copy?.swarm.control() ?? control).updateService(update, callOptions(request));

@@ -192,6 +192,7 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     rollback,
     mark: parseMark(request.header(markHeader)),
     isUnasked: !request.isOwnClient,
+    isAutomatic: request.flag('automatic'),
   });
   if (request.flag('takeRoutes') && routed !== undefined) {
     const { services } = await control.listServices({ filters: undefined }, callOptions(request));

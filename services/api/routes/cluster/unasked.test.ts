@@ -1,9 +1,12 @@
-/** What the leader lists after updates by a client that cannot ask its user. */
+/** What the leader lists after changes for which no user could be asked. */
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { must } from '#lib/assert';
 import { adviceOf } from '#manager/health/problems/advice';
 import { judgeUnasked } from '#manager/health/problems/unasked';
+import { applyStep } from '#manager/tasks/orchestrator/apply';
+import { rolledBack } from '#manager/tasks/orchestrator/update/status';
+import { ContainerStatus, Task, TaskStatus } from '#proto/gen/swarm';
 import { listedMs } from '#proto/model/findings/unasked';
 import { ownUserAgent } from '#services/client/api';
 import { Harness } from '../../testing/harness.ts';
@@ -32,7 +35,7 @@ function listed(afterMs = 0): string {
   return symptoms.map(({ problem }) => problem?.cause).join();
 }
 
-describe("updates through Docker's API", () => {
+describe('changes without a question', () => {
   beforeEach(async () => {
     harness = await Harness.start();
     await harness.backend.store.update((tx) => {
@@ -65,6 +68,37 @@ describe("updates through Docker's API", () => {
     await update(specOf('two', ''), { 'user-agent': ownUserAgent });
     assert.equal(listed(), '');
   });
+
+  const rollbacks = {
+    'of a service': () =>
+      harness.backend.store.update((tx) => {
+        const service = must(tx.service.all()[0], 'it was created');
+        const patch = rolledBack(service, 'in a test', harness.clock.now());
+        applyStep(tx, service.id, [{ kind: 'patch-service', patch }]);
+      }),
+    'of a stack': () =>
+      harness.call('POST', '/shoal/v1/services/db/rollback?to=1&keepProtections=1'),
+  };
+  for (const [what, rollBack] of Object.entries(rollbacks)) {
+    for (const containerId of ['', 'c1']) {
+      const result = containerId
+        ? 'a container had it → listed'
+        : 'no container had it → not listed';
+      test(`an automatic rollback ${what} takes a new volume away, and ${result}`, async () => {
+        await update(specOf('two'), { 'user-agent': ownUserAgent });
+        await harness.backend.store.update((tx) => {
+          const { id, spec } = must(tx.service.all()[0], 'it was created');
+          const status = TaskStatus.create({ container: ContainerStatus.create({ containerId }) });
+          tx.create('task', Task.create({ id: 't1', serviceId: id, spec: spec?.task, status }));
+        });
+        await rollBack();
+        const { Spec } = await harness.get('/services/db');
+        assert.equal(Spec.TaskTemplate.ContainerSpec.Mounts[0].Source, 'one');
+        const cause = 'no longer has its data in volume two at /data, after an automatic rollback';
+        assert.equal(listed(), containerId && cause);
+      });
+    }
+  }
 
   test('docker publishes the port of a protected route, with start-first → accepted, with advice', async () => {
     const kinds = (): string[] =>

@@ -229,17 +229,22 @@ describe('deployments', () => {
     ['is renamed', '--prune', ''],
     ['hands its route over', '--yes', 'a: {image: "a:1"}, '],
   ]) {
-    test(`a service ${what}, the route gains a protection, and that fails → the route keeps it`, async () => {
+    test(`a service ${what}, the route gains a protection, and that fails → the route keeps it, and no port bypasses it`, async () => {
       await harness.backend.store.update((tx) => {
         for (const node of tx.node.all()) tx.update('node', { ...node, description: undefined });
       });
       await deploy(
-        'a: {image: "a:1", ports: ["81:81"], deploy: {labels: {shoal.route: "a.test:80"}}}',
+        'a: {image: "a:1", ports: ["81:81", "8080:80"], deploy: {labels: {shoal.route: "a.test:80"}}}',
       );
       const labels = '{shoal.route: "a.test:80", shoal.route.allow: 192.0.2.0/24}';
       const next = `${old}b: {image: "a:2", ports: ["81:81"], deploy: {labels: ${labels}}}`;
-      await deploy(next, `${flag} --rollback-on-failure --wait-timeout=1s`, 1);
-      const { Labels } = (await harness.get('/services/s_a')).Spec;
+      const { err } = await deploy(next, `${flag} --rollback-on-failure --wait-timeout=1s`, 1);
+      const { Labels, EndpointSpec } = (await harness.get('/services/s_a')).Spec;
+      assert.deepEqual(
+        EndpointSpec.Ports.map(({ TargetPort }: { TargetPort: number }) => TargetPort),
+        [81],
+      );
+      assert.match(err, /s_a keeps port 80 closed/);
       assert.deepEqual(
         [Labels['shoal.route'], Labels['shoal.route.allow']],
         ['a.test:80', '192.0.2.0/24'],
