@@ -32,7 +32,13 @@ export interface ComposeFile {
 export interface Outside
   extends Pick<
     Source,
-    'resolvePath' | 'variable' | 'readFile' | 'findPart' | 'isDecrypted' | 'wasEncrypted'
+    | 'resolvePath'
+    | 'variable'
+    | 'missingIn'
+    | 'readFile'
+    | 'findPart'
+    | 'isDecrypted'
+    | 'wasEncrypted'
   > {
   /** The name of the stack, if the command has one. */
   readonly stack?: string | undefined;

@@ -2,8 +2,7 @@
 import { dirname } from 'node:path';
 import { ShoalError } from '#lib/errors';
 import { chargeAt, chargeCopy, charging } from '../document/budget.ts';
-import { DecryptedNames } from '../document/decrypted.ts';
-import { addDotEnv } from '../document/dot-env.ts';
+import { FileVariables } from '../document/file-variables.ts';
 import { warnAt } from '../document/findings.ts';
 import {
   entryOf,
@@ -30,15 +29,12 @@ const longForm = shape({ path: textOrTexts, project_directory: text, env_file: t
 
 /** Gives the files of one item the variables of its env files, unless the user has them. */
 function withVariables(source: Source, item: Node, paths: readonly string[], count: FileCount) {
-  const values = new Map<string, string>();
-  const variable = (name: string): string | undefined => source.variable(name) ?? values.get(name);
-  const decrypted = new DecryptedNames(source);
+  const variables = new FileVariables(source);
   for (const path of paths.filter((given) => given !== '/dev/null')) {
     const file = { text: readNamedFile(item, path, count), name: item.source.resolvePath(path) };
-    parsedAt(item, () => addDotEnv(values, file, source));
-    decrypted.add(file, values);
+    parsedAt(item, () => variables.add(file));
   }
-  return { ...source, variable, isDecrypted: decrypted.isDecrypted };
+  return { ...source, ...variables.lookups() };
 }
 
 function exists({ source }: Node, path: string): boolean {

@@ -6,8 +6,8 @@ import { explain } from '#lib/errors';
 import { shortened } from '#lib/text/printable';
 import { chargeText, lineBreak, projectBudget } from './budget.ts';
 import { type Findings, remark } from './findings.ts';
-import type { Source } from './node.ts';
-import { lookUpAny, substitute, type Variables } from './substitute.ts';
+import type { Missing, Source } from './node.ts';
+import { lookUpAny, substitute, type Variables, withSafeNames } from './substitute.ts';
 
 const blankLines = /(?:\s|#[^\n]*(?:\n|$))*/y;
 const namePattern = /(?:export[ \t]+)?([\p{L}\p{N}_.[\]-]+)[ \t\u00a0]*/uy;
@@ -32,6 +32,7 @@ export interface EnvEntry {
   readonly lastLine: number;
   /** What a user may not expect of the value, as texts for `remark`. */
   readonly warnings: readonly string[];
+  readonly missing?: Missing;
 }
 
 type Given = Omit<Variables, 'budget'> & Partial<Source>;
@@ -60,7 +61,7 @@ class Reader {
   }
 }
 
-type Value = Pick<EnvEntry, 'value' | 'warnings'>;
+type Value = Pick<EnvEntry, 'value' | 'warnings' | 'missing'>;
 
 const forDollarSign = 'to keep a dollar sign, put the value in single quotes';
 
@@ -86,7 +87,7 @@ function withWarning(value: Value, applies: boolean, warning: string): Value {
 const textInDefault = /\$\{\w+:?[-+][^${}]*(?:\$[$a-zA-Z_]|\{)/;
 
 function filled(text: string, variables: Variables): Value {
-  const { text: value, unset, isCut } = substitute(text, variables, 'compose');
+  const { text: value, unset, isCut, missing } = substitute(text, variables, 'compose');
   // `PASSWORD=$ECRET` looks like a variable, too, so only names in braces are printed.
   const named = [...unset].filter((name) => text.includes(`\${${name}}`));
   const warnings = named.map((name) => `uses the variable ${name}, which has no value`);
@@ -94,7 +95,8 @@ function filled(text: string, variables: Variables): Value {
     const cause = 'which is read as a variable and has no value';
     warnings.push(`loses a $ and the word after it, ${cause}: ${forDollarSign}`);
   }
-  return withWarning({ value, warnings }, textInDefault.test(text), changedReadings.default);
+  const read = { value, warnings, missing: withSafeNames(missing, text) };
+  return withWarning(read, textInDefault.test(text), changedReadings.default);
 }
 
 function plainValue(line: string, variables: Variables): Value {
@@ -162,9 +164,13 @@ export function dotEnvEntries(
   earlier: ReadonlyMap<string, string> = new Map(),
 ): EnvEntry[] {
   const given = { budget: projectBudget(), ...outer };
-  const values = new Map<string, string>();
+  const own = new Map<string, EnvEntry>();
   const variable = (name: string): string | undefined =>
-    given.variable(name) ?? values.get(name) ?? earlier.get(name);
+    given.variable(name) ?? own.get(name)?.value ?? earlier.get(name);
+  const missingIn = (name: string): Missing | undefined =>
+    own.has(name) && given.variable(name) === undefined
+      ? own.get(name)?.missing
+      : given.missingIn?.(name);
   try {
     chargeText(text, lineBreak, given.budget);
   } catch (error) {
@@ -175,10 +181,10 @@ export function dotEnvEntries(
   for (reader.take(blankLines); !reader.isAtEnd; reader.take(blankLines)) {
     const { line } = reader;
     try {
-      const entry = readEntry(reader, given, { ...given, variable });
+      const entry = readEntry(reader, given, { ...given, variable, missingIn });
       if (entry === undefined) continue;
       entries.push(entry);
-      values.set(entry.name, entry.value);
+      own.set(entry.name, entry);
     } catch (error) {
       const message = `${file}, line ${line}: ${shortened((error as Error).message)}`;
       throw new Error(message, { cause: error });
@@ -197,9 +203,11 @@ export function addDotEnv(
   values: Map<string, string>,
   { name: file, text }: { readonly name: string; readonly text: string },
   given: Given & Pick<Findings, 'remarks'>,
-): void {
-  for (const { name, value, line, warnings } of dotEnvEntries(text, file, given, values)) {
+): EnvEntry[] {
+  const entries = dotEnvEntries(text, file, given, values);
+  for (const { name, value, line, warnings } of entries) {
     values.set(name, value);
     for (const warning of warnings) remark(given, { file, line, key: name }, warning);
   }
+  return entries;
 }

@@ -11,6 +11,8 @@ export interface Source extends Findings {
   readonly resolvePath: (path: string) => string;
   /** A variable of the user's environment, or its default from an env file of `include`. */
   readonly variable: (name: string) => string | undefined;
+  /** What the value of the variable lacks, if an env file has made it with variables that are not set. */
+  readonly missingIn?: ((name: string) => Missing | undefined) | undefined;
   /** Whether the value of the variable stems from an encrypted file. */
   readonly isDecrypted?: ((name: string) => boolean) | undefined;
   /** Whether a file had this value only in encrypted form. */

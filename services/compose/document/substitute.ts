@@ -12,7 +12,8 @@ import type { Hole, Missing, Source } from './node.ts';
  */
 export type Dialect = 'compose' | 'stack';
 
-export type Variables = Pick<Source, 'variable' | 'budget'> & Partial<Pick<Source, 'projectName'>>;
+export type Variables = Pick<Source, 'variable' | 'budget'> &
+  Partial<Pick<Source, 'projectName' | 'missingIn'>>;
 
 /** The message never quotes the text, which may be a password. */
 export class FillError extends Error {}
@@ -67,6 +68,9 @@ function matchingBrace(text: string, from: number, opening: string): number {
   return -1;
 }
 
+/** The value of an expression, the position after it, and the texts around the holes of that value. */
+type Expanded = readonly [value: string, end: number, around?: readonly string[] | undefined];
+
 class Filler {
   readonly unset = new Set<string>();
   readonly kept: string[] = [];
@@ -87,13 +91,14 @@ class Filler {
     for (let at = text.indexOf('$'); at !== -1; at = text.indexOf('$', from)) {
       result += text.slice(from, at);
       const known = this.holes.length;
-      const [value, end] =
+      const [value, end, [first = '', ...rest] = []] =
         text[at + 1] === '{'
           ? this.#braced(text, at, dialect)
           : this.#bare(text, at, dialect === 'stack' && isDefault);
       if (!isDefault && this.holes.length > known) {
-        this.around.push(result.slice(afterHole));
-        afterHole = result.length + value.length;
+        this.around.push(result.slice(afterHole) + first);
+        for (const between of rest.slice(0, -1)) this.around.push(between);
+        afterHole = result.length + value.length - (rest.at(-1)?.length ?? 0);
       }
       result += value;
       from = end;
@@ -102,8 +107,16 @@ class Filler {
     return result + text.slice(from);
   }
 
-  /** Returns the value of `$NAME`, `$$` or a lone `$`, and the position after it. */
-  #bare(text: string, at: number, isKept: boolean): [string, number] {
+  /** The holes of a variable's value become holes of the text. */
+  #given(name: string, value: string, end: number): Expanded {
+    const { holes = [], around } = this.#variables.missingIn?.(name) ?? {};
+    this.#variables.budget.chargeSteps(holes.length);
+    for (const hole of holes) this.holes.push(hole);
+    return [value, end, around];
+  }
+
+  /** Expands `$NAME`, `$$` or a lone `$`. */
+  #bare(text: string, at: number, isKept: boolean): Expanded {
     const name = text[at + 1] === '$' ? '$' : matchAt(bareName, text, at + 1)?.[0];
     if (name === undefined) return ['$', at + 1];
     const end = at + 1 + name.length;
@@ -112,7 +125,7 @@ class Filler {
       return [`$${name}`, end];
     }
     const value = name === '$' ? name : lookUpAny(name, this.#variables);
-    if (value !== undefined) return [value, end];
+    if (value !== undefined) return this.#given(name, value, end);
     // A variable is in capitals and starts a word. Anything else may be the rest of a password.
     const isName = /^[A-Z_][A-Z0-9_]*$/.test(name) && /^[\s/:=@,."'_-]?$/.test(text[at - 1] ?? '');
     if (isName) this.unset.add(name);
@@ -121,14 +134,14 @@ class Filler {
     return ['', end];
   }
 
-  /** Returns the value of `${…}`, and the position after it. */
-  #braced(text: string, at: number, outer: Dialect): [string, number] {
+  /** Expands `${…}`. */
+  #braced(text: string, at: number, outer: Dialect): Expanded {
     const [whole, name = '', operator = ''] = matchAt(head, text, at) ?? [];
     if (whole === undefined) throw formatError(text, at);
     const from = at + whole.length;
     if (operator === '}') {
       const value = lookUpAny(name, this.#variables);
-      if (value !== undefined) return [value, from];
+      if (value !== undefined) return this.#given(name, value, from);
       this.unset.add(name);
       this.holes.push({ name });
       return ['', from];
@@ -137,7 +150,7 @@ class Filler {
     this.hasDefault ||= dialect === 'stack';
     const end = this.#endOf(text, from, dialect);
     if (end === -1) throw formatError(text, at);
-    return [this.#operation(name, operator, text.slice(from, end), dialect), end + 1];
+    return this.#operation(name, operator, text.slice(from, end), dialect, end + 1);
   }
 
   /** Without a matching brace, the expression ends at the last one of its line, as in Compose. */
@@ -151,7 +164,13 @@ class Filler {
     return last < from ? -1 : last;
   }
 
-  #operation(name: string, operator: string, argument: string, dialect: Dialect): string {
+  #operation(
+    name: string,
+    operator: string,
+    argument: string,
+    dialect: Dialect,
+    end: number,
+  ): Expanded {
     // For `docker stack`, the project has no name, so its default holds and may name a volume.
     const find = dialect === 'stack' && operator.endsWith('-') ? lookUp : lookUpAny;
     const value = find(name, this.#variables);
@@ -159,10 +178,10 @@ class Filler {
     const fallback = operator.endsWith('+') ? '' : argument;
     // A default with variables changes with those, and has holes of its own.
     if (value === undefined && !fallback.includes('${')) this.holes.push({ name, fallback });
-    if (operator.endsWith('+')) return isGiven ? this.fill(argument, dialect, true) : '';
-    if (isGiven) return value;
+    if (operator.endsWith('+')) return [isGiven ? this.fill(argument, dialect, true) : '', end];
+    if (isGiven) return this.#given(name, value, end);
     const filled = this.fill(argument, dialect, true);
-    if (operator.endsWith('-')) return filled;
+    if (operator.endsWith('-')) return [filled, end];
     const advice = filled || (name === projectNameVariable ? projectNameAdvice : '');
     throw new FillError(`required variable ${name} is missing a value${advice && `: ${advice}`}`);
   }
@@ -181,4 +200,10 @@ export function substitute(text: string, variables: Variables, dialect: Dialect)
   const filled = filler.fill(text, dialect, false);
   const { unset, isCut, hasDefault, kept, holes, around } = filler;
   return { text: filled, missing: { holes, around }, unset, isCut, hasDefault, kept };
+}
+
+/** Without braces, a name in an env file may be the rest of a password, so its hole has no name. */
+export function withSafeNames({ holes, around }: Missing, text: string): Missing {
+  const braced = new Set(Array.from(text.matchAll(/\{(\w+)/g), ([, name]) => name));
+  return { holes: holes.map((hole) => (braced.has(hole.name) ? hole : { name: '' })), around };
 }

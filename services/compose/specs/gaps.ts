@@ -3,7 +3,7 @@ import { own } from '#lib/objects';
 import { projectBudget } from '../document/budget.ts';
 import { entryOf, isList, isMap, type Missing, type Node, objectsOf } from '../document/node.ts';
 import { pairNodes } from '../document/readers.ts';
-import { FillError, substitute } from '../document/substitute.ts';
+import { FillError, substitute, withSafeNames } from '../document/substitute.ts';
 import type { Loaded } from '../load.ts';
 import { writtenValues } from '../model/env-files.ts';
 import { volumeKey } from '../model/volumes.ts';
@@ -62,14 +62,11 @@ function envFileGaps({ project, envFiles }: Loaded, service: string, { source }:
     try {
       const { text, missing } = substitute(
         value.replace(/^"(.*)"$/, '$1'),
-        { variable, budget },
+        { variable, budget, missingIn: source.missingIn },
         'compose',
       );
-      // Without braces, a name may be the rest of a password.
-      const holes = missing.holes.map((hole) =>
-        value.includes(`{${hole.name}`) ? hole : { name: '' },
-      );
-      return text === environment[key] ? [{ ...missing, holes, option: 'environment', key }] : [];
+      const gap = { ...withSafeNames(missing, value), option: 'environment', key };
+      return text === environment[key] ? [gap] : [];
     } catch (error) {
       if (error instanceof FillError) return [];
       throw error;

@@ -111,7 +111,9 @@ function judge(
         { Kind: 'env-unread', Harm: 'value', Name, Text, Remedy: 'Name that file with --env-file' },
       ];
     }
-    const Remedy = 'Set the variable in an --env-file, or write the value into the file';
+    const Remedy = name
+      ? 'Set the variable in an --env-file, or write the value into the file'
+      : 'For a dollar sign, write $$, or put the value of an env file in single quotes';
     if (isMount && fallback === undefined) {
       return [
         {

@@ -5,8 +5,8 @@ import { dirname, join, resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { explain } from '#lib/errors';
 import { decodeText } from '#lib/text/text-file';
-import { DecryptedNames } from '#services/compose/document/decrypted';
-import { addDotEnv, parseDotEnv } from '#services/compose/document/dot-env';
+import { parseDotEnv } from '#services/compose/document/dot-env';
+import { FileVariables } from '#services/compose/document/file-variables';
 import { type Findings, noFindings, warningsOf } from '#services/compose/document/findings';
 import { type ComposeFile, type Loaded, loadCompose } from '#services/compose/load';
 import type { VariableOrigin } from '#services/deploy/plan/types';
@@ -27,23 +27,6 @@ export interface ComposeFlags {
 
 function textFile(read: FileReader, name: string): ComposeFile {
   return { name, text: decodeText(read(name), name) };
-}
-
-function variablesOf(
-  context: Context,
-  { wasEncrypted }: StackReader,
-  envFiles: readonly ComposeFile[],
-  { remarks }: Findings,
-): { readonly lookup: Lookup; readonly isDecrypted: (name: string) => boolean } {
-  const values = new Map<string, string>();
-  const given = { variable: (name: string) => context.variable(name), wasEncrypted, remarks };
-  const decrypted = new DecryptedNames(given);
-  for (const file of envFiles) {
-    addDotEnv(values, file, given);
-    decrypted.add(file, values);
-  }
-  const { isDecrypted } = decrypted;
-  return { lookup: (name) => context.variable(name) ?? values.get(name), isDecrypted };
 }
 
 const dotEnvReaders = 'Shoal and docker stack do not read the file; Compose does';
@@ -111,22 +94,26 @@ async function load(
   const files = await readFiles(context, read, paths);
   const directory = first === '-' ? process.cwd() : dirname(resolve(first));
   const findings = noFindings();
-  const { lookup, isDecrypted } = variablesOf(
-    context,
-    reader,
-    envFile.map((name) => textFile(read, name)),
-    findings,
-  );
   const [missing, given, empty] = [new Set<string>(), new Set<string>(), new Set<string>()];
-  const variable: Lookup = (name) => {
-    const value = lookup(name);
+  const noted = (name: string, value: string | undefined): string | undefined => {
     if (value === undefined) missing.add(name);
     else (value === '' ? empty : given).add(name);
     return value;
   };
+  const ofFiles = new FileVariables({
+    variable: (name) => context.variable(name),
+    wasEncrypted: reader.wasEncrypted,
+    remarks: findings.remarks,
+  });
+  for (const path of envFile) {
+    ofFiles.add(textFile(read, path), (name) => noted(name, context.variable(name)));
+  }
+  const { variable: lookup, missingIn, isDecrypted } = ofFiles.lookups();
+  const variable: Lookup = (name) => noted(name, lookup(name));
   const named = (): string[] => (variable('COMPOSE_PROFILES') ?? '').split(',');
   const outside = {
     variable,
+    missingIn,
     resolvePath: (path: string) => resolve(directory, path),
     readFile: read,
     ...(decrypt && { isDecrypted, wasEncrypted: reader.wasEncrypted }),

@@ -1,5 +1,6 @@
 /** Changes one service in each way that Shoal offers, against the real API and leader. */
 import assert from 'node:assert/strict';
+import { dirname } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import fc from 'fast-check';
 import { NodeDescription, NodeVolume } from '#proto/gen/swarm';
@@ -221,6 +222,50 @@ test('consent: a variable is empty, as a missing secret of a pipeline is → ask
   assert.equal((await shop.deploy(withVariable('A: $PW'), 'flag', { PW: '' })).code, 0);
   assert.equal((await shop.deploy(withVariable('A: $PW', 2), 'none', { PW: '' })).code, 0);
 });
+
+for (const [what, whole, cut, env, said] of [
+  ['a password gets double quotes', "PW='abc$DEF'", 'PW="abc$DEF"', {}, /in single quotes/],
+  [
+    'a later line uses that password',
+    "P='abc$DEF'\nPW=u:$P@db",
+    'P=abc$DEF\nPW=u:$P@db',
+    {},
+    /in single quotes/,
+  ],
+  [
+    'a variable of the pipeline is gone',
+    'PW=u:%{CI}@db',
+    'PW=u:%{CI}@db',
+    {},
+    /the variable CI, which is not set/,
+  ],
+  [
+    'a variable of the pipeline is empty',
+    'PW=u:%{CI}@db',
+    'PW=u:%{CI}@db',
+    { CI: '' },
+    /CI had a value/,
+  ],
+] as const) {
+  test(`consent: in an --env-file, ${what} → asks once`, async (t) => {
+    const shop = await Shop.start(t);
+    const deploy = (text: string, tag: number, consent: Consent, variables: object) => {
+      const file = shop.pushes.write({
+        'compose.yml': withVariable('A: "x-$PW-y"', tag),
+        'prod.env': text.replace('%', '$'),
+      });
+      const flags = `-c ${file} --env-file ${dirname(file)}/prod.env --resolve-image never`;
+      return shop.run(`stack deploy -d ${flags} shop`, consent, { env: { ...variables } });
+    };
+    assert.equal((await deploy(whole, 1, 'none', { CI: 'hunter2' })).code, 0);
+    const { code, err } = await deploy(cut, 1, 'none', env);
+    assert.equal(code, 1, err);
+    assert.match(err, said);
+    assert.doesNotMatch(err, /DEF|hunter2/);
+    assert.equal((await deploy(cut, 1, 'flag', env)).code, 0);
+    assert.equal((await deploy(cut, 2, 'none', env)).code, 0);
+  });
+}
 
 test('consent: the file brings back a protection that was removed by hand → no question', async (t) => {
   const shop = await Shop.start(t);
