@@ -135,7 +135,7 @@ async function asksOauth2Proxy(t: TestContext): Promise<void> {
   await startOauth2Proxy();
   const anonymous = await steadyClients(t, { 'x-auth-request-user': 'root' });
   const options = `--route-users= --route-auth ${login} --route-auth-headers X-Auth-Request-User`;
-  await lab.mustShoal('m1', `service update -d ${options} staff`);
+  await lab.mustShoal('m1', `service update -d --yes ${options} staff`);
   await allAnswer(403);
   assert.match((await ask(await at('w1', staff))).body, /<form .*sign_in/);
   const cookie = (await signIn()).headers['set-cookie']?.at(-1)?.split(';')[0] ?? '';
