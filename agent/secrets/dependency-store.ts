@@ -26,7 +26,7 @@ import { archivesOf, carriedOf, piecesOf } from '#proto/model/files/carried';
 import { secretVariablesOf } from '#proto/model/secret-env';
 import { hasVariables } from '#proto/model/secrets/decrypted';
 import { secretEntries } from '#proto/model/secrets/entries';
-import { maskableText } from '#proto/model/secrets/mask';
+import { maskableTexts } from '#proto/model/secrets/mask';
 import { type DataSources, expandData, type TemplateContext } from '#proto/model/template';
 import { templateDriver } from '#proto/model/validate/data';
 import { AwaitedError } from '../task/temporary.ts';
@@ -137,8 +137,8 @@ export class DependencyStore {
 
   /** Hides the secrets of the task in a text that it has written. */
   masked({ id, spec, serviceAnnotations }: Task, text: string): string {
-    const secrets = (spec?.container?.secrets ?? []).map(({ secretId }) =>
-      maskableText(this.#find(secretId, id)),
+    const secrets = (spec?.container?.secrets ?? []).flatMap(({ secretId }) =>
+      maskableTexts(this.#find(secretId, id)),
     );
     return new Mask(secrets, [serviceAnnotations?.name ?? '']).apply(text);
   }

@@ -28,6 +28,13 @@ test('masked: files of secrets → their lines and values are hidden, but no sho
   assert.equal(masked('hunter2 1 abcdef second-line swordfish', secrets), '*** 1 *** *** ***');
 });
 
+test('masked: a variable with quotes or a # inside its value → all of the value is hidden', () => {
+  assert.equal(
+    masked('"x9"k!d7, ab #c1 or hunter2', ['A="x9"k!d7\nB=ab #c1\nC=hunter2 # old']),
+    '***, *** or ***',
+  );
+});
+
 test('masked: base64 of several lines, and of a header with a user → hidden', () => {
   const [file, password] = ['first-line\nsecond-line\n', 'correct-horse-battery'];
   for (const plain of [file, 'u:first-line', `u:${password}`, `me:${password}`, `ann:${password}`])

@@ -1,6 +1,7 @@
 /** Hides known secrets in output. */
 import { stripVTControlCharacters } from 'node:util';
 import { assignmentIn, unwrapped } from './secret-text.ts';
+import { decodeLoosely } from './text-file.ts';
 
 /** Shorter texts occur everywhere by chance, and their masks would give them away. */
 const valueCharsMin = 4;
@@ -38,15 +39,24 @@ function spellingsOf(text: string): string[] {
   ];
 }
 
+/** A program may print a secret's file as it is, or the decoded text that it got as a variable. */
+export function secretTextsOf(data: Uint8Array): string[] {
+  const bytes = Buffer.from(data);
+  return [...new Set([bytes.toString(), decodeLoosely(bytes)])];
+}
+
+/** A secret variable gets the rest of its line, whereas a shell removes quotes and a comment. */
+function valuesOf(line: string): string[] {
+  const written = /^[\w.-]+=(.*)/s.exec(line)?.[1] ?? /^"?[\w.-]+"?:(.*?),?$/.exec(line)?.[1];
+  return [...new Set([written ?? '', assignmentIn(line)?.value ?? ''].map(unwrapped))];
+}
+
 /** Output is masked line by line, so each line of a secret counts, and each value that it sets. */
 function partsOf(secret: string): string[] {
   const whole = secret.slice(0, secretCharsMax).trim();
   const lines = whole.split(/[\r\n]+/).map((line) => line.trim());
-  const values = lines.flatMap(
-    (line) => assignmentIn(line)?.value ?? /^"?[\w.-]+"?:(.*?),?$/.exec(line)?.[1] ?? [],
-  );
   return [
-    ...[whole, ...values.map(unwrapped)].filter(({ length }) => length >= valueCharsMin),
+    ...[whole, ...lines.flatMap(valuesOf)].filter(({ length }) => length >= valueCharsMin),
     ...lines.filter(({ length }) => length >= lineCharsMin),
   ];
 }

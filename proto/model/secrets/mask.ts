@@ -1,5 +1,5 @@
 /** Hides stored secrets in output. A client knows only those that its own files have. */
-import { Mask } from '#lib/text/mask';
+import { Mask, secretTextsOf } from '#lib/text/mask';
 import type { Secret, Service, Task } from '#proto/gen/swarm';
 import { stackOf } from '../access/roles.ts';
 import { carriedPathLabel } from '../files/carried.ts';
@@ -12,10 +12,10 @@ interface View {
 /** Larger ones are no passwords or keys, and would cost time for each piece of the output. */
 const secretBytesMax = 32 * 1024;
 
-export function maskableText(secret: Secret | undefined): string {
+export function maskableTexts(secret: Secret | undefined): string[] {
   const { annotations, data = new Uint8Array() } = secret?.spec ?? {};
   const isKey = data.length <= secretBytesMax && !annotations?.labels[carriedPathLabel];
-  return isKey ? Buffer.from(data).toString() : '';
+  return isKey ? secretTextsOf(data) : [];
 }
 
 /** Other secrets stay out, because a mask would confirm a guess of a user who cannot mount them. */
@@ -28,7 +28,7 @@ function maskOf(view: View, stack: string, task?: Task): Mask {
   const ids = new Set(references.map(({ secretId }) => secretId));
   const names = [task?.serviceAnnotations, ...services.map(({ spec }) => spec?.annotations)];
   return new Mask(
-    [...ids].map((id) => maskableText(view.secret.get(id))),
+    [...ids].flatMap((id) => maskableTexts(view.secret.get(id))),
     [stack, ...names.map((annotations) => annotations?.name ?? '')],
   );
 }

@@ -4,19 +4,25 @@ import { LogNode } from '#agent/logs/testing/log-node';
 import { named, Site, serviceOf } from '../access/testing/site.ts';
 import { workerId } from '../testing/objects.ts';
 
-test('output of a task: an external secret in two pieces → masked, and only for operators', async (t) => {
+test('output of a task: external secrets in two pieces or in UTF-16 → masked, and only for operators', async (t) => {
   const site = await Site.start();
   t.after(() => site.stop());
   const secret = named('shop', 'password');
   const { ID } = await site.post('/secrets/create', { ...secret, Data: btoa('swordfish\n') });
   const File = { Name: 'password', UID: '0', GID: '0', Mode: 0o400 };
-  const Secrets = [{ SecretID: ID, SecretName: secret.Name, File }];
+  const ofWindows = named('shop', 'token');
+  const Data = Buffer.from('\ufeffTOKEN=hunter2\r\n', 'utf16le').toString('base64');
+  const other = await site.post('/secrets/create', { ...ofWindows, Data });
+  const Secrets = [
+    { SecretID: ID, SecretName: secret.Name, File },
+    { SecretID: other.ID, SecretName: ofWindows.Name, File: { ...File, Name: 'token' } },
+  ];
   const task = await site.run(serviceOf('shop', 'web', { Secrets }));
   const node = new LogNode();
   site.api.backend.agents.set(workerId, node.client);
   const container = node.addTask(task, ['starting\n', 'login with sword']);
   container.write('stderr', 'other stream\n');
-  container.write('stdout', 'fish failed\nlast swordfish');
+  container.write('stdout', 'fish failed\nlast hunter2');
 
   const line = `GET /shoal/v1/tasks/${task}/output?stdout=1&stderr=1`;
   const { text } = await (await site.user('olga', 'operator', ['shop'])).call(line);

@@ -1,6 +1,7 @@
 /** Gives a deployment the files, builds and logins of this machine. */
 
 import { isShoalError, messageOf } from '#lib/errors';
+import { secretTextsOf } from '#lib/text/mask';
 import { registryHeaders } from '#services/client/registry-auth';
 import { planBuilds, withoutBuildSecrets } from '#services/compose/build/plan';
 import type { Project } from '#services/compose/load';
@@ -21,11 +22,7 @@ import { projectFiles } from './files/project-files.ts';
 function secretsOf({ secrets }: Project): string[] {
   return Object.values(secrets).flatMap(({ data }) => {
     try {
-      return (
-        Buffer.from(data?.() ?? '', 'base64')
-          .toString()
-          .trim() || []
-      );
+      return secretTextsOf(Buffer.from(data?.() ?? '', 'base64'));
     } catch (error) {
       // The deployment reports it when it needs the data.
       if (isShoalError(error)) return [];
