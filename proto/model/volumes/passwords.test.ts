@@ -16,6 +16,9 @@ test('options of shares and plugins → only their passwords are hidden', () => 
     ['device', '//ann:p@ss@nas/share', '//ann:***@nas/share'],
     ['device', 'nas:/export/a@b', 'nas:/export/a@b'],
     ['sftp-pass', 'hunter2', '***'],
+    ['azureblob-key', 'AQD==', '***'],
+    ['sftp-key-pem', 'AQD==', '***'],
+    ['sftp-key-file', '/root/key', '/root/key'],
     ['s3-secret_access_key', 'a,b=c', '***'],
   ] as const) {
     const masked = withoutPasswords({ [name]: value });

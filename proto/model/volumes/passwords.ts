@@ -4,8 +4,8 @@ import type { VolumeOptions } from '../validate/volume-options.ts';
 
 export const passwordMask = '***';
 
-/** Plugins have their own options, such as `sftp-pass` or `secret_access_key`. */
-const passwordName = /(?:pass(?:word|wd|phrase)?2?|secret|token|(?:access|api|secret)[-_.]?key)$/i;
+/** Plugins have their own options, such as `sftp-pass` or `azureblob-key`. */
+const passwordName = /(?:pass(?:word|wd|phrase)?2?|pwd|secret|token|key(?:[-_]pem)?)$/i;
 /** One item of mount(8)'s options. A comma stays in the value if it is doubled or in quotes. */
 const mountOption = /(?<=^|,)([^=,]+)=((?:"[^"]*"|,,|[^,])*)/g;
 const urlPassword = /(?<=\/\/[^\s/:@]{0,255}:)[^\s/]+(?=@)/g;
