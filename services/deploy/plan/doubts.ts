@@ -7,11 +7,11 @@ import type { Loaded } from '#services/compose/load';
 import { fullName } from '#services/compose/specs/scope';
 import type { Step } from '../context.ts';
 import { type Past, wholeHistory } from '../history/past.ts';
-import { exposedValues } from './exposed-values.ts';
+import { type ExposureInput, exposedValues } from './exposed-values.ts';
 import { type Finding, named, type VariableOrigin } from './types.ts';
 import { missingValues, rereadValues } from './variables.ts';
 
-export interface DoubtsInput {
+export interface DoubtsInput extends Pick<ExposureInput, 'configs'> {
   readonly stack: string;
   readonly loaded: Loaded;
   readonly variables: VariableOrigin | undefined;
@@ -73,7 +73,7 @@ export function doubtsOf(input: DoubtsInput): Finding[] {
       changedSecrets: updated(input, 'secret'),
     }),
     ...rereadValues({ stack, loaded, before }),
-    ...exposedValues({ stack, loaded, before, wanted }),
+    ...exposedValues({ ...input, before }),
     // The reader of the files has warned a person already.
     ...ofFiles.flatMap((doubt): Finding | [] =>
       isPush || replacing.includes(doubt.Name) ? { ...doubt, Harm: 'value', Lasts: true } : [],

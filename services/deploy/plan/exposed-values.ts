@@ -1,10 +1,10 @@
 /**
  * Finds the values of encrypted files that a deployment puts where viewers can read them, as into a
- * command. One that the running service shows already is no finding. Pure.
+ * command. One that the running service or a config shows already is no finding. Pure.
  */
 import { isPassword } from '#lib/text/password';
 import { hiddenVariablesIn } from '#proto/model/secrets/decrypted';
-import type { ServiceSpecJson } from '#services/api-types/specs';
+import type { DataSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import { isList, isMap, type Node, objectsOf } from '#services/compose/document/node';
 import type { Loaded } from '#services/compose/load';
 import { fullName } from '#services/compose/specs/scope';
@@ -15,6 +15,8 @@ export interface ExposureInput {
   readonly loaded: Loaded;
   readonly before: readonly ServiceSpecJson[];
   readonly wanted: readonly ServiceSpecJson[];
+  /** The stack's present configs. Needed only if `decryptedInConfigs` finds any value. */
+  readonly configs: readonly DataSpecJson[];
 }
 
 interface Use {
@@ -63,27 +65,33 @@ function ofService({ stack, loaded, before, wanted }: ExposureInput, key: string
     .map((use) => findingOf(`service ${spec.Name}`, use));
 }
 
-function configNames(specs: readonly ServiceSpecJson[]): string[] {
-  return specs
-    .flatMap(({ TaskTemplate }) => TaskTemplate.ContainerSpec.Configs ?? [])
-    .map(({ ConfigName }) => ConfigName);
+/** By the key of the config. */
+export function decryptedInConfigs({ document }: Loaded): (readonly [string, Use])[] {
+  return [...objectsOf(document, 'configs')].flatMap(([key, node]) => {
+    const name = String((isMap(node.value) && node.value.get('environment')?.value) || '');
+    const { isDecrypted, variable } = node.source;
+    const whole = isDecrypted?.(name)
+      ? [{ option: 'data', name, value: variable(name) ?? '' }]
+      : [];
+    return [...usesIn('data', node), ...whole].map((use) => [key, use] as const);
+  });
 }
 
-/** Only for a config that no service uses yet, so that an edit of its other lines is no finding. */
-function ofConfig({ stack, loaded, before, wanted }: ExposureInput, key: string, node: Node) {
-  const config = loaded.project.configs[key]?.name ?? fullName(stack, 'configs', key);
-  if (configNames(before).includes(config) || !configNames(wanted).includes(config)) return [];
-  const name = String((isMap(node.value) && node.value.get('environment')?.value) || '');
-  const { isDecrypted, variable } = node.source;
-  const whole = isDecrypted?.(name) ? [{ option: 'data', name, value: variable(name) ?? '' }] : [];
-  return [...usesIn('data', node), ...whole].map((use) => findingOf(`config ${config}`, use));
+function ofConfigs({ stack, loaded, configs }: ExposureInput): Finding[] {
+  const textOf = (data = ''): string => Buffer.from(data, 'base64').toString();
+  const present = configs.map(({ Data }) => textOf(Data));
+  return decryptedInConfigs(loaded).flatMap(([key, use]) => {
+    const { name = fullName(stack, 'configs', key), data } = loaded.project.configs[key] ?? {};
+    const has = (text: string): boolean => text.includes(use.value);
+    return has(textOf(data?.())) && !present.some(has) ? findingOf(`config ${name}`, use) : [];
+  });
 }
 
 export function exposedValues(input: ExposureInput): Finding[] {
   const { document } = input.loaded;
   const findings = [
     ...[...objectsOf(document, 'services')].flatMap(([key, node]) => ofService(input, key, node)),
-    ...[...objectsOf(document, 'configs')].flatMap(([key, node]) => ofConfig(input, key, node)),
+    ...ofConfigs(input),
   ];
   return [...new Map(findings.map((finding) => [finding.Name, finding])).values()];
 }

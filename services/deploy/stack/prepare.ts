@@ -1,5 +1,6 @@
 /** Tries a deployment in a dry run of the daemon, and makes its plan. It changes nothing. */
 
+import type { DataJson } from '#services/api-types/cluster';
 import type { Api } from '#services/client/api';
 import { withRouteSecrets } from '#services/compose/specs/route-secrets';
 import type { DeployContext, Step } from '../context.ts';
@@ -10,6 +11,7 @@ import { rememberedChoice, withPathLabels } from '../paths/labels.ts';
 import type { PathPlan } from '../paths/plan.ts';
 import { findingsOfChanges } from '../plan/changes.ts';
 import { doubtsOf, inPush } from '../plan/doubts.ts';
+import { decryptedInConfigs } from '../plan/exposed-values.ts';
 import { observe } from '../plan/observe.ts';
 import { plan, planHandovers } from '../plan/plan.ts';
 import { undoneRepairs } from '../plan/repairs.ts';
@@ -20,6 +22,7 @@ import { Handover } from '../routes/handover.ts';
 import { silenced } from './announce.ts';
 import { DryRunClient, ReadingClient } from './dry-run.ts';
 import { readHealth } from './health.ts';
+import { stackFilter } from './objects.ts';
 import { pruneObjects } from './prune.ts';
 import { type Applied, applyStack, type Deployment } from './steps.ts';
 import { notePaused } from './wait.ts';
@@ -113,11 +116,14 @@ async function allFindings(client: Api, prepared: Prepared, applied?: Applied): 
   const { stack, source, flags, past, specs, steps } = prepared;
   const { loaded, variables } = source;
   const isPush = flags.isFromGit === true;
+  const needsConfigs = decryptedInConfigs(loaded).length > 0;
+  const configs = needsConfigs ? await client.list<DataJson>('/configs', [stackFilter(stack)]) : [];
   const findings = [
     ...prepared.findings,
     ...doubtsOf({
       ...{ stack, loaded, variables, past, isPush, wanted: specs.services },
       steps: applied && steps,
+      configs: configs.map(({ Spec }) => Spec),
       ofFiles: (await source.doubts?.()) ?? [],
     }),
     ...(await findingsOfChanges(client, changesOf(prepared, applied))),

@@ -22,14 +22,19 @@ function run(line: string): Promise<Outcome> {
 }
 
 /** The text is both the service's `env_file` and the `--env-file`. */
-async function deploy(service: string, text: string, flags = '--decrypt'): Promise<Outcome> {
+async function deploy(
+  service: string,
+  text: string,
+  flags = '--decrypt',
+  rest = '',
+): Promise<Outcome> {
   const words = ['--armor', '--recipient', /age1\w+/.exec(key)?.[0] ?? ''];
   const isPlain = flags === '--plain';
   await writeFile(
     join(folder, 'env'),
     isPlain ? text : execFileSync('age', words, { input: text }),
   );
-  await writeFile(join(folder, 'c.yml'), `services: {web: {image: a, ${service}}}`);
+  await writeFile(join(folder, 'c.yml'), `services: {web: {image: a, ${service}}}\n${rest}`);
   const files = `-c ${folder}/c.yml --env-file ${folder}/env`;
   return run(`stack deploy -d --resolve-image=never ${files} ${isPlain ? '' : `${flags} `}s`);
 }
@@ -107,6 +112,16 @@ describe('stack deploy --decrypt', { skip: skipWithoutGitTools }, () => {
     const cipher = execFileSync('sops', words, { input: 'PW=swordfish', encoding: 'utf8' });
     const { code, err } = await deploy('env_file: env', cipher, '--plain');
     assert.match(`${code} ${err}`, /^1 .*is encrypted/s);
+  });
+
+  test('an edit puts a password into a config → it needs consent once', async () => {
+    const deployWith = (content: string, flags?: string): Promise<Outcome> =>
+      deploy('configs: [c]', 'PASSWORD=swordfish', flags, `configs: {c: {content: ${content}}}`);
+    assert.equal((await deployWith('first')).code, 0);
+    const { code, err } = await deployWith('login $PASSWORD');
+    assert.match(`${code} ${err}`, /^1 .*config s_c: viewers can read .* PASSWORD/s);
+    assert.equal((await deployWith('login $PASSWORD', '--decrypt -y')).code, 0);
+    assert.equal((await deployWith('login $PASSWORD now')).code, 0);
   });
 
   test('a password goes into a command → it needs consent once; a tag needs none', async () => {
