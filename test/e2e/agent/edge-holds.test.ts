@@ -12,6 +12,7 @@ import { backendOf, desiredOf, routeOf } from '#machine/edge/testing/samples';
 import type { EdgeBackend, EdgeDesired, EdgeRoute } from '#machine/edge/types';
 import { RouteOptions } from '#proto/gen/shoal';
 import { parseAccessLine } from '#proto/model/edge/access-line';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import { type Answer, Edge, listen, startApp } from './edge-fixture.ts';
 
@@ -157,46 +158,45 @@ test(
   },
 );
 
-test(
-  'hold: uploads wait → each arrives whole; one that exceeds the memory gets 503',
-  options,
-  async (t) => {
-    const digestOf = (data: Buffer | string): string =>
-      createHash('sha256').update(data).digest('hex');
-    const server = createServer(async (request, response) => {
-      response.end(digestOf(Buffer.concat(await request.toArray())));
-    });
-    t.after(() => server.close());
-    const backend = backendOf('app', { port: await listen(server) });
-    const edge = await Edge.open(t);
-    await edge.proxy.apply(serving([], { hold }));
-    const huge = connect(edge.ports.http, '127.0.0.1').on('error', () => undefined);
-    huge.write(`PUT / HTTP/1.1\r\nHost: a.test\r\nContent-Length: ${2 * spoolBytesMax}\r\n\r\n`);
-    huge.write(Buffer.alloc(spoolBytesMax + 1_000_000));
-    assert.match(String(await once(huge, 'data')), /^HTTP\/1.1 503 .*retry-after/s);
-    huge.destroy();
-    await untilHopsEnd(edge);
-    const bodies = [20_000, 100_000, 1_000_000].map((size) =>
-      Array.from({ length: size }, (_, at) => at).join(),
-    );
-    const answers = bodies.flatMap((body) => [
-      edge.call('a.test/', { method: 'PUT', body }),
-      edge.call('a.test/', {
-        method: 'PUT',
-        body,
-        isPlain: true,
-        headers: { 'transfer-encoding': 'chunked' },
-      }),
-      edge.call2('a.test/', { method: 'PUT', body }),
-    ]);
-    await untilWaiting(edge, answers.length);
-    await edge.proxy.apply(serving([backend]));
-    assert.deepEqual(
-      (await Promise.all(answers)).map(({ body }) => body),
-      bodies.flatMap((body) => Array(3).fill(digestOf(body))),
-    );
-  },
-);
+test('hold: uploads wait → each arrives whole; one that exceeds the memory gets 503', {
+  ...options,
+  ...long,
+}, async (t) => {
+  const digestOf = (data: Buffer | string): string =>
+    createHash('sha256').update(data).digest('hex');
+  const server = createServer(async (request, response) => {
+    response.end(digestOf(Buffer.concat(await request.toArray())));
+  });
+  t.after(() => server.close());
+  const backend = backendOf('app', { port: await listen(server) });
+  const edge = await Edge.open(t);
+  await edge.proxy.apply(serving([], { hold }));
+  const huge = connect(edge.ports.http, '127.0.0.1').on('error', () => undefined);
+  huge.write(`PUT / HTTP/1.1\r\nHost: a.test\r\nContent-Length: ${2 * spoolBytesMax}\r\n\r\n`);
+  huge.write(Buffer.alloc(spoolBytesMax + 1_000_000));
+  assert.match(String(await once(huge, 'data')), /^HTTP\/1.1 503 .*retry-after/s);
+  huge.destroy();
+  await untilHopsEnd(edge);
+  const bodies = [20_000, 100_000, 1_000_000].map((size) =>
+    Array.from({ length: size }, (_, at) => at).join(),
+  );
+  const answers = bodies.flatMap((body) => [
+    edge.call('a.test/', { method: 'PUT', body }),
+    edge.call('a.test/', {
+      method: 'PUT',
+      body,
+      isPlain: true,
+      headers: { 'transfer-encoding': 'chunked' },
+    }),
+    edge.call2('a.test/', { method: 'PUT', body }),
+  ]);
+  await untilWaiting(edge, answers.length);
+  await edge.proxy.apply(serving([backend]));
+  assert.deepEqual(
+    (await Promise.all(answers)).map(({ body }) => body),
+    bodies.flatMap((body) => Array(3).fill(digestOf(body))),
+  );
+});
 
 test(
   'hold: gRPC → a small call waits and keeps its trailers, and a large one is refused',

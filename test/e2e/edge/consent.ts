@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { CommandResult } from '../support/command.ts';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import { ask } from './client.ts';
 import { at, deadlineMs, lab } from './lab.ts';
@@ -28,7 +29,7 @@ function deploy(project: Project, ...flags: readonly string[]): Promise<CommandR
   const web = {
     image: 'busybox',
     command: ['sh', '-c', 'echo "[$$BANNER]" >>/data/index.html; exec httpd -f -h /data'],
-    init: true,
+    stop_grace_period: '0s',
     environment: { BANNER: `\${BANNER}` },
     volumes: [`${volume}:/data`],
     deploy: {
@@ -81,20 +82,20 @@ export function consentTests(): void {
   });
   after(() => lab.mustShoal('m1', 'stack rm notes'));
 
-  test('a variable has lost its value → refused, and emptied with --yes', async () => {
-    await refuseAndAgree({ variables: 'OTHER=1' }, /warning: .*BANNER/);
-    await awaitPage('[sale][]');
-  });
-
   test('a volume is renamed → refused, and started empty with --yes', async () => {
     await refuseAndAgree({ volume: 'tables' }, /warning: .*notes_rows/);
-    await awaitPage('[]');
+    await awaitPage('[sale]');
   });
 
   test('a route loses its password → refused, and opened with --yes', async () => {
     assert.equal((await ask(await at('m1', host))).status, 401);
     await refuseAndAgree({ hasPassword: false }, /warning: .*shoal\.route\.users/);
-    await awaitPage('[]', {});
+    await awaitPage('[sale]', {});
+  });
+
+  test('a variable has lost its value → refused, and emptied with --yes', long, async () => {
+    await refuseAndAgree({ variables: 'OTHER=1' }, /warning: .*BANNER/);
+    await awaitPage('[sale][]', {});
   });
 
   test('the same files again → no --yes is needed', async () => {

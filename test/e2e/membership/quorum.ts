@@ -55,6 +55,13 @@ export function majorityLost(): void {
     assert.deepEqual(answer, { status: 200, note: undefined, nodes: 4 });
   });
 
+  test('an image that only m3 has → the other managers get a copy', async () => {
+    await lab.mustDocker('m3', 'run', '--name=made', '--network=none', 'busybox', 'touch', '/mark');
+    const id = (await lab.mustDocker('m3', 'commit', 'made', 'own:1')).trim();
+    await lab.mustDocker('m3', 'rm', 'made');
+    await waitFor('m1 has a copy', deadlineMs, () => lab.mustDocker('m1', 'image', 'inspect', id));
+  });
+
   test('two of three managers killed → requests refused at once, with the counts', async () => {
     await Promise.all([lab.lab('kill', 'm2'), lab.lab('kill', 'm3')]);
     const problem = await waitFor('`info` tells of the loss', deadlineMs, async () => {
@@ -135,6 +142,14 @@ export function forceNewCluster(): void {
     assert.equal(nodes.filter(({ ManagerStatus }) => ManagerStatus !== undefined).length, 1);
     const worker = nodes.find(({ ID }) => ID === ids.get('w1'));
     assert.equal(worker?.Status.State, 'ready', 'the worker found the leader');
+  });
+
+  test('lost manager: only it has a tag → a service without a digest runs its image', async () => {
+    const flags = '--no-resolve-image --constraint node.hostname==w1 --stop-grace-period 0s';
+    await lab.mustShoal('m1', `service create -d --name own ${flags} own:1 sleep 1d`);
+    await lab.awaitRunning('m1', 'own', 1);
+    await lab.mustShoal('m1', 'service exec own -- ls /mark');
+    await lab.mustDocker('m1', 'service', 'rm', 'own');
   });
 
   test('lost manager: restarted → becomes a manager again', async () => {

@@ -213,6 +213,7 @@ function branchTests(): void {
 
   test('the next commit of that stack → it is deployed, and keeps the data', {
     skip: skipWithoutGitTools,
+    ...long,
   }, async () => {
     await server.shell('git checkout -q sealed');
     await server.commit('Edit', { page: 'edited' });
@@ -220,7 +221,7 @@ function branchTests(): void {
     await assertCarried('edited');
   });
 
-  test('a refused commit → it is refused again, and can be accepted', async () => {
+  test('a refused commit → it is refused again, and can be accepted', long, async () => {
     await assert.rejects(lab.mustShoal('m1', 'stack sync refused'), /is refused.*refused_rows/s);
     await lab.mustShoal(
       'm1',

@@ -7,7 +7,7 @@ import { waitFor } from '../support/wait.ts';
 import { deadlineMs, lab, outside } from './lab.ts';
 
 const image = 'queue:1';
-const onW1 = '--constraint node.hostname==w1 --stop-grace-period 0s';
+const onW1 = '--constraint node.hostname==w1 --stop-grace-period 0s --update-monitor 100ms';
 
 async function inTask(script: string): Promise<string> {
   const id = await waitFor('one task runs', deadlineMs, async () => {

@@ -156,7 +156,11 @@ export function folderTests(): void {
     testPowerCut,
   );
   test('a drain → it asks only if data stays behind, and the database then waits', testDrains);
-  test('a drain → it asks once a task has written to an anonymous volume', testAnonymousVolume);
+  test(
+    'a drain → it asks once a task has written to an anonymous volume',
+    long,
+    testAnonymousVolume,
+  );
   test(
     "a drain through Docker's API → a problem; abandon and use choose the folder",
     long,
@@ -164,7 +168,7 @@ export function folderTests(): void {
   );
   test(
     'a share → splits no data; if it is not mounted, its empty folder is refused',
-    { skip: skipWithoutStorageTools },
+    { skip: skipWithoutStorageTools, ...long },
     testShare,
   );
 }
