@@ -10,6 +10,7 @@ import {
   createContainerSpec,
   createDriver,
   createFileTarget,
+  createHealthConfig,
   createSecret,
   createSecretReference,
   createSecretSpec,
@@ -80,6 +81,19 @@ test('task: its secret has not arrived → waits with the reason, however long, 
     await node.until('running', () => node.stateOf('a') === TaskState.RUNNING);
     assert.equal(errOf(node), '');
     assert.equal(await passwordIn(node), 'geheim');
+  }));
+
+test('task: its failed health check prints the secret → no report has it', () =>
+  onNode(async (node) => {
+    const task = taskWithSecret('a');
+    const healthcheck = createHealthConfig({ test: ['CMD', 'check'], retries: 2 });
+    const container = createContainerSpec({ ...task.spec?.container, healthcheck });
+    node.runtime.health = { code: 1, output: 'denied for geheim' };
+    const checked = assignment({ ...task, spec: createTaskSpec({ container }) });
+    await node.apply(COMPLETE, [secretChange('geheim'), checked]);
+    await node.until('failed', () => node.stateOf('a') === TaskState.FAILED);
+    assert.match(errOf(node) ?? '', /denied for \*\*\*/);
+    assert.doesNotMatch(JSON.stringify(node.reports), /geheim/);
   }));
 
 test('task: the node restarts without a manager → its secret is still there', () =>

@@ -27,6 +27,11 @@ async function assertGolden(name: string, changes: Partial<SpecInput>): Promise<
 
 it('spec: minimal request → the defaults', () => assertGolden('plain', {}));
 
+it('spec: a limit on the run → a hook gets it in seconds', () => {
+  const { hooks } = renderSpec({ ...input, request: plainRequest({ runMsMax: 185_000 }) });
+  assert.deepEqual(hooks?.createRuntime?.[0]?.args?.slice(-2), ['shoal-deadline', '185']);
+});
+
 it('spec: all options → all in the spec', () =>
   assertGolden('full', {
     request: plainRequest({

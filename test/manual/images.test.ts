@@ -1,8 +1,9 @@
-/** Users copy the examples, so these must name only images that still get fixes. */
+/** Users copy the examples, so these must name only images that still get fixes, and use them safely. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { parse } from 'yaml';
 
 /** Each release compares these tags with those that their publishers still build. */
 const maintained = [
@@ -31,4 +32,36 @@ test('examples: the public images → exactly those that a release checks', () =
     .flatMap((line) => /^(?:image:|FROM) (\S+)/.exec(line.trim())?.[1] ?? [])
     .filter((image) => !own.test(image));
   assert.deepEqual([...new Set(images)].sort(), maintained);
+});
+
+interface Service {
+  readonly image?: string;
+  readonly environment?: Readonly<Record<string, unknown>>;
+  readonly entrypoint?: readonly string[];
+}
+
+function servicesWith(repository: string): Service[] {
+  const folder = join(import.meta.dirname, '../../examples');
+  const services = readdirSync(folder)
+    .filter((name) => name !== 'README.md')
+    .map((name) =>
+      parse(readFileSync(join(folder, name, 'compose.yml'), 'utf8'), { logLevel: 'error' }),
+    )
+    .flatMap((file) => Object.values<Service>(file.services))
+    .filter(({ image }) => image?.startsWith(`${repository}:`));
+  assert.ok(services.length > 0, `an example uses ${repository}`);
+  return services;
+}
+
+test("examples: MariaDB → root's password is a secret, and root has no login from the network", () => {
+  for (const { environment = {} } of servicesWith('mariadb')) {
+    assert.equal(environment.MARIADB_RANDOM_ROOT_PASSWORD, undefined, 'the image would log it');
+    assert.match(String(environment.MARIADB_ROOT_PASSWORD_FILE), /^\/run\/secrets\//);
+    assert.equal(environment.MARIADB_ROOT_HOST, 'localhost');
+  }
+});
+
+test('examples: syslog-ng → it is the first process, so that it gets the stop signal', () => {
+  for (const { entrypoint } of servicesWith('balabit/syslog-ng'))
+    assert.equal(entrypoint?.[0], '/usr/sbin/syslog-ng');
 });

@@ -5,6 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
+import { putDeployment, storedDeployments } from '#manager/state/history/records';
+import { ImageLocation } from '#proto/gen/shoal';
+import { DeploymentState } from '#proto/gen/swarm';
 import { Harness, type Loose } from '#services/api/testing/harness';
 import { makeImage } from '#services/api/testing/objects';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
@@ -101,6 +104,23 @@ describe('stack deploy with builds', () => {
     assert.match((await deploy('1', '--rebuild-parts')).err, /needs --build/);
     await deploy('1', '--build', '--rebuild-parts');
     assert.deepEqual(await images(), ofBuilds(2, 2, 2));
+  });
+
+  test('earlier images are gone → the history says how far a rollback reaches, if at all', async () => {
+    const { backend } = harness;
+    const reachWithout = async (version: string): Promise<string> => {
+      backend.resolveImage = async (name) =>
+        ImageLocation.create({ isAbsent: name.endsWith(digestOf(version)) });
+      return (await shoal(['stack', 'history', 'shop'], { socket: harness.socketPath })).err;
+    };
+    for (const version of ['1', '2']) await deploy(version, '--build');
+    assert.equal(await reachWithout('0'), '');
+    assert.match(await reachWithout('1'), /reaches back to deployment 2/);
+    await backend.store.update((tx) => {
+      for (const record of storedDeployments(tx, 'shop').filter(({ number }) => number === 2))
+        putDeployment(tx, { ...record, state: DeploymentState.FAILED });
+    });
+    assert.match(await reachWithout('1'), /No rollback is possible/);
   });
 
   test('a build fails → the swarm stays as it was', async () => {

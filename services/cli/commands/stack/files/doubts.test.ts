@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'node:test';
+import { isHarmful } from '#proto/model/findings/finding';
 import { Harness, type Loose } from '#services/api/testing/harness';
 import { Client } from '#services/client/client';
 import { bindMountsOf } from '#services/compose/specs/bind-mounts';
@@ -62,6 +63,7 @@ async function push(
   const flags = { resolveImage: 'never', detach: true, isFromGit, yes: true };
   await deployStack(context, 's', await load(keys, files, top), flags);
   assert.doesNotMatch(notes + JSON.stringify(found), /hunter/);
+  assert.ok(found.every(isHarmful), 'each doubt needs consent');
   return found.map(idOf);
 }
 
