@@ -226,6 +226,17 @@ describe('volumes', () => {
     assert.equal((await harness.call('DELETE', '/volumes/hidden')).status, 409);
   });
 
+  test('planned prune: a volume is unused only since the plan → stays', async (t) => {
+    const find = t.mock.method(harness.backend, 'findNeededVolumes', async () => ['db']);
+    for (const Name of ['db', 'old', '']) await create({ Name });
+    const path = `/shoal/v1/volume-prune?${filters({ all: ['true'] })}`;
+    const { Names, Anonymous } = await harness.get(path);
+    assert.deepEqual([Names, Anonymous, (await names()).length], [['old'], 1, 3]);
+    find.mock.mockImplementation(async () => []);
+    await harness.call('POST', path, { body: { Names } });
+    assert.deepEqual(await names(), ['db']);
+  });
+
   test('prune: a copy that was set aside → stays', async () => {
     const facts = { driver: 'local', mountpoint: '/v', createdAt: '', options: {} };
     const labels = { 'shoal.set-aside': 'moved' };

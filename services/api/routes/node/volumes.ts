@@ -156,13 +156,23 @@ async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
   return empty(204);
 }
 
+function isAnonymous({ labels }: VolumeInfo): boolean {
+  return Object.hasOwn(labels, anonymousLabel);
+}
+
+interface Prunable {
+  readonly volumes: readonly VolumeInfo[];
+  /** Why other unused volumes stay. */
+  readonly warnings: readonly string[];
+}
+
 /**
- * Removes unused volumes without options: the data of the others is not on this node. A damaged
+ * A prune removes unused volumes without options: the data of the others is not on this node. A damaged
  * volume stays, because the labels that would protect it are not known. So does one that is shared
  * with Docker, whose containers may use it. Copies that were set aside stay, too, and as
  * in Docker so do the volumes of plugins, and those that replicas need.
  */
-async function prune({ backend, events }: RouteDeps, request: ApiRequest): Promise<Answer> {
+async function findPrunable(backend: Backend, request: ApiRequest): Promise<Prunable> {
   const filters = request.filters(pruneFilterKeys);
   const withNamed = filters.flag('all') ?? !request.speaks(pruneAnonymousVersion);
   const chosen = (await backend.volumes()).filter(
@@ -170,28 +180,50 @@ async function prune({ backend, events }: RouteDeps, request: ApiRequest): Promi
       isPlain(volume) &&
       volume.link?.isShared !== true &&
       !Object.hasOwn(volume.labels, setAsideLabel) &&
-      (withNamed || Object.hasOwn(volume.labels, anonymousLabel)) &&
+      (withNamed || isAnonymous(volume)) &&
       filters.allowsLabels(volume.labels),
   );
   const kept = await keptForReplicas(backend, chosen, request.signal);
-  const VolumesDeleted: string[] = [];
-  const Warnings: string[] = [];
-  let SpaceReclaimed = 0;
+  const [volumes, warnings]: [VolumeInfo[], string[]] = [[], []];
   for (const volume of chosen) {
     const { name } = volume;
-    // Read again for each volume: measuring and removing the one before may have taken long.
     if ((await readUsers(backend, name)).length > 0) continue;
-    if (kept.names.has(name)) {
-      Warnings.push(`volume ${name} stays, because ${kept.reason}; "volume rm" removes it`);
-      continue;
-    }
+    if (!kept.names.has(name)) volumes.push(volume);
+    else warnings.push(`volume ${name} stays, because ${kept.reason}; "volume rm" removes it`);
+  }
+  return { volumes, warnings };
+}
+
+async function removeAll({ backend, events }: RouteDeps, prunable: Prunable): Promise<Answer> {
+  const { volumes, warnings: Warnings } = prunable;
+  const VolumesDeleted: string[] = [];
+  let SpaceReclaimed = 0;
+  for (const volume of volumes) {
     const bytes = await volumeBytes(backend, volume);
-    if (!(await pruneOne(backend, name))) continue;
-    VolumesDeleted.push(name);
+    if (!(await pruneOne(backend, volume.name))) continue;
+    VolumesDeleted.push(volume.name);
     SpaceReclaimed += bytes;
   }
   emitPrune({ events }, 'volume', SpaceReclaimed);
   return json({ VolumesDeleted, SpaceReclaimed, ...(Warnings.length > 0 && { Warnings }) });
+}
+
+async function prune(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  return removeAll(deps, await findPrunable(deps.backend, request));
+}
+
+async function planPrune({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const { volumes } = await findPrunable(backend, request);
+  const Names = volumes.filter((volume) => !isAnonymous(volume)).map(({ name }) => name);
+  return json({ Names, Anonymous: volumes.length - Names.length });
+}
+
+/** A volume may have lost its service since the user has seen the plan. */
+async function pruneAgreed(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const agreed = new Set((await readBody(request)).texts('Names'));
+  const { volumes, warnings } = await findPrunable(deps.backend, request);
+  const chosen = volumes.filter((volume) => isAnonymous(volume) || agreed.has(volume.name));
+  return removeAll(deps, { volumes: chosen, warnings });
 }
 
 /** Without an answer from the leader, all volumes with a name count. */
@@ -200,9 +232,7 @@ async function keptForReplicas(
   volumes: readonly VolumeInfo[],
   signal: AbortSignal,
 ): Promise<{ readonly names: ReadonlySet<string>; readonly reason: string }> {
-  const named = volumes
-    .filter(({ labels }) => !Object.hasOwn(labels, anonymousLabel))
-    .map(({ name }) => name);
+  const named = volumes.filter((volume) => !isAnonymous(volume)).map(({ name }) => name);
   try {
     const needed = named.length === 0 ? [] : await backend.findNeededVolumes(named, signal);
     return { names: new Set(needed), reason: 'a service needs it' };
@@ -226,6 +256,16 @@ export const volumeRoutes: Routes = [
   route('GET', '/volumes', list, { role: 'viewer' }),
   route('POST', '/volumes/create', create, { role: 'admin' }),
   route('POST', '/volumes/prune', prune, { role: 'admin' }),
+  route('GET', '/shoal/v1/volume-prune', planPrune, {
+    role: 'admin',
+    description:
+      "Returns the `Names` of this node's volumes that a prune with `filters` would remove, and the number of `Anonymous` ones.",
+  }),
+  route('POST', '/shoal/v1/volume-prune', pruneAgreed, {
+    role: 'admin',
+    description:
+      "As Docker's prune of volumes, but removes a named volume only if it is in `Names`.",
+  }),
   route('GET', '/volumes/{name}', inspect, { role: 'viewer' }),
   route('DELETE', '/volumes/{name}', remove, { role: 'admin' }),
 ];

@@ -1,15 +1,18 @@
 /** The `prune` commands of containers, images, volumes and `system`. */
 
-import { humanSize } from '#lib/text/human';
+import { counted, humanSize } from '#lib/text/human';
 import { warningText } from '#lib/text/warning';
+import type { Finding } from '#proto/model/findings/finding';
 import type { InfoJson, RemovedJson } from '#services/api-types/node';
-import { filtersParameter } from '#services/client/api';
+import { filtersParameter, unlessRefused } from '#services/client/api';
 import { confirms } from '#services/terminal/ask';
+import { requireConsent } from '#services/terminal/consent';
 import type { Context } from '../../context.ts';
 
 export interface PruneFlags {
   readonly all?: boolean;
   readonly force?: boolean;
+  readonly yes?: boolean;
   readonly volumes?: boolean;
   readonly filter: readonly string[];
 }
@@ -20,6 +23,11 @@ type PrunedJson = { readonly SpaceReclaimed?: number; readonly Warnings?: readon
   readonly [K in Kind as `${K}Deleted`]?: readonly (string | RemovedJson)[] | null;
 };
 
+interface VolumePruneJson {
+  readonly Names: readonly string[];
+  readonly Anonymous: number;
+}
+
 interface Step {
   readonly kind: Kind;
   readonly path: string;
@@ -27,6 +35,7 @@ interface Step {
   readonly what: string;
   /** Replaces the user's filters. */
   readonly query?: Readonly<Record<string, string | undefined>>;
+  readonly body?: object;
 }
 
 export function removedLine(entry: string | RemovedJson): string {
@@ -55,8 +64,8 @@ async function prune(
   if (flags.force !== true && !(await confirms(context, warning))) return;
   const filters = filtersParameter(flags.filter);
   let bytes = 0;
-  for (const { kind, path, query = { filters } } of steps) {
-    const pruned = await context.client().post<PrunedJson>(path, { query });
+  for (const { kind, path, body, query = { filters } } of steps) {
+    const pruned = await context.client().post<PrunedJson>(path, { query, body });
     const lines = (pruned[`${kind}Deleted`] ?? []).map(removedLine);
     if (lines.length > 0) context.print(`Deleted ${kind}:\n${lines.join('\n')}\n\n`);
     for (const warning of pruned.Warnings ?? []) context.note(warningText(warning));
@@ -107,11 +116,36 @@ async function mayPruneNamed(context: Context): Promise<boolean> {
   return false;
 }
 
+const agreedPrunePath = '/shoal/v1/volume-prune';
+
+function lossesOf({ Names, Anonymous }: VolumePruneJson): Finding[] {
+  const subjects = Names.map((name) => `volume ${name}`);
+  if (Anonymous > 0) subjects.push(counted(Anonymous, 'unused anonymous volume'));
+  return subjects.map((Name) => ({
+    Kind: 'volume-pruned',
+    Name,
+    Text: `this deletes ${Name} with all files`,
+    Remedy: '',
+    Harm: 'data',
+  }));
+}
+
+/** Named volumes are listed before the question, and no other named volume is removed. */
 export async function pruneVolumes(context: Context, flags: PruneFlags): Promise<void> {
-  const { filter } = flags;
   const all = flags.all === true && (await mayPruneNamed(context));
+  const filter = all ? [...flags.filter, 'all=true'] : flags.filter;
+  const force = flags.force === true || flags.yes === true;
   const what = `${all ? 'local' : 'anonymous local'} volumes that no container uses`;
-  const step = { kind: 'Volumes', path: '/volumes/prune', what } as const;
-  const chosen = { ...flags, filter: all ? [...filter, 'all=true'] : filter };
-  return prune(context, [step], chosen, `This will remove ${what}.`);
+  const step: Step = { kind: 'Volumes', path: '/volumes/prune', what };
+  const question = `This will remove ${what}.`;
+  const query = { filters: filtersParameter(filter) };
+  const plan = force
+    ? undefined
+    : await unlessRefused(context.client().get<VolumePruneJson>(agreedPrunePath, query), 404);
+  if (plan === undefined) return prune(context, [step], { filter, force }, question);
+  const { Names } = plan;
+  const isNamed = Names.length > 0;
+  if (isNamed) await requireConsent(context, {}, lossesOf(plan));
+  const agreed = { ...step, path: agreedPrunePath, body: { Names } };
+  return prune(context, [agreed], { filter, force: isNamed }, question);
 }

@@ -126,10 +126,26 @@ test('volume prune: → asks first; --all sends the filter', async () => {
     declined.err,
     /WARNING! This will remove anonymous local volumes that no container uses/,
   );
-  assert.deepEqual(declined.seen, []);
+  assert.ok(declined.seen.every(({ request }) => request.startsWith('GET')));
   const { out, seen } = await shoal(['volume', 'prune', '--all', '--force'], { answers });
   assert.equal(out, 'Deleted Volumes:\ndata\n\nTotal reclaimed space: 2kB\n');
   assert.match(seen[1]?.request ?? '', /filters=\{"all":(\["true"\]|\{"true":true\})\}$/);
+});
+
+test('volume prune --all: named volumes → listed first, and only those go, with consent', async () => {
+  const answers = {
+    'GET /info': infoOf('29.0.0+shoal-0-7-0'),
+    'GET /shoal/v1/volume-prune': { body: { Names: ['shop_db'], Anonymous: 2 } },
+    'POST /shoal/v1/volume-prune': { body: { VolumesDeleted: ['shop_db'] } },
+  };
+  const words = ['volume', 'prune', '--all'];
+  const piped = await shoal(words, { answers, input: 'y\n' });
+  assert.match(piped.err, /deletes volume shop_db.*2 unused anonymous volumes.*add --yes/s);
+  assert.equal(piped.code, 1);
+  assert.ok(piped.seen.every(({ request }) => request.startsWith('GET')));
+  const asked = await shoal(words, { answers, input: 'y\n', isTerminal: true });
+  assert.match(asked.err, /volume shop_db.*Are you sure/s);
+  assert.deepEqual([asked.code, asked.seen.at(-1)?.body], [0, { Names: ['shop_db'] }]);
 });
 
 test('volume prune --all: a daemon of 0.3.0 → named volumes stay, unless it is in no swarm', async () => {

@@ -98,6 +98,7 @@ export function volumeCommand(context: Context): Command {
     .description('Remove unused volumes')
     .option('-a, --all', 'Also remove unused volumes that have a name')
     .option('-f, --force', 'Go ahead without asking')
+    .option('-y, --yes', 'The same as --force')
     .listOption('--filter <filter>', 'Select volumes (label, label!)')
     .examples('shoal volume prune --all')
     .action((flags: PruneFlags) => pruneVolumes(context, flags));
