@@ -100,13 +100,15 @@ describe('secrets of routes and of the swarm', () => {
     assert.equal(await usersOf(), 's');
   });
 
-  test('an empty protection → no service, or a warning where it may mean "none"', async () => {
+  test('an empty protection → no change without consent, or a warning where it may mean "none"', async () => {
     const routed = `${create} --route a.test:80`;
     for (const flag of ['users', 'allow', 'auth']) {
       assert.match(await run(`${routed} --route-${flag}= a`), /^1 .* is empty .* leave it out/);
     }
     assert.match(await run(`${routed} --route-limit= a`), /^0 warning: --route-limit is empty/);
-    assert.match(await run('service update -d --route-users= web'), /^0 warning: --route-users/);
+    const update = 'service update -d --route-users= web';
+    assert.match(await run(update), /^1 .*--route-users is empty.*add --yes/);
+    assert.match(await run(`${update} --yes`), /^0 warning: --route-users/);
     assert.equal(await run(`${create}2 --route-users= a`), '0');
   });
 

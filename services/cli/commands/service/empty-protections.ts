@@ -11,7 +11,7 @@ import type { ServiceFlags } from './flags.ts';
 const gates: readonly Setting[] = [settings.routeAllow, settings.routeUsers, settings.routeAuth];
 const protections: readonly Setting[] = [...gates, settings.routeDenyPaths, settings.routeLimit];
 
-/** An update only warns, because a script may repeat the removal of a protection. */
+/** An update accepts an empty gate with `--yes`, because a script may repeat its removal. */
 export function checkEmptyProtections(
   { note }: Context,
   flags: ServiceFlags,
@@ -23,8 +23,9 @@ export function checkEmptyProtections(
   for (const setting of protections) {
     if (given[setting.name] !== '' || before?.Labels?.[setting.name] !== undefined) continue;
     const problem = `${setting.flag?.split(' ', 1)[0]} is empty and does not protect the routes`;
-    if (before === undefined && gates.includes(setting)) {
-      throw new Error(`${problem}: give it a value, or leave it out`);
+    if (gates.includes(setting) && (before === undefined || flags.yes !== true)) {
+      const override = before === undefined ? '' : ', or add --yes if they may stay open';
+      throw new Error(`${problem}: give it a value, or leave it out${override}`);
     }
     note(warningText(problem));
   }
