@@ -29,18 +29,31 @@ test('stack follow: as an admin, and a manager has only git → a warning for ea
     listFollowedStacks: async (request) => control.listFollowedStacks(request, call),
   };
   await site.post('/secrets/create', { Name: 'key', Data: btoa('AGE-SECRET-KEY-1A') });
-  const line = 'stack follow -d --git https://git.test/a --decrypt-secret key --build shop';
+  const line = 'stack follow -dy --git https://git.test/a --decrypt-secret key --build shop';
   const { code, err } = await shoal(line.split(' '), { socket: socketPath });
   assert.equal(code, 0, err);
-  assert.match(err, /warning: anyone who can push there deploys as an admin.*shoal stack unfollow/);
+  assert.match(err, /warning: anyone who can push there deploys as an admin/);
   assert.deepEqual(err.match(/(?<=manager m1 lacks )\w+/g), ['age', 'sops', 'buildah']);
+});
+
+test('stack follow: as an admin → needs consent for each new branch, but not for new settings', async (t) => {
+  const { api } = await startSite(t);
+  const run = (line: string) => shoal(line.split(' '), { socket: api.socketPath });
+  const follow = 'stack follow -d --git https://git.test/a shop';
+  const refused = await run(follow);
+  assert.match(refused.err, /root on every node.*nothing was changed: this opens access/s);
+  assert.match((await run('stack unfollow shop')).err, /follows no repository/);
+  const codes = [refused.code];
+  for (const flags of ['--yes', '--prune', '--ref other'])
+    codes.push((await run(`${follow} ${flags}`)).code);
+  assert.deepEqual(codes, [1, 0, 0, 1]);
 });
 
 test('stack unfollow → prints the command that follows again', async (t) => {
   const { api } = await startSite(t);
   const run = (line: string) => shoal(line.split(' '), { socket: api.socketPath });
   const settings = '--git https://git.test/a --ref main --prune shop';
-  await run(`stack follow -d ${settings}`);
+  await run(`stack follow -dy ${settings}`);
   const { code, err } = await run('stack unfollow shop');
   assert.equal(code, 0, err);
   assert.ok(err.endsWith(`shoal stack follow ${settings}\n`), err);

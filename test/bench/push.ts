@@ -77,7 +77,7 @@ class Bench {
     await lab.mustShoal(host, 'secret create git', server.path('https'));
     await lab.mustShoal(
       host,
-      `stack follow --git ${server.url} --git-secret git --build`,
+      `stack follow --yes --git ${server.url} --git-secret git --build`,
       pushed.stack,
     );
     await lab.mustShoal(host, manual.command, manual.stack);

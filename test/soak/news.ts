@@ -47,7 +47,7 @@ export class News {
     await this.pushGood();
     await this.#lab.cli('secret create news_git', this.#server.path('https'));
     await this.#lab.cli(
-      `stack follow --git ${this.#server.url} --git-secret news_git --prune news`,
+      `stack follow --yes --git ${this.#server.url} --git-secret news_git --prune news`,
     );
   }
 

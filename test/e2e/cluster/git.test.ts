@@ -123,7 +123,7 @@ after(() => lab.down());
 
 test('a server that never answers → refused', async () => {
   const silent = refusal(
-    `stack follow --git ${new URL('silent.git', server.url)} --git-secret shop_git quiet`,
+    `stack follow -y --git ${new URL('silent.git', server.url)} --git-secret shop_git quiet`,
   );
   assert.match(await silent, /no answer within 20 s/);
   await shoal('stack rm quiet');
@@ -234,7 +234,7 @@ test('ssh → only with the stored key of the host', {
   await server.commit('By ssh', compose('5'));
   await shoal(`secret create key ${server.path('stranger')}`);
   assert.match(
-    await refusal(`stack follow --git ${url} --git-secret key shop`),
+    await refusal(`stack follow -y --git ${url} --git-secret key shop`),
     /as an admin.*Host key verification failed/s,
   );
   await shoal(`secret update key ${server.path('ssh')}`);
@@ -246,7 +246,7 @@ test('a commit renames the only service → the stack still follows', async () =
   const commit = await server.commit('Rename', {
     'compose.yml': 'services: { idle: { image: busybox, deploy: { replicas: 0 } } }',
   });
-  const follow = `stack follow --git ${server.url} --ref main --git-secret shop_git --prune shop`;
+  const follow = `stack follow -y --git ${server.url} --ref main --git-secret shop_git --prune shop`;
   assert.match(await refusal(follow), /every service of the stack is removed/);
   await shoal(`stack sync --accept ${commit} shop`);
   assert.equal(await shoal('service ls --format {{.Name}}'), 'shop_idle\n');
@@ -284,7 +284,7 @@ test("a server behind the daemon's proxy, and a submodule → deployed, without 
     '.gitmodules': '[submodule "part"]\npath = part\nurl = ../missing\n',
     'far.yml': 'services: { idle: { image: busybox, deploy: { replicas: 0 } } }',
   });
-  const follow = `stack follow --git ${url} --ref far -c far.yml --git-secret shop_git far`;
+  const follow = `stack follow -y --git ${url} --ref far -c far.yml --git-secret shop_git far`;
   assert.match(await shoal(follow), /runs commit \w{7}: Far/);
   await shoal('stack rm far');
 });

@@ -136,7 +136,10 @@ function accessTests(): void {
     await git.start();
     const first = await git.commit('Open the shop', { 'compose.yml': stackFile });
     await lab.mustShoal('m1', `secret create shop_git ${git.path('https')}`);
-    await lab.mustShoal('m1', `stack follow --build --git ${git.url} --git-secret shop_git shop`);
+    await lab.mustShoal(
+      'm1',
+      `stack follow -y --build --git ${git.url} --git-secret shop_git shop`,
+    );
     await see(first.slice(0, 7), '[data-label=Follows]');
     await page.getByRole('link', { name: 'shop', exact: true }).click();
     await see('Deployed', '.facts');

@@ -5,8 +5,10 @@ import { visible } from '#lib/text/visible';
 import { warningText } from '#lib/text/warning';
 import type { FollowedStackJson, FollowedStacksJson } from '#services/api-types/git';
 import { path, unlessRefused } from '#services/client/api';
+import type { ConsentFlags } from '#services/deploy/gate';
 import { checkGit } from '#services/doctor/checks/git';
 import { shortCommit } from '#services/service-spec/version-text';
+import { requireConsent } from '#services/terminal/consent';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import type { ComposeFlags } from './compose-files.ts';
@@ -18,7 +20,7 @@ interface SyncFlags {
   readonly detach?: boolean;
 }
 
-interface FollowFlags extends Omit<ComposeFlags, 'decrypt'> {
+interface FollowFlags extends Omit<ComposeFlags, 'decrypt'>, ConsentFlags {
   readonly git: string;
   readonly ref?: string;
   readonly build?: boolean;
@@ -97,6 +99,30 @@ async function report(context: Context, stack: string, before?: FollowedStackJso
   context.print(`Stack ${stack} runs commit ${commit}: ${visible(followed.Subject)}\n`);
 }
 
+/** New settings for the same branch give its pushes no new rights. */
+async function agreeToRights(
+  context: Context,
+  stack: string,
+  flags: FollowFlags,
+  before: FollowedStackJson | undefined,
+): Promise<void> {
+  const { Role } = await context.client().get<{ Role: string }>('/shoal/v1/whoami');
+  if (Role !== 'admin')
+    return context.note('Anyone who can push there deploys with your rights.\n');
+  if (before?.ByAdmin && before.URL === flags.git && before.Ref === (flags.ref ?? '')) return;
+  const builds = flags.build ? 'build in a pipeline and ' : '';
+  const first = before?.ByAdmin ? `, after you have run "shoal stack unfollow ${stack}"` : '';
+  await requireConsent(context, flags, [
+    {
+      Kind: 'admin-pushes',
+      Name: stack,
+      Text: 'anyone who can push there deploys as an admin, and so is root on every node',
+      Remedy: `Protect the branch, or ${builds}follow as an operator${first}`,
+      Harm: 'access',
+    },
+  ]);
+}
+
 async function follow(context: Context, stack: string, flags: FollowFlags): Promise<void> {
   const body = {
     URL: flags.git,
@@ -112,19 +138,13 @@ async function follow(context: Context, stack: string, flags: FollowFlags): Prom
     ImageWait: flags.imageWait,
   };
   const [before] = await readFollowed(context, stack);
+  await agreeToRights(context, stack, flags, before);
   await context.client().post(path`/shoal/v1/stacks/${stack}/follow`, { body });
   if (before !== undefined) context.note(`This replaces: ${followCommand(before)}\n`);
   context.print(`Stack ${stack} follows ${flags.ref || 'the default branch'} of ${flags.git}\n`);
   const followed = await context
     .client()
     .get<FollowedStacksJson>(listPath, { stack, managers: true, brief: true });
-  context.note(
-    followed.Stacks[0]?.ByAdmin
-      ? warningText(
-          `anyone who can push there deploys as an admin, and so is root on every node. Protect the branch, or ${flags.build ? 'build in a pipeline and ' : ''}follow as an operator, after you have run "shoal stack unfollow ${stack}"`,
-        )
-      : 'Anyone who can push there deploys with your rights.\n',
-  );
   for (const { Text, Remedy } of checkGit({ followed }))
     context.note(warningText(`${Text}: ${Remedy}`));
   if (flags.detach !== true) await report(context, stack);
@@ -166,6 +186,7 @@ export function addFollowCommands(stack: ShoalCommand, context: Context): void {
     )
     .option('--image-wait <duration>', 'How long a commit waits for a missing tag (default 30m)')
     .option('-d, --detach', 'Do not wait for the first deployment')
+    .option('-y, --yes', 'As an admin: agree that pushes get your rights')
     .examples('shoal stack follow --git https://git.example.com/shop.git --ref main shop')
     .action((name: string, flags: FollowFlags) => follow(context, name, flags));
   stack

@@ -74,7 +74,7 @@ export class Pushes {
     t.after(() => pushes.site.stop());
     t.after(() => rmSync(pushes.#directory, { recursive: true }));
     await pushes.site.setLevel(ownLevel);
-    await pushes.run('stack follow -d --git https://git.test/a shop');
+    await pushes.run('stack follow -d --yes --git https://git.test/a shop');
     return pushes;
   }
 

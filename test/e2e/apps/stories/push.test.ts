@@ -34,7 +34,7 @@ function follow(from: string): Promise<string> {
     script
       .replace(/https:\S+/, from)
       .replace(/[\s\\]+/g, ' ')
-      .replace('shoal', '')
+      .replace('shoal stack follow', 'stack follow --yes')
       .trim(),
   );
 }
