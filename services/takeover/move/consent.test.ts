@@ -92,11 +92,19 @@ test('move: harm appears while a question is open → it needs an answer of its 
   assertRunsIn(world, 'docker', specs);
 });
 
-test("finish: a node's firewall rules would end → named in the question, and a script is refused", async () => {
+test("finish: a node's firewall rules would end → refused whatever the answer", async () => {
   const world = settled(1, specs);
   const rules = differs({ kind: 'node', name: 'w1' }, 'rules end', 'Move them', 'access');
+  world.findings = [{ ...rules, AtFinish: true }];
+  const message = await attempt(world, answering(true, [], agreeToFinish));
+  assert.match(message, /cannot finish yet:\s+node w1: rules end. Move them$/);
+});
+
+test("finish: a node's firewall cannot be read → named in the question, and a script is refused", async () => {
+  const world = settled(1, specs);
+  const rules = differs({ kind: 'node', name: 'w1' }, 'unread', 'Move them', 'unknown');
   world.findings = [lost, { ...rules, AtFinish: true }];
   const shown: SharedFinding[] = [];
   assert.match(await attempt(world, answering(undefined, shown, agreeToFinish)), /add --yes/);
-  assert.match(textOf(shown), /^this stops and disables the Docker Engine.*\nnode w1: rules end$/);
+  assert.match(textOf(shown), /^this stops and disables the Docker Engine.*\nnode w1: unread$/);
 });

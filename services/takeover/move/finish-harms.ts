@@ -46,6 +46,10 @@ export async function agreeToFinish(systems: Systems): Promise<void> {
   const survey = await surveyNow(systems);
   await answeringNodes(systems, survey);
   const ofNodes = survey.findings.filter(({ AtFinish }) => AtFinish).map(withSubject);
+  // Every script has --yes, because `finish` always asks. So that flag must not open access.
+  requireNothing(
+    ofNodes.filter(({ Harm }) => Harm === 'access').map(({ Text, Remedy }) => `${Text}. ${Remedy}`),
+  );
   await sayKeptAdvice(systems);
   await systems.consent([noWayBack, ...ofNodes]);
 }

@@ -19,7 +19,7 @@ export async function firewallFindings(hostname: string, deps: IptablesDeps): Pr
   for (const iptables of allIptables) {
     const program = `${iptables.family}tables${iptables.variant === 'legacy' ? '-legacy' : ''}`;
     const chain = `the chain ${userChain} of ${program}`;
-    const remedy = `Move the rules to the chain FORWARD, also where a boot loads them, and then run \`${program} -F ${userChain}\``;
+    const remedy = `Move the rules that you need to the chain FORWARD, also where a boot loads them, and then run \`${program} -F ${userChain}\``;
     try {
       if (!(await mayHaveChain(iptables, 'filter', userChain, deps))) continue;
       const { length } = userRules(await readTable(iptables, 'filter', deps.runCommand));
