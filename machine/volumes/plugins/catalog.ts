@@ -172,7 +172,8 @@ export class Catalog {
 
   /**
    * Creates a recorded volume again if its plugin has forgotten it, as some do when they are killed.
-   * Without a `request` that names the driver, this needs options that say where the data is.
+   * Without a `request` that names the driver, this needs options that say where the data is. The
+   * next mount shows whether the files are still there.
    */
   async ensure(
     record: PluginVolumeRecord,
@@ -192,6 +193,9 @@ export class Catalog {
     }
     const options = Object.keys(request?.options ?? {}).length > 0 ? request?.options : undefined;
     log.warn('a plugin has lost a volume, which is created again', { volume: name });
+    // A global volume is missing because a user has removed it, perhaps on another node.
+    const hadFiles = record.hadFiles === true && scope !== 'global';
+    await records.change(id, (stored) => ({ ...stored, hadFiles, isInDoubt: hadFiles }));
     await driver.create({ name, options: options ?? record.options });
     if (options !== undefined) await records.change(id, (stored) => ({ ...stored, options }));
   }

@@ -158,10 +158,34 @@ export class Mounter {
       throw failure('is an empty directory without its file system: restart the plugin');
     }
     await this.#change(id, { mountpoint, wasMountPoint: isMountPoint });
+    await this.#requireFormerFiles(id, mountpoint);
     await this.touch(id, (signal) => paths.bind(mountpoint, this.pathOf(id), signal));
     if (!isMountPoint || (await paths.mountPoints()).has(mountpoint)) return;
     await this.#unbind(id);
     throw failure('was unmounted at once');
+  }
+
+  /** The options of a volume may describe a new disk, and not the place of its data. */
+  async #requireFormerFiles(id: string, path: string): Promise<void> {
+    const { name, driver, isInDoubt } = this.#record(id);
+    if (isInDoubt !== true) return;
+    if (await this.touch(id, (signal) => this.#deps.paths.isEmpty(path, signal))) {
+      throw new ShoalError(
+        'failed_precondition',
+        `volume ${name} had files, but plugin ${driver} has lost it, and it is empty now: restore ` +
+          `the files in its storage, or run "docker volume rm ${name}" on the node to start without them`,
+      );
+    }
+    await this.#change(id, { isInDoubt: false });
+  }
+
+  /** Lists a mounted volume until it has files. They cannot be seen after the plugin has died. */
+  async noteFiles(id: string): Promise<void> {
+    const { paths } = this.#deps;
+    const path = this.pathOf(id);
+    if (this.#record(id).hadFiles === true || !(await paths.mountPoints()).has(path)) return;
+    const listing = this.touch(id, (signal) => paths.isEmpty(path, signal));
+    if ((await listing.catch(ignoreExpected)) !== true) await this.#change(id, { hadFiles: true });
   }
 
   /** A link that a plugin has made in its container means another place on the node. */

@@ -273,6 +273,28 @@ describe('plugins that fail', () => {
     await assert.rejects(node.finish(node.start('a')), /volume not found: if it is gone/);
   });
 
+  test('it has lost a volume with its files → no start until they are back, or it is removed', async () => {
+    const lose = async (): Promise<void> => {
+      plugin.volumes.clear();
+      plugin.files.clear();
+      for (const _ of [1, 2]) {
+        await assert.rejects(node.finish(node.start('a')), /had files, but plugin cloud has lost/);
+        await node.restartDaemon();
+      }
+    };
+    await node.run('a', data);
+    plugin.files.set('data', ['db']);
+    await node.stop('a');
+    await lose();
+    plugin.files.set('data', ['db']);
+    await node.finish(node.start('a'));
+    await node.stop('a');
+    await lose();
+    await node.remove('a');
+    await node.finish(node.pluginVolumes.remove('data', [], false));
+    await node.run('b', data);
+  });
+
   test('it fails to look a volume up → no second one is created', async () => {
     await node.create('a', data);
     plugin.overrides.set('Get', refusal('too many requests'));

@@ -21,6 +21,10 @@ export interface PluginVolumeRecord extends VolumeRecord {
   readonly mountpoint: string;
   /** Whether a file system was mounted right there. */
   readonly wasMountPoint: boolean;
+  /** Set once the node has seen files in the volume, or could not list it. */
+  readonly hadFiles?: boolean;
+  /** The plugin had forgotten a volume with files, and they have not been seen since. */
+  readonly isInDoubt?: boolean;
   /** The containers that still have a mount of the volume that has died. */
   readonly brokenContainers: readonly string[];
   /** Set for an anonymous volume whose container is gone, until the plugin has removed it. */

@@ -101,9 +101,10 @@ export class Upkeep extends ReconcileLoop {
     const record = records.get(id);
     if (record === undefined) return;
     const isUsed = (await readUsed()).has(record.name);
-    if (isUsed && (await mounter.check(id))) return;
+    if (isUsed && (await mounter.check(id))) return mounter.noteFiles(id);
     if (record.isAbandoned && !isUsed) return catalog.remove(record, false);
     if (record.mountId === '') turns.stale++;
+    await mounter.noteFiles(id);
     await mounter.release(id);
   }
 }
