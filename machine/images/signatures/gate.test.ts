@@ -20,7 +20,12 @@ const rule = `r.test/shop=${own.publicKey.export({ format: 'der', type: 'spki' }
 
 /** A node, and a registry with an index of one platform under the tag. */
 class World {
-  readonly disk = new MemoryDisk().mount();
+  /** The files that cannot grow. */
+  fullFiles: RegExp | undefined;
+  readonly disk = new MemoryDisk({
+    refusal: ({ path, addedBytes }) =>
+      addedBytes > 0 && this.fullFiles?.test(path) ? 'ENOSPC' : undefined,
+  }).mount();
   readonly clock = new FakeClock();
   readonly #documents = new Map<string, FetchedManifest>();
   readonly platform = this.#put({ config: { digest: id, size: 1 }, layers: [] });
@@ -126,4 +131,19 @@ test('gate: a damaged file → closed until the rules come; after a leave → op
   assert.deepEqual(await gate.admit('nginx', world.image), {});
   await gate.leave();
   assert.deepEqual(await (await world.boot()).admit(name, world.image), {});
+});
+
+test('gate: new rules on a full disk, and a restart → they hold, or nothing is admitted', async () => {
+  for (const [former, full, refusal] of [
+    ['', /json/, /are damaged/],
+    ['r.test/blog=b', /json/, /are damaged/],
+    ['r.test/blog=b', /json.tmp/, /it is not signed/],
+  ] as const) {
+    const world = new World();
+    await world.disk.makeDurableDirectory('/data');
+    const gate = await world.boot(former);
+    world.fullFiles = full;
+    await gate.setRules(rule);
+    await assert.rejects((await world.boot()).admit(name, world.image), refusal);
+  }
 });

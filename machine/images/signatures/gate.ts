@@ -2,11 +2,12 @@
  * Admits the images of all new containers on this node. It keeps the swarm's rules and the admitted
  * digests on disk, so that both hold after a reboot without a manager or a registry.
  */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { removeDurable, writeDurable } from '#lib/disk/durable';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
+import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
 import { abortable } from '#lib/signal';
 import type { FindAdmittedRequest } from '#proto/gen/shoal';
@@ -66,6 +67,9 @@ export class ImageGate {
   #rules: SignatureRules | undefined = noRules;
   #admitted: readonly AdmittedImage[] = [];
   #isSaved = true;
+  /** The text of the rules in the file. Undefined if that is not known. */
+  #savedRules: string | undefined = '';
+  readonly #saves = new Limiter(1);
   /** Set while the node is in a swarm. */
   askLeader: AskLeader | undefined;
 
@@ -86,6 +90,7 @@ export class ImageGate {
       deps.log.error('the rules for signed images cannot be read', { err: explain(error) });
       gate.#rules = undefined;
     }
+    gate.#savedRules = gate.#rules && rulesText(gate.#rules);
     return gate;
   }
 
@@ -192,16 +197,42 @@ export class ImageGate {
   }
 
   /** A full disk must not stop what is admitted, so a failure is only logged and tried again. */
-  async #save(): Promise<void> {
+  #save(): Promise<void> {
+    return this.#saves.run(async () => {
+      const { disk, log } = this.#deps;
+      const rules = rulesText(this.#rules ?? noRules);
+      const content = JSON.stringify({ rules, admitted: this.#admitted });
+      try {
+        await (rules ? writeDurable(disk, this.#path, content) : removeDurable(disk, this.#path));
+        [this.#isSaved, this.#savedRules] = [true, rules];
+      } catch (error) {
+        this.#isSaved = false;
+        log.error('the rules for signed images were not saved', { err: explain(error) });
+        if (rules !== this.#savedRules) await this.#replaceInPlace(rules);
+      }
+    });
+  }
+
+  /**
+   * The former rules must not return with a restart. Their own blocks may take the new ones. If
+   * not, the file is left damaged, and a restarted node admits nothing until it has the rules again.
+   */
+  async #replaceInPlace(rules: string): Promise<void> {
     const { disk, log } = this.#deps;
-    const rules = rulesText(this.#rules ?? noRules);
-    const content = JSON.stringify({ rules, admitted: this.#admitted });
     try {
-      await (rules ? writeDurable(disk, this.#path, content) : removeDurable(disk, this.#path));
-      this.#isSaved = true;
+      const file = await disk.open(this.#path, 'durable');
+      try {
+        await file.truncate(0);
+        await file.sync();
+        await file.write(0, Buffer.from(JSON.stringify({ rules, admitted: [] })));
+      } finally {
+        await file.close();
+      }
+      await disk.syncDirectory(dirname(this.#path));
+      this.#savedRules = rules;
     } catch (error) {
-      this.#isSaved = false;
-      log.error('the rules for signed images were not saved', { err: explain(error) });
+      this.#savedRules = undefined;
+      log.error('the rules for signed images were not replaced', { err: explain(error) });
     }
   }
 }
