@@ -247,14 +247,14 @@ async function awaitSpecialCases(): Promise<void> {
   assert.equal(readFileSync(jobLog(lab), 'utf8'), 'run\n');
 }
 
-/** Every `finish` asks, so the refusal changes nothing. */
-async function assertAsksAboutRules(): Promise<void> {
+/** Without `--yes`, the second `finish` changes nothing either. */
+async function assertRulesBlock(): Promise<void> {
   const rule = ['DOCKER-USER', '-s', '192.0.2.1', '-j', 'DROP'];
   assert.equal((await lab.exec(lastHost, 'iptables', '-I', ...rule)).code, 0);
-  const { code, stderr } = await lab.takeover('m1', 'finish');
+  const { code, stderr } = await lab.takeover('m1', 'finish', '--yes');
   assert.match(
     stderr,
-    new RegExp(`node ${lastHost}: .*1 rule in the chain DOCKER-USER.*--yes`, 's'),
+    new RegExp(`node ${lastHost}: .*1 rule in the chain DOCKER-USER.*-F DOCKER-USER`, 's'),
   );
   assert.equal(code, 1);
   await lab.exec(lastHost, 'iptables', '-D', ...rule);
@@ -269,7 +269,7 @@ async function testFinish(): Promise<void> {
   await lab.mustTakeover('verify');
   assert.deepEqual(await containersOf(docker), []);
   const inShoal = await containersOf(shoal);
-  await assertAsksAboutRules();
+  await assertRulesBlock();
   await lab.mustTakeover('finish', '--yes');
   assert.deepEqual(await containersOf(shoal), inShoal);
   for (const host of lab.hosts) {
