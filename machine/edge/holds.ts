@@ -6,7 +6,13 @@
 import { abandonedWait } from '#proto/model/edge/access-line';
 import { answer } from './answer.ts';
 import type { Layout } from './layout.ts';
-import { bufferedBytesMax, hopsTable, mayBeAbandoned, spooledMark } from './second-hop.ts';
+import {
+  bufferedBytesMax,
+  hasOverflowed,
+  hopsTable,
+  mayBeAbandoned,
+  spooledMark,
+} from './second-hop.ts';
 import { slotOf } from './slots.ts';
 import type { EdgeRoute } from './types.ts';
 
@@ -83,7 +89,7 @@ export function holdRules(): string[] {
     `lua.hold if ${hasHold}`,
     `${refusal} ${retryAfter} if ${hasHold} !{ var(txn.wait) -m str released }`,
     // The request may also have waited for its login service, or for a stalled daemon.
-    `${refusal} ${retryAfter} if ${mayBeAbandoned}`,
+    `${refusal} ${retryAfter} if ${mayBeAbandoned} || ${hasOverflowed}`,
   ];
 }
 

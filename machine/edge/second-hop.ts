@@ -55,6 +55,12 @@ export const mayBeAbandoned: string =
   `{ fc_pp_unique_id,table_conn_cur(${hopsTable}) eq 0 } || ` +
   `{ fc_pp_unique_id,table_gpc0(${hopsTable}) gt 0 }`;
 
+/**
+ * The condition that a request came during a hold, has no key, and is too large for the buffers. Only
+ * gRPC can be all that. If it has waited for its login service, its client could have left unnoticed.
+ */
+export const hasOverflowed: string = `${isFirstHop} { req.body_len gt ${bufferedBytesMax} }`;
+
 /** For the backend of the second hop. Without a daemon, a request for the spool gets 503. */
 export function keyedServerLines(scheme: Scheme): string[] {
   const setKey = (mark: string, kind: string): string =>

@@ -251,12 +251,18 @@ test(
     const gone = ['data', 'x'.repeat(1_000_000)].map((body) =>
       assert.rejects(edge.call('site.test/gone', { method: 'PUT', body, signal: left.signal })),
     );
-    await untilWaiting(edge, 3);
+    const grpc = edge.call2('site.test/grpc', {
+      method: 'POST',
+      headers: { 'content-type': 'application/grpc', te: 'trailers' },
+      body: 'x'.repeat(300_000),
+    });
+    await untilWaiting(edge, 4);
     left.abort();
     await Promise.all(gone);
     await untilHopsEnd(edge);
     await edge.proxy.apply(withSite(serving([login.backend])));
     assert.equal(await answer, 'app');
+    assert.deepEqual(refusalOf(await grpc), [503, '5']);
     await untilWaiting(edge, 0);
     assert.equal(await edge.who('site.test/last'), 'app');
     assert.deepEqual(app.seen, ['GET /', 'GET /last']);
