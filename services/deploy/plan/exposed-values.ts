@@ -15,7 +15,7 @@ export interface ExposureInput {
   readonly loaded: Loaded;
   readonly before: readonly ServiceSpecJson[];
   readonly wanted: readonly ServiceSpecJson[];
-  /** The stack's present configs. Needed only if `decryptedInConfigs` finds any value. */
+  /** The stack's present configs. Needed only if the files are decrypted. */
   readonly configs: readonly DataSpecJson[];
 }
 
@@ -65,33 +65,44 @@ function ofService({ stack, loaded, before, wanted }: ExposureInput, key: string
     .map((use) => findingOf(`service ${spec.Name}`, use));
 }
 
-/** By the key of the config. */
-export function decryptedInConfigs({ document }: Loaded): (readonly [string, Use])[] {
-  return [...objectsOf(document, 'configs')].flatMap(([key, node]) => {
-    const name = String((isMap(node.value) && node.value.get('environment')?.value) || '');
-    const { isDecrypted, variable } = node.source;
-    const whole = isDecrypted?.(name)
-      ? [{ option: 'data', name, value: variable(name) ?? '' }]
-      : [];
-    return [...usesIn('data', node), ...whole].map((use) => [key, use] as const);
-  });
+function targetsOf(specs: readonly ServiceSpecJson[], config?: string): (string | undefined)[] {
+  return specs
+    .flatMap(({ TaskTemplate }) => TaskTemplate.ContainerSpec.Configs ?? [])
+    .filter(({ ConfigName }) => config === undefined || ConfigName === config)
+    .map(({ File }) => File?.Name);
 }
 
-function ofConfigs({ stack, loaded, configs }: ExposureInput): Finding[] {
-  const textOf = (data = ''): string => Buffer.from(data, 'base64').toString();
-  const present = configs.map(({ Data }) => textOf(Data));
-  return decryptedInConfigs(loaded).flatMap(([key, use]) => {
-    const { name = fullName(stack, 'configs', key), data } = loaded.project.configs[key] ?? {};
-    const has = (text: string): boolean => text.includes(use.value);
-    return has(textOf(data?.())) && !present.some(has) ? findingOf(`config ${name}`, use) : [];
-  });
+/** A config that takes the place of another one in its container is only renamed. */
+function ofEncryptedFile({ configs, before, wanted }: ExposureInput, config: string): Finding[] {
+  const present = targetsOf(before);
+  const isRenamed = targetsOf(wanted, config).some((target) => present.includes(target));
+  if (isRenamed || configs.some(({ Name }) => Name === config)) return [];
+  const Text = `config ${config}: viewers can read the decrypted content of its file`;
+  const Remedy = 'If it has a secret, declare it under secrets instead of configs';
+  return [{ Kind: 'value-exposed', Harm: 'access', Name: `config ${config}`, Text, Remedy }];
+}
+
+const textOf = (data = ''): string => Buffer.from(data, 'base64').toString();
+
+function ofConfig(input: ExposureInput, key: string, node: Node): Finding[] {
+  const { isDecrypted, wasEncrypted, variable } = node.source;
+  if (wasEncrypted === undefined) return [];
+  const { name: given, file, data } = input.loaded.project.configs[key] ?? {};
+  const [config, text] = [given ?? fullName(input.stack, 'configs', key), textOf(data?.())];
+  if (file !== undefined && wasEncrypted(file, text)) return ofEncryptedFile(input, config);
+  const name = String((isMap(node.value) && node.value.get('environment')?.value) || '');
+  const whole = isDecrypted?.(name) ? [{ option: 'data', name, value: variable(name) ?? '' }] : [];
+  const present = input.configs.map(({ Data }) => textOf(Data));
+  return [...usesIn('data', node), ...whole]
+    .filter(({ value }) => text.includes(value) && !present.some((one) => one.includes(value)))
+    .map((use) => findingOf(`config ${config}`, use));
 }
 
 export function exposedValues(input: ExposureInput): Finding[] {
   const { document } = input.loaded;
   const findings = [
     ...[...objectsOf(document, 'services')].flatMap(([key, node]) => ofService(input, key, node)),
-    ...ofConfigs(input),
+    ...[...objectsOf(document, 'configs')].flatMap(([key, node]) => ofConfig(input, key, node)),
   ];
   return [...new Map(findings.map((finding) => [finding.Name, finding])).values()];
 }

@@ -11,7 +11,6 @@ import { rememberedChoice, withPathLabels } from '../paths/labels.ts';
 import type { PathPlan } from '../paths/plan.ts';
 import { findingsOfChanges } from '../plan/changes.ts';
 import { doubtsOf, inPush } from '../plan/doubts.ts';
-import { decryptedInConfigs } from '../plan/exposed-values.ts';
 import { observe } from '../plan/observe.ts';
 import { plan, planHandovers } from '../plan/plan.ts';
 import { undoneRepairs } from '../plan/repairs.ts';
@@ -116,7 +115,8 @@ async function allFindings(client: Api, prepared: Prepared, applied?: Applied): 
   const { stack, source, flags, past, specs, steps } = prepared;
   const { loaded, variables } = source;
   const isPush = flags.isFromGit === true;
-  const needsConfigs = decryptedInConfigs(loaded).length > 0;
+  const needsConfigs =
+    loaded.document.source.wasEncrypted !== undefined && specs.configs.length > 0;
   const configs = needsConfigs ? await client.list<DataJson>('/configs', [stackFilter(stack)]) : [];
   const findings = [
     ...prepared.findings,

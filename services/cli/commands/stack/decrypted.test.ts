@@ -124,6 +124,15 @@ describe('stack deploy --decrypt', { skip: skipWithoutGitTools }, () => {
     assert.equal((await deployWith('login $PASSWORD now')).code, 0);
   });
 
+  test("a config's file is encrypted → it needs consent once, also if the config is renamed", async () => {
+    const deployAs = (name: string, flags?: string): Promise<Outcome> =>
+      deploy('configs: [c]', `A=${name}`, flags, `configs: {c: {name: ${name}, file: env}}`);
+    const { code, err } = await deployAs('first');
+    assert.match(`${code} ${err}`, /^1 .*viewers can read the decrypted content/s);
+    assert.equal((await deployAs('first', '--decrypt -y')).code, 0);
+    for (const name of ['first', 'second']) assert.equal((await deployAs(name)).code, 0);
+  });
+
   test('a password goes into a command → it needs consent once; a tag needs none', async () => {
     const service = 'command: [serve, $DB_PASSWORD, $TAG]';
     const { code, err } = await deploy(service, 'DB_PASSWORD=swordfish\nTAG=v1.0');
