@@ -14,16 +14,20 @@ export function sizeQuery({ rows, columns }: TerminalSize): Readonly<Record<stri
   return { h: String(rows), w: String(columns) };
 }
 
-/** Sends each new size of the terminal. Returns a function that ends this. */
+/** Sends new sizes one at a time, so that the last one arrives last. Returns a function that ends this. */
 export function followSize(
   console: Console,
   { hasTerminal, resize }: Pick<SessionOptions, 'hasTerminal' | 'resize'>,
 ): () => void {
   if (!hasTerminal) return () => undefined;
-  return console.onResize(() => {
+  const send = async (): Promise<void> => {
     const size = console.size();
     // The process may have ended in the meantime.
-    if (size !== undefined) resize(size).catch(() => undefined);
+    if (size !== undefined) await resize(size).catch(() => undefined);
+  };
+  let sending = Promise.resolve();
+  return console.onResize(() => {
+    sending = sending.then(send);
   });
 }
 
