@@ -174,7 +174,7 @@ async function namesStoppedNode(t: TestContext): Promise<void> {
   let started: Promise<unknown> | undefined;
   const start = (): Promise<unknown> => (started ??= lab.lab('start', 'w1'));
   try {
-    await lab.mustShoal('m1', 'service update --route-deny-paths /x/y lag');
+    await lab.mustShoal('m1', 'service update --yes --route-deny-paths /x/y lag');
     assert.doesNotMatch(await lab.mustShoal('m1', errors), /protections/);
     const update = await lab.shoal('m1', 'service', 'update', '--route-allow', '192.0.2.1', 'lag');
     assert.equal(update.code, 1);
