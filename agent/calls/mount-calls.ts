@@ -28,7 +28,8 @@ export function mountCalls({
       const missingSources: string[] = [];
       const sharedSources: string[] = [];
       for (const path of request.bindSources) {
-        if (await isOnShare(disk, path)) sharedSources.push(path);
+        // In doubt, the data is on this node.
+        if (await isOnShare(disk, path).catch(() => false)) sharedSources.push(path);
         // A path that cannot be examined may exist.
         const look = (): Promise<boolean> => hasBindSource(path).catch(() => true);
         if (!(await lookups.run(look, signal))) missingSources.push(path);

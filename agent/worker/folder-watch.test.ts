@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { FakeFolderDisk } from '#machine/volumes/testing/folder-disk';
@@ -16,10 +16,13 @@ import {
 } from '#proto/gen/swarm';
 import { FolderWatch, restMsMax } from './folder-watch.ts';
 
-test('folder watch: a share, and a database that appears in /etc → each is reported once', async (t) => {
-  const [clock, disk] = [new FakeClock(), new FakeFolderDisk('/srv/2/app.conf')];
-  disk.mounts.self = { '/': 'ext4', '/mnt/nas': 'nfs' };
-  const binds = { '/mnt/nas/': '/uploads', '/srv/{{.Task.Slot}}': '/etc/app', '/srv/db': '/db' };
+/** Returns the list to which the reports are added. `binds` has the targets by source. */
+function watch(
+  t: TestContext,
+  clock: FakeClock,
+  disk: FakeFolderDisk,
+  binds: Record<string, string>,
+): unknown[] {
   const mounts = Object.entries(binds).map(([source, target]) =>
     Mount.create({ type: MountType.BIND, source, target }),
   );
@@ -34,15 +37,23 @@ test('folder watch: a share, and a database that appears in /etc → each is rep
     },
   };
   const describeNode = (): NodeDescription => NodeDescription.create();
-  const watch = new FolderWatch({
+  const loop = new FolderWatch({
     clock,
     disk,
     log: nullLogger,
     describeNode,
     runners: () => [runner],
   });
-  watch.start();
-  t.after(() => watch.stop());
+  loop.start();
+  t.after(() => loop.stop());
+  return reports;
+}
+
+test('folder watch: a share, and a database that appears in /etc → each is reported once', async (t) => {
+  const [clock, disk] = [new FakeClock(), new FakeFolderDisk('/srv/2/app.conf')];
+  disk.mounts.self = { '/': 'ext4', '/mnt/nas': 'nfs' };
+  const binds = { '/mnt/nas/': '/uploads', '/srv/{{.Task.Slot}}': '/etc/app', '/srv/db': '/db' };
+  const reports = watch(t, clock, disk, binds);
   await clock.advanceAsync(10 * restMsMax);
   assert.deepEqual(reports, [{ '/mnt/nas': 'shared' }]);
 
@@ -52,4 +63,16 @@ test('folder watch: a share, and a database that appears in /etc → each is rep
   const looks = disk.listed.length;
   await clock.advanceAsync(10 * restMsMax);
   assert.equal(disk.listed.length, looks);
+});
+
+test('folder watch: the mount table cannot be read → the folders have data, until it can', async (t) => {
+  const [clock, disk] = [new FakeClock(), new FakeFolderDisk('/srv/conf/app.conf')];
+  disk.mounts.self = { '/': 'ext4', '/mnt/nas': 'nfs' };
+  const failing = t.mock.method(disk, 'read', () => Promise.reject(new Error('too many files')));
+  const reports = watch(t, clock, disk, { '/mnt/nas': '/uploads', '/srv/conf': '/etc/app' });
+  await clock.advanceAsync(restMsMax);
+  assert.deepEqual([reports, disk.listed], [[{ '/srv/conf': 'data' }], []]);
+  failing.mock.restore();
+  await clock.advanceAsync(2 * restMsMax);
+  assert.deepEqual(reports.slice(1), [{ '/mnt/nas': 'shared' }]);
 });

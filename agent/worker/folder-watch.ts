@@ -3,7 +3,7 @@
  * managers need that when this node is down. No step of a task waits for this loop.
  */
 import type { Clock } from '#lib/clock';
-import { unlessInvalid } from '#lib/errors';
+import { explain, unlessInvalid } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { abortable } from '#lib/signal';
@@ -77,6 +77,7 @@ export class FolderWatch extends ReconcileLoop {
 
   /** Returns whether a later look may find something else. */
   async #look(one: Followed, pid: number): Promise<boolean> {
+    const { disk, log } = this.#deps;
     const mounts = foldersOf(one.task);
     if (mounts.length === 0) return false;
     const context = templateContextOf(one.task, this.#deps.describeNode());
@@ -87,8 +88,12 @@ export class FolderWatch extends ReconcileLoop {
       const [source = '', target = ''] = paths ?? [];
       const key = withoutEndSlash(mount.source);
       if (paths === undefined || folderKinds[key] === 'data') continue;
-      const kind = await kindOfFolder(this.#deps.disk, { source, target }, pid);
-      mayChange ||= kind === 'configuration' && mayChangeKind({ source, target });
+      const found = await kindOfFolder(disk, { source, target }, pid).catch((error: unknown) => {
+        log.debug('a folder will be examined again', { source, err: explain(error) });
+      });
+      // What cannot be read may be data.
+      const kind = found ?? 'data';
+      mayChange ||= !found || (kind === 'configuration' && mayChangeKind({ source, target }));
       // One source may have several targets.
       const mates = mounts.filter((other) => other.source === mount.source);
       if (mates.some((other) => kindByPaths(other) !== kind)) folderKinds[key] = kind;

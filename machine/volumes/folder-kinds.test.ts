@@ -23,10 +23,10 @@ for (const [target, names, kind] of [
   });
 }
 
-test('kindOfFolder: a folder of configuration cannot be read → data', async () => {
+test('kindOfFolder: a folder of configuration cannot be read → no answer', async () => {
   const disk = new FakeFolderDisk();
   disk.list = () => Promise.reject(new Error('input/output error'));
-  assert.equal(await kindOfFolder(disk, { source: '/srv/a', target: '/etc/app' }, 0), 'data');
+  await assert.rejects(kindOfFolder(disk, { source: '/srv/a', target: '/etc/app' }, 0));
 });
 
 test('kindOfFolder: the types of file systems → only shares count, and none is touched', async () => {

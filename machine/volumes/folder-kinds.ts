@@ -4,6 +4,7 @@
  */
 import { posix } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
+import { hasCode } from '#lib/errors';
 import { type FolderKind, kindByPaths } from '#proto/model/volumes/folders';
 import {
   type BindPaths,
@@ -27,9 +28,16 @@ const entriesMax = 2_000;
 
 export type FolderDisk = Pick<Disk, 'read' | 'list'>;
 
-/** `path` is that of the node, or with `pid` that of a mount in the container of this process. */
+/**
+ * `path` is that of the node, or with `pid` that of a mount in the container of this process. Rejects
+ * if the mount table cannot be read.
+ */
 async function typeAt(disk: FolderDisk, path: string, pid?: number): Promise<string | undefined> {
-  const table = await disk.read(`/proc/${pid ?? 'self'}/mountinfo`).catch(() => undefined);
+  const table = await disk.read(`/proc/${pid ?? 'self'}/mountinfo`).catch((error: unknown) => {
+    // The process has ended.
+    if (pid !== undefined && hasCode(error, 'ESRCH', 'EINVAL')) return undefined;
+    throw error;
+  });
   const mount = mountContaining(table?.toString() ?? '', normalizePath(path));
   return pid === undefined || mount?.point === normalizePath(path) ? mount?.type : undefined;
 }
@@ -38,7 +46,7 @@ function isSharedType(type = ''): boolean {
   return sharedTypes.has(type.replace(/^fuse\./, ''));
 }
 
-/** Does not follow symbolic links. */
+/** Does not follow symbolic links. Rejects if the mount table cannot be read. */
 export async function isOnShare(disk: FolderDisk, path: string): Promise<boolean> {
   return isSharedType(await typeAt(disk, path));
 }
@@ -46,7 +54,7 @@ export async function isOnShare(disk: FolderDisk, path: string): Promise<boolean
 /** Undefined for a file. */
 function namesIn(disk: FolderDisk, path: string): Promise<string[] | undefined> {
   return disk.list(path).catch((error: unknown) => {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOTDIR') return undefined;
+    if (hasCode(error, 'ENOTDIR')) return undefined;
     throw error;
   });
 }
@@ -71,7 +79,10 @@ export function mayChangeKind(bind: BindPaths): boolean {
   return ['configuration', 'settings'].includes(roleOfBind(bind));
 }
 
-/** `pid` is the container's process, or 0 before its start. Its mounts show what it has really got. */
+/**
+ * `pid` is the container's process, or 0 before its start. Its mounts show what it has really got.
+ * Rejects if a mount table or the folder cannot be read.
+ */
 export async function kindOfFolder(
   disk: FolderDisk,
   bind: BindPaths,
@@ -82,6 +93,6 @@ export async function kindOfFolder(
   const inside = pid > 0 ? await typeAt(disk, bind.target, pid) : undefined;
   if (isSharedType(inside ?? (await typeAt(disk, bind.source)))) return 'shared';
   if (!mayChangeKind(bind)) return kindByPaths(bind);
-  const hasData = await holdsData(disk, bind.source, role === 'settings').catch(() => true);
+  const hasData = await holdsData(disk, bind.source, role === 'settings');
   return hasData ? 'data' : 'configuration';
 }
