@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { anonymousVolumeName } from '#machine/volumes/anonymous/anonymous-volumes';
+import {
+  AnonymousVolumes,
+  anonymousVolumeName,
+} from '#machine/volumes/anonymous/anonymous-volumes';
 import { type Task, TaskState } from '#proto/gen/swarm';
 import { image, type Node, onNode, taskOf } from './testing/node.ts';
 
@@ -64,4 +67,13 @@ test('written files: those of a job → removed with its task', () =>
     node.memory.place(rows, 'data');
     await remove(node);
     assert.ok(!node.memory.has(rows));
+  }));
+
+test('written files: a task never writes → its volumes are examined about once a minute', (t) =>
+  onNode(async (node) => {
+    await start(node);
+    await node.clock.advanceAsync(120_000);
+    const looks = t.mock.method(AnonymousVolumes.prototype, 'writtenPaths');
+    await node.clock.advanceAsync(180_000);
+    assert.equal(looks.mock.callCount(), 3);
   }));

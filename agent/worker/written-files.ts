@@ -17,6 +17,7 @@ import { originOf } from '../task/origins.ts';
 import { isMeantToEnd } from '../task/surviving-files.ts';
 import type { Runner } from './runner.ts';
 
+/** Most programs write soon after their start or never, so the pauses between looks double. */
 const lookMsMin = 5_000;
 const lookMsMax = 60_000;
 /** The loop rests this many times as long as it has worked. */
@@ -42,6 +43,8 @@ export class WrittenFiles extends ReconcileLoop {
   readonly #settled = new WeakMap<Followed, TaskState>();
   /** On the monotonic clock. */
   #lookAtMs = 0;
+  #pauseMs = lookMsMin;
+  readonly #seen = new WeakSet<Followed>();
 
   constructor(deps: WrittenFilesDeps) {
     super({ ...deps, timing: 'rough', round: (signal) => abortable(this.#round(signal), signal) });
@@ -58,8 +61,14 @@ export class WrittenFiles extends ReconcileLoop {
   async #round(signal: AbortSignal): Promise<number> {
     const { clock, log } = this.#deps;
     const startMs = clock.monotonic();
+    const open = this.#open();
+    for (const one of open.filter((each) => !this.#seen.has(each))) {
+      this.#seen.add(one);
+      this.#pauseMs = lookMsMin;
+      this.#lookAtMs = Math.min(this.#lookAtMs, startMs + lookMsMin);
+    }
     const isDue = startMs >= this.#lookAtMs;
-    for (const one of this.#open()) {
+    for (const one of open) {
       const { state } = one.status;
       if (signal.aborted || !(isDue || isTerminal(state))) continue;
       try {
@@ -70,8 +79,11 @@ export class WrittenFiles extends ReconcileLoop {
         log.debug('an anonymous volume will be examined again', fields);
       }
     }
-    const restMs = Math.max(lookMsMin, restFactor * (clock.monotonic() - startMs));
-    if (isDue) this.#lookAtMs = clock.monotonic() + Math.min(lookMsMax, restMs);
+    if (isDue) {
+      const restMs = Math.max(this.#pauseMs, restFactor * (clock.monotonic() - startMs));
+      this.#lookAtMs = clock.monotonic() + Math.min(lookMsMax, restMs);
+      this.#pauseMs = Math.min(lookMsMax, 2 * this.#pauseMs);
+    }
     if (this.#open().length === 0) return Number.POSITIVE_INFINITY;
     return clock.now() + this.#lookAtMs - clock.monotonic();
   }
