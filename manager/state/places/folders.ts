@@ -20,7 +20,7 @@ import { isRehearsal } from '#proto/model/rebuild';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { newestFirst, StoredKind } from '#proto/model/stored/stored-kind';
 import { observedState } from '#proto/model/task-state';
-import { volumeNoteStart } from '#proto/model/volumes/away';
+import { mayLeaveVolumes, volumeNoteStart } from '#proto/model/volumes/away';
 import { dataFoldersOf, type FolderKinds, folderKindsOf } from '#proto/model/volumes/folders';
 import { dataPathsOf, staysTogether, withoutEndSlash } from '#proto/model/volumes/local-data';
 import { sourceKey } from '#proto/model/volumes/mounts';
@@ -156,6 +156,14 @@ export function folderOf(view: ReadTx, task: Task, dockerNodeId = ''): Folder | 
   const { name, nodeId, hostname } = withData ?? first;
   const [expanded = name] = namesOn(task, [name], view.node.get(nodeId));
   return { name: expanded, nodeId, hostname, hasData: withData !== undefined };
+}
+
+/** The folder of the node for which the task's replica waits. */
+export function awaitedFolder(view: ReadTx, task: Task, node: Node): string | undefined {
+  const folder = folderOf(view, task);
+  const labels = view.service.get(task.serviceId)?.spec?.annotations?.labels;
+  const waits = folder?.hasData && folder.nodeId === node.id && !mayLeaveVolumes(task, labels);
+  return waits ? folder.name : undefined;
 }
 
 /** Empty unless the task leaves the data of its replica on another node. */

@@ -16,12 +16,12 @@ import { isOneOff } from '#proto/model/one-off';
 import { newestFirst } from '#proto/model/stored/stored-kind';
 import { observedState } from '#proto/model/task-state';
 import { mayLeaveVolumes } from '#proto/model/volumes/away';
-import { awaitsMove } from '#proto/model/volumes/drain';
+import { awaitsMove, drainMoves } from '#proto/model/volumes/drain';
 import { VolumeHolds } from '#proto/model/volumes/holds';
 import { staysTogether } from '#proto/model/volumes/local-data';
 import { lastWithContainer } from '#proto/model/volumes/node-bound';
 import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
-import { type Folder, folderOf } from './folders.ts';
+import { awaitedFolder, type Folder, folderOf } from './folders.ts';
 import { Heirs } from './heirs.ts';
 import { homeOf, mayHaveData, type NodeLookup, volumesOf } from './places.ts';
 import { allRecords, currentRecord, replicaOf, tasksOf } from './records.ts';
@@ -79,9 +79,11 @@ export function mayStay(view: ReadTx, task: Task, node: Node): boolean {
   if (isOneOff(task)) return task.nodeId === node.id;
   const service = view.service.get(task.serviceId);
   if (service === undefined) return false;
-  if (node.spec?.availability !== NodeSpecAvailability.PAUSE)
-    return awaitsMove(task, service, node);
-  return interruptedBefore(view, task)?.nodeId === node.id;
+  if (node.spec?.availability === NodeSpecAvailability.PAUSE)
+    return interruptedBefore(view, task)?.nodeId === node.id;
+  // If a folder holds the volumes, no move will come.
+  if (drainMoves(node, service) && awaitedFolder(view, task, node) !== undefined) return false;
+  return awaitsMove(task, service, node);
 }
 
 /** The replica's last task that had a node, if an operation has stopped it. */

@@ -221,3 +221,20 @@ test('a move that cannot begin is refused, and does not wait for its turn for ev
   const twin = leaving(cluster).find(({ name }) => name === 'twin');
   assert.match(twin?.refusal ?? '', /is a copy of the one that node b owns/);
 });
+
+test('a replica has a volume and a data folder → both stay, and the drain may stop it', async (t) => {
+  const cluster = await drained(t, { sources: ['db', '/srv/db'] }, moves);
+  const { view } = cluster.store;
+  const volume = leaving(cluster).find(({ name }) => name === 'db');
+  assert.deepEqual([runningOn(cluster), volume?.move, volume?.isNeeded], [['a'], undefined, false]);
+  assert.match(volume?.refusal ?? '', /keeps data in folder \/srv\/db/);
+  const [task] = tasksInDrain(view, must(view.node.get('a'), 'it exists')).leavingTasks;
+  assert.deepEqual([task?.folder, task?.isStuck], ['/srv/db', true]);
+  // The drain stops it, and a repeated drain must not start it again.
+  for (const labels of [{ 'shoal.volumes.drain': 'wait' }, moves]) {
+    const annotations = Annotations.create({ labels });
+    await cluster.changeNode('a', { availability: NodeSpecAvailability.DRAIN, annotations });
+    await cluster.run();
+    assert.deepEqual(runningOn(cluster), []);
+  }
+});

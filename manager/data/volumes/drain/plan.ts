@@ -2,6 +2,7 @@
 
 import { isShoalError } from '#lib/errors';
 import { installAdviceFor } from '#lib/process/packages';
+import { awaitedFolder } from '#manager/state/places/folders';
 import { type ServiceVolume, serviceVolumes, volumeGroup } from '#manager/state/places/inventory';
 import type { ReadTx } from '#manager/state/store/types';
 import { Destinations, imageTasks } from '#manager/tasks/scheduler/volumes/destination';
@@ -35,7 +36,7 @@ export const attemptsPeriodMs = 6 * 3_600_000;
 
 export interface LeavingVolume {
   readonly name: string;
-  /** Whether a task runs with it or waits for it. */
+  /** Whether a task that could leave the node runs with it or waits for it. */
   readonly isNeeded: boolean;
   /** Its open move, or the last one if that has failed. */
   readonly move?: VolumeOperation | undefined;
@@ -55,7 +56,13 @@ export function* leavingVolumes(view: ReadTx, node: Node, nowMs: number): Genera
     .sort((a, b) => msOfTimestamp(a.createdAt) - msOfTimestamp(b.createdAt));
   const isFull = operations.filter((one) => isMove(one) && isOpen(one)).length >= movesPerNodeMax;
   const volumes = namesToMove(view, node, inventory)
-    .map((name) => ({ name, isNeeded: imageTasks(view, node.id, [name], inventory).length > 0 }))
+    .map((name): LeavingVolume => {
+      const tasks = imageTasks(view, node.id, [name], inventory);
+      const folders = tasks.flatMap((task) => awaitedFolder(view, task, node) ?? []);
+      const refusal = `its replica keeps data in folder ${folders[0]}, which does not move`;
+      const isNeeded = tasks.length > folders.length;
+      return { name, isNeeded, ...(folders.length > 0 && { refusal }) };
+    })
     .sort((a, b) => Number(b.isNeeded) - Number(a.isNeeded));
   for (const volume of volumes) {
     const names = volumeGroup(view, node.id, volume.name, inventory);
@@ -63,6 +70,7 @@ export function* leavingVolumes(view: ReadTx, node: Node, nowMs: number): Genera
     const open = own.find(isOpen);
     const failures = recentFailures(own, nowMs);
     if (open !== undefined) yield { ...volume, move: isMove(open) ? open : undefined };
+    else if (volume.refusal !== undefined) yield volume;
     else if (retryTimeOf(failures) > nowMs) yield { ...volume, move: failures.at(-1) };
     else if (isFull) yield volume;
     else yield { ...volume, ...nextMove(view, node, names, destinations) };

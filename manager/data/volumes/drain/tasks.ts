@@ -7,6 +7,7 @@ import { stopGraceMs } from '#proto/model/spec-defaults';
 import { isActive } from '#proto/model/task-state';
 import {
   awaitsMove,
+  drainMoves,
   isOnNode,
   isReplica,
   outlastsReplicas,
@@ -28,8 +29,15 @@ export function tasksInDrain(view: ReadTx, node: Node): Omit<NodeDrain, 'volumes
     if (service === undefined) continue;
     const isWanted = isActive(desiredState);
     const hasVolumes = awaitsMove(task, service, node);
-    if (isReplica(task) && !hasVolumes) {
-      const { problem = '', isStuck = false } = (isWanted && departure) || {};
+    const [folder = ''] = namesOn(task, awaitedFoldersOf(task, service.spec), node);
+    // Its volumes stay with the folder, so it stops like a replica that has only the folder.
+    const isTied = hasVolumes && folder !== '' && drainMoves(node, service);
+    if (isReplica(task) && (!hasVolumes || isTied)) {
+      const tie = {
+        problem: `its data is in folder ${folder}, which does not move`,
+        isStuck: true,
+      };
+      const { problem = '', isStuck = false } = (isWanted && (isTied ? tie : departure)) || {};
       const serviceName = service.spec?.annotations?.name ?? '';
       leavingTasks.push(
         LeavingTask.create({
@@ -39,7 +47,7 @@ export function tasksInDrain(view: ReadTx, node: Node): Omit<NodeDrain, 'volumes
           problem,
           isStuck,
           isStopping: !isWanted,
-          folder: namesOn(task, awaitedFoldersOf(task, service.spec), node)[0] ?? '',
+          folder,
           stopMsMax: Math.ceil(drainMsOf(task, service) + stopGraceMs(task.spec)),
         }),
       );
