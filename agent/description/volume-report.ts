@@ -14,7 +14,7 @@ import { trackingOf } from '#machine/volumes/work/rules';
 import type { VolumeWork } from '#machine/volumes/work/volume-work';
 import {
   createNodeVolume,
-  type DiscardedVolume,
+  DiscardedVolume,
   type NodeDescription,
   NodeVolume,
 } from '#proto/gen/swarm';
@@ -89,8 +89,12 @@ function oldestFirst(a: Volume, b: Volume): number {
 
 function discardedOf(volume: Volume): DiscardedVolume | undefined {
   if (!isDiscarded(volume) || volume.origin === undefined) return undefined;
-  const { service: serviceName, path, isCovered } = volume.origin;
-  return { serviceName, path, isCovered, setAsideAt: timestampOfMs(volume.aside?.atMs ?? 0) };
+  const setAsideAt = timestampOfMs(volume.aside?.atMs ?? 0);
+  return DiscardedVolume.create({
+    ...volume.origin,
+    serviceName: volume.origin.service,
+    setAsideAt,
+  });
 }
 
 /** The report has little room, so only a name that fits several stacks gets its stack. */

@@ -10,6 +10,8 @@ export function originOf(task: Task, path: string): Origin | undefined {
   const service = task.serviceAnnotations?.name ?? task.serviceId;
   return {
     service,
+    serviceId: task.serviceId,
+    specVersion: task.specVersion?.index ?? 0,
     slot: task.slot,
     path,
     isCovered: coveringMount(task.spec, path) !== undefined,

@@ -41,12 +41,17 @@ export interface Aside {
 /** The replica whose task has an anonymous volume. */
 export interface Origin {
   readonly service: string;
+  readonly serviceId: string;
+  /** That of the task. */
+  readonly specVersion: number;
   readonly slot: number;
   readonly path: string;
   /** See `coveringMount`. */
   readonly isCovered: boolean;
   /** How many files with content the image has given it; absent if that is not known. */
   readonly imageFiles?: number;
+  /** The size of the copy, once it is set aside and measured. */
+  readonly sizeBytes?: number;
 }
 
 export interface VolumeRecord {

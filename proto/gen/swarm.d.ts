@@ -1881,6 +1881,11 @@ export interface DiscardedVolume {
   readonly setAsideAt: Timestamp | undefined;
   /** The service mounted a directory above the path, so the copy does not expire. */
   readonly isCovered: boolean;
+  readonly serviceId: string;
+  /** That of the task. */
+  readonly specVersion: number;
+  /** 0 until the node has measured the copy. */
+  readonly sizeBytes: number;
 }
 export declare const DiscardedVolume: MessageType<DiscardedVolume>;
 export declare function createDiscardedVolume(init?: Partial<DiscardedVolume>): DiscardedVolume;
@@ -5412,9 +5417,25 @@ export declare function createUnapprovedVolumes(init?: Partial<UnapprovedVolumes
 export declare function readUnapprovedVolumes(reader: Reader, end: number): UnapprovedVolumes;
 export declare function writeUnapprovedVolumes(message: UnapprovedVolumes, writer: Writer): Writer;
 
-/** The paths at which a user has agreed that new tasks of a service start without the written files of their anonymous volumes. */
+/** A user has agreed that updates of a service discard the written files of an anonymous volume. */
+export interface AcceptedDiscard {
+  readonly path: string;
+  readonly actor: string;
+  readonly at: Timestamp | undefined;
+  /** That of the image whose tasks had written the files. */
+  readonly repository: string;
+  /** A digest of the container that the change has replaced. Empty if it has kept the container. */
+  readonly formerContainer: string;
+  /** The first version of the spec to which the consent does not apply; 0 while it does. */
+  readonly endVersion: number;
+}
+export declare const AcceptedDiscard: MessageType<AcceptedDiscard>;
+export declare function createAcceptedDiscard(init?: Partial<AcceptedDiscard>): AcceptedDiscard;
+export declare function readAcceptedDiscard(reader: Reader, end: number): AcceptedDiscard;
+export declare function writeAcceptedDiscard(message: AcceptedDiscard, writer: Writer): Writer;
+
 export interface AcceptedDiscards {
-  readonly paths: readonly string[];
+  readonly consents: readonly AcceptedDiscard[];
 }
 export declare const AcceptedDiscards: MessageType<AcceptedDiscards>;
 export declare function createAcceptedDiscards(init?: Partial<AcceptedDiscards>): AcceptedDiscards;

@@ -4457,13 +4457,16 @@ export function readNodeVolume(r, end) {
 export const NodeVolume = messageType('docker.swarmkit.v1.NodeVolume', createNodeVolume, writeNodeVolume, readNodeVolume);
 
 export function createDiscardedVolume(init) {
-  return { serviceName: '', path: '', setAsideAt: undefined, isCovered: false, ...init };
+  return { serviceName: '', path: '', setAsideAt: undefined, isCovered: false, serviceId: '', specVersion: 0, sizeBytes: 0, ...init };
 }
 export function writeDiscardedVolume(m, w) {
   if (m.serviceName !== '') w.uint32(10).string(m.serviceName);
   if (m.path !== '') w.uint32(18).string(m.path);
   if (m.setAsideAt !== undefined) writeTimestamp(m.setAsideAt, w.uint32(26).fork()).ldelim();
   if (m.isCovered !== false) w.uint32(32).bool(m.isCovered);
+  if (m.serviceId !== '') w.uint32(42).string(m.serviceId);
+  if (m.specVersion !== 0) writeUint64(w.uint32(48), m.specVersion);
+  if (m.sizeBytes !== 0) writeUint64(w.uint32(56), m.sizeBytes);
   return w;
 }
 export function readDiscardedVolume(r, end) {
@@ -4485,6 +4488,18 @@ export function readDiscardedVolume(r, end) {
       }
       case 4: {
         m.isCovered = r.bool();
+        break;
+      }
+      case 5: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 6: {
+        m.specVersion = readUint64(r);
+        break;
+      }
+      case 7: {
+        m.sizeBytes = readUint64(r);
         break;
       }
       default:
@@ -15119,11 +15134,60 @@ export function readUnapprovedVolumes(r, end) {
 }
 export const UnapprovedVolumes = messageType('docker.swarmkit.v1.UnapprovedVolumes', createUnapprovedVolumes, writeUnapprovedVolumes, readUnapprovedVolumes);
 
+export function createAcceptedDiscard(init) {
+  return { path: '', actor: '', at: undefined, repository: '', formerContainer: '', endVersion: 0, ...init };
+}
+export function writeAcceptedDiscard(m, w) {
+  if (m.path !== '') w.uint32(10).string(m.path);
+  if (m.actor !== '') w.uint32(18).string(m.actor);
+  if (m.at !== undefined) writeTimestamp(m.at, w.uint32(26).fork()).ldelim();
+  if (m.repository !== '') w.uint32(34).string(m.repository);
+  if (m.formerContainer !== '') w.uint32(42).string(m.formerContainer);
+  if (m.endVersion !== 0) writeUint64(w.uint32(48), m.endVersion);
+  return w;
+}
+export function readAcceptedDiscard(r, end) {
+  const m = createAcceptedDiscard();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.path = r.string();
+        break;
+      }
+      case 2: {
+        m.actor = r.string();
+        break;
+      }
+      case 3: {
+        m.at = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.repository = r.string();
+        break;
+      }
+      case 5: {
+        m.formerContainer = r.string();
+        break;
+      }
+      case 6: {
+        m.endVersion = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AcceptedDiscard = messageType('docker.swarmkit.v1.AcceptedDiscard', createAcceptedDiscard, writeAcceptedDiscard, readAcceptedDiscard);
+
 export function createAcceptedDiscards(init) {
-  return { paths: emptyList, ...init };
+  return { consents: emptyList, ...init };
 }
 export function writeAcceptedDiscards(m, w) {
-  if (m.paths !== emptyList) for (const v of m.paths) w.uint32(10).string(v);
+  if (m.consents !== emptyList) for (const v of m.consents) writeAcceptedDiscard(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readAcceptedDiscards(r, end) {
@@ -15132,7 +15196,7 @@ export function readAcceptedDiscards(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.paths = withElement(m.paths, r.string());
+        m.consents = withElement(m.consents, readAcceptedDiscard(r, readEnd(r)));
         break;
       }
       default:

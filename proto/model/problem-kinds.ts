@@ -96,7 +96,7 @@ export const problemKinds = {
     'listed until you remove the old copy or its node',
   'files-set-aside':
     'a task that had written to an [anonymous volume](volumes.md#anonymous-volumes) has ended, ' +
-    'and no user had agreed to lose the files. It is listed until the copies expire or you remove them',
+    'and no consent to updates covers the files. It is listed until the copies expire or you remove them',
   'volume-bypassed':
     "a service mounts a directory above its image's `VOLUME`, and so writes its files to an " +
     '[anonymous volume](volumes.md#anonymous-volumes)',

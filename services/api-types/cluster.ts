@@ -1,7 +1,7 @@
 /** The objects of the cluster, as the API shows them. */
 import type { swarmJson } from '../api/convert/cluster.ts';
 import type { nodeJson } from '../api/convert/node.ts';
-import type { serviceJson } from '../api/convert/service.ts';
+import type { acceptedDiscardJson, serviceJson } from '../api/convert/service.ts';
 import type { secretJson } from '../api/convert/spec/secret-and-config.ts';
 import type { taskJson } from '../api/convert/task.ts';
 import type { verificationsJson } from '../api/convert/verification.ts';
@@ -14,7 +14,7 @@ export type SwarmJson = Checked<ReturnType<typeof swarmJson>, { Spec: ClusterSpe
 export type NodeJson = ReturnType<typeof nodeJson>;
 export type TaskJson = ReturnType<typeof taskJson>;
 export type ServiceJson = Checked<
-  ReturnType<typeof serviceJson>,
+  ReturnType<typeof serviceJson> & { AcceptedDiscards?: ReturnType<typeof acceptedDiscardJson>[] },
   { Spec: ServiceSpecJson; PreviousSpec?: ServiceSpecJson }
 >;
 export type JobScheduleJson = NonNullable<NonNullable<ServiceJson['JobStatus']>['Schedule']>;

@@ -15,7 +15,14 @@ import { anonymousVolumeName, isDiscarded } from './anonymous-volumes.ts';
 import { CopyExpiry } from './expiry.ts';
 import { copiesPerReplicaMax } from './retention.ts';
 
-const origin = { service: 'db', slot: 1, path: '/data', isCovered: false };
+const origin = {
+  service: 'db',
+  serviceId: 's1',
+  specVersion: 0,
+  slot: 1,
+  path: '/data',
+  isCovered: false,
+};
 const plain = { labels: {}, options: {} };
 
 function open(directory: string, disk: Disk, clock = new FakeClock()): LocalVolumes {
@@ -93,6 +100,7 @@ test('anonymous volume: its task is removed → set aside if written, until its 
   await clock.advanceAsync(discardedKeptMs - 120_000);
   assert.deepEqual(await names(), [name]);
   assert.equal(isDiscarded(await volumes.find(name)), true);
+  assert.equal((await volumes.find(name))?.origin?.sizeBytes, 'writer'.length);
   await clock.advanceAsync(240_000);
   assert.deepEqual(await names(), []);
 });

@@ -116,6 +116,17 @@ export class AnonymousVolumes {
     });
   }
 
+  /** The managers name the largest copy of a service first. */
+  noteSize(name: string, sizeBytes: number): Promise<void> {
+    const { records, exclusively, onChange } = this.#deps;
+    return exclusively(name, async () => {
+      const copy = await records.find(name);
+      if (copy?.origin === undefined || !isDiscarded(copy)) return;
+      await records.write(name, { ...recordOf(copy), origin: { ...copy.origin, sizeBytes } });
+      onChange();
+    });
+  }
+
   /** Call within `exclusively`. From then on, only a user removes the volume. */
   async makeOrdinary(volume: Volume): Promise<void> {
     const record = { ...withoutOwner(volume), aside: undefined, origin: undefined };

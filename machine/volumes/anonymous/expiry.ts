@@ -91,15 +91,25 @@ export class CopyExpiry extends ReconcileLoop {
     };
   }
 
-  async #measure({ mountpoint }: Volume, atMs: number, signal: AbortSignal): Promise<Measured> {
-    const { clock, disk } = this.#deps;
+  async #measure(volume: Volume, atMs: number, signal: AbortSignal): Promise<Measured> {
+    const { clock } = this.#deps;
+    const bytes = volume.origin?.sizeBytes ?? (await this.#sizeOf(volume, signal));
+    const leftMs = Math.min(discardedKeptMs, atMs + discardedKeptMs - clock.now());
+    return { bytes, expiresAtMs: clock.monotonic() + Math.max(keptAfterStartMsMin, leftMs) };
+  }
+
+  async #sizeOf({ name, mountpoint }: Volume, signal: AbortSignal): Promise<number> {
+    const { disk, log, volumes } = this.#deps;
     let bytes = 0;
     const add = ({ sizeBytes }: { readonly sizeBytes: number }): undefined => {
       bytes += sizeBytes;
     };
     // A copy that cannot be read to its end must not keep the others from expiring.
     await disk.visitFiles(mountpoint, add, signal).catch(() => signal.throwIfAborted());
-    const leftMs = Math.min(discardedKeptMs, atMs + discardedKeptMs - clock.now());
-    return { bytes, expiresAtMs: clock.monotonic() + Math.max(keptAfterStartMsMin, leftMs) };
+    // On a full disk, the copies must expire all the more.
+    await volumes.anonymous.noteSize(name, bytes).catch((error: unknown) => {
+      log.debug('the size of a copy is not recorded', { volume: name, err: explain(error) });
+    });
+    return bytes;
   }
 }

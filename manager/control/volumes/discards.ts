@@ -1,6 +1,9 @@
 /** Stores a user's consent that new tasks of a service start without the files of former ones. */
 import { ShoalError } from '#lib/errors';
-import { acceptedDiscards, anonymousPathsMax, normalPath } from '#proto/model/volumes/anonymous';
+import { AcceptedDiscard } from '#proto/gen/swarm';
+import { timestampOfMs } from '#proto/model/time';
+import { anonymousPathsMax, normalPath } from '#proto/model/volumes/anonymous';
+import { acceptedDiscards, consentsOf, termsOf } from '#proto/model/volumes/discard-consent';
 import { requireId, requireStored } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 
@@ -9,7 +12,10 @@ const pathsMax = 4 * anonymousPathsMax;
 /** The kernel's limit. */
 const pathLengthMax = 4096;
 
-export function discardHandlers({ store }: ControlDeps): Pick<ControlHandlers, 'acceptDiscards'> {
+export function discardHandlers({
+  store,
+  clock,
+}: ControlDeps): Pick<ControlHandlers, 'acceptDiscards'> {
   return {
     acceptDiscards: async ({ serviceId, paths }) => {
       if (paths.some((path) => !path.startsWith('/') || path.length > pathLengthMax)) {
@@ -17,13 +23,18 @@ export function discardHandlers({ store }: ControlDeps): Pick<ControlHandlers, '
         throw new ShoalError('invalid_argument', `the path of an anonymous volume ${rule}`);
       }
       return store.update((tx) => {
-        const { id } = requireStored(tx, 'service', requireId('service', serviceId));
-        const all = new Set([
-          ...(acceptedDiscards.get(tx, id)?.paths ?? []),
-          ...paths.map(normalPath),
-        ]);
-        const accepted = { paths: [...all].slice(-pathsMax) };
-        acceptedDiscards.put(tx, id, accepted);
+        const service = requireStored(tx, 'service', requireId('service', serviceId));
+        const terms = termsOf(service);
+        const origin = { actor: tx.actor, at: timestampOfMs(clock.now()) };
+        const added = [...new Set(terms ? paths.map(normalPath) : [])];
+        const consents = [
+          ...consentsOf(tx, service).filter(({ path }) => !added.includes(path)),
+          ...added.map((path) => AcceptedDiscard.create({ path, ...terms, ...origin })),
+        ].slice(-pathsMax);
+        acceptedDiscards.put(tx, service.id, { consents });
+        // The change itself may have ended a consent.
+        const accepted = { consents: consentsOf(tx, service) };
+        acceptedDiscards.put(tx, service.id, accepted);
         return accepted;
       });
     },

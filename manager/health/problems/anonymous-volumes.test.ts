@@ -5,21 +5,26 @@ import { omissionsOf } from '#manager/data/backups/omissions';
 import { forecastOf } from '#manager/health/forecast/forecast';
 import type { TestCluster } from '#manager/tasks/orchestrator/testing/test-cluster';
 import {
+  AcceptedDiscard,
   BackupOmissionKind,
   BackupTarget,
   ContainerSpec,
   ContainerStatus,
-  type DiscardedVolume,
+  DiscardedVolume,
   Mount,
   MountType,
   NodeDescription,
+  NodeStatus,
+  NodeStatusState,
   NodeVolume,
   TaskStatus,
 } from '#proto/gen/swarm';
 import { backupTargets } from '#proto/model/backups/targets';
+import { ownLevelFields } from '#proto/model/levels/wire';
 import { openProblems } from '#proto/model/problems';
 import { timestampOfMs } from '#proto/model/time';
-import { acceptedDiscards, discardedKeptMs } from '#proto/model/volumes/anonymous';
+import { discardedKeptMs } from '#proto/model/volumes/anonymous';
+import { acceptedDiscards, termsOf } from '#proto/model/volumes/discard-consent';
 import { changeNode, pass, started } from './testing/watch.ts';
 
 const path = '/srv/data';
@@ -30,12 +35,17 @@ function reportCopies(
 ): Promise<void> {
   const plain = {
     serviceName: 'db',
+    serviceId: 'db',
     path,
     isCovered: false,
     setAsideAt: timestampOfMs(cluster.clock.now()),
   };
   const volumes = copies.map((one, n) =>
-    NodeVolume.create({ name: `copy${n}`, setAside: 'discarded', discarded: { ...plain, ...one } }),
+    NodeVolume.create({
+      name: `copy${n}`,
+      setAside: 'discarded',
+      discarded: DiscardedVolume.create({ ...plain, ...one }),
+    }),
   );
   return changeNode(cluster.store, 'n1', {
     description: NodeDescription.create({ hostname: 'n1', volumes }),
@@ -51,6 +61,14 @@ async function reportFiles(cluster: TestCluster, writtenPaths: readonly string[]
   return task.nodeId;
 }
 
+function accept({ store }: TestCluster): Promise<void> {
+  return store.update((tx) => {
+    const service = must(tx.service.get('db'), 'it exists');
+    const terms = termsOf({ ...service, previousSpec: service.spec });
+    acceptedDiscards.put(tx, 'db', { consents: [AcceptedDiscard.create({ path, ...terms })] });
+  });
+}
+
 function withVolumeAt(target: string) {
   const mounts = [Mount.create({ type: MountType.VOLUME, source: 'db', target })];
   return { replicas: 1, task: { container: ContainerSpec.create({ image: 'a', mounts }) } };
@@ -64,9 +82,57 @@ test('files set aside: one problem names the oldest copy, until a user agrees to
   assert.deepEqual(list(), ['warning files-set-aside db:/srv/data']);
   const [problem] = openProblems(cluster.store.view);
   assert.equal(problem?.command, 'shoal volume backup --node n1 --output old.tar copy1');
-  await cluster.store.update((tx) => acceptedDiscards.put(tx, 'db', { paths: [path] }));
+  await accept(cluster);
   await pass(cluster, 45);
   assert.deepEqual(list(), []);
+});
+
+test('files set aside: a mount has ended the consent → only the copies of later tasks are listed', async (t) => {
+  const [cluster, { list }] = await started(t);
+  await cluster.createService('db', { replicas: 1, image: 'a' });
+  await accept(cluster);
+  await cluster.updateService('db', withVolumeAt(path));
+  await reportCopies(cluster, {});
+  await pass(cluster, 45);
+  assert.deepEqual(list(), []);
+  const specVersion = cluster.store.view.service.get('db')?.specVersion?.index ?? 0;
+  await reportCopies(cluster, { specVersion });
+  await pass(cluster, 5);
+  assert.deepEqual(list(), ['warning files-set-aside db:/srv/data']);
+});
+
+test('files set aside: the service was removed and has returned → its former copies are not listed', async (t) => {
+  const [cluster, { list }] = await started(t);
+  await cluster.createService('db', { replicas: 1, image: 'a' });
+  await reportCopies(cluster, { serviceId: 'pruned' });
+  await pass(cluster, 5);
+  assert.deepEqual(list(), []);
+});
+
+const setAside = (cluster: TestCluster) =>
+  openProblems(cluster.store.view).find(({ kind }) => kind === 'files-set-aside')?.cause ?? '';
+
+test('files set aside: the copy with the data came last → it is named, and so are the nodes of the others', async (t) => {
+  const [cluster] = await started(t);
+  await cluster.createService('db', { replicas: 1, image: 'a' });
+  const setAsideAt = timestampOfMs(cluster.clock.now() - 1_000);
+  await reportCopies(cluster, { setAsideAt, sizeBytes: 88 }, { sizeBytes: 5_000 });
+  await pass(cluster, 5);
+  assert.match(setAside(cluster), /in volume copy1 \(5.*Other tasks have left copies on n1/);
+});
+
+test('files set aside: the task of a node that is down was replaced → the problem names that node', async (t) => {
+  const [cluster] = await started(t);
+  await cluster.createService('db', { replicas: 1, image: 'a' });
+  await pass(cluster, 5);
+  const nodeId = await reportFiles(cluster, [path]);
+  cluster.silent.add(nodeId);
+  await changeNode(cluster.store, nodeId, {
+    description: NodeDescription.create({ hostname: 'far', ...ownLevelFields }),
+    status: NodeStatus.create({ state: NodeStatusState.DOWN }),
+  });
+  await pass(cluster, 130);
+  assert.match(setAside(cluster), /They are on far, which is down/);
 });
 
 test('files set aside: too old, or of a removed service → not listed, unless they never expire', async (t) => {

@@ -1,19 +1,23 @@
 /** Lists the files in anonymous volumes that no user has agreed to lose. Pure. */
 import { groupBy } from '#lib/collections';
+import { humanSize } from '#lib/text/human';
 import { timeText } from '#manager/data/backups/snapshots';
 import { hint, type Scope } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
-import { type DiscardedVolume, ProblemSeverity, type Service } from '#proto/gen/swarm';
-import { hostnameOf } from '#proto/model/node/basics';
+import { fateOf } from '#manager/traffic/network-tables/lost-tasks';
+import { DiscardedVolume, type Node, ProblemSeverity, type Service } from '#proto/gen/swarm';
+import { supports } from '#proto/model/levels/nodes';
+import { hostnameOf, isDown } from '#proto/model/node/basics';
+import { asSet } from '#proto/model/revision/lists';
 import { msOfTimestamp } from '#proto/model/time';
 import {
   coveringMount,
   discardedKeptMs,
   filesMatter,
-  isAccepted,
   mountAt,
   writtenPathsIn,
 } from '#proto/model/volumes/anonymous';
+import { isAccepted } from '#proto/model/volumes/discard-consent';
 import { dataText } from '#proto/model/volumes/local-data';
 import { ofService, type Symptom, symptom } from './symptom.ts';
 
@@ -39,59 +43,97 @@ export function judgeCoveredVolumes({ view, service }: Scope): Symptom[] {
 }
 
 interface Copy extends DiscardedVolume {
+  /** Empty while the node is down, and has yet to set the files aside. */
   readonly name: string;
   readonly hostname: string;
   readonly atMs: number;
 }
 
 /** An ended container may hold a copy beyond its time, which is no reason to list it. */
-function copiesIn(view: ReadTx, nowMs: number): Copy[] {
-  return view.node.all().flatMap((node) =>
-    (node.description?.volumes ?? []).flatMap(({ name, discarded }) => {
-      if (discarded === undefined) return [];
-      const atMs = msOfTimestamp(discarded.setAsideAt);
-      const isKept = discarded.isCovered || nowMs < atMs + discardedKeptMs;
-      return isKept ? { ...discarded, name, hostname: hostnameOf(node), atMs } : [];
-    }),
+function reportedCopies(node: Node, nowMs: number): Copy[] {
+  return (node.description?.volumes ?? []).flatMap(({ name, discarded }) => {
+    if (discarded === undefined) return [];
+    const atMs = msOfTimestamp(discarded.setAsideAt);
+    const isKept = discarded.isCovered || nowMs < atMs + discardedKeptMs;
+    return isKept ? { ...discarded, name, hostname: hostnameOf(node), atMs } : [];
+  });
+}
+
+/** The files of the replaced tasks of a node that is down. */
+function comingCopies(view: ReadTx, node: Node): Copy[] {
+  if (!isDown(node) || !supports(node, 'writtenFiles')) return [];
+  return view.task.where('node', node.id).flatMap((task) => {
+    const { serviceId } = task;
+    const spec = view.service.get(serviceId)?.spec;
+    const serviceName = spec?.annotations?.name ?? '';
+    const origin = { serviceId, serviceName, specVersion: task.specVersion?.index ?? 0 };
+    return (fateOf(view, task) === 'awaited' ? [] : writtenPathsIn(task, spec)).map((path) => ({
+      ...DiscardedVolume.create({ ...origin, path }),
+      ...{ name: '', hostname: hostnameOf(node), atMs: 0 },
+    }));
+  });
+}
+
+/** Files of unknown size come first. In a crash loop, the first copy seldom changes. */
+function likeliestFirst(a: Copy, b: Copy): number {
+  return (
+    Number(b.name === '') - Number(a.name === '') || b.sizeBytes - a.sizeBytes || a.atMs - b.atMs
   );
 }
 
-/** It names the oldest copy: in a crash loop, that has the data, and its text stays the same. */
-function judgeCopies(service: Service, oldest: Copy, hasOthers: boolean): Symptom {
-  const { name, hostname, path, atMs, isCovered } = oldest;
+function placeText({ name, hostname, atMs, isCovered, sizeBytes }: Copy): string {
+  if (name === '')
+    return `They are on ${hostname}, which is down, and sets them aside when it returns`;
   const until = isCovered ? 'you remove it' : timeText(atMs + discardedKeptMs);
-  const others = hasOthers ? '. "shoal volume ls" shows the copies of later tasks' : '';
+  const size = sizeBytes > 0 ? ` (${humanSize(sizeBytes)})` : '';
+  return `They are set aside on ${hostname} until ${until}, in volume ${name}${size}`;
+}
+
+function judgeCopies(service: Service, first: Copy, others: readonly Copy[]): Symptom {
+  const { name, hostname, path } = first;
+  const hosts = asSet(others.map((one) => one.hostname)).join(', ');
+  const more = hosts && `. Other tasks have left copies on ${hosts}: see "shoal volume ls"`;
   const future = mountAt(service.spec?.task, path)?.source
     ? ''
     : `To keep such files from now on, mount a named volume at ${path}. `;
-  const remedy = `${future}"shoal volume rm" of the copies ends this problem. To save the files for "shoal volume restore", run`;
+  const remedy =
+    name === ''
+      ? hint(`${future}To get the files, start node ${hostname}`)
+      : hint(
+          `${future}"shoal volume rm" of the copies ends this problem. To save the files for "shoal volume restore", run`,
+          ...['volume', 'backup', '--node', hostname, '--output', 'old.tar', name],
+        );
   return symptom(
     `set-aside/${service.id}/${path}`,
-    { ...ofService(service), objectType: 'volume', objectName: `${oldest.serviceName}:${path}` },
+    { ...ofService(service), objectType: 'volume', objectName: `${first.serviceName}:${path}` },
     {
       kind: 'files-set-aside',
       severity: WARNING,
-      cause:
-        `a task had written files to this anonymous volume, and no later task gets them. They are ` +
-        `set aside on ${hostname} until ${until}, in volume ${name}${others}`,
-      hints: [hint(remedy, 'volume', 'backup', '--node', hostname, '--output', 'old.tar', name)],
+      cause: `a task had written files to this anonymous volume, and no later task gets them. ${placeText(first)}${more}`,
+      hints: [remedy],
       patienceMs: 0,
     },
   );
 }
 
-/** The files of a removed service are not listed: its user has asked for their end. */
+/** The files of a removed service are not listed, also if it returns: its user has asked for their end. */
+function isListed(view: ReadTx, service: Service, copy: Copy): boolean {
+  // Only a user removes a covered copy, so it must not be forgotten.
+  if (copy.isCovered) return true;
+  const isOwn = copy.serviceId === service.id;
+  return isOwn && filesMatter(service.spec, copy.path) && !isAccepted(view, service, copy);
+}
+
 export function judgeDiscardedFiles(view: ReadTx, nowMs: number): Symptom[] {
-  const all = copiesIn(view, nowMs).sort((a, b) => a.atMs - b.atMs);
+  const all = view.node
+    .all()
+    .flatMap((node) => [...reportedCopies(node, nowMs), ...comingCopies(view, node)])
+    .sort(likeliestFirst);
   const groups = groupBy(all, ({ serviceName, path }) => `${serviceName}:${path}`);
   return [...groups.values()].flatMap((copies) => {
     const [service] = view.service.where('name', copies[0]?.serviceName.toLowerCase() ?? '');
     if (service === undefined || service.pendingDelete) return [];
-    // Only a user removes a covered copy, so it must not be forgotten.
-    const [oldest, next] = copies.filter(
-      ({ path, isCovered }) =>
-        isCovered || (filesMatter(service.spec, path) && !isAccepted(view, service.id, path)),
-    );
-    return oldest ? judgeCopies(service, oldest, next !== undefined) : [];
+    const [first, ...others] = copies.filter((copy) => isListed(view, service, copy));
+    return first ? judgeCopies(service, first, others) : [];
   });
 }

@@ -22,8 +22,8 @@ import { settings } from '#proto/model/settings/table';
 import { hasSameTopic } from '#proto/model/settings/validate';
 import { newestFirst, type StoredKind } from '#proto/model/stored/stored-kind';
 import { observedState } from '#proto/model/task-state';
-import { acceptedDiscards } from '#proto/model/volumes/anonymous';
 import { unapprovedVolumes } from '#proto/model/volumes/approval';
+import { acceptedDiscards, consentsOf } from '#proto/model/volumes/discard-consent';
 import {
   type ReplicaKey,
   replicaVolumes,
@@ -62,6 +62,8 @@ export class VolumeKeeper implements Planner {
   readonly #withFolders = new Map<string, Task>();
   /** Nodes that are gone or back, or whose volumes have changed. */
   readonly #nodeIds = new Set<string>();
+  /** The ids of changed services that have consents to discard files. */
+  readonly #withConsents = new Set<string>();
   /** Ids of resources to remove. */
   #surplus: string[] = [];
 
@@ -78,11 +80,12 @@ export class VolumeKeeper implements Planner {
       else if (change.table === 'node' && changesVolumes(change))
         this.#nodeIds.add(change.object.id);
     }
-    return this.#checks.size > 0 || this.#withFolders.size > 0 || this.#nodeIds.size > 0;
+    return this.hasWork || this.#nodeIds.size > 0;
   }
 
-  /** The labels decide which records of folders a service has. */
   #noteService({ id, spec }: Service, previous: Service | undefined): void {
+    if (acceptedDiscards.get(this.#store.view, id)) this.#withConsents.add(id);
+    // The labels decide which records of folders a service has.
     const [labels, before] = [spec?.annotations?.labels, previous?.spec?.annotations?.labels];
     if (hasSameTopic(settings.volumesTogether, labels, before)) return;
     for (const task of this.#store.view.task.where('service', id)) this.#noteTask(task);
@@ -118,11 +121,14 @@ export class VolumeKeeper implements Planner {
     this.#nodeIds.clear();
     if (!isFull) return;
     for (const task of view.task.all()) this.#noteTask(task);
+    for (const { id } of view.service.all())
+      if (acceptedDiscards.get(view, id)) this.#withConsents.add(id);
     this.#surplus = surplusResources(view);
   }
 
   get hasWork(): boolean {
-    return this.#checks.size > 0 || this.#withFolders.size > 0 || this.#surplus.length > 0;
+    const open = this.#checks.size + this.#withFolders.size + this.#withConsents.size;
+    return open + this.#surplus.length > 0;
   }
 
   fill(tx: WriteTx, changesMax: number): void {
@@ -132,6 +138,13 @@ export class VolumeKeeper implements Planner {
       return;
     }
     let left = changesMax;
+    // Stored, the end of a consent outlasts later changes of the spec.
+    for (const id of this.#withConsents) {
+      this.#withConsents.delete(id);
+      const service = tx.service.get(id);
+      if (service) acceptedDiscards.put(tx, id, { consents: consentsOf(tx, service) });
+      if (--left <= 0) return;
+    }
     for (const [id, task] of this.#withFolders) {
       this.#withFolders.delete(id);
       if (tx.service.get(task.serviceId) === undefined) renewFolders(tx, id);

@@ -2,6 +2,7 @@
  * Tells whether two task specs result in the same container. A spec also has settings for restarts,
  * placement, backups and the stop grace period, which may change while the container keeps running.
  */
+import { sha256Hex } from '#lib/sha256';
 import {
   type ContainerSpec,
   type Driver,
@@ -32,6 +33,15 @@ export function makesSameContainer(left: TaskSpec, right: TaskSpec, defaultLog?:
     left === right ||
     deepEqual(containerInputs(left, defaultLog), containerInputs(right, defaultLog))
   );
+}
+
+/** The same for two specs that make the same container. */
+export function containerDigest(spec: TaskSpec): string {
+  const withSortedKeys = (_: string, value: unknown): unknown =>
+    value === null || typeof value !== 'object' || Array.isArray(value)
+      ? value
+      : Object.fromEntries(sortedBy(Object.entries(value), ([key]) => key));
+  return sha256Hex(JSON.stringify(containerInputs(spec, undefined), withSortedKeys));
 }
 
 /** Compares the reserved resources, which do not affect the container itself. */

@@ -1,6 +1,5 @@
 /** The anonymous volumes of tasks, whose files no later task gets, and which of these files matter. */
 import {
-  AcceptedDiscards,
   type Mount,
   MountType,
   type ServiceSpec,
@@ -10,7 +9,6 @@ import {
 import { isOneOff } from '../one-off.ts';
 import { readStored } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
-import { type ResourceLookup, StoredKind } from '../stored/stored-kind.ts';
 import { isTerminal, observedState } from '../task-state.ts';
 import { isDisposable } from './away.ts';
 import { isDataPath } from './data-mounts.ts';
@@ -21,13 +19,6 @@ export const discardedKeptMs = discardedKeptDays * 24 * 60 * 60_000;
 
 /** Each status of a task has these paths, so they must stay small. */
 export const anonymousPathsMax = 8;
-
-/** The key is the id of the service. It is not in the spec, where it would be a change. */
-export const acceptedDiscards = new StoredKind('shoal.accepted-discards', AcceptedDiscards);
-
-export function isAccepted(view: ResourceLookup, serviceId: string, path: string): boolean {
-  return acceptedDiscards.get(view, serviceId)?.paths.includes(normalPath(path)) === true;
-}
 
 /** Absolute, and without a slash at its end. */
 export function normalPath(path: string): string {

@@ -12,17 +12,15 @@ import type { Finding } from '../findings/finding.ts';
 import { hostnameOf } from '../node/basics.ts';
 import { isActive } from '../node/occupancy.ts';
 import { settings } from '../settings/table.ts';
-import type { ResourceLookup } from '../stored/stored-kind.ts';
 import { taskName } from '../task-name.ts';
-import { anonymousPathsIn, isAccepted, writtenPathsIn } from './anonymous.ts';
+import { anonymousPathsIn, writtenPathsIn } from './anonymous.ts';
 import { mayLeaveVolumes } from './away.ts';
 import { isKeptInDrain, isReplica } from './drain.ts';
 import { dataFoldersOf } from './folders.ts';
 import { namesOn } from './names.ts';
 import type { TasksView } from './users.ts';
 
-type DrainView = TasksView &
-  ResourceLookup & { readonly service: { get(id: string): Service | undefined } };
+type DrainView = TasksView & { readonly service: { get(id: string): Service | undefined } };
 
 export type LeftKind = 'folder-left' | 'anonymous-left';
 
@@ -76,8 +74,8 @@ function folderFindings(task: Task, { spec }: Service, node: Node): Finding<Left
 }
 
 function anonymousFindings(
-  view: DrainView,
-  [task, service]: readonly [Task, Service],
+  task: Task,
+  service: Service,
   node: Node,
   writtenOf: WrittenPaths,
 ): Finding<LeftKind>[] {
@@ -85,13 +83,12 @@ function anonymousFindings(
   const name = taskName(task);
   return (written ?? anonymousPathsIn(task, service.spec)).map((raw) => {
     const path = printable(raw, 200);
-    const harm = written === undefined ? 'unknown' : 'data';
     const has = written === undefined ? 'may have written' : 'has written';
     return {
       Kind: 'anonymous-left',
       Name: service.spec?.annotations?.name ?? '',
       Detail: path,
-      Harm: isAccepted(view, service.id, raw) ? 'none' : harm,
+      Harm: written === undefined ? 'unknown' : 'data',
       Text: `task ${name} ${has} files to its anonymous volume at ${path}, and its replacement starts without them`,
       Remedy: `To keep them, run "docker cp ${name}:${path} ." on node ${hostnameOf(node)}, and mount a named volume at that path`,
     };
@@ -106,7 +103,7 @@ export function leftFiles(
 ): Finding<LeftKind>[] {
   const found = endingTasks(view, node).flatMap((one) => [
     ...folderFindings(...one, node),
-    ...anonymousFindings(view, one, node, writtenOf),
+    ...anonymousFindings(...one, node, writtenOf),
   ]);
   const all = [...new Map(found.map((finding) => [finding.Text, finding])).values()].sort(
     (a, b) => Number(a.Harm === 'none') - Number(b.Harm === 'none') || a.Text.localeCompare(b.Text),

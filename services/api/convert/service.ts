@@ -1,6 +1,7 @@
 /** Services as the API shows them. */
 
 import {
+  type AcceptedDiscard,
   type Endpoint,
   type JobSchedule,
   type JobStatus,
@@ -96,6 +97,11 @@ function primaryJson({ spec, primary }: Service): PrimaryJson | undefined {
   const standbys = primary?.standbyIds.length ? { StandbyIDs: primary.standbyIds } : {};
   if (primary?.isVacant !== false) return hasPrimaryCheck(spec?.task) ? standbys : undefined;
   return { TaskID: primary.taskId, NodeID: primary.nodeId, ...standbys };
+}
+
+/** Only an inspection shows these, as `AcceptedDiscards`. */
+export function acceptedDiscardJson({ path, actor, at }: AcceptedDiscard) {
+  return { Path: path, Actor: actor, At: rfc3339(at) };
 }
 
 /** `status` and the service's worst `problem` are given only if the client asked for the status. */

@@ -269,6 +269,7 @@ export function renderService(service: ServiceJson, nowMs: number): string {
     updateStatus(service, nowMs),
     prettyRelease(service, nowMs),
     prettyFollowing(service, nowMs),
+    prettyDiscards(service, nowMs),
     placement(service),
     rollout('Update', Spec.UpdateConfig),
     rollout('Rollback', Spec.RollbackConfig),
@@ -293,4 +294,14 @@ export function renderService(service: ServiceJson, nowMs: number): string {
     readyCheck(ContainerSpec),
     primary(service, ContainerSpec),
   ].join('');
+}
+
+function prettyDiscards({ AcceptedDiscards = [] }: ServiceJson, nowMs: number): string {
+  return block(
+    'Files that updates discard',
+    AcceptedDiscards.map(({ Path, Actor, At }) => [
+      Path,
+      `agreed ${ago(nowMs, At).toLowerCase()} by ${Actor}`,
+    ]),
+  );
 }

@@ -116,11 +116,9 @@ export async function prepare(
     ...plan({ ...observed, ...desired, takers: handover.takers }),
     ...(await earlierData(context.client(), stack, changed)),
     ...(await findingsOfChanges(context.client(), changes)),
-  ].map((one) => (one.Kind === 'files-discarded' ? one : { ...one, Remedy: '' }));
+  ].map((one) => (one.Kind.startsWith('files-') ? one : { ...one, Remedy: '' }));
   await warnOfNewerData(context, planned);
   await gate.pass(findings);
-  // An automatic rollback has asked no user.
-  if (flags.dryRun !== true && !flags.sick) await storeConsent(context.client(), findings);
   const checked = tried.map(({ spec }) => spec);
   return {
     ...draft,
@@ -164,6 +162,8 @@ async function apply(
     }
     throw error;
   });
+  // An automatic rollback has asked no user.
+  if (!flags.sick) await storeConsent(context.client(), rollback.findings);
   const awaited = services.filter(({ spec }) => !flags.sick?.includes(spec.Name));
   if (flags.detach === true) notePaused(context, services);
   else await waitForStack(context, awaited, flags);

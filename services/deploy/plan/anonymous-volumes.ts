@@ -6,10 +6,13 @@ import { discardedKeptDays, normalPath } from '#proto/model/volumes/anonymous';
 import type { AnonymousVolumesJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, unlessRefused } from '#services/client/api';
+import { isSameService } from '#services/service-spec/compare';
 import { stackLabel } from '#services/service-spec/stack-labels';
+import { isJob } from '../wait/convergence.ts';
 import { writeOnce } from '../wait/elections.ts';
 import { replicasOf } from './mounts.ts';
 import type { Finding, ServiceChange } from './types.ts';
+import { uncheckedFindings } from './unchecked-volumes.ts';
 
 const route = '/shoal/v1/anonymous-volumes';
 const checksMax = 8;
@@ -67,7 +70,8 @@ function discardFinding(
       ? `To keep such files from now on, add ${keepingLine(after, Path, '--mount-add')}. `
       : '';
   return {
-    Kind: 'files-discarded',
+    // The consent to a removal is not stored.
+    Kind: after ? 'files-discarded' : 'files-removed',
     // A doubt that no consent can settle would stop each deployment during an upgrade.
     Harm: Written ? 'data' : storesConsent ? 'unknown' : 'none',
     Name,
@@ -108,19 +112,31 @@ function imageFindings(
   return [...bypassed, ...unchecked, ...advice];
 }
 
-async function findingsOf(client: Api, change: ServiceChange): Promise<Finding[]> {
-  const { before, after, headers = {} } = change;
-  const query = { service: before?.ID, remove: after === undefined };
-  const check = writeOnce(() =>
-    client.post<AnonymousVolumesJson>(`${route}/check`, {
-      query,
-      body: after,
-      headers,
-    }),
+/** Undefined if the daemon is too old for the check, or it or a proxy refuses. */
+function check(client: Api, change: ServiceChange): Promise<AnonymousVolumesJson | undefined> {
+  const { before, after: body, headers = {} } = change;
+  const query = { service: before?.ID, remove: body === undefined };
+  const post = () => client.post<AnonymousVolumesJson>(`${route}/check`, { query, body, headers });
+  return unlessRefused(writeOnce(post), 400, 403, 404, 501);
+}
+
+/** Changes with the same key get the same answer. Undefined if the change cannot have a finding. */
+function keyOf({ before, after, headers }: ServiceChange): string | undefined {
+  if (after === undefined) return before?.ID;
+  if (isJob({ Spec: after })) return undefined;
+  const labels = [settings.volumesShared, settings.volumesDisposable].map(
+    ({ name }) => after.Labels?.[name],
   );
-  // The change itself fails for a spec that cannot be read. An older daemon has no such check.
-  const found = await unlessRefused(check, 400, 403, 404, 501);
-  if (found === undefined) return [];
+  const { Image, Mounts, Labels } = after.TaskTemplate.ContainerSpec;
+  if (before === undefined) return JSON.stringify([Image, Mounts, Labels, labels, headers]);
+  // Any change resumes a paused update.
+  const isSettled = !before.UpdateStatus?.State?.endsWith('paused');
+  const keepsTasks = isSameService({ ...before.Spec, Labels: {} }, { ...after, Labels: {} });
+  return isSettled && keepsTasks ? undefined : before.ID;
+}
+
+function findingsOf(change: ServiceChange, found: AnonymousVolumesJson): Finding[] {
+  const { before, after } = change;
   const byPath = [...groupBy(found.Discards, ({ Path }) => Path).values()];
   return [
     ...byPath.flatMap(([first, ...others]) =>
@@ -137,10 +153,19 @@ export async function anonymousVolumes(
   changes: readonly ServiceChange[],
 ): Promise<Finding[]> {
   const turns = new Limiter(checksMax);
-  return (await Promise.all(changes.map((one) => turns.run(() => findingsOf(client, one))))).flat();
+  const answers = new Map<string, ReturnType<typeof check>>();
+  const all = changes.map(async (change) => {
+    const key = keyOf(change);
+    if (key === undefined) return [];
+    const answer = answers.get(key) ?? turns.run(() => check(client, change));
+    answers.set(key, answer);
+    const found = await answer;
+    return found ? findingsOf(change, found) : turns.run(() => uncheckedFindings(client, change));
+  });
+  return (await Promise.all(all)).flat();
 }
 
-/** Call once the user has agreed to the findings. No later change then asks about these files. */
+/** Call once the changes to which the user has agreed are made. Later updates then do not ask. */
 export async function storeConsent(client: Api, findings: readonly Finding[]): Promise<void> {
   const agreed = findings.filter(({ Kind, Harm }) => Kind === 'files-discarded' && Harm !== 'none');
   for (const [service, ofService] of groupBy(agreed, ({ Name }) => Name)) {

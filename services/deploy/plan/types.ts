@@ -95,6 +95,8 @@ export type Finding = AnyFinding<
   | 'volume-anonymous'
   | 'volume-bypassed'
   | 'files-discarded'
+  | 'files-removed'
+  | 'files-unchecked'
   | 'source-missing'
   | 'path-unfit'
   | 'edit-kept'

@@ -119,7 +119,6 @@ async function begin(
     const prepared = await prepare(context, draft);
     if (prepared.past.records?.at(-1)?.State === 'running') continue;
     await gate.pass(prepared.findings);
-    await storeConsent(context.client(), prepared.findings);
     const resumes = draft.flags.isFromGit && prepared.past.deployments.slice(-1).some(isUnfinished);
     if (!prepared.isChecked) {
       context.note(
@@ -147,6 +146,7 @@ interface Rollout {
 async function apply(context: DeployContext, prepared: Prepared): Promise<Rollout> {
   const { flags, handover, past, health } = prepared;
   const applied = await applyStack(context, prepared);
+  await storeConsent(context.client(), prepared.findings);
   const excused = applied.services.filter(
     ({ unchanged, spec }) => unchanged && health.sick.includes(spec.Name),
   );

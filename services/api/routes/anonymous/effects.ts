@@ -1,19 +1,28 @@
 /** Decides what a change of a service does to the anonymous volumes of its tasks. Pure. */
 import type { ReadTx } from '#manager/state/store/types';
-import { type Mount, MountType, type Service, type ServiceSpec, type Task } from '#proto/gen/swarm';
+import {
+  type Mount,
+  MountType,
+  type Service,
+  type ServiceSpec,
+  type Task,
+  TaskState,
+} from '#proto/gen/swarm';
 import { unmetConstraint } from '#proto/model/constraint';
 import { carriedOf } from '#proto/model/files/carried';
+import { isDown } from '#proto/model/node/basics';
 import { hasSameHostPorts, makesSameContainer } from '#proto/model/revision/container-identity';
 import { isWanted } from '#proto/model/task-state';
 import {
   anonymousPathsIn,
   coveringMount,
   filesMatter,
-  isAccepted,
   keepsData,
   mountAt,
   normalPath,
+  writtenPathsIn,
 } from '#proto/model/volumes/anonymous';
+import { standingConsents } from '#proto/model/volumes/discard-consent';
 
 /** As the orchestrator decides it, except that new reservations are taken to fit. */
 function keepsContainer(
@@ -40,18 +49,29 @@ export interface Ending {
   readonly paths: readonly string[];
 }
 
-/** The tasks that the change ends. With fewer replicas, that may be any. No `after` is a removal. */
+/**
+ * The tasks that the change ends. With fewer replicas, that may be any. No `after` is a removal,
+ * which no earlier consent covers.
+ */
 export function endingTasks(
   view: ReadTx,
   service: Service,
   after: ServiceSpec | undefined,
 ): Ending[] {
-  const shrinks = (after?.replicated?.replicas ?? 0) < (service.spec?.replicated?.replicas ?? 0);
-  return view.task.where('service', service.id).flatMap((task) => {
-    const paths = anonymousPathsIn(task, after ?? service.spec).filter(
-      (path) => !isAccepted(view, service.id, path),
-    );
-    if (paths.length === 0 || !isWanted(task)) return [];
+  const { id, spec } = service;
+  const shrinks = (after?.replicated?.replicas ?? 0) < (spec?.replicated?.replicas ?? 0);
+  const accepted = after ? standingConsents(view, service).map(({ path }) => path) : [];
+  const pathsIn = (task: Task): readonly string[] => {
+    if (isWanted(task)) return anonymousPathsIn(task, after ?? spec);
+    // Its container may still run there, and have the only copy of the files.
+    const isCutOff = isDown(view.node.get(task.nodeId)) && task.desiredState !== TaskState.REMOVE;
+    return isCutOff && spec && keepsContainer(view, task, spec)
+      ? writtenPathsIn(task, after ?? spec)
+      : [];
+  };
+  return view.task.where('service', id).flatMap((task) => {
+    const paths = pathsIn(task).filter((path) => !accepted.includes(normalPath(path)));
+    if (paths.length === 0) return [];
     return after && !shrinks && keepsContainer(view, task, after) ? [] : { task, paths };
   });
 }

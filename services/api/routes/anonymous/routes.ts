@@ -137,10 +137,10 @@ async function accept({ backend }: RouteDeps, request: ApiRequest) {
   const control = backend.swarm.control();
   const body = await readFields(request, ['Paths']);
   const { id } = await resolveService(control, request, request.text('service'));
-  const { paths } = await control
+  const { consents } = await control
     .acceptDiscards({ serviceId: id, paths: body.texts('Paths') }, callOptions(request))
     .catch(olderLeader('that cannot store this consent'));
-  return { Paths: paths };
+  return { Paths: consents.map(({ path }) => path) };
 }
 
 export const anonymousVolumeRoutes: Routes = [
@@ -155,6 +155,7 @@ export const anonymousVolumeRoutes: Routes = [
   route('POST', '/shoal/v1/anonymous-volumes/accept', asJson(accept), {
     role: 'operator',
     action: 'give up the anonymous volumes of a service',
-    description: 'Stores that new tasks of `service` may start without the files at `Paths`.',
+    description:
+      'Call it after a change of `service`. Stores that its updates may discard the files at `Paths`.',
   }),
 ];

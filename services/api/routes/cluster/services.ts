@@ -21,6 +21,7 @@ import { openProblems } from '#proto/model/problems';
 import { withPlainSettings } from '#proto/model/settings/spelling';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { overlapWarnings, serviceWarnings } from '#proto/model/validate/warnings';
+import { standingConsents } from '#proto/model/volumes/discard-consent';
 import { droppedKeptWarnings } from '#proto/model/volumes/kept';
 import { splitWarnings } from '#proto/model/volumes/split';
 import { markHeader, parseMark } from '#services/service-spec/deployment-mark';
@@ -29,7 +30,7 @@ import { followWarnings } from '../../convert/follow.ts';
 import { ifSet } from '../../convert/meta.ts';
 import { releaseWithTokenJson } from '../../convert/release.ts';
 import { scalingWarnings } from '../../convert/scaling.ts';
-import { serviceJson } from '../../convert/service.ts';
+import { acceptedDiscardJson, serviceJson } from '../../convert/service.ts';
 import { type Answer, empty, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
@@ -109,9 +110,12 @@ async function inspect({ backend, user }: RouteDeps, request: ApiRequest): Promi
   const id = request.param('id');
   const service = await resolveService(control, request, id, insertDefaults);
   const mayPreview = user === undefined || hasRole(user, 'operator');
+  const view = localView(backend.swarm);
+  const consents = (view ? standingConsents(view, service) : []).map(acceptedDiscardJson);
   return json({
     ...serviceJson(ingressOf(backend).service(shownTo(request, service))),
     ...ifSet('ReleaseStatus', mayPreview ? releaseWithTokenJson(service) : undefined),
+    ...(consents.length > 0 && { AcceptedDiscards: consents }),
   });
 }
 

@@ -117,8 +117,9 @@ export async function rollback(
   const client = context.client();
   const service = await client.get<ServiceJson>(path`/services/${name}`);
   const { PreviousSpec } = service;
-  if (PreviousSpec) await agreeToChange(context, flags, service, PreviousSpec);
+  const remember = PreviousSpec && (await agreeToChange(context, flags, service, PreviousSpec));
   await sendService(context, service, service.Spec, { rollback: 'previous' });
+  await remember?.();
   context.print(`${name}\n`);
   if (PreviousSpec) await warnOfNewerData(context, [PreviousSpec]);
   await waitFor(context, [{ id: service.ID, name, isRollback: true }], flags);
@@ -139,9 +140,10 @@ async function update(context: Context, name: string, flags: ServiceFlags): Prom
   const headers = await loginHeaders(context, spec, flags);
   const pin = { headers, skipFlag, serviceId: service.ID };
   const body = mayPin ? await pinImage(context, spec, pin) : spec;
-  await agreeToChange(context, flags, service, body, headers);
+  const remember = await agreeToChange(context, flags, service, body, headers);
   const query = { registryAuthFrom: 'spec' };
   await sendService(context, service, body, query, headers);
+  await remember();
   context.print(`${name}\n`);
   await waitFor(context, [{ ...targetOf(service, body), startsRun: flags.force === true }], flags);
   const routes =

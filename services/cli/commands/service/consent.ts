@@ -7,15 +7,18 @@ import { planService } from '#services/deploy/plan/single-service';
 import { requireConsent } from '#services/terminal/consent';
 import type { Context } from '../../context.ts';
 
-/** `before` is undefined for a new service. `headers` may hold a login for the image's registry. */
+/**
+ * `before` is undefined for a new service. `headers` may hold a login for the image's registry.
+ * Call the result once the change is made, so that later ones do not ask the same question.
+ */
 export async function agreeToChange(
   context: Context,
   { yes, dryRun }: ConsentFlags & { readonly dryRun?: boolean | undefined },
   before: ServiceJson | undefined,
   after: ServiceSpecJson,
   headers?: Readonly<Record<string, string>>,
-): Promise<void> {
+): Promise<() => Promise<void>> {
   const findings = await planService(context.client(), before, after, headers);
   await requireConsent(context, { yes: dryRun || yes }, findings);
-  if (dryRun !== true) await storeConsent(context.client(), findings);
+  return () => storeConsent(context.client(), dryRun === true ? [] : findings);
 }

@@ -26,9 +26,8 @@ async function change(
   const client = context.client();
   const service = await client.get<ServiceJson>(path`/services/${name}`);
   const { ID: id, ReleaseStatus: seen, PreviousSpec: stable } = service;
-  if (verb === 'abort' && stable !== undefined && isUnderWay(seen)) {
-    await agreeToChange(context, flags, service, stable);
-  }
+  const returns = verb === 'abort' && stable !== undefined && isUnderWay(seen);
+  const remember = returns ? await agreeToChange(context, flags, service, stable) : undefined;
   const revision = flags.revision ?? seen?.Revision.toString();
   // If the step's time ends at this moment, the next step must not be promoted instead.
   const step = verb === 'promote' && seen?.State === 'holding' ? String(seen.Step) : undefined;
@@ -37,6 +36,7 @@ async function change(
     context,
     await client.post<object>(path`/shoal/v1/services/${id}/${verb}`, { query }),
   );
+  await remember?.();
   context.print(`${name}\n`);
   const goal = verb === 'abort' ? { isRollback: true } : { promoted: seen };
   await waitFor(context, [{ id, name, ...goal }], flags);

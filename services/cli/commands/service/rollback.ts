@@ -42,7 +42,7 @@ async function run(context: Context, name: string, flags: RollbackFlags): Promis
     const advice = 'choose a later one, or deploy the earlier sources with --build';
     throw new Error(`no node that is up has the image of revision ${to}: ${advice}`);
   }
-  if (Spec) await agreeToChange(context, flags, service, Spec);
+  const remember = Spec && (await agreeToChange(context, flags, service, Spec));
   const query = {
     to,
     dryRun: String(dryRun),
@@ -52,6 +52,7 @@ async function run(context: Context, name: string, flags: RollbackFlags): Promis
   const answer = await client.post<RollbackJson>(path`/shoal/v1/services/${ID}/rollback`, {
     query,
   });
+  await remember?.();
   if (answer.Unchanged === true) {
     context.note(`${name} has the spec of revision ${to} already\n`);
   } else if (dryRun) {

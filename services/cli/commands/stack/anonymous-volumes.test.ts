@@ -3,11 +3,18 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, test } from 'node:test';
+import { afterEach, beforeEach, describe, mock, test } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import type { FindWrittenPathsRequest } from '#proto/gen/shoal';
-import { ContainerStatus, NodeDescription, TaskState, TaskStatus } from '#proto/gen/swarm';
+import {
+  ContainerStatus,
+  NodeDescription,
+  NodeStatus,
+  NodeStatusState,
+  TaskState,
+  TaskStatus,
+} from '#proto/gen/swarm';
 import { ownLevelFields } from '#proto/model/levels/wire';
 import { Harness, type Loose } from '#services/api/testing/harness';
 import { makeTask, managerId, workerId } from '#services/api/testing/objects';
@@ -133,6 +140,63 @@ describe('anonymous volumes', () => {
     await assertRefused(() => run('stack rollback -d s'), discards);
     assert.equal((await run('stack rollback -d --yes s')).code, 0);
     await assertQuiet(deploy(changed(2)));
+  });
+
+  test('the deployment fails before it changes the service → its --yes does not count', async () => {
+    await startRedis();
+    const { store } = harness.backend;
+    const update = store.update.bind(store);
+    const failing = mock.method(store, 'update', ((body, actor) =>
+      update((tx) => {
+        const before = tx.service.where('name', 's_redis')[0]?.spec;
+        const result = body(tx);
+        if (tx.service.where('name', 's_redis')[0]?.spec === before) return result;
+        throw new ShoalError('failed_precondition', 'the update fails');
+      }, actor)) as typeof update);
+    assert.match((await deploy(changed(1), '--yes')).err, /the update fails/);
+    assert.match((await run('service update -d --force --yes s_redis')).err, /the update fails/);
+    failing.mock.restore();
+    await assertRefused(() => deploy(changed(1)), discards);
+  });
+
+  test('the change is rolled back → its consent is gone', async () => {
+    await startRedis();
+    assert.equal((await deploy(changed(1), '--yes')).code, 0);
+    await assertQuiet(run('stack rollback -d s'));
+    await assertRefused(() => deploy(changed(2)), discards);
+  });
+
+  for (const ending of [redis('volumes: ["data:/srv/data"]'), 'redis: {image: web}'])
+    test(`a consent → inspect shows it, until it ends by ${ending}`, async () => {
+      await startRedis();
+      const shown = async () => (await run('service inspect --pretty s_redis')).out;
+      assert.match((await deploy(changed(1), '--yes')).err, discards);
+      await assertQuiet(deploy('redis: {image: "redis:8", init: true}'));
+      assert.match(
+        await shown(),
+        /Files that updates discard:\n \/srv\/data:\s+agreed .* ago by \S+/,
+      );
+      await assertQuiet(deploy(ending));
+      assert.doesNotMatch(await shown(), /discard/);
+    });
+
+  test('a consent to updates → a prune and a drain still ask', async () => {
+    await startRedis([], 'web: {image: web}');
+    assert.equal((await deploy(changed(1), '--yes')).code, 0);
+    await assertRefused(() => deploy('web: {image: web}', '--prune'), discards);
+    await assertRefused(() => run(`node drain -d ${workerId}`), /has written files to its anon/);
+  });
+
+  test('the node is down, and its task with written files is retired → an update asks', async () => {
+    await startRedis(['/srv/data']);
+    await harness.backend.store.update((tx) => {
+      const status = NodeStatus.create({ state: NodeStatusState.DOWN });
+      tx.update('node', { ...must(tx.node.get(workerId), workerId), status });
+      for (const task of tx.task.where('node', workerId))
+        tx.update('task', { ...task, desiredState: TaskState.SHUTDOWN });
+    });
+    await assertQuiet(deploy(redis('deploy: {labels: {a: b}}')));
+    await assertRefused(() => deploy(changed(1)), discards);
   });
 
   test('the change keeps the task, or nothing is written, or it is a cache → no question', async () => {

@@ -31,16 +31,23 @@ async function update<S>(path: string, edit: (spec: S) => S | Promise<S>): Promi
   }
 }
 
-/** Returns the spec, or throws `NeedsConsent`. */
-async function checked(
+/** Throws `NeedsConsent` if the spec does harm to which the user has not agreed. */
+type Check = (spec: ServiceSpecJson) => Promise<ServiceSpecJson>;
+
+/** Makes the change, and then stores the consent to the loss of files that it has needed. */
+async function withCheck(
   id: string,
-  spec: ServiceSpecJson,
   agreed: Agreed,
-): Promise<ServiceSpecJson> {
-  const { Findings } = await post<{ Findings: Finding[] }>(`/shoal/v1/services/${id}/plan`, spec);
-  requireAgreed(Findings, agreed);
-  const discards = Findings.filter((one) => one.Kind === 'files-discarded' && isHarmful(one));
-  if (discards.length === 0) return spec;
+  change: (checked: Check) => Promise<Warnings>,
+): Promise<Warnings> {
+  let discards: readonly Finding[] = [];
+  const warnings = await change(async (spec) => {
+    const { Findings } = await post<{ Findings: Finding[] }>(`/shoal/v1/services/${id}/plan`, spec);
+    requireAgreed(Findings, agreed);
+    discards = Findings.filter((one) => one.Kind === 'files-discarded' && isHarmful(one));
+    return spec;
+  });
+  if (discards.length === 0) return warnings;
   const Paths = discards.map(({ Detail }) => Detail);
   await post(`/shoal/v1/anonymous-volumes/accept?service=${id}`, { Paths }).catch(
     (error: unknown) => {
@@ -48,7 +55,7 @@ async function checked(
       if (!hasStatus(error, 501)) throw error;
     },
   );
-  return spec;
+  return warnings;
 }
 
 export async function setAvailability(
@@ -71,10 +78,12 @@ export function scale(serviceId: string, Replicas: number): Promise<Warnings> {
 }
 
 export function restart(serviceId: string, agreed: Agreed): Promise<Warnings> {
-  return update<ServiceSpecJson>(`/services/${serviceId}`, (spec) => {
-    spec.TaskTemplate.ForceUpdate = (spec.TaskTemplate.ForceUpdate ?? 0) + 1;
-    return checked(serviceId, spec, agreed);
-  });
+  return withCheck(serviceId, agreed, (checked) =>
+    update<ServiceSpecJson>(`/services/${serviceId}`, (spec) => {
+      spec.TaskTemplate.ForceUpdate = (spec.TaskTemplate.ForceUpdate ?? 0) + 1;
+      return checked(spec);
+    }),
+  );
 }
 
 export function rollbackPath(serviceId: string, to: number, keepsReplicas: boolean): string {
@@ -89,10 +98,12 @@ export async function rollBack(
 ): Promise<Warnings> {
   const revision = `/shoal/v1/services/${serviceId}/history/${to}`;
   const { Spec } = await get<{ Spec?: ServiceSpecJson }>(revision);
-  // The rollback itself says why a spec is missing.
-  if (Spec !== undefined) await checked(serviceId, Spec, agreed);
-  await post(rollbackPath(serviceId, to, keepsReplicas));
-  return [];
+  return withCheck(serviceId, agreed, async (checked) => {
+    // The rollback itself says why a spec is missing.
+    if (Spec !== undefined) await checked(Spec);
+    await post(rollbackPath(serviceId, to, keepsReplicas));
+    return [];
+  });
 }
 
 export async function abort(
@@ -101,9 +112,11 @@ export async function abort(
   agreed: Agreed,
 ): Promise<Warnings> {
   const { PreviousSpec } = await get<ServiceJson>(`/services/${serviceId}`);
-  if (PreviousSpec !== undefined) await checked(serviceId, PreviousSpec, agreed);
-  await post(`/shoal/v1/services/${serviceId}/abort?revision=${revision}`);
-  return [];
+  return withCheck(serviceId, agreed, async (checked) => {
+    if (PreviousSpec !== undefined) await checked(PreviousSpec);
+    await post(`/shoal/v1/services/${serviceId}/abort?revision=${revision}`);
+    return [];
+  });
 }
 
 /** Resolves when the backup has begun. */
@@ -127,8 +140,10 @@ export function setImage(
   found: DistributionJson | undefined,
   agreed: Agreed,
 ): Promise<Warnings> {
-  return update<ServiceSpecJson>(`/services/${serviceId}`, (spec) => {
-    spec.TaskTemplate.ContainerSpec.Image = image;
-    return checked(serviceId, found === undefined ? spec : withPinnedImage(spec, found), agreed);
-  });
+  return withCheck(serviceId, agreed, (checked) =>
+    update<ServiceSpecJson>(`/services/${serviceId}`, (spec) => {
+      spec.TaskTemplate.ContainerSpec.Image = image;
+      return checked(found === undefined ? spec : withPinnedImage(spec, found));
+    }),
+  );
 }
