@@ -71,6 +71,18 @@ test('service rollback: --dry-run → prints the changes; without --to it sends 
   assert.deepEqual(seen, []);
 });
 
+test('service rollback: the revision cannot be read → no rollback without its check', async () => {
+  const answers = {
+    'GET /services/web': { body: { ID: 'id1' } },
+    'GET /shoal/v1/services/id1/history/1': { status: 500, body: { message: 'failed' } },
+    'POST /shoal/v1/services/id1/rollback': { body: { Changes } },
+  };
+  const { code, seen } = await shoal(['service', 'rollback', '-d', '--to', '1', 'web'], {
+    answers,
+  });
+  assert.deepEqual([code, seen.filter(({ request }) => request.startsWith('POST'))], [1, []]);
+});
+
 test('service explain: pending tasks → conditions, nodes and commands', async () => {
   assert.deepEqual((await run('explain')).out.split('\n'), [
     'web: 0 of 30 tasks running',

@@ -36,7 +36,8 @@ async function run(context: Context, name: string, flags: RollbackFlags): Promis
   const { ID } = service;
   const revision = path`/shoal/v1/services/${ID}/history/${to}`;
   // The rollback itself says why a revision or its spec is missing.
-  const { Spec } = (await unlessRefused(client.get<{ Spec?: ServiceSpecJson }>(revision))) ?? {};
+  const reading = client.get<{ Spec?: ServiceSpecJson }>(revision);
+  const { Spec } = (await unlessRefused(reading, 400, 404, 501)) ?? {};
   const specs = Spec ? [Spec] : [];
   if ((await withoutImage(client, specs)).length > 0) {
     const advice = 'choose a later one, or deploy the earlier sources with --build';
