@@ -28,6 +28,7 @@ async function updated(
   const words = flags.split(' ').map((word) => word.replaceAll('_', ' '));
   const answers = {
     'GET /services/web': { body: { ID: 'id1', Version: { Index: 7 }, Spec: before } },
+    'GET /tasks': { body: [] },
     'POST /services/id1/update': { body: { Warnings: null } },
   };
   const run = await shoal(['service', 'update', '-d', '--no-resolve-image', ...words, 'web'], {
