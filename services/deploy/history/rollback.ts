@@ -22,6 +22,7 @@ import { earlierData } from '../plan/returning-data.ts';
 import { type Finding, named } from '../plan/types.ts';
 import { noteAddresses } from '../routes/addresses.ts';
 import { Handover } from '../routes/handover.ts';
+import { type Confirmation, requireEnforced, withChangedProtections } from '../routes/protections.ts';
 import { warnOfNewerData, warnOfRouteSecrets } from '../service/newer-data.ts';
 import { continuesRollback, sendService } from '../service/send.ts';
 import { silenced } from '../stack/announce.ts';
@@ -150,11 +151,12 @@ export async function acceptOwnRollbacks(
   }
 }
 
+/** Returns the routes whose protections it has changed. */
 async function apply(
   context: DeployContext,
   past: Past,
   rollback: PreparedRollback,
-): Promise<void> {
+): Promise<Confirmation> {
   const { flags, handover } = rollback;
   const services = await applyRollback(context, rollback).catch((error: unknown) => {
     if (!isConnectionLoss(error)) {
@@ -170,12 +172,9 @@ async function apply(
   await handover.finish(context);
   if (flags.detach !== true) await warnOfKeptEdits(context, rollback.edits, rollback.keeping);
   await acceptOwnRollbacks(context, past, services);
-  await noteAddresses(
-    context,
-    services,
-    flags,
-    past.services.map(({ service }) => service),
-  );
+  const before = past.services.map(({ service }) => service);
+  const routes = await noteAddresses(context, services, flags, before);
+  return withChangedProtections(routes, before, services);
 }
 
 /** Plans again: the deployment that the rollback has ended may have changed more since the plan. */
@@ -184,7 +183,7 @@ async function applyAfresh(
   stack: string,
   flags: RollbackFlags,
   gate: Gate,
-): Promise<void> {
+): Promise<Confirmation> {
   await context.sleep(2 * changeRenewalMs, new AbortController().signal);
   const past = await requirePast(context, stack);
   const planned = await planRollback(
@@ -193,7 +192,7 @@ async function applyAfresh(
     findTarget(stack, past, flags.to),
     flags,
   );
-  await apply(context, past, await prepare(context, stack, past, { plan: planned, flags }, gate));
+  return apply(context, past, await prepare(context, stack, past, { plan: planned, flags }, gate));
 }
 
 /** Returns the sentence for the summary. */
@@ -237,11 +236,13 @@ export async function returnStack(
     const last = past.records?.at(-1);
     // A deployment that has reported an error makes no more changes.
     const hasCutOff = last?.State === 'running' && last.Error === undefined;
-    await run.carryOut(flags, (marked) =>
+    const guarded = await run.carryOut(flags, (marked) =>
       hasCutOff
         ? applyAfresh(marked, stack, { ...flags, to: String(restored) }, gate)
         : apply(marked, past, prepared),
     );
+    // After an automatic rollback, the deployment reports its own error.
+    if (!flags.sick) requireEnforced(guarded);
   } else {
     context.note('No service needs a change. --to chooses another deployment.\n');
     await apply(context, past, prepared);

@@ -12,7 +12,7 @@ import { ApiError, hasStatus } from '#services/client/api';
 import { isWaiting, routeName } from '#services/service-spec/route-text';
 import type { DeployContext } from '../context.ts';
 import type { WaitFlags } from '../wait/wait.ts';
-import { awaitProtections, confirmedRoutes, hasProtections } from './protections.ts';
+import { awaitProtections, type Confirmation, confirmedRoutes, hasProtections } from './protections.ts';
 
 export function routesText({ Labels }: ServiceSpecJson): string {
   return Labels?.[routeLabel] ?? '';
@@ -61,7 +61,7 @@ export async function noteAddresses(
   services: readonly { readonly id: string; readonly spec: ServiceSpecJson }[],
   flags: WaitFlags,
   before: readonly ServiceJson[] = [],
-): Promise<readonly RouteJson[]> {
+): Promise<Confirmation> {
   const routed = services.filter(({ spec }) => routesText(spec) !== '');
   if (routed.length === 0) return [];
   if (flags.quiet === true) {
@@ -84,6 +84,6 @@ export async function noteAddresses(
         ? warningText('this swarm does not serve routes: they need Shoal 0.3.0 on all managers')
         : warningText(`the routes cannot be listed: ${message}`),
     );
-    return [];
+    return flags.detach === true || hasStatus(error, 404, 501) ? [] : undefined;
   }
 }

@@ -5,6 +5,7 @@ import { warningText } from '#lib/text/warning';
 import { lagText } from '#proto/model/edge/lag-text';
 import { isProtectionLabel } from '#proto/model/edge/lost-protections';
 import { settings } from '#proto/model/settings/table';
+import type { ServiceJson } from '#services/api-types/cluster';
 import type { RouteJson, RoutesJson } from '#services/api-types/edge';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { ApiError, filtersParameter, hasStatus } from '#services/client/api';
@@ -17,6 +18,9 @@ import type { WaitFlags } from '../wait/wait.ts';
 const waitMsMax = 10_000;
 /** Most nodes confirm at once, and a long list of routes is costly. */
 const poll = { firstMs: 100, capMs: 1_000 };
+
+/** The routes after a wait for the nodes. Undefined if they could not be read. */
+export type Confirmation = readonly RouteJson[] | undefined;
 
 export function hasProtections(spec: ServiceSpecJson | null | undefined): boolean {
   return Object.keys(spec?.Labels ?? {}).some(isProtectionLabel);
@@ -68,12 +72,12 @@ function lagWarning(routes: readonly RouteJson[]): string | undefined {
   return `${routeName(first)}${more}: ${lagText(names.join(', '))}`;
 }
 
-/** Returns the routes, if it has read them. The change is stored, so a lag is only a warning here. */
+/** The change is stored, so a lag is only a warning here. */
 export async function awaitProtections(
   context: DeployContext,
   services: readonly string[],
   flags: WaitFlags,
-): Promise<readonly RouteJson[]> {
+): Promise<Confirmation> {
   if (services.length === 0 || flags.detach === true) return [];
   try {
     const routes = await confirmedRoutes(context, services, flags);
@@ -83,16 +87,36 @@ export async function awaitProtections(
   } catch (error) {
     if (!(error instanceof ApiError || isConnectionLoss(error))) throw error;
     const warning = `cannot check whether all nodes enforce the protections: ${messageOf(error)}`;
-    if (!hasStatus(error, 404, 501)) context.note(warningText(warning));
-    return [];
+    if (hasStatus(error, 404, 501)) return [];
+    context.note(warningText(warning));
+    return undefined;
   }
+}
+
+/** Keeps the routes of the existing services whose protections have changed. */
+export function withChangedProtections(
+  routes: Confirmation,
+  before: readonly ServiceJson[],
+  after: readonly { readonly id: string; readonly spec: ServiceSpecJson }[],
+  changedSecrets?: readonly string[],
+): Confirmation {
+  const ids = after.flatMap(({ id, spec }) => {
+    const former = before.find(({ ID }) => ID === id)?.Spec;
+    return former && protectionsDiffer(former, spec, changedSecrets) ? id : [];
+  });
+  return ids.length === 0 ? [] : routes?.filter(({ ServiceID }) => ids.includes(ServiceID));
 }
 
 /**
  * Fails a command that has changed the protections of these routes, if a node lags. Call it last: a
  * failure must not stop the rest of the work, or roll the protections back.
  */
-export function requireEnforced(routes: readonly RouteJson[]): void {
+export function requireEnforced(routes: Confirmation): void {
+  if (routes === undefined) {
+    throw new Error(
+      'the change is stored, but the nodes may not enforce it: "shoal route ls" shows if one lags',
+    );
+  }
   if (routes.every(({ LaggingNodes }) => LaggingNodes === undefined)) return;
   throw new Error(
     'the change is stored, but not all nodes enforce it: start or reconnect their shoald, or keep ' +

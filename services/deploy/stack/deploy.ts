@@ -9,7 +9,6 @@ import { visible } from '#lib/text/visible';
 import { warningText } from '#lib/text/warning';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { checkVersionName } from '#proto/model/revision/deployment';
-import type { RouteJson } from '#services/api-types/edge';
 import { withoutBuildSecrets } from '#services/compose/build/plan';
 import type { Project } from '#services/compose/load';
 import { asksForHostAccess, policyWarning } from '#services/compose/specs/host-access';
@@ -26,7 +25,7 @@ import { planPaths } from '../paths/plan.ts';
 import { storeConsent } from '../plan/anonymous-volumes.ts';
 import { named } from '../plan/types.ts';
 import { noteAddresses } from '../routes/addresses.ts';
-import { protectionsDiffer, requireEnforced } from '../routes/protections.ts';
+import { type Confirmation, requireEnforced, withChangedProtections } from '../routes/protections.ts';
 import { readPolicy } from '../service/policy.ts';
 import { patient } from '../wait/elections.ts';
 import { isConnectionLoss, repeatable } from '../wait/lost-daemon.ts';
@@ -140,7 +139,7 @@ interface Rollout {
   /** Those that it has not waited for. */
   readonly excused: readonly Deployed[];
   /** The routes of existing services whose protections or users it has changed. */
-  readonly guarded: readonly RouteJson[];
+  readonly guarded: Confirmation;
 }
 
 async function apply(context: DeployContext, prepared: Prepared): Promise<Rollout> {
@@ -163,11 +162,7 @@ async function apply(context: DeployContext, prepared: Prepared): Promise<Rollou
   await pruneObjects(context, applied, flags, past.records !== undefined);
   const routes = await noteAddresses(context, applied.services, flags, applied.before);
   const secrets = prepared.steps.filter(({ Kind }) => Kind === 'secret').map(({ Name }) => Name);
-  const guarded = routes.filter(({ ServiceID }) => {
-    const former = applied.before.find(({ ID }) => ID === ServiceID)?.Spec;
-    const spec = applied.services.find(({ id }) => id === ServiceID)?.spec;
-    return former && spec && protectionsDiffer(former, spec, secrets);
-  });
+  const guarded = withChangedProtections(routes, applied.before, applied.services, secrets);
   const changed = applied.services.filter(
     ({ unchanged, spec }) => unchanged === undefined || handover.takers.includes(spec.Name),
   ).length;

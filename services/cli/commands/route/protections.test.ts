@@ -13,7 +13,8 @@ const Spec = {
   Mode: { Replicated: { Replicas: 0 } },
   TaskTemplate: { ContainerSpec: { Image: 'app' } },
 };
-const service = { ID: 'web', Version: { Index: 1 }, Spec, PreviousSpec: Spec };
+const tighter = { ...Spec, Labels: { ...Spec.Labels, 'shoal.route.allow': '192.0.2.1' } };
+const service = { ID: 'web', Version: { Index: 1 }, Spec, PreviousSpec: tighter };
 const route = { Host: 'a.test', Path: '', ServiceID: 'web', ServiceName: 'web' };
 const confirmed: Answer = { body: { Routes: [route] } };
 const warning = /warning: a\.test: w1 may still serve it without its newest protections\n/g;
@@ -35,6 +36,7 @@ async function run(
     'GET /services/web': { body: service },
     'GET /tasks': { body: [] },
     'GET /nodes': { body: [] },
+    'GET /shoal/v1/services/web/history/1': { body: { Spec: tighter } },
     'GET /secrets/staff': { body: { Spec: { Name: 'staff' } } },
     'POST /secrets/create': { body: { ID: 's2' } },
     'POST /services/create': { body: { ID: 'web' } },
@@ -62,7 +64,8 @@ for (const line of [
     assert.deepEqual([caughtUp.code, caughtUp.looks, caughtUp.err.match(warning)], [0, 3, null]);
     const { code, err } = await run(line, [lagging()]);
     assert.equal(err.match(warning)?.length, 1);
-    assert.equal(code, /^s\w+ update (--route|staff)/.test(line) ? 1 : 0, 'it changes who gets in');
+    const changesAccess = /update (--route|staff)|rollback/.test(line);
+    assert.equal(code, changesAccess ? 1 : 0);
   });
 }
 
@@ -76,11 +79,12 @@ test('protections: a node that is down, Ctrl-C, --detach, a failing list → no 
   }
   const detached = await run(`${line} -d`, [lagging()]);
   assert.deepEqual([detached.looks, detached.code], [0, 0]);
-  const { err } = await run(line, [{ status: 503, body: { message: 'no leader' } }]);
+  const { err, code } = await run(line, [{ status: 503, body: { message: 'no leader' } }]);
   assert.match(err, /cannot check whether all nodes enforce the protections: no leader/);
+  assert.equal(code, 1);
 });
 
-test('stack deploy: a node lags → fails only if it has changed who gets in, and rolls nothing back', async (t) => {
+test('stack deploy and rollback: a node lags → fails only if it has changed who gets in, and rolls nothing back', async (t) => {
   const harness = await Harness.start(new FakeClock());
   t.after(() => harness.stop());
   const { control, store } = harness.backend;
@@ -108,4 +112,6 @@ secrets: {staff: {environment: USERS}}`;
   assert.equal(await deploy(2, '/x', 'ann:two'), 1);
   assert.equal(await deploy(2, '/x,/y', 'ann:two'), 1);
   assert.equal((await harness.get('/services/s_a')).Spec.Labels['shoal.route.deny-paths'], '/x,/y');
+  const back = await shoal(['stack', 'rollback', '--yes', 's'], { socket: harness.socketPath });
+  assert.deepEqual([back.code, /not all nodes enforce it/.test(back.err)], [1, true], back.err);
 });

@@ -38,6 +38,7 @@ import { readEnvironment } from '../../environment.ts';
 import { changeEach, forEachName } from '../each.ts';
 import { withNetworkIds } from '../network/service-networks.ts';
 import { waitTimeoutOption } from '../wait-option.ts';
+import { confirmReturn } from './confirm-return.ts';
 import { agreeToChange } from './consent.ts';
 import { checkEmptyProtections } from './empty-protections.ts';
 import { readServiceFlags, type ServiceFlags } from './flags.ts';
@@ -123,7 +124,7 @@ export async function rollback(
   context.print(`${name}\n`);
   if (PreviousSpec) await warnOfNewerData(context, [PreviousSpec]);
   await waitFor(context, [{ id: service.ID, name, isRollback: true }], flags);
-  if (hasProtections(PreviousSpec)) await awaitProtections(context, [service.ID], flags);
+  await confirmReturn(context, service, PreviousSpec, flags);
 }
 
 async function update(context: Context, name: string, flags: ServiceFlags): Promise<void> {

@@ -10,6 +10,7 @@ import { isUnderWay } from '#services/service-spec/release-text';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { waitTimeoutOption } from '../wait-option.ts';
+import { confirmReturn } from './confirm-return.ts';
 import { agreeToChange } from './consent.ts';
 
 interface ReleaseFlags extends WaitFlags, ConsentFlags {
@@ -40,6 +41,7 @@ async function change(
   context.print(`${name}\n`);
   const goal = verb === 'abort' ? { isRollback: true } : { promoted: seen };
   await waitFor(context, [{ id, name, ...goal }], flags);
+  if (returns) await confirmReturn(context, service, stable, flags);
 }
 
 export function addReleaseCommands(service: ShoalCommand, context: Context): void {

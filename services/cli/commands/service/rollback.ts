@@ -7,7 +7,6 @@ import type { ServiceSpecJson } from '#services/api-types/specs';
 import { path, unlessRefused } from '#services/client/api';
 import type { ConsentFlags } from '#services/deploy/gate';
 import { withoutImage } from '#services/deploy/history/reach';
-import { awaitProtections } from '#services/deploy/routes/protections';
 import { warnOfNewerData } from '#services/deploy/service/newer-data';
 import { showWarnings } from '#services/deploy/service/send';
 import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
@@ -16,6 +15,7 @@ import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { waitTimeoutOption } from '../wait-option.ts';
 import { rollback } from './change.ts';
+import { confirmReturn } from './confirm-return.ts';
 import { agreeToChange } from './consent.ts';
 
 interface RollbackFlags extends WaitFlags, ConsentFlags {
@@ -67,7 +67,7 @@ async function run(context: Context, name: string, flags: RollbackFlags): Promis
   if (dryRun) return;
   const isUnchanged = answer.Unchanged === true;
   await waitFor(context, [{ id: ID, name, isRollback: true, isUnchanged }], flags);
-  await awaitProtections(context, [ID], flags);
+  await confirmReturn(context, service, Spec, flags);
 }
 
 export function addRollbackCommand(service: ShoalCommand, context: Context): void {
