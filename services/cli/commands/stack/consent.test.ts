@@ -61,7 +61,8 @@ function updateFlags(from: Version, to: Version): string {
   return [
     `--no-resolve-image --image a:${to.tag} --mount-add src=shop_${to.volume},dst=/data`,
     `--update-order ${to.isStartFirst ? 'start-first' : 'stop-first'}`,
-    `--route-allow=${to.isProtected ? allowed : ''}`,
+    ...(to.isProtected ? [`--route-allow=${allowed}`] : []),
+    ...(from.isProtected && !to.isProtected ? ['--route-allow='] : []),
     ...(to.isPublished && !from.isPublished ? ['--publish-add 8080:80'] : []),
     ...(from.isPublished && !to.isPublished ? ['--publish-rm 8080:80'] : []),
   ].join(' ');
