@@ -22,7 +22,11 @@ import { earlierData } from '../plan/returning-data.ts';
 import { type Finding, named } from '../plan/types.ts';
 import { noteAddresses } from '../routes/addresses.ts';
 import { Handover } from '../routes/handover.ts';
-import { type Confirmation, requireEnforced, withChangedProtections } from '../routes/protections.ts';
+import {
+  type Confirmation,
+  requireEnforced,
+  withChangedProtections,
+} from '../routes/protections.ts';
 import { warnOfNewerData, warnOfRouteSecrets } from '../service/newer-data.ts';
 import { continuesRollback, sendService } from '../service/send.ts';
 import { silenced } from '../stack/announce.ts';

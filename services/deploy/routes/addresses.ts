@@ -12,7 +12,12 @@ import { ApiError, hasStatus } from '#services/client/api';
 import { isWaiting, routeName } from '#services/service-spec/route-text';
 import type { DeployContext } from '../context.ts';
 import type { WaitFlags } from '../wait/wait.ts';
-import { awaitProtections, type Confirmation, confirmedRoutes, hasProtections } from './protections.ts';
+import {
+  awaitProtections,
+  type Confirmation,
+  confirmedRoutes,
+  hasProtections,
+} from './protections.ts';
 
 export function routesText({ Labels }: ServiceSpecJson): string {
   return Labels?.[routeLabel] ?? '';

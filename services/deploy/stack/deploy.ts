@@ -25,7 +25,11 @@ import { planPaths } from '../paths/plan.ts';
 import { storeConsent } from '../plan/anonymous-volumes.ts';
 import { named } from '../plan/types.ts';
 import { noteAddresses } from '../routes/addresses.ts';
-import { type Confirmation, requireEnforced, withChangedProtections } from '../routes/protections.ts';
+import {
+  type Confirmation,
+  requireEnforced,
+  withChangedProtections,
+} from '../routes/protections.ts';
 import { readPolicy } from '../service/policy.ts';
 import { patient } from '../wait/elections.ts';
 import { isConnectionLoss, repeatable } from '../wait/lost-daemon.ts';

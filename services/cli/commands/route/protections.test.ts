@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { EdgeNodeStatus } from '#proto/gen/swarm';
+import { EdgeNodeStatus, UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
 import { lagText } from '#proto/model/edge/lag-text';
 import { Harness } from '#services/api/testing/harness';
 import { type Answer, type Outcome, type RunOptions, shoal } from '../../testing/shoal.ts';
@@ -112,6 +112,17 @@ secrets: {staff: {environment: USERS}}`;
   assert.equal(await deploy(2, '/x', 'ann:two'), 1);
   assert.equal(await deploy(2, '/x,/y', 'ann:two'), 1);
   assert.equal((await harness.get('/services/s_a')).Spec.Labels['shoal.route.deny-paths'], '/x,/y');
-  const back = await shoal(['stack', 'rollback', '--yes', 's'], { socket: harness.socketPath });
+  // The harness has no orchestrator, which would end the rollback.
+  const { updateService } = control;
+  t.mock.method(control, 'updateService', async (...args: Parameters<typeof updateService>) => {
+    const answer = await updateService(...args);
+    const updateStatus = UpdateStatus.create({ state: UpdateStatusUpdateState.ROLLBACK_COMPLETED });
+    await store.update((tx) => {
+      for (const one of tx.service.all()) tx.update('service', { ...one, updateStatus });
+    });
+    return answer;
+  });
+  const words = 'stack rollback --yes --wait-timeout 10s s'.split(' ');
+  const back = await shoal(words, { socket: harness.socketPath });
   assert.deepEqual([back.code, /not all nodes enforce it/.test(back.err)], [1, true], back.err);
 });
