@@ -43,6 +43,7 @@ async function findImage(
     isImported: image.isImported,
     isTakenOver: image.isTakenOver === true,
     volumes: image.volumes ?? [],
+    diskBytes: image.diskBytes ?? 0,
     ageMs: Math.max(0, Math.round(clock.now() - image.namedAtMs)),
   };
 }

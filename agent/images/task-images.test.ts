@@ -6,6 +6,7 @@ import type { CallContext } from '#lib/rpc/types';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { openGate } from '#machine/images/signatures/testing/open-gate';
 import type { ImageInfo, Images } from '#machine/images/types';
+import { PullTaskImagesRequest } from '#proto/gen/shoal';
 import { taskImageCalls } from './task-images.ts';
 import { noCopies } from './testing/no-copies.ts';
 
@@ -14,7 +15,7 @@ const registryAuth = Buffer.from('{"username":"me","password":"x"}').toString('b
 
 function bench(): {
   pulls: string[];
-  pull(image: string, mounted: string[], binds?: string[]): Promise<unknown>;
+  pull(image: string, mounted: string[], binds?: string[], spareBytes?: number): Promise<unknown>;
 } {
   const pulls: string[] = [];
   const images: Pick<Images, 'find' | 'pull'> = {
@@ -32,13 +33,20 @@ function bench(): {
     log: nullLogger,
     copier: noCopies,
     imageGate: openGate,
+    diskWatch: { canSpare: async (bytes) => bytes < 1024 },
     hasBindSource: async (path) => path === '/etc/hosts',
   });
   return {
     pulls,
-    pull: (image, mountedImages, bindSources = []) =>
+    pull: (image, mountedImages, bindSources = [], spareBytes = 0) =>
       calls.pullTaskImages(
-        { taskId: 't', image, mountedImages, registryAuth, bindSources, stack: '', isBuilt: false },
+        PullTaskImagesRequest.create({
+          image,
+          mountedImages,
+          registryAuth,
+          bindSources,
+          spareBytes,
+        }),
         context,
       ),
   };
@@ -65,4 +73,11 @@ test('task images: the node lacks a path that the task mounts → the call fails
   const { pulls, pull } = bench();
   await assert.rejects(pull('db', [], ['/etc/hosts', '/etc/db.conf']), /lacks \/etc\/db.conf,/);
   assert.deepEqual(pulls, []);
+});
+
+test('spare copy: it would fill the disk → refused before any byte arrives', async () => {
+  const { pulls, pull } = bench();
+  await assert.rejects(pull('one.test/big:1', [], [], 2048), { code: 'resource_exhausted' });
+  await pull('one.test/small:1', [], [], 512);
+  assert.deepEqual(pulls, ['one.test/small:1 with credentials']);
 });

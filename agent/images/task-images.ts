@@ -5,7 +5,9 @@
 
 import { ShoalError } from '#lib/errors';
 import type { Handlers } from '#lib/rpc/types';
+import { humanMemory } from '#lib/text/memory';
 import { printable } from '#lib/text/printable';
+import type { NodeDisk } from '#machine/conditions/disk-watch';
 import type { ImageGate } from '#machine/images/signatures/gate';
 import type { ImageInfo } from '#machine/images/types';
 import type { Runtime } from '#machine/runtime/types';
@@ -16,6 +18,7 @@ import { isSameRegistry, parseRegistryAuth } from '../task/executor/registry-aut
 export interface TaskImagesDeps extends Pick<ImagePullerDeps, 'clock' | 'log' | 'copier'> {
   readonly runtime: Pick<Runtime, 'images' | 'emit'>;
   readonly imageGate: Pick<ImageGate, 'admit'>;
+  readonly diskWatch?: Pick<NodeDisk, 'canSpare'>;
   hasBindSource(path: string): Promise<boolean>;
 }
 
@@ -28,7 +31,11 @@ export function taskImageCalls(
   const puller = new ImagePuller({ ...deps, images: runtime.images, onPulled });
   return {
     pullTaskImages: async (request, { signal }) => {
-      const { taskId, image, mountedImages, registryAuth, bindSources } = request;
+      const { taskId, image, mountedImages, registryAuth, bindSources, spareBytes } = request;
+      if (spareBytes > 0 && (await deps.diskWatch?.canSpare(spareBytes)) === false) {
+        const message = `its ${humanMemory(spareBytes)} would leave too little room on the disk`;
+        throw new ShoalError('resource_exhausted', message);
+      }
       for (const path of bindSources) {
         if (await deps.hasBindSource(path)) continue;
         const advice = 'only volumes move, so put it there first';

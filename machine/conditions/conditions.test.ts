@@ -58,6 +58,15 @@ test('disk watch: under a tenth is left → one condition that refuses nothing, 
   assert.equal(await after({ freeInodes: 310_000 }), '');
 });
 
+test('disk watch: a spare copy → has room only if 15% stay free', async (t) => {
+  const { disk, after } = await watched(t);
+  await after({ freeBytes: 2e9 });
+  assert.deepEqual(
+    [await disk.watch.canSpare(0.4e9), await disk.watch.canSpare(0.6e9)],
+    [true, false],
+  );
+});
+
 test('disk watch: a quota on a disk that is filling → full', async (t) => {
   const { after } = await watched(t);
   const state = await after({ freeBytes: 0.5e9, writeProblem: 'full' }, 2 * writePeriodMs);

@@ -54,7 +54,7 @@ export interface DiskWatchDeps {
 }
 
 /** What other parts ask of the watch. No call rejects. */
-export type NodeDisk = Pick<DiskWatch, 'problem' | 'check' | 'makeRoom'>;
+export type NodeDisk = Pick<DiskWatch, 'problem' | 'check' | 'makeRoom' | 'canSpare'>;
 
 export class DiskWatch extends ReconcileLoop {
   readonly #options: DiskWatchOptions;
@@ -103,6 +103,19 @@ export class DiskWatch extends ReconcileLoop {
   async check(): Promise<NodeCondition | undefined> {
     await this.#attempt('the disks were not checked', () => this.#look(true));
     return this.problem;
+  }
+
+  /** Whether the disk of the images stays clear of `filling` with so many more bytes. */
+  async canSpare(bytes: number): Promise<boolean> {
+    let hasRoom = false;
+    await this.#attempt('the room for images was not checked', async () => {
+      const { dataRoot } = this.#options;
+      const own = join(dataRoot, 'containerd');
+      const space = await this.#deps.disks.space(this.#states.has(own) ? own : dataRoot);
+      const [availableBytes, freeBytes] = [space.availableBytes - bytes, space.freeBytes - bytes];
+      hasRoom = judgeFilling({ ...space, availableBytes, freeBytes }, 'filling') === undefined;
+    });
+    return hasRoom;
   }
 
   /** Gives up a part of the reserve if the disk has no room for a removal. */

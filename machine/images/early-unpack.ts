@@ -17,14 +17,15 @@ export const downloadType = 'application/vnd.shoal.download';
 
 /**
  * The stream processor, for `sh -c` with containerd's `ingest` directory as `$0`. It copies the file
- * of the download until containerd has moved that away, or has ended.
+ * of the download until containerd has moved that away, or has ended. If the unpacking fails,
+ * containerd neither reads on nor closes the pipe, and `timeout` frees the space of the file.
  */
 export const followDownload = sh`
   read -r name
   file=$0/\${name##*/}/data
   exec <"$file"
-  while [ -e "$file" ]; do kill -0 $PPID && cat && sleep 0.1 || exit; done
-  exec cat`;
+  while [ -e "$file" ]; do kill -0 $PPID && timeout 600 cat && sleep 0.1 || exit; done
+  exec timeout 600 cat`;
 
 /** A download that ends sooner gains too little. */
 const lookMs = 250;

@@ -938,6 +938,8 @@ export interface NodeImage {
   readonly isTakenOver: boolean;
   /** The paths that the image declares with VOLUME. */
   readonly volumes: readonly string[];
+  /** What its archives and unpacked layers take on this node. */
+  readonly diskBytes: number;
 }
 export declare const NodeImage: MessageType<NodeImage>;
 export declare function createNodeImage(init?: Partial<NodeImage>): NodeImage;
@@ -1067,6 +1069,8 @@ export interface PullTaskImagesRequest {
   readonly stack: string;
   /** Whether a deployment has built `image`. */
   readonly isBuilt: boolean;
+  /** The size of a spare copy. The node refuses one that would fill its disk. */
+  readonly spareBytes: number;
 }
 export declare const PullTaskImagesRequest: MessageType<PullTaskImagesRequest>;
 export declare function createPullTaskImagesRequest(init?: Partial<PullTaskImagesRequest>): PullTaskImagesRequest;

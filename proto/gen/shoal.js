@@ -2747,7 +2747,7 @@ export function readImageLocation(r, end) {
 export const ImageLocation = messageType('shoal.v1.ImageLocation', createImageLocation, writeImageLocation, readImageLocation);
 
 export function createNodeImage(init) {
-  return { digest: '', mediaType: '', size: 0, os: '', architecture: '', isImported: false, ageMs: 0, isTakenOver: false, volumes: emptyList, ...init };
+  return { digest: '', mediaType: '', size: 0, os: '', architecture: '', isImported: false, ageMs: 0, isTakenOver: false, volumes: emptyList, diskBytes: 0, ...init };
 }
 export function writeNodeImage(m, w) {
   if (m.digest !== '') w.uint32(10).string(m.digest);
@@ -2759,6 +2759,7 @@ export function writeNodeImage(m, w) {
   if (m.ageMs !== 0) writeInt64(w.uint32(56), m.ageMs);
   if (m.isTakenOver !== false) w.uint32(9360).bool(m.isTakenOver);
   if (m.volumes !== emptyList) for (const v of m.volumes) w.uint32(13682).string(v);
+  if (m.diskBytes !== 0) writeInt64(w.uint32(13688), m.diskBytes);
   return w;
 }
 export function readNodeImage(r, end) {
@@ -2800,6 +2801,10 @@ export function readNodeImage(r, end) {
       }
       case 1710: {
         m.volumes = withElement(m.volumes, r.string());
+        break;
+      }
+      case 1711: {
+        m.diskBytes = readInt64(r);
         break;
       }
       default:
@@ -3120,7 +3125,7 @@ export function readImageChunk(r, end) {
 export const ImageChunk = messageType('shoal.v1.ImageChunk', createImageChunk, writeImageChunk, readImageChunk);
 
 export function createPullTaskImagesRequest(init) {
-  return { taskId: '', image: '', mountedImages: emptyList, registryAuth: '', bindSources: emptyList, stack: '', isBuilt: false, ...init };
+  return { taskId: '', image: '', mountedImages: emptyList, registryAuth: '', bindSources: emptyList, stack: '', isBuilt: false, spareBytes: 0, ...init };
 }
 export function writePullTaskImagesRequest(m, w) {
   if (m.taskId !== '') w.uint32(10).string(m.taskId);
@@ -3130,6 +3135,7 @@ export function writePullTaskImagesRequest(m, w) {
   if (m.bindSources !== emptyList) for (const v of m.bindSources) w.uint32(42).string(v);
   if (m.stack !== '') w.uint32(50).string(m.stack);
   if (m.isBuilt !== false) w.uint32(56).bool(m.isBuilt);
+  if (m.spareBytes !== 0) writeInt64(w.uint32(64), m.spareBytes);
   return w;
 }
 export function readPullTaskImagesRequest(r, end) {
@@ -3163,6 +3169,10 @@ export function readPullTaskImagesRequest(r, end) {
       }
       case 7: {
         m.isBuilt = r.bool();
+        break;
+      }
+      case 8: {
+        m.spareBytes = readInt64(r);
         break;
       }
       default:

@@ -35,6 +35,7 @@ export class ContainerdContent implements ImageContent {
       isImported: found.digest === '',
       isTakenOver: found.origin === 'takeover',
       volumes: found.volumes,
+      diskBytes: (found.blobs ?? []).reduce((sum, { size }) => sum + size, found.sizeBytes),
       namedAtMs: store.namingTimes.of(found.name, msOfTimestamp(image?.updatedAt)),
     };
   }

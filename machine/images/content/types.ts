@@ -11,6 +11,8 @@ export interface StoredImage {
   readonly isTakenOver?: boolean;
   /** The paths that the image declares with `VOLUME`. */
   readonly volumes?: readonly string[];
+  /** The size of its archives and its unpacked layers. */
+  readonly diskBytes?: number;
   /** When the image got this name on this node, in milliseconds since 1970. */
   readonly namedAtMs: number;
 }

@@ -222,6 +222,7 @@ export class OperationCalls {
           bindSources,
           stack: stackOf(task.serviceAnnotations),
           isBuilt: isBuilt(task.serviceAnnotations, image),
+          spareBytes: 0,
           registryAuth: pullOptions?.registryAuth ?? '',
         },
         { signal, deadlineMs: longCallMsMax },

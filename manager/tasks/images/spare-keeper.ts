@@ -272,6 +272,7 @@ export class SpareKeeper extends ReconcileLoop {
       spareGrant.current = { nodeId: node.id, reference };
       const request = PullTaskImagesRequest.create({
         image: reference,
+        spareBytes: tracked.image?.diskBytes ?? 0,
         // The swarm owns these copies like its builds, so their nodes remove them in the end.
         isBuilt: isRemembered || services.some(({ spec }) => isBuilt(spec?.annotations, reference)),
       });

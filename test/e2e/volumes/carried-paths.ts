@@ -147,7 +147,7 @@ async function failedEdits(): Promise<void> {
       async () => (await inTask('web', 'cat /html/a /rw')) === text,
     );
   checkout.write({ 'compose.yml': web(''), 'html/a': '1', rw: '1' });
-  await deploy('--carry-paths');
+  await deploy('--carry-paths --yes');
   const host = await inTask('web', 'hostname');
   checkout.write({ 'html/a': 'bad', rw: 'bad' });
   await deploy('', 1);
@@ -172,7 +172,7 @@ async function restoredPath(): Promise<void> {
   const archive = `${checkout.directory}/big.tar`;
   await run('tar', ['-C', `${checkout.directory}/big`, '-cf', archive, '.']);
   await checkout.must(`volume restore --node w1 --input ${archive} paths_path.big`);
-  await deploy('--carry-paths');
+  await deploy('--carry-paths --yes');
   assert.equal(await inTask('big', 'wc -c </big/rows'), '8000001\n');
 }
 
