@@ -14,6 +14,9 @@ function stateOf(record: ContainerRecord, task: ObservedTask | undefined): Conta
       return 'paused';
     case Status.STOPPED:
       return 'exited';
+    case Status.UNKNOWN:
+      // The shim has not answered within 2 s. The container may still write to its volumes.
+      return 'running';
     default:
       // Started but without a task: the task was lost, and its exit is about to be recorded.
       return record.startedAt !== undefined && task === undefined ? 'exited' : 'created';

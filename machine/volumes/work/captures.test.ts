@@ -120,6 +120,20 @@ test('freeze: a container is stopped meanwhile → the copy is refused', async (
   assert.match(String(await done), /container a was stopped or unpaused/);
 });
 
+test('freeze: the runtime cannot tell that a container is paused → thawed all the same', async (t) => {
+  const node = await running();
+  const { pass, done } = await freeze(t, node);
+  const info = await node.runtime.containers.inspect('a');
+  t.mock.method(
+    node.runtime.containers,
+    'inspect',
+    async () => info && { ...info, state: 'running' },
+  );
+  pass.resolve();
+  await done;
+  assert.equal(node.stateOf('a'), 'running');
+});
+
 test('freeze: the daemon dies → the next one thaws, also if containerd is away at first, and drops the copy', async (t) => {
   const node = await running();
   await node.run('user', 'db', 'own');

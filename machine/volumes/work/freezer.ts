@@ -3,7 +3,7 @@
  * next run of the daemon what to thaw, and a guard process steps in if there is no next run.
  */
 import { pause } from '#lib/clock';
-import { explain, ShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import { settleAll, withEither } from '#lib/signal';
 import type { ContainerInfo } from '../../runtime/types.ts';
@@ -135,14 +135,14 @@ export class Freezer {
     const { fences, log, runtime } = this.#deps;
     const frozen = this.#frozen.get(operationId);
     if (frozen === undefined) return;
-    const isPaused = async (id: string): Promise<boolean> =>
-      (await runtime.containers.inspect(id))?.state === 'paused';
+    // It does not ask first, because a paused container seems to run while its shim is slow.
     const resume = async (id: string): Promise<void> => {
       try {
-        if (await isPaused(id)) await runtime.containers.resume(id);
+        await runtime.containers.resume(id);
       } catch (error) {
         // A stop of the container thaws it, too.
-        if (await isPaused(id)) throw error;
+        if (isShoalError(error, 'unavailable')) throw error;
+        if ((await runtime.containers.inspect(id))?.state === 'paused') throw error;
       }
     };
     await settleAll(frozen.map(resume));

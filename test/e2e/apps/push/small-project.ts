@@ -37,7 +37,7 @@ export class SmallProject extends Project {
   }
 
   follow(...flags: readonly string[]): Promise<string> {
-    return this.run(`follow --git ${this.url} --git-secret ${this.stack}_git`, ...flags);
+    return this.run(`follow --yes --git ${this.url} --git-secret ${this.stack}_git`, ...flags);
   }
 
   /** Deploys a first commit whose page is `A`. */
