@@ -4,9 +4,11 @@ import { visible } from '#lib/text/visible';
 import { withoutNewBypass } from '#proto/model/edge/bypass';
 import { keptProtections } from '#proto/model/edge/lost-protections';
 import { routeKey, routeLabel } from '#proto/model/edge/route';
+import { settings } from '#proto/model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { routesOf } from '#services/service-spec/route-labels';
 import { isTcp, tcpPortsOf } from '#services/service-spec/route-ports';
+import { uncoveredPaths } from '../plan/routes.ts';
 
 /** Does to `spec` what the daemon's `withProtectionsOf` does. Returns `spec` if nothing changes. */
 export function protectedLike(current: ServiceSpecJson, spec: ServiceSpecJson): ServiceSpecJson {
@@ -23,15 +25,23 @@ export function protectedLike(current: ServiceSpecJson, spec: ServiceSpecJson): 
   return { ...spec, Labels, EndpointSpec: { ...spec.EndpointSpec, Ports } };
 }
 
-/** `spec` with the protections of the services that have one of its routes now. */
+/**
+ * `spec` with the protections of the services that have one of its routes now. It denies the
+ * protected paths that fall to it, because `wanted` has no route for them.
+ */
 export function withInherited(
   running: readonly ServiceSpecJson[],
+  wanted: readonly ServiceSpecJson[],
   spec: ServiceSpecJson,
 ): ServiceSpecJson {
   const keys = routesOf(spec).map(routeKey);
-  return running
+  const heir = running
     .filter((one) => routesOf(one).some((route) => keys.includes(routeKey(route))))
     .reduce((kept, holder) => protectedLike(holder, kept), spec);
+  const paths = uncoveredPaths(running, wanted, heir);
+  if (paths.length === 0) return heir;
+  const denying = { [settings.routeDenyPaths.name]: paths.join(',') };
+  return { ...heir, Labels: keptProtections(denying, heir.Labels) };
 }
 
 /** Says how the spec that the service gets differs from the earlier one. */

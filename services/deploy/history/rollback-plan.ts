@@ -122,13 +122,16 @@ async function planChange(
  */
 function withRouteProtections(past: Past, plan: RollbackPlan): RollbackPlan {
   const running = past.services.map(({ service }) => service.Spec);
-  const heirs = plan.services.filter(({ spec }) => withInherited(running, spec) !== spec);
+  const wanted = [...plan.returning, ...plan.services].map(({ spec }) => spec);
+  const inheriting = (spec: ServiceSpecJson): ServiceSpecJson =>
+    withInherited(running, wanted, spec);
+  const heirs = plan.services.filter(({ spec }) => inheriting(spec) !== spec);
   const sent = [
     ...plan.returning,
     ...heirs.map(({ spec, service }) => ({ spec, service, networkNames: {} })),
   ];
-  const returning = sent.map((one) => ({ ...one, spec: withInherited(running, one.spec) }));
-  const notes = sent.flatMap(({ spec }) => keptNotes(spec, withInherited(running, spec)));
+  const returning = sent.map((one) => ({ ...one, spec: inheriting(one.spec) }));
+  const notes = sent.flatMap(({ spec }) => keptNotes(spec, inheriting(spec)));
   const services = plan.services.filter((one) => !heirs.includes(one));
   return { ...plan, returning, services, notes: [...plan.notes, ...notes] };
 }

@@ -69,6 +69,7 @@ export function doubtsOf(input: DoubtsInput): Finding[] {
       hadVariables: variables?.hasEnvFiles === true || followsPerson,
       former: last?.Variables,
       empty: variables?.empty,
+      cut: variables?.cut,
       isUnchanged: steps?.length === 0 && !isPush,
       changedSecrets: updated(input, 'secret'),
     }),

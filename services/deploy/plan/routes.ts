@@ -1,6 +1,7 @@
 /** Finds the routes that a deployment takes away, opens or passes to another service. Pure. */
 import { lostProtections } from '#proto/model/edge/lost-protections';
 import { type Route, routeKey, routeLabel, wildcardOver } from '#proto/model/edge/route';
+import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { routesOf } from '#services/service-spec/route-labels';
@@ -26,6 +27,8 @@ function answering(routes: readonly Served[], { host, path }: Route): Served | u
 
 function openings(key: string, old: Served, next: Served): Finding[] {
   const labels = old.spec.Labels ?? {};
+  const denied = readStored(next.spec.Labels, settings.routeDenyPaths);
+  if (next.path.length < old.path.length && denied?.includes(old.path)) return [];
   // A service denies a path so that another one can have it.
   return lostProtections(labels, next.spec.Labels ?? {})
     .filter(
@@ -38,6 +41,23 @@ function openings(key: string, old: Served, next: Served): Finding[] {
       Text: `route ${key} loses a protection: ${text}`,
       Remedy: `Give service ${next.spec.Name} the label ${label}: "${labels[label]}"`,
     }));
+}
+
+const admissions = [settings.routeUsers, settings.routeAuth, settings.routeAllow];
+
+/** The paths that admit only some clients, and that a wider route of `spec` would open to others. */
+export function uncoveredPaths(
+  before: readonly ServiceSpecJson[],
+  after: readonly ServiceSpecJson[],
+  spec: ServiceSpecJson,
+): string[] {
+  const served = servedBy(after);
+  return servedBy(before).flatMap((old) => {
+    const next = answering(served, old);
+    if (next?.spec.Name !== spec.Name || next.path.length >= old.path.length) return [];
+    const lost = lostProtections(old.spec.Labels ?? {}, spec.Labels ?? {});
+    return lost.some(({ label }) => admissions.some(({ name }) => name === label)) ? old.path : [];
+  });
 }
 
 export function lostRoutes(now: Comparison): Finding[] {

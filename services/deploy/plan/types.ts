@@ -49,6 +49,8 @@ export interface VariableOrigin {
   readonly given?: ReadonlySet<string>;
   /** Those that are set and empty, as a pipeline passes a secret that it lacks. */
   readonly empty?: ReadonlySet<string>;
+  /** Those of which an env file has lost a part, such as the `$word` of a password. */
+  readonly cut?: ReadonlySet<string>;
   /** The `.env` that Compose would read, and this deployment does not. */
   readonly unread?: { readonly path: string; readonly values: ReadonlyMap<string, string> };
 }

@@ -27,6 +27,7 @@ export interface VariablesInput {
   /** The names of the variables that had a value in the deployment that runs. */
   readonly former?: readonly string[] | undefined;
   readonly empty?: VariableOrigin['empty'] | undefined;
+  readonly cut?: VariableOrigin['cut'] | undefined;
   /** The deployment changes nothing, and so leaves no record that would end a finding. */
   readonly isUnchanged?: boolean;
 }
@@ -224,15 +225,16 @@ function lostVariables(
     }));
 }
 
-function emptiedVariables({ former = [], empty, isUnchanged }: VariablesInput): Finding[] {
-  const names = isUnchanged === true ? [] : former.filter((name) => empty?.has(name));
-  return names.map((name) => ({
-    Kind: 'value-lost',
-    Harm: 'value',
-    Name: `$${name}`,
-    Text: `the variable ${name} had a value in the last deployment, and is empty now`,
-    Remedy: 'Check the --env-file or the secret of the pipeline that sets it',
-  }));
+function shortenedVariables({ former = [], empty, cut, isUnchanged }: VariablesInput): Finding[] {
+  const names = isUnchanged === true ? [] : former;
+  return names.flatMap((name): Finding | [] => {
+    if (!empty?.has(name) && !cut?.has(name)) return [];
+    const [now, Remedy] = cut?.has(name)
+      ? ['lacks a part', 'Put a value with $ in single quotes, or set the variable that it uses']
+      : ['is empty', 'Check the --env-file or the secret of the pipeline that sets it'];
+    const Text = `the variable ${name} had a value in the last deployment, and ${now} now`;
+    return { Kind: 'value-lost', Harm: 'value', Name: `$${name}`, Text, Remedy };
+  });
 }
 
 export function missingValues(input: VariablesInput): Finding[] {
@@ -241,7 +243,7 @@ export function missingValues(input: VariablesInput): Finding[] {
     ...(['volume', 'secret', 'config'] as const).flatMap((kind) => ofObjects(input, kind)),
   ];
   const distinct = new Map(findings.map((finding) => [finding.Name, finding]));
-  return [...distinct.values(), ...lostVariables(input, findings), ...emptiedVariables(input)];
+  return [...distinct.values(), ...lostVariables(input, findings), ...shortenedVariables(input)];
 }
 
 /** The values that run as one format reads an env file, which is now read in the other. */

@@ -95,8 +95,15 @@ async function load(
   const directory = first === '-' ? process.cwd() : dirname(resolve(first));
   const findings = noFindings();
   const [missing, given, empty] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  const cut = new Set<string>();
+  const isCut = (name: string): boolean =>
+    ofFiles
+      .lookups()
+      .missingIn?.(name)
+      ?.holes.some(({ fallback }) => fallback === undefined) === true;
   const noted = (name: string, value: string | undefined): string | undefined => {
     if (value === undefined) missing.add(name);
+    else if (isCut(name)) cut.add(name);
     else (value === '' ? empty : given).add(name);
     return value;
   };
@@ -128,6 +135,7 @@ async function load(
     hasEnvFiles,
     given,
     empty,
+    cut,
     ...(isUnread && { unread: { path, values: readDotEnv(context, decrypt, path, findings) } }),
   };
   try {

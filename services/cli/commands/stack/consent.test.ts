@@ -268,6 +268,30 @@ for (const [what, whole, cut, env, said] of [
   });
 }
 
+for (const [what, uses, objects] of [
+  ['is passed on by its name', 'environment: [PW]', ''],
+  ['is the data of a secret', 'secrets: [k]', 'secrets: {k: {environment: PW}}'],
+  ['is in a config', 'configs: [k]', 'configs: {k: {content: "pass $PW"}}'],
+]) {
+  test(`consent: a password of an --env-file ${what}, and loses a part → asks once`, async (t) => {
+    const shop = await Shop.start(t);
+    const deploy = (quote: string, tag: number, consent: Consent) => {
+      const file = shop.pushes.write({
+        'compose.yml': `services: {web: {image: "a:${tag}", scale: 0, ${uses}}}\n${objects}`,
+        'prod.env': `PW=${quote}abcdef$ghi${quote}`,
+      });
+      const flags = `-c ${file} --env-file ${dirname(file)}/prod.env --resolve-image never`;
+      return shop.run(`stack deploy -d ${flags} shop`, consent);
+    };
+    assert.equal((await deploy("'", 1, 'none')).code, 0);
+    const { code, err } = await deploy('"', 1, 'none');
+    assert.equal(code, 1, err);
+    assert.match(err, /PW had a value in the last deployment, and lacks a part now/);
+    assert.equal((await deploy('"', 1, 'flag')).code, 0);
+    assert.equal((await deploy('"', 2, 'none')).code, 0);
+  });
+}
+
 test('consent: the file brings back a protection that was removed by hand → no question', async (t) => {
   const shop = await Shop.start(t);
   const plain = { isPublished: false, isStartFirst: false };

@@ -225,6 +225,23 @@ describe('deployments', () => {
     assert.doesNotMatch(err, /loses a protection/);
   });
 
+  test('it adds a protected route for a path, and fails → the path stays closed until the next try', async () => {
+    await harness.backend.store.update((tx) => {
+      for (const node of tx.node.all()) tx.update('node', { ...node, description: undefined });
+    });
+    const site = 'a: {image: "a:1", scale: 0, deploy: {labels: {shoal.route: "a.test:80"}}}';
+    const labels = '{shoal.route: "a.test/admin:80", shoal.route.allow: 192.0.2.0/24}';
+    const both = `${site}, b: {image: "a:1", deploy: {labels: ${labels}}}`;
+    const denied = async (): Promise<unknown> =>
+      (await harness.get('/services/s_a')).Spec.Labels['shoal.route.deny-paths'];
+    await deploy(site);
+    const { err } = await deploy(both, '--yes --rollback-on-failure --wait-timeout=1s', 1);
+    assert.equal(await denied(), '/admin', err);
+    assert.doesNotMatch(err, /loses a protection/);
+    await deploy(both, '-d --yes');
+    assert.equal(await denied(), undefined);
+  });
+
   for (const [what, flag, old] of [
     ['is renamed', '--prune', ''],
     ['hands its route over', '--yes', 'a: {image: "a:1"}, '],
