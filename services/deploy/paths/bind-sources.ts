@@ -12,7 +12,7 @@ import { fullName } from '#services/compose/specs/scope';
 import { accepts } from '#services/service-spec/placement';
 import { replicasOf } from '../plan/mounts.ts';
 import { type Finding, named } from '../plan/types.ts';
-import { inspectMounts } from './inspect.ts';
+import { absentIn, inspectMounts } from './inspect.ts';
 import { pathText } from './names.ts';
 
 export interface SourcesInput {
@@ -107,10 +107,5 @@ export async function inspectSources(client: Api, input: SourcesInput): Promise<
   const answers = (await inspectMounts(client, ids, 'BindSources', sources)).flatMap((answer) =>
     nodes.filter(({ ID }) => ID === answer.NodeID).map((node) => ({ ...answer, node })),
   );
-  const lacks = (node: NodeJson, source: string): boolean =>
-    answers.some((one) => one.node === node && one.MissingSources.includes(source));
-  return {
-    findings: missingSources(input, answers),
-    absent: sources.filter((source) => ids.length > 0 && nodes.every((one) => lacks(one, source))),
-  };
+  return { findings: missingSources(input, answers), absent: absentIn(answers, ids, sources) };
 }

@@ -39,6 +39,17 @@ export async function inspectMounts(
   return answers;
 }
 
+/** The sources that each of the nodes has reported as missing. */
+export function absentIn(
+  answers: readonly NodeMountsJson[],
+  nodeIds: readonly string[],
+  sources: readonly string[],
+): string[] {
+  const lacks = (id: string, source: string): boolean =>
+    answers.some(({ NodeID, MissingSources }) => NodeID === id && MissingSources.includes(source));
+  return sources.filter((source) => nodeIds.length > 0 && nodeIds.every((id) => lacks(id, source)));
+}
+
 /** Also those of nodes that are down or were removed. */
 export async function listVolumes(client: Api): Promise<NodeVolumeJson[]> {
   const answer = await unlessUnsupported(

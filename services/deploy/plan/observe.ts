@@ -6,7 +6,7 @@ import type { NodeVolumeJson } from '#services/api-types/node';
 import type { DataSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, hasStatus, unlessUnsupported } from '#services/client/api';
 import { stackLabel } from '#services/service-spec/stack-labels';
-import { inspectMounts } from '../paths/inspect.ts';
+import { absentIn, inspectMounts } from '../paths/inspect.ts';
 import { stackFilter } from '../stack/objects.ts';
 import { dataMounts, hasTemplate } from './mounts.ts';
 import { aliasesOf, mayClash } from './names.ts';
@@ -43,14 +43,19 @@ function readerInto(denied: Set<List>): Read {
 }
 
 /** All other services count as foreign, also those of its stack. */
-export async function observeService(client: Api, service: ServiceJson): Promise<Observed> {
+export async function observeService(
+  client: Api,
+  service: ServiceJson,
+  wanted: ServiceSpecJson,
+): Promise<Observed> {
   const denied = new Set<List>();
   const [services, data] = await Promise.all([
     client.get<ServiceJson[]>('/services'),
     readData(client, readerInto(denied), `service=${service.ID}`),
   ]);
   const foreign = services.filter(({ ID }) => ID !== service.ID).map(({ Spec }) => Spec);
-  return { running: [service], foreign, ...data, denied: [...denied].sort() };
+  const withoutData = await readAbsent(client, data.nodes, [service], [wanted]);
+  return { running: [service], foreign, withoutData, ...data, denied: [...denied].sort() };
 }
 
 function writesToNode({ TaskTemplate }: ServiceSpecJson): boolean {
@@ -79,6 +84,23 @@ async function readShares(
   return answers.flatMap(({ SharedSources = [] }) => SharedSources);
 }
 
+/** The folders that the change drops and that no node has, such as a mistyped one. */
+async function readAbsent(
+  client: Api,
+  nodes: readonly NodeJson[],
+  running: readonly ServiceJson[],
+  wanted: readonly ServiceSpecJson[],
+): Promise<string[]> {
+  const kept = wanted.flatMap(dataMounts).map(({ source }) => source);
+  const dropped = running
+    .flatMap(({ Spec }) => dataMounts(Spec))
+    .filter((mount) => mount.kind === 'folder' && !hasTemplate(mount))
+    .map(({ source }) => source)
+    .filter((source) => source.startsWith('/') && !kept.includes(source));
+  const ids = nodes.map(({ ID }) => ID);
+  return absentIn(await inspectMounts(client, ids, 'BindSources', dropped), ids, dropped);
+}
+
 export async function observe(
   client: Api,
   stack: string,
@@ -98,7 +120,8 @@ export async function observe(
   ]);
   const shared = foreign.length > 0 ? await readShared(client, read, specs, foreign) : undefined;
   const shares = await readShares(client, data, wanted);
-  return { running, foreign, shared, shares, ...data, denied: [...denied].sort() };
+  const withoutData = await readAbsent(client, data.nodes, running, wanted);
+  return { running, foreign, shared, shares, withoutData, ...data, denied: [...denied].sort() };
 }
 
 async function readForeign(client: Api, stack: string): Promise<ServiceSpecJson[]> {

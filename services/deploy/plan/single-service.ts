@@ -27,7 +27,7 @@ async function lossesOf(client: Api, before: ServiceJson, after: ServiceSpecJson
   // A replica that is scaled away finds its data again when it returns.
   const wanted = { ...after, Mode: before.Spec.Mode ?? {} };
   const observed: Observed = changesData(before.Spec, wanted)
-    ? await observeService(client, before)
+    ? await observeService(client, before, wanted)
     : { running: [before], foreign: [], tasks: [], nodes: [], volumes: [], knowsAllVolumes: false };
   return plan({ ...observed, wanted: [wanted], prunes: false, externalVolumes: [], takers: [] })
     .filter(({ Kind, Harm }) => lossKinds.includes(Kind) && Harm !== 'none')

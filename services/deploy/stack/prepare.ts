@@ -154,7 +154,7 @@ export async function prepare(context: DeployContext, given: Draft): Promise<Pre
     mayHandOver ? planHandovers(observed, desired) : [],
     (one) => rehearse(silenced(context), { ...unchecked, handover: one }),
   );
-  const { withoutData } = paths;
+  const withoutData = [...paths.withoutData, ...(observed.withoutData ?? [])];
   const findings = [
     ...paths.findings,
     ...plan({ ...observed, withoutData, ...desired, takers: handover.takers }),

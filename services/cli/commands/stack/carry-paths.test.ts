@@ -290,6 +290,25 @@ describe('stack deploy with relative paths', () => {
     assert.equal(version(), before);
   });
 
+  for (const back of ['stack rollback -d s', 'service rollback -d s_db', 'the earlier file']) {
+    for (const source of ['/srv/typo', `/${workerId}/rows`]) {
+      const isThere = source !== '/srv/typo';
+      test(`${back} drops a folder that ${isThere ? 'a node has → asks' : 'no node has → no question'}`, async () => {
+        const file = (mounts: string): void =>
+          write({ 'compose.yml': `services: {db: {image: b, volumes: [${mounts}]}}` });
+        for (const mounts of ['', `"${source}:/data"`]) {
+          file(mounts);
+          await deploy();
+        }
+        file('');
+        const { code, err } = await (back.startsWith('the')
+          ? deploy()
+          : shoal(back.split(' '), { socket: harness.socketPath }));
+        assert.equal(code, Number(isThere), err);
+      });
+    }
+  }
+
   test('one file is mounted read-only on top, and another is edited → a finding', async () => {
     await deploy('--carry-paths');
     await setVolumes([{ name: 's_path.html', taken: sha256Hex(archiveOf('s_web', 'path.html')) }]);

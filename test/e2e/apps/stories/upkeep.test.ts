@@ -57,7 +57,7 @@ async function startReleasedSwarm(): Promise<void> {
   await lab.startWith('postgres');
   delete lab.environment.SHOAL_LAB_RUNTIME;
   for (const host of lab.hosts) recordPackage(lab, host, build, released.version);
-  await lab.cli('node update --availability drain m2');
+  await lab.mustDocker('m1', 'node', 'update', '--availability', 'drain', 'm2');
   await lab.cli('swarm update --autolock');
   writeFileSync(keyFile, await lab.cli('swarm unlock-key --quiet'));
 }
