@@ -11,6 +11,7 @@ export function originOf(task: Task, path: string): Origin | undefined {
   return {
     service,
     serviceId: task.serviceId,
+    taskId: task.id,
     specVersion: task.specVersion?.index ?? 0,
     slot: task.slot,
     path,

@@ -42,6 +42,7 @@ export interface Aside {
 export interface Origin {
   readonly service: string;
   readonly serviceId: string;
+  readonly taskId: string;
   /** That of the task. */
   readonly specVersion: number;
   readonly slot: number;

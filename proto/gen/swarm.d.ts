@@ -1886,6 +1886,7 @@ export interface DiscardedVolume {
   readonly specVersion: number;
   /** 0 until the node has measured the copy. */
   readonly sizeBytes: number;
+  readonly taskId: string;
 }
 export declare const DiscardedVolume: MessageType<DiscardedVolume>;
 export declare function createDiscardedVolume(init?: Partial<DiscardedVolume>): DiscardedVolume;

@@ -4457,7 +4457,7 @@ export function readNodeVolume(r, end) {
 export const NodeVolume = messageType('docker.swarmkit.v1.NodeVolume', createNodeVolume, writeNodeVolume, readNodeVolume);
 
 export function createDiscardedVolume(init) {
-  return { serviceName: '', path: '', setAsideAt: undefined, isCovered: false, serviceId: '', specVersion: 0, sizeBytes: 0, ...init };
+  return { serviceName: '', path: '', setAsideAt: undefined, isCovered: false, serviceId: '', specVersion: 0, sizeBytes: 0, taskId: '', ...init };
 }
 export function writeDiscardedVolume(m, w) {
   if (m.serviceName !== '') w.uint32(10).string(m.serviceName);
@@ -4467,6 +4467,7 @@ export function writeDiscardedVolume(m, w) {
   if (m.serviceId !== '') w.uint32(42).string(m.serviceId);
   if (m.specVersion !== 0) writeUint64(w.uint32(48), m.specVersion);
   if (m.sizeBytes !== 0) writeUint64(w.uint32(56), m.sizeBytes);
+  if (m.taskId !== '') w.uint32(66).string(m.taskId);
   return w;
 }
 export function readDiscardedVolume(r, end) {
@@ -4500,6 +4501,10 @@ export function readDiscardedVolume(r, end) {
       }
       case 7: {
         m.sizeBytes = readUint64(r);
+        break;
+      }
+      case 8: {
+        m.taskId = r.string();
         break;
       }
       default:

@@ -22,6 +22,7 @@ const origin = {
   slot: 1,
   path: '/data',
   isCovered: false,
+  taskId: 't1',
 };
 const plain = { labels: {}, options: {} };
 

@@ -17,6 +17,7 @@ import {
   NodeStatus,
   NodeStatusState,
   NodeVolume,
+  TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
 import { backupTargets } from '#proto/model/backups/targets';
@@ -121,11 +122,12 @@ test('files set aside: the copy with the data came last → it is named, and so 
   assert.match(setAside(cluster), /in volume copy1 \(5.*Other tasks have left copies on n1/);
 });
 
-test('files set aside: the task of a node that is down was replaced → the problem names that node', async (t) => {
+test('files set aside: the task of a node that is down was replaced → the problem names that node, also after its return', async (t) => {
   const [cluster] = await started(t);
   await cluster.createService('db', { replicas: 1, image: 'a' });
   await pass(cluster, 5);
   const nodeId = await reportFiles(cluster, [path]);
+  const taskId = must(cluster.running('db')[0], 'a task runs').id;
   cluster.silent.add(nodeId);
   await changeNode(cluster.store, nodeId, {
     description: NodeDescription.create({ hostname: 'far', ...ownLevelFields }),
@@ -133,6 +135,40 @@ test('files set aside: the task of a node that is down was replaced → the prob
   });
   await pass(cluster, 130);
   assert.match(setAside(cluster), /They are on far, which is down/);
+
+  const assertAfter = async (change: Promise<unknown>, pattern: RegExp): Promise<void> => {
+    await change;
+    await pass(cluster, 5);
+    assert.match(setAside(cluster), pattern);
+  };
+  const report = (...sizes: readonly number[]): Promise<void> => {
+    const setAsideAt = timestampOfMs(cluster.clock.now());
+    const origin = { serviceName: 'db', serviceId: 'db', taskId, path, setAsideAt };
+    const volumes = sizes.map((sizeBytes) =>
+      NodeVolume.create({ name: 'real', discarded: DiscardedVolume.create({ ...origin, sizeBytes }) }),
+    );
+    return changeNode(cluster.store, nodeId, {
+      description: NodeDescription.create({ hostname: 'far', ...ownLevelFields, volumes }),
+      status: NodeStatus.create({ state: NodeStatusState.READY }),
+    });
+  };
+  const coming = /They are on far, which is setting them aside$/;
+  await assertAfter(report(), coming);
+  // A problem keeps its words for a while.
+  await pass(cluster, 35);
+  const end = cluster.store.update((tx) => {
+    const task = must(tx.task.get(taskId), 'it is in the history');
+    const appliedAt = timestampOfMs(cluster.clock.now());
+    const status = TaskStatus.create({ ...task.status, state: TaskState.SHUTDOWN, appliedAt });
+    tx.update('task', { ...task, status });
+  });
+  await assertAfter(end, coming);
+  await assertAfter(report(0), coming);
+  await assertAfter(report(7), /set aside on far .* in volume real \(7 ?B\)$/);
+  // A user removes the copy.
+  await report();
+  await pass(cluster, 180);
+  assert.equal(setAside(cluster), '');
 });
 
 test('files set aside: too old, or of a removed service → not listed, unless they never expire', async (t) => {

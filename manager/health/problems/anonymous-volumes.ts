@@ -4,11 +4,13 @@ import { humanSize } from '#lib/text/human';
 import { timeText } from '#manager/data/backups/snapshots';
 import { hint, type Scope } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
-import { fateOf } from '#manager/traffic/network-tables/lost-tasks';
-import { DiscardedVolume, type Node, ProblemSeverity, type Service } from '#proto/gen/swarm';
+import { fateOf, isReplaced } from '#manager/traffic/network-tables/lost-tasks';
+import { DiscardedVolume, type Node, ProblemSeverity, type Service, type Task } from '#proto/gen/swarm';
 import { supports } from '#proto/model/levels/nodes';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
+import { isOneOff } from '#proto/model/one-off';
 import { asSet } from '#proto/model/revision/lists';
+import { isTerminal, observedState } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
 import {
   coveringMount,
@@ -43,10 +45,11 @@ export function judgeCoveredVolumes({ view, service }: Scope): Symptom[] {
 }
 
 interface Copy extends DiscardedVolume {
-  /** Empty while the node is down, and has yet to set the files aside. */
+  /** Empty while the node has yet to set the files aside. */
   readonly name: string;
   readonly hostname: string;
   readonly atMs: number;
+  readonly isNodeDown?: boolean;
 }
 
 /** An ended container may hold a copy beyond its time, which is no reason to list it. */
@@ -59,19 +62,40 @@ function reportedCopies(node: Node, nowMs: number): Copy[] {
   });
 }
 
-/** The files of the replaced tasks of a node that is down. */
-function comingCopies(view: ReadTx, node: Node): Copy[] {
-  if (!isDown(node) || !supports(node, 'writtenFiles')) return [];
+/** A node reports a copy within seconds after the end of its task. Later, a user may have removed it. */
+const reportMsMax = 60_000;
+
+/** Whether the task was given up on a node that is down, or replaced and its copy is still due. */
+function isLeavingFiles(view: ReadTx, node: Node, task: Task, nowMs: number): boolean {
+  if (!task.status?.container?.writtenPaths.length || isOneOff(task)) return false;
+  const reportedMs = msOfTimestamp(task.status.appliedAt);
+  if (isTerminal(observedState(task)) && Math.abs(nowMs - reportedMs) > reportMsMax) return false;
+  return fateOf(view, task) !== 'awaited' && (isDown(node) || isReplaced(view, task));
+}
+
+/** The files that the node has yet to set aside, as the statuses of its tasks show them. */
+function comingCopies(view: ReadTx, node: Node, nowMs: number): Copy[] {
+  if (!supports(node, 'writtenFiles')) return [];
   return view.task.where('node', node.id).flatMap((task) => {
-    const { serviceId } = task;
-    const spec = view.service.get(serviceId)?.spec;
-    const serviceName = spec?.annotations?.name ?? '';
-    const origin = { serviceId, serviceName, specVersion: task.specVersion?.index ?? 0 };
-    return (fateOf(view, task) === 'awaited' ? [] : writtenPathsIn(task, spec)).map((path) => ({
+    if (!isLeavingFiles(view, node, task, nowMs)) return [];
+    const { id: taskId, serviceId, specVersion, status } = task;
+    const serviceName = view.service.get(serviceId)?.spec?.annotations?.name ?? '';
+    const origin = { taskId, serviceId, serviceName, specVersion: specVersion?.index ?? 0 };
+    return (status?.container?.writtenPaths ?? []).map((path) => ({
       ...DiscardedVolume.create({ ...origin, path }),
-      ...{ name: '', hostname: hostnameOf(node), atMs: 0 },
+      ...{ name: '', hostname: hostnameOf(node), atMs: 0, isNodeDown: isDown(node) },
     }));
   });
+}
+
+/** A copy counts as coming until it is measured, because it would rank as the smallest. */
+function copiesOn(view: ReadTx, node: Node, nowMs: number): Copy[] {
+  const isIn = (copies: readonly Copy[], { taskId, path }: Copy): boolean =>
+    copies.some((one) => one.taskId === taskId && one.path === path);
+  const reported = reportedCopies(node, nowMs);
+  const measured = reported.filter(({ sizeBytes }) => sizeBytes > 0);
+  const coming = comingCopies(view, node, nowMs).filter((copy) => !isIn(measured, copy));
+  return [...coming, ...reported.filter((copy) => !isIn(coming, copy))];
 }
 
 /** Files of unknown size come first. In a crash loop, the first copy seldom changes. */
@@ -81,9 +105,10 @@ function likeliestFirst(a: Copy, b: Copy): number {
   );
 }
 
-function placeText({ name, hostname, atMs, isCovered, sizeBytes }: Copy): string {
-  if (name === '')
+function placeText({ name, hostname, atMs, isCovered, sizeBytes, isNodeDown }: Copy): string {
+  if (isNodeDown)
     return `They are on ${hostname}, which is down, and sets them aside when it returns`;
+  if (name === '') return `They are on ${hostname}, which is setting them aside`;
   const until = isCovered ? 'you remove it' : timeText(atMs + discardedKeptMs);
   const size = sizeBytes > 0 ? ` (${humanSize(sizeBytes)})` : '';
   return `They are set aside on ${hostname} until ${until}, in volume ${name}${size}`;
@@ -96,9 +121,10 @@ function judgeCopies(service: Service, first: Copy, others: readonly Copy[]): Sy
   const future = mountAt(service.spec?.task, path)?.source
     ? ''
     : `To keep such files from now on, mount a named volume at ${path}. `;
+  const step = first.isNodeDown ? `start node ${hostname}` : 'wait until this problem names the copy';
   const remedy =
     name === ''
-      ? hint(`${future}To get the files, start node ${hostname}`)
+      ? hint(`${future}To get the files, ${step}`)
       : hint(
           `${future}"shoal volume rm" of the copies ends this problem. To save the files for "shoal volume restore", run`,
           ...['volume', 'backup', '--node', hostname, '--output', 'old.tar', name],
@@ -127,7 +153,7 @@ function isListed(view: ReadTx, service: Service, copy: Copy): boolean {
 export function judgeDiscardedFiles(view: ReadTx, nowMs: number): Symptom[] {
   const all = view.node
     .all()
-    .flatMap((node) => [...reportedCopies(node, nowMs), ...comingCopies(view, node)])
+    .flatMap((node) => copiesOn(view, node, nowMs))
     .sort(likeliestFirst);
   const groups = groupBy(all, ({ serviceName, path }) => `${serviceName}:${path}`);
   return [...groups.values()].flatMap((copies) => {

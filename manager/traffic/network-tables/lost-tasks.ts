@@ -26,7 +26,8 @@ export function retiredMatesOf(view: ReadTx, task: Task): Task[] {
   );
 }
 
-function isReplaced(view: ReadTx, task: Task): boolean {
+/** Whether a later task of its slot runs on another node. */
+export function isReplaced(view: ReadTx, task: Task): boolean {
   const service = view.service.get(task.serviceId);
   const sideOf = (each: Task): boolean =>
     service !== undefined && isSideBySide(service) && isCanary(service, each);

@@ -36,8 +36,8 @@ function backupsJson({ volume, schedule, warning }: VolumeBackupStatus) {
   };
 }
 
-function discardedJson({ serviceName, path, setAsideAt }: DiscardedVolume) {
-  return { Service: serviceName, Path: path, At: rfc3339(setAsideAt) };
+function discardedJson({ serviceName, path, setAsideAt, sizeBytes }: DiscardedVolume) {
+  return { Service: serviceName, Path: path, At: rfc3339(setAsideAt), ...ifSet('Size', sizeBytes) };
 }
 
 function openOperationJson(status: VolumeOperationStatus) {

@@ -1,6 +1,7 @@
 /** The checks of each changed service, whichever command changes it. */
 import type { Api } from '#services/client/api';
 import { anonymousVolumes } from './anonymous-volumes.ts';
+import { leftFiles } from './left-files.ts';
 import type { Finding, ServiceChange } from './types.ts';
 import { unsafeSettings } from './unsafe-settings.ts';
 
@@ -11,5 +12,6 @@ export async function findingsOfChanges(
   return [
     ...changes.flatMap(({ before, after }) => (after ? unsafeSettings(before?.Spec, after) : [])),
     ...(await anonymousVolumes(client, changes)),
+    ...(await leftFiles(client, changes)),
   ];
 }

@@ -97,6 +97,7 @@ export type Finding = AnyFinding<
   | 'volume-anonymous'
   | 'volume-bypassed'
   | 'files-discarded'
+  | 'files-left'
   | 'files-removed'
   | 'files-unchecked'
   | 'source-missing'

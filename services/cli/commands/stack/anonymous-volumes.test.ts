@@ -9,9 +9,11 @@ import { ShoalError } from '#lib/errors';
 import type { FindWrittenPathsRequest } from '#proto/gen/shoal';
 import {
   ContainerStatus,
+  DiscardedVolume,
   NodeDescription,
   NodeStatus,
   NodeStatusState,
+  NodeVolume,
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
@@ -131,6 +133,27 @@ describe('anonymous volumes', () => {
     await startRedis();
     assert.equal((await run('service update -d --force --yes s_redis')).code, 0);
     await assertQuiet(deploy(changed(1)));
+  });
+
+  test('a pruned service returns → advice names its largest copy, and not for a service like it', async () => {
+    const others = 'cache: {image: redis}, web: {image: web}';
+    assert.equal((await deploy(`${others}, ${redis()}`)).code, 0);
+    assert.equal((await deploy('web: {image: web}', '--prune')).code, 0);
+    await harness.backend.store.update((tx) => {
+      const node = must(tx.node.get(workerId), workerId);
+      const volumes = [88, 400_000, 90].map((sizeBytes) => {
+        const origin = { serviceName: 's_redis', path: '/srv/data', sizeBytes };
+        const discarded = DiscardedVolume.create(origin);
+        return NodeVolume.create({ name: `copy${sizeBytes}`, setAside: 'discarded', discarded });
+      });
+      const description = NodeDescription.create({ ...node.description, volumes });
+      tx.update('node', { ...node, description });
+    });
+    const { code, err } = await run('stack rollback -d s');
+    assert.equal(code, 0);
+    assert.deepEqual(err.match(/\S+(?= starts without the files that a former)/g), ['s_redis']);
+    assert.match(err, /\(400kB\)\.\s+To save .*volume backup --node \S+ -o old.tar copy400000"/);
+    await assertQuiet(deploy(`${others}, ${changed(1)}`));
   });
 
   test('a rollback discards written files → asks once', async () => {
