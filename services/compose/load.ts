@@ -162,6 +162,14 @@ function projectNameOf(documents: readonly Node[], stack: string | undefined): s
   return stack;
 }
 
+/** For a file as it is written, so that an error in any of its other parts can mask the values. */
+function variablesInSecrets(document: Node): string[] {
+  return [...objectsOf(document, 'secrets').values()].flatMap((secret) => {
+    const written = (key: string): string => String(entryOf(secret, key)?.value ?? '');
+    return [written('environment'), ...(written('content').match(/(?<=\$\{?)\w+/g) ?? [])];
+  });
+}
+
 /**
  * Later files are merged into earlier ones; services of other than the active profiles are left out.
  * Throws `invalid_argument` with file, line and key.
@@ -180,6 +188,7 @@ export function loadCompose(
     projectName: () => projectName,
   };
   const documents = files.flatMap(({ name, text }) => documentsOf(text, { ...shared, file: name }));
+  for (const name of documents.flatMap(variablesInSecrets)) findings.inSecrets.add(name);
   projectName = projectNameOf(documents, stack);
   const document = assemble(documents);
   const services = objectsOf(document, 'services');

@@ -1,5 +1,6 @@
 /** Hides stored secrets in output. A client knows only those that its own files have. */
 import { Mask, secretTextsOf } from '#lib/text/mask';
+import { passwordsAmong } from '#lib/text/password';
 import type { Secret, Service, Task } from '#proto/gen/swarm';
 import { stackOf } from '../access/roles.ts';
 import { carriedPathLabel } from '../files/carried.ts';
@@ -18,6 +19,15 @@ export function maskableTexts(secret: Secret | undefined): string[] {
   return isKey ? secretTextsOf(data) : [];
 }
 
+function passwordsOf(task: Task | undefined): string[] {
+  const { env = [], image = '' } = task?.spec?.container ?? {};
+  const variables = env.map((entry) => {
+    const [name = ''] = entry.split('=', 1);
+    return [name, entry.slice(name.length + 1)] as const;
+  });
+  return passwordsAmong(variables, [image]);
+}
+
 /** Other secrets stay out, because a mask would confirm a guess of a user who cannot mount them. */
 function maskOf(view: View, stack: string, task?: Task): Mask {
   const services = view.service
@@ -28,7 +38,7 @@ function maskOf(view: View, stack: string, task?: Task): Mask {
   const ids = new Set(references.map(({ secretId }) => secretId));
   const names = [task?.serviceAnnotations, ...services.map(({ spec }) => spec?.annotations)];
   return new Mask(
-    [...ids].flatMap((id) => maskableTexts(view.secret.get(id))),
+    [...[...ids].flatMap((id) => maskableTexts(view.secret.get(id))), ...passwordsOf(task)],
     [stack, ...names.map((annotations) => annotations?.name ?? '')],
   );
 }

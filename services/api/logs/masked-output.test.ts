@@ -4,7 +4,7 @@ import { LogNode } from '#agent/logs/testing/log-node';
 import { named, Site, serviceOf } from '../access/testing/site.ts';
 import { workerId } from '../testing/objects.ts';
 
-test('output of a task: external secrets in two pieces or in UTF-16 → masked, and only for operators', async (t) => {
+test('output of a task: secrets in two pieces or in UTF-16, a password in a variable → masked, and only for operators', async (t) => {
   const site = await Site.start();
   t.after(() => site.stop());
   const secret = named('shop', 'password');
@@ -17,16 +17,17 @@ test('output of a task: external secrets in two pieces or in UTF-16 → masked, 
     { SecretID: ID, SecretName: secret.Name, File },
     { SecretID: other.ID, SecretName: ofWindows.Name, File: { ...File, Name: 'token' } },
   ];
-  const task = await site.run(serviceOf('shop', 'web', { Secrets }));
+  const Env = ['DB_PW=Sup3r=99', 'MODE=starting'];
+  const task = await site.run(serviceOf('shop', 'web', { Secrets, Env }));
   const node = new LogNode();
   site.api.backend.agents.set(workerId, node.client);
   const container = node.addTask(task, ['starting\n', 'login with sword']);
-  container.write('stderr', 'other stream\n');
+  container.write('stderr', 'other stream Sup3r=99\n');
   container.write('stdout', 'fish failed\nlast hunter2');
 
   const line = `GET /shoal/v1/tasks/${task}/output?stdout=1&stderr=1`;
   const { text } = await (await site.user('olga', 'operator', ['shop'])).call(line);
-  assert.equal(text, 'starting\nother stream\nlogin with *** failed\nlast ***\n');
+  assert.equal(text, 'starting\nother stream ***\nlogin with *** failed\nlast ***\n');
   await (await site.user('vera', 'viewer')).refused(403, /operator/, line);
   await site.api.backend.store.update((tx) => tx.remove('secret', ID));
   assert.match((await site.api.call('GET', line.slice(4))).text, /cannot mask/);

@@ -16,6 +16,8 @@ export interface Findings {
   readonly ignored: Set<string>;
   /** Names of variables that are used without a default and have no value. */
   readonly unset: Set<string>;
+  /** Names of variables that have the content of a secret, or a part of it. */
+  readonly inSecrets: Set<string>;
 }
 
 interface Remark {
@@ -32,7 +34,13 @@ interface Located {
 }
 
 export function noFindings(): Findings {
-  return { warnings: new Set(), remarks: new Map(), ignored: new Set(), unset: new Set() };
+  return {
+    warnings: new Set(),
+    remarks: new Map(),
+    ignored: new Set(),
+    unset: new Set(),
+    inSecrets: new Set(),
+  };
 }
 
 /** Adds a warning. `text` continues a sentence whose subject is the key. */

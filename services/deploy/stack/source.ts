@@ -22,7 +22,7 @@ export interface StackSource {
   readonly variables?: VariableOrigin;
   /** For a push: the files that were read so far, or that builds copy, and lack their real content. */
   doubts?(): Promise<readonly Finding[]>;
-  /** The data of secrets and build secrets, and the values decrypted so far. Some are very short. */
+  /** Secrets, build secrets, passwords in variables, and the values decrypted so far. Some are very short. */
   secretTexts(): readonly string[];
   /** Returns the headers with the user's login at the registry of the image. */
   loginHeaders(image: string): Promise<Record<string, string>>;

@@ -4,8 +4,10 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'node:test';
+import type { Loose } from '#services/api/testing/harness';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
 import { defaultFiles } from './default-files.ts';
+import { sourceOf } from './source.ts';
 
 describe('the files of a stack', () => {
   let folder: string;
@@ -32,6 +34,39 @@ describe('the files of a stack', () => {
     assert.match(out, /user: Xy7$/m);
     assert.match(err, /^s\.env, line 1: SMTP_PASS loses a \$ .* single quotes\n$/);
     assert.doesNotMatch(err, /Xy7|kQ2/);
+  });
+
+  test('an error quotes a password or the content of a secret → masked, unlike other values', async () => {
+    const variables = "DB_PW='aaaa$bbbb'\nS1=cccc-1\nS2=dddd-2\nPORT=eeee\nA_PASS=ports";
+    const secrets = 'secrets: {a: {environment: S1}, b: {content: "${S2}"}}';
+    const shown = { DB_PW: '***', S1: '***', S2: '***', PORT: 'eeee', A_PASS: 'ports' };
+    await writeFile(join(folder, 's.env'), variables);
+    for (const [name, value] of Object.entries(shown)) {
+      const text = `services: {web: {image: a, ports: ["\${${name}}"]}}\n${secrets}`;
+      await writeFile(join(folder, 'c.yml'), text);
+      const flags = ['-c', join(folder, 'c.yml'), '--env-file', join(folder, 's.env')];
+      const { err } = await shoal(['stack', 'config', ...flags]);
+      assert.ok(err.includes(`invalid port "${value}"`), err);
+    }
+  });
+
+  test('passwords in variables → secret texts, unless they are ordinary words of the plan', async () => {
+    const given: Record<string, string> = { PW: 'first-1', CI_TOKEN: 'second-2', TAG: 'v1.2.3' };
+    const context: Loose = { variable: (name: string) => given[name], note: () => undefined };
+    const environment =
+      'A: "${PW}", B_SECRET: third-3, URL: "pg://u:fourth-4@db/x", HOST: a.test, ' +
+      'C_PASSWORD: postgres, D_PASSWORD: password, E_PASS: shop, F_PASS: data';
+    const options = `command: "\${CI_TOKEN}", volumes: [/srv/a:/data], environment: {${environment}}`;
+    const route = 'deploy: {labels: {shoal.route: shop.test}}';
+    const file = join(folder, 'c.yml');
+    await writeFile(file, `services: {web: {image: "postgres:\${TAG}", ${options}, ${route}}}`);
+    const source = await sourceOf(context, 's', { composeFile: [file], envFile: [], profile: [] });
+    assert.deepEqual(source.secretTexts().toSorted(), [
+      'first-1',
+      'fourth-4',
+      'second-2',
+      'third-3',
+    ]);
   });
 
   async function including(item: string, rest = ''): Promise<Outcome> {

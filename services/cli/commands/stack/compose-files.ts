@@ -4,6 +4,8 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { explain } from '#lib/errors';
+import { Mask } from '#lib/text/mask';
+import { passwordsAmong } from '#lib/text/password';
 import { decodeText } from '#lib/text/text-file';
 import { parseDotEnv } from '#services/compose/document/dot-env';
 import { FileVariables } from '#services/compose/document/file-variables';
@@ -79,6 +81,21 @@ export interface ReadStack {
   readonly loaded: Loaded;
   readonly variables: VariableOrigin;
   readonly reader: StackReader;
+  /** The variables that the files use, and that have a value. */
+  readonly values: ReadonlyMap<string, string>;
+}
+
+/** What the files themselves spell out stays readable, such as the name of a service. */
+function maskOfVariables(
+  values: ReadonlyMap<string, string>,
+  { inSecrets }: Findings,
+  files: readonly ComposeFile[],
+): Mask {
+  const texts = files.map(({ text }) => text);
+  const contents = [...inSecrets].flatMap((name) => values.get(name) ?? []);
+  const secrets = [...passwordsAmong(values, []), ...contents];
+  // An error may quote one field of a port or a mount.
+  return new Mask([...secrets, ...secrets.flatMap((value) => value.split(/[-:/,]/))], texts);
 }
 
 /** Prints the warnings and the unset variables, also before an error, which they often explain. */
@@ -101,10 +118,12 @@ async function load(
       .lookups()
       .missingIn?.(name)
       ?.holes.some(({ fallback }) => fallback === undefined) === true;
+  const values = new Map<string, string>();
   const noted = (name: string, value: string | undefined): string | undefined => {
     if (value === undefined) missing.add(name);
     else if (isCut(name)) cut.add(name);
     else (value === '' ? empty : given).add(name);
+    if (value) values.set(name, value);
     return value;
   };
   const ofFiles = new FileVariables({
@@ -140,15 +159,20 @@ async function load(
   };
   try {
     const profiles = profile.length > 0 ? profile : named().map((name) => name.trim());
-    return { loaded: loadCompose(files, outside, profiles), variables, reader };
+    return { loaded: loadCompose(files, outside, profiles), variables, reader, values };
+  } catch (error) {
+    // A password may be a part of a decrypted value, which must be masked as a whole.
+    reader.mask().applyToError(error);
+    maskOfVariables(values, findings, files).applyToError(error);
+    throw error;
   } finally {
     const warnings = [...warningsOf(findings), ...variableWarnings(findings, variables, missing)];
-    const mask = reader.mask();
-    for (const warning of warnings) context.note(`${mask.apply(warning)}\n`);
+    const [decrypted, passwords] = [reader.mask(), maskOfVariables(values, findings, files)];
+    for (const warning of warnings) context.note(`${passwords.apply(decrypted.apply(warning))}\n`);
   }
 }
 
-/** Neither its warnings nor its errors quote a decrypted value. */
+/** Neither its warnings nor its errors quote a decrypted value, or a password from a variable. */
 export function readStack(
   context: Context,
   flags: ComposeFlags,

@@ -2,6 +2,8 @@
 
 import { isShoalError, messageOf } from '#lib/errors';
 import { secretTextsOf } from '#lib/text/mask';
+import { passwordsAmong } from '#lib/text/password';
+import { settings as labels } from '#proto/model/settings/table';
 import { registryHeaders } from '#services/client/registry-auth';
 import { planBuilds, withoutBuildSecrets } from '#services/compose/build/plan';
 import type { Project } from '#services/compose/load';
@@ -29,6 +31,23 @@ function secretsOf({ secrets }: Project): string[] {
       throw error;
     }
   });
+}
+
+/** The passwords in the variables that the files use, and in those that the services get. */
+function passwordsOf({ loaded: { project }, values }: ReadStack): string[] {
+  const services = Object.values(project.services);
+  const variables = services
+    .flatMap(({ environment }) => Object.entries(environment))
+    .map(([name, value]) => [name, value ?? ''] as const);
+  const ordinary = [
+    ...Object.values(project).flatMap((section) => Object.keys(section)),
+    ...services.flatMap(({ image = '', volumes = [], deploy }) => [
+      image,
+      deploy?.labels?.[labels.route.name] ?? '',
+      ...volumes.flatMap(({ source = '', target = '' }) => [source, target]),
+    ]),
+  ];
+  return passwordsAmong([...values, ...variables], ordinary);
 }
 
 async function checkBuilds(
@@ -60,6 +79,7 @@ export async function sourceOf(
   const secrets = secretsOf(
     flags.build ? loaded.project : withoutBuildSecrets(loaded.project, false),
   );
+  const passwords = passwordsOf(read);
   const names = Object.keys(loaded.project.services);
   // A mask in place of the word `secret` would give that password away, and garble the steps.
   context.journal?.spare(['secret', ...names.map((name) => fullName(stack, 'services', name))]);
@@ -72,7 +92,7 @@ export async function sourceOf(
       if (checkout !== undefined && flags.build) checked ??= checkBuilds(checkout, stack, read);
       return [...((await checked) ?? []), ...reader.doubts.findings()];
     },
-    secretTexts: () => [secrets, ...reader.decrypted.values()].flat(),
+    secretTexts: () => [secrets, passwords, ...reader.decrypted.values()].flat(),
     loginHeaders: (image) => registryHeaders(context, image),
     build: async (settings, tags) => {
       if (checkout !== undefined) confineBuild(checkout, settings);
