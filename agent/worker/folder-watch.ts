@@ -13,7 +13,8 @@ import { deepEqual } from '#proto/model/equal';
 import { isTerminal } from '#proto/model/task-state';
 import { expandNames, templateContextOf } from '#proto/model/template';
 import { kindByPaths } from '#proto/model/volumes/folders';
-import { isLocalData, withoutEndSlash } from '#proto/model/volumes/local-data';
+import { isLocalData } from '#proto/model/volumes/local-data';
+import { normalSource } from '#proto/model/volumes/normal-path';
 import type { Runner } from './runner.ts';
 
 /** A program creates its database soon after its start, so the first looks follow each other closely. */
@@ -86,7 +87,7 @@ export class FolderWatch extends ReconcileLoop {
     for (const mount of mounts) {
       const paths = unlessInvalid(() => expandNames([mount.source, mount.target], context));
       const [source = '', target = ''] = paths ?? [];
-      const key = withoutEndSlash(mount.source);
+      const key = normalSource(mount.source);
       if (paths === undefined || folderKinds[key] === 'data') continue;
       const found = await kindOfFolder(disk, { source, target }, pid).catch((error: unknown) => {
         log.debug('a folder will be examined again', { source, err: explain(error) });
@@ -95,7 +96,7 @@ export class FolderWatch extends ReconcileLoop {
       const kind = found ?? 'data';
       mayChange ||= !found || (kind === 'configuration' && mayChangeKind({ source, target }));
       // One source may have several targets.
-      const mates = mounts.filter((other) => other.source === mount.source);
+      const mates = mounts.filter((other) => normalSource(other.source) === key);
       if (mates.some((other) => kindByPaths(other) !== kind)) folderKinds[key] = kind;
     }
     if (!deepEqual(folderKinds, one.status.container?.folderKinds))

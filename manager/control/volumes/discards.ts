@@ -2,8 +2,9 @@
 import { ShoalError } from '#lib/errors';
 import { AcceptedDiscard } from '#proto/gen/swarm';
 import { timestampOfMs } from '#proto/model/time';
-import { anonymousPathsMax, normalPath } from '#proto/model/volumes/anonymous';
+import { anonymousPathsMax } from '#proto/model/volumes/anonymous';
 import { acceptedDiscards, consentsOf, termsOf } from '#proto/model/volumes/discard-consent';
+import { normalPath } from '#proto/model/volumes/normal-path';
 import { requireId, requireStored } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 

@@ -42,6 +42,7 @@ import { dataPathsOf } from '#proto/model/volumes/local-data';
 import { driverOptionsOf, namedVolumeMounts } from '#proto/model/volumes/mounts';
 import { type Host, namesOn } from '#proto/model/volumes/names';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
+import { normalSource } from '#proto/model/volumes/normal-path';
 
 export interface DataPlan {
   readonly volumes: readonly RebuildVolume[];
@@ -155,7 +156,7 @@ function planFolders(view: ReadTx): Partial<RebuildVolume>[] {
     // The record outlives the mount, and the service that had this name before.
     const mounted = services.flatMap(({ spec }) => dataPathsOf(spec?.task, spec));
     return record.places
-      .filter(({ name }) => mounted.includes(name))
+      .filter(({ name }) => mounted.includes(normalSource(name)))
       .map(({ name, nodeId }) => ({ name, nodeId, ...fate }));
   });
 }

@@ -25,7 +25,7 @@ import { isActive, occupies } from '#proto/model/node/occupancy';
 import { runsToItsEnd } from '#proto/model/one-off';
 import { asSet } from '#proto/model/revision/lists';
 import { VolumeHolds } from '#proto/model/volumes/holds';
-import { withoutEndSlash } from '#proto/model/volumes/local-data';
+import { normalSource } from '#proto/model/volumes/normal-path';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
 import { mountedNames, volumeUsers } from '#proto/model/volumes/users';
@@ -87,7 +87,7 @@ export function useFolder(
   to: Node,
 ): LeftVolumes {
   const what = `cannot use folder ${printable(name, 200)} on node ${hostnameOf(to)}`;
-  const homes = tiedReplicas(tx).filter(({ place }) => place.name === withoutEndSlash(name));
+  const homes = tiedReplicas(tx).filter(({ place }) => place.name === normalSource(name));
   const elsewhere = homes.filter(({ place }) => place.nodeId !== to.id);
   const { nodeId, hostname } = chooseLeft(tx, elsewhere, fromNode, what);
   const leaving = homes.filter(({ place }) => place.nodeId === nodeId).map(({ task }) => task);

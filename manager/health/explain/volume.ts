@@ -6,7 +6,7 @@ import { type Node, NodeRole, type Task, type VolumePlace } from '#proto/gen/swa
 import { hostnameOf, isDown } from '#proto/model/node/basics';
 import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
-import { withoutEndSlash } from '#proto/model/volumes/local-data';
+import { normalSource } from '#proto/model/volumes/normal-path';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { nodeOutages, trackedOn } from '#proto/model/volumes/tracked';
 import { type Diagnosis, type Hint, hint, nodeName, type Scope, updateHint } from './finding.ts';
@@ -73,7 +73,7 @@ function folderHints(
   const targets = [
     ...readStored(scope.service.spec?.annotations?.labels, volumesShared),
     ...(spec?.container?.mounts ?? [])
-      .filter(({ source }) => withoutEndSlash(source) === name)
+      .filter(({ source }) => normalSource(source) === name)
       .map(({ target }) => target),
   ];
   const shared = ['--label-add', `${volumesShared.name}=${targets.join(',')}`];

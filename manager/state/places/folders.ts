@@ -22,9 +22,10 @@ import { newestFirst, StoredKind } from '#proto/model/stored/stored-kind';
 import { observedState } from '#proto/model/task-state';
 import { mayLeaveVolumes, volumeNoteStart } from '#proto/model/volumes/away';
 import { dataFoldersOf, type FolderKinds, folderKindsOf } from '#proto/model/volumes/folders';
-import { dataPathsOf, staysTogether, withoutEndSlash } from '#proto/model/volumes/local-data';
+import { dataPathsOf, staysTogether } from '#proto/model/volumes/local-data';
 import { sourceKey } from '#proto/model/volumes/mounts';
 import { namesOn } from '#proto/model/volumes/names';
+import { normalSource } from '#proto/model/volumes/normal-path';
 import { type ReplicaKey, replicaVolumesKey } from '#proto/model/volumes/replica-volumes';
 import { hasSurelyRun } from './learn.ts';
 
@@ -39,7 +40,7 @@ function pathsOf(view: ReadTx, task: Task): string[] {
 
 function pathsWithData(view: ReadTx, task: Task, kinds: FolderKinds): string[] {
   const folders = dataFoldersOf(task, view.service.get(task.serviceId)?.spec, kinds);
-  return folders.map(({ source }) => withoutEndSlash(source));
+  return folders.map(({ source }) => normalSource(source));
 }
 
 /** Those with data come first. */
@@ -52,6 +53,11 @@ function placesOf(view: ReadTx, task: Task, nodeId = task.nodeId): VolumePlace[]
     const folderKind = withData.includes(name) ? 'data' : (kinds[name] ?? 'configuration');
     return VolumePlace.create({ name, nodeId, hostname: hostnameOf(node), folderKind });
   });
+}
+
+/** A leader of version 0.6.0 stores a path as the spec spells it. */
+function normalPlaces(places: readonly VolumePlace[]): VolumePlace[] {
+  return places.map((place) => ({ ...place, name: normalSource(place.name) }));
 }
 
 /** A leader of version 0.6.0 stores no kinds, so the paths decide about its records. */
@@ -85,7 +91,7 @@ function currentPlaces(view: ReadTx, task: Task, key: ReplicaKey): readonly Volu
   const started = matesOf(view, task).filter(hasSurelyRun);
   const witness = started.find(isActive) ?? (stored ? undefined : started.at(-1));
   const places = witness ? placesOf(view, witness) : [];
-  return places.length > 0 ? places : (stored?.places ?? []);
+  return places.length > 0 ? places : normalPlaces(stored?.places ?? []);
 }
 
 /** The node of a first task may have failed before it could report the start. */
@@ -104,7 +110,7 @@ function relatedRecords(view: ReadTx, task: Task, key: ReplicaKey): ReplicaVolum
   return newestFirst(replicaFolders.resources(view))
     .map((resource) => replicaFolders.of(resource))
     .filter(({ replica }) => replica === key.replica)
-    .filter(({ places }) => places.some(({ name }) => paths.includes(name)));
+    .filter(({ places }) => places.some(({ name }) => paths.includes(normalSource(name))));
 }
 
 /** The related records of removed services. */
@@ -131,7 +137,8 @@ function formerPlaces(view: ReadTx, task: Task, key: ReplicaKey): readonly Volum
     return node !== undefined && !unmetConstraint(task.spec?.placement?.constraints ?? [], node);
   };
   const related = [...companionRecords(view, task, key), ...formerRecords(view, task, key)];
-  return related.find(({ places }) => places.some(isAllowed))?.places ?? doubtfulPlaces(view, task);
+  const record = related.find(({ places }) => places.some(isAllowed));
+  return record ? normalPlaces(record.places) : doubtfulPlaces(view, task);
 }
 
 /** The node on which a replica has its folders. `name` is one of them, with templates expanded. */
@@ -155,7 +162,7 @@ export function folderOf(view: ReadTx, task: Task, dockerNodeId = ''): Folder | 
   const withData = places.find(({ name }) => sources.includes(name)) ?? places.find(isRenamed);
   const { name, nodeId, hostname } = withData ?? first;
   const [expanded = name] = namesOn(task, [name], view.node.get(nodeId));
-  return { name: expanded, nodeId, hostname, hasData: withData !== undefined };
+  return { name: normalSource(expanded), nodeId, hostname, hasData: withData !== undefined };
 }
 
 /** The folder of the node for which the task's replica waits. */
@@ -179,7 +186,7 @@ export function sharesOf(view: ReadTx, task: Task): string[] {
   const key = folderKeyOf(view, task);
   const kinds = key && !isRehearsal(view) ? kindsOf(formerPlaces(view, task, key)) : {};
   return dataFoldersOf(task, view.service.get(task.serviceId)?.spec, {})
-    .filter(({ source }) => kinds[withoutEndSlash(source)] === 'shared')
+    .filter(({ source }) => kinds[normalSource(source)] === 'shared')
     .map(({ source }) => sourceKey(source));
 }
 

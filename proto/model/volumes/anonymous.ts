@@ -12,6 +12,7 @@ import { settings } from '../settings/table.ts';
 import { isTerminal, observedState } from '../task-state.ts';
 import { isDisposable } from './away.ts';
 import { isDataPath } from './data-mounts.ts';
+import { normalPath } from './normal-path.ts';
 
 /** How long a node keeps the files of an ended task: longer than a weekend with holidays. */
 export const discardedKeptDays = 7;
@@ -19,14 +20,6 @@ export const discardedKeptMs = discardedKeptDays * 24 * 60 * 60_000;
 
 /** Each status of a task has these paths, so they must stay small. */
 export const anonymousPathsMax = 8;
-
-/** Absolute, and without a slash at its end. */
-export function normalPath(path: string): string {
-  return `/${path
-    .split('/')
-    .filter((part) => part !== '' && part !== '.')
-    .join('/')}`;
-}
 
 export function mountAt(spec: TaskSpec | undefined, path: string): Mount | undefined {
   return spec?.container?.mounts.find(({ target }) => normalPath(target) === normalPath(path));

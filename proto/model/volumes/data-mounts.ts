@@ -1,4 +1,5 @@
 /** Tells which mounts keep data on one node. */
+import { normalSource } from './normal-path.ts';
 
 /** Directories that every node has, and in which applications keep no data. */
 const systemPath = /^\/(dev|proc|sys|run(?!\/media\/)|tmp|var\/run|lib\/modules)(\/|$)|^\/$/;
@@ -6,7 +7,8 @@ const systemFile = /^\/etc\/(localtime|timezone|hostname|hosts|machine-id|resolv
 
 /** Whether tasks may keep files in a bind mount of this path. `keepsData` says if these are data. */
 export function isDataPath(source: string): boolean {
-  return !systemPath.test(source) && !systemFile.test(source);
+  const path = normalSource(source);
+  return !systemPath.test(path) && !systemFile.test(path);
 }
 
 /** File systems whose data is on a server, so that every node sees it, or is lost with the mount. */

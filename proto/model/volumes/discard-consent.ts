@@ -13,7 +13,8 @@ import {
 import { parseImageReference } from '../image-reference.ts';
 import { containerDigest } from '../revision/container-identity.ts';
 import { type ResourceLookup, StoredKind } from '../stored/stored-kind.ts';
-import { mountAt, normalPath } from './anonymous.ts';
+import { mountAt } from './anonymous.ts';
+import { normalPath } from './normal-path.ts';
 
 /** The key is the id of the service. It is not in the spec, where it would be a change. */
 export const acceptedDiscards = new StoredKind('shoal.accepted-discards', AcceptedDiscards);

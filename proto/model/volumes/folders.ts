@@ -4,8 +4,9 @@
  */
 import { type Mount, MountType, type ServiceSpec, type Task } from '#proto/gen/swarm';
 import { mayLeaveVolumes } from './away.ts';
-import { localDataOf, withoutEndSlash } from './local-data.ts';
+import { localDataOf } from './local-data.ts';
 import { nodeBoundSources } from './node-bound.ts';
+import { normalSource } from './normal-path.ts';
 import { type BindPaths, roleOfBind } from './path-roles.ts';
 
 /** What a node has found at the source of a bind mount. The values are stored and never change. */
@@ -21,7 +22,7 @@ export function kindByPaths(bind: BindPaths): FolderKind {
 
 /** For a writable mount. */
 export function keepsData(bind: BindPaths, kinds: FolderKinds = {}): boolean {
-  const kind = kinds[withoutEndSlash(bind.source)] || kindByPaths(bind);
+  const kind = kinds[normalSource(bind.source)] || kindByPaths(bind);
   return kind !== 'configuration' && kind !== 'shared';
 }
 
@@ -49,7 +50,7 @@ export function dataFoldersOf(
 
 /** The folders for which the task's successor waits. Their sources may be templates. */
 export function awaitedFoldersOf(task: Task, service: ServiceSpec | undefined): string[] {
-  const sources = dataFoldersOf(task, service).map(({ source }) => withoutEndSlash(source));
+  const sources = dataFoldersOf(task, service).map(({ source }) => normalSource(source));
   return sources.length > 0 && mayLeaveVolumes(task, service?.annotations?.labels) ? [] : sources;
 }
 

@@ -3,19 +3,16 @@ import { type Mount, MountType, type ServiceSpec, type TaskSpec } from '#proto/g
 import { invalidLabel, readStored } from '../settings/read.ts';
 import { type Labels, settings } from '../settings/table.ts';
 import { isDataPath, isNodeLocal } from './data-mounts.ts';
+import { normalPath, normalSource } from './normal-path.ts';
 
 /** Whether the replicas run on one node. The label also says that they can share their files. */
 export function staysTogether(spec: ServiceSpec | undefined): boolean {
   return spec?.annotations?.labels[settings.volumesTogether.name] === 'true';
 }
 
-export function withoutEndSlash(path: string): string {
-  return path.endsWith('/') ? path.slice(0, -1) : path;
-}
-
 function isMarkedShared(target: string, labels: Labels | undefined): boolean {
-  const targets = readStored(labels, settings.volumesShared).map(withoutEndSlash);
-  return targets.includes(withoutEndSlash(target));
+  const targets = readStored(labels, settings.volumesShared).map(normalPath);
+  return targets.includes(normalPath(target));
 }
 
 /** True for a named local volume, and for a writable bind mount that may have data. */
@@ -39,12 +36,12 @@ export function dataPathsOf(
 ): string[] {
   return localDataOf(task, service)
     .filter(({ type }) => type === MountType.BIND)
-    .map(({ source }) => withoutEndSlash(source));
+    .map(({ source }) => normalSource(source));
 }
 
 export function mountsSource(task: TaskSpec | undefined, { source }: Mount): boolean {
   const mounts = task?.container?.mounts ?? [];
-  return mounts.some((mount) => withoutEndSlash(mount.source) === withoutEndSlash(source));
+  return mounts.some((mount) => normalSource(mount.source) === normalSource(source));
 }
 
 /** False if a template gives each task or node a name of its own. */

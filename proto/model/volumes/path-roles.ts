@@ -1,5 +1,6 @@
 /** Tells from the two paths of a bind mount what it is for. Pure. */
 import { isDataPath } from './data-mounts.ts';
+import { normalPath, normalSource } from './normal-path.ts';
 
 export interface BindPaths {
   readonly source: string;
@@ -53,16 +54,10 @@ function roleOfPath(path: string): PathRole | undefined {
   return /^(\/usr\/local)?\/etc\//.test(path) ? 'configuration' : undefined;
 }
 
-function normal(path: string): string {
-  return path
-    .toLowerCase()
-    .replace(/\/+/g, '/')
-    .replace(/(?<=.)\/$/, '');
-}
-
 /** For a writable mount. It is `data` if one path says so, or if both say nothing. */
 export function roleOfBind(bind: BindPaths): PathRole {
-  const [source, target] = [normal(bind.source), normal(bind.target)];
+  const source = normalSource(bind.source).toLowerCase();
+  const target = normalPath(bind.target).toLowerCase();
   const isOfNode = !isDataPath(source) || programPath.test(source) || enginePath.test(source);
   // No later task gets a folder that is named after this one.
   if (isOfNode || /\.task\.(id|name)\b/.test(source)) return 'system';

@@ -3,9 +3,9 @@
 import { type Mount, MountType, type Node, type Task, TaskState } from '#proto/gen/swarm';
 import { isTerminal, observedState } from '../task-state.ts';
 import { isDataPath } from './data-mounts.ts';
-import { withoutEndSlash } from './local-data.ts';
 import { namedVolumeMounts } from './mounts.ts';
 import { type Host, namesOn } from './names.ts';
+import { normalSource } from './normal-path.ts';
 
 export interface TasksView {
   readonly node: { get(id: string): Node | undefined };
@@ -41,5 +41,5 @@ export function storageOf(task: Task, node: Node | undefined): Storage[] {
   );
   const sources = mounts.map(({ source }) => source);
   const names = namesOn(task, sources, node);
-  return mounts.map((mount, at) => ({ name: withoutEndSlash(names[at] ?? mount.source), mount }));
+  return mounts.map((mount, at) => ({ name: normalSource(names[at] ?? mount.source), mount }));
 }

@@ -1,5 +1,6 @@
 /** Finds services that would get an empty carried volume while their data lies elsewhere. Pure. */
 import { shellWord } from '#lib/text/shell-quote';
+import { normalPath } from '#proto/model/volumes/normal-path';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { MountJson, ServiceSpecJson } from '#services/api-types/specs';
 import { dataMounts, nodesFor } from '../plan/mounts.ts';
@@ -77,7 +78,7 @@ function leftBind(input: StrayInput, spec: ServiceSpecJson, bind: MountJson): Le
     );
   }
   const { Source: volume = '', VolumeOptions } =
-    mountsOf(spec).find((mount) => mount.Target === Target) ?? {};
+    mountsOf(spec).find((mount) => normalPath(mount.Target) === normalPath(Target)) ?? {};
   if (!carriedVolumesOf(spec).includes(volume)) return [];
   if (input.volumes.some((one) => one.Name === volume)) {
     if (!input.mayBeStale) return [{ source, findings: [] }];

@@ -2,7 +2,8 @@
 import { groupBy } from '#lib/collections';
 import { Limiter } from '#lib/limiter';
 import { settings } from '#proto/model/settings/table';
-import { discardedKeptDays, normalPath } from '#proto/model/volumes/anonymous';
+import { discardedKeptDays } from '#proto/model/volumes/anonymous';
+import { normalPath } from '#proto/model/volumes/normal-path';
 import type { AnonymousVolumesJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, unlessRefused } from '#services/client/api';

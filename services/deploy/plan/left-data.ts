@@ -1,6 +1,7 @@
 /** Finds data that services have now, and would no longer see or back up. Pure. */
 
 import { settings } from '#proto/model/settings/table';
+import { normalPath, normalSource } from '#proto/model/volumes/normal-path';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { stackLabel } from '#services/service-spec/stack-labels';
@@ -41,13 +42,16 @@ function changedMount(now: Comparison, next: ServiceSpecJson, mount: DataMount):
   const moved = mounts.find((one) => one.data === data);
   const Remedy = `To keep the data, mount ${data} at ${target}`;
   if (other !== undefined) {
-    if (other.kind === 'volume' && other.source !== source && nodesWith(now, other).length > 0) {
+    // The nodes do not list their folders, so any folder may have the data.
+    const isFolder = other.kind === 'folder';
+    if (isFolder || (other.source !== source && nodesWith(now, other).length > 0)) {
+      const gained = isFolder ? other.data : `the existing ${other.data}`;
       return {
-        Text: `service ${next.Name} leaves ${data}, and gets the existing ${other.data} at ${target}`,
+        Text: `service ${next.Name} leaves ${data}, and gets ${gained} at ${target}`,
         Remedy: `Go on if ${other.data} has the data that you want. Otherwise mount ${data} there`,
       };
     }
-    const isRenamed = kind === 'volume' && other.kind === kind && other.source !== source && !moved;
+    const isRenamed = kind === 'volume' && other.source !== source && !moved;
     return {
       Text: `service ${next.Name} gets ${other.data} at ${target}, and its data stays in ${data}`,
       Remedy: isRenamed
@@ -63,7 +67,10 @@ function changedMount(now: Comparison, next: ServiceSpecJson, mount: DataMount):
   }
   // A folder that has become read-only is still there.
   const all = next.TaskTemplate.ContainerSpec.Mounts ?? [];
-  if (all.some(({ Source, Target }) => Source === source && Target === target)) return undefined;
+  const isThere = all.some(
+    ({ Source = '', Target }) => normalSource(Source) === source && normalPath(Target) === target,
+  );
+  if (isThere) return undefined;
   return { Text: `service ${next.Name} no longer mounts ${data}`, Remedy };
 }
 

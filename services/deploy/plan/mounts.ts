@@ -3,6 +3,7 @@ import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 import { isNodeLocal } from '#proto/model/volumes/data-mounts';
 import { commonKinds, type FolderKinds, keepsData } from '#proto/model/volumes/folders';
+import { normalPath, normalSource } from '#proto/model/volumes/normal-path';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
@@ -27,10 +28,6 @@ export interface DataMount {
 
 const template = /\{\{[^{}]*\}\}/;
 
-function withoutLastSlash(path: string): string {
-  return path.replace(/(?<=.)\/$/, '');
-}
-
 type Findable = Pick<Observed, 'tasks' | 'shares'>;
 
 function kindsIn({ tasks, shares = [] }: Findable): FolderKinds {
@@ -48,25 +45,25 @@ export function knownMounts(
   observed: Findable,
   { Name, Labels, TaskTemplate }: ServiceSpecJson,
 ): DataMount[] {
-  const exempt = readStored(Labels, settings.volumesShared).map(withoutLastSlash);
+  const exempt = readStored(Labels, settings.volumesShared).map(normalPath);
   return (TaskTemplate.ContainerSpec?.Mounts ?? []).flatMap((mount): DataMount[] => {
     const { Type, Source = '', ReadOnly, VolumeOptions } = mount;
     const { Name: driver = '', Options = {} } = VolumeOptions?.DriverConfig ?? {};
     const isVolume = Type === 'volume' && Source !== '' && Options.type !== 'tmpfs';
     const bind = { source: Source, target: mount.Target };
     const folderKinds = Type === 'bind' ? kindsIn(observed) : {};
-    const isShare = folderKinds[withoutLastSlash(Source)] === 'shared';
+    const isShare = folderKinds[normalSource(Source)] === 'shared';
     const isFolder =
       Type === 'bind' && ReadOnly !== true && keepsData(bind, isShare ? {} : folderKinds);
     if (!(isVolume || isFolder) || /\.Task\.(ID|Name)\b/.test(Source)) return [];
     const kind = isVolume ? 'volume' : 'folder';
-    const source = withoutLastSlash(Source).replace(/\{\{ ?\.Service\.Name ?\}\}/g, Name);
-    const target = withoutLastSlash(mount.Target);
+    const source = normalSource(Source).replace(/\{\{ ?\.Service\.Name ?\}\}/g, Name);
+    const target = normalPath(mount.Target);
     return [
       {
         kind,
         source,
-        data: `${kind} ${source}${VolumeOptions?.Subpath ? `/${VolumeOptions.Subpath}` : ''}`,
+        data: `${kind} ${normalSource(`${source}/${VolumeOptions?.Subpath ?? ''}`)}`,
         target,
         writes: ReadOnly !== true,
         isLocal: !isShare && isNodeLocal(driver, Options),

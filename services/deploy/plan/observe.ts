@@ -1,6 +1,7 @@
 /** Reads what the plan needs to know about the swarm. */
 
 import { isDataPath } from '#proto/model/volumes/data-mounts';
+import { normalSource } from '#proto/model/volumes/normal-path';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { DataSpecJson, ServiceSpecJson } from '#services/api-types/specs';
@@ -73,12 +74,13 @@ async function readShares(
 ): Promise<string[]> {
   const known = tasks
     .filter(({ Status }) => Status.State === 'running')
-    .flatMap(({ Spec }) => Spec.ContainerSpec?.Mounts ?? []);
+    .flatMap(({ Spec }) => Spec.ContainerSpec?.Mounts ?? [])
+    .map(({ Source = '' }) => normalSource(Source));
   const sources = wanted
     .flatMap(dataMounts)
     .filter((mount) => mount.kind === 'folder' && !hasTemplate(mount))
     .map(({ source }) => source)
-    .filter((source) => source.startsWith('/') && known.every(({ Source }) => Source !== source));
+    .filter((source) => source.startsWith('/') && !known.includes(source));
   const ids = nodes.map(({ ID }) => ID);
   const answers = await inspectMounts(client, ids, 'BindSources', [...new Set(sources)]);
   return answers.flatMap(({ SharedSources = [] }) => SharedSources);

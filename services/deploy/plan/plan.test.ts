@@ -72,6 +72,14 @@ const edits: readonly (readonly [string, string, string, string, Partial<Situati
   ['a mount moves', db(), db('data:/e'), 'data-left'],
   ['a mount goes', db(), 'db: {image: pg}', 'data-left'],
   ['a folder changes', db('/srv/a:/d', on('a')), db('/srv/b:/d', on('a')), 'data-left'],
+  ['its paths get another spelling', db('/srv/a:/d/e'), db('/srv//b/.././a/:/d//e'), ''],
+  ['so, and it becomes read-only', db('/srv/a:/d'), db('/srv//a/:/d/:ro'), ''],
+  [
+    'a second database spells the folder otherwise',
+    db('/srv/a:/d', on('a')),
+    `${db('/srv/a:/d', on('a'))}, ${db('/srv//a:/d', on('a'), 'copy')}`,
+    'data-shared',
+  ],
   ['a folder becomes read-only', db('/srv/a:/d'), db('/srv/a:/d:ro'), ''],
   ['a service is pinned to its folder', db('/srv/a:/d'), db('/srv/a:/d', on('a')), ''],
   ['it is pinned elsewhere', db('/srv/a:/d'), db('/srv/a:/d', on('b')), 'data-left'],
@@ -229,4 +237,9 @@ test('plan: a volume is renamed or missing → the remedy has the name to write'
     /name: "\$\{COMPOSE_PROJECT_NAME\?\}_data"/,
   );
   assert.match(findings(idle, `${idle}, ${db('old:/d')}`)[0]?.Remedy ?? '', /"name: s_data"/);
+});
+
+test('plan: a service gets another folder → the remedy allows that this one has the data', () => {
+  const [finding] = findings(db('/srv/wrong:/d'), db('/srv/a:/d'));
+  assert.match(finding?.Remedy ?? '', /^Go on if folder \/srv\/a has .* mount folder \/srv\/wrong/);
 });

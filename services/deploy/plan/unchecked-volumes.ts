@@ -5,7 +5,7 @@
 import { normalImageName } from '#proto/model/revision/lists';
 import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
-import { normalPath } from '#proto/model/volumes/anonymous';
+import { normalPath } from '#proto/model/volumes/normal-path';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, filtersParameter, unlessDenied } from '#services/client/api';

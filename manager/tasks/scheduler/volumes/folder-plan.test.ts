@@ -179,13 +179,17 @@ for (const [source, kind, moves] of [
 }
 
 story(
-  'folders: a record of version 0.6.0 → the paths decide',
+  'folders: a record of version 0.6.0, in another spelling → the paths decide',
   async (cluster) => {
     await cluster.deploy({ replicas: 0 });
     await cluster.run();
     await cluster.store.update((tx) => {
       const record = must(replicaFolders.get(tx, 'db/1'), 'the replica has run');
-      const places = record.places.map((place) => ({ ...place, folderKind: '' }));
+      const places = record.places.map((place) => ({
+        ...place,
+        name: `/${place.name}`,
+        folderKind: '',
+      }));
       replicaFolders.put(tx, 'db/1', { ...record, places });
     });
     await cluster.connect('a', false);

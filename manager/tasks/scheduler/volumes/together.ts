@@ -7,6 +7,7 @@ import { isDown } from '#proto/model/node/basics';
 import { isActive } from '#proto/model/node/occupancy';
 import { localDataOf, mountsSource } from '#proto/model/volumes/local-data';
 import { namesOn } from '#proto/model/volumes/names';
+import { normalSource } from '#proto/model/volumes/normal-path';
 import type { Decision } from '../decision.ts';
 import { constraintFilter } from '../filters/constraint.ts';
 import type { NodeInfo } from '../node-info.ts';
@@ -52,7 +53,7 @@ function findUser(
   const mounts = localDataOf(task.spec, homes.specOf(task));
   for (const info of infos.filter(({ node }) => !isDown(node))) {
     const nameOf = (user: Task, { source }: Mount): string =>
-      namesOn(user, [source], info.node)[0] ?? source;
+      normalSource(namesOn(user, [source], info.node)[0] ?? source);
     for (const other of info.tasks()) {
       if (!counts(other) || !isActive(other) || other.stoppedFor !== '') continue;
       const mount = mounts.find(

@@ -19,10 +19,10 @@ import {
   filesMatter,
   keepsData,
   mountAt,
-  normalPath,
   writtenPathsIn,
 } from '#proto/model/volumes/anonymous';
 import { standingConsents } from '#proto/model/volumes/discard-consent';
+import { normalPath } from '#proto/model/volumes/normal-path';
 
 /** As the orchestrator decides it, except that new reservations are taken to fit. */
 function keepsContainer(
