@@ -5429,6 +5429,10 @@ export interface AcceptedDiscard {
   readonly formerContainer: string;
   /** The first version of the spec to which the consent does not apply; 0 while it does. */
   readonly endVersion: number;
+  /** The version of the spec that the change has made. */
+  readonly firstVersion: number;
+  /** The tasks of earlier versions that it covers: those that the service had at the question. */
+  readonly taskIds: readonly string[];
 }
 export declare const AcceptedDiscard: MessageType<AcceptedDiscard>;
 export declare function createAcceptedDiscard(init?: Partial<AcceptedDiscard>): AcceptedDiscard;
@@ -5446,6 +5450,7 @@ export declare function writeAcceptedDiscards(message: AcceptedDiscards, writer:
 export interface AcceptDiscardsRequest {
   readonly serviceId: string;
   readonly paths: readonly string[];
+  readonly taskIds: readonly string[];
 }
 export declare const AcceptDiscardsRequest: MessageType<AcceptDiscardsRequest>;
 export declare function createAcceptDiscardsRequest(init?: Partial<AcceptDiscardsRequest>): AcceptDiscardsRequest;

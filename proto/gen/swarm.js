@@ -15140,7 +15140,7 @@ export function readUnapprovedVolumes(r, end) {
 export const UnapprovedVolumes = messageType('docker.swarmkit.v1.UnapprovedVolumes', createUnapprovedVolumes, writeUnapprovedVolumes, readUnapprovedVolumes);
 
 export function createAcceptedDiscard(init) {
-  return { path: '', actor: '', at: undefined, repository: '', formerContainer: '', endVersion: 0, ...init };
+  return { path: '', actor: '', at: undefined, repository: '', formerContainer: '', endVersion: 0, firstVersion: 0, taskIds: emptyList, ...init };
 }
 export function writeAcceptedDiscard(m, w) {
   if (m.path !== '') w.uint32(10).string(m.path);
@@ -15149,6 +15149,8 @@ export function writeAcceptedDiscard(m, w) {
   if (m.repository !== '') w.uint32(34).string(m.repository);
   if (m.formerContainer !== '') w.uint32(42).string(m.formerContainer);
   if (m.endVersion !== 0) writeUint64(w.uint32(48), m.endVersion);
+  if (m.firstVersion !== 0) writeUint64(w.uint32(56), m.firstVersion);
+  if (m.taskIds !== emptyList) for (const v of m.taskIds) w.uint32(66).string(v);
   return w;
 }
 export function readAcceptedDiscard(r, end) {
@@ -15178,6 +15180,14 @@ export function readAcceptedDiscard(r, end) {
       }
       case 6: {
         m.endVersion = readUint64(r);
+        break;
+      }
+      case 7: {
+        m.firstVersion = readUint64(r);
+        break;
+      }
+      case 8: {
+        m.taskIds = withElement(m.taskIds, r.string());
         break;
       }
       default:
@@ -15213,11 +15223,12 @@ export function readAcceptedDiscards(r, end) {
 export const AcceptedDiscards = messageType('docker.swarmkit.v1.AcceptedDiscards', createAcceptedDiscards, writeAcceptedDiscards, readAcceptedDiscards);
 
 export function createAcceptDiscardsRequest(init) {
-  return { serviceId: '', paths: emptyList, ...init };
+  return { serviceId: '', paths: emptyList, taskIds: emptyList, ...init };
 }
 export function writeAcceptDiscardsRequest(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
   if (m.paths !== emptyList) for (const v of m.paths) w.uint32(18).string(v);
+  if (m.taskIds !== emptyList) for (const v of m.taskIds) w.uint32(26).string(v);
   return w;
 }
 export function readAcceptDiscardsRequest(r, end) {
@@ -15231,6 +15242,10 @@ export function readAcceptDiscardsRequest(r, end) {
       }
       case 2: {
         m.paths = withElement(m.paths, r.string());
+        break;
+      }
+      case 3: {
+        m.taskIds = withElement(m.taskIds, r.string());
         break;
       }
       default:

@@ -3,7 +3,7 @@ import { ShoalError } from '#lib/errors';
 import { AcceptedDiscard } from '#proto/gen/swarm';
 import { timestampOfMs } from '#proto/model/time';
 import { anonymousPathsMax } from '#proto/model/volumes/anonymous';
-import { acceptedDiscards, consentsOf, termsOf } from '#proto/model/volumes/discard-consent';
+import { acceptedDiscards, consentsOf, standingConsents, termsOf } from '#proto/model/volumes/discard-consent';
 import { normalPath } from '#proto/model/volumes/normal-path';
 import { requireId, requireStored } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
@@ -12,25 +12,37 @@ import type { ControlDeps, ControlHandlers } from '../types.ts';
 const pathsMax = 4 * anonymousPathsMax;
 /** The kernel's limit. */
 const pathLengthMax = 4096;
+/** All consents of a service must fit into a log entry. The copies of further tasks stay listed. */
+const tasksMax = 500;
+const idLengthMax = 64;
 
 export function discardHandlers({
   store,
   clock,
 }: ControlDeps): Pick<ControlHandlers, 'acceptDiscards'> {
   return {
-    acceptDiscards: async ({ serviceId, paths }) => {
+    acceptDiscards: async ({ serviceId, paths, taskIds: given }) => {
       if (paths.some((path) => !path.startsWith('/') || path.length > pathLengthMax)) {
         const rule = `must be absolute, with at most ${pathLengthMax} characters`;
         throw new ShoalError('invalid_argument', `the path of an anonymous volume ${rule}`);
+      }
+      const taskIds = given.slice(0, tasksMax);
+      if (taskIds.some((id) => id.length > idLengthMax)) {
+        const rule = `has at most ${idLengthMax} characters`;
+        throw new ShoalError('invalid_argument', `the id of a task ${rule}`);
       }
       return store.update((tx) => {
         const service = requireStored(tx, 'service', requireId('service', serviceId));
         const terms = termsOf(service);
         const origin = { actor: tx.actor, at: timestampOfMs(clock.now()) };
-        const added = [...new Set(terms ? paths.map(normalPath) : [])];
+        // An earlier consent stays, because a later one does not cover its tasks.
+        const standing = standingConsents(tx, service).map(({ path }) => path);
+        const added = [...new Set(terms ? paths.map(normalPath) : [])].filter(
+          (path) => !standing.includes(path),
+        );
         const consents = [
-          ...consentsOf(tx, service).filter(({ path }) => !added.includes(path)),
-          ...added.map((path) => AcceptedDiscard.create({ path, ...terms, ...origin })),
+          ...consentsOf(tx, service),
+          ...added.map((path) => AcceptedDiscard.create({ path, taskIds, ...terms, ...origin })),
         ].slice(-pathsMax);
         acceptedDiscards.put(tx, service.id, { consents });
         // The change itself may have ended a consent.

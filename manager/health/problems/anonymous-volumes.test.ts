@@ -62,11 +62,11 @@ async function reportFiles(cluster: TestCluster, writtenPaths: readonly string[]
   return task.nodeId;
 }
 
-function accept({ store }: TestCluster): Promise<void> {
+function accept({ store }: TestCluster, taskIds: string[] = []): Promise<void> {
   return store.update((tx) => {
     const service = must(tx.service.get('db'), 'it exists');
     const terms = termsOf({ ...service, previousSpec: service.spec });
-    acceptedDiscards.put(tx, 'db', { consents: [AcceptedDiscard.create({ path, ...terms })] });
+    acceptedDiscards.put(tx, 'db', { consents: [AcceptedDiscard.create({ path, taskIds, ...terms })] });
   });
 }
 
@@ -112,6 +112,22 @@ test('files set aside: the service was removed and has returned → its former c
 
 const setAside = (cluster: TestCluster) =>
   openProblems(cluster.store.view).find(({ kind }) => kind === 'files-set-aside')?.cause ?? '';
+
+test('files set aside: a consent → the copy of a task that had ended before it stays listed', async (t) => {
+  const [cluster] = await started(t);
+  await cluster.createService('db', { replicas: 1, image: 'a' });
+  await cluster.updateService('db', withVolumeAt('/other'));
+  await accept(cluster, ['asked']);
+  const specVersion = cluster.store.view.service.get('db')?.specVersion?.index ?? 0;
+  await reportCopies(
+    cluster,
+    { taskId: 'asked', sizeBytes: 9 },
+    { taskId: 'crashed', sizeBytes: 5 },
+    { taskId: 'later', sizeBytes: 9, specVersion },
+  );
+  await pass(cluster, 5);
+  assert.match(setAside(cluster), /in volume copy1 \(5 ?B\)$/);
+});
 
 test('files set aside: the copy with the data came last → it is named, and so are the nodes of the others', async (t) => {
   const [cluster] = await started(t);

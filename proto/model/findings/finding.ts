@@ -23,6 +23,8 @@ export interface Finding<Kind extends string = string> {
   readonly Harm: Harm;
   /** Each later check finds it again, so consent to it is stored for good. */
   readonly Lasts?: true;
+  /** The ids of the present tasks that a consent to it covers. */
+  readonly Tasks?: readonly string[];
   /** The change cannot go on, whatever the user answers. */
   readonly Refuses?: true;
 }

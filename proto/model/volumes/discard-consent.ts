@@ -32,12 +32,14 @@ function digestOf(spec: ServiceSpec | undefined): string {
 /** The terms of a consent to the service's last change. Undefined if that has rolled itself back. */
 export function termsOf({
   spec,
+  specVersion,
   previousSpec,
-}: Service): Pick<AcceptedDiscard, 'repository' | 'formerContainer'> | undefined {
+}: Service): Pick<AcceptedDiscard, 'repository' | 'formerContainer' | 'firstVersion'> | undefined {
   if (previousSpec === undefined) return undefined;
   const former = digestOf(previousSpec);
   const formerContainer = former === digestOf(spec) ? '' : former;
-  return { repository: repositoryOf(previousSpec), formerContainer };
+  const firstVersion = specVersion?.index ?? 0;
+  return { repository: repositoryOf(previousSpec), formerContainer, firstVersion };
 }
 
 /**
@@ -60,12 +62,16 @@ export function standingConsents(view: ResourceLookup, service: Service): Accept
   return consentsOf(view, service).filter(({ endVersion }) => endVersion === 0);
 }
 
-/** Whether a user has agreed to lose the files of a task with this version of the spec. */
+/** Whether a user has agreed to lose a task's files. No consent covers a task that had ended before. */
 export function isAccepted(
   view: ResourceLookup,
   service: Service,
-  { path, specVersion }: Pick<DiscardedVolume, 'path' | 'specVersion'>,
+  { path, specVersion, taskId }: Pick<DiscardedVolume, 'path' | 'specVersion' | 'taskId'>,
 ): boolean {
-  const consent = consentsOf(view, service).find((one) => one.path === normalPath(path));
-  return consent !== undefined && specVersion < (consent.endVersion || Number.POSITIVE_INFINITY);
+  return consentsOf(view, service).some(
+    (one) =>
+      one.path === normalPath(path) &&
+      (specVersion >= one.firstVersion || one.taskIds.includes(taskId)) &&
+      specVersion < (one.endVersion || Number.POSITIVE_INFINITY),
+  );
 }

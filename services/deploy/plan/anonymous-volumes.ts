@@ -54,7 +54,7 @@ function discardFinding(
   { after }: ServiceChange,
   Name: string,
   discards: readonly [Discard, ...Discard[]],
-  storesConsent: boolean,
+  { StoresConsent, Tasks }: AnonymousVolumesJson,
 ): Finding {
   const first = discards.find(({ Written }) => Written) ?? discards[0];
   const { Path, Hostname, Written } = first;
@@ -74,11 +74,12 @@ function discardFinding(
     // The consent to a removal is not stored.
     Kind: after ? 'files-discarded' : 'files-removed',
     // A doubt that no consent can settle would stop each deployment during an upgrade.
-    Harm: Written ? 'data' : storesConsent ? 'unknown' : 'none',
+    Harm: Written ? 'data' : StoresConsent ? 'unknown' : 'none',
     Name,
     Detail: Path,
     Text: `service ${Name} ${files}: ${fate}`,
     Remedy: `${keep}${copyText(first, discards.length)}`,
+    Tasks,
   };
 }
 
@@ -142,7 +143,7 @@ function findingsOf(change: ServiceChange, found: AnonymousVolumesJson): Finding
   return [
     ...byPath.flatMap(([first, ...others]) =>
       first && before
-        ? discardFinding(change, before.Spec.Name, [first, ...others], found.StoresConsent)
+        ? discardFinding(change, before.Spec.Name, [first, ...others], found)
         : [],
     ),
     ...(after ? imageFindings(change, after, found) : []),
@@ -170,7 +171,7 @@ export async function anonymousVolumes(
 export async function storeConsent(client: Api, findings: readonly Finding[]): Promise<void> {
   const agreed = findings.filter(({ Kind, Harm }) => Kind === 'files-discarded' && Harm !== 'none');
   for (const [service, ofService] of groupBy(agreed, ({ Name }) => Name)) {
-    const body = { Paths: ofService.map(({ Detail }) => Detail) };
+    const body = { Paths: ofService.map(({ Detail }) => Detail), Tasks: ofService[0]?.Tasks };
     // An older leader cannot store it, and the next change asks again.
     await unlessRefused(
       writeOnce(() => client.post(`${route}/accept`, { query: { service }, body })),

@@ -10,6 +10,7 @@ import { supports } from '#proto/model/levels/nodes';
 import { attachmentsOf } from '#proto/model/network';
 import { hostnameOf } from '#proto/model/node/basics';
 import { withPlainSettings } from '#proto/model/settings/spelling';
+import { isWanted } from '#proto/model/task-state';
 import { dataText } from '#proto/model/volumes/local-data';
 import { normalPath } from '#proto/model/volumes/normal-path';
 import { serviceSpec } from '../../convert/spec/service-spec.ts';
@@ -118,6 +119,7 @@ export async function checkChange(deps: RouteDeps, request: ApiRequest) {
   const service = id === '' ? undefined : await resolveService(swarm.control(), request, id);
   const { view } = swarm.localStore();
   const after = request.flag('remove') ? undefined : await readSpec(view, request, service?.spec);
+  const tasks = service ? view.task.where('service', service.id).filter(isWanted) : [];
   const calls = new Limiter(callsMax);
   const files = (service ? endingTasks(view, service, after) : []).map((ending) =>
     calls.run(() => filesOf(deps, view, ending, request.signal), request.signal),
@@ -129,16 +131,19 @@ export async function checkChange(deps: RouteDeps, request: ApiRequest) {
   return {
     ...ofImage,
     Discards: ofTasks.flat(),
+    // A consent covers these and later tasks.
+    Tasks: tasks.map((task) => task.id),
     StoresConsent: olderManagers(view, 'writtenFiles').length === 0,
   };
 }
 
 async function accept({ backend }: RouteDeps, request: ApiRequest) {
   const control = backend.swarm.control();
-  const body = await readFields(request, ['Paths']);
+  const body = await readFields(request, ['Paths', 'Tasks']);
   const { id } = await resolveService(control, request, request.text('service'));
+  const consent = { serviceId: id, paths: body.texts('Paths'), taskIds: body.texts('Tasks') };
   const { consents } = await control
-    .acceptDiscards({ serviceId: id, paths: body.texts('Paths') }, callOptions(request))
+    .acceptDiscards(consent, callOptions(request))
     .catch(olderLeader('that cannot store this consent'));
   return { Paths: consents.map(({ path }) => path) };
 }
@@ -156,6 +161,7 @@ export const anonymousVolumeRoutes: Routes = [
     role: 'operator',
     action: 'give up the anonymous volumes of a service',
     description:
-      'Call it after a change of `service`. Stores that its updates may discard the files at `Paths`.',
+      'Call it after a change of `service`. Stores that its updates may discard the files at `Paths`, ' +
+      'in later tasks and in the `Tasks` that the check has named.',
   }),
 ];

@@ -18,6 +18,7 @@ import {
   TaskStatus,
 } from '#proto/gen/swarm';
 import { ownLevelFields } from '#proto/model/levels/wire';
+import { isAccepted } from '#proto/model/volumes/discard-consent';
 import { Harness, type Loose } from '#services/api/testing/harness';
 import { makeTask, managerId, workerId } from '#services/api/testing/objects';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
@@ -133,6 +134,21 @@ describe('anonymous volumes', () => {
     await startRedis();
     assert.equal((await run('service update -d --force --yes s_redis')).code, 0);
     await assertQuiet(deploy(changed(1)));
+  });
+
+  test('a task has crashed before the question → the consent covers only its replacement', async () => {
+    await startRedis();
+    const { store } = harness.backend;
+    const service = () => must(store.view.service.where('name', 's_redis')[0], 'it is deployed');
+    const present = must(store.view.task.where('service', service().id)[0], 'it has a task');
+    await store.update((tx) => {
+      const status = TaskStatus.create({ ...present.status, state: TaskState.FAILED });
+      tx.create('task', { ...present, meta: undefined, id: 'crashed', desiredState: TaskState.SHUTDOWN, status });
+    });
+    assert.equal((await deploy(changed(1), '--yes')).code, 0);
+    const covers = (taskId: string): boolean =>
+      isAccepted(store.view, service(), { path: '/srv/data', specVersion: 0, taskId });
+    assert.deepEqual([covers('crashed'), covers(present.id)], [false, true]);
   });
 
   test('a pruned service returns → advice names its largest copy, and not for a service like it', async () => {
