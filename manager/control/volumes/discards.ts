@@ -3,7 +3,12 @@ import { ShoalError } from '#lib/errors';
 import { AcceptedDiscard } from '#proto/gen/swarm';
 import { timestampOfMs } from '#proto/model/time';
 import { anonymousPathsMax } from '#proto/model/volumes/anonymous';
-import { acceptedDiscards, consentsOf, standingConsents, termsOf } from '#proto/model/volumes/discard-consent';
+import {
+  acceptedDiscards,
+  consentsOf,
+  standingConsents,
+  termsOf,
+} from '#proto/model/volumes/discard-consent';
 import { normalPath } from '#proto/model/volumes/normal-path';
 import { requireId, requireStored } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';

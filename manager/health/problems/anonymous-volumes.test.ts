@@ -66,7 +66,9 @@ function accept({ store }: TestCluster, taskIds: string[] = []): Promise<void> {
   return store.update((tx) => {
     const service = must(tx.service.get('db'), 'it exists');
     const terms = termsOf({ ...service, previousSpec: service.spec });
-    acceptedDiscards.put(tx, 'db', { consents: [AcceptedDiscard.create({ path, taskIds, ...terms })] });
+    acceptedDiscards.put(tx, 'db', {
+      consents: [AcceptedDiscard.create({ path, taskIds, ...terms })],
+    });
   });
 }
 
@@ -161,7 +163,10 @@ test('files set aside: the task of a node that is down was replaced → the prob
     const setAsideAt = timestampOfMs(cluster.clock.now());
     const origin = { serviceName: 'db', serviceId: 'db', taskId, path, setAsideAt };
     const volumes = sizes.map((sizeBytes) =>
-      NodeVolume.create({ name: 'real', discarded: DiscardedVolume.create({ ...origin, sizeBytes }) }),
+      NodeVolume.create({
+        name: 'real',
+        discarded: DiscardedVolume.create({ ...origin, sizeBytes }),
+      }),
     );
     return changeNode(cluster.store, nodeId, {
       description: NodeDescription.create({ hostname: 'far', ...ownLevelFields, volumes }),

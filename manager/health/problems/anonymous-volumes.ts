@@ -5,7 +5,13 @@ import { timeText } from '#manager/data/backups/snapshots';
 import { hint, type Scope } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
 import { fateOf, isReplaced } from '#manager/traffic/network-tables/lost-tasks';
-import { DiscardedVolume, type Node, ProblemSeverity, type Service, type Task } from '#proto/gen/swarm';
+import {
+  DiscardedVolume,
+  type Node,
+  ProblemSeverity,
+  type Service,
+  type Task,
+} from '#proto/gen/swarm';
 import { supports } from '#proto/model/levels/nodes';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
 import { isOneOff } from '#proto/model/one-off';
@@ -121,7 +127,9 @@ function judgeCopies(service: Service, first: Copy, others: readonly Copy[]): Sy
   const future = mountAt(service.spec?.task, path)?.source
     ? ''
     : `To keep such files from now on, mount a named volume at ${path}. `;
-  const step = first.isNodeDown ? `start node ${hostname}` : 'wait until this problem names the copy';
+  const step = first.isNodeDown
+    ? `start node ${hostname}`
+    : 'wait until this problem names the copy';
   const remedy =
     name === ''
       ? hint(`${future}To get the files, ${step}`)

@@ -142,9 +142,7 @@ function findingsOf(change: ServiceChange, found: AnonymousVolumesJson): Finding
   const byPath = [...groupBy(found.Discards, ({ Path }) => Path).values()];
   return [
     ...byPath.flatMap(([first, ...others]) =>
-      first && before
-        ? discardFinding(change, before.Spec.Name, [first, ...others], found)
-        : [],
+      first && before ? discardFinding(change, before.Spec.Name, [first, ...others], found) : [],
     ),
     ...(after ? imageFindings(change, after, found) : []),
   ];

@@ -25,9 +25,14 @@ function adviceFor(Name: string, volumes: readonly NodeVolumeJson[]): Finding[] 
 }
 
 /** Only advice, because a user has removed that service. So a refused request stops nothing. */
-export async function leftFiles(client: Api, changes: readonly ServiceChange[]): Promise<Finding[]> {
+export async function leftFiles(
+  client: Api,
+  changes: readonly ServiceChange[],
+): Promise<Finding[]> {
   const names = changes.flatMap(({ before, after }) => (!before && after?.Name) || []);
   if (names.length === 0) return [];
-  const answer = await unlessRefused(client.get<{ Volumes: NodeVolumeJson[] }>('/shoal/v1/volumes'));
+  const answer = await unlessRefused(
+    client.get<{ Volumes: NodeVolumeJson[] }>('/shoal/v1/volumes'),
+  );
   return names.flatMap((name) => adviceFor(name, answer?.Volumes ?? []));
 }

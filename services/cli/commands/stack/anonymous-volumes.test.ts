@@ -143,7 +143,13 @@ describe('anonymous volumes', () => {
     const present = must(store.view.task.where('service', service().id)[0], 'it has a task');
     await store.update((tx) => {
       const status = TaskStatus.create({ ...present.status, state: TaskState.FAILED });
-      tx.create('task', { ...present, meta: undefined, id: 'crashed', desiredState: TaskState.SHUTDOWN, status });
+      tx.create('task', {
+        ...present,
+        meta: undefined,
+        id: 'crashed',
+        desiredState: TaskState.SHUTDOWN,
+        status,
+      });
     });
     assert.equal((await deploy(changed(1), '--yes')).code, 0);
     const covers = (taskId: string): boolean =>

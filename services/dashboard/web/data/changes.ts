@@ -50,12 +50,10 @@ async function withCheck(
   if (discards.length === 0) return warnings;
   const Paths = discards.map(({ Detail }) => Detail);
   const body = { Paths, Tasks: discards[0]?.Tasks };
-  await post(`/shoal/v1/anonymous-volumes/accept?service=${id}`, body).catch(
-    (error: unknown) => {
-      // An older leader cannot store the consent, and the next change asks again.
-      if (!hasStatus(error, 501)) throw error;
-    },
-  );
+  await post(`/shoal/v1/anonymous-volumes/accept?service=${id}`, body).catch((error: unknown) => {
+    // An older leader cannot store the consent, and the next change asks again.
+    if (!hasStatus(error, 501)) throw error;
+  });
   return warnings;
 }
 
