@@ -21,6 +21,7 @@ const answers: Answers = {
   'GET /swarm': { body: { Version: { Index: 1 }, Spec: { Labels: { 'shoal.allow': 'devices' } } } },
   'GET /services': { body: [web] },
   'GET /services/web': { body: web },
+  'GET /tasks': { body: [] },
   'POST /services/create': { body: { ID: 'id' } },
   'POST /services/id/update': { body: {} },
   'POST /swarm/update': {},
