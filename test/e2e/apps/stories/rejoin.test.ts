@@ -124,7 +124,10 @@ describe('the node of a database joins again', () => {
   });
 
   test('its volume is abandoned → it starts empty, and returns to its data on request', async () => {
-    await lab.mustShoal('m1', 'service update --detach --yes --constraint-add node.hostname==m1 db');
+    await lab.mustShoal(
+      'm1',
+      'service update --detach --yes --constraint-add node.hostname==m1 db',
+    );
     await awaitExplanation(/shoal volume abandon db --from m3/);
     assert.match(
       await lab.mustShoal('m1', 'volume abandon db --from m3'),
