@@ -18,7 +18,8 @@ export const downloadType = 'application/vnd.shoal.download';
 /**
  * The stream processor, for `sh -c` with containerd's `ingest` directory as `$0`. It copies the file
  * of the download until containerd has moved that away, or has ended. If the unpacking fails,
- * containerd neither reads on nor closes the pipe, and `timeout` frees the space of the file.
+ * containerd stops reading and leaves the pipe open. So `cat` ends after ten minutes, which frees
+ * the file. A layer that takes longer is unpacked again from its stored blob.
  */
 export const followDownload = sh`
   read -r name
