@@ -221,7 +221,9 @@ test('floating address: a host port → advice, until each possible holder has a
   ] as const) {
     const task = { id, nodeId: id, serviceId: service?.id ?? '', desiredState: TaskState.RUNNING };
     await swarm.store.update((tx) => tx.create('task', Task.create(task)));
-    const found = adviceOf(swarm.store.view, []).filter(({ kind }) => kind === 'address-host-port');
+    const found = adviceOf(swarm.store.view, 0, []).filter(
+      ({ kind }) => kind === 'address-host-port',
+    );
     assert.match(found.map(({ cause, remedy }) => `${cause} ${remedy}`).join(), expected);
   }
 });

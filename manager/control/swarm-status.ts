@@ -51,7 +51,7 @@ export function statusHandlers(
       const nodes = view.node.all();
       return {
         problems,
-        advice: adviceOf(view, voters, await forecasts.neededNodeIds()),
+        advice: adviceOf(view, deps.clock.now(), voters, await forecasts.neededNodeIds()),
         stacks: await countStacks(view),
         nodes: nodes.length,
         floating: floatingStatusOf(view),

@@ -37,6 +37,17 @@ export declare const TargetDamageKind: {
 };
 export type TargetDamageKind = (typeof TargetDamageKind)[keyof typeof TargetDamageKind];
 
+export declare const VolumeBackupStatusState: {
+  readonly NOT_JUDGED: 0;
+  readonly MISSING: 1;
+  readonly FAULTY: 2;
+  readonly UNSCHEDULED: 3;
+  readonly SAVED: 4;
+  readonly UNNEEDED: 5;
+  readonly UNUSED: 6;
+};
+export type VolumeBackupStatusState = (typeof VolumeBackupStatusState)[keyof typeof VolumeBackupStatusState];
+
 export declare const VolumeOperationKind: {
   readonly MOVE: 0;
   readonly RESTORE: 1;
@@ -985,6 +996,8 @@ export declare function readRemoveBackupTargetResponse(reader: Reader, end: numb
 export declare function writeRemoveBackupTargetResponse(message: RemoveBackupTargetResponse, writer: Writer): Writer;
 
 export interface GetBackupStatusRequest {
+  /** Also lists the volumes of replicas that have neither backups nor settings. All volumes then have `state`, `users` and `together`, and the worst come first. Leaders before 0.7.0 ignore it. */
+  readonly all: boolean;
 }
 export declare const GetBackupStatusRequest: MessageType<GetBackupStatusRequest>;
 export declare function createGetBackupStatusRequest(init?: Partial<GetBackupStatusRequest>): GetBackupStatusRequest;
@@ -1023,6 +1036,11 @@ export interface VolumeBackupStatus {
   readonly nextAt: Timestamp | undefined;
   /** Why its backups need attention: the newest has failed or is overdue. Empty if they do not. */
   readonly warning: string;
+  readonly state: VolumeBackupStatusState;
+  /** The services whose replicas have data in it. The first has most to lose. */
+  readonly users: readonly VolumeBackupStatusUser[];
+  /** The other volumes that a backup of this one includes. */
+  readonly together: readonly string[];
   /** The command that restores its backup, if its node is down or removed. */
   readonly recovery: string;
   /** What must be true before that command works, such as "once another node meets …". */
@@ -1032,6 +1050,16 @@ export declare const VolumeBackupStatus: MessageType<VolumeBackupStatus>;
 export declare function createVolumeBackupStatus(init?: Partial<VolumeBackupStatus>): VolumeBackupStatus;
 export declare function readVolumeBackupStatus(reader: Reader, end: number): VolumeBackupStatus;
 export declare function writeVolumeBackupStatus(message: VolumeBackupStatus, writer: Writer): Writer;
+
+export interface VolumeBackupStatusUser {
+  readonly serviceId: string;
+  readonly serviceName: string;
+  readonly stack: string;
+}
+export declare const VolumeBackupStatusUser: MessageType<VolumeBackupStatusUser>;
+export declare function createVolumeBackupStatusUser(init?: Partial<VolumeBackupStatusUser>): VolumeBackupStatusUser;
+export declare function readVolumeBackupStatusUser(reader: Reader, end: number): VolumeBackupStatusUser;
+export declare function writeVolumeBackupStatusUser(message: VolumeBackupStatusUser, writer: Writer): Writer;
 
 export interface ListBackupsRequest {
   /** Empty for all targets, and for all volumes with the state of the cluster. */

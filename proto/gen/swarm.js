@@ -32,6 +32,16 @@ export const TargetDamageKind = globalThis.Object.freeze({
   CORRUPT: 2,
 });
 
+export const VolumeBackupStatusState = globalThis.Object.freeze({
+  NOT_JUDGED: 0,
+  MISSING: 1,
+  FAULTY: 2,
+  UNSCHEDULED: 3,
+  SAVED: 4,
+  UNNEEDED: 5,
+  UNUSED: 6,
+});
+
 export const VolumeOperationKind = globalThis.Object.freeze({
   MOVE: 0,
   RESTORE: 1,
@@ -1887,9 +1897,10 @@ export function readRemoveBackupTargetResponse(r, end) {
 export const RemoveBackupTargetResponse = messageType('docker.swarmkit.v1.RemoveBackupTargetResponse', createRemoveBackupTargetResponse, writeRemoveBackupTargetResponse, readRemoveBackupTargetResponse);
 
 export function createGetBackupStatusRequest(init) {
-  return { ...init };
+  return { all: false, ...init };
 }
 export function writeGetBackupStatusRequest(m, w) {
+  if (m.all !== false) w.uint32(8).bool(m.all);
   return w;
 }
 export function readGetBackupStatusRequest(r, end) {
@@ -1897,6 +1908,10 @@ export function readGetBackupStatusRequest(r, end) {
   while (r.pos < end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
+      case 1: {
+        m.all = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -1969,7 +1984,7 @@ export function readBackupTargetStatus(r, end) {
 export const BackupTargetStatus = messageType('docker.swarmkit.v1.BackupTargetStatus', createBackupTargetStatus, writeBackupTargetStatus, readBackupTargetStatus);
 
 export function createVolumeBackupStatus(init) {
-  return { volume: undefined, serviceName: '', target: '', schedule: '', nextAt: undefined, warning: '', recovery: '', recoveryCondition: '', ...init };
+  return { volume: undefined, serviceName: '', target: '', schedule: '', nextAt: undefined, warning: '', state: 0, users: emptyList, together: emptyList, recovery: '', recoveryCondition: '', ...init };
 }
 export function writeVolumeBackupStatus(m, w) {
   if (m.volume !== undefined) writeTrackedVolume(m.volume, w.uint32(10).fork()).ldelim();
@@ -1978,6 +1993,9 @@ export function writeVolumeBackupStatus(m, w) {
   if (m.schedule !== '') w.uint32(34).string(m.schedule);
   if (m.nextAt !== undefined) writeTimestamp(m.nextAt, w.uint32(42).fork()).ldelim();
   if (m.warning !== '') w.uint32(50).string(m.warning);
+  if (m.state !== 0) w.uint32(56).int32(m.state);
+  if (m.users !== emptyList) for (const v of m.users) writeVolumeBackupStatusUser(v, w.uint32(66).fork()).ldelim();
+  if (m.together !== emptyList) for (const v of m.together) w.uint32(74).string(v);
   if (m.recovery !== '') w.uint32(9442).string(m.recovery);
   if (m.recoveryCondition !== '') w.uint32(9450).string(m.recoveryCondition);
   return w;
@@ -2011,6 +2029,18 @@ export function readVolumeBackupStatus(r, end) {
         m.warning = r.string();
         break;
       }
+      case 7: {
+        m.state = r.int32();
+        break;
+      }
+      case 8: {
+        m.users = withElement(m.users, readVolumeBackupStatusUser(r, readEnd(r)));
+        break;
+      }
+      case 9: {
+        m.together = withElement(m.together, r.string());
+        break;
+      }
       case 1180: {
         m.recovery = r.string();
         break;
@@ -2026,6 +2056,40 @@ export function readVolumeBackupStatus(r, end) {
   return m;
 }
 export const VolumeBackupStatus = messageType('docker.swarmkit.v1.VolumeBackupStatus', createVolumeBackupStatus, writeVolumeBackupStatus, readVolumeBackupStatus);
+
+export function createVolumeBackupStatusUser(init) {
+  return { serviceId: '', serviceName: '', stack: '', ...init };
+}
+export function writeVolumeBackupStatusUser(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  if (m.serviceName !== '') w.uint32(18).string(m.serviceName);
+  if (m.stack !== '') w.uint32(26).string(m.stack);
+  return w;
+}
+export function readVolumeBackupStatusUser(r, end) {
+  const m = createVolumeBackupStatusUser();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 2: {
+        m.serviceName = r.string();
+        break;
+      }
+      case 3: {
+        m.stack = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VolumeBackupStatusUser = messageType('docker.swarmkit.v1.VolumeBackupStatus.User', createVolumeBackupStatusUser, writeVolumeBackupStatusUser, readVolumeBackupStatusUser);
 
 export function createListBackupsRequest(init) {
   return { target: '', volumeName: '', ...init };

@@ -115,7 +115,7 @@ export const adviceKinds = {
   'few-managers': 'the swarm has fewer than three managers',
   'node-needed': 'something would stop [without one of the nodes](lost-node.md)',
   'no-alerts': 'the swarm has no [receiver of alerts](alerts.md)',
-  'no-backup': 'a service writes to a volume that has no scheduled backup',
+  'no-backup': 'a volume of a service needs backups, and has none or no schedule',
   'data-in-folder':
     'a service that could run on several nodes keeps [data in a folder](volumes.md#bind-mounts) of ' +
     'one, so it waits while that node is away',

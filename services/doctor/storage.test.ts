@@ -9,7 +9,13 @@ import type { CopyProgram, Facts, Storage } from './types.ts';
 
 const place = { NodeID: 'n1', Hostname: 'w1', NodeState: 'ready' };
 const LastBackup = { ID: 'b1', Target: 'nas', Time: '1970-01-01T00:00:00Z' };
-const db: VolumeBackupJson = { ...place, Name: 'db', Schedule: '@daily', LastBackup };
+const db: VolumeBackupJson = {
+  ...place,
+  Name: 'db',
+  Schedule: '@daily',
+  LastBackup,
+  State: 'saved',
+};
 
 function factsOf(storage?: Partial<Storage>, missing: readonly CopyProgram[] = []): Facts {
   const none = { Targets: [], Volumes: [], Nodes: [], copies: [], nowMs: 3 * 3_600_000 };
@@ -44,6 +50,8 @@ test('doctor: a missing program → advice, or one problem where backups need it
 test('doctor: backups → their age; a lost node gets its command', () => {
   const fine = factsOf({ Volumes: [db, { ...db, Retired: true, NodeState: 'down' }] });
   assert.match(renderReport(checkStorage(fine), fine), /backups: ok \(.*db on w1, is 3 hours old/);
+  const bare = factsOf({ Volumes: [{ ...place, Name: 'uploads', State: 'missing' }, db] });
+  assert.match(renderReport([], bare), /backups.* \(uploads on w1 has no backup\)/);
   const [lost, ...others] = linesOf(
     factsOf({
       Volumes: [

@@ -2,6 +2,7 @@
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { imagesSeries } from '#lib/restic/tags';
 import { Turns } from '#lib/restic/turns';
+import { backupCoverage } from '#manager/data/backups/coverage';
 import { omissionsOf } from '#manager/data/backups/omissions';
 import { type Found, flawOf } from '#manager/data/backups/restore/doubts';
 import { planRestore } from '#manager/data/backups/restore/plan';
@@ -49,8 +50,8 @@ export function backupHandlers(deps: ControlDeps): Pick<ControlHandlers, BackupM
     },
     checkBackupTarget: ({ name, check }) =>
       checkTarget(deps, requireId('backup target', name), check),
-    getBackupStatus: async () => ({
-      ...backupStatus(deps.store.view, deps.clock.now()),
+    getBackupStatus: async ({ all }) => ({
+      ...(all ? backupCoverage : backupStatus)(deps.store.view, deps.clock.now()),
       omissions: omissionsOf(deps.store.view),
     }),
     listBackups: (request, { signal }) => listBackups(deps, listings, request, signal),

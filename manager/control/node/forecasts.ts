@@ -4,6 +4,7 @@ import { within } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { nextTurn } from '#lib/slices';
+import { backupCoverage } from '#manager/data/backups/coverage';
 import { findNode } from '#manager/data/volumes/nodes';
 import { forecastOf } from '#manager/health/forecast/forecast';
 import { ImageSurvey } from '#manager/health/forecast/images';
@@ -118,7 +119,8 @@ export class Forecasts {
     const nowMs = clock.now();
     const planRun: Loss['planRun'] = (view, serviceId) =>
       planOneOffTask(view, CreateOneOffTaskRequest.create({ serviceId }), 'run', nowMs);
-    const facts = { view: store.view, voters, nowMs, planRun };
+    const backups = backupCoverage(store.view, nowMs).volumes;
+    const facts = { view: store.view, voters, backups, nowMs, planRun };
     const images = new ImageSurvey({ view: store.view, clock, agentOf: (id) => agentOf?.(id) });
     const forecasts: Forecast[] = [];
     let lacksImage = false;

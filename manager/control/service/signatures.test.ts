@@ -98,7 +98,7 @@ test('signatures: an unverified image, a manager without cosign → advice, whil
   const world = new World();
   const { store, control } = world.fixture;
   const advised = (): string[] =>
-    adviceOf(store.view, []).flatMap(({ kind }) => (/sign/.test(kind) ? kind : []));
+    adviceOf(store.view, 0, []).flatMap(({ kind }) => (/sign/.test(kind) ? kind : []));
   await world.create('r.test/web:bad');
   const description = NodeDescription.create({
     hostname: 'm2',

@@ -61,7 +61,7 @@ function compareClaims(a: ServiceVolume, b: ServiceVolume): number {
   return rank(a) - rank(b) || (a.taskKey < b.taskKey ? -1 : 1);
 }
 
-function isRemovedByUser(view: ReadTx, { nodeId, name }: ServiceVolume): boolean {
+export function isRemovedByUser(view: ReadTx, { nodeId, name }: ServiceVolume): boolean {
   const node = view.node.get(nodeId);
   return reportedVolume(node, name) === undefined && reportedRemoval(node, name) !== undefined;
 }

@@ -5,11 +5,11 @@ import { type BackupOmission, BackupOmissionKind as Kind, MountType } from '#pro
 import { digestIn, savedImages } from '#proto/model/backups/saved-images';
 import { backupTargets } from '#proto/model/backups/targets';
 import { writtenPathsIn } from '#proto/model/volumes/anonymous';
-import { isDisposable } from '#proto/model/volumes/away';
 import { isDataPath } from '#proto/model/volumes/data-mounts';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { placeKey, serviceName } from './configured.ts';
 import { neededImages } from './images/plan.ts';
+import { needsBackup } from './needs.ts';
 
 function images(view: ReadTx): BackupOmission[] {
   const saved = new Set(savedImages.all(view).map(({ reference }) => digestIn(reference)));
@@ -25,7 +25,7 @@ function volumes(view: ReadTx): BackupOmission[] {
   const backedUp = trackedVolumes.all(view).filter(({ lastBackup }) => lastBackup);
   const keys = new Set(backedUp.map(placeKey));
   return serviceVolumes(view)
-    .filter((volume) => !keys.has(placeKey(volume)) && !isDisposable(volume.service.spec))
+    .filter((volume) => !keys.has(placeKey(volume)) && needsBackup(volume))
     .map(({ name, hostname }) => ({ kind: Kind.VOLUME, name, place: hostname }));
 }
 

@@ -50,7 +50,7 @@ interface Facts {
 export function backupStatus(view: ReadTx, nowMs: number): BackupStatus {
   const facts: Facts = { view, nowMs, attempts: attemptsIn(view), busy: busyPlaces(view) };
   const holds = new VolumeHolds(view);
-  const configured = configuredVolumes(view).filter((volume) => needsBackups(view, holds, volume));
+  const configured = configuredVolumes(view).filter((volume) => isOwned(view, holds, volume));
   const listed = new Set(configured.map(({ tracked }) => tracked?.id));
   const others = trackedVolumes
     .all(view)
@@ -72,7 +72,7 @@ export function backupStatus(view: ReadTx, nowMs: number): BackupStatus {
  * The volume's node must exist, and a lost node must still own the volume. A global service keeps
  * its place on a lost node after a recovery has taken the data to another.
  */
-function needsBackups(view: ReadTx, holds: VolumeHolds, volume: ConfiguredVolume): boolean {
+export function isOwned(view: ReadTx, holds: VolumeHolds, volume: ServiceVolume): boolean {
   const node = view.node.get(volume.nodeId);
   return node !== undefined && !(isLost(node) && holds.isOutdated(node, volume.name));
 }

@@ -50,7 +50,7 @@ story('split data: a second copy → advice, and no label until it is removed', 
   const annotations = Annotations.create({ name: 'db', labels });
   const spec = { ...must(stored.spec, 'it has a spec'), annotations };
   const advice = (): string | undefined =>
-    adviceOf(store.view, []).find(({ kind }) => kind === 'split-data')?.cause;
+    adviceOf(store.view, 0, []).find(({ kind }) => kind === 'split-data')?.cause;
   for (const replicas of [2, 1]) {
     await cluster.deploy({ replicas });
     await cluster.run();

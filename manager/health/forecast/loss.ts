@@ -1,6 +1,12 @@
 /** What the parts of a forecast know, and what they say. */
 import type { ReadTx } from '#manager/state/store/types';
-import { type LossEffect, LossEffectOutcome, type Node, type Task } from '#proto/gen/swarm';
+import {
+  type LossEffect,
+  LossEffectOutcome,
+  type Node,
+  type Task,
+  type VolumeBackupStatus,
+} from '#proto/gen/swarm';
 
 export interface Loss {
   /** A committed state, in which the node is not down yet. */
@@ -10,6 +16,8 @@ export interface Loss {
   readonly voters: readonly { readonly nodeId: string; readonly reachable: boolean }[];
   /** By the id of a service that has no running task on another node, and may lack an image there. */
   readonly imageGaps: ReadonlyMap<string, Verdict>;
+  /** The volumes of all nodes, with the worst backups first. */
+  readonly backups: readonly VolumeBackupStatus[];
   readonly nowMs: number;
   /** Makes the task of `service run`, or throws why there is none. */
   planRun(view: ReadTx, serviceId: string): Task;

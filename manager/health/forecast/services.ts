@@ -10,7 +10,9 @@ import {
   type Problem,
   ProblemSeverity,
   type Service,
+  VolumeBackupStatusState as State,
   type Task,
+  type VolumeBackupStatus,
 } from '#proto/gen/swarm';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
 import { hasPrimaryCheck, primaryIdOf } from '#proto/model/primary';
@@ -22,12 +24,14 @@ import { serviceModeOf } from '#proto/model/spec-defaults';
 import { isRunning, isWanted } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
 import { isOnNode } from '#proto/model/volumes/drain';
-import { trackedOn } from '#proto/model/volumes/tracked';
 import { mountedNames } from '#proto/model/volumes/users';
 import { keepsQuorum, type Loss, unknown, type Verdict, worstOf } from './loss.ts';
 import type { Recovery } from './rehearsal.ts';
 
 const { CONTINUES, PAUSES, STOPS } = LossEffectOutcome;
+
+/** A longer list would be cut off with the line. */
+const otherVolumesMax = 3;
 
 export interface Aftermath extends Loss {
   readonly service: Service;
@@ -62,32 +66,62 @@ function placedTasks({ view, node, service, tasks, imageGaps }: Aftermath): Task
     .filter(({ nodeId }) => nodeId !== node.id && !isDown(view.node.get(nodeId)));
 }
 
-function backupText({ view, node, nowMs }: Loss, name: string): string {
-  const backup = trackedOn(view, node.id, name)?.lastBackup;
-  if (backup === undefined) return 'no backup';
-  return `backup: ${humanDuration(nowMs - msOfTimestamp(backup.time)).toLowerCase()} old`;
+/** The service's volumes on the lost node, with the worst backups first. */
+function lostVolumes({ node, service, backups }: Aftermath): readonly VolumeBackupStatus[] {
+  return backups
+    .filter(({ volume }) => volume?.nodeId === node.id)
+    .filter(({ users }) => users.some(({ serviceId }) => serviceId === service.id));
 }
 
-function whyMissing(aftermath: Aftermath): string {
-  const { view, node, service, tasks, recoveries, imageGaps } = aftermath;
-  const host = hostnameOf(node);
+function backupText({ nowMs }: Loss, { state, volume }: VolumeBackupStatus): string {
+  const backup = volume?.lastBackup;
+  if (backup === undefined) return state === State.UNNEEDED ? 'needs no backup' : 'no backup';
+  const age = humanDuration(nowMs - msOfTimestamp(backup.time)).toLowerCase();
+  return `backup: ${age} old${state === State.FAULTY ? ', with a warning' : ''}`;
+}
+
+/** Says what holds for the service's volumes on the lost node, and how each is backed up. */
+function volumesText(aftermath: Aftermath, predicate: string): string | undefined {
+  const [first, ...others] = lostVolumes(aftermath);
+  if (first === undefined) return undefined;
+  const text = `volume ${first.volume?.name} is ${predicate} (${backupText(aftermath, first)})`;
+  if (others.length === 0) return text;
+  const names = others
+    .slice(0, otherVolumesMax)
+    .map((one) => `${one.volume?.name} (${backupText(aftermath, one)})`);
+  const more = others.length > names.length ? ` and ${others.length - names.length} more` : '';
+  return `${text}, as ${others.length === 1 ? 'is' : 'are'} ${names.join(', ')}${more}`;
+}
+
+/** The reason of a replica that does not wait for a volume of the lost node. */
+function otherReason(aftermath: Aftermath, waiting: Task | undefined): string {
+  const { node, service, imageGaps } = aftermath;
   if (!keepsQuorum(aftermath)) return 'no task is replaced without a quorum';
-  const unplaced = tasks.filter((task) => isWanted(task) && !isOnNode(task));
-  const waiting = unplaced.find(({ id }) => view.task.get(id) === undefined) ?? unplaced[0];
   if (waiting === undefined) {
     if (serviceModeOf(service.spec).startsWith('global')) return 'a global task does not move';
     const gap = imageGaps.get(service.id);
     if (gap?.outcome === STOPS) return gap.detail;
     return 'its restart policy replaces no task';
   }
-  const volume = awaitedVolume(waiting);
-  if (volume?.nodeId !== node.id) return waiting.status?.err || 'no suitable node';
-  if (isFolder(volume.name)) {
-    const remedy = `if it has no data, add its target to the label ${settings.volumesShared.name}`;
-    return `it waits, because folder ${volume.name} is only on ${host} (${remedy})`;
+  const folder = awaitedVolume(waiting);
+  if (folder?.nodeId !== node.id) return waiting.status?.err || 'no suitable node';
+  const remedy = `if it has no data, add its target to the label ${settings.volumesShared.name}`;
+  return `it waits, because folder ${folder.name} is only on ${hostnameOf(node)} (${remedy})`;
+}
+
+function whyMissing(aftermath: Aftermath): string {
+  const { view, node, tasks, recoveries } = aftermath;
+  const unplaced = tasks.filter((task) => isWanted(task) && !isOnNode(task));
+  const waiting = unplaced.find(({ id }) => view.task.get(id) === undefined) ?? unplaced[0];
+  const volume = waiting && awaitedVolume(waiting);
+  const onlyThere = `only on ${hostnameOf(node)}`;
+  const lost = volumesText(aftermath, onlyThere);
+  if (!keepsQuorum(aftermath) || volume?.nodeId !== node.id || isFolder(volume.name)) {
+    return [otherReason(aftermath, waiting), lost].filter(Boolean).join('; ');
   }
+  // A volume is not judged before its first task has started.
+  const where = lost ?? `volume ${volume.name} is ${onlyThere} (no backup)`;
   const refusal = recoveries.get(volume.name)?.refusal;
-  const where = `volume ${volume.name} is only on ${host} (${backupText(aftermath, volume.name)})`;
   return refusal === undefined ? where : `${where}, and is not recovered: ${refusal}`;
 }
 
@@ -97,7 +131,7 @@ function dataText(aftermath: Aftermath, starting: readonly Task[]): string | und
     for (const name of mountedNames(task, aftermath.node)) {
       const recovery = aftermath.recoveries.get(name);
       if (recovery === undefined || recovery.refusal !== undefined) continue;
-      return `volume ${name} is recovered after ${limitText(recovery.afterMs)} (${backupText(aftermath, name)})`;
+      return volumesText(aftermath, `recovered after ${limitText(recovery.afterMs)}`);
     }
     if (task.localVolumes?.note) return `it ${task.localVolumes.note}`;
   }

@@ -29,7 +29,7 @@ story(
     await cluster.deploy({ labels, sources: ['dump'] }, 'dump');
     await cluster.run();
     const unsaved = (): string[] =>
-      adviceOf(cluster.store.view, [])
+      adviceOf(cluster.store.view, 0, [])
         .filter(({ kind }) => kind === 'no-backup')
         .map(({ objectName }) => objectName)
         .sort();

@@ -1,17 +1,22 @@
 /** Finds what is not wrong yet, but would make the next failure worse. Pure. */
 
 import { groupBy } from '#lib/collections';
-import { configuredVolumes, placeKey } from '#manager/data/backups/configured';
+import { backupCoverage } from '#manager/data/backups/coverage';
 import { tiedReplicas } from '#manager/data/volumes/folders';
 import { splitOf } from '#manager/data/volumes/split';
 import { type Hint, hint } from '#manager/health/explain/finding';
-import { serviceVolumes } from '#manager/state/places/inventory';
 import type { ReadTx } from '#manager/state/store/types';
 import { hasUnknownResult } from '#manager/tasks/orchestrator/depends-on/conditions';
 import { listed } from '#manager/traffic/edge/publication';
-import { type Node, type Problem, ProblemSeverity, type Service } from '#proto/gen/swarm';
+import {
+  type Node,
+  type Problem,
+  ProblemSeverity,
+  type Service,
+  VolumeBackupStatusState as State,
+  type VolumeBackupStatus,
+} from '#proto/gen/swarm';
 import { gapOf } from '#proto/model/access/pipeline-gaps';
-import { stackOf } from '#proto/model/access/roles';
 import { rulesOf } from '#proto/model/access/trust';
 import { secretNameOf, swarmLabels } from '#proto/model/alerts/records';
 import { unmetConstraint } from '#proto/model/constraint';
@@ -31,12 +36,10 @@ import { nodeClashes, otherClaims } from '#proto/model/node/claims';
 import { clashKind } from '#proto/model/node/clashes';
 import { hasPrimaryCheck } from '#proto/model/primary';
 import type { AdviceKind } from '#proto/model/problem-kinds';
-import { hasReadyCheck } from '#proto/model/ready';
 import { isJob } from '#proto/model/revision/iteration';
 import { lostExitCode } from '#proto/model/runtimes';
 import { settings } from '#proto/model/settings/table';
 import { isGlobal } from '#proto/model/spec-defaults';
-import { isDisposable } from '#proto/model/volumes/away';
 import { isDrained } from '#proto/model/volumes/drain';
 import { dataText, localDataOf, staysTogether } from '#proto/model/volumes/local-data';
 import { splitRemedy } from '#proto/model/volumes/split';
@@ -109,30 +112,29 @@ function backupHint({ spec }: Service, nodeCount: number): Hint {
   );
 }
 
-/** The same for the services of one stack that run one image. */
-function programOf({ id, spec }: Service): string {
-  const [image] = spec?.task?.container?.image.split('@') ?? [];
-  return `${stackOf(spec?.annotations) || id} ${image}`;
+/** A schedule whose backups fail is a problem already. */
+function lacksBackups({ state, schedule, warning }: VolumeBackupStatus): boolean {
+  if (schedule !== '') return state === State.MISSING && warning === '';
+  return state === State.MISSING || state === State.UNSCHEDULED;
 }
 
-function aboutVolumes(view: ReadTx): Problem[] {
-  const scheduled = configuredVolumes(view).filter(({ policy }) => policy?.times !== undefined);
-  const covered = new Set(scheduled.map(placeKey));
-  const bare = serviceVolumes(view).filter(
-    (one) => !covered.has(placeKey(one)) && !one.mount.readonly && !isDisposable(one.service.spec),
-  );
-  const dumped = new Set(scheduled.map(({ service }) => programOf(service)));
-  return [...groupBy(bare, ({ service }) => service)].flatMap(([service, volumes]) => {
-    // The members of a replicated database are backed up through a service that dumps it.
-    const isReplicated = new Set(volumes.map(({ nodeId }) => nodeId)).size > 1;
-    if (isReplicated && hasReadyCheck(service.spec?.task) && dumped.has(programOf(service))) {
-      return [];
-    }
-    const [first, ...others] = new Set(volumes.map(({ name }) => name));
+/** Names the worst volume of each service. One that will never get a backup is worse. */
+function aboutVolumes(view: ReadTx, nowMs: number): Problem[] {
+  const lacking = backupCoverage(view, nowMs).volumes.filter(lacksBackups);
+  return [...groupBy(lacking, ({ users }) => users[0]?.serviceId ?? '')].flatMap(([id, all]) => {
+    const service = view.service.get(id);
+    if (service === undefined) return [];
+    const unscheduled = all.filter(({ schedule }) => schedule === '');
+    const volumes = (unscheduled.length > 0 ? unscheduled : all).flatMap((one) => one.volume ?? []);
+    const [first = '', ...others] = new Set(volumes.map(({ name }) => name));
     const names =
       others.length === 0
         ? `volume ${first} has`
         : `volume ${first} and ${others.length} more have`;
+    if (unscheduled.length === 0) {
+      const help = hint('Make the first one now', 'backup', 'run', first, ...others);
+      return advice('no-backup', ofService(service), `${names} no backup yet`, help);
+    }
     const help = backupHint(service, new Set(volumes.map(({ nodeId }) => nodeId)).size);
     return advice('no-backup', ofService(service), `${names} no scheduled backup`, help);
   });
@@ -267,6 +269,7 @@ function aboutPipelines(view: ReadTx): Problem[] {
 
 export function adviceOf(
   view: ReadTx,
+  nowMs: number,
   voters: readonly Voter[],
   neededNodeIds: readonly string[] = [],
 ): Problem[] {
@@ -281,7 +284,7 @@ export function adviceOf(
     ...[aboutNode, aboutDrain, aboutHealthLabel].flatMap((about) => view.node.all().flatMap(about)),
     ...aboutClashes(view),
     ...aboutAddressJob(view),
-    ...aboutVolumes(view),
+    ...aboutVolumes(view, nowMs),
     ...aboutFolders(view),
     ...aboutSplitData(view),
     ...aboutResults(view),

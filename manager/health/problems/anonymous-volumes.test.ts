@@ -227,7 +227,7 @@ test('written files: the forecast and the omissions of backups count them, and n
     const node = must(view.node.get(nodeId), nodeId);
     const voters = [{ nodeId: 'm', reachable: true }];
     const loss = { view, node, voters, imageGaps: new Map(), nowMs: cluster.clock.now() };
-    const { effects } = forecastOf({ ...loss, planRun: () => assert.fail() });
+    const { effects } = forecastOf({ ...loss, backups: [], planRun: () => assert.fail() });
     return [effects[0]?.detail.split('; ').slice(1), omissionsOf(view)];
   };
   assert.deepEqual(seen(await reportFiles(cluster, [])), [[], []]);

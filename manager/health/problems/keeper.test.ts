@@ -133,7 +133,7 @@ test('problems: a manager of three is unreachable, and a disk is full → both, 
     'warning manager-unreachable n1',
   ]);
   assert.deepEqual(
-    adviceOf(cluster.store.view, voters).map(({ kind }) => kind),
+    adviceOf(cluster.store.view, 0, voters).map(({ kind }) => kind),
     ['reboot-required'],
   );
 });
@@ -150,7 +150,7 @@ async function withDatabase(t: TestContext): Promise<[DataCluster, Watched, stri
 test('problems: the node of a database is lost → the wait for its data follows from that, and both end', async (t) => {
   const [cluster, { list }, home] = await withDatabase(t);
   assert.deepEqual(
-    adviceOf(cluster.store.view, []).map(({ kind }) => kind),
+    adviceOf(cluster.store.view, 0, []).map(({ kind }) => kind),
     ['few-managers', 'no-alerts', 'no-backup'],
   );
   await cluster.connect(home, false);
@@ -361,7 +361,7 @@ test('advice: two machines, of which one is drained → add one, and end the dra
   const [cluster] = await started(t);
   await cluster.setNode('n2', { availability: NodeSpecAvailability.DRAIN });
   const text = (): string =>
-    adviceOf(cluster.store.view, [])
+    adviceOf(cluster.store.view, 0, [])
       .map(({ remedy, command }) => `${remedy}: ${command}`)
       .join();
   assert.match(text(), /^Add machines.*node promote.*--availability active n2$/);
@@ -373,7 +373,7 @@ test('advice: two machines, of which one is drained → add one, and end the dra
 test('advice: a health label that outlasts the drain → remove it', async (t) => {
   const [cluster] = await started(t);
   const commands = (): string[] =>
-    adviceOf(cluster.store.view, [])
+    adviceOf(cluster.store.view, 0, [])
       .filter(({ kind }) => kind === 'node-avoided')
       .map(({ command }) => command);
   const annotations = Annotations.create({ labels: { 'shoal.edge.health': 'fail' } });

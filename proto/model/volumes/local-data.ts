@@ -10,7 +10,7 @@ export function staysTogether(spec: ServiceSpec | undefined): boolean {
   return spec?.annotations?.labels[settings.volumesTogether.name] === 'true';
 }
 
-function isMarkedShared(target: string, labels: Labels | undefined): boolean {
+export function isMarkedShared(target: string, labels: Labels | undefined): boolean {
   const targets = readStored(labels, settings.volumesShared).map(normalPath);
   return targets.includes(normalPath(target));
 }

@@ -9,7 +9,7 @@ import {
 import { rfc3339 } from '#proto/model/time';
 import { isOpen } from '#proto/model/volumes/operations';
 import { ifSet } from './meta.ts';
-import { operationJson, ownerStateText } from './storage.ts';
+import { backupStateText, operationJson, ownerStateText } from './storage.ts';
 
 export interface StorageFacts {
   readonly backups: readonly VolumeBackupStatus[];
@@ -27,8 +27,10 @@ function keyOf(nodeId: string, name: string): string {
   return `${nodeId}/${name}`;
 }
 
-function backupsJson({ volume, schedule, warning }: VolumeBackupStatus) {
+/** Undefined if the volume has no backup settings, and no backup was ever tried. */
+function backupsJson({ volume, serviceName, schedule, warning }: VolumeBackupStatus) {
   const last = volume?.lastBackup;
+  if (!volume?.id && serviceName === '') return undefined;
   return {
     ...ifSet('LastAt', last && rfc3339(last.time)),
     ...ifSet('Schedule', schedule),
@@ -107,6 +109,7 @@ export function clusterVolumesJson(nodes: readonly Node[], facts: StorageFacts) 
       // The volume has moved or was restored, and the node is yet to set this copy aside.
       ...ifSet('Outdated', volume.generation < (newest.get(volume.trackedId) ?? 0)),
       ...ifSet('Backups', backup && backupsJson(backup)),
+      ...ifSet('BackupState', backup && backupStateText(backup)),
       ...ifSet('Operation', operation && openOperationJson(operation)),
     };
   });

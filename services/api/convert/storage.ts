@@ -13,6 +13,7 @@ import {
   type Node,
   type NodeDrain,
   VolumeOperationPhase as Phase,
+  VolumeBackupStatusState as State,
   type TargetDamage,
   TrackedVolume,
   type VolumeBackupStatus,
@@ -94,8 +95,22 @@ export function ownerStateText(node: Node | undefined): string {
   return node === undefined ? 'removed' : nodeStateText(node.status);
 }
 
+const stateTexts = {
+  [State.NOT_JUDGED]: undefined,
+  [State.MISSING]: 'missing',
+  [State.FAULTY]: 'faulty',
+  [State.UNSCHEDULED]: 'unscheduled',
+  [State.SAVED]: 'saved',
+  [State.UNNEEDED]: 'unneeded',
+  [State.UNUSED]: 'unused',
+} as const;
+
+export function backupStateText({ state }: VolumeBackupStatus) {
+  return stateTexts[state];
+}
+
 function volumeBackupJson(status: VolumeBackupStatus, nodes: ReadonlyMap<string, Node>) {
-  const { volume = TrackedVolume.create() } = status;
+  const { volume = TrackedVolume.create(), users, together } = status;
   const node = nodes.get(volume.nodeId);
   return {
     ...ifSet('ID', volume.id),
@@ -114,6 +129,11 @@ function volumeBackupJson(status: VolumeBackupStatus, nodes: ReadonlyMap<string,
     ...ifSet('Warning', status.warning),
     ...ifSet('Recovery', status.recovery),
     ...ifSet('RecoveryCondition', status.recoveryCondition),
+    ...ifSet('State', backupStateText(status)),
+    // All services whose replicas have data in it.
+    ...(users.length > 0 && { Services: users.map(({ serviceName }) => serviceName) }),
+    // The other volumes that a backup of this one includes.
+    ...(together.length > 0 && { Together: together }),
   };
 }
 

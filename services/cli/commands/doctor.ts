@@ -115,7 +115,7 @@ async function readStorage(
   client: Reader,
   info: DaemonInfo | undefined,
 ): Promise<Facts['storage']> {
-  const status = await askLeader<BackupStatusJson>(client, info, '/shoal/v1/backups/status');
+  const status = await askLeader<BackupStatusJson>(client, info, '/shoal/v1/backups/status?all=1');
   if (status === undefined) return undefined;
   const found = await askLeader<{ Volumes: NodeVolumeJson[] }>(client, info, '/shoal/v1/volumes');
   return found && { ...status, copies: found.Volumes, nowMs: context.nowMs() };

@@ -112,15 +112,15 @@ export function checkStorage(facts: Facts): Finding[] {
   ];
 }
 
-/** What the report says of backups even if all is well. Empty if there is none. */
+/** Names the volume that the leader lists as the worst. Empty if none needs a backup. */
 export function backupSummary({ storage }: Facts): string {
-  if (storage === undefined) return '';
-  const [oldest] = storage.Volumes.filter(isScheduled)
-    .flatMap((volume) =>
-      volume.LastBackup ? { volume, ms: Date.parse(volume.LastBackup.Time) } : [],
-    )
-    .sort((a, b) => a.ms - b.ms);
-  if (oldest === undefined) return '';
-  const age = humanDuration(storage.nowMs - oldest.ms).toLowerCase();
-  return `the least recent backup, of ${placeText(oldest.volume)}, is ${age} old`;
+  const worst = storage?.Volumes[0];
+  if (storage === undefined || worst?.State === undefined) return '';
+  const { State, LastBackup } = worst;
+  if (State === 'unneeded' || State === 'unused') return '';
+  if (LastBackup === undefined) return `${placeText(worst)} has no backup`;
+  const age = humanDuration(storage.nowMs - Date.parse(LastBackup.Time)).toLowerCase();
+  if (State === 'saved') return `the least recent backup, of ${placeText(worst)}, is ${age} old`;
+  const lack = State === 'faulty' ? 'a warning' : 'no schedule';
+  return `${placeText(worst)} has ${lack}, and its backup is ${age} old`;
 }

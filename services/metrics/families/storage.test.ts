@@ -40,6 +40,7 @@ test('metrics of backups: records and operations → their series, but none of r
   const labels = '{volume="db",node_id="n1",hostname="w1",service=""}';
   assert.deepEqual(await samples(), [
     `shoal_volume_backup_timestamp_seconds${labels} 7`,
+    `shoal_volume_backup_missing${labels} 0`,
     `shoal_volume_backup_failed${labels} 1`,
     `shoal_volume_backup_warning${labels} 0`,
     'shoal_volume_operations{kind="move",phase="copying"} 2',

@@ -1,10 +1,11 @@
 /** Metrics of backups and of the operations on volumes. Only the leader serves them. */
-import { backupStatus } from '#manager/data/backups/status';
+import { backupCoverage } from '#manager/data/backups/coverage';
 import type { ReadTx } from '#manager/state/store/types';
 import {
   type Backup,
   type BackupStatus,
   type Node,
+  VolumeBackupStatusState,
   type VolumeOperation,
   VolumeOperationKind,
   VolumeOperationPhase,
@@ -20,7 +21,7 @@ export interface StorageState extends Omit<BackupStatus, 'omissions'> {
 
 /** Leaves out removed volumes, whose backups only grow older. */
 export function readStorage(view: ReadTx, nowMs: number): StorageState {
-  const { targets, volumes } = backupStatus(view, nowMs);
+  const { targets, volumes } = backupCoverage(view, nowMs);
   return {
     targets,
     volumes: volumes.filter(({ volume }) => volume?.isRetired === false),
@@ -78,6 +79,11 @@ export const storageFamilies: readonly Family<StorageState>[] = [
     'shoal_volume_backup_timestamp_seconds',
     'The time of the last good backup of a volume.',
     ({ volume }) => secondsOf(volume?.lastBackup),
+  ),
+  perVolume(
+    'shoal_volume_backup_missing',
+    'Whether a volume needs a backup, and has none.',
+    ({ state }) => state === VolumeBackupStatusState.MISSING,
   ),
   perVolume(
     'shoal_volume_backup_failed',

@@ -119,7 +119,7 @@ class World {
   }
 
   async omissions(): Promise<BackupOmissionKind[]> {
-    const { omissions } = await this.site.control.getBackupStatus({}, context);
+    const { omissions } = await this.site.control.getBackupStatus({ all: false }, context);
     return omissions.map(({ kind }) => kind);
   }
 }

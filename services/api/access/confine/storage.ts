@@ -3,6 +3,8 @@ import { withoutStorageDetail } from '#lib/restic/problems';
 import type { CallOptions } from '#lib/rpc/types';
 import {
   type Backup,
+  type BackupOmission,
+  BackupOmissionKind,
   type BackupStatus,
   BackupTarget,
   BackupTargetSpec,
@@ -14,6 +16,7 @@ import {
   type VolumeBackupStatus,
   type VolumeOperationStatus,
 } from '#proto/gen/swarm';
+import { coversStack } from '#proto/model/access/roles';
 import { refusal } from '../refusal.ts';
 import { notFound, type Scope } from './scope.ts';
 import { seesVolume } from './volumes.ts';
@@ -32,13 +35,30 @@ function withoutAccess({ target, warning }: BackupTargetStatus): BackupTargetSta
   };
 }
 
-function shownVolume(status: VolumeBackupStatus): VolumeBackupStatus {
-  const { volume, warning } = status;
-  return {
+/** An admin may give a service a volume of any name. Its backups concern the service's users, too. */
+function ownVolumes(user: UserSpec, all: readonly VolumeBackupStatus[]): VolumeBackupStatus[] {
+  const own = all
+    .map((one) => ({ ...one, users: one.users.filter(({ stack }) => coversStack(user, stack)) }))
+    .filter(({ volume, users }) => users.length > 0 || seesVolume(user, volume?.name ?? ''));
+  const names = new Set(own.map(({ volume }) => volume?.name));
+  return own.map(({ volume, warning, together, ...status }) => ({
     ...status,
     volume: volume && { ...volume, backupError: withoutStorageDetail(volume.backupError) },
     warning: withoutStorageDetail(warning),
-  };
+    together: together.filter((name) => names.has(name)),
+  }));
+}
+
+/** An omitted image names no service, so only users of all stacks see it. */
+function ownBackups(scope: Scope, { targets, volumes, omissions }: BackupStatus): BackupStatus {
+  const own = ownVolumes(scope.user, volumes);
+  if (scope.isWholeSwarm) return { omissions, targets: targets.map(withoutAccess), volumes: own };
+  const names = new Set(own.map(({ volume }) => volume?.name));
+  const isOwn = ({ kind, name, place }: BackupOmission): boolean =>
+    kind === BackupOmissionKind.VOLUME
+      ? names.has(name) || seesVolume(scope.user, name)
+      : scope.view.service.where('name', place.toLowerCase()).some(scope.owns);
+  return { omissions: omissions.filter(isOwn), targets: [], volumes: own };
 }
 
 function shownOperation(status: VolumeOperationStatus): VolumeOperationStatus {
@@ -60,15 +80,10 @@ function seesOperation(user: UserSpec, { operation }: VolumeOperationStatus): bo
   return operation?.volumes.every(({ name }) => seesVolume(user, name)) === true;
 }
 
-export function storageFilters({ user, isWholeSwarm }: Scope) {
+export function storageFilters(scope: Scope) {
+  const { user } = scope;
   return {
-    getBackupStatus: ({ targets, volumes, omissions }: BackupStatus): BackupStatus => ({
-      omissions: isWholeSwarm ? omissions : [],
-      targets: isWholeSwarm ? targets.map(withoutAccess) : [],
-      volumes: volumes
-        .filter(({ volume }) => seesVolume(user, volume?.name ?? ''))
-        .map(shownVolume),
-    }),
+    getBackupStatus: (status: BackupStatus): BackupStatus => ownBackups(scope, status),
     listBackups: ({ backups, warnings }: ListBackupsResponse): ListBackupsResponse => ({
       backups: backups.filter((backup) => seesBackup(user, backup)),
       warnings: warnings.length === 0 ? [] : ['not all targets can be read: ask an admin'],
@@ -98,7 +113,7 @@ export async function checkRunBackup(
   const action = `back up volume ${volumeName}`;
   if (target !== '') throw refusal(user, `${action} to a chosen target`, 'leave out --target');
   const [{ volumes }, { services }] = await Promise.all([
-    scope.control.getBackupStatus({}, options),
+    scope.control.getBackupStatus({ all: false }, options),
     scope.control.listServices({ filters: undefined }, options),
   ]);
   const own = new Set(services.filter(scope.owns).map(({ spec }) => spec?.annotations?.name));

@@ -102,7 +102,7 @@ describe('changes without a question', () => {
 
   test('docker publishes the port of a protected route, with start-first → accepted, with advice', async () => {
     const kinds = (): string[] =>
-      adviceOf(harness.backend.store.view, []).flatMap(({ kind, serviceId }) =>
+      adviceOf(harness.backend.store.view, 0, []).flatMap(({ kind, serviceId }) =>
         serviceId === '' ? [] : kind,
       );
     assert.deepEqual(kinds(), []);

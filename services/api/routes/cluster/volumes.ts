@@ -18,7 +18,7 @@ async function readStorage(
 ): Promise<StorageFacts & { readonly warnings: readonly string[] }> {
   const options = callOptions(request);
   try {
-    const { volumes } = await control.getBackupStatus({}, options);
+    const { volumes } = await control.getBackupStatus({ all: true }, options);
     const { operations } = await control.listVolumeOperations({}, options);
     return { backups: volumes, operations, warnings: [] };
   } catch (error) {

@@ -25,7 +25,7 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
 
 async function status({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
-  const backups = await control.getBackupStatus({}, callOptions(request));
+  const backups = await control.getBackupStatus({ all: request.flag('all') }, callOptions(request));
   return json(backupStatusJson(backups, await listNodes(control, request)));
 }
 
@@ -103,7 +103,8 @@ export const volumeBackupRoutes: Routes = [
   }),
   route('GET', '/shoal/v1/backups/status', status, {
     role: 'viewer',
-    description: "Returns the last and next backup of each volume and of the cluster's state.",
+    description:
+      "Returns the last and next backup of each volume and of the cluster's state. `all` adds the volumes of services without backups, gives each a `State`, and sorts the worst first.",
   }),
   route('POST', '/shoal/v1/backups/run', run, {
     role: 'operator',

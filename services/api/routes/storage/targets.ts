@@ -16,7 +16,9 @@ const pattern = '/shoal/v1/backup-targets';
 const fields = ['URL', 'PasswordSecret', 'Secret', 'Schedule', 'Keep', 'CheckSchedule'] as const;
 
 async function all({ backend }: RouteDeps, request: ApiRequest): Promise<BackupTargetJson[]> {
-  const { targets } = await backend.swarm.control().getBackupStatus({}, callOptions(request));
+  const { targets } = await backend.swarm
+    .control()
+    .getBackupStatus({ all: false }, callOptions(request));
   return targets.map(targetJson);
 }
 

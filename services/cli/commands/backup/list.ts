@@ -74,7 +74,7 @@ function statusColumns(nowMs: number): readonly Column<VolumeBackupJson>[] {
       shown: ({ Name, Retired }) => (Retired ? `${Name} (removed)` : Name),
     },
     nodeColumn,
-    { name: 'Service', cell: ({ ServiceName = '' }) => ServiceName },
+    { name: 'Service', cell: ({ ServiceName, Services = [] }) => ServiceName ?? Services[0] ?? '' },
     {
       name: 'Target',
       cell: ({ Target, LastBackup }) => Target ?? LastBackup?.Target ?? '',
@@ -87,6 +87,7 @@ function statusColumns(nowMs: number): readonly Column<VolumeBackupJson>[] {
     },
     { head: 'NEXT', name: 'NextAt', cell: ({ NextAt = '' }) => NextAt },
     { name: 'Warning', cell: ({ Warning = '' }) => Warning },
+    { name: 'State', cell: ({ State = '' }) => State, hidden: true },
   ];
 }
 
@@ -110,8 +111,8 @@ async function status(context: Context, flags: ListOptions): Promise<void> {
     Volumes,
     Targets,
     Omissions = [],
-  } = await context.client().get<BackupStatusJson>('/shoal/v1/backups/status');
-  const sorted = Volumes.toSorted(
+  } = await context.client().get<BackupStatusJson>('/shoal/v1/backups/status', { all: true });
+  const sorted = Volumes.filter(({ ID, State }) => ID || State !== 'unneeded').sort(
     (a, b) => compareNatural(a.Name, b.Name) || compareNatural(a.Hostname, b.Hostname),
   );
   printList(context, sorted, statusColumns(context.nowMs()), ({ Name }) => Name, flags);

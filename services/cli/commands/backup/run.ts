@@ -17,7 +17,7 @@ interface RunFlags extends FollowFlags {
 
 type Place = Pick<NodeVolumeJson, 'Name' | 'NodeID' | 'Hostname'>;
 
-/** The backups of one command. A backup takes all volumes of a task, so each may begin only once. */
+/** The backups of one command. A backup may take several volumes, but each may begin only once. */
 class Run {
   readonly begun: OperationJson[] = [];
   readonly failures: unknown[] = [];
@@ -129,8 +129,9 @@ export function addRun(backup: ShoalCommand, context: Context): void {
     .command('run')
     .summary("Back up volumes or the cluster's state now")
     .description(
-      'Back up volumes now, with the other volumes of their tasks. Without a volume, back up all ' +
-        "that have backup settings, and then the cluster's state.",
+      'Back up volumes now, with those volumes of their tasks that have the same schedule and ' +
+        'target. Without a volume, back up all that have backup settings, and then the ' +
+        "cluster's state.",
     )
     .argument('[volume...]')
     .option('--node <node>', 'Only back up volumes of this node', notEmpty)

@@ -50,8 +50,8 @@ function statusText(volume: NodeVolumeJson): string {
   return Outdated ? 'outdated' : '';
 }
 
-function lastBackupText(nowMs: number, { Backups }: NodeVolumeJson): string {
-  if (Backups === undefined) return '';
+function lastBackupText(nowMs: number, { Backups, BackupState }: NodeVolumeJson): string {
+  if (Backups === undefined) return BackupState === 'missing' ? 'never' : '';
   const age = ago(nowMs, Backups.LastAt) || 'never';
   return Backups.Warning === undefined ? age : `${age} (!)`;
 }
