@@ -5,23 +5,21 @@
  * The calls are synchronous, because the thread pool costs more than reading a small file.
  */
 import { type BigIntStats, closeSync, lstatSync, openSync, readlinkSync, readSync } from 'node:fs';
-import { type Header, type Pack, pack } from 'tar-stream';
 import { ShoalError } from '../errors.ts';
-import { encodeNames } from './byte-names.ts';
+import {
+  attributeFields,
+  chunkBytes,
+  type Entry,
+  type EntryHeader,
+  packEntries,
+} from './pack-entries.ts';
 import { toBytes } from './walk.ts';
-
-const chunkBytes = 64 * 1024;
-/** tar-stream writes no larger ids into a header, and no later times. */
-const shortIdMax = 0o777777;
-const modifiedMsMax = (2 ** 31 - 1) * 1000;
 
 export interface PackedFile {
   readonly path: Buffer;
   /** Its name in the archive, as a byte string. */
   readonly name: string;
 }
-
-type Entry = Partial<Header> & Pick<Header, 'name'>;
 
 /** The files at `paths`, which are byte strings relative to `root`. `prefix` starts their names. */
 export function filesBelow(root: string, paths: readonly string[], prefix = ''): PackedFile[] {
@@ -36,7 +34,7 @@ function kindOf(
   { path, name }: PackedFile,
   stats: BigIntStats,
   linked: Map<string, string>,
-): Entry | undefined {
+): EntryHeader | undefined {
   if (stats.isSocket()) return undefined;
   if (stats.isDirectory()) return { name: `${name}/`, type: 'directory' };
   if (stats.isSymbolicLink())
@@ -57,13 +55,6 @@ function kindOf(
   return { name, type: 'file', size: Number(stats.size) };
 }
 
-function attributesOf(stats: BigIntStats): Partial<Header> {
-  const [uid, gid] = [Number(stats.uid), Number(stats.gid)];
-  const mtime = new Date(Math.min(Math.max(Number(stats.mtimeMs), 0), modifiedMsMax));
-  const pax = Math.max(uid, gid) > shortIdMax ? { uid: String(uid), gid: String(gid) } : null;
-  return { mode: Number(stats.mode), uid, gid, mtime, pax };
-}
-
 /** Yields exactly `size` bytes, even if the file has grown. */
 function* contentOf(path: Buffer, size: number): Generator<Uint8Array> {
   const file = openSync(path, 'r');
@@ -82,52 +73,22 @@ function* contentOf(path: Buffer, size: number): Generator<Uint8Array> {
   }
 }
 
-async function addEntry(tar: Pack, entry: Entry, path: Buffer): Promise<void> {
-  let wake = (): void => undefined;
-  let isDone = false;
-  const { header, records } = encodeNames(entry);
-  for (const record of records) tar.push(record);
-  const sink = tar.entry(header, () => {
-    isDone = true;
-    wake();
-  });
-  // The archive reports its own errors.
-  sink.on('error', () => undefined).on('drain', () => wake());
-  const woken = (): Promise<void> =>
-    new Promise((resolve) => {
-      wake = resolve;
-    });
-  for (const chunk of entry.size ? contentOf(path, entry.size) : []) {
-    if (!sink.write(chunk)) await woken();
-    if (isDone) return;
-  }
-  sink.end(undefined);
-  while (!isDone) await woken();
-}
-
-async function fill(tar: Pack, files: Iterable<PackedFile>): Promise<void> {
+function* entriesOf(files: Iterable<PackedFile>): Generator<Entry> {
   const linked = new Map<string, string>();
   for (const file of files) {
     const stats = lstatSync(file.path, { bigint: true });
     const kind = kindOf(file, stats, linked);
-    if (kind !== undefined) await addEntry(tar, { ...kind, ...attributesOf(stats) }, file.path);
+    if (kind === undefined) continue;
+    const attributes = attributeFields({
+      ...{ mode: Number(stats.mode), uid: Number(stats.uid), gid: Number(stats.gid) },
+      modifiedMs: Number(stats.mtimeMs),
+    });
+    const content = kind.size ? contentOf(file.path, kind.size) : [];
+    yield { header: { ...kind, ...attributes }, content };
   }
-  tar.finalize();
 }
 
 /** Yields exactly these files: directories come without their content. Follows no last link. */
-export async function* packPortably(files: Iterable<PackedFile>): AsyncGenerator<Uint8Array> {
-  const tar = pack();
-  fill(tar, files).catch((error: Error) => tar.destroy(error));
-  // Each header is a chunk of its own, and would be a packet of its own.
-  let chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of tar as unknown as AsyncIterable<Uint8Array>) {
-    chunks.push(chunk);
-    bytes += chunk.length;
-    if (bytes < chunkBytes) continue;
-    yield Buffer.concat(chunks);
-    [chunks, bytes] = [[], 0];
-  }
-  if (bytes > 0) yield Buffer.concat(chunks);
+export function packPortably(files: Iterable<PackedFile>): AsyncGenerator<Uint8Array> {
+  return packEntries(entriesOf(files));
 }

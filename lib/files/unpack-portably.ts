@@ -6,7 +6,7 @@
  * Names need not be valid UTF-8. Names and paths are byte strings here: one character for each byte.
  */
 import * as fs from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import type { Header } from 'tar-stream';
 import { ShoalError } from '../errors.ts';
@@ -62,8 +62,8 @@ class Unpacker {
     if (type === 'directory') {
       this.#enter(path, name, true).header = header;
     } else if (type === 'file' || type === 'contiguous-file') {
-      this.#clear(path, name);
-      await writeFile(path, header, body);
+      if (this.#isTaken(path, name)) await replaceFile(path, header, body);
+      else await writeFile(path, header, body);
     } else if (type === 'symlink') {
       this.#clear(path, name);
       fs.symlinkSync(raw(linkname), raw(path));
@@ -119,14 +119,20 @@ class Unpacker {
   }
 
   #clear(path: string, name: string): void {
+    if (this.#isTaken(path, name)) fs.unlinkSync(raw(path));
+  }
+
+  /** Throws if a directory is there. */
+  #isTaken(path: string, name: string): boolean {
     const stats = entryAt(path);
     if (this.#directories.has(path) || stats?.isDirectory() === true) {
       throw refusal(name, `it would replace the directory ${path}`);
     }
-    if (stats !== undefined) fs.unlinkSync(raw(path));
+    return stats !== undefined;
   }
 }
 
+/** Leaves no part of a file, which could be taken for the whole. */
 async function writeFile(
   path: string,
   { mode, mtime }: Header,
@@ -137,9 +143,24 @@ async function writeFile(
     for await (const chunk of body) fs.writeFileSync(file, chunk);
     fs.fchmodSync(file, mode & keptModeBits);
     fs.futimesSync(file, mtime, mtime);
+  } catch (error) {
+    fs.unlinkSync(raw(path));
+    throw error;
   } finally {
     fs.closeSync(file);
   }
+}
+
+/** The former file stays until the new one is whole. */
+async function replaceFile(
+  path: string,
+  header: Header,
+  body: AsyncIterable<Uint8Array>,
+): Promise<void> {
+  const partial = join(dirname(path), `.shoal-partial-${process.pid}`);
+  fs.rmSync(raw(partial), { force: true });
+  await writeFile(partial, header, body);
+  fs.renameSync(raw(partial), raw(path));
 }
 
 /** `warn` hears of files that were left out. Errors: invalid_argument, system errors. */

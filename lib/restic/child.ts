@@ -1,6 +1,6 @@
 /** Runs one process of restic, which ends with its caller, with the daemon, or when it stalls. */
 import { readFile } from 'node:fs/promises';
-import type { Readable } from 'node:stream';
+import type { Readable, Writable } from 'node:stream';
 import { type Clock, pause, within } from '../clock.ts';
 import { inShell, sh } from '../process/script.ts';
 import { type Child, killGroup, startProgram } from '../process/start.ts';
@@ -41,6 +41,8 @@ export interface ChildOptions {
   readonly patienceMs: number;
   /** The process is ended when it prints more. */
   readonly outputBytesMax: number;
+  /** Gets the standard output at its own pace, and is not ended. */
+  readonly output?: Writable | undefined;
   /** Gets the standard output, which is then not collected. */
   readonly onLine?: ((line: string) => void) | undefined;
   /** Sees the same lines, and returns true to end the process, whose errors are read to their end. */
@@ -150,9 +152,11 @@ class Supervised {
   }
 
   #listen(): void {
-    const { onLine, isEnough, isFatal, outputBytesMax } = this.#options;
+    const { output, onLine, isEnough, isFatal, outputBytesMax } = this.#options;
     const { stdout, stderr } = this.#child;
-    if (onLine === undefined) {
+    if (output !== undefined) {
+      stdout.pipe(output, { end: false });
+    } else if (onLine === undefined) {
       stdout.on('data', (chunk: Buffer) => {
         this.#outputBytes += chunk.length;
         if (this.#outputBytes > outputBytesMax) this.#interrupt('too much output');

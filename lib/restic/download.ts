@@ -4,6 +4,7 @@
  */
 import { mkdir, readdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Writable } from 'node:stream';
 import { ownerOnly } from '../disk/disk.ts';
 import { removeTrees } from '../disk/remove-trees.ts';
 import { isAtLeast } from '../program-finder.ts';
@@ -38,6 +39,16 @@ function outputOf(session: Session, exit: Exit): Buffer {
 /** restic would try for minutes to read a file that is missing. */
 function isMissing(line: string): boolean {
   return findingIn(line)?.kind === 'missing';
+}
+
+/** Runs a command that only reads, such as `dump`. */
+export async function readInto(
+  session: Session,
+  args: readonly string[],
+  output: Writable,
+): Promise<void> {
+  const options = { output, isUrgent: true, isFatal: isMissing };
+  outputOf(session, await session.run([...args, '--no-lock'], options));
 }
 
 export async function downloadVolume(

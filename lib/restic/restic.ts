@@ -2,6 +2,7 @@
 
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { PassThrough, type Readable } from 'node:stream';
 import { assert } from '../assert.ts';
 import type { Clock } from '../clock.ts';
 import { type Disk, ownerOnly } from '../disk/disk.ts';
@@ -15,7 +16,8 @@ import type { Random } from '../random.ts';
 import { sha256Hex } from '../sha256.ts';
 import { connect, type Environment, NamelessFiles } from './connection.ts';
 import { checkRepository } from './credentials.ts';
-import { downloadState, downloadVolume } from './download.ts';
+import { downloadState, downloadVolume, readInto } from './download.ts';
+import { Listings } from './listings.ts';
 import { lockGraceMs, underHostname, withoutOtherProcesses } from './locks.ts';
 import { addNodeKey, currentKeyOf, nodePasswordOf } from './node-key.ts';
 import { missingRestic, problem } from './problems.ts';
@@ -79,6 +81,7 @@ export class Restic implements Repositories {
   readonly #finder: ProgramFinder<Program>;
   readonly #daemonId: string;
   readonly #turns = new Turns();
+  readonly #listings = new Listings();
   /** By the id of the repository. */
   readonly #nodeKeys = new Map<string, NodeKey>();
   /** By operation and volume. Any other snapshot of an operation may lack files. */
@@ -163,8 +166,28 @@ export class Restic implements Repositories {
     return { password, keyHint };
   }
 
-  list(repository: Repository, signal: AbortSignal): Promise<Snapshot[]> {
-    return this.#open(repository, signal, async (session) => backupsIn(await session.listing()));
+  async list(repository: Repository, signal: AbortSignal): Promise<Snapshot[]> {
+    const listing = await this.#listings.current(repository, signal, (work) =>
+      this.#session(repository, signal, work),
+    );
+    return backupsIn(listing);
+  }
+
+  /**
+   * Returns the output of a command that reads one snapshot, whose id also identifies the repository.
+   * The stream ends only if restic succeeds, and destroying it ends restic. It takes no turn, so that
+   * a slow reader holds up no backup.
+   */
+  read(repository: Repository, args: readonly string[], signal: AbortSignal): Readable {
+    const closed = new AbortController();
+    // The reader may begin after an error, and then finds it in the stream.
+    const output = new PassThrough().on('error', () => undefined).on('close', () => closed.abort());
+    const either = AbortSignal.any([signal, closed.signal]);
+    this.#session(repository, either, (session) => readInto(session, args, output)).then(
+      () => output.end(),
+      (error: Error) => output.destroy(error),
+    );
+    return output;
   }
 
   upload(

@@ -1,7 +1,7 @@
 /** The runs of restic that one call makes on one repository. */
 import type { Clock } from '../clock.ts';
 import type { ShoalError } from '../errors.ts';
-import { tryParseJson } from '../objects.ts';
+import { isObject, tryParseJson } from '../objects.ts';
 import { printable } from '../text/printable.ts';
 import { type ChildOptions, type Exit, runChild } from './child.ts';
 import { type Connection, redact } from './connection.ts';
@@ -10,13 +10,7 @@ import { detailCharsMax, failureOf, isMissingRepository, isVainRetry } from './f
 import { type Marks, marksOf, pastLocks, underHostname, withoutOtherProcesses } from './locks.ts';
 import { noRepository, otherRepository, problem } from './problems.ts';
 import type { Program } from './program.ts';
-import {
-  type Listing,
-  receiptOf,
-  type StoredSnapshot,
-  snapshotHost,
-  storedSnapshotOf,
-} from './tags.ts';
+import { type Listing, receiptOf, type StoredSnapshot, storedSnapshotOf } from './tags.ts';
 import type { Repository } from './types.ts';
 
 /** The list of about 100,000 backups with their receipts. */
@@ -171,13 +165,15 @@ export class Session {
   }
 
   async listing(tags: readonly string[] = []): Promise<Listing> {
-    const filter = ['--host', snapshotHost, ...(tags.length > 0 ? ['--tag', tags.join(',')] : [])];
+    const filter = tags.length > 0 ? ['--tag', tags.join(',')] : [];
     const args = ['snapshots', '--json', '--no-lock', ...filter];
-    const list = this.jsonOf(await this.run(args, { isUrgent: true }));
+    const list = this.jsonOf(await this.run(args, { isUrgent: true, isFatal: isVainRetry }));
     const entries: unknown[] = Array.isArray(list) ? list : [];
     const snapshots = entries
       .flatMap((entry) => storedSnapshotOf(entry) ?? [])
       .sort((a, b) => a.snapshot.timeMs - b.snapshot.timeMs);
-    return { snapshots, receipts: entries.flatMap((entry) => receiptOf(entry) ?? []) };
+    const receipts = entries.flatMap((entry) => receiptOf(entry) ?? []);
+    const ids = new Set(entries.filter(isObject).map(({ id }) => String(id)));
+    return { snapshots, receipts, ids };
   }
 }

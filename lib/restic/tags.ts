@@ -1,10 +1,13 @@
 /** The tags by which Shoal tells its snapshots apart. They are a stored format. */
+import { basename } from 'node:path';
 import type { Snapshot } from './types.ts';
 
 /** Of all snapshots. With the node's name, restic would take a moved volume for a new series. */
 export const snapshotHost = 'shoal';
 /** The only file in a snapshot of the cluster's state. */
 export const stateFileName = 'cluster.backup';
+/** The only directory in a snapshot of a volume, unless `Snapshot.root` names another. */
+export const usualRoot = '/_data';
 /** The only file in a receipt. */
 export const receiptFileName = 'receipt.txt';
 
@@ -36,6 +39,8 @@ export interface Listing {
   /** Oldest first. */
   readonly snapshots: readonly StoredSnapshot[];
   readonly receipts: readonly Receipt[];
+  /** Of all snapshots, also those that Shoal has not made. */
+  readonly ids: ReadonlySet<string>;
 }
 
 /** restic splits tags at commas and trims them. */
@@ -96,9 +101,11 @@ function valueIn(tags: readonly string[], name: string): string {
   }
 }
 
+type Json = Record<string, unknown>;
+
 /** Reads an entry of `restic snapshots --json`. Returns undefined unless Shoal has made it. */
 function entryOf(entry: unknown) {
-  const { id, original, time, hostname, tags: list } = (entry ?? {}) as Record<string, unknown>;
+  const { id, original, time, hostname, paths, tags: list } = (entry ?? {}) as Json;
   const timeMs = Date.parse(String(time));
   if (typeof id !== 'string' || !/^[0-9a-f]{64}$/.test(id) || Number.isNaN(timeMs))
     return undefined;
@@ -108,7 +115,8 @@ function entryOf(entry: unknown) {
   if (clusterId === '') return undefined;
   const head = { id, timeMs, clusterId, lineage: lineage === firstLineage ? '' : lineage };
   // `restic copy` and `restic tag` give a snapshot a new id, and keep its first one.
-  return { head, tags, firstId: typeof original === 'string' ? original : id };
+  const firstId = typeof original === 'string' ? original : id;
+  return { head, tags, firstId, root: Array.isArray(paths) ? `/${basename(`${paths[0]}`)}` : '' };
 }
 
 export function receiptOf(entry: unknown): Receipt | undefined {
@@ -121,7 +129,7 @@ export function receiptOf(entry: unknown): Receipt | undefined {
 export function storedSnapshotOf(entry: unknown): StoredSnapshot | undefined {
   const read = entryOf(entry);
   if (read === undefined) return undefined;
-  const { head, tags, firstId } = read;
+  const { head, tags, firstId, root } = read;
   const volumeId = tags.includes(imagesSeries) ? imagesSeries : valueIn(tags, 'volume-id');
   if (tags.includes(stateTag) === (volumeId !== '')) return undefined;
   const bytes = valueIn(tags, 'bytes');
@@ -133,6 +141,7 @@ export function storedSnapshotOf(entry: unknown): StoredSnapshot | undefined {
     operationId: valueIn(tags, 'operation'),
     sizeBytes: /^\d{1,15}$/.test(bytes) ? Number(bytes) : 0,
     ...(tags.includes(manualTag) && { isManual: true }),
+    ...(needsReceipt({ volumeId }) && ![usualRoot, ''].includes(root) && { root }),
   };
   const hasHoles = tags.includes(holesTag);
   return { snapshot, hasHoles, ...(tags.includes(needsReceiptTag) && { receiptFor: firstId }) };

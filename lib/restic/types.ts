@@ -46,6 +46,8 @@ export interface Snapshot extends SnapshotLabels {
   readonly sizeBytes: number;
   /** Of the `Repository` that made it. */
   readonly lineage: string;
+  /** The directory that has a volume's files, if that is not the usual one. */
+  readonly root?: string;
   /** Only from `list`: its node has not confirmed that it has all files. See receipts.ts. */
   readonly lacksReceipt?: boolean;
 }

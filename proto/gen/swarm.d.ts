@@ -1138,13 +1138,27 @@ export interface RestoreBackupRequest {
   readonly isDryRun: boolean;
   /** Also restores the volumes of the same tasks that were backed up with it. A recovery always does. */
   readonly includesGroup: boolean;
-  /** Only for `RestoreBackupCopy`: the volume to create. */
+  /** Only for `RestoreBackupCopy`: the volume that gets the backup. */
   readonly newName: string;
+  /** That volume exists, on `to_node` if several have its name, and its data is set aside. */
+  readonly isInto: boolean;
 }
 export declare const RestoreBackupRequest: MessageType<RestoreBackupRequest>;
 export declare function createRestoreBackupRequest(init?: Partial<RestoreBackupRequest>): RestoreBackupRequest;
 export declare function readRestoreBackupRequest(reader: Reader, end: number): RestoreBackupRequest;
 export declare function writeRestoreBackupRequest(message: RestoreBackupRequest, writer: Writer): Writer;
+
+export interface FindBackupResponse {
+  readonly backup: Backup | undefined;
+  /** The directory of the snapshot that has the volume's files. */
+  readonly root: string;
+  /** What the user should know about the choice. */
+  readonly notes: readonly string[];
+}
+export declare const FindBackupResponse: MessageType<FindBackupResponse>;
+export declare function createFindBackupResponse(init?: Partial<FindBackupResponse>): FindBackupResponse;
+export declare function readFindBackupResponse(reader: Reader, end: number): FindBackupResponse;
+export declare function writeFindBackupResponse(message: FindBackupResponse, writer: Writer): Writer;
 
 /** A local volume that has been backed up or moved, or is about to be. Volumes of one name on several nodes have different data, and so different records. The record outlives the owner node. */
 export interface TrackedVolume {
@@ -7251,6 +7265,7 @@ export declare const ControlService: {
     readonly runBackup: Method<RunBackupRequest, RunBackupResponse, false, false>;
     readonly restoreBackup: Method<RestoreBackupRequest, VolumeOperationStatus, false, false>;
     readonly restoreBackupCopy: Method<RestoreBackupRequest, VolumeOperationStatus, false, false>;
+    readonly findBackup: Method<RestoreBackupRequest, FindBackupResponse, false, false>;
     readonly getRebuild: Method<GetRebuildRequest, RebuildStatus, false, false>;
     readonly advanceRebuild: Method<AdvanceRebuildRequest, RebuildStatus, false, false>;
     readonly recordAudit: Method<RecordAuditRequest, RecordAuditResponse, false, false>;

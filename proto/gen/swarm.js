@@ -2257,7 +2257,7 @@ export function readUnusedVolume(r, end) {
 export const UnusedVolume = messageType('docker.swarmkit.v1.UnusedVolume', createUnusedVolume, writeUnusedVolume, readUnusedVolume);
 
 export function createRestoreBackupRequest(init) {
-  return { volumeName: '', fromNode: '', toNode: '', at: undefined, backupId: '', target: '', isRecovery: false, allowsEmpty: false, isDryRun: false, includesGroup: false, newName: '', ...init };
+  return { volumeName: '', fromNode: '', toNode: '', at: undefined, backupId: '', target: '', isRecovery: false, allowsEmpty: false, isDryRun: false, includesGroup: false, newName: '', isInto: false, ...init };
 }
 export function writeRestoreBackupRequest(m, w) {
   if (m.volumeName !== '') w.uint32(10).string(m.volumeName);
@@ -2271,6 +2271,7 @@ export function writeRestoreBackupRequest(m, w) {
   if (m.isDryRun !== false) w.uint32(72).bool(m.isDryRun);
   if (m.includesGroup !== false) w.uint32(80).bool(m.includesGroup);
   if (m.newName !== '') w.uint32(90).string(m.newName);
+  if (m.isInto !== false) w.uint32(96).bool(m.isInto);
   return w;
 }
 export function readRestoreBackupRequest(r, end) {
@@ -2322,6 +2323,10 @@ export function readRestoreBackupRequest(r, end) {
         m.newName = r.string();
         break;
       }
+      case 12: {
+        m.isInto = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -2329,6 +2334,40 @@ export function readRestoreBackupRequest(r, end) {
   return m;
 }
 export const RestoreBackupRequest = messageType('docker.swarmkit.v1.RestoreBackupRequest', createRestoreBackupRequest, writeRestoreBackupRequest, readRestoreBackupRequest);
+
+export function createFindBackupResponse(init) {
+  return { backup: undefined, root: '', notes: emptyList, ...init };
+}
+export function writeFindBackupResponse(m, w) {
+  if (m.backup !== undefined) writeBackup(m.backup, w.uint32(10).fork()).ldelim();
+  if (m.root !== '') w.uint32(18).string(m.root);
+  if (m.notes !== emptyList) for (const v of m.notes) w.uint32(26).string(v);
+  return w;
+}
+export function readFindBackupResponse(r, end) {
+  const m = createFindBackupResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.backup = readBackup(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.root = r.string();
+        break;
+      }
+      case 3: {
+        m.notes = withElement(m.notes, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FindBackupResponse = messageType('docker.swarmkit.v1.FindBackupResponse', createFindBackupResponse, writeFindBackupResponse, readFindBackupResponse);
 
 export function createTrackedVolume(init) {
   return { id: '', name: '', nodeId: '', hostname: '', generation: 0, isAdopted: false, isRetired: false, formerCopies: emptyList, lastBackup: undefined, backupError: '', backupDueAt: undefined, createdAt: undefined, isReported: false, abandonedGeneration: 0, failedUploadIds: emptyList, twinNodeIds: emptyList, ...init };
@@ -21161,6 +21200,15 @@ export const ControlService = {
       requestStream: false,
       responseStream: false,
       roles: ["manager"],
+    },
+    findBackup: {
+      path: '/docker.swarmkit.v1.Control/FindBackup',
+      request: RestoreBackupRequest,
+      response: FindBackupResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
     },
     getRebuild: {
       path: '/docker.swarmkit.v1.Control/GetRebuild',

@@ -4,6 +4,7 @@ import type {
   backupStatusJson,
   drainJson,
   operationJson,
+  storedFileJson,
   targetJson,
 } from '../api/convert/storage.ts';
 import type { replicaJson } from '../api/routes/storage/replicas.ts';
@@ -25,6 +26,17 @@ export interface BackupsJson {
   /** Oldest first. */
   readonly Backups: readonly BackupJson[];
   readonly Warnings: readonly string[];
+}
+
+/** A line of `GET /shoal/v1/volumes/{name}/backup/files`. */
+export type StoredFileJson = ReturnType<typeof storedFileJson>;
+
+/** In the header `Shoal-Backup` of the answers with files of a backup. */
+export interface ChosenBackupJson {
+  readonly Backup: BackupJson;
+  readonly Notes: readonly string[];
+  /** Only for an archive: whether its path is a folder. */
+  readonly IsDirectory?: boolean;
 }
 
 /** The answer to `GET /shoal/v1/backups/status`. */

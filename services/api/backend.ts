@@ -4,6 +4,7 @@
  */
 
 import type { Duplex } from 'node:stream';
+import type { Restic } from '#lib/restic/restic';
 import type { CallOptions, Client } from '#lib/rpc/types';
 import type { Builds } from '#machine/builds/builds';
 import type { NodeDisk } from '#machine/conditions/disk-watch';
@@ -281,6 +282,7 @@ export interface Backend {
     | Pick<PluginVolumes, 'list' | 'inspect' | 'create' | 'remove' | 'watch'>
     | undefined;
   readonly volumeArchives: Pick<VolumeArchives, 'backup' | 'restore'>;
+  readonly restic: Pick<Restic, 'read'>;
   /** Addresses of the node's own network; undefined before its first container. */
   bridge(): Promise<BridgeAddresses | undefined>;
   readonly registries: Registries;

@@ -16,7 +16,6 @@ import { runCommand } from '#lib/process/command';
 import { startDetached } from '#lib/process/detached';
 import { findPackageManager } from '#lib/process/install';
 import { Restic } from '#lib/restic/restic';
-import type { Repositories } from '#lib/restic/types';
 import { systemTransport } from '#lib/rpc/transport';
 import type { Handlers } from '#lib/rpc/types';
 import { parsePairs } from '#lib/text/units';
@@ -80,7 +79,7 @@ export interface DaemonDeps
 /** What the daemon gives to all of its parts. */
 interface SharedDeps extends DaemonDeps, MachineDeps {
   readonly diskWatch: DiskWatch;
-  readonly repositories: Repositories;
+  readonly repositories: Restic;
   readonly floating: SystemFloatingHost;
   readonly gitRunner: SystemGit;
 }
@@ -195,7 +194,9 @@ export class Daemon {
     const apiSocket = sockets.forContainers;
     this.#takeover = new NodeTakeover({ ...this.#deps, machine, swarm, dataRoot, apiSocket });
     const parts = { ...this.#deps, runtime: machine.runtime };
-    const backend = makeBackend(swarm, machine, () => this.#withWarnings(facts, machine, swarm));
+    const backend = makeBackend(swarm, machine, this.#deps.repositories, () =>
+      this.#withWarnings(facts, machine, swarm),
+    );
     this.#archive = await openArchive(this.#flags.nats, swarm, parts);
     const takeover = { adoptSettings, takeoverSteps: this.#takeover };
     this.#api = new ApiServer(
@@ -379,10 +380,15 @@ export class Daemon {
   }
 }
 
-function makeBackend(swarm: SwarmBackend, machine: Machine, info: () => EngineInfo): Backend {
+function makeBackend(
+  swarm: SwarmBackend,
+  machine: Machine,
+  restic: Restic,
+  info: () => EngineInfo,
+): Backend {
   const { runtime, containers, networks, volumes, volumeArchives } = machine;
   return {
-    ...{ swarm, runtime, containers, volumeArchives },
+    ...{ swarm, runtime, containers, volumeArchives, restic },
     bridges: networks.bridges,
     registries: runtime.registries,
     imageTransfers: runtime.imageTransfers,

@@ -1,11 +1,11 @@
 /** Backup targets, and the requests to list, make and restore backups. */
 import { explain, isShoalError, ShoalError } from '#lib/errors';
-import { imagesSeries } from '#lib/restic/tags';
+import { imagesSeries, usualRoot } from '#lib/restic/tags';
 import { Turns } from '#lib/restic/turns';
 import { backupCoverage } from '#manager/data/backups/coverage';
 import { omissionsOf } from '#manager/data/backups/omissions';
 import { type Found, flawOf } from '#manager/data/backups/restore/doubts';
-import { planRestore } from '#manager/data/backups/restore/plan';
+import { findBackup, planRestore } from '#manager/data/backups/restore/plan';
 import { planRun } from '#manager/data/backups/run';
 import { backupOf } from '#manager/data/backups/snapshots';
 import { backupStatus, imageWarning } from '#manager/data/backups/status';
@@ -34,7 +34,8 @@ type BackupMethods =
   | 'listBackups'
   | 'runBackup'
   | 'restoreBackup'
-  | 'restoreBackupCopy';
+  | 'restoreBackupCopy'
+  | 'findBackup';
 
 /** A response must stay within the size of a message. */
 const listedBackupsMax = 10_000;
@@ -70,6 +71,12 @@ export function backupHandlers(deps: ControlDeps): Pick<ControlHandlers, BackupM
         { ...request, newName, isRecovery: false, includesGroup: false },
         signal,
       );
+    },
+    findBackup: async (request, { signal }) => {
+      const found = await backupsFor(deps, request, signal);
+      const listing = { view: deps.store.view, found, nowMs: deps.clock.now() };
+      const { backup, notes } = findBackup(listing, request);
+      return { backup: backupOf(backup, backup.target), root: backup.root ?? usualRoot, notes };
     },
   };
 }
@@ -187,12 +194,12 @@ class DryRunEnd extends ShoalError {
   }
 }
 
-async function restoreBackup(
+/** Throws unless all targets that may have the volume's backups can be read. */
+async function backupsFor(
   deps: ControlDeps,
   request: RestoreBackupRequest,
   signal: AbortSignal,
-): Promise<VolumeOperationStatus> {
-  const { store, clock, random } = deps;
+): Promise<Found[]> {
   const name = requireId('volume', request.volumeName);
   const { results, errors } = await readTargets(deps, request.target, signal);
   const [error] = errors;
@@ -200,10 +207,20 @@ async function restoreBackup(
     const message = `cannot tell which backup of volume ${name} is the newest: ${explain(error)}; name another target with --target`;
     throw new ShoalError('failed_precondition', message);
   }
+  return results.flat();
+}
+
+async function restoreBackup(
+  deps: ControlDeps,
+  request: RestoreBackupRequest,
+  signal: AbortSignal,
+): Promise<VolumeOperationStatus> {
+  const { store, clock, random } = deps;
+  const found = await backupsFor(deps, request, signal);
   try {
     return await store.update((tx) => {
       const nowMs = clock.now();
-      const plan = planRestore({ view: tx, found: results.flat(), nowMs }, request);
+      const plan = planRestore({ view: tx, found, nowMs }, request);
       chooseTarget(tx, plan.request.target, '--target');
       const operation = beginRestore(tx, plan.request, { nowMs, random });
       const status = VolumeOperationStatus.create({ operation, message: plan.notes.join('\n') });

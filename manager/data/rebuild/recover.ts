@@ -3,7 +3,7 @@ import { groupBy } from '#lib/collections';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { shortId } from '#lib/restic/problems';
 import { quote } from '#lib/text/shell-quote';
-import { lacksRestic } from '#manager/data/backups/restore/plan';
+import { lacksRestic } from '#manager/data/backups/restore/parts';
 import { beginRestore } from '#manager/data/volumes/begin';
 import type { Moment } from '#manager/data/volumes/identity';
 import { openOperationsMax } from '#manager/data/volumes/limits';

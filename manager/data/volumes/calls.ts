@@ -195,7 +195,8 @@ export class OperationCalls {
         sizeBytes: backup?.sizeBytes ?? adopted?.sizeBytes ?? 0,
       });
     });
-    const mayReplace = operation.kind !== MOVE && !operation.volumes.some(isCopy);
+    const isNew = operation.volumes.some((one) => isCopy(one) && one.presentId === '');
+    const mayReplace = operation.kind !== MOVE && !isNew;
     return this.#target(operation).stageVolumes({ work, volumes, mayReplace }, options);
   }
 

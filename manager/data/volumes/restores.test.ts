@@ -271,3 +271,14 @@ test('restore: the backup is of a volume that lives on another node → both kee
   );
   assert.deepEqual(cluster.runningOn(), ['a', 'b']);
 });
+
+test('restore: the backup is of another name → the present data is set aside, and keeps its series', async (t) => {
+  const cluster = await started(t, { sources: ['db', 'wal'] });
+  const own = await backUp(cluster);
+  const { volumes } = await cluster.finish(cluster.backUp('a', 'pause', ['wal']));
+  const other = must(volumes[0]?.backup, 'it has succeeded');
+  const { phase } = await cluster.finish(cluster.restore(other, {}));
+  assert.equal(phase, SUCCEEDED);
+  assert.deepEqual(kindsOn(cluster, 'a').sort(), ['db', 'db.replaced', 'wal']);
+  assert.deepEqual(trackedVolumes.get(cluster.view, own.volumeId)?.lastBackup, own);
+});

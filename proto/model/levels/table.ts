@@ -96,6 +96,8 @@ const levels = {
   writtenFiles: 7,
   /** As the leader, it lets a replica wait for the node that has its folders. */
   folderWaits: 7,
+  /** As the leader, it replaces the data of a volume with the backup of another. */
+  restoresInto: 7,
 } as const satisfies Record<string, Level>;
 
 export type Feature = keyof typeof levels;

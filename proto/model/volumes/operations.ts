@@ -40,7 +40,7 @@ export function holderOf({ isRecovery, fromNodeId, toNodeId }: VolumeOperation):
   return isRecovery ? toNodeId : fromNodeId;
 }
 
-/** Whether a restore creates a volume with another name, and leaves that of the backup alone. */
+/** Whether a restore fills a volume with another name, and leaves that of the backup alone. */
 export function isCopy({ name, backup }: { name: string; backup?: Backup | undefined }): boolean {
   return backup !== undefined && backup.volumeName !== name;
 }

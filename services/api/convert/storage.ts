@@ -1,6 +1,7 @@
 /** Backups, their targets, and the operations on volumes as the API shows them. */
 
 import { must } from '#lib/assert';
+import type { StoredFile } from '#lib/restic/files';
 import type { Timestamp } from '#proto/gen/google';
 import {
   type Backup,
@@ -57,6 +58,11 @@ export function backupJson(backup: Backup) {
     // The replicas that mount the volume's name have their data on other nodes.
     ...ifSet('Unused', backup.isOfUnusedVolume),
   };
+}
+
+export function storedFileJson({ path, kind, sizeBytes, mode, uid, gid, modifiedMs }: StoredFile) {
+  const ModifiedAt = new Date(modifiedMs).toISOString();
+  return { Path: path, Type: kind, Size: sizeBytes, Mode: mode, UID: uid, GID: gid, ModifiedAt };
 }
 
 function damageJson({ kind, detail, files, backupIds }: TargetDamage) {

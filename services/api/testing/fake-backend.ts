@@ -4,6 +4,7 @@
  */
 
 import { lookup } from 'node:dns';
+import { Readable } from 'node:stream';
 import { SystemNetwork } from '#lib/acme/system-network';
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
@@ -313,6 +314,7 @@ export class FakeBackend implements Backend {
     return Promise.resolve(this.volumeFacts);
   }
 
+  restic: Backend['restic'] = { read: () => Readable.from([]) };
   volumeArchives: Backend['volumeArchives'] = {
     backup: () => {
       throw new ShoalError('unavailable', 'no archives');

@@ -1,6 +1,7 @@
 /** Describes backups and the operations on volumes, and shows their progress. */
 
 import { humanSize } from '#lib/text/human';
+import { humanDuration } from '#lib/text/human-duration';
 import type { BackupJson, OperationJson } from '#services/api-types/storage';
 import { Display, pipePeriodMs } from '#services/deploy/wait/display';
 import type { Context } from '../context.ts';
@@ -25,6 +26,13 @@ export function backupId({ ID }: BackupJson): string {
 /** Without the fraction of a second. `--at` takes this text. */
 export function backupTime({ Time }: BackupJson): string {
   return Time.replace(/\.\d+Z$/, 'Z');
+}
+
+/** Says which backup a command uses, and how old it is. */
+export function chosenText(backup: BackupJson, nowMs: number): string {
+  const age = humanDuration(nowMs - Date.parse(backup.Time)).toLowerCase();
+  const made = `made on ${backup.Hostname} at ${backupTime(backup)}`;
+  return `backup ${backupId(backup)} in ${backup.Target} is ${age} old (${made})`;
 }
 
 export function placeText({ From, To }: OperationJson): string {

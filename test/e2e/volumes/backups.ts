@@ -1,7 +1,7 @@
 /** Backups of a database under writes to an S3 server, their failures, and the loss of its node. */
 
 import assert from 'node:assert/strict';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
 import type { BackupStatusJson } from '#services/api-types/storage';
@@ -236,6 +236,26 @@ export function backupTests(): void {
     assert.doesNotMatch(await ledger.exec('w2', 'ls', '/data'), /mistake/);
     await ledger.assertWhole('w2', saved.rows);
     assert.match((await lab.volumeNames('w2')).join(), /db\.replaced-/);
+  });
+
+  test('one file comes out of a backup, and another volume gets all of it', async () => {
+    assert.match(await lab.mustShoal('m1', 'backup ls --files db'), / ledger\.db\n/);
+    await lab.mustShoal('m1', `backup cp db:ledger.db ${outside}`);
+    assertHasRows(await mustRun('sqlite3', [join(outside, 'ledger.db'), checkQuery]), saved.rows);
+    const containers = await ledger.containersOn('w2');
+    await lab.mustShoal('w1', 'volume create staging');
+    const folderOf = (name: string): string => lab.path('w1', 'data', 'volumes', name, '_data');
+    writeFileSync(join(folderOf('staging'), 'own'), '');
+    await waitFor('the leader knows the volume', deadlineMs, async () =>
+      (await lab.mustShoal('m1', 'volume ls')).includes('staging'),
+    );
+    await lab.mustShoal('m1', 'backup restore db --into staging --yes');
+    const file = join(folderOf('staging'), 'ledger.db');
+    assertHasRows(await mustRun('sqlite3', [file, checkQuery]), saved.rows);
+    const aside = (await lab.volumeNames('w1')).find((one) => one.startsWith('staging.replaced-'));
+    assert.deepEqual(readdirSync(folderOf(aside ?? '')), ['own']);
+    assert.deepEqual(await ledger.containersOn('w2'), containers);
+    await lab.mustShoal('w1', `volume rm staging ${aside}`);
   });
 
   test('a built image and a new secret → the backup of a volume takes both along', async () => {

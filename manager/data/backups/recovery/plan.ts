@@ -22,7 +22,8 @@ import { type RecoveryPolicy, recoveryPolicyOf } from '#proto/model/volumes/away
 import { putOperation } from '#proto/model/volumes/operations';
 import { trackedOn } from '#proto/model/volumes/tracked';
 import { cautionAbout, type Found } from '../restore/doubts.ts';
-import { lacksRestic, planRestore } from '../restore/plan.ts';
+import { lacksRestic } from '../restore/parts.ts';
+import { planRestore } from '../restore/plan.ts';
 
 /** Volumes that are recovered together, with the strictest settings of their services. */
 export interface RecoveryGroup extends RecoveryPolicy {

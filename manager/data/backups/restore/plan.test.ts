@@ -356,7 +356,8 @@ withTarget('restore --to: a free name → on the same node, or on another', asyn
   assert.equal(await copy(site, 'test'), 'w1>w1 test');
   assert.equal(await copy(site, 'test', { toNode: 'w3' }), 'w3>w3 test');
   for (const [name, error] of [
-    ['db', /node w1 has a volume db; choose another name/],
+    ['db', /node w1 has a volume db; choose another name with --to$/],
+    ['wal', /node w1 has a volume wal; .* or replace its data with --into wal$/],
     ['later', /service idle mounts a volume later/],
     ['../x', /name of the new volume is not valid/],
     ['', /new volume/],

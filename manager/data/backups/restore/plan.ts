@@ -1,30 +1,21 @@
 /** Turns a request for a restore or a recovery into volumes, their backups and nodes. Pure. */
-import { ShoalError } from '#lib/errors';
-import { installAdviceFor } from '#lib/process/packages';
-import { type RestoredVolume, type RestoreRequest, refuseHeir } from '#manager/data/volumes/begin';
+import { type RestoredVolume, refuseHeir } from '#manager/data/volumes/begin';
 import { unusedNote } from '#manager/data/volumes/guard';
 import { volumesText } from '#manager/data/volumes/nodes';
 import { matesElsewhere, serviceVolumes, volumeGroup } from '#manager/state/places/inventory';
 import { chooseDestination } from '#manager/tasks/scheduler/volumes/destination';
-import type { Node, RestoreBackupRequest } from '#proto/gen/swarm';
+import type { RestoreBackupRequest } from '#proto/gen/swarm';
 import { hostnameOf, isLost } from '#proto/model/node/basics';
 import { msOfTimestamp } from '#proto/model/time';
-import { namedVolumeMounts } from '#proto/model/volumes/mounts';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
-import { serviceName } from '../configured.ts';
 import { findNode, type Place, placesOf, requireNode } from '../places.ts';
-import { backupOf } from '../snapshots.ts';
+import { planCopy, planInto } from './copies.ts';
 import { cautionAbout, type Found, isUnfinished } from './doubts.ts';
+import { lacksRestic, type RestorePlan, restored, wantedNode } from './parts.ts';
 import { ambiguous, backupsUpTo, candidatesFor, type Listing, seriesNamed } from './series.ts';
 import { atMsOf, chooseSource, type RestoreFacts, refusal, type Source } from './source.ts';
 import { globalSuccessors } from './successors.ts';
-
-export interface RestorePlan {
-  readonly request: RestoreRequest;
-  /** Sentences that the user should read before agreeing. */
-  readonly notes: readonly string[];
-}
 
 /** Throws an error that says what the user has to decide or do first. */
 export function planRestore(listing: Listing, request: RestoreBackupRequest): RestorePlan {
@@ -32,11 +23,22 @@ export function planRestore(listing: Listing, request: RestoreBackupRequest): Re
   const facts: RestoreFacts = { ...listing, request, inventory: serviceVolumes(view) };
   const source = chooseSource(facts);
   const planner = request.isRecovery ? planRecovery : planReturn;
-  const plan = (request.newName === '' ? planner : planCopy)(facts, source);
+  const copier = request.isInto ? planInto : planCopy;
+  const plan = (request.newName === '' ? planner : copier)(facts, source);
   const cautions = cautionsAbout(listing, plan.request.volumes);
   const { fromNodeId, toNodeId } = plan.request;
   const unused = unusedNote(view, request.newName || request.volumeName, [fromNodeId, toNodeId]);
   return { ...plan, notes: [...source.notes, ...cautions, ...plan.notes, ...unused] };
+}
+
+/** The backup whose files a user reads. As for a copy, the volume may be anywhere, or gone. */
+export function findBackup(listing: Listing, request: RestoreBackupRequest): Omit<Source, 'place'> {
+  const { backup, notes } = chooseSource({
+    ...listing,
+    request: { ...request, newName: request.volumeName },
+    inventory: serviceVolumes(listing.view),
+  });
+  return { backup, notes: [...notes, ...cautionsAbout(listing, [restored('', backup)])] };
 }
 
 function cautionsAbout({ view, found }: Listing, volumes: readonly RestoredVolume[]): string[] {
@@ -57,10 +59,6 @@ export function chooseBackups(facts: RestoreFacts): ChosenBackups {
   return { volumes, notes: [...source.notes, ...cautionsAbout(facts, volumes)] };
 }
 
-function restored(name: string, backup: Found | undefined): RestoredVolume {
-  return { name, backup: backup && backupOf(backup, backup.target) };
-}
-
 /** The backups that one operation has made together with this one. */
 function madeWith({ view, found }: RestoreFacts, backup: Found): readonly Found[] {
   const { operationId, target, volumeName } = backup;
@@ -72,19 +70,6 @@ function madeWith({ view, found }: RestoreFacts, backup: Found): readonly Found[
   return [...byName.values()].filter((one) => one.volumeName !== volumeName);
 }
 
-export function lacksRestic({ description }: Node): string | undefined {
-  const { resticVersion, resticError } = description?.volumeSupport ?? {};
-  if (resticVersion !== '') return undefined;
-  return (
-    resticError ||
-    `it does not have restic: ${installAdviceFor(description?.packageManager, 'restic')} there`
-  );
-}
-
-function wantedNode({ view, request }: RestoreFacts): string | undefined {
-  return request.toNode === '' ? undefined : requireNode(view, request.toNode).id;
-}
-
 /** For a volume that was removed: the node that had it last, if that is still there. */
 function lastOwner({ view, request }: RestoreFacts, { volumeId }: Found): string | undefined {
   const node =
@@ -92,42 +77,6 @@ function lastOwner({ view, request }: RestoreFacts, { volumeId }: Found): string
       ? view.node.get(trackedVolumes.get(view, volumeId)?.nodeId ?? '')
       : findNode(view, request.fromNode);
   return isLost(node) ? undefined : node?.id;
-}
-
-/** A task that mounts the name would be stopped, or would find other data than it had. */
-function refuseTaken(facts: RestoreFacts): void {
-  const { view, request, inventory } = facts;
-  const { volumeName, newName } = request;
-  if (!/^[a-zA-Z0-9][\w.-]{0,254}$/.test(newName)) {
-    const rule = 'write up to 255 letters, digits, "_", "." and "-", with a letter or digit first';
-    throw new ShoalError('invalid_argument', `the name of the new volume is not valid: ${rule}`);
-  }
-  const node = view.node.all().find((one) => reportedVolume(one, newName) !== undefined);
-  const hostname = node ? hostnameOf(node) : placesOf(view, newName, inventory)[0]?.hostname;
-  const user = view.service
-    .all()
-    .find(({ spec }) => namedVolumeMounts(spec?.task).some(({ source }) => source === newName));
-  const why =
-    (hostname && `node ${hostname} has a volume ${newName}`) ||
-    (user && `service ${serviceName(user)} mounts a volume ${newName}`) ||
-    (newName === volumeName && 'the new volume would have the same name');
-  if (why) throw refusal(facts, `${why}; choose another name with --to`);
-}
-
-/** A new volume gets the backup: on the node of the old one, unless that is lost. */
-function planCopy(facts: RestoreFacts, { place, backup }: Source): RestorePlan {
-  const { view, request } = facts;
-  refuseTaken(facts);
-  const toNodeId = wantedNode(facts) ?? (isLost(place?.node) ? undefined : place?.nodeId);
-  const names = [request.newName];
-  const fromNodeId = toNodeId ?? '';
-  const { id } = chooseDestination(view, { names, fromNodeId, toNodeId, objection: lacksRestic });
-  const volumes = [restored(request.newName, backup)];
-  const { target } = backup;
-  return {
-    request: { volumes, fromNodeId: id, toNodeId: id, isRecovery: false, target },
-    notes: [],
-  };
 }
 
 /** The owner is there, and the volume goes back to an earlier state. */

@@ -97,18 +97,22 @@ function newestAt(
   return { backup, notes: [...notes, note] };
 }
 
-/** A restore renames a directory, and the data of such a volume is elsewhere. */
-function refuseOptions(facts: RestoreFacts, { node, nodeId }: Place): void {
-  const { volumeName: name, newName } = facts.request;
+/** A restore renames a directory, and the data of a volume with driver options is elsewhere. */
+export function hasOptions(facts: RestoreFacts, { node, nodeId }: Place, name: string): boolean {
   const mount = facts.inventory.find((one) => one.name === name && one.nodeId === nodeId)?.mount;
-  const hasOptions =
+  return (
     reportedVolume(node, name)?.hasOptions ??
-    (mount !== undefined && Object.keys(driverOptionsOf(mount)).length > 0);
-  if (!hasOptions || newName !== '') return;
+    (mount !== undefined && Object.keys(driverOptionsOf(mount)).length > 0)
+  );
+}
+
+function refuseOptions(facts: RestoreFacts, place: Place): void {
+  const { volumeName: name, newName } = facts.request;
+  if (newName !== '' || !hasOptions(facts, place, name)) return;
   throw refusal(
     facts,
     `it has driver options, which name a place on its node; run "shoal backup restore ${name} ` +
-      `--from ${nodeId} --to ${name}-restored", and then mount that volume in the service or copy its files`,
+      `--from ${place.nodeId} --to ${name}-restored", and then mount that volume in the service or copy its files`,
   );
 }
 

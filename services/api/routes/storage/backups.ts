@@ -1,6 +1,7 @@
 /** `/shoal/v1/backups`: lists, makes and restores the backups in the targets. */
 import type { Timestamp } from '#proto/gen/google';
 import { ListBackupsRequest, RestoreBackupRequest, RunBackupRequest } from '#proto/gen/swarm';
+import { requireOfManagers } from '#proto/model/levels/managers';
 import { parseRfc3339 } from '#proto/model/time';
 import type { BackupRunJson, BackupsJson } from '#services/api-types/storage';
 import { invalidJson } from '../../convert/codec.ts';
@@ -68,10 +69,18 @@ async function restore(
   const fields = ['From', 'To', 'At', 'BackupID', 'Target', 'DryRun'];
   const body = await readFields(request, [
     ...fields,
-    ...(isRecovery ? ['AllowEmpty'] : ['Together', 'NewName']),
+    ...(isRecovery ? ['AllowEmpty'] : ['Together', 'NewName', 'Into']),
   ]);
-  const isCopy = body.has('NewName');
-  if (isCopy && body.flag('Together')) throw invalidJson('Together', 'NewName takes one volume');
+  const isInto = body.has('Into');
+  const isCopy = isInto || body.has('NewName');
+  if (isInto && body.has('NewName')) throw invalidJson('Into', 'send either Into or NewName');
+  if (isCopy && body.flag('Together')) {
+    throw invalidJson('Together', 'NewName and Into take one volume');
+  }
+  if (isInto) {
+    const what = 'cannot restore into another volume';
+    requireOfManagers(backend.swarm.localStore().view, 'restoresInto', what);
+  }
   const query = RestoreBackupRequest.create({
     volumeName: request.param('name'),
     fromNode: body.text('From'),
@@ -83,7 +92,8 @@ async function restore(
     allowsEmpty: body.flag('AllowEmpty'),
     includesGroup: body.flag('Together'),
     isDryRun: body.flag('DryRun'),
-    newName: body.text('NewName'),
+    newName: body.text(isInto ? 'Into' : 'NewName'),
+    isInto,
   });
   const options = repositoryCallOptions(request);
   const begun = await (isCopy
@@ -114,7 +124,7 @@ export const volumeBackupRoutes: Routes = [
     role: 'admin',
     action: 'restore a volume',
     description:
-      'Starts to replace the data of a volume with a backup, or to create `NewName` from it.',
+      "Starts to restore a volume's backup: in place, as `NewName`, or `Into` another volume.",
   }),
   route('POST', `${volume}/recover`, (deps, request) => restore(deps, request, true), {
     role: 'admin',

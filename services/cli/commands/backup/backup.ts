@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { addChecks } from './check.ts';
+import { addCopy } from './files.ts';
 import { addLists } from './list.ts';
 import { addRestore } from './restore.ts';
 import { addRun } from './run.ts';
@@ -22,6 +23,7 @@ export function backupCommand(context: Context): Command {
   addRun(backup, context);
   addLists(backup, context);
   addRestore(backup, context);
+  addCopy(backup, context);
   addChecks(backup, context);
   return backup;
 }

@@ -17,9 +17,11 @@ import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { backupId, backupTime, nodeColumn } from '../../output/operations.ts';
 import { notEmpty } from '../not-empty.ts';
+import { addChoiceOptions, type ChoiceFlags } from './choice.ts';
+import { listFiles } from './files.ts';
 
-interface ListFlags extends ListOptions {
-  readonly target?: string;
+interface ListFlags extends ListOptions, ChoiceFlags {
+  readonly files?: boolean;
   readonly node?: string;
   readonly trunc: boolean;
 }
@@ -55,9 +57,14 @@ function backupColumns(
 }
 
 async function list(context: Context, volume: string | undefined, flags: ListFlags): Promise<void> {
+  const { files, at, id, from, node } = flags;
+  if ((files ?? at ?? id ?? from) !== undefined || volume?.includes(':')) {
+    if (volume === undefined) throw new Error('name the volume whose files you want to list');
+    return listFiles(context, volume, { ...flags, from: from ?? node });
+  }
   const query = { volume, target: flags.target };
   const { Backups, Warnings } = await context.client().get<BackupsJson>('/shoal/v1/backups', query);
-  const shown = Backups.filter(({ Hostname }) => (flags.node ?? Hostname) === Hostname);
+  const shown = Backups.filter(({ Hostname }) => (node ?? Hostname) === Hostname);
   const idOf = (backup: BackupJson): string => (flags.trunc ? backupId(backup) : backup.ID);
   printList(context, shown, backupColumns(context.nowMs(), flags, shown), idOf, flags);
   for (const warning of Warnings) context.note(warningText(warning));
@@ -130,17 +137,22 @@ async function status(context: Context, flags: ListOptions): Promise<void> {
 }
 
 export function addLists(backup: ShoalCommand, context: Context): void {
-  backup
+  const listing = backup
     .command('ls')
     .alias('list')
-    .description("List the backups of volumes and of the cluster's state, oldest first")
-    .argument('[volume]')
-    .option('--target <string>', 'Only list this backup target', notEmpty)
+    .summary("List the backups of volumes and of the cluster's state, or the files of one")
+    .description(
+      "List the backups of volumes and of the cluster's state, oldest first. With --files, a " +
+        'PATH, --at, --id or --from, list the files in one backup of the volume, by default the newest.',
+    )
+    .argument('[volume]', 'VOLUME or VOLUME:PATH')
+    .option('--files', 'List the files in a backup');
+  addChoiceOptions(listing)
     .option('--node <hostname>', 'Only list backups that were made on this node', notEmpty)
     .option('--no-trunc', 'Show IDs in full')
-    .option('-q, --quiet', 'Print only IDs')
+    .option('-q, --quiet', 'Print only IDs, or the paths of files')
     .option('--format <string>', 'Print as "table", as "json" or through a template')
-    .examples('shoal backup ls', 'shoal backup ls db')
+    .examples('shoal backup ls', 'shoal backup ls db', 'shoal backup ls --files uploads --at 3d')
     .action((volume: string | undefined, flags: ListFlags) => list(context, volume, flags));
   backup
     .command('status')

@@ -2,27 +2,24 @@
 
 import { Option } from 'commander';
 import { capitalize } from '#lib/text/human';
-import { humanDuration } from '#lib/text/human-duration';
 import type { Finding } from '#proto/model/findings/finding';
 import type { OperationJson } from '#services/api-types/storage';
 import { path } from '#services/client/api';
 import { requireConsent } from '#services/terminal/consent';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { backupId, backupTime, operationText } from '../../output/operations.ts';
+import { chosenText, operationText } from '../../output/operations.ts';
 import { type FollowFlags, followOperations, throwAll } from '../await-operations.ts';
 import { notEmpty } from '../not-empty.ts';
 import { parseAt } from './at.ts';
+import { addChoiceOptions, type ChoiceFlags } from './choice.ts';
 
-export interface RestoreFlags extends FollowFlags {
-  readonly at?: string;
-  readonly id?: string;
+export interface RestoreFlags extends FollowFlags, ChoiceFlags {
   readonly node?: string;
-  readonly from?: string;
-  readonly target?: string;
   readonly allowEmpty?: boolean;
   readonly together?: boolean;
   readonly to?: string;
+  readonly into?: string;
   readonly yes?: boolean;
   readonly dryRun?: boolean;
 }
@@ -57,6 +54,7 @@ export async function planRestore(
     AllowEmpty: flags.allowEmpty,
     Together: flags.together,
     NewName: flags.to,
+    Into: flags.into,
     DryRun: true,
   });
   return { kind, name, at, operation };
@@ -67,9 +65,7 @@ function planText({ kind, operation }: Plan, nowMs: number): string {
     if (Backup === undefined) {
       return `  ${Name}: ${kind === 'recover' ? 'has no backup and STARTS EMPTY' : 'keeps its data'}\n`;
     }
-    const age = humanDuration(nowMs - Date.parse(Backup.Time)).toLowerCase();
-    const made = `made on ${Backup.Hostname} at ${backupTime(Backup)}`;
-    return `  ${Name}: backup ${backupId(Backup)} in ${Backup.Target} is ${age} old (${made})\n`;
+    return `  ${Name}: ${chosenText(Backup, nowMs)}\n`;
   });
   const notes = operation.Message?.split('\n').map((note) => `  Note: ${note}\n`) ?? [];
   return `${capitalize(operationText(operation))}:\n${[...lines, ...notes].join('')}`;
@@ -93,10 +89,12 @@ function begin(
   flags: RestoreFlags,
   isAlone: boolean,
 ): Promise<OperationJson> {
-  const backup = operation.Volumes.find(({ Name }) => Name === (flags.to ?? name))?.Backup;
+  const other = flags.to ?? flags.into;
+  const backup = operation.Volumes.find(({ Name }) => Name === (other ?? name))?.Backup;
   return post(context, kind, name, {
     NewName: flags.to,
-    From: (flags.to === undefined && operation.From.NodeID) || flags.from,
+    Into: flags.into,
+    From: (other === undefined && operation.From.NodeID) || flags.from,
     // Plans do not know of each other, so several may have chosen a node that has room for one.
     To: isAlone ? operation.To.NodeID : flags.node,
     BackupID: backup?.ID,
@@ -126,7 +124,11 @@ export async function carryOut(
     context.note('The scheduler may choose other nodes.\n');
   }
   const { kind, name } = first;
-  const loss: Finding = { Kind: kind, Name: name, ...consequences[kind], Harm: 'data' };
+  const { into } = flags;
+  const loss: Finding = {
+    ...{ Kind: kind, Name: into ?? name, ...consequences[kind], Harm: 'data' },
+    ...(into !== undefined && { Text: `the tasks of ${into} restart with the data of ${name}` }),
+  };
   await requireConsent(context, flags, flags.to === undefined ? [loss] : []);
   const begun: OperationJson[] = [];
   const refusals: unknown[] = [];
@@ -141,15 +143,7 @@ export async function carryOut(
 
 /** Adds the options that `backup restore` and `volume recover` share. */
 export function addRestoreOptions(command: ShoalCommand): ShoalCommand {
-  return command
-    .option('--at <time>', 'Use the newest backup up to this date, time or age (2h, 3d)', notEmpty)
-    .addOption(
-      new Option('--id <string>', 'Use the backup with this ID')
-        .conflicts('at')
-        .argParser(notEmpty),
-    )
-    .option('--from <node>', 'Node that has or had the volume, if several did', notEmpty)
-    .option('--target <string>', 'Only look in this backup target', notEmpty)
+  return addChoiceOptions(command)
     .option('--dry-run', 'Only show which backups would be used')
     .option('-y, --yes', 'Go ahead without asking')
     .option('-d, --detach', 'Do not wait; print the ID of the operation')
@@ -159,12 +153,12 @@ export function addRestoreOptions(command: ShoalCommand): ShoalCommand {
 export function addRestore(backup: ShoalCommand, context: Context): void {
   const command = backup
     .command('restore')
-    .summary('Replace the data of a volume with a backup, or restore it into a new one')
+    .summary("Replace the data of a volume with its own or another volume's backup")
     .description(
       'Replace the data of a volume with a backup, by default the newest. The task runs during ' +
         'the download, and then restarts. The present data is set aside under another name. For ' +
         'a volume of a lost node, use "shoal volume recover". With --to, a new volume gets the ' +
-        'backup, and no task is touched.',
+        'backup, and no task is touched. With --into, another existing volume gets it.',
     )
     .argument('<volume>')
     .addOption(
@@ -172,13 +166,19 @@ export function addRestore(backup: ShoalCommand, context: Context): void {
         .conflicts('together')
         .argParser(notEmpty),
     )
-    .option('--node <node>', 'Restore on this node; without --to, the task moves there', notEmpty)
+    .addOption(
+      new Option('--into <volume>', "Replace the data of this other volume, such as staging's")
+        .conflicts(['to', 'together'])
+        .argParser(notEmpty),
+    )
+    .option('--node <node>', "Restore on this node; the volume's own task moves there", notEmpty)
     .option('--together', "Also restore the task's other volumes from the same moment");
   addRestoreOptions(command)
     .examples(
       'shoal backup restore db',
       'shoal backup restore db --at 2026-12-01 --node worker3',
       'shoal backup restore db --to db-test',
+      'shoal backup restore shop_db --into staging_db',
     )
     .action(async (name: string, flags: RestoreFlags) => {
       const plan = await planRestore(context, 'restore', name, flags);

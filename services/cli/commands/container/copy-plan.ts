@@ -4,6 +4,17 @@
  */
 import { posix } from 'node:path';
 
+/** Standard input or output, as a tar archive. */
+export const standardStream = '-';
+
+/** Splits `NAME:PATH`; undefined for a local path, which may contain colons after a slash or dot. */
+export function remotePath(
+  text: string,
+): { readonly name: string; readonly path: string } | undefined {
+  const [, name, path = ''] = /^([^./:][^:]*):(.*)$/s.exec(text) ?? [];
+  return name === undefined ? undefined : { name, path: path === '' ? '/' : path };
+}
+
 export interface CopySource {
   /** The last part of the path; `.` for the content of a directory. */
   readonly name: string;

@@ -9,16 +9,13 @@ import { chunksOf, hasStatus, path } from '#services/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { isLocalDirectory, localTarget, packLocal } from './copy-local.ts';
-import { type CopyTarget, planCopy, sourceName } from './copy-plan.ts';
+import { type CopyTarget, planCopy, remotePath, sourceName, standardStream } from './copy-plan.ts';
 
 export interface CopyFlags {
   readonly archive?: boolean;
   readonly followLink?: boolean;
   readonly keepNewer?: boolean;
 }
-
-/** Standard input or output, as a tar archive. */
-const stream = '-';
 
 interface RemoteStat {
   readonly mode: number;
@@ -106,7 +103,7 @@ async function copyOut(
   const found = await files.stat(source);
   const isFollowed = followLink === true && found !== undefined && hasBit(found, linkBit);
   const real = isFollowed ? found.linkTarget : source;
-  if (target === stream) return context.write(files.read(real));
+  if (target === standardStream) return context.write(files.read(real));
   const stat = isFollowed ? await files.stat(real) : found;
   // The answer says what is missing.
   if (stat === undefined) await files.read(real).next();
@@ -135,7 +132,7 @@ async function copyIn(
   flags: CopyFlags,
 ): Promise<void> {
   const target = await remoteTarget(files, path);
-  if (source === stream) {
+  if (source === standardStream) {
     if (target.kind !== 'directory') throw new Error(`destination ${path} must be a directory`);
     return files.write(target.path, context.input(), flags);
   }
@@ -144,12 +141,6 @@ async function copyIn(
   const name = sourceName(source, posix.resolve(source));
   const plan = planCopy({ name, isDirectory }, target);
   await files.write(plan.directory, packLocal(source, plan.name, isDirectory, isFollowed), flags);
-}
-
-/** Splits `NAME:PATH`; undefined for a local path, which may contain colons after a slash or dot. */
-function remotePath(text: string): { readonly name: string; readonly path: string } | undefined {
-  const [, name, path = ''] = /^([^./:][^:]*):(.*)$/s.exec(text) ?? [];
-  return name === undefined ? undefined : { name, path: path === '' ? '/' : path };
 }
 
 /** `routeOf` returns the route of the files for a name in front of a colon. */
