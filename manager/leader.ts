@@ -14,6 +14,7 @@ import type { Problem } from '#proto/gen/swarm';
 import { type UpdateServiceRequest, WeightedPeer } from '#proto/gen/swarm';
 import { systemActor } from '#proto/model/events/actor';
 import { holdsTasks, isHeldBack } from '#proto/model/rebuild';
+import { type LoopName, loopStarts } from '#proto/model/rehearsal/loops';
 import { planOneOffTask } from './control/one-off.ts';
 import { imageBackups } from './data/backups/images/restore.ts';
 import type { ImageAccess } from './data/backups/images/types.ts';
@@ -43,7 +44,7 @@ import type { TagDigests } from './sources/image-tags/lookups.ts';
 import { createHoldKeeper } from './sources/takeover/holds.ts';
 import { DeploymentLogs } from './state/history/logs/keeper.ts';
 import { createHistorySweeper } from './state/history/sweeper.ts';
-import { DeferredLoops } from './state/loop/deferred.ts';
+import { DeferredLoop } from './state/loop/deferred.ts';
 import { LeaderLoop, type Loop, type RandomLoopDeps } from './state/loop/leader-loop.ts';
 import type { Raft } from './state/raft/types.ts';
 import { actingAs, type Store } from './state/store/types.ts';
@@ -105,30 +106,27 @@ function actingAsPart(deps: LeaderDeps, part: string): LeaderDeps {
   return { ...deps, store: actingAs(deps.store, systemActor(part)) };
 }
 
-/** In the order in which a task passes them, so that their transactions share a log entry. */
-function taskLoopsOf(deps: LeaderDeps): Loop[] {
-  return [
-    new Orchestrator(actingAsPart(deps, 'orchestrator')),
-    new Allocator({}, actingAsPart(deps, 'allocator')),
-    new DeferredLoops([new Scheduler(actingAsPart(deps, 'scheduler'))], holdsTasks, deps.store),
-  ];
+/** A loop without a row in `loopStarts` is a type error. They start in the order of this record. */
+type Loops = Readonly<Record<LoopName, Loop | undefined>>;
+
+function inTheirTime(loops: Loops, store: Store): Loop[] {
+  const waits = { always: undefined, 'with tasks': holdsTasks, outward: isHeldBack };
+  return Object.entries(loops).flatMap(([name, loop]) => {
+    const mustWait = waits[loopStarts[name as LoopName]];
+    if (loop === undefined) return [];
+    return mustWait === undefined ? loop : new DeferredLoop(loop, mustWait, store);
+  });
 }
 
-function membershipLoopsOf(deps: LeaderDeps): Loop[] {
-  const ca = actingAsPart(deps, 'ca');
-  return [new RoleManager(actingAsPart(deps, 'roles')), new RootRotation(ca), new UnseenNodes(ca)];
-}
-
-function followerOf({ tagDigests, ...deps }: LeaderDeps): Loop[] {
-  if (tagDigests === undefined) return [];
+function followerOf({ tagDigests, ...deps }: LeaderDeps): Loop | undefined {
   const store = actingAs(deps.store, followActor);
   const updateService = (request: UpdateServiceRequest): Promise<unknown> =>
     deps.updateServiceIn(store, request);
-  return [new Follower({ ...deps, store, tagDigests, updateService })];
+  return tagDigests && new Follower({ ...deps, store, tagDigests, updateService });
 }
 
-function gitFollowerOf({ gitRunner, ...deps }: LeaderDeps): Loop[] {
-  return gitRunner === undefined ? [] : [new GitFollower({ ...deps, gitRunner })];
+function gitFollowerOf({ gitRunner, ...deps }: LeaderDeps): Loop | undefined {
+  return gitRunner && new GitFollower({ ...deps, gitRunner });
 }
 
 /** Larger logs get connections of their own, so that they delay no heartbeat. */
@@ -242,52 +240,66 @@ export class Leader {
     const volumeDeps = volumeDepsOf(as('volumes'), this.backups);
     this.volumeOperations = new VolumeOperations(volumeDeps);
     this.alerter = alerterOf(nodeId, as('alerts'));
-    this.#loops = [
-      this.dispatcher,
-      this.networkTables,
-      this.attachments,
-      this.listeners,
-      this.logBroker,
-      this.edge,
-      protections,
-      fitness,
-      ...taskLoopsOf(deps),
-      this.imageTags,
-      new SpareKeeper({ ...deps, agentOf, backups: this.imageBackups }),
-      new LeaderLoop(new Rebalancer(deps), as('rebalancer')),
-      new LeaderLoop(new RoleRecorder({ ...deps.raft.status(), nodeId }, deps), as('roles')),
-      ...membershipLoopsOf(deps),
-      new LeaderLoop(new CertificateKeeper(deps), as('certificates')),
-      createHistorySweeper(as('history')),
-      createHoldKeeper(as('takeover')),
-      this.volumeOperations,
-      new VolumeChores(volumeDeps),
-      new Drainer(as('drain')),
-      new ProblemKeeper({
-        ...as('problems'),
-        agentOf,
-        edge: this.edge,
-        voters: () => this.#voters(),
-      }),
-      ...(this.deploymentLogs ? [this.deploymentLogs] : []),
-      new DeferredLoops(this.#outwardLoops(agentOf), isHeldBack, deps.store),
-    ];
+    const own = { protections, fitness, volumeChores: new VolumeChores(volumeDeps) };
+    this.#loops = inTheirTime(this.#allLoops(nodeId, agentOf, own), deps.store);
   }
 
-  /** The loops that talk to other systems, or start work by the clock. A rehearsal runs none. */
-  #outwardLoops(agentOf: (id: string) => Client<typeof AgentService> | undefined): Loop[] {
+  #allLoops(
+    nodeId: string,
+    agentOf: (id: string) => Client<typeof AgentService> | undefined,
+    { protections, fitness, volumeChores }: Pick<Loops, 'protections' | 'fitness' | 'volumeChores'>,
+  ): Loops {
+    const { edge } = this;
     const deps = this.#deps;
     const as = (part: string): LeaderDeps => actingAsPart(deps, part);
-    return [
-      new JobSchedules(as('cron')),
-      new Autoscaler({ ...as('autoscaler'), agentOf, fetch, traffic: this.edge }),
-      new Judge({ ...as('judge'), fetch, traffic: this.edge }),
-      ...followerOf(deps),
-      new LeaderLoop(new AddressMover({ ...deps, planOneOffTask }), as('address')),
-      new Orders({ ...as('certificates'), challenges: this.edge, network: deps.acmeNetwork }),
-      ...[this.backups, this.alerter].filter((loop) => loop !== undefined),
-      ...gitFollowerOf(as('git')),
-    ];
+    const roleRecorder = new RoleRecorder({ ...deps.raft.status(), nodeId }, deps);
+    return {
+      dispatcher: this.dispatcher,
+      networkTables: this.networkTables,
+      attachments: this.attachments,
+      listeners: this.listeners,
+      logBroker: this.logBroker,
+      edge,
+      protections,
+      fitness,
+      // In the order in which a task passes them, so that their transactions share a log entry.
+      orchestrator: new Orchestrator(as('orchestrator')),
+      allocator: new Allocator({}, as('allocator')),
+      scheduler: new Scheduler(as('scheduler')),
+      imageTags: this.imageTags,
+      spareImages: new SpareKeeper({ ...deps, agentOf, backups: this.imageBackups }),
+      rebalancer: new LeaderLoop(new Rebalancer(deps), as('rebalancer')),
+      roleRecorder: new LeaderLoop(roleRecorder, as('roles')),
+      roleManager: new RoleManager(as('roles')),
+      rootRotation: new RootRotation(as('ca')),
+      unseenNodes: new UnseenNodes(as('ca')),
+      certificates: new LeaderLoop(new CertificateKeeper(deps), as('certificates')),
+      history: createHistorySweeper(as('history')),
+      takeoverHolds: createHoldKeeper(as('takeover')),
+      volumeOperations: this.volumeOperations,
+      volumeChores,
+      drainer: new Drainer(as('drain')),
+      problems: new ProblemKeeper({
+        ...as('problems'),
+        agentOf,
+        edge,
+        voters: () => this.#voters(),
+      }),
+      deploymentLogs: this.deploymentLogs,
+      schedules: new JobSchedules(as('cron')),
+      autoscaler: new Autoscaler({ ...as('autoscaler'), agentOf, fetch, traffic: edge }),
+      releaseJudge: new Judge({ ...as('judge'), fetch, traffic: edge }),
+      followedTags: followerOf(deps),
+      addressJob: new LeaderLoop(new AddressMover({ ...deps, planOneOffTask }), as('address')),
+      acmeOrders: new Orders({
+        ...as('certificates'),
+        challenges: edge,
+        network: deps.acmeNetwork,
+      }),
+      backups: this.backups,
+      alerts: this.alerter,
+      git: gitFollowerOf(as('git')),
+    };
   }
 
   start(): void {

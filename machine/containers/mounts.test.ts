@@ -374,3 +374,24 @@ test('a task whose mount no admin has approved → refused if the volume has opt
       /volume data-2 has driver options .* ask an admin/,
     );
   }));
+
+test('mounts: an isolated task → it can write to no share that its node has', () =>
+  inDirectory(async ({ directory, volumes }) => {
+    for (const name of ['above/share/files', 'local'])
+      await mkdir(join(directory, name), { recursive: true });
+    const table = `${rootMount('')}\n2 1 0:9 / ${directory}/above/share rw - nfs4 server:/ rw`;
+    const disk = { ...systemDisk, read: async () => Buffer.from(table) };
+    const deps = { disk, volumes, fill: async () => {}, findImage: () => assert.fail() };
+    const optionsOf = async (type: MountType, source: string): Promise<string | undefined> => {
+      const mounts = [createMount({ type, source, target: '/data' })];
+      const input = { mounts, imageVolumes: [], taskId: 't', context: undefined, isIsolated: true };
+      return (await prepareMounts(input, deps))[0]?.options.join();
+    };
+    const bind = (name: string) => optionsOf(MountType.BIND, join(directory, name));
+    assert.equal(await bind('local'), 'rbind,rprivate,rw');
+    assert.equal(await bind('above/share/files'), 'rbind,rprivate,ro');
+    assert.equal(await bind('above'), 'bind,rprivate,rw');
+    const options = { type: 'nfs', o: 'addr=192.0.2.1', device: ':/files' };
+    await volumes.create({ name: 'files', labels: {}, options, ownerTaskId: '' });
+    await assert.rejects(optionsOf(MountType.VOLUME, 'files'), /a rehearsal must not mount/);
+  }));

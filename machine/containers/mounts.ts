@@ -4,7 +4,13 @@ import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
 import { abortable, settleAll } from '#lib/signal';
 import type { Mount, Task, TaskVolumes } from '#proto/gen/swarm';
-import { createDriver, createMount, createMountVolumeOptions, MountType } from '#proto/gen/swarm';
+import {
+  createDriver,
+  createMount,
+  createMountBindOptions,
+  createMountVolumeOptions,
+  MountType,
+} from '#proto/gen/swarm';
 import { settings } from '#proto/model/settings/table';
 import type { TemplateContext } from '#proto/model/template';
 import { expandTemplate } from '#proto/model/template';
@@ -19,7 +25,7 @@ import type { ImageInfo } from '../images/types.ts';
 import type { MountRequest, Runtime } from '../runtime/types.ts';
 import { anonymousVolumeName } from '../volumes/anonymous/anonymous-volumes.ts';
 import type { BindSource } from '../volumes/bind-sources.ts';
-import { isOnShare } from '../volumes/folder-kinds.ts';
+import { hasShareBelow, isOnShare } from '../volumes/folder-kinds.ts';
 import { containerFilesAdvice, isContainerFilesPath, isSocketPath } from '../volumes/node-paths.ts';
 import { isPluginMount } from '../volumes/plugins/container-mounts.ts';
 import type { PluginVolumes } from '../volumes/plugins/plugin-volumes.ts';
@@ -46,6 +52,8 @@ export interface MountInput {
   readonly carriedVolumes?: readonly string[];
   /** Without an origin, an anonymous volume is removed with its container, whatever files it has. */
   readonly originOf?: (path: string) => Origin | undefined;
+  /** The container must write to no share, although the node has it. */
+  readonly isIsolated?: boolean;
 }
 
 /** The parts of the machine that mounts need. */
@@ -176,7 +184,8 @@ async function prepareMount(
   switch (mount.type) {
     case MountType.BIND: {
       const found = await prepareBindSource(mount, input, deps);
-      const options = found.nodeVolumes ? inwardOnly(bindOptions(mount)) : bindOptions(mount);
+      const own = input.isIsolated ? await withoutShares(mount, found.source, deps.disk) : mount;
+      const options = found.nodeVolumes ? inwardOnly(bindOptions(own)) : bindOptions(own);
       return { type: 'bind', ...found, target, options };
     }
     case MountType.TMPFS:
@@ -236,6 +245,24 @@ async function requireShare(mount: Mount, disk: Disk): Promise<void> {
   );
 }
 
+/** A share becomes read-only, and one that is mounted below the source is left out. */
+async function withoutShares(mount: Mount, source: string, disk: Disk): Promise<Mount> {
+  const path = await disk.realPath(source);
+  const readonly = mount.readonly || (await isOnShare(disk, path));
+  if (!(await hasShareBelow(disk, path))) return { ...mount, readonly };
+  const bindOptions = createMountBindOptions({ ...mount.bindOptions, nonrecursive: true });
+  return { ...mount, readonly, bindOptions };
+}
+
+/** The spec of an isolated task names no driver, but the node may have had the volume before. */
+function foreignVolume(mount: Mount): ShoalError {
+  const why = 'has a driver or options, so it may be a share, which a rehearsal must not mount';
+  return invalid(
+    mount,
+    `volume ${mount.source} of this node ${why}: remove it, or use another machine`,
+  );
+}
+
 /** The mounts of linked volumes must not reach the node, where they would hide their records. */
 function inwardOnly(options: readonly string[]): string[] {
   return options.map((option) => option.replace(/shared$/, 'slave'));
@@ -258,7 +285,7 @@ async function requirePropagation(
 
 async function prepareVolume(
   mount: Mount,
-  { taskId, context, demands, carriedVolumes = [], originOf }: OneMountInput,
+  { taskId, context, demands, carriedVolumes = [], originOf, isIsolated }: OneMountInput,
   { disk, volumes, pluginVolumes, signal, fill }: MountDeps,
 ): Promise<Pick<MountRequest, 'source' | 'subpath' | 'volume' | 'plugin'>> {
   const { labels = {}, driverConfig, subpath = '', nocopy = false } = mount.volumeOptions ?? {};
@@ -289,6 +316,7 @@ async function prepareVolume(
     // An anonymous volume that appears after an abort would be missed by the cleanup.
     const found = await (signal && !isAnonymous ? abortable(providing, signal) : providing);
     if (found !== undefined) {
+      if (isIsolated) throw foreignVolume(mount);
       const source = pluginVolumes.containers.sourceOf(found.name, subpath);
       return { source, volume: found.name, plugin: { driver: found.driver, takesContent } };
     }
@@ -296,6 +324,7 @@ async function prepareVolume(
   const replica = isAnonymous ? originOf?.(mount.target) : undefined;
   const origin = replica && { ...replica, imageFiles: 0 };
   const volume = await volumes.provide({ ...request, origin }, demands);
+  if (isIsolated && Object.keys(volume.options).length > 0) throw foreignVolume(mount);
   return volumes.use([volume.name], async () => {
     if (takesContent) await fill(volume, mount.target);
     await volumes.anonymous.noteFilled(volume);

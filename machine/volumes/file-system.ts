@@ -74,18 +74,25 @@ export interface ContainingMount {
 /** Finds the mount with `path`, which has no symbolic links, in /proc/self/mountinfo. */
 export function mountContaining(mountinfo: string, path: string): ContainingMount | undefined {
   let found: ContainingMount | undefined;
-  for (const line of mountinfo.split('\n')) {
-    const fields = line.split(' ');
-    const point = unescapeField(fields[4] ?? '');
+  for (const mount of mountsIn(mountinfo)) {
+    const { point } = mount;
     const isParent = point === path || path.startsWith(point === '/' ? '/' : `${point}/`);
     // A later mount at the same point hides the earlier one.
-    if (point === '' || !isParent || point.length < (found?.point.length ?? 0)) continue;
+    if (isParent && point.length >= (found?.point.length ?? 0)) found = mount;
+  }
+  return found;
+}
+
+export function mountsIn(mountinfo: string): ContainingMount[] {
+  return mountinfo.split('\n').flatMap((line) => {
+    const fields = line.split(' ');
+    const point = unescapeField(fields[4] ?? '');
+    if (point === '') return [];
     const end = fields.indexOf('-', 6);
     const [optional, type = ''] = [fields.slice(6, end), fields[end + 1]];
     const hasField = (name: string): boolean => optional.some((field) => field.startsWith(name));
-    found = { point, type, isShared: hasField('shared:'), isSlave: hasField('master:') };
-  }
-  return found;
+    return { point, type, isShared: hasField('shared:'), isSlave: hasField('master:') };
+  });
 }
 
 export function unescapeField(text: string): string {

@@ -12,7 +12,7 @@ import {
   isDataName,
   roleOfBind,
 } from '#proto/model/volumes/path-roles';
-import { mountContaining } from './file-system.ts';
+import { mountContaining, mountsIn } from './file-system.ts';
 import { normalizePath } from './node-paths.ts';
 
 /** `9p` and `virtiofs` are missing: they show a folder of a hypervisor, which other nodes may lack. */
@@ -49,6 +49,13 @@ function isSharedType(type = ''): boolean {
 /** Does not follow symbolic links. Rejects if the mount table cannot be read. */
 export async function isOnShare(disk: FolderDisk, path: string): Promise<boolean> {
   return isSharedType(await typeAt(disk, path));
+}
+
+/** Whether a share is mounted below the path. Rejects if the mount table cannot be read. */
+export async function hasShareBelow(disk: FolderDisk, path: string): Promise<boolean> {
+  const table = (await disk.read('/proc/self/mountinfo'))?.toString() ?? '';
+  const folder = posix.join(normalizePath(path), '/');
+  return mountsIn(table).some(({ point, type }) => point.startsWith(folder) && isSharedType(type));
 }
 
 /** Undefined for a file. */

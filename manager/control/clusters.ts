@@ -15,6 +15,7 @@ import {
   heartbeatSettingMs,
   requestedDispatcherConfig,
 } from '#proto/model/heartbeat';
+import { refuseOutwardSettings } from '#proto/model/rehearsal/settings';
 import { managerSubsystem } from '#proto/model/unlock-key';
 import { validateClusterSpec } from '#proto/model/validate/cluster';
 import { refuseBadAlertSettings } from './alerts/checks.ts';
@@ -79,6 +80,7 @@ function updateCluster(deps: ControlDeps, request: UpdateClusterRequest): Promis
     if (isRotation) refuseRootRotation(tx);
     const caConfig = withoutReplacedRoot(requested, authority !== cluster.rootCa);
     const newSpec = storedSpec(spec, cluster.spec, caConfig);
+    refuseOutwardSettings(tx, cluster.spec?.annotations?.labels, newSpec.annotations?.labels);
     refuseEdgeOnTakenPorts(tx, newSpec);
     refuseBadFloatingSettings(tx, cluster, newSpec);
     refuseBadAcmeSettings(tx, newSpec, cluster.spec);

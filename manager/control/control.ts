@@ -8,6 +8,7 @@ import type { Service } from '#lib/rpc/service';
 import type { CallContext } from '#lib/rpc/types';
 import { actingAs } from '#manager/state/store/types';
 import { ControlService } from '#proto/gen/swarm';
+import { refuseOutwardCall } from '#proto/model/rehearsal/calls';
 import { actorOf } from './actor.ts';
 import { alertHandlers } from './alerts/handlers.ts';
 import { auditHandlers } from './audit.ts';
@@ -97,9 +98,10 @@ function withActors(deps: ControlDeps, make: MakeHandlers): AnyHandlers {
   for (const name of Object.keys(handlers)) {
     if (methods[name]?.isReadOnly === true) continue;
     handlers[name] = (request, context) =>
-      markUnapplied(actingAs(deps.store, actorOf(context, deps.store.view)), (store) =>
-        (make({ ...deps, store }) as AnyHandlers)[name]?.(request, context),
-      );
+      markUnapplied(actingAs(deps.store, actorOf(context, deps.store.view)), (store) => {
+        refuseOutwardCall(store.view, name);
+        return (make({ ...deps, store }) as AnyHandlers)[name]?.(request, context);
+      });
   }
   return handlers;
 }

@@ -1498,6 +1498,8 @@ export interface IssueNodeCertificateResponse {
   readonly nodeMembership: NodeSpecMembership;
   /** Shoal only. Sentences for the user who joins the node. */
   readonly warnings: readonly string[];
+  /** Shoal only. The node must then do nothing outside the swarm, for as long as it is a member. */
+  readonly isRehearsal: boolean;
 }
 export declare const IssueNodeCertificateResponse: MessageType<IssueNodeCertificateResponse>;
 export declare function createIssueNodeCertificateResponse(init?: Partial<IssueNodeCertificateResponse>): IssueNodeCertificateResponse;

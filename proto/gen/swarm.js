@@ -3339,12 +3339,13 @@ export function readIssueNodeCertificateRequest(r, end) {
 export const IssueNodeCertificateRequest = messageType('docker.swarmkit.v1.IssueNodeCertificateRequest', createIssueNodeCertificateRequest, writeIssueNodeCertificateRequest, readIssueNodeCertificateRequest);
 
 export function createIssueNodeCertificateResponse(init) {
-  return { nodeId: '', nodeMembership: 0, warnings: emptyList, ...init };
+  return { nodeId: '', nodeMembership: 0, warnings: emptyList, isRehearsal: false, ...init };
 }
 export function writeIssueNodeCertificateResponse(m, w) {
   if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
   if (m.nodeMembership !== 0) w.uint32(16).int32(m.nodeMembership);
   if (m.warnings !== emptyList) for (const v of m.warnings) w.uint32(8002).string(v);
+  if (m.isRehearsal !== false) w.uint32(8008).bool(m.isRehearsal);
   return w;
 }
 export function readIssueNodeCertificateResponse(r, end) {
@@ -3362,6 +3363,10 @@ export function readIssueNodeCertificateResponse(r, end) {
       }
       case 1000: {
         m.warnings = withElement(m.warnings, r.string());
+        break;
+      }
+      case 1001: {
+        m.isRehearsal = r.bool();
         break;
       }
       default:

@@ -1,5 +1,4 @@
 /** The record of a swarm that is rebuilt from a backup target, and what it keeps the swarm from doing. */
-import { ShoalError } from '#lib/errors';
 import { Rebuild, RebuildPhase, type RebuildVolume } from '#proto/gen/swarm';
 import { type ResourceLookup, type ResourceWriter, StoredKind } from './stored/stored-kind.ts';
 
@@ -30,17 +29,8 @@ export function isRehearsal(view: ResourceLookup): boolean {
   return rebuildIn(view)?.isRehearsal === true;
 }
 
-/** Whether the swarm must not act on the world: no backups, alerts, schedules or addresses. */
+/** Whether the swarm must not act on the world: `rehearsal/` says what that closes. */
 export function isHeldBack(view: ResourceLookup): boolean {
   const rebuild = rebuildIn(view);
   return rebuild !== undefined && (rebuild.isRehearsal || rebuild.phase !== RebuildPhase.FINISHED);
-}
-
-/** Throws `failed_precondition` for a request that would act on the world. */
-export function refuseWhileHeldBack(view: ResourceLookup, what: string): void {
-  if (!isHeldBack(view)) return;
-  const why = isRehearsal(view)
-    ? 'this swarm is a rehearsal, which changes nothing outside itself'
-    : 'the rebuild of this swarm has not finished: repeat "shoal cluster restore"';
-  throw new ShoalError('failed_precondition', `cannot ${what}: ${why}`);
 }

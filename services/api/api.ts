@@ -27,6 +27,7 @@ import type { RouteDeps } from './routes/deps.ts';
 import { OpenDryRuns } from './routes/dry-run/open-runs.ts';
 import { withFullDisk } from './routes/node/full-disk.ts';
 import { PinWarnings } from './routes/node/pin-warnings.ts';
+import { closedInRehearsal } from './routes/node/rehearsal.ts';
 import { routeTable } from './routes/table.ts';
 
 export interface ApiServerOptions {
@@ -93,7 +94,8 @@ export class ApiServer {
       ostype: 'linux',
       server: `Shoal/${options.version} (linux)`,
     };
-    const router = new Router(withFullDisk(deps.backend.disk, afterManagerStart(routeTable)));
+    const routes = afterManagerStart(closedInRehearsal(routeTable));
+    const router = new Router(withFullDisk(deps.backend.disk, routes));
     this.#http = new HttpServer({
       ...deps,
       headers,

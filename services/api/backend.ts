@@ -56,6 +56,7 @@ export interface SwarmMembership {
   /** Empty unless the node is in a swarm. */
   readonly nodeId: string;
   readonly clusterId: string;
+  readonly isRehearsal?: true;
   readonly nodeAddr: string;
   /** True on managers, which serve requests about the cluster. */
   readonly controlAvailable: boolean;

@@ -13,7 +13,8 @@ interface ArchiveParts extends Pick<ArchiveDeps, 'clock' | 'random' | 'log'> {
 }
 
 function stateOf({ node }: SwarmBackend): NodeState | undefined {
-  if (node === undefined) return undefined;
+  // A rehearsal has the id of production's swarm, and would write to its streams.
+  if (node === undefined || node.state.isRehearsal) return undefined;
   const { clusterId, nodeId } = node.material;
   const manager = node.localManager?.manager;
   const leaderEvents = manager?.raft.status().isLeader === true ? manager.events : undefined;

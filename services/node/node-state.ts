@@ -30,6 +30,8 @@ export interface NodeState {
   /** Id of this node in the Raft group; 0 for a worker, and until a new manager has joined. */
   readonly raftId: number;
   readonly managers: readonly KnownManager[];
+  /** The node must know this without a leader, and before it starts anything. */
+  readonly isRehearsal?: true;
 }
 
 /**
@@ -87,6 +89,7 @@ export function parseNodeState(text: string, path: string): NodeState {
     ...(Number.isSafeInteger(json.formerPort) && { formerPort: json.formerPort as number }),
     raftId: json.raftId as number,
     managers: json.managers as KnownManager[],
+    ...(json.isRehearsal === true && { isRehearsal: true }),
   };
 }
 

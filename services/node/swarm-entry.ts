@@ -105,7 +105,7 @@ export class SwarmEntry {
     const { clock, random } = this.#deps;
     const nodeId = newId(random);
     const networks = await this.#hostNetworks();
-    const { material, chunks, cluster } = restoredState(
+    const { material, chunks, cluster, isRehearsal } = restoredState(
       state,
       nodeId,
       clock.now(),
@@ -115,7 +115,8 @@ export class SwarmEntry {
     );
     const addresses = this.#newState({ ...request, dataPathAddr: '' });
     const managers = [{ nodeId, addr: addresses.advertiseAddr }];
-    const node = new SwarmNode(this.#options, { ...addresses, managers }, material, this.#deps);
+    const own = { ...addresses, managers, ...(isRehearsal && { isRehearsal }) };
+    const node = new SwarmNode(this.#options, own, material, this.#deps);
     await this.#startCluster(node, cluster, { state: chunks });
     this.#deps.log.info('the swarm was restored from a backup', { ...head });
     return nodeId;
@@ -133,21 +134,24 @@ export class SwarmEntry {
     const addresses = request.remoteAddrs.map((text) => formatHostPort(parseHostPort(text)));
     const state = this.#newState(request);
     const hostNetworks = await this.#hostNetworks();
-    const warnings: string[] = [];
     const options = {
       addresses,
       hostNetworks,
-      onWarnings: (texts: readonly string[]) => warnings.push(...texts),
       token: request.joinToken,
       availability: availabilityOf(request.availability),
       // Joining has a deadline of its own, and its error says what happened at each address.
       signal: new AbortController().signal,
     };
-    const material = await joinCluster(options, this.#deps).catch((error: unknown) => {
+    const joined = await joinCluster(options, this.#deps).catch((error: unknown) => {
       throw withClashHint(error, state);
     });
+    const { warnings, isRehearsal, ...material } = joined;
     try {
-      await this.#startMember(state, addresses, material);
+      await this.#startMember(
+        { ...state, ...(isRehearsal && { isRehearsal }) },
+        addresses,
+        material,
+      );
     } catch (error) {
       if (isShoalError(error, 'deadline_exceeded')) throw error;
       await undo().catch((cause: unknown) => {

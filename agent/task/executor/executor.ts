@@ -198,6 +198,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
         context,
         localVolumes: task.localVolumes,
         originOf: (path: string) => originOf(task, path),
+        isIsolated: task.isIsolated,
       };
       const findImage = async (reference: string): Promise<ImageInfo> => {
         const login = isSameRegistry(reference, spec.image) ? auth : undefined;

@@ -17,7 +17,6 @@ import {
   swarmLabels,
 } from '#proto/model/alerts/records';
 import { openProblems } from '#proto/model/problems';
-import { refuseWhileHeldBack } from '#proto/model/rebuild';
 import { msOfDuration, msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 
@@ -126,7 +125,6 @@ export function alertHandlers(
       };
     },
     testAlerts: async (_, { signal }) => {
-      refuseWhileHeldBack(store.view, 'send an alert');
       if (!hasAlerts(swarmLabels(store.view))) {
         const message = 'the swarm has no receiver: run "shoal swarm update --alert-secret NAME"';
         throw new ShoalError('failed_precondition', message);

@@ -22,7 +22,6 @@ import {
   VolumeOperationStatus,
 } from '#proto/gen/swarm';
 import { accessTo, backupTargets, chooseTarget, targetName } from '#proto/model/backups/targets';
-import { refuseWhileHeldBack } from '#proto/model/rebuild';
 import { requireId } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { requireKeeper } from './keeper.ts';
@@ -57,7 +56,6 @@ export function backupHandlers(deps: ControlDeps): Pick<ControlHandlers, BackupM
     }),
     listBackups: (request, { signal }) => listBackups(deps, listings, request, signal),
     runBackup: async (request, { signal }) => {
-      refuseWhileHeldBack(deps.store.view, 'make a backup');
       return request.volumeName === ''
         ? backUpState(deps, request.target, signal)
         : backUpVolumes(deps, request);

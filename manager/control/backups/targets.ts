@@ -28,7 +28,6 @@ import {
 import { deepEqual } from '#proto/model/equal';
 import { requireOfManagers } from '#proto/model/levels/managers';
 import { hostnameOf } from '#proto/model/node/basics';
-import { refuseWhileHeldBack } from '#proto/model/rebuild';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { verbOf, volumeNamesOf } from '#proto/model/volumes/operations';
 import type { ControlDeps } from '../types.ts';
@@ -102,7 +101,6 @@ export function checkTarget(
 ): Promise<BackupTargetResponse> {
   return store.update((tx) => {
     const stored = requireTarget(tx, name);
-    refuseWhileHeldBack(tx, `check or repair backup target ${name}`);
     const { wantedCheck = check, damage } = stored;
     const refusal = (why: string): ShoalError => {
       const verb = check.repairs ? 'repair' : 'check';
@@ -184,7 +182,6 @@ function servicesUsing(view: ReadTx, name: string): string[] {
 
 function refuseFurther(view: ReadTx, spec: BackupTargetSpec): void {
   const what = `cannot create backup target ${spec.name}`;
-  refuseWhileHeldBack(view, `create backup target ${spec.name}`);
   const all = backupTargets.all(view);
   const namesake = all
     .map(targetName)

@@ -27,7 +27,6 @@ import { gitLimits } from '#proto/model/git/limits';
 import { hasNewOptions, programsFor, validateGitSpec } from '#proto/model/git/spec';
 import { isOpen } from '#proto/model/git/status';
 import { requireOfManagers } from '#proto/model/levels/managers';
-import { refuseWhileHeldBack } from '#proto/model/rebuild';
 import { actorOf } from '../actor.ts';
 import { write } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
@@ -64,7 +63,6 @@ function record(
 function admitted(view: ReadTx, request: FollowStackRequest, owner: string): FollowedStack {
   const { stack, spec = GitSpec.create() } = request;
   validateGitSpec(stack, spec);
-  refuseWhileHeldBack(view, 'follow a repository');
   const refusal = `stack ${stack} cannot follow a repository`;
   requireOfManagers(view, 'followedStacks', refusal);
   if (hasNewOptions(spec)) requireOfManagers(view, 'gitOptions', `${refusal} with these options`);
@@ -112,7 +110,6 @@ function follow(tx: WriteTx, request: FollowStackRequest, id: string, nowMs: num
 
 function sync(tx: WriteTx, { stack, accept }: SyncStackRequest): void {
   const { status, asked } = requireFollowed(tx, stack);
-  refuseWhileHeldBack(tx, `sync stack ${stack}`);
   reopen(tx, stack, accept);
   changeFollowed(tx, stack, { asked: asked + 1 });
   record(tx, 'sync', stack, accept === '' ? {} : { accepted: status?.commit ?? '' });

@@ -10,6 +10,8 @@ import type { ReadTx } from '#manager/state/store/types';
 import type { Service, ServiceSpec } from '#proto/gen/swarm';
 import { requireOfManagers } from '#proto/model/levels/managers';
 import { addedNeeds } from '#proto/model/levels/service-needs';
+import { isRehearsal } from '#proto/model/rebuild';
+import { closedServiceSpec } from '#proto/model/rehearsal/tasks';
 import { openRelease } from '#proto/model/release/release';
 import { checkSecretEnv } from '#proto/model/secrets/check';
 import { settings } from '#proto/model/settings/table';
@@ -71,11 +73,17 @@ const held = 'a held service does not use it, and it can be set up before the mo
 const unreported = 'the nodes that still run Docker have not reported this to Shoal';
 const byAdmin = 'only admins take a swarm over';
 const noneOlder = 'a takeover admits no such manager';
+const noTakeover = 'a rehearsal refuses takeovers';
 const container = 'TaskTemplate.ContainerSpec';
 const route = `Labels.${settings.route.name}`;
 
 /** In the order in which they run. The rules after `networks` get a spec with the ids of networks. */
 const rules = {
+  rehearsal: {
+    field: 'TaskTemplate',
+    rewrite: ({ view, spec }) => (isRehearsal(view) ? closedServiceSpec(spec) : spec),
+    on: { create, update, restore, rollback, importing: noTakeover, sync: noTakeover },
+  },
   supported: {
     field: 'TaskTemplate',
     check: ({ spec, stored }) => refuseUnsupported(spec, stored?.spec),

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
+  Cluster,
   ContainerSpec,
   Driver,
   Mount,
@@ -10,6 +11,7 @@ import {
   NodeStatus,
   NodeStatusState,
   Placement,
+  RootCA,
   Service,
   ServiceSpec,
   StoreSnapshot,
@@ -67,7 +69,14 @@ test('rehearsal: a share, a log server and constraints → no revision of the se
   const spec = ServiceSpec.create({ task });
   const earlierRevision = { spec, specVersion: undefined, number: 1 };
   const services = [Service.create({ spec, previousSpec: spec, earlierRevision })];
-  const text = JSON.stringify(forRehearsal(StoreSnapshot.create({ services })));
+  const text = JSON.stringify(forRehearsal(StoreSnapshot.create({ services }), RootCA.create()));
   assert.doesNotMatch(text, /production/);
   assert.match(text, /"source":"files"/);
+});
+
+test("rehearsal: → it has neither production's root nor its join tokens", () => {
+  const rootOf = (text: string): RootCA =>
+    RootCA.create({ caKey: Buffer.from(text), joinTokens: { worker: text, manager: text } });
+  const saved = StoreSnapshot.create({ clusters: [Cluster.create({ rootCa: rootOf('old') })] });
+  assert.deepEqual(forRehearsal(saved, rootOf('new')).clusters[0]?.rootCa, rootOf('new'));
 });

@@ -1,17 +1,19 @@
 /** Changes the state of a lost swarm so that a rebuild or a rehearsal can begin with it. Pure. */
 import {
+  CAConfig,
   type Cluster,
-  type Mount,
   type Node,
   NodeStatus,
   NodeStatusState,
   type Resource,
+  type RootCA,
   type Service,
   type ServiceSpec,
   type StoreSnapshot,
   type Task,
   type TaskSpec,
 } from '#proto/gen/swarm';
+import { closedTaskSpec } from '#proto/model/rehearsal/tasks';
 import { settings } from '#proto/model/settings/table';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import { isOpen, volumeOperations } from '#proto/model/volumes/operations';
@@ -84,21 +86,13 @@ export function forRebuild(snapshot: StoreSnapshot): StoreSnapshot {
   };
 }
 
-/** The driver or its options may name a share, to which production writes. */
-function asPlainVolume(mount: Mount): Mount {
-  const { volumeOptions: options } = mount;
-  return { ...mount, volumeOptions: options && { ...options, driverConfig: undefined } };
-}
-
-/** The task fits on any machine, and the node reaches no other server on its behalf. */
+/** The task is closed, and fits on any machine. */
 function rehearsed(spec: TaskSpec): TaskSpec {
-  const { container, placement, resources } = spec;
+  const { placement, resources } = spec;
   return {
-    ...spec,
-    container: container && { ...container, mounts: container.mounts.map(asPlainVolume) },
+    ...closedTaskSpec(spec),
     placement: placement && { ...placement, constraints: [], maxReplicas: 0 },
     resources: resources && { ...resources, reservations: undefined },
-    logDriver: undefined,
   };
 }
 
@@ -109,11 +103,15 @@ function withPlainVolumes(node: Node): Node {
   return { ...node, description: { ...description, volumes } };
 }
 
-/** Call it after `forRebuild`. The scheduler closes the networks of the tasks. */
-export function forRehearsal(snapshot: StoreSnapshot): StoreSnapshot {
+/**
+ * Call it after `forRebuild`. With a new `rootCa`, the two swarms accept none of each other's nodes
+ * and join tokens, even if the spare machine has the address of one of production's managers.
+ */
+export function forRehearsal(snapshot: StoreSnapshot, rootCa: RootCA): StoreSnapshot {
   const clusters = snapshot.clusters.map((stored) => {
     const { spec, ...cluster } = withoutLabels(stored, [settings.edgeConstraint.name]);
-    return { ...cluster, spec: spec && { ...spec, taskDefaults: undefined } };
+    const caConfig = CAConfig.create({ nodeCertExpiry: spec?.caConfig?.nodeCertExpiry });
+    return { ...cluster, rootCa, spec: spec && { ...spec, caConfig, taskDefaults: undefined } };
   });
   return {
     ...snapshot,

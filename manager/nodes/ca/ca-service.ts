@@ -27,6 +27,7 @@ import {
   NodeSpecMembership,
   NodeStatus,
 } from '#proto/gen/swarm';
+import { isRehearsal } from '#proto/model/rebuild';
 import { unlockKeyOf } from '#proto/model/unlock-key';
 import { validateHostNetworks } from '#proto/model/validate/node-description';
 import { isBlocked, nodeCertificateExpiryMs, signerOf, textOf } from './cluster-signer.ts';
@@ -103,6 +104,7 @@ export class CaService {
         nodeId: node.id,
         nodeMembership: node.spec?.membership ?? NodeSpecMembership.ACCEPTED,
         warnings,
+        isRehearsal: isRehearsal(this.#deps.store.view),
       });
     } catch (error) {
       throw this.#withLeader(error);

@@ -14,6 +14,7 @@ import {
 import { networksOfNodes } from '#proto/model/node/addresses';
 import { gatewayClaims, otherClaims } from '#proto/model/node/claims';
 import { clashesOf } from '#proto/model/node/clashes';
+import { isRehearsal } from '#proto/model/rebuild';
 
 /** More warnings would hide the result of the command. */
 const warningsMax = 10;
@@ -26,6 +27,9 @@ export function checkJoin(view: ReadTx, node: Node, abilities: JoinRequest | und
   const level = abilities === undefined ? levelFor('joinChecks') - 1 : levelOfJoin(abilities);
   const isLacking = (feature: Feature): boolean => level < levelFor(feature);
   if (node.role === NodeRole.MANAGER) refuseUnfitManager(view, undefined, isLacking);
+  if (isRehearsal(view) && isLacking('closedNodes')) {
+    throw refusal(`a rehearsal needs Shoal ${releaseOf('closedNodes')} or newer; upgrade it first`);
+  }
   const range = gatewayRangeOf(view);
   const own = networksOfNodes([node]);
   const all = [...own, ...networksOfNodes(view.node.all())];

@@ -13,6 +13,7 @@ import {
   TaskState,
 } from '#proto/gen/swarm';
 import { withCurrentLogin } from '#proto/model/images/login';
+import { closedIfIsolated } from '#proto/model/rehearsal/tasks';
 import { NodeDependencies } from './dependencies.ts';
 import { changesPerMessageMax } from './limits.ts';
 
@@ -43,7 +44,7 @@ function change(task: Task, action: AssignmentChangeAssignmentAction): Assignmen
 
 /** A task may be older than the registry login of its service. */
 function assignment(task: Task, view: ReadTx): AssignmentChange {
-  const sent = withCurrentLogin(task, view.service.get(task.serviceId));
+  const sent = closedIfIsolated(withCurrentLogin(task, view.service.get(task.serviceId)));
   return change(sent, AssignmentChangeAssignmentAction.UPDATE);
 }
 

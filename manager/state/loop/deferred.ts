@@ -1,16 +1,16 @@
-/** Starts loops only once the state allows that. The condition must not become false again. */
+/** Starts a loop only once the state allows that. The condition must not become false again. */
 import type { ReadTx, Store } from '../store/types.ts';
 import type { Loop } from './leader-loop.ts';
 
-export class DeferredLoops implements Loop {
-  readonly #loops: readonly Loop[];
+export class DeferredLoop implements Loop {
+  readonly #loop: Loop;
   readonly #mustWait: (view: ReadTx) => boolean;
   readonly #store: Store;
   #unwatch: (() => void) | undefined;
   #isStarted = false;
 
-  constructor(loops: readonly Loop[], mustWait: (view: ReadTx) => boolean, store: Store) {
-    this.#loops = loops;
+  constructor(loop: Loop, mustWait: (view: ReadTx) => boolean, store: Store) {
+    this.#loop = loop;
     this.#mustWait = mustWait;
     this.#store = store;
   }
@@ -22,13 +22,13 @@ export class DeferredLoops implements Loop {
 
   async stop(): Promise<void> {
     this.#unwatch?.();
-    if (this.#isStarted) for (const loop of this.#loops.toReversed()) await loop.stop();
+    if (this.#isStarted) await this.#loop.stop();
   }
 
   #startIfAllowed(): void {
     if (this.#isStarted || this.#mustWait(this.#store.view)) return;
     this.#isStarted = true;
     this.#unwatch?.();
-    for (const loop of this.#loops) loop.start();
+    this.#loop.start();
   }
 }

@@ -52,6 +52,7 @@ import {
 import { isDown } from '#proto/model/node/basics';
 import { isAvoided } from '#proto/model/node/fitness';
 import { isPassedOver, primaryIdOf } from '#proto/model/primary';
+import { isRehearsal } from '#proto/model/rebuild';
 import { isCanary, isStandby, openRelease, tableReleaseOf } from '#proto/model/release/release';
 import { taskName } from '#proto/model/task-name';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
@@ -270,7 +271,8 @@ export function nodeOf(
     isEdge: gateway && hasProxy(node) && servesRoutes(node, view.cluster.all()[0]),
     isDoubted: gateway && reports.doubted.includes(nodeId),
     failsHealth: gateway && node.fitness?.failsHealth === true,
-    floating: gateway ? floatingRowOf(node, view.cluster.all()[0]) : undefined,
+    floating:
+      gateway && !isRehearsal(view) ? floatingRowOf(node, view.cluster.all()[0]) : undefined,
   });
 }
 

@@ -92,6 +92,8 @@ const levels = {
   rebuilds: 6,
   routeWaits: 6,
 
+  /** A node of a rehearsal closes its own API, its shares and NATS. */
+  closedNodes: 7,
   /** A node knows and keeps the files in anonymous volumes, and the leader stores consent to lose them. */
   writtenFiles: 7,
   /** As the leader, it lets a replica wait for the node that has its folders. */

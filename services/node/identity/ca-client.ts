@@ -73,6 +73,7 @@ export interface Issued {
   readonly nodeId: string;
   readonly certPem: string;
   readonly warnings: readonly string[];
+  readonly isRehearsal: boolean;
 }
 
 /** The CA service of another manager, or of this node. */
@@ -101,7 +102,7 @@ export async function certificateFrom(
   clock: Clock,
 ): Promise<Issued> {
   const endMs = clock.monotonic() + ask.leftMs;
-  const { nodeId, warnings } = await ca.issueNodeCertificate(
+  const { nodeId, warnings, isRehearsal } = await ca.issueNodeCertificate(
     IssueNodeCertificateRequest.create({ ...request, csr: Buffer.from(request.csrPem) }),
     callOptions(ask),
   );
@@ -109,7 +110,7 @@ export async function certificateFrom(
     const leftMs = endMs - clock.monotonic();
     const certificate = await statusOnce(ca, { ...ask, leftMs }, nodeId);
     const certPem = issuedPem(certificate, request.csrPem, nodeId);
-    if (certPem !== undefined) return { nodeId, certPem, warnings };
+    if (certPem !== undefined) return { nodeId, certPem, warnings, isRehearsal };
     await sleep(clock, pollPauseMs, ask.signal);
   }
 }

@@ -14,7 +14,7 @@ import { JoinsService } from '#proto/gen/shoal';
 import { NodeRole, type NodeSpecAvailability } from '#proto/gen/swarm';
 import { ownJoinRequest } from '#proto/model/levels/wire';
 import { Connections } from '../connections.ts';
-import { type CaCall, fetchRoot, requestCertificate } from './ca-client.ts';
+import { type CaCall, fetchRoot, type Issued, requestCertificate } from './ca-client.ts';
 import { type Material, materialOf, refuseExpired } from './material.ts';
 
 export interface JoinOptions {
@@ -25,9 +25,10 @@ export interface JoinOptions {
   readonly signal: AbortSignal;
   readonly deadlineMs?: number;
   readonly hostNetworks?: readonly string[];
-  /** Gets the leader's warnings about this machine. */
-  readonly onWarnings?: (warnings: readonly string[]) => void;
 }
+
+/** The identity, and what the leader has said about the swarm and this machine. */
+export type Joined = Material & Pick<Issued, 'warnings' | 'isRehearsal'>;
 
 type JoinDeps = ManagersDeps & { readonly transport: Transport };
 
@@ -41,7 +42,7 @@ const withdrawDeadlineMs = 5_000;
  * `invalid_argument` for a malformed token, or with `deadline_exceeded` and the error of each
  * address.
  */
-export async function joinCluster(options: JoinOptions, deps: JoinDeps): Promise<Material> {
+export async function joinCluster(options: JoinOptions, deps: JoinDeps): Promise<Joined> {
   const token = parseToken(options.token);
   if (token.isFips) {
     throw new ShoalError('failed_precondition', 'the cluster accepts only nodes in FIPS mode');
@@ -63,7 +64,7 @@ export async function joinCluster(options: JoinOptions, deps: JoinDeps): Promise
     const abilities = ownJoinRequest('');
     const request = { csrPem, token: options.token, availability, hostNetworks, abilities };
     const rest = { ...ask, leftMs: endMs - deps.clock.monotonic() };
-    const { nodeId, certPem, warnings } = await requestCertificate(rest, tls, request, deps);
+    const { nodeId, certPem, ...told } = await requestCertificate(rest, tls, request, deps);
     const material = materialOf({ rootCaPem, certPem, keyPem }, `the answer of ${address}`);
     if (material.nodeId !== nodeId) {
       throw new ShoalError(
@@ -76,8 +77,7 @@ export async function joinCluster(options: JoinOptions, deps: JoinDeps): Promise
     } catch (error) {
       throw await withdraw(error, material, [address], deps);
     }
-    options.onWarnings?.(warnings);
-    return material;
+    return { ...material, ...told };
   });
 }
 

@@ -29,7 +29,7 @@ export function describeNonMember(state: LocalNodeState, error: string): SwarmMe
 /** `isBusy`: a change of membership is in progress. */
 export function describeMember(node: SwarmNode, isBusy: boolean, clock: Clock): SwarmMembership {
   const { nodeId, clusterId } = node.material;
-  const { advertiseAddr, managers } = node.state;
+  const { advertiseAddr, managers, isRehearsal } = node.state;
   const status = node.localManager?.manager.raft.status();
   const view = node.localManager?.manager.store.view;
   const nodes = view?.node.all() ?? [];
@@ -47,6 +47,7 @@ export function describeMember(node: SwarmNode, isBusy: boolean, clock: Clock): 
     state: localState(node, isBusy),
     nodeId,
     clusterId,
+    ...(isRehearsal && { isRehearsal }),
     nodeAddr: parseHostPort(advertiseAddr).host,
     controlAvailable: node.localManager !== undefined,
     error: node.problem || (noLeader && noLeader + refusalNote(node)) || noSession(node),

@@ -10,6 +10,7 @@ import { planData, withoutUndone } from '#manager/data/rebuild/plan';
 import { addressLabelsOf, forRebuild, forRehearsal } from '#manager/data/rebuild/prepare';
 import { withoutVolumes } from '#manager/data/rebuild/recover';
 import { statusOfRebuild, stepsAfterRestore } from '#manager/data/rebuild/status';
+import { createClusterSecurity, rootCaOf } from '#manager/nodes/ca/cluster-security';
 import { decodeSnapshot } from '#manager/state/store/snapshot';
 import { emptyState, readers } from '#manager/state/store/state';
 import type { ReadTx } from '#manager/state/store/types';
@@ -109,7 +110,9 @@ export async function planRebuild(
   }
   const { name, notes, ...opened } = withAccess(saved, request, fetched.listed, { nowMs, random });
   const held = forRebuild(opened.snapshot);
-  const snapshot = isRehearsal ? forRehearsal(held) : held;
+  const snapshot = isRehearsal
+    ? forRehearsal(held, rootCaOf(createClusterSecurity(random, nowMs)))
+    : held;
   // The plan must judge the backups as the restored swarm will, which has a lineage of its own.
   const bytes = StoreSnapshot.encode(snapshot);
   const { chunks } = restoredState(bytes, 'planned', nowMs, random, [], doubtedMsOf(fetched));

@@ -38,6 +38,7 @@ export interface Restored {
   readonly material: Material;
   /** The store's snapshot, with the node of this machine. */
   readonly chunks: readonly Uint8Array[];
+  readonly isRehearsal?: boolean;
 }
 
 function clusterOf({ clusters }: StoreSnapshot): Cluster {
@@ -155,7 +156,11 @@ export function restoredState(
     .filter((resource) => !isOpenBackup(resource) && !isEarlierRebuild(resource))
     .map((resource) => withoutAccess(resource, random))
     .map((resource) => withPause(withoutHolder(withLineage(resource, nodeId, savedMs))));
-  return { cluster, material, chunks: [StoreSnapshot.encode({ ...snapshot, nodes, resources })] };
+  const isRehearsal = resources.some(
+    (resource) => resource.kind === rebuilds.kind && rebuilds.of(resource).isRehearsal,
+  );
+  const chunks = [StoreSnapshot.encode({ ...snapshot, nodes, resources })];
+  return { cluster, material, chunks, isRehearsal };
 }
 
 function decode(state: Uint8Array): StoreSnapshot {

@@ -59,7 +59,9 @@ export function disasterTests(): void {
     assert.match(await shell('m1', rehearse), /All services run/);
     await assertIsBack();
     assert.equal(await reachesOutside(), false);
-    assert.match((await lab.shoal('m1', 'backup', 'run', 'db')).stderr, /is a rehearsal/);
+    const outward = ['backup run db', 'swarm update --edge-address 10.77.0.150', 'volume create x'];
+    for (const line of outward)
+      assert.match((await lab.shoal('m1', ...line.split(' '))).stderr, /is a rehearsal/);
     await shell('m1', startOver);
   });
 
