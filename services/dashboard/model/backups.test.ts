@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { must } from '#lib/assert';
 import type { EventJson } from '#services/api-types/cluster';
 import type { VolumeBackupJson } from '#services/api-types/storage';
 import { problem } from '../testing/rows.ts';
-import { sortedVolumes, volumeBackupHealth } from './backups.ts';
+import { leftOutOf, sortedVolumes, volumeBackupHealth, volumesOfServices } from './backups.ts';
 import { Cluster } from './cluster.ts';
 import { eventText } from './events.ts';
 import { ProblemList } from './problems.ts';
@@ -14,19 +15,40 @@ function volume(Name: string, ms: number, more: Partial<VolumeBackupJson> = {}):
   return { ...place, Name, Schedule: '@daily', LastBackup, ...more };
 }
 
-test('backups: warnings → amber only once they are listed, and never green', () => {
-  const volumes = [
-    volume('fine', 9_000),
-    volume('late', 5_000, { Warning: 'overdue' }),
-    volume('full', 7_000, { Error: 'no space' }),
-    volume('full', 7_000, { Error: 'no space', NodeID: 'n2' }),
-  ];
-  const problems = new ProblemList([problem('backup', 'volume full', { NodeID: 'n2' })]);
+const problems = new ProblemList([problem('writes-lost', 'volume old', { NodeID: 'n1' })]);
+const ofWeb = { Services: ['web'] };
+/** In the order of the leader. */
+const volumes = [
+  volume('uploads', 0, { State: 'missing', Services: ['sync', 'web'] }),
+  volume('late', 5_000, { State: 'faulty', Warning: 'overdue' }),
+  volume('once', 5_000, { State: 'unscheduled' }),
+  volume('old', 7_000, { State: 'saved' }),
+  volume('db', 9_000, { State: 'saved', Together: ['index'], ...ofWeb }),
+  volume('index', 9_000, { State: 'saved', Together: ['db'], ...ofWeb }),
+  volume('cache', 0, { State: 'unneeded', ...ofWeb }),
+  volume('spare', 0, { State: 'unused' }),
+];
+
+function shown(all: readonly VolumeBackupJson[]): string[] {
+  return sortedVolumes(problems, all).map(
+    (one) => `${one.Name} ${volumeBackupHealth(problems, one).tone}`,
+  );
+}
+
+test('backups: volumes in each state → none that lacks a backup comes after a green one', () => {
+  assert.deepEqual(shown(volumes), [
+    ...['uploads warn', 'late warn', 'old warn', 'once idle'],
+    ...['db good', 'index good', 'cache idle'],
+  ]);
+  assert.equal(shown(volumesOfServices(volumes, [{ Name: 'web' }]))[0], 'uploads warn');
+  assert.deepEqual(shown([volume('unjudged', 9_000)]), ['unjudged idle']);
+});
+
+test('backups: one of a task with four volumes → names the one that it lacks, but no cache', () => {
+  const db = must(volumes[4], 'it is listed');
   assert.deepEqual(
-    sortedVolumes(problems, volumes).map(
-      (one) => `${one.Name} ${one.NodeID} ${volumeBackupHealth(problems, one).tone}`,
-    ),
-    ['full n2 warn', 'fine n1 good', 'full n1 idle', 'late n1 idle'],
+    leftOutOf(db, volumes).map(({ Name }) => Name),
+    ['uploads'],
   );
 });
 

@@ -4,22 +4,22 @@ import type {
   OperationJson,
   VolumeBackupJson,
 } from '#services/api-types/storage';
-import { compareHealth } from './health.ts';
+import type { ServiceRow } from '../overview.ts';
 import { type ProblemList, worstHealth } from './problems.ts';
-import { capitalized, compareNames } from './text.ts';
+import { capitalized } from './text.ts';
 import type { Health } from './tone.ts';
 
-/** Its listed problem, or else its state. */
+/** Its listed problem, or else the state that the leader has given it. */
 export function volumeBackupHealth(problems: ProblemList, volume: VolumeBackupJson): Health {
   const listed = worstHealth(problems.ofVolume(volume.NodeID, volume.Name));
   if (listed !== undefined) return listed;
   if (volume.Retired) return { label: 'Removed', tone: 'idle' };
   if (volume.NodeState === 'removed') return { label: 'Node removed', tone: 'idle' };
-  if (volume.Error !== undefined) return { label: 'Last try failed', tone: 'idle' };
-  if (volume.Schedule === undefined) return { label: 'Not scheduled', tone: 'idle' };
-  if (volume.LastBackup === undefined || volume.Warning !== undefined)
-    return { label: 'Scheduled', tone: 'idle' };
-  return problems.sound('Backed up');
+  if (volume.State === 'missing') return { label: 'No backup', tone: 'warn' };
+  if (volume.State === 'faulty') return { label: 'Backup problem', tone: 'warn' };
+  if (volume.State === 'saved') return problems.sound('Backed up');
+  if (volume.State === 'unneeded') return { label: 'Needs no backup', tone: 'idle' };
+  return { label: volume.Schedule === undefined ? 'Not scheduled' : 'Scheduled', tone: 'idle' };
 }
 
 export function targetHealth(problems: ProblemList, target: BackupTargetJson): Health {
@@ -39,13 +39,40 @@ export function operationHealth({ Phase }: OperationJson): Health {
   return { label, tone: Phase === 'succeeded' ? 'good' : 'busy' };
 }
 
-/** The worst first. */
+/** Puts red and amber first. Otherwise it keeps the order, in which the leader has put the worst first. */
+export function compareAlarm(a: Health, b: Health): number {
+  const rank = ({ tone }: Health): number => ['warn', 'bad'].indexOf(tone);
+  return rank(b) - rank(a);
+}
+
+/** Leaves out the volumes that have no data of a replica, unless their backups have a warning. */
 export function sortedVolumes(
   problems: ProblemList,
   volumes: readonly VolumeBackupJson[],
 ): VolumeBackupJson[] {
   const health = (volume: VolumeBackupJson): Health => volumeBackupHealth(problems, volume);
-  return volumes.toSorted(
-    (a, b) => compareHealth(health(a), health(b)) || compareNames(a.Name, b.Name),
+  return volumes
+    .filter(({ Retired, State }) => !Retired && State !== 'unused')
+    .sort((a, b) => compareAlarm(health(a), health(b)));
+}
+
+export function volumesOfServices(
+  volumes: readonly VolumeBackupJson[],
+  services: readonly Pick<ServiceRow, 'Name'>[],
+): VolumeBackupJson[] {
+  const names = new Set(services.map(({ Name }) => Name));
+  return volumes.filter(({ ServiceName = '', Services = [ServiceName] }) =>
+    Services.some((name) => names.has(name)),
   );
+}
+
+/** The other volumes of its services on its node that need backups, and that its backup lacks. */
+export function leftOutOf(
+  volume: VolumeBackupJson,
+  all: readonly VolumeBackupJson[],
+): VolumeBackupJson[] {
+  const { Name, NodeID, Services = [], Together = [] } = volume;
+  return all
+    .filter((one) => one.NodeID === NodeID && ![Name, ...Together].includes(one.Name))
+    .filter((one) => one.State !== 'unneeded' && one.Services?.some((it) => Services.includes(it)));
 }

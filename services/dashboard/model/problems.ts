@@ -1,4 +1,4 @@
-/** The leader's list of problems, by object. Only this list makes an object amber or red. */
+/** The leader's list of problems, by object. Only it and backups make an object amber or red. */
 import { groupBy } from '#lib/collections';
 import type { RouteJson } from '#services/api-types/edge';
 import type { SwarmProblemJson } from '#services/api-types/status';

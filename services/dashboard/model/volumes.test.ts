@@ -43,8 +43,8 @@ test('volumes: one name on two nodes, and a removed one → each has its own bac
     ]),
     [
       ['new', 'second', ['admin', 'operator']],
-      [undefined, undefined, ['admin']],
       ['old', undefined, []],
+      [undefined, undefined, ['admin']],
     ],
   );
   assert.equal(new Set(rows.map(({ ID }) => ID)).size, 3);

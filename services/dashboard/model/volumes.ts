@@ -4,9 +4,8 @@ import type { NodeVolumeJson } from '#services/api-types/node';
 import type { OperationJson, VolumeBackupJson } from '#services/api-types/storage';
 import type { UserSpecJson } from '#services/api-types/users';
 import type { ServiceRow } from '../overview.ts';
-import { volumeBackupHealth } from './backups.ts';
+import { compareAlarm, volumeBackupHealth } from './backups.ts';
 import type { Cluster } from './cluster.ts';
-import { compareHealth } from './health.ts';
 import { bytesText, compareNames } from './text.ts';
 import type { Health } from './tone.ts';
 
@@ -57,6 +56,9 @@ export function volumeRows({ problems }: Cluster, storage: StorageJson): VolumeR
     const operation = backup?.Retired ? undefined : latest.get(keyOf(place));
     return { Name, NodeID, Hostname, NodeState, health, backup, operation };
   };
+  const positions = new Map(backups.map((one, at) => [one, at]));
+  const positionOf = ({ backup }: VolumeRow): number =>
+    (backup && positions.get(backup)) ?? backups.length;
   return [
     ...volumes.map((one) => ({
       ...rowOf(one, current.get(keyOf(one))),
@@ -70,7 +72,12 @@ export function volumeRows({ problems }: Cluster, storage: StorageJson): VolumeR
         exists: false,
         note: '',
       })),
-  ].sort((a, b) => compareHealth(a.health, b.health) || compareNames(a.Name, b.Name));
+  ].sort(
+    (a, b) =>
+      compareAlarm(a.health, b.health) ||
+      positionOf(a) - positionOf(b) ||
+      compareNames(a.Name, b.Name),
+  );
 }
 
 /** Returns a function that finds the services that mount a volume's name. */

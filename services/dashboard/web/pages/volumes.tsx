@@ -22,7 +22,13 @@ import { get } from '../data/api.ts';
 import { useLoad } from '../data/hooks.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
-import { BackUpDialog, BackupsDialog, backupsMs, LastBackup } from '../parts/backups.tsx';
+import {
+  BackUpDialog,
+  BackupsDialog,
+  backupStatusPath,
+  backupsMs,
+  LastBackup,
+} from '../parts/backups.tsx';
 import { Empty, Filter, Notice, PageHead, Pending } from '../parts/layout.tsx';
 import { ProblemCards } from '../parts/problem-list.tsx';
 import { Age, Due, State } from '../parts/status.tsx';
@@ -40,14 +46,15 @@ interface Opened {
 }
 
 function VolumeState({ volume }: { readonly volume: VolumeRow }): VNode {
-  const { health, backup, operation } = volume;
+  const { health, backup, operation, NodeID, Name } = volume;
+  const { problems } = useLive().cluster;
   if (operation && isOpen(operation)) {
     const label = `${capitalized(operation.Kind)}: ${operation.Phase}`;
     return <State health={{ label, tone: 'busy' }} text={operationText(operation)} />;
   }
   const failure = operation?.Error && `The last ${operation.Kind} failed: ${operation.Error}`;
   // The list above the table has the cause.
-  const isListed = health.tone === 'warn' || health.tone === 'bad';
+  const isListed = problems.ofVolume(NodeID, Name).length > 0;
   return (
     <State health={health} text={isListed ? '' : (backup?.Warning ?? backup?.Error ?? failure)} />
   );
@@ -197,7 +204,7 @@ export function Volumes({ stack }: { readonly stack?: string }): VNode {
   const operations =
     useLoad(get<OperationJson[]>, '/shoal/v1/volume-operations', progress).value ?? [];
   const causes = [Math.floor(nowMs / backupsMs), operations.map(({ Phase }) => Phase).join()];
-  const status = useLoad(get<BackupStatusJson>, '/shoal/v1/backups/status', causes);
+  const status = useLoad(get<BackupStatusJson>, backupStatusPath, causes);
   const { value, error } = useLoad(get<VolumesJson>, '/shoal/v1/volumes', causes);
   const { problems } = cluster;
   const backups = status.value?.Volumes ?? [];
@@ -227,7 +234,13 @@ export function Volumes({ stack }: { readonly stack?: string }): VNode {
           {stack === undefined && <Operations all={operations} query={query} />}
         </>
       )}
-      {opened && <opened.Dialog volume={opened.volume} onClose={() => setOpened(undefined)} />}
+      {opened && (
+        <opened.Dialog
+          volume={opened.volume}
+          backups={backups}
+          onClose={() => setOpened(undefined)}
+        />
+      )}
     </>
   );
 }

@@ -7,7 +7,7 @@ import type {
   BackupsJson,
   VolumeBackupJson,
 } from '#services/api-types/storage';
-import { sortedVolumes, volumeBackupHealth } from '../../model/backups.ts';
+import { leftOutOf, sortedVolumes, volumeBackupHealth } from '../../model/backups.ts';
 import type { ProblemList } from '../../model/problems.ts';
 import { bytesText, shellText } from '../../model/text.ts';
 import type { VolumeRow } from '../../model/volumes.ts';
@@ -24,11 +24,13 @@ import { Table } from './table.tsx';
 /** Backups are not in the overview. */
 export const backupsMs = 5_000;
 
-/** In a swarm without backups, it asks only once. */
+export const backupStatusPath = '/shoal/v1/backups/status?all=1';
+
+/** In a swarm without volumes and targets, it asks only once. */
 export function useBackups(): readonly VolumeBackupJson[] {
   const nowRound = Math.floor(useLive().nowMs / backupsMs);
   const round = useRef(nowRound);
-  const loaded = useLoad(get<BackupStatusJson>, '/shoal/v1/backups/status', [round.current]);
+  const loaded = useLoad(get<BackupStatusJson>, backupStatusPath, [round.current]);
   const { Targets = [], Volumes = [] } = loaded.value ?? {};
   if (Targets.length + Volumes.length > 0) round.current = nowRound;
   return Volumes;
@@ -39,28 +41,27 @@ export function LastBackup({ backup }: { readonly backup: BackupJson | undefined
   return <Age ms={Date.parse(backup.Time)} />;
 }
 
-/** For the facts of a service or a node. Undefined without volumes. */
+/** For the facts of a service, a stack or a node: the worst volume. Undefined without volumes. */
 export function backupFact(
   problems: ProblemList,
   volumes: readonly VolumeBackupJson[],
 ): VNode | undefined {
-  const [worst, ...others] = sortedVolumes(
-    problems,
-    volumes.filter(({ Retired }) => !Retired),
-  );
+  const [worst, ...others] = sortedVolumes(problems, volumes);
   if (worst === undefined) return undefined;
   return (
     <span class="row links">
       <Badge {...volumeBackupHealth(problems, worst)} />
       <a href={href('volumes')}>{worst.Name}</a>
       {worst.LastBackup && <LastBackup backup={worst.LastBackup} />}
-      {others.length > 0 && <span class="muted">and {others.length} more</span>}
+      {others.length > 0 && <span class="muted">worst of {others.length + 1} volumes</span>}
     </span>
   );
 }
 
 interface OfVolume extends Closable {
   readonly volume: VolumeRow;
+  /** Those of all volumes. */
+  readonly backups: readonly VolumeBackupJson[];
 }
 
 /** The list reads the repositories, so it loads only on request. */
@@ -94,8 +95,11 @@ export function BackupsDialog({ volume: { Name }, onClose }: OfVolume): VNode {
   );
 }
 
-export function BackUpDialog({ volume, onClose }: OfVolume): VNode {
-  const { Name, NodeID, Hostname } = volume;
+export function BackUpDialog({ volume, backups, onClose }: OfVolume): VNode {
+  const { Name, NodeID, Hostname, backup } = volume;
+  const { problems } = useLive().cluster;
+  const included = [Name, ...(backup?.Together ?? [])];
+  const leftOut = backup === undefined ? [] : leftOutOf(backup, backups);
   return (
     <Confirm
       title={`Back up ${Name}?`}
@@ -105,9 +109,16 @@ export function BackUpDialog({ volume, onClose }: OfVolume): VNode {
       onClose={onClose}
     >
       <p>
-        {Hostname} backs up this volume, with the other volumes of its tasks. The tasks may be
-        paused or stopped meanwhile, as the volume's label <code>shoal.backup.quiesce</code> says.
+        {Hostname} backs up <b>{included.join(', ')}</b>. The tasks may be paused or stopped
+        meanwhile, as the label <code>shoal.backup.quiesce</code> says.
       </p>
+      {leftOut.length > 0 && <p>This backup does not include other volumes of its services:</p>}
+      {leftOut.map((one) => (
+        <p key={one.Name} class="row links">
+          <Badge {...volumeBackupHealth(problems, one)} />
+          {one.Name}
+        </p>
+      ))}
     </Confirm>
   );
 }

@@ -1,6 +1,7 @@
 /** One service: its state, what keeps it from running, and its tabs. */
 import type { VNode } from 'preact';
 import { isUnderWay } from '#services/service-spec/release-text';
+import { volumesOfServices } from '../../model/backups.ts';
 import { rollbackText, serviceHealth } from '../../model/health.ts';
 import { withoutDigest } from '../../model/text.ts';
 import { useLive } from '../data/live.ts';
@@ -42,10 +43,7 @@ function ServiceFacts({ service }: OfService): VNode {
         Stack: Stack && <a href={href('stacks', Stack)}>{Stack}</a>,
         Ports: Ports.join(', '),
         Routes: Routes && <RouteLinks routes={Routes} />,
-        Backups: backupFact(
-          cluster.problems,
-          volumes.filter(({ ServiceName }) => ServiceName === service.Name),
-        ),
+        Backups: backupFact(cluster.problems, volumesOfServices(volumes, [service])),
         Networks: used('network'),
         Secrets: used('secret'),
         Configs: used('config'),

@@ -1,6 +1,7 @@
 /** One stack: its state and its tabs. */
 
 import type { VNode } from 'preact';
+import { volumesOfServices } from '../../model/backups.ts';
 import { isUnderWay, latest, withId } from '../../model/deployments.ts';
 import { stackHealth } from '../../model/health.ts';
 import { isOfCommit } from '../../model/problems.ts';
@@ -13,7 +14,8 @@ import { ServiceRoutes } from '../pages/routes.tsx';
 import { ServiceTable } from '../pages/services.tsx';
 import { membersOf } from '../pages/stacks.tsx';
 import { Volumes } from '../pages/volumes.tsx';
-import { NotFound, PageHead, Pending, Tabs } from '../parts/layout.tsx';
+import { backupFact, useBackups } from '../parts/backups.tsx';
+import { Facts, NotFound, PageHead, Pending, Tabs } from '../parts/layout.tsx';
 import { ProblemCards } from '../parts/problem-list.tsx';
 import { Badge } from '../parts/status.tsx';
 import { Logs } from '../service/logs.tsx';
@@ -51,6 +53,7 @@ export function StackPage({ name, tab, deploymentId }: Props): VNode {
   const services = membersOf(cluster, 'service', name);
   const { value, error } = useHistory(name, services);
   const repositories = useFollowed();
+  const backups = backupFact(cluster.problems, volumesOfServices(useBackups(), services));
   const followed = repositories.value?.get(name);
   const stack: Stack = { name, followed, history: value?.Deployments ?? [] };
   if (services.length + stack.history.length === 0 && followed === undefined) {
@@ -74,6 +77,7 @@ export function StackPage({ name, tab, deploymentId }: Props): VNode {
       </PageHead>
       <ProblemCards problems={problems} />
       {followed && <Repository stack={stack} followed={followed} />}
+      {backups && <Facts of={{ Backups: backups }} />}
       <Tabs label="Stack" page={href('stacks', name)} tabs={tabs} shown={shown} />
       {shown === 'services' && (
         <>

@@ -44,8 +44,8 @@ describe('the members of PostgreSQL', () => {
   before(() => lab.startShop());
   after(() => lab.down());
 
-  test('a fresh deployment → no advice about its services', async () => {
-    assert.doesNotMatch(await lab.cli('status'), /service shop_/);
+  test('a fresh deployment → no advice about its services but to make the first backup', async () => {
+    assert.doesNotMatch(await lab.cli('status'), /service shop_(?!dump: .* has no backup yet)/);
   });
 
   test('the steps for the lag and for SQL → two replicas stream, and text sorts by the locale', async () => {
