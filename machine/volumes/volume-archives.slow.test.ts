@@ -33,6 +33,7 @@ test('restore: the volume is in use, or a container starts meanwhile → refused
           list: async () =>
             users.map((id) => ({
               id,
+              name: id,
               state: 'running',
               labels: {},
               request: { mounts: [{ volume: 'db' }] },
@@ -45,14 +46,16 @@ test('restore: the volume is in use, or a container starts meanwhile → refused
       },
     });
     const archive = await archiveOf([{ name: 'new' }]);
-    const restore = (force: boolean) =>
-      archives.restore({ name: 'db', force }, inChunks(archive), never);
+    const restore = (force: boolean, allowsUsers = false) =>
+      archives.restore({ name: 'db', force, allowsUsers }, inChunks(archive), never);
     await assert.rejects(restore(false), /volume is in use - \[c1\]/);
     users = [];
     await assert.rejects(restore(false), /volume is in use - \[c2\]/);
     const { mountpoint } = await bench.volumes.inspect('db');
+    users = [];
+    await assert.rejects(restore(true), /volume is in use - \[c2\].*--yes/);
     assert.deepEqual(await readdir(mountpoint), []);
-    await restore(true);
+    await restore(true, true);
     assert.deepEqual(await readdir(mountpoint), ['new']);
   }));
 

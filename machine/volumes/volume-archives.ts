@@ -21,8 +21,18 @@ const nothing = new Uint8Array(0);
 
 export interface RestoreRequest {
   readonly name: string;
-  /** Replaces the content of a volume that is in use or not empty. */
+  /** Replaces the content of a volume that is not empty. */
   readonly force: boolean;
+  /** Lets `force` do that while containers run with the volume. */
+  readonly allowsUsers?: boolean;
+}
+
+/** `users` are the names of tasks or containers. */
+export function inUseRefusal(name: string, users: readonly string[]): ShoalError {
+  const reason = `volume is in use - [${users.join(', ')}]`;
+  const advice = 'stop them first, or add --yes to replace their files while they run';
+  const details = refusedAs('volume-in-use');
+  return new ShoalError('already_exists', `restore ${name}: ${reason}: ${advice}`, { details });
 }
 
 export interface VolumeArchivesDeps {
@@ -73,7 +83,7 @@ export class VolumeArchives {
    * content, and one that did not exist is gone. Returns what to tell the user.
    */
   async restore(
-    { name, force }: RestoreRequest,
+    { name, force, allowsUsers }: RestoreRequest,
     archive: AsyncIterable<Uint8Array>,
     signal: AbortSignal,
   ): Promise<readonly string[]> {
@@ -83,6 +93,7 @@ export class VolumeArchives {
     await volumes.replace(name, {
       check: async ({ mountpoint }) => {
         signal.throwIfAborted();
+        if (!(force && allowsUsers)) await this.#refuseRunning(name);
         if (!force) await this.#refuseOverwriting(name, mountpoint);
       },
       write: async (directory) => {
@@ -95,12 +106,24 @@ export class VolumeArchives {
     return notes;
   }
 
+  /** A container that has not started yet will see only the restored files. */
+  async #refuseRunning(name: string): Promise<void> {
+    const running = containersWith(await this.#containers(), name).filter(
+      ({ state }) => state !== 'exited' && state !== 'created',
+    );
+    if (running.length === 0) return;
+    throw inUseRefusal(
+      name,
+      running.map((container) => container.name),
+    );
+  }
+
   async #refuseOverwriting(name: string, mountpoint: string): Promise<void> {
     const details = refusedAs('replaces-files');
     const users = await this.#usersOf(name);
     if (users.length > 0) {
       const reason = `volume is in use - [${users.join(', ')}]`;
-      const advice = 'stop its containers, or use --force to replace the files under them';
+      const advice = 'use --force to replace the files before these tasks start';
       throw new ShoalError('already_exists', `restore ${name}: ${reason}: ${advice}`, { details });
     }
     const content = (await readdir(mountpoint)).filter((each) => !each.startsWith(workspacePrefix));

@@ -61,9 +61,11 @@ export declare function writeBackupVolumeResponse(message: BackupVolumeResponse,
 export interface RestoreVolumeRequest {
   /** Only in the first request. The volume is created if it does not exist. */
   readonly name: string;
-  /** Only in the first request. Allows a volume that is in use or not empty. */
+  /** Only in the first request. Allows a volume that is not empty. */
   readonly force: boolean;
   readonly data: Uint8Array;
+  /** Only in the first request. Lets `force` replace the files of running containers, as it always does before version 0.7.0. */
+  readonly allowsUsers: boolean;
 }
 export declare const RestoreVolumeRequest: MessageType<RestoreVolumeRequest>;
 export declare function createRestoreVolumeRequest(init?: Partial<RestoreVolumeRequest>): RestoreVolumeRequest;
@@ -78,6 +80,23 @@ export declare const RestoreVolumeResponse: MessageType<RestoreVolumeResponse>;
 export declare function createRestoreVolumeResponse(init?: Partial<RestoreVolumeResponse>): RestoreVolumeResponse;
 export declare function readRestoreVolumeResponse(reader: Reader, end: number): RestoreVolumeResponse;
 export declare function writeRestoreVolumeResponse(message: RestoreVolumeResponse, writer: Writer): Writer;
+
+export interface InspectNodeVolumeRequest {
+  readonly name: string;
+}
+export declare const InspectNodeVolumeRequest: MessageType<InspectNodeVolumeRequest>;
+export declare function createInspectNodeVolumeRequest(init?: Partial<InspectNodeVolumeRequest>): InspectNodeVolumeRequest;
+export declare function readInspectNodeVolumeRequest(reader: Reader, end: number): InspectNodeVolumeRequest;
+export declare function writeInspectNodeVolumeRequest(message: InspectNodeVolumeRequest, writer: Writer): Writer;
+
+export interface InspectNodeVolumeResponse {
+  /** The node's answer to `GET /volumes/{name}`. Empty if it has no such volume. */
+  readonly json: string;
+}
+export declare const InspectNodeVolumeResponse: MessageType<InspectNodeVolumeResponse>;
+export declare function createInspectNodeVolumeResponse(init?: Partial<InspectNodeVolumeResponse>): InspectNodeVolumeResponse;
+export declare function readInspectNodeVolumeResponse(reader: Reader, end: number): InspectNodeVolumeResponse;
+export declare function writeInspectNodeVolumeResponse(message: InspectNodeVolumeResponse, writer: Writer): Writer;
 
 export interface RemoveNodeVolumeRequest {
   readonly name: string;
@@ -2053,6 +2072,7 @@ export declare const AgentService: {
   readonly methods: {
     readonly backupVolume: Method<BackupVolumeRequest, BackupVolumeResponse, false, true>;
     readonly restoreVolume: Method<RestoreVolumeRequest, RestoreVolumeResponse, true, false>;
+    readonly inspectVolume: Method<InspectNodeVolumeRequest, InspectNodeVolumeResponse, false, false>;
     readonly removeVolume: Method<RemoveNodeVolumeRequest, RemoveNodeVolumeResponse, false, false>;
     readonly inspectMounts: Method<InspectMountsRequest, InspectMountsResponse, false, false>;
     readonly findWrittenPaths: Method<FindWrittenPathsRequest, FindWrittenPathsResponse, false, false>;

@@ -88,12 +88,13 @@ export function readBackupVolumeResponse(r, end) {
 export const BackupVolumeResponse = messageType('shoal.v1.BackupVolumeResponse', createBackupVolumeResponse, writeBackupVolumeResponse, readBackupVolumeResponse);
 
 export function createRestoreVolumeRequest(init) {
-  return { name: '', force: false, data: emptyBytes, ...init };
+  return { name: '', force: false, data: emptyBytes, allowsUsers: false, ...init };
 }
 export function writeRestoreVolumeRequest(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
   if (m.force !== false) w.uint32(16).bool(m.force);
   if (m.data.length > 0) w.uint32(26).bytes(m.data);
+  if (m.allowsUsers !== false) w.uint32(32).bool(m.allowsUsers);
   return w;
 }
 export function readRestoreVolumeRequest(r, end) {
@@ -111,6 +112,10 @@ export function readRestoreVolumeRequest(r, end) {
       }
       case 3: {
         m.data = readBytes(r);
+        break;
+      }
+      case 4: {
+        m.allowsUsers = r.bool();
         break;
       }
       default:
@@ -144,6 +149,54 @@ export function readRestoreVolumeResponse(r, end) {
   return m;
 }
 export const RestoreVolumeResponse = messageType('shoal.v1.RestoreVolumeResponse', createRestoreVolumeResponse, writeRestoreVolumeResponse, readRestoreVolumeResponse);
+
+export function createInspectNodeVolumeRequest(init) {
+  return { name: '', ...init };
+}
+export function writeInspectNodeVolumeRequest(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  return w;
+}
+export function readInspectNodeVolumeRequest(r, end) {
+  const m = createInspectNodeVolumeRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const InspectNodeVolumeRequest = messageType('shoal.v1.InspectNodeVolumeRequest', createInspectNodeVolumeRequest, writeInspectNodeVolumeRequest, readInspectNodeVolumeRequest);
+
+export function createInspectNodeVolumeResponse(init) {
+  return { json: '', ...init };
+}
+export function writeInspectNodeVolumeResponse(m, w) {
+  if (m.json !== '') w.uint32(10).string(m.json);
+  return w;
+}
+export function readInspectNodeVolumeResponse(r, end) {
+  const m = createInspectNodeVolumeResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.json = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const InspectNodeVolumeResponse = messageType('shoal.v1.InspectNodeVolumeResponse', createInspectNodeVolumeResponse, writeInspectNodeVolumeResponse, readInspectNodeVolumeResponse);
 
 export function createRemoveNodeVolumeRequest(init) {
   return { name: '', force: false, ...init };
@@ -6123,6 +6176,14 @@ export const AgentService = {
       request: RestoreVolumeRequest,
       response: RestoreVolumeResponse,
       requestStream: true,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    inspectVolume: {
+      path: '/shoal.v1.Agent/InspectVolume',
+      request: InspectNodeVolumeRequest,
+      response: InspectNodeVolumeResponse,
+      requestStream: false,
       responseStream: false,
       roles: ["manager"],
     },

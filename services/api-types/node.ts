@@ -13,7 +13,7 @@ import type { Asking } from '../api/routes/build/callbacks.ts';
 import type { listsJson } from '../api/routes/image/disk-usage.ts';
 import type { foundJson } from '../api/routes/image/search.ts';
 import type { descriptorJson } from '../api/routes/node/distribution.ts';
-import type { volumeJson } from '../api/routes/node/volumes.ts';
+import type { volumeJson } from '../api/routes/node/volume-facts.ts';
 import type { Item } from './derive.ts';
 
 export type { StatsSample as SampleJson } from '../api/archive/types.ts';

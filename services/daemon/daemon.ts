@@ -45,6 +45,7 @@ import { ApiServer } from '#services/api/api';
 import type { Backend, EngineInfo, VolumeInfo } from '#services/api/backend';
 import { serveNodeEvents } from '#services/api/events/node-calls';
 import { listeningSockets } from '#services/api/http/unix-table';
+import { inspectionCalls } from '#services/api/routes/node/volume-facts';
 import { removalCalls } from '#services/api/routes/node/volume-removal';
 import { type Flags, inheritedSockets } from '#services/settings/flags';
 import type { NatsArchive } from '../nats/archive.ts';
@@ -243,6 +244,7 @@ export class Daemon {
     const { dataRoot, execRoot } = this.#flags;
     return {
       ...routeLogCalls({ clock, accessLogs: this.#accessLogs }),
+      ...inspectionCalls(backend),
       ...removalCalls(backend, diskWatch),
       ...logCopiesIn(disk, pathsOf(dataRoot, execRoot).deploymentLogs),
       findPrograms: async ({ programs }) => ({ missing: await gitRunner.missingOf(programs) }),

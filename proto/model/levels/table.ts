@@ -100,6 +100,8 @@ const levels = {
   folderWaits: 7,
   /** As the leader, it replaces the data of a volume with the backup of another. */
   restoresInto: 7,
+  /** The node describes a volume to managers, and `force` spares the files of running containers. */
+  volumeLookups: 7,
 } as const satisfies Record<string, Level>;
 
 export type Feature = keyof typeof levels;

@@ -17,6 +17,7 @@ export type RefusalCode =
   | 'registry-denied'
   | 'replaces-files'
   | 'unknown-path'
+  | 'volume-in-use'
   | 'wrong-passphrase';
 
 export const refusedHeader = 'shoal-refused';

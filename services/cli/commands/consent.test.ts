@@ -47,6 +47,20 @@ function archiveCase(isHarmful: boolean): Case {
   };
 }
 
+function runningTasksCase(flags: string): Case {
+  const info = { 'GET /info': { body: { ShoalVersion: '0.7.0' } } };
+  const done = { body: { Notes: [] } };
+  const headers = { [refusedHeader]: 'reason=volume-in-use' };
+  const refused = { status: 409, headers, body: { message: 'volume is in use' } };
+  return {
+    line: `volume restore ${flags} ${file} live`,
+    answers: { ...info, 'PUT /shoal/v1/volumes/live/archive': [refused, done] },
+    answersToFlag: { 'PUT /shoal/v1/volumes/live/archive': done },
+    isHarmful: true,
+    changes: sends(/^PUT.*in-use=/),
+  };
+}
+
 function repairCase(isHarmful: boolean): Case {
   const target = '/shoal/v1/backup-targets/t';
   const damaged = { body: { Name: 't', Damage: { BackupIDs: [backup.ID] }, Warning: 'damaged' } };
@@ -107,6 +121,7 @@ const cases: readonly Case[] = [
   restoreCase('backup restore db -d --to copy', 'restore', false),
   restoreCase('volume recover db -d', 'recover', true),
   ...[true, false].flatMap((harms) => [archiveCase(harms), repairCase(harms), rebuildCase(harms)]),
+  ...['-i', '--force -i'].map(runningTasksCase),
   targetCase('create t --url /mnt --password-secret key --secret shared', true),
   targetCase('create t --url /mnt --password-secret key', false),
   targetCase('update own --password-secret shared', true),

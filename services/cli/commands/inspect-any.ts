@@ -5,6 +5,7 @@ import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { imagePath } from './image/names.ts';
 import { type InspectFlags, inspectNames } from './inspect.ts';
+import { inspectVolume } from './volume/find.ts';
 
 /** In the order in which they are tried. */
 const routes: Readonly<Record<string, (name: string) => string>> = {
@@ -21,11 +22,16 @@ const routes: Readonly<Record<string, (name: string) => string>> = {
 };
 
 async function find(context: Context, name: string, type: string | undefined): Promise<Json> {
+  if (type === 'volume') return inspectVolume(context, name);
+  const attempts = Object.entries(routes)
+    .filter(([kind]) => (type ?? kind) === kind)
+    .map(([kind, routeOf]) => ({ kind, read: () => context.client().get<Json>(routeOf(name)) }));
+  // A volume of another node comes last, so that it hides no service of its name.
+  attempts.push({ kind: 'volume', read: () => inspectVolume(context, name) });
   let doubt = '';
-  for (const [kind, routeOf] of Object.entries(routes)) {
-    if (type !== undefined && kind !== type) continue;
+  for (const { kind, read } of attempts) {
     try {
-      return await context.client().get(routeOf(name));
+      return await read();
     } catch (error) {
       // The name may be invalid for this kind, or the user or node may not see this kind.
       if (type !== undefined || !hasStatus(error, 400, 403, 404, 503)) throw error;

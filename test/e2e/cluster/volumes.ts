@@ -130,15 +130,22 @@ export function volumes(): void {
     assert.ok(starts.split('\n').length > 2, starts);
 
     const file = join(lab.directory, 'data.tar');
-    const saved = await lab.shoal('m1', 'volume', 'backup', '--node', 'w1', '-o', file, 'data');
+    const saved = await lab.shoal('m1', 'volume', 'backup', '-o', file, 'data');
     assert.equal(saved.code, 0, saved.stderr);
+    const forced = await lab.shoal(
+      'm1',
+      ...`volume restore -f --node w1 -i ${file} data`.split(' '),
+    );
+    assert.match(forced.stderr, /are running with volume data.*add --yes/s);
     const restore = ['volume', 'restore', '--node', 'm3', '-i', file, 'copy'];
     const restored = await lab.shoal('m2', ...restore);
     assert.equal(restored.code, 0, restored.stderr);
     const copy = await lab.mustDocker('m3', 'run', '--rm', '-v', 'copy:/d', ...read);
     assert.equal(copy, starts);
     assert.match((await lab.shoal('m2', ...restore)).stderr, /replaces all its files.*add --yes/s);
-    assert.equal((await lab.shoal('m2', ...restore, '--yes')).code, 0);
+    assert.equal((await lab.shoal('m2', ...restore, '--force')).code, 0);
+    assert.equal(await lab.mustShoal('m1', 'volume inspect -f {{.Hostname}} copy'), 'm3\n');
+    assert.match((await lab.shoal('m1', 'volume', 'rm', 'copy')).stderr, /add --node m3/);
     await m1('service', 'rm', 'db');
     await waitFor('removed', deadlineMs, () => w1('volume', 'rm', 'data'));
     await lab.mustDocker('m3', 'volume', 'rm', 'copy');

@@ -17,7 +17,8 @@ import type { ApiRequest } from '../../http/request.ts';
 import { cacheRecords } from '../build/cache.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { localNetworkIds } from '../network/local.ts';
-import { volumeBytes, volumeJson } from '../node/volumes.ts';
+import { volumeJson } from '../node/volume-facts.ts';
+import { volumeBytes } from '../node/volumes.ts';
 import { containersByImage, imageIdOf } from './users.ts';
 
 /** Sizes of a container. This reads all its files, so it is only for clients that ask for it. */

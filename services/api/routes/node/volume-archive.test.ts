@@ -6,7 +6,17 @@ import { ShoalError } from '#lib/errors';
 import { LocalLink } from '#lib/rpc/testing/local-link';
 import type { ArchivePart } from '#machine/volumes/volume-archives';
 import { AgentService } from '#proto/gen/shoal';
-import { NodeDescription, NodeVolume } from '#proto/gen/swarm';
+import {
+  ContainerSpec,
+  Mount,
+  MountType,
+  NodeDescription,
+  NodeVolume,
+  Task,
+  TaskSpec,
+  TaskState,
+  TaskStatus,
+} from '#proto/gen/swarm';
 import type { Backend } from '../../backend.ts';
 import { Harness } from '../../testing/harness.ts';
 import { managerId, workerId } from '../../testing/objects.ts';
@@ -44,7 +54,7 @@ describe('volume archives', () => {
     await backend.store.update((tx) => {
       const node = must(tx.node.get(workerId), 'the worker exists');
       const volumes = [NodeVolume.create({ name: 'db' })];
-      const description = NodeDescription.create({ ...node.description, volumes });
+      const description = NodeDescription.create({ ...node.description, volumes, level: 6 });
       tx.update('node', { ...node, description });
     });
     backend.volumeArchives = archivesOn('m1');
@@ -68,14 +78,27 @@ describe('volume archives', () => {
     assert.equal((await harness.call('GET', archive('db', '?node=w9'))).status, 404);
   });
 
-  test('only another node has the volume → refused, unless this node is meant', async () => {
-    for (const method of ['GET', 'PUT']) {
-      const { status, text } = await harness.call(method, archive('db'), { raw: 'tar' });
-      assert.equal(status, 404);
-      assert.match(text, /volume db is on w1: add --node w1, or --node self/);
-    }
-    const { text } = await harness.call('GET', archive('db', '?node=self'));
-    assert.equal(text, 'db of m1');
+  test('only another node has the volume → a backup finds it, and a restore only names it', async () => {
+    const found = await harness.call('GET', archive('db'));
+    assert.equal(found.text, 'db of w1');
+    assert.match(decodeURIComponent(String(found.headers['shoal-note'])), /db is on node w1/);
+    const { status, text } = await harness.call('PUT', archive('db'), { raw: 'tar' });
+    assert.deepEqual([status, seen], [404, []]);
+    assert.match(text, /volume db is on w1: add --node w1, or --node self/);
+    assert.equal((await harness.call('GET', archive('db', '?node=self'))).text, 'db of m1');
+  });
+
+  test('restore: a task of an older node runs with the volume → `force` is not enough', async () => {
+    const { store } = harness.backend;
+    const mounts = [Mount.create({ type: MountType.VOLUME, source: 'live' })];
+    const spec = TaskSpec.create({ container: ContainerSpec.create({ mounts }) });
+    const status = TaskStatus.create({ state: TaskState.RUNNING });
+    const task = { id: 't9', nodeId: workerId, desiredState: TaskState.RUNNING, spec, status };
+    await store.update((tx) => tx.create('task', Task.create(task)));
+    const put = (query: string) => harness.call('PUT', archive('live', query), { raw: 'tar' });
+    assert.match((await put('?node=w1&force=1')).text, /volume is in use.*--yes/);
+    assert.deepEqual(seen, []);
+    assert.equal((await put('?node=w1&force=1&in-use=1')).status, 200);
   });
 
   test('restore: → the archive arrives here or at the other node, in parts', async () => {

@@ -1,94 +1,80 @@
-/** `/shoal/v1/volumes/{name}`: saves, restores and removes a volume of any node. */
+/** `/shoal/v1/volumes/{name}`: inspects, saves, restores and removes a volume of any node. */
 
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Client } from '#lib/rpc/types';
-import type { VolumeArchives } from '#machine/volumes/volume-archives';
+import { inUseRefusal, type VolumeArchives } from '#machine/volumes/volume-archives';
 import {
   type AgentService,
   createBackupVolumeRequest,
   createRemoveNodeVolumeRequest,
   createRestoreVolumeRequest,
 } from '#proto/gen/shoal';
+import type { Node } from '#proto/gen/swarm';
+import { lacks } from '#proto/model/levels/nodes';
+import { hostnameOf } from '#proto/model/node/basics';
+import { taskName } from '#proto/model/task-name';
+import { isRunning } from '#proto/model/task-state';
+import { reportedVolume } from '#proto/model/volumes/report';
+import { mountedNames } from '#proto/model/volumes/users';
+import type { VolumeJson } from '#services/api-types/node';
+import { seesVolume } from '../../access/confine/volumes.ts';
 import { type Answer, empty, fileStream, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
+import { controlDeadlineMs } from '../../limits.ts';
 import { sendArchive } from '../../tasks/send-archive.ts';
-import { listNodes } from '../cluster/control.ts';
-import { resolveNode } from '../cluster/resolve.ts';
+import { listNodes, listTasks } from '../cluster/control.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { withUpload } from '../upload.ts';
+import { describeVolume } from './volume-facts.ts';
+import { nodeOfVolume } from './volume-lookup.ts';
 import { removeVolume } from './volume-removal.ts';
 
 /** In the answer: lines to show to the user, percent-encoded. */
 const noteHeader = 'shoal-note';
-const thisNode = 'self';
 
 type Archives = Pick<VolumeArchives, 'backup' | 'restore'>;
 
-/** The agent of the node in the query; undefined for this node. */
-async function agentOf(
-  { backend }: RouteDeps,
-  request: ApiRequest,
-): Promise<Client<typeof AgentService> | undefined> {
-  const node = request.text('node');
-  if (node === '') await refuseForeign({ backend }, request);
-  if (node === '' || node === thisNode) return undefined;
-  const { id } = await resolveNode(backend.swarm.control(), request, node);
-  return backend.agentOf(id);
-}
-
-async function archivesOf(deps: RouteDeps, request: ApiRequest): Promise<Archives> {
-  const agent = await agentOf(deps, request);
-  return agent === undefined ? deps.backend.volumeArchives : remoteArchives(agent);
-}
-
-/** The names of the nodes that have the volume, by their ids. */
-async function ownersOf(
-  { backend }: Pick<RouteDeps, 'backend'>,
-  request: ApiRequest,
-): Promise<Map<string, string>> {
-  const name = request.param('name');
-  const owners = (await listNodes(backend.swarm.control(), request)).filter(({ description }) =>
-    description?.volumes.some((volume) => volume.name === name),
-  );
-  return new Map(owners.map(({ id, description }) => [id, description?.hostname || id]));
+function archivesOf({ backend }: RouteDeps, node: Node | undefined): Archives {
+  return node === undefined ? backend.volumeArchives : remoteArchives(backend.agentOf(node.id));
 }
 
 /** Says so if a restore creates a second volume of this name: the user may have meant the first. */
-async function notesOnSecondCopy(deps: RouteDeps, request: ApiRequest): Promise<string[]> {
-  const node = request.text('node');
-  if (node === '' || node === thisNode) return [];
-  const owners = await ownersOf(deps, request);
-  const { id } = await resolveNode(deps.backend.swarm.control(), request, node);
-  if (owners.size === 0 || owners.has(id)) return [];
+async function notesOnSecondCopy(
+  { backend }: RouteDeps,
+  request: ApiRequest,
+  node: Node | undefined,
+): Promise<string[]> {
+  if (node === undefined) return [];
+  const name = request.param('name');
+  const owners = (await listNodes(backend.swarm.control(), request)).filter((one) =>
+    reportedVolume(one, name),
+  );
+  if (owners.length === 0 || owners.some(({ id }) => id === node.id)) return [];
   return [
-    `${request.param('name')} is a new volume on ${node}. The volume of that name on ` +
-      `${[...owners.values()].join(', ')} has not changed`,
+    `${name} is a new volume on ${request.text('node')}. The volume of that name on ` +
+      `${owners.map(hostnameOf).join(', ')} has not changed`,
   ];
 }
 
-/** Throws `not_found` if only other nodes have the volume: the client probably means one of them. */
-async function refuseForeign({ backend }: Pick<RouteDeps, 'backend'>, request: ApiRequest) {
-  if (!backend.swarm.membership().controlAvailable) return;
+/** An older node takes `force` for consent to replace the files of its running tasks. */
+async function refuseRunningTasks(
+  { backend }: RouteDeps,
+  request: ApiRequest,
+  node: Node,
+): Promise<void> {
   const name = request.param('name');
-  if ((await backend.volumes()).some((volume) => volume.name === name)) return;
-  if ((await backend.pluginVolumes?.inspect(name)) !== undefined) return;
-  const owners = [...(await ownersOf({ backend }, request)).values()];
-  const [first] = owners;
-  if (first === undefined) return;
-  throw new ShoalError(
-    'not_found',
-    `volume ${name} is on ${owners.join(', ')}: add --node ${first}, or --node ${thisNode} for ` +
-      'this node',
-  );
+  const tasks = await listTasks(backend.swarm.control(), request, { nodeIds: [node.id] });
+  const users = tasks.filter((task) => isRunning(task) && mountedNames(task, node).includes(name));
+  if (users.length > 0) throw inUseRefusal(name, users.map(taskName));
 }
 
 function remoteArchives(agent: Client<typeof AgentService>): Archives {
   return {
     backup: (name, signal) => agent.backupVolume(createBackupVolumeRequest({ name }), { signal }),
-    restore: async ({ name, force }, archive, signal) => {
+    restore: async (wanted, archive, signal) => {
       const { notes } = await sendArchive(
         agent.restoreVolume({ signal }),
-        createRestoreVolumeRequest({ name, force }),
+        createRestoreVolumeRequest(wanted),
         archive,
         (data) => createRestoreVolumeRequest({ data }),
       );
@@ -99,10 +85,11 @@ function remoteArchives(agent: Client<typeof AgentService>): Archives {
 
 async function backup(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const name = request.param('name');
-  const archives = await archivesOf(deps, request);
-  const parts = archives.backup(name, request.signal)[Symbol.asyncIterator]();
+  const node = await nodeOfVolume(deps, request, 'read');
+  const parts = archivesOf(deps, node).backup(name, request.signal)[Symbol.asyncIterator]();
   let next = await parts.next();
-  const notes: string[] = [];
+  const isFound = node !== undefined && request.text('node') === '';
+  const notes = isFound ? [`volume ${name} is on node ${hostnameOf(node)}`] : [];
   for (; next.done !== true && next.value.data.length === 0; next = await parts.next()) {
     notes.push(next.value.note);
   }
@@ -130,31 +117,59 @@ async function backup(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 }
 
 async function restore(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const archives = await archivesOf(deps, request);
-  const wanted = { name: request.param('name'), force: request.flag('force') };
-  const notes = await notesOnSecondCopy(deps, request);
-  return withUpload(request, async (archive) =>
-    json({ Notes: [...(await archives.restore(wanted, archive, request.signal)), ...notes] }),
-  );
+  const [force, allowsUsers] = [request.flag('force'), request.flag('in-use')];
+  const wanted = { name: request.param('name'), force, allowsUsers };
+  return withUpload(request, async (archive) => {
+    const node = await nodeOfVolume(deps, request, 'write');
+    if (node !== undefined && !allowsUsers && lacks(node, 'volumeLookups')) {
+      await refuseRunningTasks(deps, request, node);
+    }
+    const notes = await notesOnSecondCopy(deps, request, node);
+    const own = await archivesOf(deps, node).restore(wanted, archive, request.signal);
+    return json({ Notes: [...own, ...notes] });
+  });
+}
+
+function olderNode(verb: string, command: string, name: string, node: Node) {
+  return (error: unknown): never => {
+    if (!isShoalError(error, 'unimplemented')) throw error;
+    throw new ShoalError(
+      'failed_precondition',
+      `cannot ${verb} volume ${name}: node ${hostnameOf(node)} or the leader runs an older ` +
+        `version. Upgrade it, or run "shoal volume ${command}" on that node`,
+    );
+  };
+}
+
+/** Only admins see the options, and what a plugin says: both may have the password of a share. */
+async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const { backend, user } = deps;
+  const name = request.param('name');
+  const node = await nodeOfVolume(deps, request, 'read');
+  if (node === undefined) return json(await describeVolume(backend, name));
+  const missing = new ShoalError('not_found', `get ${name}: no such volume`);
+  if (user !== undefined && !seesVolume(user, name)) throw missing;
+  const answer = await backend
+    .agentOf(node.id)
+    .inspectVolume({ name }, { signal: request.signal, deadlineMs: controlDeadlineMs })
+    .catch(olderNode('inspect', 'inspect', name, node));
+  if (answer.json === '') throw missing;
+  const volume: VolumeJson = JSON.parse(answer.json);
+  const hidden = { Options: null, ...(volume.Driver !== 'local' && { Status: undefined }) };
+  const place = { NodeID: node.id, Hostname: hostnameOf(node) };
+  return json({ ...volume, ...(deps.confinement && hidden), ...place });
 }
 
 async function remove(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { signal } = request;
   const wanted = { name: request.param('name'), force: request.flag('force') };
-  const agent = await agentOf(deps, request);
-  if (agent === undefined) {
-    await removeVolume(deps.backend, wanted, signal);
-    return empty(204);
-  }
-  try {
-    await agent.removeVolume(createRemoveNodeVolumeRequest(wanted), { signal });
-  } catch (error) {
-    if (!isShoalError(error, 'unimplemented')) throw error;
-    throw new ShoalError(
-      'failed_precondition',
-      `cannot remove volume ${wanted.name}: node ${request.text('node')} or the leader runs an ` +
-        'older version. Upgrade it, or run "shoal volume rm" on that node',
-    );
+  const node = await nodeOfVolume(deps, request, 'remove');
+  if (node === undefined) await removeVolume(deps.backend, wanted, signal);
+  else {
+    await deps.backend
+      .agentOf(node.id)
+      .removeVolume(createRemoveNodeVolumeRequest(wanted), { signal })
+      .catch(olderNode('remove', 'rm', wanted.name, node));
   }
   return empty(204);
 }
@@ -162,6 +177,10 @@ async function remove(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 const pattern = '/shoal/v1/volumes/{name}/archive';
 
 export const volumeArchiveRoutes: Routes = [
+  route('GET', '/shoal/v1/volumes/{name}', inspect, {
+    role: 'viewer',
+    description: 'Describes a volume of `node`, or of the only node that has one of that name.',
+  }),
   route('DELETE', '/shoal/v1/volumes/{name}', remove, {
     role: 'admin',
     action: 'remove a volume',
@@ -175,6 +194,7 @@ export const volumeArchiveRoutes: Routes = [
   route('PUT', pattern, restore, {
     role: 'admin',
     action: 'restore a volume',
-    description: "Restores a volume's files from a tar archive.",
+    description:
+      "Restores a volume's files from a tar archive. Replacing files needs `force`, and also `in-use` while containers run with them.",
   }),
 ];

@@ -1,6 +1,6 @@
 /** `/volumes`: the volumes of this node, local ones and those of plugins. */
 
-import { isShoalError, ShoalError, unlessMissing } from '#lib/errors';
+import { isShoalError, ShoalError } from '#lib/errors';
 import { filterInTurns } from '#lib/slices';
 import { driverKey, MissingPluginError } from '#machine/volumes/plugins/drivers';
 import {
@@ -10,7 +10,6 @@ import {
 } from '#machine/volumes/plugins/requests';
 import { setAsideLabel } from '#machine/volumes/records';
 import { containersWith } from '#machine/volumes/volume-users';
-import type { Volume } from '#machine/volumes/volumes';
 import { refuseUnknownLabels } from '#proto/model/settings/validate';
 import { refusalOf } from '#proto/model/validate/common';
 import { anonymousLabel } from '#proto/model/volumes/report';
@@ -22,30 +21,13 @@ import type { ApiRequest } from '../../http/request.ts';
 import { readBody } from '../body.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { isRemoved } from '../prune.ts';
+import { describeVolume, type ListedVolume, volumeJson } from './volume-facts.ts';
 import { readUsers, removeVolume } from './volume-removal.ts';
 
 const filterKeys = ['dangling', 'driver', 'label', 'name'] as const;
 const pruneFilterKeys = ['all', 'label', 'label!'] as const;
 /** Since this API version, `prune` keeps volumes with a name unless the filter `all` is given. */
 const pruneAnonymousVersion = '1.42';
-
-type ListedVolume = VolumeInfo &
-  Pick<Volume, 'damage' | 'link'> &
-  Partial<Pick<PluginVolume, 'scope' | 'status'>>;
-
-export function volumeJson(volume: ListedVolume) {
-  const status = volume.damage === undefined ? volume.status : { Damaged: volume.damage };
-  return {
-    CreatedAt: volume.createdAt,
-    Driver: volume.driver,
-    Labels: volume.labels,
-    Mountpoint: volume.mountpoint,
-    Name: volume.name,
-    Options: Object.keys(volume.options).length === 0 ? null : volume.options,
-    Scope: volume.scope ?? 'local',
-    ...(status === undefined ? {} : { Status: status }),
-  };
-}
 
 /** Whether the volume is known to have no options. */
 function isPlain({ options, damage }: ListedVolume): boolean {
@@ -92,12 +74,7 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
 }
 
 async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const name = request.param('name');
-  const { localVolumes, pluginVolumes } = backend;
-  const volume =
-    (await unlessMissing(localVolumes.inspect(name))) ?? (await pluginVolumes?.inspect(name));
-  if (volume === undefined) throw new ShoalError('not_found', `get ${name}: no such volume`);
-  return json(volumeJson(volume));
+  return json(await describeVolume(backend, request.param('name')));
 }
 
 /** Returns undefined if the request is for a local volume. */

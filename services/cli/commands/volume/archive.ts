@@ -2,13 +2,16 @@
 
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
+import { levelFor, levelOfVersion, versionBefore } from '#proto/model/levels/table';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
+import type { InfoJson } from '#services/api-types/node';
 import { path } from '#services/client/api';
 import { saveFile } from '#services/client/save-file';
 import { isTyped } from '#services/terminal/ask';
 import { requireConsent } from '#services/terminal/consent';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { notEmpty } from '../not-empty.ts';
 
 interface BackupFlags {
   readonly node?: string;
@@ -46,40 +49,82 @@ interface RestoreFlags {
   readonly yes?: boolean;
 }
 
+/** What the user has agreed to. These are parameters of the request. */
+interface Consent {
+  readonly force?: true;
+  readonly 'in-use'?: true;
+}
+
+const wholeConsent: Consent = { force: true, 'in-use': true };
+
 async function upload(
   context: Context,
   name: string,
   { input, node }: RestoreFlags,
-  force: true | undefined,
+  consent: Consent,
 ): Promise<readonly string[]> {
   const stream = input === undefined ? context.input() : createReadStream(input);
   const route = path`/shoal/v1/volumes/${name}/archive`;
   const answer = context
     .client()
-    .put<{ Notes: readonly string[] }>(route, { query: { node, force }, stream });
+    .put<{ Notes: readonly string[] }>(route, { query: { node, ...consent }, stream });
   return (await answer).Notes;
 }
 
-/** The node refuses to replace files unless the user has agreed. `--force` is another name of `--yes`. */
+/** An older daemon takes `force` for consent to everything. */
+async function guardOlderDaemon(context: Context, name: string): Promise<void> {
+  const { ShoalVersion = '' } = await context.client().get<InfoJson>('/info');
+  if (levelOfVersion(ShoalVersion) >= levelFor('volumeLookups')) return;
+  const Text = `the daemon runs ${versionBefore('volumeLookups')}, which replaces the files of volume ${name} even while tasks run with them`;
+  const Remedy = 'Make sure that they have stopped';
+  await requireConsent(context, {}, [
+    { Kind: 'volume-in-use', Name: name, Text, Remedy, Harm: 'unknown' },
+  ]);
+}
+
+/** Asks about the node's refusal, and returns the wider consent. Throws any other error again. */
+async function askAbout(
+  context: Context,
+  name: string,
+  { input }: RestoreFlags,
+  error: unknown,
+  given: Consent,
+): Promise<Consent> {
+  const isInUse = isRefusedAs(error, 'volume-in-use') && !given['in-use'];
+  if (!isInUse && !(isRefusedAs(error, 'replaces-files') && !given.force)) throw error;
+  // The first attempt has used up the start of a pipe, so only a file can be sent again.
+  if (input === undefined || !(await stat(input)).isFile()) throw error;
+  const finding = isInUse
+    ? {
+        Kind: 'volume-in-use',
+        Text: `tasks or containers are running with volume ${name}, and the archive replaces all their files meanwhile`,
+        Remedy: 'A database does not survive that. Stop them first, as with "shoal service scale"',
+      }
+    : {
+        Kind: 'replaces-files',
+        Text: `volume ${name} has files or is in use, and the archive replaces all its files`,
+        Remedy: 'To keep a copy, first run "shoal volume backup"',
+      };
+  await requireConsent(context, {}, [{ ...finding, Name: name, Harm: 'data' }]);
+  return isInUse ? wholeConsent : { force: true };
+}
+
 async function restore(context: Context, name: string, flags: RestoreFlags): Promise<void> {
   if (flags.input === undefined && isTyped(context)) {
     throw new Error('give the archive with -i FILE or on standard input');
   }
-  let force = flags.force || flags.yes || undefined;
-  const notes = await upload(context, name, flags, force).catch(async (error: unknown) => {
-    if (!isRefusedAs(error, 'replaces-files')) throw error;
-    // The first attempt has used up the start of a pipe, so only a file can be sent again.
-    if (flags.input === undefined || !(await stat(flags.input)).isFile()) throw error;
-    const Text = `volume ${name} has files or is in use, and the archive replaces all its files`;
-    const Remedy = 'To keep a copy, first run "shoal volume backup"';
-    await requireConsent(context, {}, [
-      { Kind: 'replaces-files', Name: name, Text, Remedy, Harm: 'data' },
-    ]);
-    force = true;
-    return upload(context, name, flags, force);
-  });
+  let consent: Consent = flags.yes ? wholeConsent : { ...(flags.force && { force: true }) };
+  if (flags.force && !flags.yes) await guardOlderDaemon(context, name);
+  let notes: readonly string[] | undefined;
+  while (notes === undefined) {
+    try {
+      notes = await upload(context, name, flags, consent);
+    } catch (error) {
+      consent = await askAbout(context, name, flags, error, consent);
+    }
+  }
   for (const note of notes) context.note(`Note: ${note}\n`);
-  if (force) context.note(`Note: if ${name} has backups, run "shoal backup run ${name}"\n`);
+  if (consent.force) context.note(`Note: if ${name} has backups, run "shoal backup run ${name}"\n`);
   context.print(`${name}\n`);
 }
 
@@ -89,17 +134,17 @@ export function addArchives(volume: ShoalCommand, context: Context): void {
     .description('Write the files of a volume as a tar archive to STDOUT or to a file')
     .argument('<volume>')
     .option('-o, --output <file>', 'File for the archive (default: STDOUT)')
-    .option('--node <node>', 'Node that has the volume (default this node)')
-    .examples('shoal volume backup --node w1 data > data.tar')
+    .option('--node <node>', 'Node that has the volume, if several have one of that name', notEmpty)
+    .examples('shoal volume backup data > data.tar')
     .action((name: string, flags: BackupFlags) => backup(context, name, flags));
   volume
     .command('restore')
     .description('Fill a volume from a tar archive, plain or compressed with gzip')
     .argument('<volume>')
     .option('-i, --input <file>', 'File with the archive (default: STDIN)')
-    .option('--node <node>', 'Node that has or gets the volume (default this node)')
-    .option('-f, --force', 'Replace the content of a volume that is in use or not empty')
-    .option('-y, --yes', 'The same as --force')
+    .option('--node <node>', 'Node that has or gets the volume (default this node)', notEmpty)
+    .option('-f, --force', 'Replace the content of a volume that is not empty')
+    .option('-y, --yes', 'Replace it even while tasks or containers run with it')
     .examples('shoal volume restore --node w1 data < data.tar')
     .action((name: string, flags: RestoreFlags) => restore(context, name, flags));
 }

@@ -13,6 +13,7 @@ const data = {
   Labels: { team: 'web' },
 };
 
+const daemonOf = (ShoalVersion: string) => ({ 'GET /info': { body: { ShoalVersion } } });
 const worker = { 'GET /info': { body: { Swarm: { ControlAvailable: false } } } };
 
 test('volume create: flags → the request; prints the name', async () => {
@@ -81,6 +82,8 @@ test('volume rm --node: → never the route for the volumes of this node', async
   const { code, out, seen } = await shoal(['volume', 'rm', '--node', 'w1', 'data'], { answers });
   assert.deepEqual([code, out, seen.length], [0, 'data\n', 1]);
   assert.equal(seen[0]?.request, 'DELETE /shoal/v1/volumes/data?node=w1');
+  const older = { answers: { 'DELETE /volumes/data': { status: 204 } } };
+  assert.equal((await shoal(['volume', 'rm', '--node', 'w1', 'data'], older)).code, 1);
   const empty = await shoal(['volume', 'rm', '--node', '', 'data'], { answers });
   assert.deepEqual([empty.code, empty.seen], [1, []]);
 });
@@ -106,12 +109,34 @@ test('volume backup: → standard output or a file, which only appears when it i
 
 test('volume restore: → sends standard input; prints notes and the name', async () => {
   const route = 'PUT /shoal/v1/volumes/db/archive';
-  const answers = { [route]: { body: { Notes: ['null: device left out'] } } };
+  const answers = { ...daemonOf('0.7.0'), [route]: { body: { Notes: ['null: device left out'] } } };
   const words = ['volume', 'restore', '--force', 'db'];
   const { out, err, seen } = await shoal(words, { answers, input: 'tar' });
   assert.equal(out, 'db\n');
   assert.match(err, /^Note: null: device left out\nNote: .*"shoal backup run db"\n$/);
-  assert.deepEqual([seen[0]?.request, seen[0]?.body], [`${route}?force=1`, 'tar']);
+  assert.deepEqual([seen[1]?.request, seen[1]?.body], [`${route}?force=1`, 'tar']);
+});
+
+test('volume restore --force: an older daemon would not spare running tasks → needs --yes', async () => {
+  const route = 'PUT /shoal/v1/volumes/db/archive';
+  const options = {
+    answers: { ...daemonOf('0.6.0'), [route]: { body: { Notes: [] } } },
+    input: 'tar',
+  };
+  const forced = await shoal(['volume', 'restore', '--force', 'db'], options);
+  assert.deepEqual([forced.code, forced.seen.length], [1, 1]);
+  assert.match(forced.err, /even while tasks run.*add --yes/s);
+  assert.equal((await shoal(['volume', 'restore', '--yes', 'db'], options)).code, 0);
+});
+
+test('inspect: a volume of another node → found and named, but after a service of its name', async () => {
+  const remote = { 'GET /shoal/v1/volumes/data': { body: { ...data, Hostname: 'w1' } } };
+  for (const words of [['volume', 'inspect'], ['inspect'], ['inspect', '--type', 'volume']]) {
+    const { out, err } = await shoal([...words, '-f', '{{.Name}}', 'data'], { answers: remote });
+    assert.deepEqual([out, err], ['data\n', 'Note: volume data is on node w1\n']);
+  }
+  const answers = { ...remote, 'GET /services/data': { body: { ID: 's1' } } };
+  assert.equal((await shoal(['inspect', '-f', '{{.ID}}', 'data'], { answers })).out, 's1\n');
 });
 
 function infoOf(ServerVersion: string, LocalNodeState = 'active'): { body: object } {

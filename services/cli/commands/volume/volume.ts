@@ -1,15 +1,16 @@
-/** `shoal volume`: lists and moves the volumes of the swarm, and manages those of this node. */
+/** `shoal volume`: manages the volumes of the swarm. `create` and `prune` act on this node. */
 
 import type { Command } from 'commander';
 import { parsePairs } from '#lib/text/units';
 import type { VolumeJson } from '#services/api-types/node';
-import { path } from '#services/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { changeEach } from '../each.ts';
 import { type PruneFlags, pruneVolumes } from '../image/prune.ts';
 import { addInspect } from '../inspect.ts';
+import { notEmpty } from '../not-empty.ts';
 import { addArchives } from './archive.ts';
+import { callOnVolume, inspectVolume } from './find.ts';
 import { type ListFlags, listVolumes } from './list.ts';
 import { addMoves } from './move.ts';
 import { addPlaces } from './places.ts';
@@ -46,11 +47,8 @@ async function remove(
   names: string[],
   { force, node }: RemoveFlags,
 ): Promise<void> {
-  if (node === '') throw new Error('--node is empty: name a node, or leave it out for this node');
-  // On Docker's route, an older daemon would ignore the node and remove its own volume.
-  const prefix = node === undefined ? '' : '/shoal/v1';
   await changeEach(context, names, (name) =>
-    context.client().delete(prefix + path`/volumes/${name}`, { force, node }),
+    callOnVolume(name, node, (route) => context.client().delete(route, { force, node })),
   );
 }
 
@@ -80,8 +78,11 @@ export function volumeCommand(context: Context): Command {
     .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal volume ls --filter node=w1', 'shoal volume ls --local --filter dangling=true')
     .action((flags: ListFlags) => listVolumes(context, flags));
-  addInspect(volume, context, (name) => context.client().get(path`/volumes/${name}`))
-    .description('Show the settings and state of volumes')
+  const inspect: Command = addInspect(volume, context, (name) =>
+    inspectVolume(context, name, inspect.opts<{ node?: string }>().node),
+  )
+    .description('Show the settings and state of volumes, on whichever node they are')
+    .option('--node <node>', 'Node that has the volumes, if several have those names', notEmpty)
     .argument('<volume...>')
     .examples("shoal volume inspect --format '{{.Mountpoint}}' data");
   volume
@@ -90,7 +91,7 @@ export function volumeCommand(context: Context): Command {
     .description('Remove volumes that no container uses')
     .argument('<volume...>')
     .option('-f, --force', 'Ignore volumes that are not found')
-    .option('--node <node>', 'Node that has the volumes (default this node)')
+    .option('--node <node>', 'Node that has the volumes (default this node)', notEmpty)
     .examples('shoal volume rm data', 'shoal volume rm --node w1 data')
     .action((names: string[], flags: RemoveFlags) => remove(context, names, flags));
   volume
