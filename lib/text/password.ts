@@ -6,8 +6,25 @@ const passwordName =
 const harmlessValue = /^(|[01]|true|false|yes|no|\/.*|\{\{.*\}\})$/is;
 const urlWithPassword = /^[a-z][\w+.:-]{0,30}:\/\/[^\s/:@]*:([^\s/@]+)@/i;
 
+/** A needless mask costs little, so masks take more names and forms for passwords. */
+const passwordWord = /(PASS(WORD|WD|PHRASE)?|SECRET|TOKEN|KEY|(^|_)(PWD?|AUTH|CREDENTIALS?))(_|$)/i;
+const describingWord =
+  /_(FILE|PATH|DIR|UR[IL]|HOST|PORT|USER|NAME|ID|TYPE|MODE|METHOD|HEADER|PREFIX|LENGTH|TTL)$/i;
+/** As in the query of a URL, or in a connection string. */
+const passwordField = /\b(?:password|pwd|secret|token)=([^\s&;]+)/gi;
+
 export function isPassword(name: string, value: string): boolean {
   return urlWithPassword.test(value) || (passwordName.test(name) && !harmlessValue.test(value));
+}
+
+/** The parts of a variable's value that may be passwords. */
+export function passwordsIn(name: string, value: string): string[] {
+  const inUrl = urlWithPassword.exec(value)?.slice(1) ?? [];
+  const inFields = Array.from(value.matchAll(passwordField), ([, field = '']) => field);
+  const isNamed =
+    passwordName.test(name) || (passwordWord.test(name) && !describingWord.test(name));
+  const isWhole = isNamed && inUrl.length === 0 && !harmlessValue.test(value);
+  return [...(isWhole ? [value] : []), ...inUrl, ...inFields];
 }
 
 /**
@@ -20,7 +37,6 @@ export function passwordsAmong(
 ): string[] {
   const readable = ['password', 'token', ...ordinary].join('\0');
   return [...variables]
-    .filter(([name, value]) => isPassword(name, value))
-    .map(([, value]) => urlWithPassword.exec(value)?.[1] ?? value)
+    .flatMap(([name, value]) => passwordsIn(name, value))
     .filter((value) => !readable.includes(value));
 }

@@ -3,6 +3,7 @@
  * `${OTHER}`. `docker stack` has a simpler format: see `parse/env-file.ts`.
  */
 import { explain } from '#lib/errors';
+import { passwordsIn } from '#lib/text/password';
 import { shortened } from '#lib/text/printable';
 import { chargeText, lineBreak, projectBudget } from './budget.ts';
 import { type Findings, remark } from './findings.ts';
@@ -99,11 +100,24 @@ function filled(text: string, variables: Variables): Value {
   return withWarning(read, textInDefault.test(text), changedReadings.default);
 }
 
-function plainValue(line: string, variables: Variables): Value {
+/** A comment usually has a space after its `#`. Without one, it may be the rest of a password. */
+function withLostRest({ value, warnings, missing }: Value): Value {
+  const { holes = [], around = [value] } = missing ?? {};
+  const warning =
+    'loses a # and the text after it, which is read as a comment: to keep them, put the value in quotes';
+  return {
+    ...{ value, warnings: [...warnings, warning] },
+    missing: { holes: [...holes, { name: '' }], around: [...around, ''] },
+  };
+}
+
+function plainValue(name: string, line: string, variables: Variables): Value {
   if (/^["']/.test(line)) throw new Error('a quote is not closed');
   const comment = line.indexOf(' #');
   const text = (comment === -1 ? line : line.slice(0, comment)).trimEnd();
   const value = filled(text, variables);
+  const isGlued = comment === text.length && /^\S/.test(line.slice(comment + 2));
+  if (isGlued && passwordsIn(name, text).includes(text)) return withLostRest(value);
   if (!/^#\s|\t#/.test(text)) return withWarning(value, text.startsWith('#'), changedReadings.hash);
   const keeps =
     'keeps a # and the text after it, because a comment needs a value and a space before it: ' +
@@ -122,11 +136,11 @@ function doubleQuotedValue(text: string, variables: Variables): Value {
   return withWarning(filled(unescaped(text), variables), hasRareEscape, changedReadings.escape);
 }
 
-function readValue(reader: Reader, variables: Variables): Value {
+function readValue(name: string, reader: Reader, variables: Variables): Value {
   const single = reader.take(singleQuoted);
   const double = single === undefined ? reader.take(doubleQuoted) : undefined;
   if (single === undefined && double === undefined) {
-    return plainValue(reader.take(restOfLine) ?? '', variables);
+    return plainValue(name, reader.take(restOfLine) ?? '', variables);
   }
   // Compose drops such text, which may be the rest of a password.
   if ((reader.take(endOfLine) ?? reader.take(nextAssignment)) === undefined) {
@@ -142,7 +156,7 @@ function readEntry(reader: Reader, given: Variables, all: Variables): EnvEntry |
   const { line } = reader;
   const name = reader.take(namePattern);
   if (name !== undefined && reader.take(equalSign) !== undefined) {
-    return { name, line, ...readValue(reader, all), lastLine: reader.line };
+    return { name, line, ...readValue(name, reader, all), lastLine: reader.line };
   }
   if (name === undefined || reader.take(endOfLine) === undefined) {
     throw new Error('it must be NAME=VALUE');

@@ -40,7 +40,7 @@ export function withInherited(
     .reduce((kept, holder) => protectedLike(holder, kept), spec);
   const paths = uncoveredPaths(running, wanted, heir);
   if (paths.length === 0) return heir;
-  const denying = { [settings.routeDenyPaths.name]: paths.join(',') };
+  const denying = { [settings.routeDenyPaths.name]: [...new Set(paths)].join(',') };
   return { ...heir, Labels: keptProtections(denying, heir.Labels) };
 }
 

@@ -61,6 +61,7 @@ const together = 'shoal.volumes.together: "true"';
 const uploads = (name: string, label = '', mount = 'data:/d'): string =>
   db(mount, `labels: {shoal.route: a.test, ${label}}`, name);
 const login = 'shoal.route.users: staff';
+const denied = 'shoal.route.deny-paths: /x';
 const split = { volumes: [volumeOn('a'), volumeOn('b')] };
 
 /** A kind ends in `!` if the finding refuses. */
@@ -216,6 +217,18 @@ const edits: readonly (readonly [string, string, string, string, Partial<Situati
     'a path leaves the login',
     web('a.test', login),
     `${web('a.test', login)}, ${web('a.test/x', '', 'x')}`,
+    'protection-lost',
+  ],
+  [
+    'a denied path gets a service with a login',
+    web('a.test', denied),
+    `${web('a.test')}, ${web('a.test/x', login, 'x')}`,
+    '',
+  ],
+  [
+    'so, without a login',
+    web('a.test', denied),
+    `${web('a.test')}, ${web('a.test/x', '', 'x')}`,
     'protection-lost',
   ],
 ];

@@ -1,8 +1,8 @@
 /** Finds the routes that a deployment takes away, opens or passes to another service. Pure. */
-import { lostProtections } from '#proto/model/edge/lost-protections';
+import { keptProtections, lostProtections } from '#proto/model/edge/lost-protections';
 import { type Route, routeKey, routeLabel, wildcardOver } from '#proto/model/edge/route';
 import { readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
+import { type Labels, settings } from '#proto/model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { routesOf } from '#services/service-spec/route-labels';
 import { commonData, dataMounts, isTogether } from './mounts.ts';
@@ -25,12 +25,25 @@ function answering(routes: readonly Served[], { host, path }: Route): Served | u
   return of(host) ?? of(wildcardOver(host));
 }
 
-function openings(key: string, old: Served, next: Served): Finding[] {
+const admissions = [settings.routeUsers, settings.routeAuth, settings.routeAllow];
+
+/** The labels of `next`, as if it denied the paths of `old` that a protected route takes from it. */
+function shieldedLabels(old: Served, next: Served, after: readonly Served[]): Labels {
+  const shielded = (readStored(old.spec.Labels, settings.routeDenyPaths) ?? []).filter((path) => {
+    const taker = answering(after, { ...next, path });
+    const isProtected = admissions.some(({ name }) => taker?.spec.Labels?.[name] !== undefined);
+    return isProtected && taker?.spec.Name !== next.spec.Name;
+  });
+  const denying = shielded.length > 0 ? { [settings.routeDenyPaths.name]: shielded.join(',') } : {};
+  return keptProtections(denying, next.spec.Labels);
+}
+
+function openings(key: string, old: Served, next: Served, after: readonly Served[]): Finding[] {
   const labels = old.spec.Labels ?? {};
   const denied = readStored(next.spec.Labels, settings.routeDenyPaths);
   if (next.path.length < old.path.length && denied?.includes(old.path)) return [];
   // A service denies a path so that another one can have it.
-  return lostProtections(labels, next.spec.Labels ?? {})
+  return lostProtections(labels, shieldedLabels(old, next, after))
     .filter(
       ({ label }) => next.path.length <= old.path.length || label !== settings.routeDenyPaths.name,
     )
@@ -42,8 +55,6 @@ function openings(key: string, old: Served, next: Served): Finding[] {
       Remedy: `Give service ${next.spec.Name} the label ${label}: "${labels[label]}"`,
     }));
 }
-
-const admissions = [settings.routeUsers, settings.routeAuth, settings.routeAllow];
 
 /** The paths that admit only some clients, and that a wider route of `spec` would open to others. */
 export function uncoveredPaths(
@@ -66,7 +77,7 @@ export function lostRoutes(now: Comparison): Finding[] {
     const key = routeKey(route);
     const [old, next] = [answering(before, route), answering(after, route)];
     if (old === undefined) return [];
-    const opened = next === undefined ? [] : openings(key, old, next);
+    const opened = next === undefined ? [] : openings(key, old, next, after);
     if (next !== undefined && (routeKey(next) === key || next.spec.Name === old.spec.Name))
       return opened;
     const Text = `service ${old.spec.Name} no longer answers at ${key}`;

@@ -114,7 +114,7 @@ function judge(
     }
     const Remedy = name
       ? 'Set the variable in an --env-file, or write the value into the file'
-      : 'For a dollar sign, write $$, or put the value of an env file in single quotes';
+      : 'For a dollar sign, write $$. In an env file, put a value with $ or # in single quotes';
     if (isMount && fallback === undefined) {
       return [
         {
@@ -225,12 +225,34 @@ function lostVariables(
     }));
 }
 
-function shortenedVariables({ former = [], empty, cut, isUnchanged }: VariablesInput): Finding[] {
-  const names = isUnchanged === true ? [] : former;
+/** The variables whose new value replaces one that runs: under their own name, or in a secret. */
+function replacingVariables(input: VariablesInput): string[] {
+  const { stack, loaded, before, wanted, changedSecrets } = input;
+  const ofServices = wanted.flatMap((spec) => {
+    const running = environmentOf(named(before, spec.Name) ?? spec);
+    return [...environmentOf(spec)].flatMap(([name, value]) =>
+      (running.get(name) || value) === value ? [] : name,
+    );
+  });
+  const ofSecrets = Object.entries(loaded.project.secrets).flatMap(
+    ([key, { name, environment }]) =>
+      changedSecrets.includes(name ?? fullName(stack, 'secrets', key)) ? (environment ?? []) : [],
+  );
+  return [...ofServices, ...ofSecrets];
+}
+
+function shortenedVariables(input: VariablesInput): Finding[] {
+  const { former = [], empty, cut, isUnchanged } = input;
+  // The record lacks a variable that was cut then, too.
+  const cutAgain = replacingVariables(input).filter((name) => cut?.has(name));
+  const names = isUnchanged === true ? [] : [...new Set([...former, ...cutAgain])];
   return names.flatMap((name): Finding | [] => {
     if (!empty?.has(name) && !cut?.has(name)) return [];
     const [now, Remedy] = cut?.has(name)
-      ? ['lacks a part', 'Put a value with $ in single quotes, or set the variable that it uses']
+      ? [
+          'lacks a part',
+          'Put a value with $ or # in single quotes, or set the variable that it uses',
+        ]
       : ['is empty', 'Check the --env-file or the secret of the pipeline that sets it'];
     const Text = `the variable ${name} had a value in the last deployment, and ${now} now`;
     return { Kind: 'value-lost', Harm: 'value', Name: `$${name}`, Text, Remedy };
@@ -263,8 +285,8 @@ export function rereadValues({
           Kind: 'value-lost',
           Harm: 'value',
           Name: `service ${old.Name} environment ${key}`,
-          Text: `service ${old.Name}: ${key} gets another value, because ${file} is now read ${format === 'raw' ? "in Compose's format" : 'as it is written'}`,
-          Remedy: `To keep the value, name the file as {path: FILE${format === 'raw' ? ', format: raw' : ''}}`,
+          Text: `service ${old.Name}: ${key} gets another value, because ${file} is read ${format === 'raw' ? "in Compose's format" : 'as it is written'}`,
+          Remedy: `To keep the value, ${format === 'raw' ? 'put it in single quotes, or name the file as {path: FILE, format: raw}' : 'name the file as {path: FILE}'}`,
         }),
       );
   });

@@ -292,6 +292,27 @@ for (const [what, uses, objects] of [
   });
 }
 
+for (const [what, uses, objects] of [
+  ['a variable', 'environment: [PW]', ''],
+  ['a secret', 'secrets: [k]', 'secrets: {k: {environment: PW}}'],
+]) {
+  test(`consent: the password in ${what} is cut at " #", and later another at "$" → asks each time`, async (t) => {
+    const shop = await Shop.start(t);
+    const deploy = async (value: string, consent: Consent = 'none'): Promise<number> => {
+      const file = shop.pushes.write({
+        'compose.yml': `services: {web: {image: a, scale: 0, ${uses}}}\n${objects}`,
+        'prod.env': `PW=${value}`,
+      });
+      const flags = `-c ${file} --env-file ${dirname(file)}/prod.env --resolve-image never`;
+      return (await shop.run(`stack deploy -d ${flags} shop`, consent)).code;
+    };
+    const codes = [await deploy('first # a comment'), await deploy("'abcd #efgh'")];
+    codes.push(await deploy('abcd #efgh'), await deploy('abcd #efgh', 'flag'));
+    codes.push(await deploy('abcd #efgh'), await deploy('other$rest'), await deploy('whole'));
+    assert.deepEqual(codes, [0, 0, 1, 0, 0, 1, 0]);
+  });
+}
+
 test('consent: the file brings back a protection that was removed by hand → no question', async (t) => {
   const shop = await Shop.start(t);
   const plain = { isPublished: false, isStartFirst: false };
