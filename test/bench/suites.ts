@@ -140,6 +140,13 @@ export const suites: Readonly<Record<string, Suite>> = {
     rounds: 3,
     peers: ['restic'],
   },
+  backups: {
+    about: "single files out of a backup of 2 GB, and 'backup ls', compared with restic",
+    run: async (options) => (await import('./volumes/backups.ts')).runBackups(options),
+    rounds: 5,
+    peers: ['restic'],
+    against: 'labs',
+  },
   scheduler: {
     about: 'placement of many tasks on many nodes, in memory',
     run: async (options) => (await import('./scheduler/suite.ts')).runScheduler(options),
