@@ -1,4 +1,6 @@
 /** Services with each pair of settings live through their story on three real nodes. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, afterEach, before, describe, test } from 'node:test';
 import { sample } from '../../combinations/sample.ts';
 import { actions } from '../../combinations/story.ts';
@@ -10,6 +12,11 @@ import { LabSwarm } from './swarm.ts';
 const lab = new EdgeLab(1, 2);
 const { rows, tuples } = sample('pairs');
 const firstPort = 9000;
+/**
+ * Each row gets its own folder in it, because a service waits for the data of a removed one with the
+ * same folder. Folders in /tmp have no data.
+ */
+const folders = mkdtempSync('/var/tmp/shoal-rows-');
 
 /** Two services of a group may need most of a node: one its processors, and one its memory. */
 function groupsOf(all: readonly Combination[]): Combination[][] {
@@ -29,7 +36,7 @@ async function tell(group: readonly Combination[]): Promise<void> {
     const setting = {
       name: `row${number}`,
       port: firstPort + number,
-      directory: '/srv',
+      directory: mkdtempSync(join(folders, `${number}-`)),
       capacity,
     };
     return new Subject(row, setting, swarm);
@@ -49,7 +56,10 @@ describe(`all ${tuples} pairs of settings`, () => {
     await lab.clear();
     for (const host of lab.hosts) await lab.mustDocker(host, 'volume', 'prune', '--all', '--force');
   });
-  after(() => lab.down());
+  after(async () => {
+    await lab.down();
+    rmSync(folders, { recursive: true });
+  });
 
   for (const group of groupsOf(rows)) {
     const numbers = group.map((row) => rows.indexOf(row) + 1).join(', ');
