@@ -3,7 +3,7 @@ import { within } from '#lib/clock';
 import { isShoalError, messageOf, ShoalError } from '#lib/errors';
 import { abortable, ignoreRejection } from '#lib/signal';
 import { printable } from '#lib/text/printable';
-import { hasPipe, noPipefail, shellFor } from '#proto/model/backups/shell';
+import { shellFor } from '#proto/model/backups/shell';
 import { taskIdLabel } from '#proto/model/task-name';
 import type { ContainerProcess } from '../../runtime/process.ts';
 import type { ContainerInfo } from '../../runtime/types.ts';
@@ -18,16 +18,13 @@ const outputWaitMs = 1_000;
 
 type Deps = Pick<WorkDeps, 'clock' | 'runtime' | 'volumeHost'>;
 
-/**
- * Throws unless the command ends with 0, and returns a warning if that proves too little. Neither
- * quotes the command: it may have a password.
- */
+/** Throws unless the command ends with 0. The error does not quote it: it may have a password. */
 export async function runBefore(
   command: string,
   taskId: string,
   deps: Deps,
   signal: AbortSignal,
-): Promise<string | undefined> {
+): Promise<void> {
   const { clock, runtime, volumeHost } = deps;
   if (taskId === '') throw failure('cannot run: no task with the volumes is running');
   const all = await runtime.containers.list();
@@ -43,15 +40,11 @@ export async function runBefore(
   let code: number | undefined;
   try {
     code = await within(clock, beforeMsMax, abortable(process.exit, signal));
-    if (code === 0 && !hasPipe(command)) return undefined;
+    if (code === 0) return;
     if (code !== undefined) await within(clock, outputWaitMs, Promise.allSettled([reading]));
   } finally {
     process.output.close();
     if (code === undefined) volumeHost?.killProcess(process.pid);
-  }
-  if (code === 0) {
-    const what = `a failure within the pipe of shoal.backup.before goes unnoticed, because the shell of task ${container.name} has no pipefail; write the command without a pipe`;
-    return output.lacksPipefail ? output.after(what) : undefined;
   }
   const how =
     code === undefined ? `was killed after ${beforeMsMax / 60_000} minutes` : `ended with ${code}`;
@@ -61,23 +54,16 @@ export async function runBefore(
 /** Keeps the end of what the command prints. */
 class Output {
   #tail = Buffer.alloc(0);
-  #firstErrors = '';
 
   async read({ output }: ContainerProcess): Promise<void> {
-    for await (const { stream, data } of output) {
+    for await (const { data } of output) {
       const parts = [this.#tail, data.subarray(-outputBytesMax)];
       this.#tail = Buffer.concat(parts).subarray(-outputBytesMax);
-      if (stream !== 'stderr' || this.#firstErrors.length >= noPipefail.length) continue;
-      this.#firstErrors += Buffer.from(data.subarray(0, noPipefail.length)).toString();
     }
   }
 
-  get lacksPipefail(): boolean {
-    return this.#firstErrors.startsWith(noPipefail);
-  }
-
   after(text: string): string {
-    const lines = this.#tail.toString().replace(noPipefail, '').trim();
+    const lines = this.#tail.toString().trim();
     return lines === '' ? text : `${text}: ${printable(lines.replace(/\s*\n\s*/g, ' | '))}`;
   }
 }

@@ -20,7 +20,6 @@ import { validateServiceSpec } from '../validate/service.ts';
 import { serviceWarnings } from '../validate/warnings.ts';
 import { joinCommands, taskForCommand } from './command.ts';
 import { backupPolicyOf } from './policy.ts';
-import { hasPipe } from './shell.ts';
 
 function mount(settings: Labels, init: Partial<Mount> = {}, driver?: Partial<Driver>): Mount {
   const entries = Object.entries(settings).map(([key, value]) => [`shoal.backup.${key}`, value]);
@@ -123,9 +122,4 @@ test('command before a backup: tasks share the volume → only one that has the 
   const named = { ...task('named', dump), serviceAnnotations: Annotations.create({ name: 'app' }) };
   assert.equal(taskForCommand([...tasks, named], 'dump', 'app')?.id, 'named');
   assert.equal(taskForCommand(tasks, 'dump', 'app'), undefined);
-});
-
-test('command before a backup: bars → a pipe only alone and outside of quotes', () => {
-  const commands = ['a|b', `a "it's" | b 'c'`, 'a || b', `a '|' "\\"|" \\|`];
-  assert.deepEqual(commands.map(hasPipe), [true, true, false, false]);
 });
