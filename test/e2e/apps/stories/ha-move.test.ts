@@ -66,7 +66,10 @@ describe('a move to the part', () => {
 
   test("the page's stack beside it, with a dump of the other → the same orders", async () => {
     writeFileSync(join(lab.directory, 'compose.yml'), stack);
-    const steps = [...stepsOf('Add it to a stack'), ...stepsOf('Bring your own database')]
+    const extension = 'create extension dblink';
+    await store.query(extension);
+    const byHand = `shoal service exec shop_dump -- with-admin psql -c '${extension}'\n`;
+    const steps = [...stepsOf('Add it to a stack'), byHand, ...stepsOf('Bring your own database')]
       .join('')
       .replaceAll('shop', 'blog')
       .replace('docker compose exec -T db', 'shoal service exec store_dump -- with-login')

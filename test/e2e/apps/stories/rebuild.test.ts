@@ -54,6 +54,24 @@ volumes:
   agent: { labels: { shoal.backup.schedule: "0 3 * * *" } }
 `;
 
+const additions = `create role reader login password 'graphs';
+  create extension dblink;
+  create table audit as select 'checked' as note;
+  set role shop;
+  create view items as select item from orders;
+  grant select on items to reader`;
+
+/** Checks what the admin has added to the database of `postgres-ha`. */
+async function assertAdditions(host: string): Promise<void> {
+  const query = (client: string, sql: string): Promise<string> =>
+    lab.mustShoal(host, `service exec ha_dump -- ${client} -Atc`, sql);
+  const reader = 'psql postgres://reader:graphs@db/shop';
+  assert.equal(await query(reader, "select item from items where item = 'teapot'"), 'teapot\n');
+  await assert.rejects(query(reader, 'delete from items'), /permission denied/);
+  const sql = "select note, extname from audit, pg_extension where extname = 'dblink'";
+  assert.equal(await query('with-admin psql', sql), 'checked|dblink\n');
+}
+
 async function formSwarm(): Promise<void> {
   await lab.cli('swarm init --advertise-addr', lab.address('m1'));
   const token = (await lab.cli('swarm join-token --quiet manager')).trim();
@@ -112,6 +130,7 @@ before(async () => {
   await deployStacks();
   await waitFor('production calls', deadlineMs, async () => callers().size > 0);
   await order('m1', 'teapot');
+  await lab.cli('service exec ha_dump -- with-admin psql -c', additions);
   await lab.cli('backup run --state');
   const second = join(lab.directory, 'second');
   writeFileSync(second, 'second');
@@ -135,6 +154,7 @@ test('a rehearsal beside production → the shops serve their orders, and nothin
   assert.equal(code, 0);
   assert.match(stdout, /All services run. The rehearsal took .*\nThe state was .* oldest data/);
   assert.deepEqual(await order('w3', 'trial'), ['teapot trial', 'teapot trial']);
+  await assertAdditions('w3');
 
   assert.deepEqual([...callers()], [lab.address('m2')]);
   assert.doesNotMatch(await lab.mustExec('w3', 'ip', 'address'), new RegExp(floatingAddress));
@@ -163,6 +183,7 @@ test('all machines are lost → one command, and both shops serve their orders',
   t.diagnostic(stdout);
   assert.equal(code, 0);
   assert.deepEqual(await order('w2', 'kettle'), ['teapot kettle', 'teapot kettle']);
+  await assertAdditions('w1');
   assert.deepEqual(await imagesOn('w1'), images);
 
   const nodes = await lab.nodes('w1');
