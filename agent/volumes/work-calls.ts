@@ -85,14 +85,12 @@ function backupCalls(node: VolumeWork, clock: Clock): BackupCalls {
     uploadVolume: (request, context) =>
       stream(context.signal, async (signal, onProgress) => {
         const { work, name, repository } = transferOf(request);
-        const { id, sizeBytes } = await node.upload(
-          work,
-          name,
-          { ...request, repository },
-          signal,
-          onProgress,
-        );
-        return { backupId: id, doneBytes: sizeBytes, totalBytes: sizeBytes };
+        const {
+          id,
+          sizeBytes,
+          order = 0,
+        } = await node.upload(work, name, { ...request, repository }, signal, onProgress);
+        return { backupId: id, backupOrder: order, doneBytes: sizeBytes, totalBytes: sizeBytes };
       }),
     downloadVolume: (request, context) =>
       stream(context.signal, async (signal, onProgress) => {

@@ -36,6 +36,11 @@ export function findingIn(line: string): Damage | undefined {
   return kind && { kind, detail, files: file === undefined ? [] : [file] };
 }
 
+/** Takes a line of `restic check`. A pack of the wrong size does not count: `restic find` fails on it. */
+export function missingPackIn(line: string): string | undefined {
+  return /^pack ([0-9a-f]+): does not exist/.exec(line)?.[1];
+}
+
 const phrases: Readonly<Record<Damage['kind'], string>> = {
   lost: 'earlier backups lack data',
   missing: 'files are missing',

@@ -91,6 +91,6 @@ export async function downloadVolume(
 export async function downloadState(session: Session, snapshotId: string): Promise<Buffer> {
   const { snapshot } = await find(session, snapshotId, true);
   const args = ['dump', '--no-lock', '--quiet', snapshot.id, `/${stateFileName}`];
-  const options = { isUrgent: true, outputBytesMax: stateBytesMax };
-  return session.outputOf(await session.run(args, options));
+  const options = { isUrgent: true, isFatal: isMissing, outputBytesMax: stateBytesMax };
+  return outputOf(session, await session.run(args, options));
 }

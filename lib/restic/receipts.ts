@@ -1,13 +1,20 @@
 /**
  * restic saves a snapshot even if it could not read some files, and the node may be unable to remove
  * it. So after a whole upload the node adds a receipt: a tiny snapshot whose tags name the backup.
- * `restic tag` would need the repository for itself, and the right to delete.
+ * `restic tag` would need the repository for itself, and the right to delete. A receipt also shows
+ * that a backup is missing, because retention removes the two together.
  */
 import { hasForgotten } from './failure.ts';
+import { byOrder, isAfter } from './order.ts';
 import type { Session } from './session.ts';
 import { backupArgs, type Listing, type Receipt, receiptFileName, receiptTags } from './tags.ts';
 import type { Snapshot } from './types.ts';
 import { idsPerRunMax, incompleteOf } from './verify.ts';
+
+export function receiptFor({ id, ...backup }: Snapshot): Omit<Receipt, 'id'> {
+  const { clusterId, lineage, timeMs } = backup;
+  return { clusterId, lineage, timeMs, backupId: id, backup };
+}
 
 /** `lockerId` is the cluster that writes. */
 export async function writeReceipt(
@@ -19,39 +26,60 @@ export async function writeReceipt(
     ...backupArgs(receipt.timeMs, receiptTags(receipt)),
     ...['--force', '--stdin', '--stdin-filename', receiptFileName],
   ];
-  const input = Buffer.from(`Snapshot ${receipt.backupId} has all files of its volume.\n`);
+  const input = Buffer.from(`Snapshot ${receipt.backupId} has all its files.\n`);
   session.outputOf(await session.runLocking(lockerId, args, { input, onLine: () => undefined }));
 }
 
-/** The backups of a listing. Those that still await their receipt have `lacksReceipt`. */
-export function backupsIn({ snapshots, receipts }: Listing): Snapshot[] {
-  const confirmed = new Set(receipts.map(({ backupId }) => backupId));
-  return snapshots.map(({ snapshot, receiptFor }) =>
+/** The backups that only their receipts still describe. */
+function missingIn({ snapshots, receipts }: Listing): Snapshot[] {
+  const listed = new Set(snapshots.map(({ receiptFor }) => receiptFor));
+  const missing = new Map<string, Snapshot>();
+  for (const { backupId: id, backup } of receipts) {
+    if (backup !== undefined && !listed.has(id))
+      missing.set(id, { ...backup, id, isMissing: true });
+  }
+  return [...missing.values()];
+}
+
+/** The backups of a listing, oldest first. Those that still await their receipt have `lacksReceipt`. */
+export function backupsIn(listing: Listing, withMissing = false): Snapshot[] {
+  const confirmed = new Set(listing.receipts.map(({ backupId }) => backupId));
+  const backups = listing.snapshots.map(({ snapshot, receiptFor }) =>
     receiptFor === undefined || confirmed.has(receiptFor)
       ? snapshot
       : { ...snapshot, lacksReceipt: true },
   );
+  return withMissing ? [...backups, ...missingIn(listing)].sort(byOrder) : backups;
 }
 
 /**
  * The receipts that are of no use once these backups are removed. They include the cluster's own
- * whose backup is gone already: a leader before 0.6.0 removes none. Another cluster may be uploading,
- * so the listing may have its receipt and not yet its backup.
+ * whose backup is gone already, unless a restore would take an older backup in its place. Another
+ * cluster may be uploading, so the listing may have its receipt and not yet its backup.
  */
 export function spentReceipts(
-  { snapshots, receipts }: Listing,
+  listing: Listing,
   removedIds: readonly string[],
   own: Pick<Receipt, 'clusterId' | 'lineage'>,
 ): string[] {
+  const { snapshots, receipts } = listing;
   const removed = new Set(removedIds);
   const listed = new Set(snapshots.map(({ receiptFor }) => receiptFor));
   const staying = new Set(
     snapshots.filter(({ snapshot }) => !removed.has(snapshot.id)).map((one) => one.receiptFor),
   );
-  const isOwn = ({ clusterId, lineage }: Receipt): boolean =>
+  const isOwn = ({ clusterId, lineage }: Pick<Receipt, 'clusterId' | 'lineage'>): boolean =>
     clusterId === own.clusterId && lineage === own.lineage;
+  const left = backupsIn(listing).filter(({ id }) => !removed.has(id));
+  const showsGap = ({ backup }: Receipt): boolean => {
+    if (backup === undefined) return false;
+    const series = left.filter(({ volumeId }) => volumeId === backup.volumeId);
+    const isCovered = series.some((one) => isOwn(one) && !one.lacksReceipt && isAfter(one, backup));
+    return series.length > 0 && !isCovered;
+  };
   return receipts
-    .filter((one) => !staying.has(one.backupId) && (listed.has(one.backupId) || isOwn(one)))
+    .filter(({ backupId }) => !staying.has(backupId))
+    .filter((one) => listed.has(one.backupId) || (isOwn(one) && !showsGap(one)))
     .map(({ id }) => id);
 }
 

@@ -93,7 +93,11 @@ describe('restic: data', { skip }, () => {
   test('forget and prune → only the named snapshots go', async () => {
     const { restic, repository } = newBench();
     const save = (day: number): Promise<Snapshot> => {
-      const state = { clusterId: 'c1', hostname: 'm1', content: Buffer.from(`day ${day}`) };
+      const state = {
+        clusterId: 'c1',
+        hostname: 'm1',
+        seal: async () => Buffer.from(`day ${day}`),
+      };
       return restic.uploadState(repository, { ...state, timeMs: day * dayMs }, signal);
     };
     const [first, second] = await Promise.all([save(1), save(2)]);
@@ -156,6 +160,23 @@ END
     assert.deepEqual(named?.sort(), [kept, foreign].sort());
   });
 
+  test('the clock goes back, and then the newest snapshots are lost → listed in order, as missing', async () => {
+    const bench = newBench();
+    const { restic, repository } = bench;
+    const seal = async (order: number): Promise<Buffer> => Buffer.from(String(order));
+    const state = { clusterId: 'c1', hostname: 'm1', timeMs: 2_000, seal };
+    const made = [
+      await restic.upload(repository, bench.upload({ timeMs: 9_000 }), signal),
+      await restic.uploadState(repository, state, signal),
+      await restic.upload(repository, bench.upload({ timeMs: 1_000 }), signal),
+    ];
+    assert.deepEqual(await restic.list(repository, signal), made);
+    assert.equal(String(await restic.downloadState(repository, made[1]?.id ?? '', signal)), '9001');
+    for (const { id } of made.slice(1)) bench.sh(`rm repository/snapshots/${id}`);
+    const missing = made.slice(1).map((one) => ({ ...one, isMissing: true }));
+    assert.deepEqual(await restic.list(repository, signal, true), [made[0], ...missing]);
+  });
+
   test('the data of a receipt is lost → a new index mends it', async () => {
     const bench = newBench();
     const { restic, repository } = bench;
@@ -215,6 +236,27 @@ describe('restic: damage', { skip }, () => {
     assert.equal(await kind(all), undefined);
     await download(large);
     bench.sh('cmp out/large db/_data/large');
+  });
+
+  test('any file of the newest backup is lost → it is incomplete before any repair, and no other is', async () => {
+    const bench = newBench();
+    const { restic, repository } = bench;
+    const files = (): string[] =>
+      bench.sh('cd repository; find data index -type f').trim().split('\n');
+    const older = await restic.upload(repository, bench.upload(), signal);
+    const before = files();
+    // Without a receipt, the new files are those of the backup alone.
+    bench.sh(`head -c 300000 /dev/urandom >db/_data/large; cd db
+      restic --no-cache backup --host shoal --tag volume=db,volume-id=v1,cluster=c1 _data`);
+    const ids = (await restic.list(repository, signal)).map(({ id }) => id);
+    assert.deepEqual([ids[0], await restic.incomplete(repository, ids, signal)], [older.id, []]);
+    const added = files().filter((file) => !before.includes(file));
+    assert.equal(added.length, 3, 'the data, the directories and the index');
+    for (const file of added) {
+      bench.sh(`mv repository/${file} aside`);
+      assert.deepEqual(await restic.incomplete(repository, ids, signal), ids.slice(1), file);
+      bench.sh(`mv aside repository/${file}`);
+    }
   });
 
   test('a file has a wrong byte → found by reading, and named; without it the rest is whole', async () => {

@@ -166,11 +166,15 @@ export class Restic implements Repositories {
     return { password, keyHint };
   }
 
-  async list(repository: Repository, signal: AbortSignal): Promise<Snapshot[]> {
+  async list(
+    repository: Repository,
+    signal: AbortSignal,
+    withMissing = false,
+  ): Promise<Snapshot[]> {
     const listing = await this.#listings.current(repository, signal, (work) =>
       this.#session(repository, signal, work),
     );
-    return backupsIn(listing);
+    return backupsIn(listing, withMissing);
   }
 
   /**

@@ -8,6 +8,7 @@ import { type Connection, redact } from './connection.ts';
 import type { Credentials } from './credentials.ts';
 import { detailCharsMax, failureOf, isMissingRepository, isVainRetry } from './failure.ts';
 import { type Marks, marksOf, pastLocks, underHostname, withoutOtherProcesses } from './locks.ts';
+import { inOrder } from './order.ts';
 import { noRepository, otherRepository, problem } from './problems.ts';
 import type { Program } from './program.ts';
 import { type Listing, receiptOf, type StoredSnapshot, storedSnapshotOf } from './tags.ts';
@@ -169,9 +170,7 @@ export class Session {
     const args = ['snapshots', '--json', '--no-lock', ...filter];
     const list = this.jsonOf(await this.run(args, { isUrgent: true, isFatal: isVainRetry }));
     const entries: unknown[] = Array.isArray(list) ? list : [];
-    const snapshots = entries
-      .flatMap((entry) => storedSnapshotOf(entry) ?? [])
-      .sort((a, b) => a.snapshot.timeMs - b.snapshot.timeMs);
+    const snapshots = inOrder(entries.flatMap((entry) => storedSnapshotOf(entry) ?? []));
     const receipts = entries.flatMap((entry) => receiptOf(entry) ?? []);
     const ids = new Set(entries.filter(isObject).map(({ id }) => String(id)));
     return { snapshots, receipts, ids };

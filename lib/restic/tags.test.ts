@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { receiptFor } from './receipts.ts';
 import { receiptOf, receiptTags, storedSnapshotOf, tagsOf } from './tags.ts';
 import { snapshotWith } from './testing/fixtures.ts';
 
@@ -27,10 +28,13 @@ test('tags: a volume and the state → the stored format', () => {
     tagsOf(volume, true).join(),
     'volume=db,volume-id=v1,cluster=c1,lineage=first,node=m1,operation=o1,bytes=0,holes,needs-receipt',
   );
-  const state = snapshotWith({ lineage: 'n2' });
+  const state = snapshotWith({ lineage: 'n2', order: 7 });
   const manual = { ...state, isManual: true };
   assert.deepEqual(storedSnapshotOf({ ...entry, tags: tagsOf(manual, false) })?.snapshot, manual);
-  assert.equal(tagsOf(state, false).join(), 'state,cluster=c1,lineage=n2,node=m1,bytes=0');
+  assert.equal(
+    tagsOf(state, false).join(),
+    'state,cluster=c1,lineage=n2,node=m1,bytes=0,order=7,needs-receipt',
+  );
 });
 
 test('tags: a receipt → the stored format, which is not a backup', () => {
@@ -39,6 +43,16 @@ test('tags: a receipt → the stored format, which is not a backup', () => {
   assert.equal(tags.join(), 'receipt=b1,cluster=c1,lineage=first');
   assert.deepEqual(receiptOf({ ...entry, tags }), receipt);
   assert.equal(storedSnapshotOf({ ...entry, tags }), undefined);
+});
+
+test('tags: a receipt that describes its backup → still not a backup', () => {
+  for (const part of [{ volumeId: 'v1', volumeName: 'db' }, {}]) {
+    const receipt = { id: entry.id, ...receiptFor(snapshotWith({ ...part, order: 7 })) };
+    const tags = receiptTags(receipt);
+    assert.ok(tags.includes('of:order=7'));
+    assert.deepEqual(receiptOf({ ...entry, tags }), receipt);
+    assert.equal(storedSnapshotOf({ ...entry, tags }), undefined);
+  }
 });
 
 test('tags: a snapshot that Shoal has not made → ignored', () => {

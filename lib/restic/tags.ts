@@ -20,6 +20,8 @@ const holesTag = 'holes';
 const manualTag = 'manual';
 /** The snapshot counts as whole only with a receipt. Nodes before 0.6.0 write neither. */
 const needsReceiptTag = 'needs-receipt';
+/** A receipt repeats the tags of its backup with this, so that it is not taken for a backup. */
+const backupPrefix = 'of:';
 /** A filter cannot ask for a missing tag, so the empty lineage has a name. */
 const firstLineage = 'first';
 
@@ -28,11 +30,15 @@ export interface StoredSnapshot {
   readonly hasHoles: boolean;
   /** The id that its receipt must name, if it needs one. */
   readonly receiptFor?: string;
+  /** The snapshot that restic has built it on. */
+  readonly parentId?: string;
 }
 
-/** Says that a snapshot has all files of its volume. Versions before 0.6.0 ignore receipts. */
+/** Says that a snapshot has all its files. Versions before 0.6.0 ignore receipts. */
 export interface Receipt extends Pick<Snapshot, 'id' | 'clusterId' | 'lineage' | 'timeMs'> {
   readonly backupId: string;
+  /** Absent in receipts of version 0.6.0. */
+  readonly backup?: Omit<Snapshot, 'id'>;
 }
 
 export interface Listing {
@@ -63,13 +69,18 @@ function authorTags({ clusterId, lineage }: Pick<Snapshot, 'clusterId' | 'lineag
   return [tag('cluster', clusterId), tag('lineage', lineage || firstLineage)];
 }
 
-/** The state is a single file, and only a state that is saved after their upload names images. */
+/** Images need none: only a state that is saved after their upload names them. */
 export function needsReceipt({ volumeId }: Pick<Snapshot, 'volumeId'>): boolean {
-  return volumeId !== '' && volumeId !== imagesSeries;
+  return volumeId !== imagesSeries;
 }
 
 export function receiptTags(receipt: Omit<Receipt, 'id'>): string[] {
-  return [tag('receipt', receipt.backupId), ...authorTags(receipt)];
+  const ofBackup = receipt.backup === undefined ? [] : tagsOf(receipt.backup, false);
+  return [
+    tag('receipt', receipt.backupId),
+    ...authorTags(receipt),
+    ...ofBackup.map((one) => backupPrefix + one),
+  ];
 }
 
 /** The beginning of the command that makes a snapshot. */
@@ -79,13 +90,14 @@ export function backupArgs(timeMs: number, tags: readonly string[]): string[] {
 }
 
 export function tagsOf(snapshot: Omit<Snapshot, 'id'>, hasHoles: boolean): string[] {
-  const { volumeName, hostname, operationId, sizeBytes } = snapshot;
+  const { volumeName, hostname, operationId, sizeBytes, order } = snapshot;
   return [
     ...(volumeName === '' ? [] : [tag('volume', volumeName)]),
     ...seriesTags(snapshot),
     tag('node', hostname),
     ...(operationId === '' ? [] : [tag('operation', operationId)]),
     tag('bytes', String(sizeBytes)),
+    ...(order === undefined ? [] : [tag('order', String(order))]),
     ...(hasHoles ? [holesTag] : []),
     ...(snapshot.isManual === true ? [manualTag] : []),
     ...(needsReceipt(snapshot) ? [needsReceiptTag] : []),
@@ -101,11 +113,16 @@ function valueIn(tags: readonly string[], name: string): string {
   }
 }
 
+function numberIn(tags: readonly string[], name: string): number | undefined {
+  const text = valueIn(tags, name);
+  return /^\d{1,15}$/.test(text) ? Number(text) : undefined;
+}
+
 type Json = Record<string, unknown>;
 
 /** Reads an entry of `restic snapshots --json`. Returns undefined unless Shoal has made it. */
 function entryOf(entry: unknown) {
-  const { id, original, time, hostname, paths, tags: list } = (entry ?? {}) as Json;
+  const { id, original, parent, time, hostname, paths, tags: list } = (entry ?? {}) as Json;
   const timeMs = Date.parse(String(time));
   if (typeof id !== 'string' || !/^[0-9a-f]{64}$/.test(id) || Number.isNaN(timeMs))
     return undefined;
@@ -116,33 +133,53 @@ function entryOf(entry: unknown) {
   const head = { id, timeMs, clusterId, lineage: lineage === firstLineage ? '' : lineage };
   // `restic copy` and `restic tag` give a snapshot a new id, and keep its first one.
   const firstId = typeof original === 'string' ? original : id;
-  return { head, tags, firstId, root: Array.isArray(paths) ? `/${basename(`${paths[0]}`)}` : '' };
+  const root = Array.isArray(paths) ? `/${basename(`${paths[0]}`)}` : '';
+  return { head, tags, firstId, root, parentId: typeof parent === 'string' ? parent : '' };
 }
 
-export function receiptOf(entry: unknown): Receipt | undefined {
-  const { head, tags = [] } = entryOf(entry) ?? {};
-  const backupId = valueIn(tags, 'receipt');
-  return head === undefined || backupId === '' ? undefined : { ...head, backupId };
-}
-
-/** Returns undefined unless the entry is a backup of a volume, of images or of the state. */
-export function storedSnapshotOf(entry: unknown): StoredSnapshot | undefined {
-  const read = entryOf(entry);
-  if (read === undefined) return undefined;
-  const { head, tags, firstId, root } = read;
+/** Returns undefined unless the tags are those of a backup of a volume, of images or of the state. */
+function backupIn(
+  tags: readonly string[],
+  head: Pick<Snapshot, 'timeMs' | 'clusterId' | 'lineage'>,
+): Omit<Snapshot, 'id'> | undefined {
   const volumeId = tags.includes(imagesSeries) ? imagesSeries : valueIn(tags, 'volume-id');
   if (tags.includes(stateTag) === (volumeId !== '')) return undefined;
-  const bytes = valueIn(tags, 'bytes');
-  const snapshot: Snapshot = {
+  const order = numberIn(tags, 'order');
+  return {
     ...head,
     volumeId,
     volumeName: valueIn(tags, 'volume'),
     hostname: valueIn(tags, 'node'),
     operationId: valueIn(tags, 'operation'),
-    sizeBytes: /^\d{1,15}$/.test(bytes) ? Number(bytes) : 0,
+    sizeBytes: numberIn(tags, 'bytes') ?? 0,
+    ...(order !== undefined && { order }),
     ...(tags.includes(manualTag) && { isManual: true }),
-    ...(needsReceipt({ volumeId }) && ![usualRoot, ''].includes(root) && { root }),
   };
-  const hasHoles = tags.includes(holesTag);
-  return { snapshot, hasHoles, ...(tags.includes(needsReceiptTag) && { receiptFor: firstId }) };
+}
+
+export function receiptOf(entry: unknown): Receipt | undefined {
+  const { head, tags = [] } = entryOf(entry) ?? {};
+  const backupId = valueIn(tags, 'receipt');
+  if (head === undefined || backupId === '') return undefined;
+  const { id, ...common } = head;
+  const ofBackup = tags
+    .filter((one) => one.startsWith(backupPrefix))
+    .map((one) => one.slice(backupPrefix.length));
+  const backup = backupIn(ofBackup, common);
+  return { id, ...common, backupId, ...(backup && { backup }) };
+}
+
+/** Returns undefined unless the entry is a backup. */
+export function storedSnapshotOf(entry: unknown): StoredSnapshot | undefined {
+  const read = entryOf(entry);
+  const backup = read && backupIn(read.tags, read.head);
+  if (read === undefined || backup === undefined) return undefined;
+  const { head, tags, firstId, root, parentId } = read;
+  const hasRoot = !['', imagesSeries].includes(backup.volumeId) && ![usualRoot, ''].includes(root);
+  return {
+    snapshot: { ...backup, id: head.id, ...(hasRoot && { root }) },
+    hasHoles: tags.includes(holesTag),
+    parentId,
+    ...(tags.includes(needsReceiptTag) && { receiptFor: firstId }),
+  };
 }

@@ -42,6 +42,8 @@ export interface Snapshot extends SnapshotLabels {
   /** 64 hexadecimal digits. */
   readonly id: string;
   readonly timeMs: number;
+  /** Absent where the time is all that is known. Compare snapshots with order.ts. */
+  readonly order?: number;
   /** The sum of the files' lengths, with their holes. */
   readonly sizeBytes: number;
   /** Of the `Repository` that made it. */
@@ -50,12 +52,16 @@ export interface Snapshot extends SnapshotLabels {
   readonly root?: string;
   /** Only from `list`: its node has not confirmed that it has all files. See receipts.ts. */
   readonly lacksReceipt?: boolean;
+  /** Only from `list`, on request: the repository has nothing of it but its receipt. */
+  readonly isMissing?: boolean;
 }
 
 export interface Upload extends SnapshotLabels {
   /** Its last name should be `_data`: a plain `restic restore` creates a directory of that name. */
   readonly directory: string;
   readonly timeMs: number;
+  /** The order of the volume's last backup, which may be in another repository. */
+  readonly afterOrder?: number;
   /** Containers write to the directory, so a file that vanishes is not an error. */
   readonly isLive?: boolean;
 }
@@ -74,8 +80,8 @@ export interface StateUpload {
   readonly hostname: string;
   readonly timeMs: number;
   readonly isManual?: boolean;
-  /** The file of `shoal cluster backup`. */
-  readonly content: Uint8Array;
+  /** Returns the file of `shoal cluster backup`, which vouches for the snapshot's order. */
+  readonly seal: (order: number) => Promise<Uint8Array>;
 }
 
 /** The `index`th of `count` parts of the data, from 1. The 0th is none. */
@@ -136,7 +142,7 @@ export interface Repositories {
     signal: AbortSignal,
   ): Promise<Required<Repository>>;
   /** Returns the backups that Shoal has made, in any cluster, oldest first. It takes no lock. */
-  list(repository: Repository, signal: AbortSignal): Promise<Snapshot[]>;
+  list(repository: Repository, signal: AbortSignal, withMissing?: boolean): Promise<Snapshot[]>;
   /**
    * Returns the existing snapshot if this process has completed the same upload before. Rejects
    * after the upload if the storage lacks files, to which the snapshot may refer.
@@ -166,7 +172,7 @@ export interface Repositories {
   prune(repository: Repository, clusterId: string, signal: AbortSignal): Promise<void>;
   /** Checks the files and all snapshots, and reads a part of the data. Uploads may go on. */
   findDamage(repository: Repository, part: Part, signal: AbortSignal): Promise<Damage | undefined>;
-  /** Returns those of the snapshots that need data which the index does not have. */
+  /** Returns those of the snapshots that need data which the index or the storage lacks. */
   incomplete(
     repository: Repository,
     snapshotIds: readonly string[],

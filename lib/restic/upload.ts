@@ -9,8 +9,9 @@ import { shortened } from '../text/printable.ts';
 import { visible } from '../text/visible.ts';
 import { hasForgotten, messageIn, type UnreadFile, unreadFileIn } from './failure.ts';
 import { hasHoles } from './holes.ts';
+import { nextOrder } from './order.ts';
 import { problem, shortId } from './problems.ts';
-import { writeReceipt } from './receipts.ts';
+import { receiptFor, writeReceipt } from './receipts.ts';
 import type { RunOptions, Session } from './session.ts';
 import { backupArgs, needsReceipt, seriesTags, stateFileName, tagsOf } from './tags.ts';
 import type { OnProgress, Snapshot, StateUpload, Upload } from './types.ts';
@@ -39,12 +40,17 @@ async function backUp(
   return { exit, savedId };
 }
 
-/** Reads the snapshot back, which gives its full id and shows that the storage lists it. */
-async function saved(session: Session, wanted: Wanted, id: string): Promise<Snapshot> {
+/** Reads the snapshot back, for its full id and to see that the storage lists it. Adds its receipt. */
+async function confirm(session: Session, wanted: Wanted, id: string): Promise<Snapshot> {
   const series = await session.snapshots(seriesTags(wanted));
   const found = series.find(({ snapshot }) => id !== '' && snapshot.id.startsWith(id));
-  if (found !== undefined) return found.snapshot;
-  throw problem('unavailable', session.repository, 'the repository does not list the new snapshot');
+  if (found === undefined) {
+    const text = 'the repository does not list the new snapshot';
+    throw problem('unavailable', session.repository, text);
+  }
+  const { snapshot } = found;
+  if (needsReceipt(snapshot)) await writeReceipt(session, wanted.clusterId, receiptFor(snapshot));
+  return snapshot;
 }
 
 /** restic may have finished before it was interrupted, and that snapshot is not a backup. */
@@ -92,7 +98,11 @@ export async function uploadVolume(
   const { clusterId, volumeId, volumeName, hostname, operationId, timeMs, isManual } = upload;
   const lineage = session.repository.lineage ?? '';
   const labels = { clusterId, volumeId, volumeName, hostname, operationId, timeMs, lineage };
-  const series = (await session.snapshots(seriesTags(labels))).map(({ snapshot }) => snapshot);
+  const listing = await session.listing();
+  const series = listing.snapshots
+    .map(({ snapshot }) => snapshot)
+    .filter((one) => one.volumeId === volumeId)
+    .filter((one) => one.clusterId === clusterId && one.lineage === lineage);
   // restic would store a link, and not the directory that it leads to.
   const directory = await realpath(upload.directory).catch((error: unknown) => {
     throw new ShoalError('unavailable', `volume ${volumeName} cannot be read: ${messageOf(error)}`);
@@ -100,6 +110,7 @@ export async function uploadVolume(
   const wanted: Wanted = {
     ...labels,
     ...(isManual && { isManual }),
+    order: nextOrder(listing, timeMs, upload.afterOrder),
     sizeBytes: await treeBytes(directory),
   };
   // restic skips a file only if its inode, size, mtime and ctime are those in the parent. By
@@ -133,17 +144,17 @@ export async function uploadVolume(
   if (unread !== undefined) return refuseIncomplete(session, wanted, unread, series);
   if (exit.code !== exitIncomplete) session.outputOf(exit);
   onProgress?.(wanted.sizeBytes, wanted.sizeBytes);
-  const snapshot = await saved(session, wanted, savedId);
-  const receipt = { clusterId, lineage, timeMs, backupId: snapshot.id };
-  if (needsReceipt(snapshot)) await writeReceipt(session, clusterId, receipt);
-  return snapshot;
+  return confirm(session, wanted, savedId);
 }
 
 export async function uploadState(session: Session, state: StateUpload): Promise<Snapshot> {
-  const { clusterId, hostname, timeMs, isManual = false, content } = state;
+  const { clusterId, hostname, timeMs, isManual = false } = state;
+  const order = nextOrder(await session.listing(), timeMs);
+  const content = await state.seal(order);
   const wanted: Wanted = {
     ...{ clusterId, hostname, timeMs, isManual, volumeId: '', volumeName: '', operationId: '' },
     lineage: session.repository.lineage ?? '',
+    order,
     sizeBytes: content.length,
   };
   const args = [
@@ -155,5 +166,5 @@ export async function uploadState(session: Session, state: StateUpload): Promise
   // The input is a file: a pipe would end early if the daemon died, and restic would save a part.
   const { exit, savedId } = await backUp(session, wanted, args, { input: content });
   session.outputOf(exit);
-  return saved(session, wanted, savedId);
+  return confirm(session, wanted, savedId);
 }

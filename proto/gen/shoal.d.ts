@@ -1229,6 +1229,8 @@ export interface VolumeProgress {
   readonly backupId: string;
   /** In the last message of `CaptureVolumes`: when the data was as in the copy, on the node's clock. */
   readonly capturedAtMs: number;
+  /** Beside `backup_id`. See `Backup.order`. */
+  readonly backupOrder: number;
 }
 export declare const VolumeProgress: MessageType<VolumeProgress>;
 export declare function createVolumeProgress(init?: Partial<VolumeProgress>): VolumeProgress;
@@ -1357,6 +1359,8 @@ export interface UploadVolumeRequest {
   readonly clusterId: string;
   /** The time of the backup. */
   readonly capturedAtMs: number;
+  /** The order of the volume's last backup, which may be in another target. */
+  readonly afterOrder: number;
   readonly isManual: boolean;
 }
 export declare const UploadVolumeRequest: MessageType<UploadVolumeRequest>;

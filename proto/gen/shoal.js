@@ -3600,7 +3600,7 @@ export function readVolumeWorkResponse(r, end) {
 export const VolumeWorkResponse = messageType('shoal.v1.VolumeWorkResponse', createVolumeWorkResponse, writeVolumeWorkResponse, readVolumeWorkResponse);
 
 export function createVolumeProgress(init) {
-  return { doneBytes: 0, totalBytes: 0, note: '', backupId: '', capturedAtMs: 0, ...init };
+  return { doneBytes: 0, totalBytes: 0, note: '', backupId: '', capturedAtMs: 0, backupOrder: 0, ...init };
 }
 export function writeVolumeProgress(m, w) {
   if (m.doneBytes !== 0) writeUint64(w.uint32(8), m.doneBytes);
@@ -3608,6 +3608,7 @@ export function writeVolumeProgress(m, w) {
   if (m.note !== '') w.uint32(26).string(m.note);
   if (m.backupId !== '') w.uint32(34).string(m.backupId);
   if (m.capturedAtMs !== 0) writeUint64(w.uint32(40), m.capturedAtMs);
+  if (m.backupOrder !== 0) writeUint64(w.uint32(48), m.backupOrder);
   return w;
 }
 export function readVolumeProgress(r, end) {
@@ -3633,6 +3634,10 @@ export function readVolumeProgress(r, end) {
       }
       case 5: {
         m.capturedAtMs = readUint64(r);
+        break;
+      }
+      case 6: {
+        m.backupOrder = readUint64(r);
         break;
       }
       default:
@@ -3992,13 +3997,14 @@ export function readRepositoryAccess(r, end) {
 export const RepositoryAccess = messageType('shoal.v1.RepositoryAccess', createRepositoryAccess, writeRepositoryAccess, readRepositoryAccess);
 
 export function createUploadVolumeRequest(init) {
-  return { work: undefined, repository: undefined, clusterId: '', capturedAtMs: 0, isManual: false, ...init };
+  return { work: undefined, repository: undefined, clusterId: '', capturedAtMs: 0, afterOrder: 0, isManual: false, ...init };
 }
 export function writeUploadVolumeRequest(m, w) {
   if (m.work !== undefined) writeVolumeWork(m.work, w.uint32(10).fork()).ldelim();
   if (m.repository !== undefined) writeRepositoryAccess(m.repository, w.uint32(18).fork()).ldelim();
   if (m.clusterId !== '') w.uint32(26).string(m.clusterId);
   if (m.capturedAtMs !== 0) writeUint64(w.uint32(32), m.capturedAtMs);
+  if (m.afterOrder !== 0) writeUint64(w.uint32(40), m.afterOrder);
   if (m.isManual !== false) w.uint32(9040).bool(m.isManual);
   return w;
 }
@@ -4021,6 +4027,10 @@ export function readUploadVolumeRequest(r, end) {
       }
       case 4: {
         m.capturedAtMs = readUint64(r);
+        break;
+      }
+      case 5: {
+        m.afterOrder = readUint64(r);
         break;
       }
       case 1130: {

@@ -1186,6 +1186,8 @@ export interface TrackedVolume {
   readonly isReported: boolean;
   /** The generation of the newest move that was given back. Its target may have a copy with it. */
   readonly abandonedGeneration: number;
+  /** Absent if a leader before 0.7.0 has made the last backup, or if there are too many peers. */
+  readonly backupPeers: BackupPeers | undefined;
   /** The newest operations whose upload has failed. A snapshot that one has left may lack files. */
   readonly failedUploadIds: readonly string[];
   /** The other nodes that reported the volume before the owner answered a call or finished a backup. They are not the owner's machine under a new id, and their data is older than the owner's. */
@@ -1195,6 +1197,15 @@ export declare const TrackedVolume: MessageType<TrackedVolume>;
 export declare function createTrackedVolume(init?: Partial<TrackedVolume>): TrackedVolume;
 export declare function readTrackedVolume(reader: Reader, end: number): TrackedVolume;
 export declare function writeTrackedVolume(message: TrackedVolume, writer: Writer): Writer;
+
+/** The other nodes on which replicas had a volume of this name when the last backup was made. A replica on any further node may have started empty in place of this volume. */
+export interface BackupPeers {
+  readonly nodeIds: readonly string[];
+}
+export declare const BackupPeers: MessageType<BackupPeers>;
+export declare function createBackupPeers(init?: Partial<BackupPeers>): BackupPeers;
+export declare function readBackupPeers(reader: Reader, end: number): BackupPeers;
+export declare function writeBackupPeers(message: BackupPeers, writer: Writer): Writer;
 
 /** The copy that a former owner has. */
 export interface FormerCopy {
@@ -1253,6 +1264,8 @@ export interface Backup {
   /** Volumes that were frozen together have the same. */
   readonly operationId: string;
   readonly sizeBytes: number;
+  /** Higher than that of each earlier backup, whatever their times. 0 from nodes before 0.7.0. */
+  readonly order: number;
   /** Only in lists: why it may not restore in full. */
   readonly flaw: string;
   /** Only in lists: it is of an `UnusedVolume`. */
@@ -6351,6 +6364,8 @@ export interface RebuildVolume {
   readonly isSurplus: boolean;
   /** The exec of its load command, from before its start. A repeated command asks for its result. */
   readonly loadExecId: string;
+  /** Its newest backups that are missing or damaged, and newer than `backup`. Each has its `flaw`. */
+  readonly passedOver: readonly Backup[];
 }
 export declare const RebuildVolume: MessageType<RebuildVolume>;
 export declare function createRebuildVolume(init?: Partial<RebuildVolume>): RebuildVolume;

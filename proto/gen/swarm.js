@@ -2370,7 +2370,7 @@ export function readFindBackupResponse(r, end) {
 export const FindBackupResponse = messageType('docker.swarmkit.v1.FindBackupResponse', createFindBackupResponse, writeFindBackupResponse, readFindBackupResponse);
 
 export function createTrackedVolume(init) {
-  return { id: '', name: '', nodeId: '', hostname: '', generation: 0, isAdopted: false, isRetired: false, formerCopies: emptyList, lastBackup: undefined, backupError: '', backupDueAt: undefined, createdAt: undefined, isReported: false, abandonedGeneration: 0, failedUploadIds: emptyList, twinNodeIds: emptyList, ...init };
+  return { id: '', name: '', nodeId: '', hostname: '', generation: 0, isAdopted: false, isRetired: false, formerCopies: emptyList, lastBackup: undefined, backupError: '', backupDueAt: undefined, createdAt: undefined, isReported: false, abandonedGeneration: 0, backupPeers: undefined, failedUploadIds: emptyList, twinNodeIds: emptyList, ...init };
 }
 export function writeTrackedVolume(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -2387,6 +2387,7 @@ export function writeTrackedVolume(m, w) {
   if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(98).fork()).ldelim();
   if (m.isReported !== false) w.uint32(104).bool(m.isReported);
   if (m.abandonedGeneration !== 0) writeUint64(w.uint32(112), m.abandonedGeneration);
+  if (m.backupPeers !== undefined) writeBackupPeers(m.backupPeers, w.uint32(122).fork()).ldelim();
   if (m.failedUploadIds !== emptyList) for (const v of m.failedUploadIds) w.uint32(9042).string(v);
   if (m.twinNodeIds !== emptyList) for (const v of m.twinNodeIds) w.uint32(9522).string(v);
   return w;
@@ -2452,6 +2453,10 @@ export function readTrackedVolume(r, end) {
         m.abandonedGeneration = readUint64(r);
         break;
       }
+      case 15: {
+        m.backupPeers = readBackupPeers(r, readEnd(r));
+        break;
+      }
       case 1130: {
         m.failedUploadIds = withElement(m.failedUploadIds, r.string());
         break;
@@ -2467,6 +2472,30 @@ export function readTrackedVolume(r, end) {
   return m;
 }
 export const TrackedVolume = messageType('docker.swarmkit.v1.TrackedVolume', createTrackedVolume, writeTrackedVolume, readTrackedVolume);
+
+export function createBackupPeers(init) {
+  return { nodeIds: emptyList, ...init };
+}
+export function writeBackupPeers(m, w) {
+  if (m.nodeIds !== emptyList) for (const v of m.nodeIds) w.uint32(10).string(v);
+  return w;
+}
+export function readBackupPeers(r, end) {
+  const m = createBackupPeers();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.nodeIds = withElement(m.nodeIds, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const BackupPeers = messageType('docker.swarmkit.v1.BackupPeers', createBackupPeers, writeBackupPeers, readBackupPeers);
 
 export function createFormerCopy(init) {
   return { nodeId: '', generation: 0, asideName: '', expiresAt: undefined, lostWrites: undefined, ...init };
@@ -2612,7 +2641,7 @@ export function readNodeOutage(r, end) {
 export const NodeOutage = messageType('docker.swarmkit.v1.NodeOutage', createNodeOutage, writeNodeOutage, readNodeOutage);
 
 export function createBackup(init) {
-  return { id: '', target: '', time: undefined, volumeId: '', volumeName: '', hostname: '', operationId: '', sizeBytes: 0, flaw: '', isOfUnusedVolume: false, ...init };
+  return { id: '', target: '', time: undefined, volumeId: '', volumeName: '', hostname: '', operationId: '', sizeBytes: 0, order: 0, flaw: '', isOfUnusedVolume: false, ...init };
 }
 export function writeBackup(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -2623,6 +2652,7 @@ export function writeBackup(m, w) {
   if (m.hostname !== '') w.uint32(50).string(m.hostname);
   if (m.operationId !== '') w.uint32(58).string(m.operationId);
   if (m.sizeBytes !== 0) writeUint64(w.uint32(64), m.sizeBytes);
+  if (m.order !== 0) writeUint64(w.uint32(72), m.order);
   if (m.flaw !== '') w.uint32(9042).string(m.flaw);
   if (m.isOfUnusedVolume !== false) w.uint32(9520).bool(m.isOfUnusedVolume);
   return w;
@@ -2662,6 +2692,10 @@ export function readBackup(r, end) {
       }
       case 8: {
         m.sizeBytes = readUint64(r);
+        break;
+      }
+      case 9: {
+        m.order = readUint64(r);
         break;
       }
       case 1130: {
@@ -17781,7 +17815,7 @@ export function readFormerNode(r, end) {
 export const FormerNode = messageType('docker.swarmkit.v1.FormerNode', createFormerNode, writeFormerNode, readFormerNode);
 
 export function createRebuildVolume(init) {
-  return { name: '', nodeId: '', group: 0, outcome: 0, backup: undefined, reason: '', serviceNames: emptyList, stack: '', toNodeId: '', toName: '', loadCommand: '', loadTask: '', isTied: false, commonName: '', isSurplus: false, loadExecId: '', ...init };
+  return { name: '', nodeId: '', group: 0, outcome: 0, backup: undefined, reason: '', serviceNames: emptyList, stack: '', toNodeId: '', toName: '', loadCommand: '', loadTask: '', isTied: false, commonName: '', isSurplus: false, loadExecId: '', passedOver: emptyList, ...init };
 }
 export function writeRebuildVolume(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
@@ -17800,6 +17834,7 @@ export function writeRebuildVolume(m, w) {
   if (m.commonName !== '') w.uint32(114).string(m.commonName);
   if (m.isSurplus !== false) w.uint32(120).bool(m.isSurplus);
   if (m.loadExecId !== '') w.uint32(130).string(m.loadExecId);
+  if (m.passedOver !== emptyList) for (const v of m.passedOver) writeBackup(v, w.uint32(138).fork()).ldelim();
   return w;
 }
 export function readRebuildVolume(r, end) {
@@ -17869,6 +17904,10 @@ export function readRebuildVolume(r, end) {
       }
       case 16: {
         m.loadExecId = r.string();
+        break;
+      }
+      case 17: {
+        m.passedOver = withElement(m.passedOver, readBackup(r, readEnd(r)));
         break;
       }
       default:

@@ -18,11 +18,13 @@ export interface TargetRestoreJson {
   readonly Machines?: Readonly<Record<string, string>>;
   readonly SkipVolumes?: readonly string[];
   readonly AllowEmpty?: boolean;
+  /** Volumes may get older backups in place of those in `PassedOver`. */
+  readonly AllowOlder?: boolean;
   readonly DryRun?: boolean;
 }
 
 export interface TargetRestoredJson {
-  /** Empty after a dry run, and if the plan needs `AllowEmpty`. */
+  /** Empty after a dry run, and if the plan needs `AllowEmpty` or `AllowOlder`. */
   readonly NodeID: string;
   readonly ClusterID: string;
   readonly BackupID: string;

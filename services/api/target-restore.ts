@@ -11,7 +11,7 @@ export interface TargetRestoreRequest {
   readonly credentials: Uint8Array;
   /** The password at the time of the backup; empty if it has not changed. */
   readonly passphrase: string;
-  /** The newest backup up to this time, or the one whose id begins so; else the newest. */
+  /** The newest backup up to this time, or the one whose id begins so. The time also limits volumes. */
   readonly atMs: number | undefined;
   readonly backupId: string;
   /** Without it, the tasks start at once, and the user makes the other steps. */
@@ -25,6 +25,8 @@ export interface RebuildOptions {
   readonly skippedVolumes: readonly string[];
   /** Without it, nothing is restored if a volume would start empty against its service's wish. */
   readonly allowsEmpty: boolean;
+  /** Without it, nothing is restored if a volume's newest backup is missing or damaged. */
+  readonly allowsOlder: boolean;
   readonly isDryRun: boolean;
   /** Of this machine. */
   readonly hostname: string;

@@ -5,7 +5,11 @@
 import type { Disk, FileAccess } from '../../disk/disk.ts';
 import { ShoalError } from '../../errors.ts';
 import { sha256Hex } from '../../sha256.ts';
+import { damaged } from '../damage.ts';
+import { byOrder, nextOrder } from '../order.ts';
 import { missingRestic, noRepository, otherRepository, wrongPassword } from '../problems.ts';
+import { backupsIn, receiptFor, spentReceipts } from '../receipts.ts';
+import { type Listing, needsReceipt, type Receipt } from '../tags.ts';
 import type {
   Damage,
   Download,
@@ -30,6 +34,7 @@ export interface ModelRepository {
   readonly id: string;
   readonly password: string;
   snapshots: { readonly snapshot: Snapshot; readonly entries: readonly ModelEntry[] }[];
+  receipts: Receipt[];
   prunes: number;
   /** Tests set these: the snapshots that lack data, and whether the index still names that data. */
   lostIds?: readonly string[];
@@ -38,6 +43,8 @@ export interface ModelRepository {
   corruptByte?: number | undefined;
   isForOld?: boolean;
 }
+
+const lost: Damage = { kind: 'lost', detail: 'blob b not found in index', files: [] };
 
 export type ModelCall = Exclude<keyof Repositories, 'version' | 'forNodes'>;
 
@@ -73,6 +80,18 @@ async function readTree(disk: Disk, root: string, path = ''): Promise<ModelEntry
   return entries;
 }
 
+function listingOf({ snapshots, receipts }: ModelRepository): Listing {
+  const stored = snapshots.map(({ snapshot }) => ({
+    snapshot,
+    hasHoles: false,
+    ...(needsReceipt(snapshot) && { receiptFor: snapshot.id }),
+  }));
+  const ids = new Set(
+    [...snapshots.map(({ snapshot }) => snapshot), ...receipts].map(({ id }) => id),
+  );
+  return { snapshots: stored, receipts, ids };
+}
+
 function nodePasswordOf(password: string): string {
   return `node-key-${sha256Hex(password)}`;
 }
@@ -99,7 +118,8 @@ export class ModelRepositories implements Repositories {
     if (isNew) {
       const password = Buffer.from(repository.password).toString().trim();
       const id = this.#storage.newId();
-      repositories.set(repository.url, { id, password, snapshots: [], prunes: 0, isForOld });
+      const empty = { snapshots: [], receipts: [], prunes: 0 };
+      repositories.set(repository.url, { id, password, isForOld, ...empty });
     }
     return { repositoryId: this.#find(repository).id, isNew };
   }
@@ -122,9 +142,12 @@ export class ModelRepositories implements Repositories {
     return { lineage: '', doubtedUntilMs: 0, ...repository, password, keyHint: '' };
   }
 
-  async list(repository: Repository, signal: AbortSignal): Promise<Snapshot[]> {
-    const { snapshots } = await this.#open('list', repository, signal);
-    return snapshots.map(({ snapshot }) => snapshot);
+  async list(
+    repository: Repository,
+    signal: AbortSignal,
+    withMissing = false,
+  ): Promise<Snapshot[]> {
+    return backupsIn(listingOf(await this.#open('list', repository, signal)), withMissing);
   }
 
   async upload(
@@ -133,8 +156,8 @@ export class ModelRepositories implements Repositories {
     signal: AbortSignal,
     onProgress?: OnProgress,
   ): Promise<Snapshot> {
-    const { snapshots } = await this.#open('upload', repository, signal);
-    const earlier = snapshots.find(
+    const found = await this.#open('upload', repository, signal);
+    const earlier = found.snapshots.find(
       ({ snapshot: { operationId, volumeId } }) =>
         operationId !== '' && operationId === upload.operationId && volumeId === upload.volumeId,
     );
@@ -142,7 +165,8 @@ export class ModelRepositories implements Repositories {
     const entries = await readTree(this.#disk, upload.directory);
     if (entries.length === 0) throw new ShoalError('unavailable', `${upload.directory} is missing`);
     signal.throwIfAborted();
-    const snapshot = this.#add(repository, upload, upload.timeMs, entries);
+    const order = nextOrder(listingOf(found), upload.timeMs, upload.afterOrder);
+    const snapshot = this.#add(repository, { ...upload, order }, entries);
     onProgress?.(snapshot.sizeBytes, snapshot.sizeBytes);
     return snapshot;
   }
@@ -173,11 +197,12 @@ export class ModelRepositories implements Repositories {
     state: StateUpload,
     signal: AbortSignal,
   ): Promise<Snapshot> {
-    await this.#open('uploadState', repository, signal);
-    const labels = { ...state, volumeId: '', volumeName: '', operationId: '' };
+    const found = await this.#open('uploadState', repository, signal);
+    const order = nextOrder(listingOf(found), state.timeMs);
+    const labels = { ...state, order, volumeId: '', volumeName: '', operationId: '' };
     const access = { uid: 0, gid: 0, permissions: 0o600 };
-    const entry = { path: '', access, content: Buffer.from(state.content) };
-    return this.#add(repository, labels, state.timeMs, [entry]);
+    const entry = { path: '', access, content: Buffer.from(await state.seal(order)) };
+    return this.#add(repository, labels, [entry]);
   }
 
   async downloadState(repository: Repository, id: string, signal: AbortSignal): Promise<Buffer> {
@@ -187,11 +212,14 @@ export class ModelRepositories implements Repositories {
 
   async forget(
     repository: Repository,
-    _clusterId: string,
+    clusterId: string,
     ids: readonly string[],
     signal: AbortSignal,
   ): Promise<void> {
     const found = await this.#open('forget', repository, signal);
+    const own = { clusterId, lineage: repository.lineage ?? '' };
+    const spent = spentReceipts(listingOf(found), ids, own);
+    found.receipts = found.receipts.filter(({ id }) => !spent.includes(id));
     found.snapshots = found.snapshots.filter(({ snapshot }) => !ids.includes(snapshot.id));
   }
 
@@ -210,7 +238,7 @@ export class ModelRepositories implements Repositories {
       return { kind: 'corrupt', detail: 'Pack ID does not match', files: ['data/aa/aa'] };
     }
     const isLost = snapshots.some(({ snapshot }) => lostIds?.includes(snapshot.id));
-    return isLost ? { kind: 'lost', detail: 'blob b not found in index', files: [] } : undefined;
+    return isLost ? lost : undefined;
   }
 
   async incomplete(
@@ -259,27 +287,31 @@ export class ModelRepositories implements Repositories {
   }
 
   #stored(repository: Repository, id: string): ModelRepository['snapshots'][number] {
-    const stored = this.#find(repository).snapshots.find(({ snapshot }) => snapshot.id === id);
+    const { snapshots, lostIds } = this.#find(repository);
+    const stored = snapshots.find(({ snapshot }) => snapshot.id === id);
+    if (lostIds?.includes(id)) throw damaged(repository, lost);
     if (stored !== undefined) return stored;
     throw new ShoalError('not_found', `backup target ${repository.target} has no backup ${id}`);
   }
 
   #add(
     repository: Repository,
-    { clusterId, volumeId, volumeName, hostname, operationId, isManual }: SnapshotLabels,
-    timeMs: number,
+    labels: SnapshotLabels & { readonly timeMs: number; readonly order: number },
     entries: readonly ModelEntry[],
   ): Snapshot {
+    const { clusterId, volumeId, volumeName, hostname, operationId, isManual } = labels;
     const snapshot: Snapshot = {
-      ...{ clusterId, volumeId, volumeName, hostname, operationId, timeMs },
+      ...{ clusterId, volumeId, volumeName, hostname, operationId },
+      ...{ timeMs: labels.timeMs, order: labels.order },
       ...(isManual && { isManual }),
       id: this.#storage.newId(),
       lineage: repository.lineage ?? '',
       sizeBytes: entries.reduce((sum, { content }) => sum + (content?.length ?? 0), 0),
     };
-    const { snapshots } = this.#find(repository);
+    const { snapshots, receipts } = this.#find(repository);
+    if (needsReceipt(snapshot)) receipts.push({ ...receiptFor(snapshot), id: `r${snapshot.id}` });
     snapshots.push({ snapshot, entries });
-    snapshots.sort((a, b) => a.snapshot.timeMs - b.snapshot.timeMs);
+    snapshots.sort((a, b) => byOrder(a.snapshot, b.snapshot));
     return snapshot;
   }
 }

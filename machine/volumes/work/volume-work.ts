@@ -35,6 +35,7 @@ export interface UploadRequest {
   readonly repository: Repository;
   readonly clusterId: string;
   readonly capturedAtMs: number;
+  readonly afterOrder?: number;
   readonly isManual?: boolean;
 }
 
@@ -364,7 +365,7 @@ export class VolumeWork {
   upload(
     work: Work,
     name: string,
-    { repository, clusterId, capturedAtMs, isManual = false }: UploadRequest,
+    { repository, clusterId, capturedAtMs, afterOrder = 0, isManual = false }: UploadRequest,
     signal: AbortSignal,
     onProgress: OnProgress,
   ): Promise<Snapshot> {
@@ -383,7 +384,14 @@ export class VolumeWork {
             volumeName: name,
             hostname: this.#deps.hostname(),
           };
-          const upload = { ...labels, directory, isLive, isManual, timeMs: capturedAtMs };
+          const upload = {
+            ...labels,
+            directory,
+            isLive,
+            isManual,
+            afterOrder,
+            timeMs: capturedAtMs,
+          };
           return this.#repositories.upload(repository, upload, either, (doneBytes, totalBytes) =>
             onProgress({ doneBytes, totalBytes }),
           );

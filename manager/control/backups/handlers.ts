@@ -1,11 +1,13 @@
 /** Backup targets, and the requests to list, make and restore backups. */
 import { explain, isShoalError, ShoalError } from '#lib/errors';
-import { imagesSeries, usualRoot } from '#lib/restic/tags';
+import { byOrder } from '#lib/restic/order';
+import { usualRoot } from '#lib/restic/tags';
 import { Turns } from '#lib/restic/turns';
 import { backupCoverage } from '#manager/data/backups/coverage';
 import { omissionsOf } from '#manager/data/backups/omissions';
-import { type Found, flawOf } from '#manager/data/backups/restore/doubts';
+import { type Found, flawText } from '#manager/data/backups/restore/doubts';
 import { findBackup, planRestore } from '#manager/data/backups/restore/plan';
+import { readTarget, verifiedFor } from '#manager/data/backups/restore/read';
 import { planRun } from '#manager/data/backups/run';
 import { backupOf } from '#manager/data/backups/snapshots';
 import { backupStatus, imageWarning } from '#manager/data/backups/status';
@@ -21,7 +23,7 @@ import {
   RunBackupResponse,
   VolumeOperationStatus,
 } from '#proto/gen/swarm';
-import { accessTo, backupTargets, chooseTarget, targetName } from '#proto/model/backups/targets';
+import { backupTargets, chooseTarget, targetName } from '#proto/model/backups/targets';
 import { requireId } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { requireKeeper } from './keeper.ts';
@@ -72,8 +74,7 @@ export function backupHandlers(deps: ControlDeps): Pick<ControlHandlers, BackupM
     },
     findBackup: async (request, { signal }) => {
       const found = await backupsFor(deps, request, signal);
-      const listing = { view: deps.store.view, found, nowMs: deps.clock.now() };
-      const { backup, notes } = findBackup(listing, request);
+      const { backup, notes } = findBackup({ view: deps.store.view, found }, request);
       return { backup: backupOf(backup, backup.target), root: backup.root ?? usualRoot, notes };
     },
   };
@@ -109,12 +110,8 @@ function readTargets(
   signal: AbortSignal,
 ): Promise<Outcomes<Found[]>> {
   const { view } = deps.store;
-  const read = async (target: BackupTarget): Promise<Found[]> => {
-    const snapshots = await requireKeeper(deps).repositories.list(accessTo(view, target), signal);
-    return snapshots
-      .filter(({ volumeId }) => volumeId !== imagesSeries)
-      .map((snapshot) => ({ ...snapshot, target: targetName(target) }));
-  };
+  const read = async (target: BackupTarget): Promise<Found[]> =>
+    readTarget(view, target, requireKeeper(deps).repositories, signal);
   return outcomesOf(targetsFor(view, name).map(read));
 }
 
@@ -129,14 +126,14 @@ async function listBackups(
     readTargets(deps, target, signal),
   );
   const found = results.flat().filter((one) => volumeName === '' || one.volumeName === volumeName);
-  const newest = found.sort((a, b) => a.timeMs - b.timeMs).slice(-listedBackupsMax);
+  const newest = found.sort(byOrder).slice(-listedBackupsMax);
   const cut = `only the newest ${listedBackupsMax} of ${found.length} backups are listed: name a volume or a target`;
   const { view } = deps.store;
   const unusedIds = unusedVolumeIds(view);
   return ListBackupsResponse.create({
     backups: newest.map((one) => ({
       ...backupOf(one, one.target),
-      flaw: flawOf(view, one) ?? '',
+      flaw: flawText(view, one),
       isOfUnusedVolume: unusedIds.has(one.volumeId),
     })),
     warnings: [...errors.map(explain), ...(newest.length < found.length ? [cut] : [])],
@@ -214,11 +211,12 @@ async function restoreBackup(
   signal: AbortSignal,
 ): Promise<VolumeOperationStatus> {
   const { store, clock, random } = deps;
-  const found = await backupsFor(deps, request, signal);
+  const listing = { view: store.view, found: await backupsFor(deps, request, signal) };
+  const found = await verifiedFor(listing, request, requireKeeper(deps).repositories, signal);
   try {
     return await store.update((tx) => {
       const nowMs = clock.now();
-      const plan = planRestore({ view: tx, found, nowMs }, request);
+      const plan = planRestore({ view: tx, found }, request);
       chooseTarget(tx, plan.request.target, '--target');
       const operation = beginRestore(tx, plan.request, { nowMs, random });
       const status = VolumeOperationStatus.create({ operation, message: plan.notes.join('\n') });

@@ -96,6 +96,30 @@ test('rebuild: a volume without a backup → it starts empty only if the user or
   });
 });
 
+test('rebuild: a download meets damage → the repeated command plans the backup before, and says so', () =>
+  withSwarm({ db: {} }, async (swarm) => {
+    for (const _ of [1, 2]) {
+      await swarm.backUp('db');
+      await swarm.data.run(1);
+    }
+    await swarm.lose();
+    await replaceAll(swarm);
+    const newest = (await swarm.step('RECOVER')).rebuild?.volumes[0]?.backup?.id ?? '';
+    swarm.damagedIds.push(newest);
+    await swarm.endRecoveries('it is damaged');
+    const { backup, passedOver } = must(
+      (await swarm.step('PLAN')).rebuild?.volumes[0],
+      'db is due',
+    );
+    assert.deepEqual(
+      passedOver.map(({ id, flaw }) => [id, flaw]),
+      [[newest, 'it is damaged']],
+    );
+    const { operations } = await swarm.step('RECOVER');
+    assert.deepEqual(operations[0]?.operation?.volumes[0]?.backup, backup);
+    assert.notEqual(must(backup, 'one is intact').id, newest);
+  }));
+
 test('rebuild: a skipped volume → its replica waits, also with --allow-empty', () =>
   withSwarm({ db: {} }, async (swarm) => {
     await swarm.backUp('db');

@@ -4,6 +4,7 @@ import { withoutEffect } from '#lib/rpc/leader-client';
 import { refuseLateMachines, replaceNodes, withMachines } from '#manager/data/rebuild/machines';
 import { finish, startTasks, withLoadExec, withLoaded } from '#manager/data/rebuild/phases';
 import { beginRecoveries, withOutcomes, withoutVolumes } from '#manager/data/rebuild/recover';
+import { planRetry, withRetried } from '#manager/data/rebuild/retry';
 import { statusOfRebuild } from '#manager/data/rebuild/status';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import {
@@ -11,6 +12,7 @@ import {
   type Rebuild,
   RebuildPhase,
   type RebuildStatus,
+  type RebuildVolume,
   AdvanceRebuildRequestStep as Step,
 } from '#proto/gen/swarm';
 import { isLost } from '#proto/model/node/basics';
@@ -19,6 +21,7 @@ import { openOperations } from '#proto/model/volumes/operations';
 import { dropNode } from '../node/removal.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { statusOf } from '../volumes/status.ts';
+import { requireKeeper } from './keeper.ts';
 
 const { RESTORING, STARTING } = RebuildPhase;
 const afterStart: readonly Step[] = [Step.LOAD, Step.LOADED, Step.FINISH];
@@ -45,11 +48,25 @@ function replanned(view: ReadTx, rebuild: Rebuild, machines: Record<string, stri
   return withMachines(withOutcomes(view, { ...rebuild, nodes }), machines);
 }
 
+/** A repeated command begins with the step PLAN, whose result the user sees before anything goes on. */
+async function retriedFor(
+  deps: ControlDeps,
+  { step, skippedVolumes }: AdvanceRebuildRequest,
+  signal: AbortSignal,
+): Promise<readonly RebuildVolume[]> {
+  const { view } = deps.store;
+  const stored = requireRebuild(view);
+  if (step !== Step.PLAN || stored.phase !== RESTORING) return [];
+  const rebuild = withoutVolumes(withOutcomes(view, stored), skippedVolumes);
+  return planRetry(view, rebuild, () => requireKeeper(deps).repositories, signal);
+}
+
 /** A step whose phase is over changes nothing, so that a repeated command can make all steps again. */
 function advance(
   { clock, random }: ControlDeps,
   tx: WriteTx,
   request: AdvanceRebuildRequest,
+  retried: readonly RebuildVolume[],
 ): Rebuild {
   const { step, machines, name, skippedVolumes, allowsEmpty } = request;
   const [rebuild, nowMs] = [requireRebuild(tx), clock.now()];
@@ -61,7 +78,7 @@ function advance(
     case Step.PLAN:
       if (!isRestoring) refuseLateMachines(rebuild, machines);
       return withoutVolumes(
-        isRestoring ? replanned(tx, rebuild, machines) : rebuild,
+        isRestoring ? withRetried(tx, replanned(tx, rebuild, machines), retried) : rebuild,
         skippedVolumes,
       );
     case Step.REPLACE:
@@ -102,7 +119,8 @@ export function rebuildHandlers(
           throw withoutEffect(new ShoalError('unavailable', 'the leader is not ready: try again'));
         await images.restore(request.name, signal);
       }
-      await store.update((tx) => putRebuild(tx, advance(deps, tx, request)));
+      const retried = await retriedFor(deps, request, signal);
+      await store.update((tx) => putRebuild(tx, advance(deps, tx, request, retried)));
       return status();
     },
   };

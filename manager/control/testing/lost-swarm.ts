@@ -4,6 +4,8 @@
  */
 import { must } from '#lib/assert';
 import { seededRandom } from '#lib/random';
+import type { Repositories } from '#lib/restic/types';
+import type { BackupKeeper } from '#manager/data/backups/keeper';
 import type { Found } from '#manager/data/backups/restore/doubts';
 import { backupOf } from '#manager/data/backups/snapshots';
 import { formerNodeOf } from '#manager/data/rebuild/machines';
@@ -18,11 +20,17 @@ import type { DataCluster } from '#manager/tasks/scheduler/volumes/testing/data-
 import {
   AdvanceRebuildRequest,
   AdvanceRebuildRequestStep,
+  Annotations,
   Backup,
+  BackupTarget,
+  BackupTargetSpec,
   Rebuild,
   type RebuildStatus,
+  Secret,
+  SecretSpec,
   StoreSnapshot,
 } from '#proto/gen/swarm';
+import { putTarget } from '#proto/model/backups/targets';
 import { holdsTasks, ownMachine, putRebuild } from '#proto/model/rebuild';
 import { openOperations } from '#proto/model/volumes/operations';
 import { putTracked } from '#proto/model/volumes/tracked';
@@ -34,13 +42,20 @@ export const restoredOffset = 1_000;
 export class LostSwarm {
   readonly data: DataCluster;
   readonly control: Fixture['control'];
+  /** The ids of the backups that lack data. */
+  readonly damagedIds: string[] = [];
   readonly #found: Found[] = [];
   /** The number of the volume that each backup has, by the backup's id. */
   readonly #contents = new Map<string, number>();
 
   constructor(data: DataCluster) {
     this.data = data;
-    this.control = createFixture({ store: data.store, clock: data.clock }).control;
+    const repositories: Pick<Repositories, 'list' | 'incomplete'> = {
+      list: async () => this.#found,
+      incomplete: async (_, ids) => ids.filter((id) => this.damagedIds.includes(id)),
+    };
+    const backups = () => ({ repositories }) as BackupKeeper;
+    this.control = createFixture({ store: data.store, clock: data.clock, backups }).control;
   }
 
   /** Backs up all volumes of these services. */
@@ -65,7 +80,7 @@ export class LostSwarm {
 
   /** All machines are lost, and the state is restored for a rebuild. */
   async lose(more: Partial<Rebuild> = {}): Promise<void> {
-    const { store, clock, hosts, starts } = this.data;
+    const { store, hosts, starts } = this.data;
     await this.data.stop();
     for (const host of hosts.values()) host.isConnected = false;
     starts.length = 0;
@@ -75,8 +90,11 @@ export class LostSwarm {
       for (const task of tasks) if (!held.tasks.includes(task)) tx.remove('task', task.id);
       for (const node of held.nodes) tx.update('node', node);
       for (const cluster of held.clusters) tx.update('cluster', cluster);
-      const listing = { view: tx, found: this.#found, nowMs: clock.now() };
-      const { volumes } = planData(listing, undefined, false);
+      const spec = SecretSpec.create({ annotations: Annotations.create({ name: 'key' }) });
+      tx.create('secret', Secret.create({ id: 'key', spec }));
+      const target = BackupTargetSpec.create({ name: 'far', passwordSecret: 'key' });
+      putTarget(tx, BackupTarget.create({ spec: target }));
+      const { volumes } = planData({ view: tx, found: this.#found }, false);
       const addressLabels = addressLabelsOf(clusters[0]);
       const fields = {
         nodes: nodes.map(formerNodeOf),

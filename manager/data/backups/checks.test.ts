@@ -80,9 +80,8 @@ withBackup(
     assert.match(site.targetWarning, /1 backup lacks data.*repair far --remove/);
     assert.equal(site.status('db').warning, 'the last backup is damaged');
     const request = RestoreBackupRequest.create({ volumeName: 'db', isDryRun: true });
-    const { operation, message } = await site.control.restoreBackup(request, context);
-    assert.equal(operation?.volumes[0]?.backup?.id, whole);
-    assert.match(message, /is not used, because it is damaged/);
+    const advice = new RegExp(`is not used, because it is damaged.* --id ${whole.slice(0, 8)}"`);
+    await assert.rejects(site.control.restoreBackup(request, context), advice);
     await site.backUp('db');
     const { backups } = await site.control.listBackups({ target: '', volumeName: 'db' }, context);
     assert.deepEqual(

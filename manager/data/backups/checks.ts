@@ -147,7 +147,8 @@ export class TargetChecks extends ReconcileLoop {
     const found = await repositories.findDamage(access, partOf(target), signal);
     if (found === undefined) return undefined;
     const damage = TargetDamage.create({ ...found, kind: damageKinds[found.kind] });
-    if (damage.kind !== LOST) return damage;
+    // Only a new index tells which backups lack data. Until then, failed downloads name some.
+    if (damage.kind !== LOST) return { ...damage, backupIds: target.damage?.backupIds ?? [] };
     const ids = (await repositories.list(access, signal)).map(({ id }) => id);
     const incomplete = await repositories.incomplete(access, ids, signal);
     return { ...damage, backupIds: incomplete.slice(-damagedBackupsMax) };

@@ -1,4 +1,6 @@
 /** Decides which backups are removed, and when a repository is pruned. Pure. */
+import { groupBy } from '#lib/collections';
+import { isAfter } from '#lib/restic/order';
 import type { Snapshot } from '#lib/restic/types';
 import { mayBeLost } from '#manager/data/volumes/guard';
 import type { ReadTx } from '#manager/state/store/types';
@@ -76,8 +78,8 @@ const periods: Readonly<Record<RetentionRule, (snapshot: Snapshot) => string | n
 /** Each rule keeps the newest backup of each of its newest periods that have one. */
 function keptBy(keep: Keep, oldestFirst: readonly Snapshot[]): Snapshot[] {
   return retentionRules.flatMap((rule) => {
-    const newest = new Map(oldestFirst.map((one) => [periods[rule](one), one]));
-    return [...newest.values()].reverse().slice(0, keep[rule] ?? 0);
+    const groups = [...groupBy(oldestFirst.toReversed(), periods[rule]).values()];
+    return groups.slice(0, keep[rule] ?? 0).flatMap(([newest]) => newest ?? []);
   });
 }
 
@@ -106,9 +108,9 @@ function keptOf(
 
 /**
  * The backups of a series that go. A backup by hand never displaces a scheduled one, and an
- * unfinished one displaces none. Both are held for a time, counted from the newest backup. Those
- * that a wrong clock has dated after it stay. So does the last one with data, because a volume also
- * looks empty if its disk is not mounted. Undefined if the repository lacks the newest.
+ * unfinished one displaces none. Both are held for a time, counted from the newest backup. The
+ * last one with data stays, because a volume also looks empty if its disk is not mounted. Undefined
+ * if the repository lacks the newest.
  */
 export function surplusOf(
   oldestFirst: readonly Member[],
@@ -116,7 +118,7 @@ export function surplusOf(
 ): Snapshot[] | undefined {
   const newest = oldestFirst.find(({ id }) => id === newestId);
   if (newest === undefined) return undefined;
-  const earlier = oldestFirst.filter(({ timeMs }) => timeMs < newest.timeMs);
+  const earlier = oldestFirst.filter((one) => isAfter(newest, one));
   const finished = earlier.filter(({ isUnfinished }) => !isUnfinished);
   const confirmed = finished.filter(({ lacksReceipt }) => lacksReceipt !== true);
   const isHeld = ({ timeMs }: Snapshot): boolean => newest.timeMs - timeMs < heldMs;

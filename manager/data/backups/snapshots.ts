@@ -16,6 +16,7 @@ export function backupOf(snapshot: Snapshot, target: string): Backup {
     hostname,
     operationId,
     sizeBytes,
+    order: snapshot.order ?? 0,
   });
 }
 

@@ -173,8 +173,9 @@ test('retention: a clock was ahead → its backups displace none of the present'
     for (const _ of [1, 2]) await site.backUp('db');
     site.clock.jump(-8_760 * hourMs);
     for (const _ of [1, 2, 3]) await site.backUp('db');
-    const past = site.snapshots('db').filter(({ timeMs }) => timeMs <= site.clock.now());
-    assert.deepEqual([past.length, past.at(-1)?.id], [2, site.status('db').volume?.lastBackup?.id]);
+    const left = site.snapshots('db');
+    assert.deepEqual([left.length, left.at(-1)?.id], [2, site.status('db').volume?.lastBackup?.id]);
+    assert.ok(left.every(({ timeMs }) => timeMs <= site.clock.now()));
   }));
 
 test('retention: backups follow each other without a gap → they wait for it once a day', () =>

@@ -18,10 +18,14 @@ function backup(id: string, timeMs: number): Found {
 
 test('rebuild: a second loss after --at → the backup with the mistake stays unused', () => {
   const found = [backup('good', 1_000), backup('mistake', 3_000)];
-  const { undoneBackupIds } = withoutUndone(found, StoreSnapshot.create(), 2_000);
+  const { undoneBackupIds } = withoutUndone(
+    found,
+    StoreSnapshot.create(),
+    (one) => one.timeMs > 2_000,
+  );
   const resources = [rebuilds.resourceOf(rebuildKey, Rebuild.create({ undoneBackupIds }))];
   const later = [...found, backup('new', 5_000)];
-  const second = withoutUndone(later, StoreSnapshot.create({ resources }), undefined);
+  const second = withoutUndone(later, StoreSnapshot.create({ resources }), () => false);
   assert.deepEqual(
     [second.usable.map(({ id }) => id), second.undoneBackupIds],
     [['good', 'new'], ['mistake']],

@@ -1,17 +1,21 @@
-/** Decides, before anything changes, what becomes of the data of each replica in a rebuild. Pure. */
+/** Decides, before anything changes, what becomes of the data of each replica in a rebuild. */
 import { groupBy } from '#lib/collections';
 import { isShoalError } from '#lib/errors';
+import { isAfter } from '#lib/restic/order';
+import type { Repositories } from '#lib/restic/types';
 import { configuredVolumes, placeKey, serviceName } from '#manager/data/backups/configured';
 import { placesOf } from '#manager/data/backups/places';
-import type { Found } from '#manager/data/backups/restore/doubts';
+import { doubts, type Found } from '#manager/data/backups/restore/doubts';
+import { gapsIn, namedGapsMax } from '#manager/data/backups/restore/gaps';
 import { type ChosenBackups, chooseBackups } from '#manager/data/backups/restore/plan';
+import { withDamage } from '#manager/data/backups/restore/read';
 import {
-  backupsUpTo,
   candidatesFor,
-  isUpTo,
   type Listing,
+  type Series,
   seriesNamed,
 } from '#manager/data/backups/restore/series';
+import { backupOf } from '#manager/data/backups/snapshots';
 import { replicaFolders } from '#manager/state/places/folders';
 import {
   nextTaskOf,
@@ -22,8 +26,8 @@ import {
 import { isSlot } from '#manager/state/places/records';
 import type { ReadTx } from '#manager/state/store/types';
 import { nodeTieOf } from '#manager/tasks/scheduler/volumes/destination';
-import type { Timestamp } from '#proto/gen/google';
 import {
+  type Backup,
   NodeDescription,
   RebuildVolumeOutcome as Outcome,
   RebuildVolume,
@@ -32,11 +36,11 @@ import {
   type StoreSnapshot,
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
+import { orderedOf } from '#proto/model/backups/order';
 import { rebuilds } from '#proto/model/rebuild';
 import { asSet } from '#proto/model/revision/lists';
 import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
-import { msOfTimestamp } from '#proto/model/time';
 import { awayLabelsOf, isDisposable } from '#proto/model/volumes/away';
 import { dataPathsOf } from '#proto/model/volumes/local-data';
 import { driverOptionsOf, namedVolumeMounts } from '#proto/model/volumes/mounts';
@@ -55,7 +59,6 @@ const undoneMax = 5_000;
 
 interface Facts extends Listing {
   readonly inventory: readonly ServiceVolume[];
-  readonly at: Timestamp | undefined;
 }
 
 interface Choice extends ChosenBackups {
@@ -70,18 +73,36 @@ export function nameOn({ service, record, mount, name }: ServiceVolume, node: Ho
   return namesOn(nextTaskOf(service, record), [mount.source], node)[0] ?? name;
 }
 
-function hasBackups(facts: Facts, nodeId: string, name: string): boolean {
+function seriesOf(facts: Facts, nodeId: string, name: string): readonly Series[] {
   const places = placesOf(facts.view, name, facts.inventory);
   const place = places.find((one) => one.nodeId === nodeId);
-  const candidates = candidatesFor(facts.view, seriesNamed(facts, name), place, places);
-  const atMs = facts.at && msOfTimestamp(facts.at);
-  return candidates.some((series) => backupsUpTo(series, atMs).length > 0);
+  return candidatesFor(facts.view, seriesNamed(facts, name), place, places);
+}
+
+/** A backup that may lack files counts, because the user can still take it by its id. */
+function hasBackups(facts: Facts, nodeId: string, name: string): boolean {
+  return seriesOf(facts, nodeId, name).some(
+    ({ backups, passedOver }) =>
+      backups.length > 0 ||
+      passedOver.some(({ doubt }) => doubt !== 'missing' && doubt !== 'damaged'),
+  );
+}
+
+function passedOverOf(facts: Facts, nodeId: string, name: string, chosen?: Backup): Backup[] {
+  return seriesOf(facts, nodeId, name)
+    .flatMap((series) => gapsIn(series, undefined))
+    .filter(({ backup }) => chosen === undefined || isAfter(backup, orderedOf(chosen)))
+    .slice(0, namedGapsMax)
+    .map(({ backup, doubt }) => ({
+      ...backupOf(backup, backup.target),
+      flaw: doubts[doubt].reason,
+    }));
 }
 
 function choose(facts: Facts, fromNode: string, names: readonly string[]): Choice {
   const volumeName = names.find((name) => hasBackups(facts, fromNode, name));
   if (volumeName === undefined) return { volumes: [], notes: [] };
-  const wanted = { volumeName, fromNode, at: facts.at, isRecovery: true, allowsEmpty: true };
+  const wanted = { volumeName, fromNode, isRecovery: true, allowsEmpty: true };
   try {
     return chooseBackups({ ...facts, request: RestoreBackupRequest.create(wanted) });
   } catch (error) {
@@ -133,7 +154,8 @@ function planVolumes(facts: Facts): DataPlan {
           : configured.has(key)
             ? missingBackup
             : withoutBackup(services, 'it has no backup');
-      const fields = { name, nodeId, group, isTied, commonName, ...usedBy(services) };
+      const passedOver = passedOverOf(facts, nodeId, name, backup);
+      const fields = { name, nodeId, group, isTied, commonName, passedOver, ...usedBy(services) };
       planned.set(key, RebuildVolume.create({ ...fields, ...fate }));
     }
   }
@@ -191,13 +213,13 @@ interface Sorted {
 export function withoutUndone(
   found: readonly Found[],
   { resources }: StoreSnapshot,
-  untilMs: number | undefined,
+  isTooNew: (backup: Found) => boolean,
 ): Sorted {
   const earlier = resources.filter(({ kind }) => kind === rebuilds.kind);
   const undone = new Set(earlier.flatMap((resource) => rebuilds.of(resource).undoneBackupIds));
-  const isUndone = (one: Found): boolean => undone.has(one.id) || !isUpTo(one, untilMs);
+  const isUndone = (one: Found): boolean => undone.has(one.id) || isTooNew(one);
   return {
-    usable: found.filter(({ id }) => !undone.has(id)),
+    usable: found.filter((one) => !isUndone(one)),
     undoneBackupIds: found
       .filter((one) => one.volumeId !== '' && isUndone(one))
       .slice(-undoneMax)
@@ -205,18 +227,27 @@ export function withoutUndone(
   };
 }
 
-/** The former nodes must be down in the view. With `at`, no later backup is chosen. */
-export function planData(
-  listing: Listing,
-  at: Timestamp | undefined,
-  isRehearsal: boolean,
-): DataPlan {
+/** The former nodes must be down in the view. */
+export function planData(listing: Listing, isRehearsal: boolean): DataPlan {
   const { view } = listing;
-  const { volumes, notes } = planVolumes({ ...listing, at, inventory: serviceVolumes(view) });
+  const { volumes, notes } = planVolumes({ ...listing, inventory: serviceVolumes(view) });
   // A rehearsal has made empty volumes of all shares.
   const others = [...planFolders(view), ...(isRehearsal ? [] : planShares(view))];
   const numbered = others.map((one, index) =>
     RebuildVolume.create({ ...one, group: volumes.length + index }),
   );
   return { volumes: [...volumes, ...numbered], notes: asSet(notes) };
+}
+
+/** Like `planData`, but takes only backups of which their target has all data. */
+export async function planVerifiedData(
+  listing: Listing,
+  isRehearsal: boolean,
+  repositories: Repositories,
+  signal: AbortSignal,
+): Promise<DataPlan> {
+  const plan = (found: readonly Found[]): DataPlan => planData({ ...listing, found }, isRehearsal);
+  const choose = (found: readonly Found[]): Backup[] =>
+    plan(found).volumes.flatMap(({ backup }) => backup ?? []);
+  return plan(await withDamage(listing, choose, repositories, signal));
 }

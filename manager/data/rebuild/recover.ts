@@ -210,7 +210,7 @@ export function withoutVolumes(rebuild: Rebuild, names: readonly string[]): Rebu
   const named = rebuild.volumes.filter(({ name }) => names.includes(name));
   const volumes = rebuild.volumes.map((volume): RebuildVolume => {
     if (!named.some(({ group }) => group === volume.group)) return volume;
-    const skipped = { ...volume, loadCommand: '', isSurplus: false };
+    const skipped = { ...volume, loadCommand: '', isSurplus: false, passedOver: [] };
     if (volume.outcome !== Outcome.DUE) return skipped;
     return { ...skipped, outcome: Outcome.LEFT, reason: 'you have skipped it' };
   });

@@ -30,11 +30,20 @@ test('restore: finds damage → the target keeps it, and the next backup is not 
     files: [],
   });
   cluster.interceptors.set('download', failing(code, message));
-  await cluster.finish(cluster.restore(good, {}));
+  const failed = await cluster.finish(cluster.restore(good, {}));
+  assert.match(failed.error, /is damaged; "shoal backup restore \w+ --dry-run" names the newest/);
   const { damage, wantedCheck } = requireTarget(cluster.view, 'safe');
   assert.deepEqual([damage?.kind, wantedCheck?.repairs], [TargetDamageKind.CORRUPT, false]);
+  assert.deepEqual(damage?.backupIds, [good.id]);
   const { id, error } = await cluster.finish(cluster.backUp());
   assert.match(error, /is damaged, so the backup may not restore: run "shoal backup repair safe"/);
   assert.deepEqual([cluster.record().lastBackup, cluster.record().failedUploadIds], [good, [id]]);
   assertWhole(cluster, 'a');
+});
+
+test('backup: the clock goes back → the node learns the order of the last one', async (t) => {
+  const cluster = await started(t);
+  const first = await backUp(cluster);
+  cluster.data.clock.jump(-3_600_000);
+  assert.equal((await backUp(cluster)).order, first.order + 1);
 });

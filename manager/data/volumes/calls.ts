@@ -1,5 +1,6 @@
 /** Makes the calls of one operation to its nodes, and keeps what they have answered. */
 import { isShoalError, ShoalError } from '#lib/errors';
+import { orderOf } from '#lib/restic/order';
 import type { CallOptions } from '#lib/rpc/types';
 import { printable } from '#lib/text/printable';
 import { serviceVolumes } from '#manager/state/places/inventory';
@@ -23,7 +24,13 @@ import {
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { warningPrefix } from '#proto/model/backups/command';
-import { noteDamage, reportedDamage, requireSoundTarget } from '#proto/model/backups/damage';
+import {
+  damagedDownload,
+  noteDamage,
+  reportedDamage,
+  requireSoundTarget,
+} from '#proto/model/backups/damage';
+import { orderedOf } from '#proto/model/backups/order';
 import { accessOf } from '#proto/model/backups/targets';
 import { isBuilt } from '#proto/model/images/built';
 import { withCurrentLogin } from '#proto/model/images/login';
@@ -274,7 +281,7 @@ export class OperationCalls {
       backupId: volume.backup?.id ?? '',
     };
     const stream = this.#target(operation).downloadVolume(request, { signal });
-    await this.#transfer(request.repository.target, stream, attempt);
+    await this.#transfer(request.repository.target, stream, attempt, volume.backup);
   }
 
   async #upload(attempt: Attempt, volume: OperationVolume): Promise<void> {
@@ -282,15 +289,21 @@ export class OperationCalls {
     const { store } = this.#deps;
     onProgress(0, 0, "saving the cluster's state");
     await this.#deps.stateIsSaved?.(operation.target, signal);
+    const { lastBackup } = trackedVolumes.get(store.view, volume.id) ?? {};
     const request = {
       work: this.#work(operation, [refOf(volume)]),
       repository: await this.#access(operation.target, attempt),
       clusterId: store.view.cluster.all()[0]?.id ?? '',
       capturedAtMs: Math.floor(msOfTimestamp(operation.capturedAt)),
+      afterOrder: lastBackup ? Math.floor(orderOf(orderedOf(lastBackup))) : 0,
       isManual: operation.isManual,
     };
     const stream = this.#holder(operation).uploadVolume(request, { signal });
-    const { backupId, totalBytes } = await this.#transfer(operation.target, stream, attempt);
+    const { backupId, backupOrder, totalBytes } = await this.#transfer(
+      operation.target,
+      stream,
+      attempt,
+    );
     requireSoundTarget(store.view, operation.target);
     if (!snapshotIdPattern.test(backupId)) {
       throw new ShoalError('internal', 'the node did not name the backup that it has made');
@@ -304,6 +317,7 @@ export class OperationCalls {
       hostname: operation.fromHostname,
       operationId: operation.id,
       sizeBytes: totalBytes,
+      order: backupOrder,
     });
     await store.update((tx) => {
       const stored = reread(tx, operation);
@@ -321,17 +335,19 @@ export class OperationCalls {
     return this.#deps.forNodes(accessOf(this.#deps.store.view, target), signal);
   }
 
-  /** Like `#follow`. Damage that the node finds outlasts the operation. */
+  /** Like `#follow`. Damage that the node finds outlasts the operation. A download has a `backup`. */
   async #transfer(
     target: string,
     stream: AsyncIterable<VolumeProgress>,
     attempt: Attempt,
+    backup?: Backup,
   ): Promise<VolumeProgress> {
     const { store, clock } = this.#deps;
     return this.#follow(stream, attempt).catch(async (error: unknown) => {
       const damage = reportedDamage(error);
-      if (damage) await store.update((tx) => noteDamage(tx, target, damage, clock.now()));
-      throw error;
+      if (damage === undefined) throw error;
+      await store.update((tx) => noteDamage(tx, target, damage, clock.now(), backup?.id));
+      throw backup ? damagedDownload(store.view, attempt.operation, backup, damage) : error;
     });
   }
 

@@ -1,6 +1,8 @@
 /** Ends an operation. The caller provides the transaction. */
+import { serviceVolumes } from '#manager/state/places/inventory';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import {
+  type BackupPeers,
   type TrackedVolume,
   type VolumeOperation,
   VolumeOperationKind,
@@ -10,7 +12,7 @@ import { timestampOfMs } from '#proto/model/time';
 import { putOperation } from '#proto/model/volumes/operations';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
-import { failedUploadsMax } from './limits.ts';
+import { backupPeersMax, failedUploadsMax } from './limits.ts';
 
 const { UPLOADING, SUCCEEDED, FAILED } = VolumeOperationPhase;
 
@@ -27,13 +29,21 @@ export function endOperation(
   for (const { id, backup } of operation.volumes) {
     const record = trackedVolumes.get(tx, id);
     if (record === undefined) continue;
-    const result = backup ? { lastBackup: backup, backupError: '' } : { backupError: error };
+    const result = backup
+      ? { lastBackup: backup, backupError: '', backupPeers: peersOf(tx, record) }
+      : { backupError: error };
     const failed = backup === undefined && operation.phase === UPLOADING ? [operation.id] : [];
     const failedUploadIds = [...record.failedUploadIds, ...failed].slice(-failedUploadsMax);
     // Only a success shows that the owner is still a member: after a failure it may have joined again.
     const twinNodeIds = error === '' ? twinsOf(tx, record) : record.twinNodeIds;
     putTracked(tx, { ...record, ...result, failedUploadIds, twinNodeIds });
   }
+}
+
+function peersOf(view: ReadTx, { name, nodeId }: TrackedVolume): BackupPeers | undefined {
+  const peers = serviceVolumes(view).filter((one) => one.name === name && one.nodeId !== nodeId);
+  const nodeIds = [...new Set(peers.map((one) => one.nodeId))];
+  return nodeIds.length > backupPeersMax ? undefined : { nodeIds };
 }
 
 function twinsOf(view: ReadTx, { id, name, nodeId, generation }: TrackedVolume): string[] {

@@ -75,6 +75,8 @@ export const endedKeptMsMin = 5 * 60_000;
 export const retiredRecordsMax = 200;
 /** Failed uploads of one volume that are remembered: those of a daily schedule in over a week. */
 export const failedUploadsMax = 100;
+/** Other nodes with a volume of the same name that a record lists. Each of them has such a list. */
+export const backupPeersMax = 100;
 /** Former copies of one volume that are remembered although nothing is left to do for them. */
 export const settledCopiesMax = 4;
 /** Errors and notes come from nodes, and are stored. */

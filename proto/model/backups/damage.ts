@@ -1,10 +1,19 @@
 /** The damage of a backup target: how it is stored, and what it means for users. */
 import { ShoalError } from '#lib/errors';
 import { damageIn, damageText, repairCommand } from '#lib/restic/damage';
+import { shortId } from '#lib/restic/problems';
 import type { Damage } from '#lib/restic/types';
 import { printable } from '#lib/text/printable';
-import { type BackupTarget, TargetCheck, TargetDamage, TargetDamageKind } from '#proto/gen/swarm';
+import {
+  type Backup,
+  type BackupTarget,
+  TargetCheck,
+  TargetDamage,
+  TargetDamageKind,
+  type VolumeOperation,
+} from '#proto/gen/swarm';
 import { legacyDamage } from '../reasons/legacy.ts';
+import { holdsTasks } from '../rebuild.ts';
 import type { ResourceView, ResourceWriter } from '../stored/stored-kind.ts';
 import { timestampOfMs } from '../time.ts';
 import { backupTargets, putTarget } from './targets.ts';
@@ -38,22 +47,54 @@ export function reportedDamage(error: unknown): Omit<Damage, 'files'> | undefine
   return error instanceof ShoalError ? (damageIn(error) ?? legacyDamage(error.message)) : undefined;
 }
 
-/** Stores what a node has found, unless as much is known, and asks for a check that says more. */
+/**
+ * Stores what a node has found, unless as much is known, and asks for a check that says more.
+ * `backupId` names the backup whose download has met the damage.
+ */
 export function noteDamage(
   tx: ResourceView & ResourceWriter,
   name: string,
   report: Omit<Damage, 'files'>,
   nowMs: number,
+  backupId?: string,
 ): void {
   const target = backupTargets.get(tx, name);
   const kind = damageKinds[report.kind];
-  if (target === undefined || (target.damage?.kind ?? -1) >= kind) return;
+  if (target === undefined) return;
+  const { damage: known } = target;
+  const backupIds = [...new Set([...(known?.backupIds ?? []), ...(backupId ? [backupId] : [])])];
+  if (known !== undefined && known.kind >= kind) {
+    putTarget(tx, { ...target, damage: { ...known, backupIds } });
+    return;
+  }
   putTarget(tx, {
     ...target,
-    damage: TargetDamage.create({ kind, detail: printable(report.detail, detailCharsMax) }),
+    damage: TargetDamage.create({
+      kind,
+      detail: printable(report.detail, detailCharsMax),
+      backupIds,
+    }),
     doubtedUntil: timestampOfMs(nowMs),
     wantedCheck: target.wantedCheck ?? TargetCheck.create(),
   });
+}
+
+/** A repair would not bring the data back, so this leads to an older backup. */
+export function damagedDownload(
+  view: ResourceView,
+  { isRecovery, fromNodeId }: VolumeOperation,
+  { id, target, volumeName }: Backup,
+  { detail }: Pick<Damage, 'detail'>,
+): ShoalError {
+  const plan = isRecovery
+    ? `volume recover ${volumeName} --from ${fromNodeId}`
+    : `backup restore ${volumeName}`;
+  const advice = holdsTasks(view)
+    ? 'repeat "shoal cluster restore", which offers the newest intact one'
+    : `"shoal ${plan} --dry-run" names the newest intact one`;
+  const what = `backup ${shortId(id)} of volume ${volumeName} is damaged`;
+  const message = `backup target ${target}: ${what}; ${advice} (${printable(detail, detailCharsMax)})`;
+  return new ShoalError('failed_precondition', message);
 }
 
 /** Says what is wrong, and the next step of the repair. */

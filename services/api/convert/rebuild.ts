@@ -49,6 +49,8 @@ function volumeJson(volume: RebuildVolume) {
     Stack: volume.stack,
     ...ifSet('Backup', volume.backup && backupJson(volume.backup)),
     ...ifSet('Reason', volume.reason),
+    // Newer backups that are missing or damaged.
+    ...(volume.passedOver.length > 0 && { PassedOver: volume.passedOver.map(backupJson) }),
   };
 }
 

@@ -29,7 +29,6 @@ test('cluster restore --from-target: flags that do not fit together → refused'
     'file --from-target /mnt': /give either/,
     'file --at 1h': /need --from-target/,
     '--from-target /mnt --password-file - --secret-file -': /only one of/,
-    '--from-target /mnt --at 1h --id 1a': /cannot be used with/,
   };
   for (const [line, message] of Object.entries(cases))
     assert.match((await restore(line)).err, message);

@@ -145,9 +145,7 @@ export function clusterCommand(context: Context): Command {
     .option('--password-file <file>', "With --from-target: file with the repository's password")
     .option('--secret-file <file>', 'With --from-target: file with the credentials of the storage')
     .option('--at <time>', 'With --from-target: the newest backup up to this time or age')
-    .addOption(
-      new Option('--id <id>', 'With --from-target: the backup with this id').conflicts('at'),
-    )
+    .option('--id <id>', 'With --from-target: the backup of the state with this id')
     .addOption(
       new Option(
         '--from-docker <directory>',

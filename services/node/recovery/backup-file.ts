@@ -40,6 +40,8 @@ export interface BackupHead {
   readonly createdAt: string;
   /** Version of the daemon that wrote the backup. */
   readonly shoal: string;
+  /** That of its snapshot, in a backup target. */
+  readonly order?: number;
 }
 
 export interface Backup {
@@ -117,14 +119,19 @@ function partsOf(file: Buffer): Parts {
   const digest = createHash('sha256').update(file.subarray(0, end)).digest();
   if (!timingSafeEqual(digest, file.subarray(end))) throw damaged('its checksum does not fit');
   const json = JSON.parse(file.subarray(headEnd, bodyAt).toString());
-  const { format, clusterId, createdAt, shoal, salt } = json as Record<string, unknown>;
+  const { format, clusterId, createdAt, shoal, order, salt } = json as Record<string, unknown>;
   if (format !== formatVersion) {
     const what = `it has format ${String(format)}, written by Shoal ${String(shoal)}`;
     throw refused(`${what}; this version reads format ${formatVersion}: use that version`);
   }
   const tagAt = bodyAt + nonceBytes;
   return {
-    head: { clusterId: String(clusterId), createdAt: String(createdAt), shoal: String(shoal) },
+    head: {
+      clusterId: String(clusterId),
+      createdAt: String(createdAt),
+      shoal: String(shoal),
+      ...(typeof order === 'number' && { order }),
+    },
     salt: Buffer.from(String(salt), 'base64'),
     clear: file.subarray(0, bodyAt),
     nonce: file.subarray(bodyAt, tagAt),

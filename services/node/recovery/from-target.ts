@@ -1,5 +1,5 @@
 /** Restores a swarm from a backup target: as it was, or held back for a rebuild. */
-import { RebuildVolumeOutcome } from '#proto/gen/swarm';
+import { type RebuildVolume, RebuildVolumeOutcome } from '#proto/gen/swarm';
 import type { TargetRestored, TargetRestoreRequest } from '#services/api/target-restore';
 import type { Backup } from './backup-file.ts';
 import { planRebuild, stepsAfter } from './rebuild-state.ts';
@@ -20,10 +20,11 @@ export async function restoreFromTarget(
     return { snapshot, warnings, nextSteps, nodeId: await restore({ head, state }) };
   }
   const { state, plan, warnings } = await planRebuild(fetched, request, options, deps, signal);
-  const losesData = plan.rebuild?.volumes.some(
-    ({ outcome }) => outcome === RebuildVolumeOutcome.LOST,
-  );
-  const isOnlyPlan = options.isDryRun || (losesData && !options.allowsEmpty);
+  const { isDryRun, isRehearsal, allowsEmpty, allowsOlder } = options;
+  const needsConsent = ({ outcome, passedOver }: RebuildVolume): boolean =>
+    (outcome === RebuildVolumeOutcome.LOST && !allowsEmpty) ||
+    (passedOver.length > 0 && !allowsOlder && !isRehearsal);
+  const isOnlyPlan = isDryRun || plan.rebuild?.volumes.some(needsConsent);
   const nodeId = isOnlyPlan ? '' : await restore({ head, state });
   return { snapshot, plan, nodeId, warnings: [...warningsOf(state, url), ...warnings] };
 }

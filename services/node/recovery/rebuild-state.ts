@@ -1,12 +1,14 @@
 /** Plans a rebuild from the state in a backup target, before this node is a member of any swarm. */
 import { must } from '#lib/assert';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
-import { imagesSeries } from '#lib/restic/tags';
-import type { Snapshot } from '#lib/restic/types';
+import { isAfter } from '#lib/restic/order';
+import type { Repositories, Snapshot } from '#lib/restic/types';
 import type { Found } from '#manager/data/backups/restore/doubts';
+import { foundIn, readTarget } from '#manager/data/backups/restore/read';
+import { isUpTo } from '#manager/data/backups/restore/series';
 import { backupOf } from '#manager/data/backups/snapshots';
 import { formerNodeOf, withMachines, withOwnMachine } from '#manager/data/rebuild/machines';
-import { planData, withoutUndone } from '#manager/data/rebuild/plan';
+import { planVerifiedData, withoutUndone } from '#manager/data/rebuild/plan';
 import { addressLabelsOf, forRebuild, forRehearsal } from '#manager/data/rebuild/prepare';
 import { withoutVolumes } from '#manager/data/rebuild/recover';
 import { statusOfRebuild, stepsAfterRestore } from '#manager/data/rebuild/status';
@@ -15,7 +17,7 @@ import { decodeSnapshot } from '#manager/state/store/snapshot';
 import { emptyState, readers } from '#manager/state/store/state';
 import type { ReadTx } from '#manager/state/store/types';
 import { Meta, Rebuild, type RebuildStatus, StoreSnapshot, Version } from '#proto/gen/swarm';
-import { accessTo, backupTargets, targetName } from '#proto/model/backups/targets';
+import { backupTargets, targetName } from '#proto/model/backups/targets';
 import { levelFor, levelOfVersion } from '#proto/model/levels/table';
 import { rebuildKey, rebuilds } from '#proto/model/rebuild';
 import { timestampOfMs } from '#proto/model/time';
@@ -42,18 +44,13 @@ export async function stepsAfter(state: Uint8Array): Promise<string[]> {
   return stepsAfterRestore(await viewOf([state]));
 }
 
-/** A state that was chosen by its id gets the data that was saved before the next state. */
-function dataUntilMs({ snapshot, listed }: FetchedState, request: TargetRestoreRequest) {
-  if (request.backupId === '') return request.atMs;
-  const { clusterId, lineage, timeMs } = snapshot;
-  const isNext = (one: Snapshot): boolean =>
-    one.volumeId === '' &&
-    one.clusterId === clusterId &&
-    one.lineage === lineage &&
-    one.timeMs > timeMs;
-  const next = listed.find(isNext);
-  // Backups are compared by whole seconds.
-  return next && Math.max(timeMs, next.timeMs - 1_000);
+/**
+ * A state that was chosen by its id gets the data that was saved before the next state. Only the
+ * target of that state, `name`, has its order.
+ */
+function isTooNew(one: Found, { next }: FetchedState, name: string | undefined): boolean {
+  if (next === undefined) return false;
+  return one.target === name ? isAfter(one, next) : one.timeMs >= next.timeMs;
 }
 
 /** The time of a state after which changes may have gone unsaved; 0 if its leader saved each first. */
@@ -70,27 +67,26 @@ interface Listed {
 async function listTargets(
   view: ReadTx,
   opened: { readonly name: string | undefined; readonly listed: readonly Snapshot[] },
-  { repositories }: TargetStateDeps,
+  repositories: Repositories,
   signal: AbortSignal,
 ): Promise<Listed> {
   const used = new Set(trackedVolumes.all(view).map(({ lastBackup }) => lastBackup?.target));
-  const [found, warnings]: [Found[], string[]] = [[], []];
+  const [lists, warnings]: [Found[][], string[]] = [[], []];
   for (const stored of backupTargets.all(view)) {
     const target = targetName(stored);
-    if (target !== opened.name && !used.has(target)) continue;
+    if (target === opened.name) lists.push(foundIn(view, stored, opened.listed));
+    if (target === opened.name || !used.has(target)) continue;
     try {
-      const snapshots =
-        target === opened.name
-          ? opened.listed
-          : await must(repositories, 'a target was read').list(accessTo(view, stored), signal);
-      for (const one of snapshots)
-        if (one.volumeId !== imagesSeries) found.push({ ...one, target });
+      lists.push(await readTarget(view, stored, repositories, signal));
     } catch (error) {
       signal.throwIfAborted();
       if (!isShoalError(error)) throw error;
       warnings.push(`the backups in target ${target} are not used: ${explain(error)}`);
+      // The last backups that it has count as missing.
+      lists.push(foundIn(view, stored, []));
     }
   }
+  const found = lists.flat();
   return { found, warnings };
 }
 
@@ -117,16 +113,15 @@ export async function planRebuild(
   const bytes = StoreSnapshot.encode(snapshot);
   const { chunks } = restoredState(bytes, 'planned', nowMs, random, [], doubtedMsOf(fetched));
   const view = await viewOf(chunks);
-  const { found, warnings } = await listTargets(
-    view,
-    { name, listed: fetched.listed },
-    deps,
-    signal,
+  const repositories = must(deps.repositories, 'a target was read');
+  const { listed } = fetched;
+  const { found, warnings } = await listTargets(view, { name, listed }, repositories, signal);
+  const { usable, undoneBackupIds } = withoutUndone(
+    found,
+    saved,
+    (one) => !isUpTo(one, request.atMs) || isTooNew(one, fetched, name),
   );
-  const untilMs = dataUntilMs(fetched, request);
-  const until = untilMs === undefined ? undefined : timestampOfMs(untilMs);
-  const { usable, undoneBackupIds } = withoutUndone(found, saved, untilMs);
-  const data = planData({ view, found: usable, nowMs }, until, isRehearsal);
+  const data = await planVerifiedData({ view, found: usable }, isRehearsal, repositories, signal);
   const now = timestampOfMs(nowMs);
   const begun = Rebuild.create({
     ...{ isRehearsal, url: request.url, startedAt: now, volumes: data.volumes, undoneBackupIds },

@@ -14,6 +14,7 @@ import { unlockKeyOf } from '#proto/model/unlock-key';
 import type { TargetRestoreRequest } from '#services/api/target-restore';
 import { backupOf } from './backup.ts';
 import { type Backup, type BackupHead, openBackup } from './backup-file.ts';
+import { clockSlackMs, describeState, nextIntactState, readChosenState } from './state-choice.ts';
 
 export interface TargetStateDeps {
   readonly clock: Clock;
@@ -37,93 +38,36 @@ export function stateSaver(
     if (repositories === undefined) throw missingRestic();
     const timeMs = clock.now();
     const hostname = manager().store.view.node.get(nodeId)?.description?.hostname ?? nodeId;
-    const head = { clusterId, shoal: version };
-    const content = await backupOf(manager(), head, passwordOf(repository), signal, clock, random);
-    const state = { clusterId, hostname, timeMs, isManual, content };
+    const seal = (order: number) => {
+      const head = { clusterId, shoal: version, order };
+      return backupOf(manager(), head, passwordOf(repository), signal, clock, random);
+    };
+    const state = { clusterId, hostname, timeMs, isManual, seal };
     return repositories.uploadState(repository, state, signal);
   };
 }
 
 const otherState = 'choose another with --id ("restic snapshots --tag state" lists them)';
 
-function describe({ id, clusterId, lineage, hostname, timeMs }: Snapshot): string {
-  const cluster = `${lineage === '' ? '' : 'a restored copy of '}cluster ${clusterId}`;
-  const time = new Date(timeMs).toISOString();
-  return printable(`${shortId(id)} of ${cluster}, made ${time} on ${hostname}`);
-}
-
-/**
- * Returns the newest backups of all clusters that the user may mean. A restored cluster takes the
- * place of its original, unless the original has gone on: then the restore may have been a drill.
- */
-function candidatesIn(oldestFirst: readonly Snapshot[]): Snapshot[] {
-  const spans = new Map<string, { readonly first: Snapshot; readonly last: Snapshot }>();
-  for (const last of oldestFirst) {
-    const key = `${last.clusterId}/${last.lineage}`;
-    spans.set(key, { first: spans.get(key)?.first ?? last, last });
-  }
-  const all = [...spans.values()];
-  const current = all.filter(
-    ({ last }) =>
-      !all.some((other) => {
-        const isLater = other.first.timeMs > last.timeMs;
-        // The original has outlived the drill.
-        const isLonger = last.lineage !== '' && other.last.timeMs > last.timeMs;
-        const isOriginal = other.first.lineage === '';
-        return other.last.clusterId === last.clusterId && (isLater || (isLonger && isOriginal));
-      }),
-  );
-  return current.map(({ last }) => last);
-}
-
-/** Clocks of machines differ by less, and a state is sealed sooner after its time was taken. */
-const clockSlackMs = 5 * 60_000;
-
-/** Either the clock of its cluster was ahead, or that of this machine is behind. */
-function newestIn(states: readonly Snapshot[], nowMs: number): Snapshot[] {
-  const past = states.filter(({ timeMs }) => timeMs <= nowMs + clockSlackMs);
-  return [...new Set([...candidatesIn(past), ...candidatesIn(states)])];
-}
-
-/** Throws `not_found`, or `failed_precondition` if several backups fit. */
-export function chooseState(
-  oldestFirst: readonly Snapshot[],
-  { url, atMs, backupId }: Pick<TargetRestoreRequest, 'url' | 'atMs' | 'backupId'>,
-  nowMs: number,
-): Snapshot {
-  const states = oldestFirst.filter(({ volumeId }) => volumeId === '');
-  const [oldest] = states;
-  if (oldest === undefined) {
-    throw new ShoalError('not_found', `${url} has no backup of a cluster's state`);
-  }
-  const wanted = states.filter(({ timeMs }) => timeMs <= (atMs ?? timeMs));
-  const [chosen, ...others] =
-    backupId === '' ? newestIn(wanted, nowMs) : states.filter(({ id }) => id.startsWith(backupId));
-  if (chosen === undefined) {
-    const what = backupId === '' ? 'from that time or before' : `with the id ${backupId}`;
-    const message = `${url} has no backup of a cluster's state ${what}; the oldest is ${describe(oldest)}`;
-    throw new ShoalError('not_found', message);
-  }
-  if (others.length === 0) return chosen;
-  const list = [chosen, ...others].map((snapshot) => `\n  ${describe(snapshot)}`).join('');
-  throw new ShoalError('failed_precondition', `several backups fit; choose one with --id:${list}`);
-}
-
 /**
  * A worker cannot seal a state, but it can store an old one again under other tags, and so bring
  * back removed users and former secrets. Only the header of the file is authenticated.
  */
-export function refuseRelabelled(snapshot: Snapshot, { clusterId, createdAt }: BackupHead): void {
+export function refuseRelabelled(snapshot: Snapshot, head: BackupHead): void {
+  const { clusterId, createdAt, order } = head;
   const apartMs = Math.abs(snapshot.timeMs - Date.parse(createdAt));
-  if (clusterId === snapshot.clusterId && apartMs <= clockSlackMs) return;
-  const what = `backup ${describe(snapshot)}, holds the state of cluster ${clusterId} from ${createdAt}`;
+  const isInPlace = apartMs <= clockSlackMs && (snapshot.order ?? order) === order;
+  if (clusterId === snapshot.clusterId && isInPlace) return;
+  const what = `backup ${describeState(snapshot)}, holds the state of cluster ${clusterId} from ${createdAt}`;
   throw new ShoalError('failed_precondition', `${what}: no leader has made it; ${otherState}`);
 }
 
 export interface FetchedState extends Backup {
   readonly snapshot: Snapshot;
-  /** All snapshots of the target, oldest first. */
+  /** All snapshots of the target, oldest first, with those that are missing. */
   readonly listed: readonly Snapshot[];
+  /** In a rebuild from a state that the user has chosen only by its id: the one that follows it. */
+  readonly next: Snapshot | undefined;
 }
 
 export async function fetchState(
@@ -134,13 +78,15 @@ export async function fetchState(
   if (repositories === undefined) throw missingRestic();
   const { url, password, credentials, passphrase } = request;
   const repository: Repository = { target: '', url, repositoryId: '', password, credentials };
-  const listed = await repositories.list(repository, signal);
-  const snapshot = chooseState(listed, request, clock.now());
-  const file = await repositories.downloadState(repository, snapshot.id, signal);
+  const listed = await repositories.list(repository, signal, true);
+  const read = ({ id }: Snapshot) => repositories.downloadState(repository, id, signal);
+  const { snapshot, content: file } = await readChosenState(listed, request, clock.now(), read);
+  const needsNext = request.rebuild && request.backupId !== '' && request.atMs === undefined;
+  const next = needsNext ? await nextIntactState(listed, snapshot, read) : undefined;
   try {
     const backup = await openBackup(file, passphrase || passwordOf(repository));
     refuseRelabelled(snapshot, backup.head);
-    return { ...backup, snapshot, listed };
+    return { ...backup, snapshot, listed, next };
   } catch (error) {
     if (!isShoalError(error, 'invalid_argument')) throw error;
     const former = 'give the password that the repository had then with --passphrase-file, or ';

@@ -129,6 +129,10 @@ function refuseDoubts(
   if (caution !== undefined) throw refusal(caution);
 }
 
+export function recoveryRequest({ name, nodeId }: RecoveryGroup): RestoreBackupRequest {
+  return RestoreBackupRequest.create({ volumeName: name, fromNode: nodeId, isRecovery: true });
+}
+
 /** Chooses among the backups that were `found` as the command does. Drop `tx` if this throws. */
 export function beginRecovery(
   tx: WriteTx,
@@ -137,18 +141,13 @@ export function beginRecovery(
   silentMs: number,
   moment: Moment,
 ): VolumeOperation {
-  const { nodeId, name, serviceId } = group;
+  const { nodeId, serviceId } = group;
   checkRecovery(tx, group, silentMs);
-  const wanted = RestoreBackupRequest.create({
-    volumeName: name,
-    fromNode: nodeId,
-    isRecovery: true,
-  });
-  const { request } = planRestore({ view: tx, found, nowMs: moment.nowMs }, wanted);
+  const { request } = planRestore({ view: tx, found }, recoveryRequest(group));
   const begun = beginRestore(tx, request, moment);
   const silentSince = timestampOfMs(silentMs);
   const volumes = begun.volumes.map((volume): OperationVolume => {
-    // The newest backup may be damaged or gone, so that an older one was chosen.
+    // The newest backup may lack another volume of the task, so that an older one was chosen.
     requireFresh(group, volume.name, volume.backup, silentMs);
     refuseDoubts(tx, nodeId, volume, found);
     return { ...volume, lostWrites: { backupTime: volume.backup?.time, silentSince, serviceId } };

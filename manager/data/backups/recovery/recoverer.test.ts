@@ -107,7 +107,9 @@ test('recovery: the machine is silent for a while before its node is down → it
     assert.match(await noteAfter(site, 10), /being recovered/);
   }));
 
-const obstacles: readonly (readonly [string, RegExp, (site: BackupSite) => Promise<unknown>])[] = [
+type Obstacle = readonly [string, RegExp, (site: BackupSite) => Promise<unknown>];
+
+const obstacles: readonly Obstacle[] = [
   [
     'a restored swarm',
     /no backup since the swarm was restored/,
@@ -155,19 +157,16 @@ const obstacles: readonly (readonly [string, RegExp, (site: BackupSite) => Promi
         })
         .then(() => site.place('app', 1, ['db', 'log'], 'w1')),
   ],
-  [
-    'only an old backup is left in the target',
-    /lacks 30 hours of writes/,
-    async (site) => {
-      await site.pass(30 * hourMs);
-      await site.finish();
-      const { snapshots } = must([...site.storage.repositories.values()][0], 'there is a target');
-      snapshots.splice(
-        snapshots.findLastIndex(({ snapshot }) => snapshot.volumeName === 'db'),
-        1,
-      );
-    },
-  ],
+  ...(['snapshot', 'data'] as const).map(
+    (file): Obstacle => [
+      `the newest backup has lost its ${file}`,
+      /because it is (missing|damaged).* run "shoal volume recover db --from w1 --id \w+"/,
+      async (site) => {
+        await site.backUp('db');
+        site.lose(site.snapshots('db')[1]?.id ?? '', file);
+      },
+    ],
+  ),
   [
     'no task needs the volume',
     /^$/,

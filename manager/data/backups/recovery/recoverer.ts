@@ -16,7 +16,7 @@ import { limitText } from '#manager/data/volumes/wording';
 import type { RandomLoopDeps } from '#manager/state/loop/leader-loop';
 import type { Change } from '#manager/state/store/types';
 import { type Node, NodeOutage } from '#proto/gen/swarm';
-import { accessOf } from '#proto/model/backups/targets';
+import { requireTarget } from '#proto/model/backups/targets';
 import { deepEqual } from '#proto/model/equal';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
@@ -24,12 +24,14 @@ import { refusalOf } from '#proto/model/validate/common';
 import { operationOn, volumeOperations } from '#proto/model/volumes/operations';
 import { nodeOutages, trackedOn } from '#proto/model/volumes/tracked';
 import type { Found } from '../restore/doubts.ts';
+import { readTarget, verifiedFor } from '../restore/read.ts';
 import { never } from '../schedule.ts';
 import {
   beginRecovery,
   checkRecovery,
   type RecoveryGroup,
   recoveryGroups,
+  recoveryRequest,
   swarmObstacle,
 } from './plan.ts';
 import {
@@ -183,17 +185,18 @@ export class Recoverer extends ReconcileLoop {
   }
 
   /** Reads only the targets of the last backups, so that a broken other one holds nothing up. */
-  async #backupsOf({ nodeId, names }: RecoveryGroup, signal: AbortSignal): Promise<Found[]> {
+  async #backupsOf(group: RecoveryGroup, signal: AbortSignal): Promise<readonly Found[]> {
     const { store, repositories } = this.#deps;
-    const targets = names.flatMap(
-      (name) => trackedOn(store.view, nodeId, name)?.lastBackup?.target ?? [],
+    const { view } = store;
+    const targets = group.names.flatMap(
+      (name) => trackedOn(view, group.nodeId, name)?.lastBackup?.target ?? [],
     );
     const found: Found[] = [];
     for (const target of new Set(targets)) {
-      const snapshots = await repositories.list(accessOf(store.view, target), signal);
-      for (const snapshot of snapshots) found.push({ ...snapshot, target });
+      const stored = requireTarget(view, target);
+      for (const one of await readTarget(view, stored, repositories, signal)) found.push(one);
     }
-    return found;
+    return verifiedFor({ view, found }, recoveryRequest(group), repositories, signal);
   }
 
   /** Returns false if the node or the settings have changed while the backups were read. */

@@ -1,13 +1,14 @@
 /**
- * Tells which snapshots of a volume a restore uses only by their id. Clocks may have been wrong,
- * uploads may have failed, and copies of the swarm or its workers may have added snapshots. Pure.
+ * Tells which snapshots of a volume a restore uses only by their id. Uploads may have failed, files of
+ * the target may be lost, and copies of the swarm or its workers may have added snapshots. Pure.
  */
+import { isAfter } from '#lib/restic/order';
 import { shortId } from '#lib/restic/problems';
 import type { Snapshot } from '#lib/restic/types';
 import { printable } from '#lib/text/printable';
 import type { ReadTx } from '#manager/state/store/types';
-import { aheadMsMax } from '#manager/tasks/cron/decide';
 import { isDamagedBackup } from '#proto/model/backups/damage';
+import { orderedOf } from '#proto/model/backups/order';
 import { backupTargets } from '#proto/model/backups/targets';
 import { msOfTimestamp } from '#proto/model/time';
 import { isOpen, volumeOperations } from '#proto/model/volumes/operations';
@@ -16,17 +17,29 @@ import { clusterIdOf, timeText } from '../snapshots.ts';
 
 export interface Found extends Snapshot {
   readonly target: string;
+  /** A look at the target has just shown that it lacks data. */
+  readonly isDamaged?: boolean;
 }
+
+/** Each reason completes "because …". A gap may have counted as a good backup. */
+export const doubts = {
+  missing: { isGap: true, reason: 'it is missing from the target' },
+  damaged: { isGap: true, reason: 'it is damaged' },
+  unconfirmed: {
+    isGap: true,
+    reason: 'its node has not confirmed the upload, so it may lack files',
+  },
+  unended: { isGap: false, reason: 'its upload has not ended' },
+  failed: { isGap: false, reason: 'its upload has failed, so it may lack files' },
+  foreign: { isGap: false, reason: 'another copy of this swarm has made it' },
+} as const;
+
+export type Doubt = keyof typeof doubts;
 
 export interface Doubted {
   readonly backup: Found;
-  /** Completes "because …". */
-  readonly reason: string;
+  readonly doubt: Doubt;
 }
-
-const failed = 'its upload has failed, so it may lack files';
-const unconfirmed = 'its node has not confirmed the upload, so it may lack files';
-const damaged = 'it is damaged';
 
 /**
  * restic keeps a snapshot that lacks files if the node dies, or cannot delete it. The store forgets
@@ -40,21 +53,26 @@ export function hasFailed(view: ReadTx, { id, operationId, volumeId }: Snapshot)
   return !isOpen(operation) && !operation.volumes.some(({ backup }) => backup?.id === id);
 }
 
-/** The receipt in the target also tells a swarm whose state is older than the upload. */
-function gapIn(view: ReadTx, snapshot: Snapshot): string | undefined {
-  if (hasFailed(view, snapshot)) return failed;
-  const isLast = trackedVolumes.get(view, snapshot.volumeId)?.lastBackup?.id === snapshot.id;
-  return snapshot.lacksReceipt === true && !isLast ? unconfirmed : undefined;
+function isLast(view: ReadTx, { id, volumeId }: Snapshot): boolean {
+  return trackedVolumes.get(view, volumeId)?.lastBackup?.id === id;
 }
 
-export function isUnfinished(view: ReadTx, snapshot: Snapshot): boolean {
-  return gapIn(view, snapshot) !== undefined;
+/** Why the backup may not restore in full. */
+export function flawOf(view: ReadTx, backup: Found): Doubt | undefined {
+  if (hasFailed(view, backup)) return 'failed';
+  if (backup.isMissing) return 'missing';
+  if (backup.isDamaged || isDamagedBackup(view, backup.target, backup.id)) return 'damaged';
+  // A state is a single file with a checksum.
+  if (!backup.lacksReceipt || backup.volumeId === '' || isLast(view, backup)) return undefined;
+  // The receipt also tells a swarm whose state is older than the upload.
+  const operation = volumeOperations.get(view, backup.operationId);
+  return operation !== undefined && isOpen(operation) ? 'unended' : 'unconfirmed';
 }
 
-/** Why the backup may not restore in full. Completes "because …". */
-export function flawOf(view: ReadTx, backup: Found): string | undefined {
-  if (isDamagedBackup(view, backup.target, backup.id)) return damaged;
-  return gapIn(view, backup);
+/** Completes "because …". Empty if the backup has no flaw. */
+export function flawText(view: ReadTx, backup: Found): string {
+  const flaw = flawOf(view, backup);
+  return flaw === undefined ? '' : doubts[flaw].reason;
 }
 
 /** The lineages that have led to this swarm, and then its own. Empty for another swarm's backup. */
@@ -83,18 +101,14 @@ function ofOtherCopies(view: ReadTx, oldestFirst: readonly Found[]): ReadonlySet
 }
 
 /** `oldestFirst` has the snapshots of one volume. */
-export function doubtsAbout(view: ReadTx, oldestFirst: readonly Found[], nowMs: number): Doubted[] {
+export function doubtsAbout(view: ReadTx, oldestFirst: readonly Found[]): Doubted[] {
   const others = ofOtherCopies(view, oldestFirst);
-  const reasonOf = (backup: Found): string | undefined => {
-    if (isDamagedBackup(view, backup.target, backup.id)) return damaged;
-    if (trackedVolumes.get(view, backup.volumeId)?.lastBackup?.id === backup.id) return undefined;
-    if (others.has(backup)) return 'another copy of this swarm has made it';
-    if (backup.timeMs > nowMs + aheadMsMax) return 'it is dated in the future';
-    return gapIn(view, backup);
-  };
+  // The backup of another copy is better than none.
+  const hasOwn = others.size < oldestFirst.length;
   return oldestFirst.flatMap((backup) => {
-    const reason = reasonOf(backup);
-    return reason === undefined ? [] : [{ backup, reason }];
+    const isForeign = hasOwn && others.has(backup) && !isLast(view, backup);
+    const doubt = isForeign ? 'foreign' : flawOf(view, backup);
+    return doubt === undefined ? [] : [{ backup, doubt }];
   });
 }
 
@@ -110,19 +124,18 @@ function newerThanState(view: ReadTx, { target, volumeName, timeMs }: Found): st
 
 /** What the user should know before this backup is restored. */
 export function cautionAbout(view: ReadTx, backup: Found): string | undefined {
-  const { id, clusterId, lineage, volumeId, volumeName, timeMs } = backup;
+  const { id, clusterId, lineage, volumeId, volumeName } = backup;
   const subject = `the backup of ${volumeName}`;
   if (clusterId !== clusterIdOf(view)) {
     return `Another swarm (${printable(clusterId, 64)}) has made ${subject}.`;
   }
-  const flaw = flawOf(view, backup);
-  if (flaw !== undefined) return `Be careful with ${subject}: ${flaw}.`;
+  const flaw = flawText(view, backup);
+  if (flaw !== '') return `Be careful with ${subject}: ${flaw}.`;
   const ancestry = ancestryOf(view, backup);
   if (!ancestry.includes(lineage)) return `Another copy of this swarm may have made ${subject}.`;
   // A restored state has no record of its ancestor's last backups.
   if (lineage !== ancestry.at(-1)) return newerThanState(view, backup);
   const last = trackedVolumes.get(view, volumeId)?.lastBackup;
-  if (last === undefined || last.id === id) return undefined;
-  if (timeMs <= msOfTimestamp(last.time)) return undefined;
+  if (last === undefined || last.id === id || !isAfter(backup, orderedOf(last))) return undefined;
   return `The managers have no record of ${subject}; the last that they know is ${shortId(last.id)}.`;
 }

@@ -258,38 +258,35 @@ withTarget('restore: a clock was ahead → the backup that was made last', async
   site.clock.jump(-8_760 * hourMs);
   assert.equal(await plan(site), 'w1>w1 db=2');
   await site.backUp('db');
-  assert.match(await plan(site), /^w1>w1 db=2 The newer backup .* is dated in the future/);
+  assert.equal(await plan(site), 'w1>w1 db=3');
+});
+
+withTarget('restore: a failed upload has left a snapshot → only by its id', async (site) => {
+  await site.deploy('db', { db: { keep: 'all' } });
+  const fail = async (): Promise<void> => {
+    const [operation] = await site.run('db');
+    const volumeId = operation?.volumes[0]?.id ?? '';
+    await site.upload('far', { volumeId, operationId: operation?.id ?? '' });
+    await site.finish('a file cannot be read');
+    await site.pass(minuteMs);
+  };
+  await fail();
+  await assert.rejects(plan(site), /may lack files. There is no intact backup. To take .* --id/);
+  await site.backUp('db');
+  await fail();
+  assert.match(await plan(site), /^w1>w1 db=2 The newer backup .* may lack files/);
 });
 
 withTarget(
-  'restore: a failed upload has left a snapshot → only if there is no other',
-  async (site) => {
-    await site.deploy('db', { db: { keep: 'all' } });
-    const fail = async (): Promise<void> => {
-      const [operation] = await site.run('db');
-      const volumeId = operation?.volumes[0]?.id ?? '';
-      await site.upload('far', { volumeId, operationId: operation?.id ?? '' });
-      await site.finish('a file cannot be read');
-      await site.pass(minuteMs);
-    };
-    await fail();
-    assert.match(await plan(site), /^w1>w1 db=1 Be careful .* may lack files/);
-    await site.backUp('db');
-    await fail();
-    assert.match(await plan(site), /^w1>w1 db=2 The newer backup .* may lack files/);
-  },
-);
-
-withTarget(
-  'recovery: only the target knows of a failed upload → the backup before',
+  'recovery: only the target knows of a failed upload → the user must choose',
   async (site) => {
     await site.deploy('db', { db: daily });
     await site.backUp('db');
     const volumeId = site.status('db').volume?.id ?? '';
     const { id } = await site.upload('far', { volumeId, operationId: 'after the last state' });
-    site.dropReceipt(id);
+    site.lose(id, 'receipt');
     await site.setState('w1', 'DOWN');
-    assert.match(await plan(site, { isRecovery }), /^w1>w2 db=1 The newer backup .* not confirmed/);
+    await assert.rejects(plan(site, { isRecovery }), /not confirmed.* newest intact .* anyway/);
     assert.match(await plan(site, { isRecovery, backupId: id }), /^w1>w2 db=2 Be careful /);
   },
 );
@@ -297,7 +294,7 @@ withTarget(
 withTarget('restore: a user has removed a receipt → the managers know better', async (site) => {
   await site.deploy('db', { db: daily });
   await site.backUp('db');
-  site.dropReceipt(site.snapshots('db')[0]?.id ?? '');
+  site.lose(site.snapshots('db')[0]?.id ?? '', 'receipt');
   assert.equal(await plan(site), 'w1>w1 db=1');
 });
 

@@ -1,58 +1,99 @@
 /** Turns a request for a restore or a recovery into volumes, their backups and nodes. Pure. */
+import { isShoalError } from '#lib/errors';
+import { capitalize } from '#lib/text/human';
 import { type RestoredVolume, refuseHeir } from '#manager/data/volumes/begin';
 import { unusedNote } from '#manager/data/volumes/guard';
 import { volumesText } from '#manager/data/volumes/nodes';
 import { matesElsewhere, serviceVolumes, volumeGroup } from '#manager/state/places/inventory';
 import { chooseDestination } from '#manager/tasks/scheduler/volumes/destination';
-import type { RestoreBackupRequest } from '#proto/gen/swarm';
+import type { Backup, RestoreBackupRequest } from '#proto/gen/swarm';
 import { hostnameOf, isLost } from '#proto/model/node/basics';
-import { msOfTimestamp } from '#proto/model/time';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { findNode, type Place, placesOf, requireNode } from '../places.ts';
 import { planCopy, planInto } from './copies.ts';
-import { cautionAbout, type Found, isUnfinished } from './doubts.ts';
+import { cautionAbout, type Found, flawOf } from './doubts.ts';
+import { gapsAfter, gapsText, namedGapsMax, passedOverText } from './gaps.ts';
 import { lacksRestic, type RestorePlan, restored, wantedNode } from './parts.ts';
 import { ambiguous, backupsUpTo, candidatesFor, type Listing, seriesNamed } from './series.ts';
 import { atMsOf, chooseSource, type RestoreFacts, refusal, type Source } from './source.ts';
-import { globalSuccessors } from './successors.ts';
+import { globalSuccessors, hasStartedEmpty } from './successors.ts';
+
+interface Draft extends RestorePlan {
+  readonly source: Source;
+}
+
+function draftRestore(facts: RestoreFacts): Draft {
+  const { request } = facts;
+  const source = chooseSource(facts);
+  const planner = request.isRecovery ? planRecovery : planReturn;
+  const copier = request.isInto ? planInto : planCopy;
+  return { ...(request.newName === '' ? planner : copier)(facts, source), source };
+}
+
+/** The backups that the request would take, whatever it passes over. Empty if it is refused anyway. */
+export function wantedBackups(listing: Listing, request: RestoreBackupRequest): Backup[] {
+  const facts = { ...listing, request, inventory: serviceVolumes(listing.view) };
+  try {
+    return draftRestore(facts).request.volumes.flatMap(({ backup }) => backup ?? []);
+  } catch (error) {
+    if (isShoalError(error)) return [];
+    throw error;
+  }
+}
 
 /** Throws an error that says what the user has to decide or do first. */
 export function planRestore(listing: Listing, request: RestoreBackupRequest): RestorePlan {
   const { view } = listing;
   const facts: RestoreFacts = { ...listing, request, inventory: serviceVolumes(view) };
-  const source = chooseSource(facts);
-  const planner = request.isRecovery ? planRecovery : planReturn;
-  const copier = request.isInto ? planInto : planCopy;
-  const plan = (request.newName === '' ? planner : copier)(facts, source);
-  const cautions = cautionsAbout(listing, plan.request.volumes);
+  const { source, ...plan } = draftRestore(facts);
+  const notes = notesAbout(facts, source, plan.request.volumes);
   const { fromNodeId, toNodeId } = plan.request;
   const unused = unusedNote(view, request.newName || request.volumeName, [fromNodeId, toNodeId]);
-  return { ...plan, notes: [...source.notes, ...cautions, ...plan.notes, ...unused] };
+  return { ...plan, notes: [...notes, ...plan.notes, ...unused] };
 }
 
 /** The backup whose files a user reads. As for a copy, the volume may be anywhere, or gone. */
-export function findBackup(listing: Listing, request: RestoreBackupRequest): Omit<Source, 'place'> {
-  const { backup, notes } = chooseSource({
-    ...listing,
-    request: { ...request, newName: request.volumeName },
-    inventory: serviceVolumes(listing.view),
-  });
-  return { backup, notes: [...notes, ...cautionsAbout(listing, [restored('', backup)])] };
+export function findBackup(listing: Listing, wanted: RestoreBackupRequest): Omit<Source, 'place'> {
+  const request = { ...wanted, newName: wanted.volumeName };
+  const facts = { ...listing, request, inventory: serviceVolumes(listing.view) };
+  const source = chooseSource(facts);
+  const { backup } = source;
+  return { backup, notes: notesAbout(facts, source, [restored('', backup)]) };
 }
 
-function cautionsAbout({ view, found }: Listing, volumes: readonly RestoredVolume[]): string[] {
-  return volumes.flatMap(({ backup }) => {
-    const chosen = found.find(({ id, target }) => id === backup?.id && target === backup.target);
-    return (chosen && cautionAbout(view, chosen)) ?? [];
-  });
+function foundOf({ found }: Listing, volumes: readonly RestoredVolume[]): Found[] {
+  return volumes.flatMap(
+    ({ backup }) =>
+      found.find(({ id, target }) => id === backup?.id && target === backup.target) ?? [],
+  );
+}
+
+/** Throws if a newer backup is missing or damaged, unless the user has named a backup. */
+function notesAbout(
+  facts: RestoreFacts,
+  source: Source,
+  volumes: readonly RestoredVolume[],
+): string[] {
+  const { view, request } = facts;
+  const withPartners = request.isRecovery || request.includesGroup;
+  const gaps = gapsAfter(facts, foundOf(facts, volumes), atMsOf(request), withPartners);
+  if (gaps.length > 0 && request.backupId === '') {
+    throw refusal(facts, gapsText(view, request, gaps, source.backup));
+  }
+  const named = gaps.slice(0, namedGapsMax).map((gap) => `${capitalize(passedOverText(gap))}.`);
+  return [...source.notes, ...named, ...cautionsAbout(facts, volumes)];
+}
+
+function cautionsAbout(listing: Listing, volumes: readonly RestoredVolume[]): string[] {
+  return foundOf(listing, volumes).flatMap((backup) => cautionAbout(listing.view, backup) ?? []);
 }
 
 export interface ChosenBackups extends Pick<RestorePlan, 'notes'> {
   readonly volumes: readonly RestoredVolume[];
 }
 
-/** The backups that a recovery would use, whichever node gets them. */
+/** The backups that a recovery would use, whichever node gets them. The caller names the gaps. */
 export function chooseBackups(facts: RestoreFacts): ChosenBackups {
   const source = chooseSource(facts);
   const volumes = recoveredVolumes(facts, source, undefined);
@@ -64,7 +105,7 @@ function madeWith({ view, found }: RestoreFacts, backup: Found): readonly Found[
   const { operationId, target, volumeName } = backup;
   if (operationId === '') return [];
   const together = found.filter(
-    (one) => one.operationId === operationId && one.target === target && !isUnfinished(view, one),
+    (one) => one.operationId === operationId && one.target === target && !flawOf(view, one),
   );
   const byName = new Map(together.map((one) => [one.volumeName, one]));
   return [...byName.values()].filter((one) => one.volumeName !== volumeName);
@@ -118,12 +159,11 @@ function successorsOf(facts: RestoreFacts, { place, backup }: Source): readonly 
   const { view, request, inventory } = facts;
   const named = inventory.filter(({ name }) => name === request.volumeName);
   const replicas = named.filter(({ nodeId }) => nodeId === place?.nodeId);
-  const successors = named.filter(({ nodeId, name, taskKey }) => {
-    const node = view.node.get(nodeId);
-    if (isLost(node)) return false;
-    if (replicas.length > 0) return replicas.some((replica) => replica.taskKey === taskKey);
+  const successors = named.filter((volume) => {
+    if (isLost(view.node.get(volume.nodeId))) return false;
+    if (replicas.length > 0) return replicas.some(({ taskKey }) => taskKey === volume.taskKey);
     // The store has forgotten the replica's place. The volumes of other replicas are older.
-    return msOfTimestamp(reportedVolume(node, name)?.createdAt) > backup.timeMs;
+    return hasStartedEmpty(view, volume, place?.nodeId ?? '', backup.timeMs);
   });
   return [...new Set(successors.map(({ nodeId }) => nodeId))];
 }

@@ -4,6 +4,7 @@
  */
 import { groupBy } from '#lib/collections';
 import { ShoalError } from '#lib/errors';
+import { byOrder, isAfter } from '#lib/restic/order';
 import { shortId } from '#lib/restic/problems';
 import type { ReadTx } from '#manager/state/store/types';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
@@ -14,8 +15,11 @@ import { type Doubted, doubtsAbout, type Found } from './doubts.ts';
 /** The backups of one volume, whichever nodes it has been on. */
 export interface Series {
   readonly volumeId: string;
-  /** Oldest first. */
+  /** Oldest first, with those that are missing. */
+  readonly all: readonly Found[];
+  /** Those that a restore may take without an id. There may be none. */
   readonly backups: readonly Found[];
+  /** The last of `backups`, or else of `all`. */
   readonly newest: Found;
   readonly passedOver: readonly Doubted[];
 }
@@ -29,20 +33,16 @@ export interface Listing {
   readonly view: ReadTx;
   /** All snapshots of the targets in question. */
   readonly found: readonly Found[];
-  readonly nowMs: number;
 }
 
-export function seriesNamed({ view, found, nowMs }: Listing, name: string): Series[] {
-  const named = found.filter(({ volumeName }) => volumeName === name);
-  named.sort((a, b) => a.timeMs - b.timeMs);
+export function seriesNamed({ view, found }: Listing, name: string): Series[] {
+  const named = found.filter(({ volumeName }) => volumeName === name).sort(byOrder);
   return [...groupBy(named, ({ volumeId }) => volumeId)].flatMap(([volumeId, all]) => {
-    const doubts = doubtsAbout(view, all, nowMs);
-    // A doubtful backup is better than none.
-    const passedOver = doubts.length < all.length ? doubts : [];
+    const passedOver = doubtsAbout(view, all);
     const doubted = new Set(passedOver.map(({ backup }) => backup));
     const backups = all.filter((backup) => !doubted.has(backup));
-    const newest = backups.at(-1);
-    return newest === undefined ? [] : [{ volumeId, backups, newest, passedOver }];
+    const newest = backups.at(-1) ?? all.at(-1);
+    return newest === undefined ? [] : [{ volumeId, all, backups, newest, passedOver }];
   });
 }
 
@@ -78,19 +78,22 @@ export function candidatesFor(
         newest.clusterId === own.newest.clusterId &&
         newest.hostname === own.newest.hostname &&
         newest.lineage === own.newest.lineage &&
-        newest.timeMs > own.newest.timeMs,
+        isAfter(newest, own.newest),
     );
     return [own, ...later];
   }
   const clusterId = clusterIdOf(view);
   const ofCluster = preferring(unowned, ({ newest }) => newest.clusterId === clusterId);
-  return preferring(ofCluster, ({ backups }) =>
-    backups.some(({ hostname }) => hostname === place?.hostname),
+  return preferring(ofCluster, (series) =>
+    series.all.some(({ hostname }) => hostname === place?.hostname),
   );
 }
 
 export function ambiguous(name: string, candidates: readonly Series[]): ShoalError {
-  const newestFirst = candidates.map(({ newest }) => newest).sort((a, b) => b.timeMs - a.timeMs);
+  const newestFirst = candidates
+    .map(({ newest }) => newest)
+    .sort(byOrder)
+    .reverse();
   const listed = newestFirst
     .slice(0, listedMax)
     .map(({ id, hostname, timeMs }) => `${shortId(id)} from ${hostname} at ${timeText(timeMs)}`);
@@ -116,6 +119,10 @@ export function backupWithId(found: readonly Found[], name: string, prefix: stri
   }
   if (matches.some(({ id }) => id !== first.id)) {
     throw new ShoalError('invalid_argument', `backup ${prefix} is ambiguous: write more of its id`);
+  }
+  if (first.isMissing) {
+    const message = `backup ${prefix} is missing from target ${first.target}: "shoal backup ls ${name}" lists the others`;
+    throw new ShoalError('not_found', message);
   }
   if (first.volumeName === name) return first;
   const content = first.volumeName ? `volume ${first.volumeName}` : "the cluster's state";

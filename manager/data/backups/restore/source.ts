@@ -1,5 +1,6 @@
 /** Chooses the volume that a restore or recovery is about, and its backup. Pure. */
 import { ShoalError } from '#lib/errors';
+import { byOrder, isAfter } from '#lib/restic/order';
 import { shortId } from '#lib/restic/problems';
 import type { ServiceVolume } from '#manager/state/places/inventory';
 import { recoveryOf, recoveryText } from '#manager/tasks/scheduler/volumes/recovery';
@@ -11,7 +12,8 @@ import { reportedVolume } from '#proto/model/volumes/report';
 import { belongTogether, configuredVolumes } from '../configured.ts';
 import { findNode, isCalled, type Place, placesOf } from '../places.ts';
 import { timeText } from '../snapshots.ts';
-import { type Found, isUnfinished } from './doubts.ts';
+import { doubts, type Found, flawOf } from './doubts.ts';
+import { gapsText } from './gaps.ts';
 import {
   ambiguous,
   backupsUpTo,
@@ -83,15 +85,15 @@ function newestAt(
 ): Pick<Source, 'backup' | 'notes'> {
   const series = chooseSeries(facts, all, place, places);
   const others = all.filter((one) => one !== series);
-  const [first = series.newest] = series.backups;
+  const [first = series.newest] = series.all;
   const earlier = candidatesFor(facts.view, others, place, places)
-    .filter(({ newest }) => newest.clusterId === first.clusterId && newest.timeMs < first.timeMs)
+    .filter(({ newest }) => newest.clusterId === first.clusterId && isAfter(first, newest))
     .filter(({ newest }) => [first.hostname, place?.hostname].includes(newest.hostname))
-    .sort((a, b) => a.newest.timeMs - b.newest.timeMs);
+    .sort((a, b) => byOrder(a.newest, b.newest));
   const atMs = atMsOf(facts.request);
-  const wanted = [...earlier, series].findLast((one) => backupsUpTo(one, atMs).length > 0);
+  const wanted = [...earlier, series].findLast(({ all }) => all.some((one) => isUpTo(one, atMs)));
   const { backup, notes } = newestOf(facts, wanted ?? series, place);
-  const last = earlier.at(-1)?.newest;
+  const last = earlier.at(-1)?.backups.at(-1);
   if (last === undefined || wanted !== series) return { backup, notes };
   const note = `An earlier volume named ${last.volumeName} has backups up to ${timeText(last.timeMs)}; --id ${shortId(last.id)} restores its last.`;
   return { backup, notes: [...notes, note] };
@@ -162,7 +164,7 @@ function chooseSeries(
   const from = place === undefined && fromNode !== '' ? findNode(view, fromNode) : undefined;
   const wanted = place === undefined ? (from ? hostnameOf(from) : fromNode) : '';
   const candidates = candidatesFor(view, all, place, places).filter(
-    ({ backups }) => wanted === '' || backups.some(({ hostname }) => hostname === wanted),
+    (series) => wanted === '' || series.all.some(({ hostname }) => hostname === wanted),
   );
   const [first, second] = candidates;
   if (second !== undefined) throw ambiguous(name, candidates);
@@ -209,21 +211,27 @@ function newestOf(
   const atMs = atMsOf(facts.request);
   const backups = backupsUpTo(series, atMs);
   const newest = backups.at(-1);
+  const passedOver = series.passedOver.filter((one) => isUpTo(one.backup, atMs));
   if (newest === undefined) {
-    const oldest = timeText(series.backups[0]?.timeMs ?? 0);
+    const flawed = passedOver.filter(({ doubt }) => doubt !== 'foreign').reverse();
+    if (flawed.length > 0) throw refusal(facts, gapsText(facts.view, facts.request, flawed));
+    const oldest = timeText((series.backups[0] ?? series.newest).timeMs);
     const why = `it has no backup up to ${timeText(atMs ?? 0)}; its oldest is of ${oldest}`;
     throw refusal(facts, why);
   }
   const partners = partnersOf(facts, backups, place);
-  const whole = facts.found.filter((one) => !isUnfinished(facts.view, one));
+  const whole = facts.found.filter((one) => flawOf(facts.view, one) === undefined);
   const parts = new Set(whole.map((one) => `${one.operationId} ${one.volumeName}`));
   const lacking = ({ operationId }: Found): string[] =>
     partners.filter((partner) => !parts.has(`${operationId} ${partner}`));
   const backup = backups.findLast((one) => lacking(one).length === 0) ?? newest;
   const partial = `it lacks volume ${lacking(newest).join(', ')} of the same task`;
-  const doubted = series.passedOver.filter((one) => isUpTo(one.backup, atMs)).slice(-1);
+  const doubted = passedOver
+    .map((one) => ({ backup: one.backup, ...doubts[one.doubt] }))
+    .filter(({ isGap }) => !isGap)
+    .slice(-1);
   const notes = [...doubted, { backup: newest, reason: partial }]
-    .filter((one) => one.backup !== backup && one.backup.timeMs >= backup.timeMs)
+    .filter((one) => isAfter(one.backup, backup))
     .map(
       ({ backup: { id, timeMs }, reason }) =>
         `The newer backup ${shortId(id)} of ${timeText(timeMs)} is not used, because ${reason}.`,

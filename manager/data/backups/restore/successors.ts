@@ -1,4 +1,4 @@
-/** Finds the nodes on which a global service has started empty in place of a lost one. Pure. */
+/** Finds the nodes on which a service has started empty in place of a lost one. Pure. */
 import type { ServiceVolume } from '#manager/state/places/inventory';
 import { isSlot } from '#manager/state/places/records';
 import type { ReadTx } from '#manager/state/store/types';
@@ -14,10 +14,7 @@ export interface LostVolume {
   readonly hostname: string;
 }
 
-/**
- * When the leader first knew of the volume. The creation time that a node reports is from that node's
- * clock, and cannot be compared with the time of a backup.
- */
+/** When the leader first knew of the volume. A node's own time for it is from another clock. */
 function knownSinceMs(view: ReadTx, { nodeId, name, taskKey }: ServiceVolume): number {
   const placedAt = view.resource.get(replicaVolumes.idOf(taskKey))?.meta?.createdAt;
   // A service that was renamed has new replicas with old volumes.
@@ -26,9 +23,24 @@ function knownSinceMs(view: ReadTx, { nodeId, name, taskKey }: ServiceVolume): n
 }
 
 /**
- * The volumes of the same global service that are newer than the lost one's backup, and to which no
- * backup was restored. That of a namesake of the lost node comes first.
+ * Whether the volume has appeared since the lost one's backup, and has got no data from elsewhere.
+ * `backupMs` counts only if the lost volume's record does not name its peers.
  */
+export function hasStartedEmpty(
+  view: ReadTx,
+  volume: ServiceVolume,
+  lostNodeId: string,
+  backupMs: number,
+): boolean {
+  const { nodeId, name } = volume;
+  const isRestored = (trackedOn(view, nodeId, name)?.generation ?? 1) > 1;
+  if (isLost(view.node.get(nodeId)) || isRestored) return false;
+  if (operationOn(view, nodeId, name)?.isRecovery) return false;
+  const peers = trackedOn(view, lostNodeId, name)?.backupPeers;
+  return peers ? !peers.nodeIds.includes(nodeId) : knownSinceMs(view, volume) > backupMs;
+}
+
+/** The volumes of the same global service that have started empty. A namesake's comes first. */
 export function globalSuccessors(
   view: ReadTx,
   lost: LostVolume,
@@ -37,13 +49,8 @@ export function globalSuccessors(
 ): ServiceVolume[] {
   const named = inventory.filter(({ name, record }) => name === lost.name && !isSlot(record));
   if (!named.some(({ nodeId }) => nodeId === lost.nodeId)) return [];
-  const isSuccessor = (volume: ServiceVolume): boolean => {
-    const { nodeId, name } = volume;
-    const node = view.node.get(nodeId);
-    const isRestored = (trackedOn(view, nodeId, name)?.generation ?? 1) > 1;
-    if (isLost(node) || isRestored || operationOn(view, nodeId, name)?.isRecovery) return false;
-    return knownSinceMs(view, volume) > backupMs;
-  };
   const distance = ({ hostname }: ServiceVolume): number => Number(hostname !== lost.hostname);
-  return named.filter(isSuccessor).sort((a, b) => distance(a) - distance(b));
+  return named
+    .filter((volume) => hasStartedEmpty(view, volume, lost.nodeId, backupMs))
+    .sort((a, b) => distance(a) - distance(b));
 }

@@ -116,8 +116,12 @@ export class BackupSite {
       answersInTunnel: async (subnet) =>
         store.view.node.all().some((node) => node.gatewaySubnet === subnet && this.answers(node)),
       backUpState: (repository, signal, isManual = false) => {
-        const content = Uint8Array.of(1);
-        const state = { clusterId: 'cluster-1', hostname: 'm1', isManual, content };
+        const seal = async (): Promise<Uint8Array> => {
+          const chunks: Uint8Array[] = [];
+          for await (const chunk of this.store.snapshot()) chunks.push(chunk);
+          return Buffer.concat(chunks);
+        };
+        const state = { clusterId: 'cluster-1', hostname: 'm1', isManual, seal };
         return repositories.uploadState(repository, { ...state, timeMs: clock.now() }, signal);
       },
     });
@@ -248,14 +252,13 @@ export class BackupSite {
     );
   }
 
-  /** As if its node had not got as far as the receipt. */
-  dropReceipt(id: string): void {
-    for (const repository of this.storage.repositories.values()) {
-      repository.snapshots = repository.snapshots.map((one) =>
-        one.snapshot.id === id
-          ? { ...one, snapshot: { ...one.snapshot, lacksReceipt: true } }
-          : one,
-      );
+  /** Deletes a file of a backup from its target. A node that is killed leaves no receipt either. */
+  lose(id: string, file: 'snapshot' | 'receipt' | 'data'): void {
+    for (const stored of this.storage.repositories.values()) {
+      const { snapshots, receipts, lostIds = [] } = stored;
+      if (file === 'data') stored.lostIds = [...lostIds, id];
+      if (file === 'receipt') stored.receipts = receipts.filter((one) => one.backupId !== id);
+      if (file === 'snapshot') stored.snapshots = snapshots.filter((one) => one.snapshot.id !== id);
     }
   }
 

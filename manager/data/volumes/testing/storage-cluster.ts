@@ -326,9 +326,13 @@ export class StorageCluster {
     id: string,
     of: (work: VolumeWork | undefined) => VolumeWork,
   ): Pick<VolumeAgent, 'captureVolumes' | 'uploadVolume' | 'downloadVolume'> {
-    async function* ending(call: Promise<unknown>, backupId = ''): AsyncGenerator<VolumeProgress> {
+    async function* ending(
+      call: Promise<unknown>,
+      backupId = '',
+      backupOrder = 0,
+    ): AsyncGenerator<VolumeProgress> {
       await call;
-      yield VolumeProgress.create({ backupId, doneBytes: 10, totalBytes: 10 });
+      yield VolumeProgress.create({ backupId, backupOrder, doneBytes: 10, totalBytes: 10 });
     }
     const nameIn = (work: VolumeWork | undefined): string => of(work).volumes[0]?.name ?? '';
     const { PREPARE, FINISH } = CaptureVolumesRequestStep;
@@ -337,13 +341,13 @@ export class StorageCluster {
         const name = step === PREPARE ? 'prepare' : step === FINISH ? 'finish' : 'live';
         return ending(this.#call(name, id, options, (node) => node.capture(of(work))));
       },
-      uploadVolume: ({ work, repository }, options) => {
+      uploadVolume: ({ work, repository, afterOrder }, options) => {
         if (Buffer.from(repository?.password ?? '').toString() === password) this.trusted.add(id);
         const backupId = String(this.snapshots.size).padStart(64, '0');
         this.snapshots.set(backupId, []);
         const upload = (node: ModelNode): void =>
           void this.snapshots.set(backupId, node.captured(of(work), nameIn(work)));
-        return ending(this.#call('upload', id, options, upload), backupId);
+        return ending(this.#call('upload', id, options, upload), backupId, afterOrder + 1);
       },
       downloadVolume: ({ work, repository, backupId }, options) => {
         if (Buffer.from(repository?.password ?? '').toString() === password) this.trusted.add(id);

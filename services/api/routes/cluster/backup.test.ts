@@ -65,7 +65,7 @@ describe('backup routes', () => {
     const body = { URL: '/mnt', Password: btoa('word'), At: '1970-01-01T00:00:02Z' };
     const { text } = await harness.call('POST', path, { body });
     assert.match(text, /"NodeID":"node-1","ClusterID":"c1".*"\/mnt word 2000"/);
-    const wrong = [{ Password: 'a word' }, { At: 'now' }, { BackupID: 'ab' }, { Secret: '' }];
+    const wrong = [{ Password: 'a word' }, { At: 'now' }, { Secret: '' }];
     for (const part of [...wrong, { At: undefined, BackupID: 'latest' }]) {
       assert.equal((await harness.call('POST', path, { body: { ...body, ...part } })).status, 400);
     }

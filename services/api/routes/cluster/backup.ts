@@ -47,13 +47,20 @@ function bytesIn(body: Reader, name: string): Uint8Array {
 
 function timeIn(body: Reader): number | undefined {
   if (!body.has('At')) return undefined;
-  if (body.has('BackupID')) throw invalidJson('At', 'send either At or BackupID');
   const time = parseRfc3339(body.text('At'));
   if (time === undefined) throw invalidJson('At', 'want a time such as 2026-01-31T12:00:00Z');
   return msOfTimestamp(time);
 }
 
-const rebuildFields = ['Rebuild', 'Rehearsal', 'Machines', 'SkipVolumes', 'AllowEmpty', 'DryRun'];
+const rebuildFields = [
+  'Rebuild',
+  'Rehearsal',
+  'Machines',
+  'SkipVolumes',
+  'AllowEmpty',
+  'AllowOlder',
+  'DryRun',
+];
 
 function rebuildOptionsIn(body: Reader, backend: RouteDeps['backend']): RebuildOptions | undefined {
   if (!body.flag('Rebuild')) {
@@ -66,6 +73,7 @@ function rebuildOptionsIn(body: Reader, backend: RouteDeps['backend']): RebuildO
     machines: machinesIn(body),
     skippedVolumes: body.texts('SkipVolumes'),
     allowsEmpty: body.flag('AllowEmpty'),
+    allowsOlder: body.flag('AllowOlder'),
     isDryRun: body.flag('DryRun'),
     hostname: backend.machine().hostname,
   };

@@ -6,7 +6,7 @@ import { rebuildJson } from '../../convert/rebuild.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
-import { readFields } from '../storage/calls.ts';
+import { readFields, repositoryCallOptions } from '../storage/calls.ts';
 import { callOptions, needingNewLeader } from './control.ts';
 
 const steps: ReadonlyMap<string, Step> = new Map([
@@ -60,8 +60,9 @@ async function advance({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
     execId: body.text('ExecID'),
     formerExecId: body.text('FormerExecID'),
   });
+  const options = step === Step.PLAN ? repositoryCallOptions(request) : callOptions(request);
   const deadline = step === Step.IMAGE ? { deadlineMs: imageDeadlineMs } : {};
-  const status = await control.advanceRebuild(query, { ...callOptions(request), ...deadline });
+  const status = await control.advanceRebuild(query, { ...options, ...deadline });
   return json(rebuildJson(status));
 }
 

@@ -1,5 +1,4 @@
 /** The options by which a user chooses a backup of a volume. */
-import { Option } from 'commander';
 import type { ShoalCommand } from '../../command.ts';
 import { notEmpty } from '../not-empty.ts';
 
@@ -13,11 +12,7 @@ export interface ChoiceFlags {
 export function addChoiceOptions(command: ShoalCommand): ShoalCommand {
   return command
     .option('--at <time>', 'Use the newest backup up to this date, time or age (2h, 3d)', notEmpty)
-    .addOption(
-      new Option('--id <string>', 'Use the backup with this ID')
-        .conflicts('at')
-        .argParser(notEmpty),
-    )
+    .option('--id <string>', 'Use the backup with this ID', notEmpty)
     .option('--from <node>', 'Node that has or had the volume, if several did', notEmpty)
     .option('--target <string>', 'Only look in this backup target', notEmpty);
 }

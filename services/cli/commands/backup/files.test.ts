@@ -51,7 +51,10 @@ test('backup cp: the download breaks off → the present file stays, and no part
     const { code, err } = await copy(broken, 'db:a', join(folder, name));
     assert.deepEqual([code, /the copy is incomplete/.test(err)], [1, true]);
   }
-  assert.deepEqual([readdirSync(folder), readFileSync(join(folder, 'a'), 'utf8')], [['a'], 'present']);
+  assert.deepEqual(
+    [readdirSync(folder), readFileSync(join(folder, 'a'), 'utf8')],
+    [['a'], 'present'],
+  );
 });
 
 test('backup cp: no path, or a service as the destination → says what to write', async () => {
@@ -66,7 +69,9 @@ test('backup ls: --files, a path or an id → the files, with control characters
     { Path: '/a', Type: 'directory', Size: 0 },
     { Path: '/a/b\u001b', Type: 'file', Size: 2000 },
   ].map((one) => `${JSON.stringify({ ...one, ...facts })}\n`);
-  const answers = { 'GET /shoal/v1/volumes/db/backup/files': answerOf(Buffer.from(lines.join(''))) };
+  const answers = {
+    'GET /shoal/v1/volumes/db/backup/files': answerOf(Buffer.from(lines.join(''))),
+  };
   for (const args of ['--files db', 'db:/', 'db --id 1a2b']) {
     const { out } = await shoal(`backup ls ${args}`.split(' '), { answers });
     assert.match(out, /^MODIFIED +SIZE +PATH\n\S+ +a\/\n2025-12-01T00:00:00Z +2kB +a\/b\\\w+\n$/);

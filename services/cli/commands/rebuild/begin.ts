@@ -6,11 +6,13 @@ import { warningText } from '#lib/text/warning';
 import type { Finding } from '#proto/model/findings/finding';
 import type { RebuildJson, TargetRestoreJson } from '#services/api-types/target-restore';
 import { hasStatus } from '#services/client/api';
+import { findingText } from '#services/deploy/gate';
 import { requireConsent } from '#services/terminal/consent';
 import type { Context } from '../../context.ts';
+import { throwAll } from '../await-operations.ts';
 import { noteSteps, postRestore } from '../cluster-from-target.ts';
 import { machinesOf, type RebuildFlags } from './flags.ts';
-import { planText } from './plan-text.ts';
+import { gapTexts, planText } from './plan-text.ts';
 
 export const rebuildPath = '/shoal/v1/cluster/rebuild';
 export const endRehearsal =
@@ -27,19 +29,47 @@ function allowsLoss({ yes, allowEmpty }: RebuildFlags): boolean {
   return yes === true || allowEmpty === true;
 }
 
-/** Throws unless the user agrees to the volumes that start empty. Returns whether there are any. */
+const emptyVolumes: Finding = {
+  Kind: 'empty-volumes',
+  Name: '',
+  Text: 'the replicas of the volumes that start empty will run without their data',
+  Remedy: '',
+  Harm: 'data',
+};
+
+const olderBackups: Finding = {
+  Kind: 'older-backups',
+  Name: '',
+  Text: 'volumes will lack what only their newer backups have',
+  Remedy:
+    'Put the lost files of the target back, or run "restic rebuild-index" if they are those of its ' +
+    'index. To go on with the newest intact backups, repeat the command with --yes',
+  Harm: 'data',
+};
+
+/** A rehearsal loses nothing by older backups. It fails for them at its end. */
+function takesOlder({ Rehearsal, Volumes }: RebuildJson): boolean {
+  const open = Volumes.filter(({ Outcome }) => Outcome !== 'restored');
+  return !Rehearsal && gapTexts({ Volumes: open }).length > 0;
+}
+
+/** What a rehearsal has found that a rebuild would lose. */
+export function rehearsalFailures(plan: RebuildJson): Error[] {
+  return plan.Rehearsal ? gapTexts(plan).map((text) => new Error(text)) : [];
+}
+
+/** Throws unless the user agrees to the data that is lost. Returns whether volumes start empty. */
 async function agreesToLoss(context: Context, plan: RebuildJson, flags: RebuildFlags) {
-  if (plan.Phase !== 'restoring' || !plan.Volumes.some(({ Outcome }) => Outcome === 'lost'))
-    return false;
-  const loss: Finding = {
-    Kind: 'empty-volumes',
-    Name: '',
-    Text: 'the replicas of the volumes that start empty will run without their data',
-    Remedy: '',
-    Harm: 'data',
-  };
-  await requireConsent(context, { yes: allowsLoss(flags) }, [loss]);
-  return true;
+  if (plan.Phase !== 'restoring') return false;
+  const startsEmpty = plan.Volumes.some(({ Outcome }) => Outcome === 'lost');
+  if (startsEmpty) await requireConsent(context, { yes: allowsLoss(flags) }, [emptyVolumes]);
+  if (takesOlder(plan)) await requireConsent(context, flags, [olderBackups]);
+  return startsEmpty;
+}
+
+function endDryRun(context: Context, plan: RebuildJson): undefined {
+  if (takesOlder(plan)) context.note(findingText(olderBackups));
+  throwAll(rehearsalFailures(plan));
 }
 
 async function restoreState(
@@ -64,13 +94,20 @@ async function restoreState(
     context.note('The former swarm must not run any more. Beside one that does, use --rehearse.\n');
   if (flags.dryRun === true) {
     noteSteps(context, 'Afterwards:', rebuild.NextSteps);
-    return undefined;
+    return endDryRun(context, rebuild);
   }
   const allowsEmpty = await agreesToLoss(context, rebuild, flags);
   if (NodeID !== '') return { rebuild, ownId: NodeID, allowsEmpty };
   // The former swarm may have saved a newer state while the user read the plan.
-  const agreed = { ...body, AllowEmpty: true, ...(body.At === undefined && { BackupID }) };
+  const agreed = {
+    ...body,
+    AllowEmpty: allowsEmpty,
+    ...(takesOlder(rebuild) && { AllowOlder: true }),
+    ...(body.At === undefined && { BackupID }),
+  };
   const restored = await postRestore(context, agreed, flags);
+  if (restored.NodeID === '')
+    throw new Error('the target has changed meanwhile: repeat the command');
   return { rebuild: restored.Plan ?? rebuild, ownId: restored.NodeID, allowsEmpty };
 }
 
@@ -116,7 +153,7 @@ async function resume(
   const rebuild = flags.dryRun ? found : await client.post<RebuildJson>(rebuildPath, { body });
   context.print(`This swarm was restored at ${rebuild.StartedAt}.\n`);
   context.print(planText(rebuild));
-  if (flags.dryRun === true) return undefined;
+  if (flags.dryRun === true) return endDryRun(context, rebuild);
   return { rebuild, ownId, allowsEmpty: await agreesToLoss(context, rebuild, flags) };
 }
 

@@ -40,6 +40,17 @@ function section(heading: string, lines: readonly string[]): string {
   return `${heading}:\n${lines.map((line) => `  ${visible(line)}\n`).join('')}`;
 }
 
+/** One sentence, without a full stop, for each backup that is missing or damaged. */
+export function gapTexts({ Volumes }: Pick<RebuildJson, 'Volumes'>): string[] {
+  return Volumes.filter(({ Outcome }) => Outcome !== 'kept').flatMap(({ Name, PassedOver = [] }) =>
+    PassedOver.map((backup) =>
+      visible(
+        `backup ${shortId(backup.ID)} of ${Name} (made on ${backup.Hostname} at ${backupTime(backup)}) is NOT USED, because ${backup.Flaw}`,
+      ),
+    ),
+  );
+}
+
 export function imageName(reference: string): string {
   return reference.replace(/^docker\.io\/(library\/)?/, '').replace(/(?<=@sha256:.{12}).*/, '');
 }
@@ -57,6 +68,7 @@ export function planText(plan: RebuildJson): string {
       'Volumes',
       sorted(Volumes, (volume) => volumeLine(plan, volume, nowMs)),
     ),
+    section('Newer backups', gapTexts(plan)),
     section(
       'Dumps',
       Loads.map(({ Volume, Task, Command }) => `${Volume}: ${Task} loads it with "${Command}"`),

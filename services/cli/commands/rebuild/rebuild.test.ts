@@ -20,12 +20,12 @@ const plan = {
 function restore(flags: string, found?: object | null, more: object = {}) {
   const Swarm = { NodeID: found === undefined ? '' : 'n1', ControlAvailable: true };
   const answers = {
-    ...more,
     'GET /info': { body: { Swarm } },
     'POST /shoal/v1/cluster/restore': { body: { NodeID: '', Plan: plan, Warnings: [] } },
     'GET /shoal/v1/cluster/rebuild': found
       ? { body: found }
       : { status: 404, body: { message: 'no' } },
+    ...more,
   };
   const line = `cluster restore --from-target /mnt --password-file - ${flags}`;
   return shoal(line.split(' '), { answers, input: Buffer.from('secret') });
@@ -42,6 +42,48 @@ test('rebuild: a volume would start empty, and nobody agrees → no second reque
   const { err, seen } = await restore('--replace m1=self');
   assert.match(err, /without their data.*add --yes/s);
   assert.equal(seen.filter(({ request }) => request.startsWith('POST')).length, 1);
+});
+
+const backup = { ID: 'b1', Hostname: 'm1', Time: plan.State.Time };
+const PassedOver = [{ ...backup, ID: 'b2', Flaw: 'it is damaged' }];
+const withGap = [{ Name: 'db', NodeID: 'old', Outcome: 'due', Backup: backup, PassedOver }];
+const gap = /backup b2 of db .* is NOT USED, because it is damaged/;
+
+function restoreWithGap(flags: string) {
+  const Plan = { ...plan, Rehearsal: flags.includes('--rehearse'), Volumes: withGap };
+  const body = { NodeID: '', BackupID: 's1', Plan, Warnings: [] };
+  return restore(flags, undefined, { 'POST /shoal/v1/cluster/restore': { body } });
+}
+
+test('rebuild: the newest backup is damaged → the plan names it, and only --yes goes on', async () => {
+  for (const [flags, consents] of [
+    ['--dry-run', [undefined]],
+    ['--replace m1=self --allow-empty', [undefined]],
+    ['--replace m1=self --yes', [undefined, true]],
+  ] as const) {
+    const { out, err, seen } = await restoreWithGap(flags);
+    assert.match(out, gap);
+    assert.match(err, /newest intact backups, repeat the command with --yes/);
+    const posts = seen.filter(({ request }) => request.startsWith('POST'));
+    assert.deepEqual(
+      posts.map(({ body }) => (body as { AllowOlder?: boolean }).AllowOlder),
+      consents,
+    );
+  }
+});
+
+test('rehearsal: the newest backup is damaged → it fails, also as a dry run', async () => {
+  const dry = await restoreWithGap('--rehearse --dry-run');
+  const body = { ...plan, Phase: 'starting', Rehearsal: true, Volumes: withGap };
+  const whole = await restore('--rehearse', body, {
+    'POST /shoal/v1/cluster/rebuild': { body },
+    'GET /services': { body: [] },
+    'GET /tasks': { body: [] },
+  });
+  for (const { code, err } of [dry, whole]) {
+    assert.equal(code, 1);
+    assert.match(err, gap);
+  }
 });
 
 test('rebuild: the node is in another swarm or restore → refused, and nothing is sent', async () => {

@@ -14,7 +14,7 @@ import type { Context } from '../../context.ts';
 import { failureText } from '../../output/operations.ts';
 import { following, throwAll } from '../await-operations.ts';
 import { noteSteps } from '../cluster-from-target.ts';
-import { type Begun, begin, endRehearsal, rebuildPath } from './begin.ts';
+import { type Begun, begin, endRehearsal, rebuildPath, rehearsalFailures } from './begin.ts';
 import type { RebuildFlags } from './flags.ts';
 import { joinMachines } from './join.ts';
 import { load } from './load.ts';
@@ -159,5 +159,5 @@ export async function rebuild(
   const { NextSteps, Rehearsal } = run.rebuild;
   noteSteps(context, Rehearsal ? 'Keep in mind:' : 'Left for you:', NextSteps);
   if (Rehearsal) context.note(`To end the rehearsal, run ${endRehearsal}.\n`);
-  throwAll(failures);
+  throwAll([...failures, ...rehearsalFailures(run.rebuild)]);
 }
