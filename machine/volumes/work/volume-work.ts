@@ -8,7 +8,6 @@ import { installAdvice } from '#lib/process/install';
 import type { Repositories, Repository, Snapshot } from '#lib/restic/types';
 import { sha256Hex } from '#lib/sha256';
 import { printable } from '#lib/text/printable';
-import { warningPrefix } from '#proto/model/backups/command';
 import type { ContainerInfo } from '../../runtime/types.ts';
 import type { TreeCopier } from '../copy/types.ts';
 import { recordOf, type Volume } from '../records.ts';
@@ -323,8 +322,7 @@ export class VolumeWork {
       if (step === 'finish') return this.#captures.finish(work, { signal: either, onProgress });
       if (before !== '') {
         onProgress({ note: 'running the command of shoal.backup.before' });
-        const warning = await runBefore(before, taskId, this.#deps, either);
-        if (warning !== undefined) onProgress({ note: warningPrefix + warning });
+        await runBefore(before, taskId, this.#deps, either);
       }
       if (step === 'live') return this.#captures.goLive(work).then(() => clock.now());
       await this.#captures.prepare(work, { signal: either, onProgress });

@@ -7,7 +7,7 @@ import { settings } from '../settings/table.ts';
 import { observedState } from '../task-state.ts';
 import { mountsWithBackups } from './labels.ts';
 
-/** Begins the notes of a node that outlast the step which they are about. */
+/** Begins the notes of a node that outlast their step. Only nodes up to 0.6.0 send such a note. */
 export const warningPrefix = 'warning: ';
 
 /** The line breaks end a comment, and the subshell confines an `exit` or a `cd`. */
