@@ -1142,6 +1142,8 @@ export interface RestoreBackupRequest {
   readonly newName: string;
   /** That volume exists, on `to_node` if several have its name, and its data is set aside. */
   readonly isInto: boolean;
+  /** Set by `FindBackup`. */
+  readonly isForFiles: boolean;
 }
 export declare const RestoreBackupRequest: MessageType<RestoreBackupRequest>;
 export declare function createRestoreBackupRequest(init?: Partial<RestoreBackupRequest>): RestoreBackupRequest;

@@ -2257,7 +2257,7 @@ export function readUnusedVolume(r, end) {
 export const UnusedVolume = messageType('docker.swarmkit.v1.UnusedVolume', createUnusedVolume, writeUnusedVolume, readUnusedVolume);
 
 export function createRestoreBackupRequest(init) {
-  return { volumeName: '', fromNode: '', toNode: '', at: undefined, backupId: '', target: '', isRecovery: false, allowsEmpty: false, isDryRun: false, includesGroup: false, newName: '', isInto: false, ...init };
+  return { volumeName: '', fromNode: '', toNode: '', at: undefined, backupId: '', target: '', isRecovery: false, allowsEmpty: false, isDryRun: false, includesGroup: false, newName: '', isInto: false, isForFiles: false, ...init };
 }
 export function writeRestoreBackupRequest(m, w) {
   if (m.volumeName !== '') w.uint32(10).string(m.volumeName);
@@ -2272,6 +2272,7 @@ export function writeRestoreBackupRequest(m, w) {
   if (m.includesGroup !== false) w.uint32(80).bool(m.includesGroup);
   if (m.newName !== '') w.uint32(90).string(m.newName);
   if (m.isInto !== false) w.uint32(96).bool(m.isInto);
+  if (m.isForFiles !== false) w.uint32(104).bool(m.isForFiles);
   return w;
 }
 export function readRestoreBackupRequest(r, end) {
@@ -2325,6 +2326,10 @@ export function readRestoreBackupRequest(r, end) {
       }
       case 12: {
         m.isInto = r.bool();
+        break;
+      }
+      case 13: {
+        m.isForFiles = r.bool();
         break;
       }
       default:

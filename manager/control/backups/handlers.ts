@@ -16,6 +16,7 @@ import { unusedVolumeIds } from '#manager/data/volumes/guard';
 import type { ReadTx } from '#manager/state/store/types';
 import {
   type BackupTarget,
+  type FindBackupResponse,
   type ListBackupsRequest,
   ListBackupsResponse,
   type RestoreBackupRequest,
@@ -72,11 +73,7 @@ export function backupHandlers(deps: ControlDeps): Pick<ControlHandlers, BackupM
         signal,
       );
     },
-    findBackup: async (request, { signal }) => {
-      const found = await backupsFor(deps, request, signal);
-      const { backup, notes } = findBackup({ view: deps.store.view, found }, request);
-      return { backup: backupOf(backup, backup.target), root: backup.root ?? usualRoot, notes };
-    },
+    findBackup: (request, { signal }) => backupForFiles(deps, request, signal),
   };
 }
 
@@ -227,4 +224,19 @@ async function restoreBackup(
     if (thrown instanceof DryRunEnd) return thrown.status;
     throw thrown;
   }
+}
+
+async function backupForFiles(
+  deps: ControlDeps,
+  wanted: RestoreBackupRequest,
+  signal: AbortSignal,
+): Promise<FindBackupResponse> {
+  // As for a copy, the volume may be anywhere, or gone.
+  const request = { ...wanted, newName: wanted.volumeName, isForFiles: true };
+  const listing = { view: deps.store.view, found: await backupsFor(deps, request, signal) };
+  const found = request.isDryRun
+    ? await verifiedFor(listing, request, requireKeeper(deps).repositories, signal)
+    : listing.found;
+  const { backup, notes } = findBackup({ ...listing, found }, request);
+  return { backup: backupOf(backup, backup.target), root: backup.root ?? usualRoot, notes };
 }

@@ -27,6 +27,7 @@ export const auditedRoutes: Readonly<Record<string, Kind>> = {
   'DELETE /shoal/v1/volumes/{name}': ['volume', 'remove'],
   'GET /shoal/v1/volumes/{name}/archive': ['volume', 'backup'],
   'PUT /shoal/v1/volumes/{name}/archive': ['volume', 'restore'],
+  'GET /shoal/v1/volumes/{name}/backup/archive': ['volume', 'copy-from-backup'],
   'POST /shoal/v1/cluster/backup': ['cluster', 'backup'],
   'POST /shoal/v1/cluster/restore': ['cluster', 'restore'],
   'POST /shoal/v1/routes/ca/renew': ['cluster', 'renew-route-ca'],

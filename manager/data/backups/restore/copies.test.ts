@@ -46,6 +46,7 @@ withProduction(
 withProduction('restore --into: no single volume to fill → says what to do', async (site) => {
   await site.deploy('idle', { later: {} }, []);
   await site.deploy('pair', { twice: {} }, ['w2', 'w3']);
+  await assert.rejects(into(site, 'db'), /--into takes another volume/);
   await assert.rejects(into(site, 'none'), /no node has a volume none; --to none creates it/);
   await assert.rejects(into(site, 'later'), /let a task of service idle start first/);
   await assert.rejects(into(site, 'twice'), /nodes w2, w3 each have .* choose one with --node/);
@@ -71,5 +72,19 @@ withProduction(
     assert.deepEqual(await find(), [1, '/_data']);
     assert.deepEqual(await find({ backupId: site.snapshots('db')[0]?.id ?? '' }), [0, '/_data']);
     await assert.rejects(find({ volumeName: 'other' }), { code: 'not_found' });
+  },
+);
+
+withProduction(
+  'the backup for single files has lost data → a dry run names the earlier one',
+  async (site) => {
+    const [first, second] = site.snapshots('db').map(({ id }) => id);
+    for (const repository of site.storage.repositories.values())
+      repository.lostIds = [second ?? ''];
+    const request = RestoreBackupRequest.create({ volumeName: 'db', isDryRun: true });
+    const advice = new RegExp(
+      `cannot read the backup of volume db: .* add --id ${first?.slice(0, 8)}`,
+    );
+    await assert.rejects(site.control.findBackup(request, context), advice);
   },
 );

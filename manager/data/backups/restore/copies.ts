@@ -71,6 +71,12 @@ function whyAbsent(facts: RestoreFacts, elsewhere: readonly Place[]): string {
 function placeToFill(facts: RestoreFacts): Place {
   const { view, request, inventory } = facts;
   const { newName: name, toNode } = request;
+  if (name === request.volumeName) {
+    throw refusal(
+      facts,
+      '--into takes another volume; leave it out, and choose the backup with --id',
+    );
+  }
   const places = placesOf(view, name, inventory);
   const called = places.filter((place) => toNode === '' || isCalled(place, toNode));
   const present = called.filter(({ node }) => !isLost(node));

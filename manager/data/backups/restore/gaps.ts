@@ -55,7 +55,7 @@ export function passedOverText({ backup, doubt }: Doubted): string {
 function commandFor(request: RestoreBackupRequest, { id }: Found): string {
   const { volumeName, newName, at } = request;
   // A request for the files of a backup does not tell its command.
-  if (newName === volumeName) return `add --id ${shortId(id)}`;
+  if (request.isForFiles) return `add --id ${shortId(id)}`;
   const values = {
     '--from': request.fromNode,
     [request.isInto ? '--into' : '--to']: newName,

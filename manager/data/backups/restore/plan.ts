@@ -35,7 +35,10 @@ function draftRestore(facts: RestoreFacts): Draft {
 export function wantedBackups(listing: Listing, request: RestoreBackupRequest): Backup[] {
   const facts = { ...listing, request, inventory: serviceVolumes(listing.view) };
   try {
-    return draftRestore(facts).request.volumes.flatMap(({ backup }) => backup ?? []);
+    const { volumes } = request.isForFiles
+      ? { volumes: [restored('', chooseSource(facts).backup)] }
+      : draftRestore(facts).request;
+    return volumes.flatMap(({ backup }) => backup ?? []);
   } catch (error) {
     if (isShoalError(error)) return [];
     throw error;
@@ -53,9 +56,8 @@ export function planRestore(listing: Listing, request: RestoreBackupRequest): Re
   return { ...plan, notes: [...notes, ...plan.notes, ...unused] };
 }
 
-/** The backup whose files a user reads. As for a copy, the volume may be anywhere, or gone. */
-export function findBackup(listing: Listing, wanted: RestoreBackupRequest): Omit<Source, 'place'> {
-  const request = { ...wanted, newName: wanted.volumeName };
+/** The backup whose files a user reads. */
+export function findBackup(listing: Listing, request: RestoreBackupRequest): Omit<Source, 'place'> {
   const facts = { ...listing, request, inventory: serviceVolumes(listing.view) };
   const source = chooseSource(facts);
   const { backup } = source;

@@ -126,7 +126,10 @@ export function backupWithId(found: readonly Found[], name: string, prefix: stri
   }
   if (first.volumeName === name) return first;
   const content = first.volumeName ? `volume ${first.volumeName}` : "the cluster's state";
-  throw new ShoalError('invalid_argument', `backup ${prefix} has ${content}, not volume ${name}`);
+  const into = `shoal backup restore ${first.volumeName} --id ${prefix} --into ${name}`;
+  const advice = first.volumeName ? `; "${into}" gives it that data` : '';
+  const message = `backup ${prefix} has ${content}, not volume ${name}${advice}`;
+  throw new ShoalError('invalid_argument', message);
 }
 
 /** Times are shown in whole seconds, so a time that was copied from a list finds its backup. */

@@ -39,7 +39,8 @@ export interface Source {
 }
 
 export function refusal({ request }: RestoreFacts, why: string): ShoalError {
-  const verb = request.isRecovery ? 'recover' : 'restore';
+  const verb =
+    (request.isForFiles && 'read the backup of') || (request.isRecovery ? 'recover' : 'restore');
   const message = `cannot ${verb} volume ${request.volumeName}: ${why}`;
   return new ShoalError('failed_precondition', message);
 }

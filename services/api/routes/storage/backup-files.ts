@@ -4,8 +4,9 @@
  */
 import { posix } from 'node:path';
 import { isShoalError, ShoalError } from '#lib/errors';
+import { damageIn } from '#lib/restic/damage';
 import { archiveOf, type FileSource, filesAt } from '#lib/restic/files';
-import { Backup, RestoreBackupRequest } from '#proto/gen/swarm';
+import { Backup, type FindBackupResponse, RestoreBackupRequest } from '#proto/gen/swarm';
 import { accessOf } from '#proto/model/backups/targets';
 import { parseRfc3339 } from '#proto/model/time';
 import type { ChosenBackupJson } from '#services/api-types/storage';
@@ -37,21 +38,29 @@ function wantedOf(request: ApiRequest): RestoreBackupRequest {
   });
 }
 
-async function choose(
+/** Calls `answer` with the backup that the request means. */
+async function withBackup(
   { backend }: RouteDeps,
   request: ApiRequest,
-): Promise<{ source: FileSource; chosen: ChosenBackupJson }> {
-  const found = await backend.swarm
-    .control()
-    .findBackup(wantedOf(request), repositoryCallOptions(request))
-    .catch(olderLeader('that cannot read single files of a backup'));
-  const { backup = Backup.create(), root, notes } = found;
+  answer: (source: FileSource, chosen: ChosenBackupJson) => Promise<Answer>,
+): Promise<Answer> {
+  const find = (isDryRun: boolean): Promise<FindBackupResponse> =>
+    backend.swarm
+      .control()
+      .findBackup({ ...wantedOf(request), isDryRun }, repositoryCallOptions(request))
+      .catch(olderLeader('that cannot read single files of a backup'));
+  const { backup = Backup.create(), root, notes } = await find(false);
   const access = accessOf(backend.swarm.localStore().view, backup.target);
   const read: FileSource['read'] = (args) => backend.restic.read(access, args, request.signal);
-  return {
-    source: { snapshotId: backup.id, volumeName: backup.volumeName, root, read },
-    chosen: { Backup: backupJson(backup), Notes: notes },
-  };
+  const source = { snapshotId: backup.id, volumeName: backup.volumeName, root, read };
+  request.audited = { 'backup.id': backup.id };
+  try {
+    return await answer(source, { Backup: backupJson(backup), Notes: notes });
+  } catch (error) {
+    // A verification takes long, but its refusal names the newest intact backup.
+    if (isShoalError(error) && damageIn(error) !== undefined) await find(true);
+    throw error;
+  }
 }
 
 /** Waits for the first chunk, so that the usual errors reach the client with their reason. */
@@ -81,21 +90,24 @@ async function answerWith(
   return fileStream(all(), contentType);
 }
 
+async function* linesOf(source: FileSource, path: string): AsyncGenerator<string> {
+  for await (const file of filesAt(source, path)) yield jsonLine(storedFileJson(file));
+}
+
 async function list(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const path = pathOf(request);
-  const { source, chosen } = await choose(deps, request);
-  async function* lines(): AsyncGenerator<string> {
-    for await (const file of filesAt(source, path)) yield jsonLine(storedFileJson(file));
-  }
-  return answerWith(deps, request, chosen, lines(), jsonType);
+  return withBackup(deps, request, (source, chosen) =>
+    answerWith(deps, request, chosen, linesOf(source, path), jsonType),
+  );
 }
 
 async function archive(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const path = pathOf(request);
-  const { source, chosen } = await choose(deps, request);
-  const { isDirectory, chunks } = await archiveOf(source, path, request.flag('content'));
-  const described = { ...chosen, IsDirectory: isDirectory };
-  return answerWith(deps, request, described, chunks, 'application/x-tar');
+  return withBackup(deps, request, async (source, chosen) => {
+    const { isDirectory, chunks } = await archiveOf(source, path, request.flag('content'));
+    const described = { ...chosen, IsDirectory: isDirectory };
+    return answerWith(deps, request, described, chunks, 'application/x-tar');
+  });
 }
 
 export const backupFileRoutes: Routes = [

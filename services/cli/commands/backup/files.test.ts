@@ -62,7 +62,7 @@ test('backup cp: no path, or a service as the destination → says what to write
   assert.match((await copy({}, 'db:a', 'web:/srv')).err, /db:a - \| shoal service cp - web:\/srv/);
 });
 
-test('backup ls: --files, a path or an id → the files, with control characters escaped', async () => {
+test('backup ls: --files or a path → the files, with control characters escaped', async () => {
   const facts = { Mode: 0o644, UID: 0, GID: 0, ModifiedAt: '2025-12-01T00:00:00.000Z' };
   const lines = [
     { Path: '/', Type: 'directory', Size: 0 },
@@ -72,7 +72,7 @@ test('backup ls: --files, a path or an id → the files, with control characters
   const answers = {
     'GET /shoal/v1/volumes/db/backup/files': answerOf(Buffer.from(lines.join(''))),
   };
-  for (const args of ['--files db', 'db:/', 'db --id 1a2b']) {
+  for (const args of ['--files db', 'db:/', 'db --files --id 1a2b']) {
     const { out } = await shoal(`backup ls ${args}`.split(' '), { answers });
     assert.match(out, /^MODIFIED +SIZE +PATH\n\S+ +a\/\n2025-12-01T00:00:00Z +2kB +a\/b\\\w+\n$/);
   }

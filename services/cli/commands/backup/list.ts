@@ -58,10 +58,11 @@ function backupColumns(
 
 async function list(context: Context, volume: string | undefined, flags: ListFlags): Promise<void> {
   const { files, at, id, from, node } = flags;
-  if ((files ?? at ?? id ?? from) !== undefined || volume?.includes(':')) {
+  if (files === true || volume?.includes(':')) {
     if (volume === undefined) throw new Error('name the volume whose files you want to list');
     return listFiles(context, volume, { ...flags, from: from ?? node });
   }
+  if ((at ?? id ?? from) !== undefined) throw new Error('--at, --id and --from need --files');
   const query = { volume, target: flags.target };
   const { Backups, Warnings } = await context.client().get<BackupsJson>('/shoal/v1/backups', query);
   const shown = Backups.filter(({ Hostname }) => (node ?? Hostname) === Hostname);
@@ -142,8 +143,8 @@ export function addLists(backup: ShoalCommand, context: Context): void {
     .alias('list')
     .summary("List the backups of volumes and of the cluster's state, or the files of one")
     .description(
-      "List the backups of volumes and of the cluster's state, oldest first. With --files, a " +
-        'PATH, --at, --id or --from, list the files in one backup of the volume, by default the newest.',
+      "List the backups of volumes and of the cluster's state, oldest first. With --files or " +
+        'a PATH, list the files in one backup of the volume, by default the newest.',
     )
     .argument('[volume]', 'VOLUME or VOLUME:PATH')
     .option('--files', 'List the files in a backup');

@@ -134,7 +134,8 @@ export async function carryOut(
   const refusals: unknown[] = [];
   for (const plan of plans) {
     await begin(context, plan, flags, plans.length === 1).then(
-      (operation) => begun.push(operation),
+      // Its message has the notes of the plan, which are shown already.
+      ({ Message: _notes, ...operation }) => begun.push(operation),
       (error: unknown) => refusals.push(error),
     );
   }
