@@ -372,13 +372,14 @@ export class Manager {
 
   #makeLeader(): Leader {
     this.#deps.log.info('this manager leads the swarm', { term: this.raft.status().term });
-    const { imageFiles: files } = this.#deps;
+    const { imageFiles: files, tagDigests } = this.#deps;
     const deps = {
       ...this.#deps,
       imageAccess: files && {
         files,
         locate: (reference: string) => this.#images.resolve(reference),
         holderOf: (nodeId: string) => this.#imagesOf(nodeId),
+        isPublic: tagDigests?.isPublic?.bind(tagDigests),
       },
       store: this.store,
       raft: this.raft,

@@ -109,6 +109,23 @@ export class RegistryQueries implements Registries, TagDigests {
     });
   }
 
+  /** Whether a machine without any login can pull the image. Rejects if the registry does not say. */
+  async isPublic(text: string, signal: AbortSignal): Promise<boolean> {
+    const reference = parseReference(text);
+    const repository = openRepository(reference, undefined, this.#options, this.#deps);
+    const target = reference.digest || reference.tag;
+    try {
+      // Only HEAD is free at Docker Hub, but some registries do not answer it.
+      if ((await repository.digestOf(target, signal)) === undefined)
+        await repository.manifest(target, signal);
+      return true;
+    } catch (error) {
+      const denials = ['unauthenticated', 'permission_denied', 'not_found'] as const;
+      if (denials.some((code) => isShoalError(error, code))) return false;
+      throw error;
+    }
+  }
+
   /** Runs `read` on the repository of an image, with each login until the registry accepts one. */
   withRepository<T>(
     text: string,

@@ -15,8 +15,9 @@ function images(view: ReadTx): BackupOmission[] {
   const saved = new Set(savedImages.all(view).map(({ reference }) => digestIn(reference)));
   const unsaved = backupTargets.all(view).flatMap(({ unsavedImages }) => unsavedImages);
   return neededImages(view).flatMap(({ reference: name, isBuilt, isBase }) => {
-    const isOwn = isBuilt || isBase || unsaved.some(({ reference }) => reference === name);
-    if (!isOwn || saved.has(digestIn(name))) return [];
+    const missed = unsaved.find(({ reference }) => reference === name);
+    if (!(isBuilt || isBase || missed) || saved.has(digestIn(name))) return [];
+    if (missed?.needsLogin) return { kind: Kind.PRIVATE_IMAGE, name, place: '' };
     return { kind: digestIn(name) ? Kind.IMAGE : Kind.UNPINNED_IMAGE, name, place: '' };
   });
 }

@@ -30,13 +30,15 @@ function listOf(names: readonly string[]): string {
   return `${names.slice(0, namesMax).join(', ')}${more}`;
 }
 
-function aboutOmissions(view: ReadTx): string[] {
+function aboutOmissions(view: ReadTx, canBuild: boolean): string[] {
   const Kind = BackupOmissionKind;
+  const build = canBuild ? ', or build it again with "shoal stack deploy --build"' : '';
   return omissionsOf(view).flatMap(({ kind, name, place }) => {
     const texts = {
       [Kind.VOLUME]: [],
-      [Kind.IMAGE]: `Build image ${name.split('@')[0]} again with "shoal stack deploy --build", or load it: the target lacks it.`,
+      [Kind.IMAGE]: `Load image ${name.split('@')[0]}${build}: the target lacks it.`,
       [Kind.UNPINNED_IMAGE]: `Load image ${name} again, unless a registry has it.`,
+      [Kind.PRIVATE_IMAGE]: `The target lacks image ${name.split('@')[0]}. If its login has expired, run "shoal login", and deploy again with --with-registry-auth.`,
       [Kind.BIND]: `Put ${name} on the machines that run service ${place}: bind mounts get no backup.`,
       [Kind.PLUGIN_VOLUME]: `Install the plugin of volume ${name} for service ${place}.`,
       [Kind.ANONYMOUS_VOLUME]: `Service ${place} starts without its files in ${name}: anonymous volumes get no backup.`,
@@ -63,7 +65,7 @@ function personalSteps(view: ReadTx, addressLabels: Readonly<Record<string, stri
   const hasUsers = users.resources(view).length > 0;
   return [
     ...aboutAddresses(view, addressLabels),
-    ...aboutOmissions(view),
+    ...aboutOmissions(view, true),
     ...followedStacks
       .all(view)
       .map(
@@ -127,7 +129,7 @@ function imagesOf(view: ReadTx): string[] {
 /** Has no operations, because only the leader knows their progress. */
 export function statusOfRebuild(view: ReadTx, rebuild: Rebuild): RebuildStatus {
   const steps = rebuild.isRehearsal
-    ? aboutOmissions(view)
+    ? aboutOmissions(view, false)
     : personalSteps(view, rebuild.addressLabels);
   return RebuildStatus.create({
     rebuild,

@@ -32,6 +32,8 @@ export interface TagDigests {
     signal: AbortSignal,
     stack: string,
   ): Promise<string>;
+  /** Whether the registry hands the image out without a login. Rejects if it does not say. */
+  isPublic?(reference: string, signal: AbortSignal): Promise<boolean>;
 }
 
 export interface LookupsDeps {

@@ -1,4 +1,4 @@
-/** The images that backup targets have, because no registry does. */
+/** The images that backup targets have, because new machines could not pull them. */
 import { type BackupTarget, SavedImage } from '#proto/gen/swarm';
 import { type ResourceView, type ResourceWriter, StoredKind } from '../stored/stored-kind.ts';
 

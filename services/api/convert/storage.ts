@@ -164,6 +164,7 @@ const omissionKinds = [
   'bind',
   'plugin-volume',
   'anonymous-volume',
+  'private-image',
 ] as const;
 
 /** `Place` is the node of a `volume`, or the service that has a mount. */

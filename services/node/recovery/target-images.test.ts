@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { imageCalls } from '#agent/images/image-calls';
 import { must } from '#lib/assert';
+import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { imagesSeries } from '#lib/restic/tags';
 import { partsOf } from '#machine/images/content/documents';
@@ -36,6 +37,8 @@ class World {
   readonly node = new MemoryContent();
   /** What the leader's node has got from the target: the last layer, the origin and the tags. */
   readonly restored: string[] = [];
+  /** What the registry says to a pull without a login. */
+  isPublic = async (): Promise<boolean> => true;
   readonly site: BackupSite;
   readonly files: TargetImages;
 
@@ -60,6 +63,7 @@ class World {
     site.imageAccess = {
       files: this.files,
       holderOf: () => calls,
+      isPublic: () => this.isPublic(),
       locate: async (reference) => {
         const image = await calls.findImage(FindImageRequest.create({ reference }));
         return ImageLocation.create(image.digest === '' ? {} : { image, nodeId: 'w1' });
@@ -148,6 +152,31 @@ test('images in a target: one of a registry → none is saved; a loaded one with
     await world.run('loaded');
     assert.deepEqual([await world.backUp(), world.uploads], [[], []]);
     assert.deepEqual(await world.omissions(), [BackupOmissionKind.UNPINNED_IMAGE]);
+  }));
+
+test('images in a target: the registry wants a login, or does not answer → the image is saved', async () => {
+  const away = new ShoalError('unavailable', 'the registry does not answer');
+  for (const isPublic of [async () => false, () => Promise.reject(away)]) {
+    await World.with('all', async (world) => {
+      world.isPublic = isPublic;
+      const digest = world.node.seed('app:1', 'private', { isImported: false });
+      await world.run(`app:1@${digest}`);
+      assert.deepEqual([await world.backUp(), await world.omissions()], [[], []]);
+      await world.restore(`docker.io/library/app:1@${digest}`);
+      assert.equal(world.restored[0], 'private');
+    });
+  }
+});
+
+test('images in a target: one needs a login, but has no digest or is on no node → it is named', () =>
+  World.with('all', async (world) => {
+    world.isPublic = async () => false;
+    world.node.seed('app:1', 'private', { isImported: false });
+    for (const image of ['app:1', `app:2@sha256:${'a'.repeat(64)}`]) {
+      await world.run(image);
+      assert.deepEqual([await world.backUp(), world.uploads], [[], []]);
+      assert.deepEqual(await world.omissions(), [BackupOmissionKind.PRIVATE_IMAGE]);
+    }
   }));
 
 test('images in a target: a node sends wrong data → the state is saved with a warning, until a retry', () =>

@@ -1,7 +1,8 @@
-/** Gives a target the images that no registry has, before the state that names them. */
-import { explain, isShoalError } from '#lib/errors';
+/** Gives a target the images that new machines could not pull, before the state that names them. */
+import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { imagesSeries } from '#lib/restic/tags';
 import type { Snapshot } from '#lib/restic/types';
+import { withEither } from '#lib/signal';
 import { printable } from '#lib/text/printable';
 import type { LeaderLoopDeps } from '#manager/state/loop/leader-loop';
 import { isInRegistry } from '#manager/tasks/images/spare-plan';
@@ -29,11 +30,13 @@ import type { ImageAccess } from './types.ts';
 const passesMax = 3;
 /** The record of a target lists at most this many unsaved images. */
 const unsavedMax = 50;
+/** The backup of the state waits for the registry. */
+const registryMsMax = 15_000;
 
 export class ImageSaver {
   readonly #images: ImageAccess;
   readonly #deps: LeaderLoopDeps;
-  /** The digests that a node has got from a registry. */
+  /** The images that a registry hands out without a login. */
   #public = new Set<string>();
 
   constructor(images: ImageAccess, deps: LeaderLoopDeps) {
@@ -51,8 +54,9 @@ export class ImageSaver {
         results.set(image.reference, await this.#attempt(target, image, signal));
       }
     }
-    const digests = new Set(neededImages(store.view).map(({ reference }) => digestIn(reference)));
-    this.#public = new Set([...this.#public].filter((digest) => digests.has(digest)));
+    const needed = neededImages(store.view).map(({ reference }) => reference);
+    const digests = new Set(needed.map(digestIn));
+    this.#public = new Set(needed.filter((reference) => this.#public.has(reference)));
     await store.update((tx) => {
       for (const image of imagesIn(tx, target)) {
         if (digests.has(digestIn(image.reference))) putSavedImage(tx, namedAt(image, clock.now()));
@@ -71,22 +75,49 @@ export class ImageSaver {
     const known = imagesIn(this.#deps.store.view, target).find(
       (one) => digestIn(one.reference) === digest,
     );
-    if (this.#public.has(digest) || (known && isReliable(known, target))) return undefined;
+    if (this.#public.has(reference) || (known && isReliable(known, target))) return undefined;
     try {
       const location = await this.#images.locate(reference);
-      if (location.image === undefined) {
-        const isLost = image.isBuilt && known === undefined;
-        return isLost ? { reference, error: 'no node that is up has it' } : undefined;
-      }
-      if (isInRegistry(location.image, reference)) {
-        if (digest !== '') this.#public.add(digest);
+      const found = location.image;
+      if (found === undefined && known !== undefined) return undefined;
+      if (found === undefined && image.isBuilt)
+        return UnsavedImage.create({ reference, error: 'no node that is up has it' });
+      if (found === undefined || isInRegistry(found, reference)) {
+        const isPublic = await this.#isPublic(reference, signal);
+        if (isPublic) return undefined;
+        // A copy serves only the digest of its own manifest.
+        if (found?.digest !== digest)
+          return isPublic === false ? UnsavedImage.create({ reference, needsLogin: true }) : undefined;
       } else if (digest === '') return UnsavedImage.create({ reference });
-      else await this.#upload(target, image, location, known, signal);
+      await this.#upload(target, image, location, known, signal);
       return undefined;
     } catch (error) {
       signal.throwIfAborted();
       if (!isShoalError(error)) throw error;
-      return { reference, error: printable(explain(error)) };
+      return UnsavedImage.create({ reference, error: printable(explain(error)) });
+    }
+  }
+
+  /**
+   * A login may have expired by the day of a restore, and new machines lack those of the nodes.
+   * Undefined if the registry does not answer.
+   */
+  async #isPublic(reference: string, signal: AbortSignal): Promise<boolean | undefined> {
+    const { isPublic = async () => true } = this.#images;
+    const late = new AbortController();
+    const timer = this.#deps.clock.schedule(registryMsMax, () =>
+      late.abort(new ShoalError('deadline_exceeded', 'the registry does not answer')),
+    );
+    try {
+      const answer = await withEither([signal, late.signal], (end) => isPublic(reference, end));
+      if (answer) this.#public.add(reference);
+      return answer;
+    } catch (error) {
+      signal.throwIfAborted();
+      if (!isShoalError(error)) throw error;
+      return undefined;
+    } finally {
+      timer.cancel();
     }
   }
 

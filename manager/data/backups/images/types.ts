@@ -41,4 +41,6 @@ export interface ImageAccess {
   /** Finds a node that has the tag or the digest. */
   locate(reference: string): Promise<ImageLocation>;
   holderOf(nodeId: string): HeldImage['holder'];
+  /** See `TagDigests`. Absent where no registry can be asked. */
+  readonly isPublic?: ((reference: string, signal: AbortSignal) => Promise<boolean>) | undefined;
 }
