@@ -57,6 +57,12 @@ describe('raft node: failing disks', () => {
       assert.ok(old.fatal[0] instanceof WalFailure);
       await cluster.propose('after');
       assert.ok(cluster.clock.monotonic() - startMs < 500, 'leadership was handed over');
+      const told = (): string =>
+        cluster
+          .leader()
+          ?.node.status()
+          .members.find(({ failure }) => failure)?.failure ?? '';
+      await cluster.until(() => told().includes(code), 'the others know why it has stopped');
       cluster.crash(old.name);
       await cluster.restart(old.name);
       const items = await cluster.converge();

@@ -383,6 +383,7 @@ export class RaftNode implements Raft {
     return new ShoalError(
       'unavailable',
       `this manager takes no part in the cluster: ${why[this.#condition]}`,
+      { details: this.#condition === 'failed' ? { memberFailure: why.failed } : {} },
     );
   }
 

@@ -52,6 +52,8 @@ export interface Member {
 export interface MemberStatus extends Member {
   /** This node has an open stream to the member and has heard from it recently. */
   readonly reachable: boolean;
+  /** Why an unreachable member has stopped, such as a failed disk, if its daemon says so. */
+  readonly failure?: string;
   /** Last log index known to be on the member's disk. Only the leader knows it. */
   readonly matchIndex?: number;
   /** The member lacks entries that were committed a while ago. Only the leader knows it. */

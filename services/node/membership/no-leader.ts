@@ -2,6 +2,7 @@
  * Explains why the swarm has no leader: which managers this one reaches, for how long, and how to
  * recover. Requests fail with this text at once instead of timing out. Pure.
  */
+import { printable } from '#lib/text/printable';
 import type { MemberStatus, RaftStatus } from '#manager/state/raft/types';
 
 /** After this time without a leader, an unreachable majority counts as a lost quorum. */
@@ -55,10 +56,16 @@ function recovery(
   hostnameOf?: HostnameOf,
 ): string {
   if (reached >= needed) return 'an election is under way: try again in a moment';
-  const names = missing
-    .map(({ nodeId, address }) => `${hostnameOf?.(nodeId) || nodeId} at ${address}`)
-    .join(', ');
-  const advice = `not reachable: ${names}; start them or repair the network between them`;
+  const nameOf = ({ nodeId, address }: MemberStatus): string =>
+    `${hostnameOf?.(nodeId) || nodeId} at ${address}`;
+  const failed = missing.flatMap((member) =>
+    member.failure === undefined
+      ? []
+      : `${nameOf(member)} has stopped taking part: ${printable(member.failure, 300)}; "shoal info" there says what to do`,
+  );
+  const silent = missing.filter(({ failure }) => failure === undefined).map(nameOf);
+  const away = `not reachable: ${silent.join(', ')}; start them or repair the network between them`;
+  const advice = [...failed, ...(silent.length > 0 ? [away] : [])].join('; ');
   if (sinceMs < offerForceMs) return advice;
   return (
     `${advice}; only if they are lost for good, run "docker swarm init --force-new-cluster" on ` +

@@ -46,9 +46,9 @@ function memberStatuses({ core, membership, transport }: Driver): MemberStatus[]
     const reachable = transport.isReachable(raftId);
     const matchIndex = core.matchOf(raftId);
     const isBehind = core.peers.some(({ id, isCaughtUp }) => id === raftId && !isCaughtUp);
-    return matchIndex === undefined
-      ? { raftId, nodeId, address, learner, reachable }
-      : { raftId, nodeId, address, learner, reachable, matchIndex, isBehind };
+    const failure = reachable ? undefined : transport.failureOf(raftId);
+    const status = { raftId, nodeId, address, learner, reachable, ...(failure && { failure }) };
+    return matchIndex === undefined ? status : { ...status, matchIndex, isBehind };
   });
 }
 

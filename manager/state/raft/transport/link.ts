@@ -75,6 +75,8 @@ export class Link {
   #machine = { address: '', bootId: '' };
   /** The address that the peer reports for itself, if it differs from the one in the log. */
   claimedAddress: string | undefined;
+  /** Why the peer has stopped, if it said that when it refused the last stream. */
+  failure: string | undefined;
 
   constructor(self: LinkOptions, member: MemberRecord, deps: LinkDeps) {
     this.#self = self;
@@ -270,6 +272,7 @@ export class Link {
       const isFirst = !stream.isConfirmed;
       stream.heard();
       this.#wasConnected = true;
+      this.failure = undefined;
       if (isFirst) this.#chooseSender();
       this.#noteAddress(batch);
       if (batch.messages.length === 0) continue;
@@ -313,6 +316,7 @@ export class Link {
   }
 
   #handleFailure(error: unknown): void {
+    this.failure = isShoalError(error) ? error.details.memberFailure : undefined;
     if (isShoalError(error, 'not_found') && error.details.removed === removedDetail.removed) {
       this.#deps.onRemoved();
       return;

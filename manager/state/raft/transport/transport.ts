@@ -149,6 +149,11 @@ export class Transport {
     return this.#links.get(raftId)?.claimedAddress;
   }
 
+  /** See `MemberStatus`. */
+  failureOf(raftId: number): string | undefined {
+    return this.#links.get(raftId)?.failure;
+  }
+
   tick(): void {
     for (const link of this.#links.values()) link.tick();
     this.#receiver.tick();
