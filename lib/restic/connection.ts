@@ -5,6 +5,7 @@
 import { constants } from 'node:fs';
 import { type FileHandle, open, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Chunks } from '../chunks.ts';
 import { type Credentials, passwordOf } from './credentials.ts';
 import type { Repository } from './types.ts';
 
@@ -42,21 +43,23 @@ export class NamelessFiles {
   }
 
   /** Returns a descriptor whose position is 0. */
-  async create(directory: string, content: string | Uint8Array): Promise<number> {
+  async create(directory: string, content: Chunks): Promise<number> {
     const path = join(directory, `shoal-${this.#newName()}`);
     const handle = await open(path, constants.O_RDWR | constants.O_CREAT | constants.O_EXCL, 0o600);
     this.#handles.push(handle);
     await unlink(path);
-    const bytes = typeof content === 'string' ? Buffer.from(content) : content;
-    for (let at = 0; at < bytes.length; ) {
-      at += (await handle.write(bytes, at, bytes.length - at, at)).bytesWritten;
+    let start = 0;
+    for (const bytes of content) {
+      for (let at = 0; at < bytes.length; )
+        at += (await handle.write(bytes, at, bytes.length - at, start + at)).bytesWritten;
+      start += bytes.length;
     }
     return handle.fd;
   }
 
   /** An inherited descriptor would not do: ssh closes all of them. */
   async path(directory: string, content: string | Uint8Array): Promise<string> {
-    return `/proc/${process.pid}/fd/${await this.create(directory, content)}`;
+    return `/proc/${process.pid}/fd/${await this.create(directory, [Buffer.from(content)])}`;
   }
 
   async close(): Promise<void> {

@@ -3,22 +3,24 @@
  * allow reading stand in the way of a recovery. restic checks all data against its hashes.
  */
 import { mkdir, readdir, rename } from 'node:fs/promises';
+import { totalmem } from 'node:os';
 import { join } from 'node:path';
-import type { Writable } from 'node:stream';
+import { Writable } from 'node:stream';
+import type { Chunks } from '../chunks.ts';
 import { ownerOnly } from '../disk/disk.ts';
 import { removeTrees } from '../disk/remove-trees.ts';
 import { isAtLeast } from '../program-finder.ts';
+import { humanSize } from '../text/human.ts';
 import type { Exit } from './child.ts';
 import { damaged, findingIn } from './damage.ts';
 import { digHoles } from './holes.ts';
 import { problem, shortId } from './problems.ts';
 import type { Session } from './session.ts';
+import { stateBytesMaxIn, stateTooLargeText } from './state-size.ts';
 import { type StoredSnapshot, stateFileName } from './tags.ts';
 import type { Download, OnProgress } from './types.ts';
 
 const sparseSince = '0.15.0';
-/** As for the file of `shoal cluster restore`. */
-const stateBytesMax = 512 * 1024 * 1024;
 
 async function find(session: Session, id: string, isState: boolean): Promise<StoredSnapshot> {
   const found = (await session.snapshots()).find(
@@ -88,9 +90,18 @@ export async function downloadVolume(
   }
 }
 
-export async function downloadState(session: Session, snapshotId: string): Promise<Buffer> {
+export async function downloadState(session: Session, snapshotId: string): Promise<Chunks> {
   const { snapshot } = await find(session, snapshotId, true);
-  const args = ['dump', '--no-lock', '--quiet', snapshot.id, `/${stateFileName}`];
-  const options = { isUrgent: true, isFatal: isMissing, outputBytesMax: stateBytesMax };
-  return outputOf(session, await session.run(args, options));
+  const chunks: Uint8Array[] = [];
+  let bytesLeft = stateBytesMaxIn(totalmem());
+  const write = (chunk: Buffer, _: unknown, done: () => void): void => {
+    bytesLeft -= chunk.length;
+    if (bytesLeft >= 0) chunks.push(chunk);
+    done();
+  };
+  const args = ['dump', '--quiet', snapshot.id, `/${stateFileName}`];
+  await readInto(session, args, new Writable({ write }));
+  if (bytesLeft >= 0) return chunks;
+  const what = `the state in backup ${shortId(snapshot.id)} (${humanSize(snapshot.sizeBytes)})`;
+  throw problem('resource_exhausted', session.repository, stateTooLargeText(what, totalmem()));
 }

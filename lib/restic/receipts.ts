@@ -27,7 +27,9 @@ export async function writeReceipt(
     ...['--force', '--stdin', '--stdin-filename', receiptFileName],
   ];
   const input = Buffer.from(`Snapshot ${receipt.backupId} has all its files.\n`);
-  session.outputOf(await session.runLocking(lockerId, args, { input, onLine: () => undefined }));
+  session.outputOf(
+    await session.runLocking(lockerId, args, { input: [input], onLine: () => undefined }),
+  );
 }
 
 /** The backups that only their receipts still describe. */

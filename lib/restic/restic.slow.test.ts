@@ -96,7 +96,7 @@ describe('restic: data', { skip }, () => {
       const state = {
         clusterId: 'c1',
         hostname: 'm1',
-        seal: async () => Buffer.from(`day ${day}`),
+        seal: async () => [Buffer.from('day '), Buffer.from(`${day}`)],
       };
       return restic.uploadState(repository, { ...state, timeMs: day * dayMs }, signal);
     };
@@ -104,7 +104,10 @@ describe('restic: data', { skip }, () => {
     await restic.forget(repository, 'c1', [first.id], signal);
     await restic.prune(repository, 'c1', signal);
     assert.deepEqual(await restic.list(repository, signal), [second]);
-    assert.equal((await restic.downloadState(repository, second.id, signal)).toString(), 'day 2');
+    assert.equal(
+      String(Buffer.concat(await restic.downloadState(repository, second.id, signal))),
+      'day 2',
+    );
   });
 
   test('a snapshot of the operation that no call has returned → is not the result', async () => {
@@ -163,7 +166,7 @@ END
   test('the clock goes back, and then the newest snapshots are lost → listed in order, as missing', async () => {
     const bench = newBench();
     const { restic, repository } = bench;
-    const seal = async (order: number): Promise<Buffer> => Buffer.from(String(order));
+    const seal = async (order: number): Promise<Buffer[]> => [Buffer.from(String(order))];
     const state = { clusterId: 'c1', hostname: 'm1', timeMs: 2_000, seal };
     const made = [
       await restic.upload(repository, bench.upload({ timeMs: 9_000 }), signal),

@@ -4,6 +4,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
 import { assert } from '../assert.ts';
+import type { Chunks } from '../chunks.ts';
 import type { Clock } from '../clock.ts';
 import { type Disk, ownerOnly } from '../disk/disk.ts';
 import { hasCode, isShoalError, messageOf, ShoalError } from '../errors.ts';
@@ -227,7 +228,7 @@ export class Restic implements Repositories {
     return this.#inTurn(repository, false, signal, (session) => uploadState(session, state));
   }
 
-  downloadState(repository: Repository, snapshotId: string, signal: AbortSignal): Promise<Buffer> {
+  downloadState(repository: Repository, snapshotId: string, signal: AbortSignal): Promise<Chunks> {
     return this.#inTurn(repository, false, signal, (session) => downloadState(session, snapshotId));
   }
 
@@ -364,7 +365,7 @@ export class Restic implements Repositories {
     const probe = new NamelessFiles(() => `${this.#daemonId}-${++this.#names}`);
     try {
       await mkdir(directory, { recursive: true, mode: ownerOnly.directory });
-      await probe.create(directory, 'probe');
+      await probe.create(directory, [Buffer.from('probe')]);
       return directory;
     } catch {
       return undefined;

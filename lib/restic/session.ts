@@ -1,4 +1,5 @@
 /** The runs of restic that one call makes on one repository. */
+import type { Chunks } from '../chunks.ts';
 import type { Clock } from '../clock.ts';
 import type { ShoalError } from '../errors.ts';
 import { isObject, tryParseJson } from '../objects.ts';
@@ -36,13 +37,13 @@ export interface SessionDeps {
   /** Whether this process may create namespaces. */
   readonly canMarkLocks: () => Promise<boolean>;
   /** Returns the descriptor of a file with this content, which is open during the session. */
-  readonly inputOf: (content: Uint8Array) => Promise<number>;
+  readonly inputOf: (content: Chunks) => Promise<number>;
   /** Returns the path of such a file in memory. */
   readonly secretFile: (content: Uint8Array) => Promise<string>;
 }
 
 export interface RunOptions extends Partial<Omit<ChildOptions, 'command' | 'input'>> {
-  readonly input?: Uint8Array;
+  readonly input?: Chunks;
   /** Waits for locks that are in the way, and removes none. */
   readonly keepsLocks?: boolean;
 }

@@ -2,6 +2,7 @@
  * Repositories of restic, as nodes and the leader use them. restic.ts runs the program, and
  * testing/model.ts keeps repositories in memory.
  */
+import type { Chunks } from '../chunks.ts';
 
 /** A repository with its credentials. The message `RepositoryAccess` has this shape. */
 export interface Repository {
@@ -81,7 +82,7 @@ export interface StateUpload {
   readonly timeMs: number;
   readonly isManual?: boolean;
   /** Returns the file of `shoal cluster backup`, which vouches for the snapshot's order. */
-  readonly seal: (order: number) => Promise<Uint8Array>;
+  readonly seal: (order: number) => Promise<Chunks>;
 }
 
 /** The `index`th of `count` parts of the data, from 1. The 0th is none. */
@@ -160,7 +161,7 @@ export interface Repositories {
     onProgress?: OnProgress,
   ): Promise<void>;
   uploadState(repository: Repository, state: StateUpload, signal: AbortSignal): Promise<Snapshot>;
-  downloadState(repository: Repository, snapshotId: string, signal: AbortSignal): Promise<Buffer>;
+  downloadState(repository: Repository, snapshotId: string, signal: AbortSignal): Promise<Chunks>;
   /** Also removes their receipts. */
   forget(
     repository: Repository,

@@ -3,6 +3,7 @@
 import { lstatSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
+import { lengthOf } from '../chunks.ts';
 import { hasCode, messageOf, ShoalError } from '../errors.ts';
 import { treeBytes } from '../files/tree-bytes.ts';
 import { shortened } from '../text/printable.ts';
@@ -155,7 +156,7 @@ export async function uploadState(session: Session, state: StateUpload): Promise
     ...{ clusterId, hostname, timeMs, isManual, volumeId: '', volumeName: '', operationId: '' },
     lineage: session.repository.lineage ?? '',
     order,
-    sizeBytes: content.length,
+    sizeBytes: lengthOf(content),
   };
   const args = [
     ...backupArgs(timeMs, tagsOf(wanted, false)),

@@ -27,6 +27,7 @@ export declare const BackupOmissionKind: {
   readonly BIND: 3;
   readonly PLUGIN_VOLUME: 4;
   readonly ANONYMOUS_VOLUME: 5;
+  readonly PRIVATE_IMAGE: 6;
 };
 export type BackupOmissionKind = (typeof BackupOmissionKind)[keyof typeof BackupOmissionKind];
 
@@ -447,6 +448,7 @@ export declare const RebuildVolumeOutcome: {
   readonly DISPOSABLE: 3;
   readonly LOST: 4;
   readonly LEFT: 5;
+  readonly CARRIED: 6;
 };
 export type RebuildVolumeOutcome = (typeof RebuildVolumeOutcome)[keyof typeof RebuildVolumeOutcome];
 
@@ -858,6 +860,8 @@ export interface UnsavedImage {
   readonly reference: string;
   /** Why its upload has failed. Empty if the service has no digest, so that a copy would not help it. */
   readonly error: string;
+  /** Its registry refuses it without a login, and no node has a copy that would serve the service. */
+  readonly needsLogin: boolean;
 }
 export declare const UnsavedImage: MessageType<UnsavedImage>;
 export declare function createUnsavedImage(init?: Partial<UnsavedImage>): UnsavedImage;
@@ -1010,6 +1014,8 @@ export interface BackupStatus {
   /** Each volume that has backups or should have some, also of nodes that are down or removed. */
   readonly volumes: readonly VolumeBackupStatus[];
   readonly omissions: readonly BackupOmission[];
+  /** What a restore of this swarm needs beyond the usual. Each text completes "A restore would need". */
+  readonly conditions: readonly string[];
 }
 export declare const BackupStatus: MessageType<BackupStatus>;
 export declare function createBackupStatus(init?: Partial<BackupStatus>): BackupStatus;
@@ -1926,6 +1932,8 @@ export interface NodeVolume {
   readonly discarded: DiscardedVolume | undefined;
   /** The stack that has created it, if its name also fits another. Empty from older nodes. */
   readonly stack: string;
+  /** It had only the files of a carried path when the node last looked. False from older nodes. */
+  readonly isUnwritten: boolean;
 }
 export declare const NodeVolume: MessageType<NodeVolume>;
 export declare function createNodeVolume(init?: Partial<NodeVolume>): NodeVolume;
@@ -4451,6 +4459,8 @@ export interface Node {
   readonly fitness: NodeFitness | undefined;
   /** Its machine answered the leader's probes while the node was ready. Only then does silence show that the machine is lost. Kept for nodes whose volumes may be recovered automatically. */
   readonly answersProbes: boolean;
+  /** The swarm was restored from a backup with this node, which has had no session since. */
+  readonly isFromBackup: boolean;
 }
 export declare const Node: MessageType<Node>;
 export declare function createNode(init?: Partial<Node>): Node;
@@ -5450,6 +5460,8 @@ export interface AbandonVolumeRequest {
   readonly name: string;
   /** A host name. Needed if replicas wait for volumes of this name on several nodes. */
   readonly fromNode: string;
+  /** Frees only the tasks whose volumes all have just the carried files, and may free none. */
+  readonly onlyUnwritten: boolean;
 }
 export declare const AbandonVolumeRequest: MessageType<AbandonVolumeRequest>;
 export declare function createAbandonVolumeRequest(init?: Partial<AbandonVolumeRequest>): AbandonVolumeRequest;
@@ -6368,6 +6380,8 @@ export interface RebuildVolume {
   readonly loadExecId: string;
   /** Its newest backups that are missing or damaged, and newer than `backup`. Each has its `flaw`. */
   readonly passedOver: readonly Backup[];
+  /** Its tasks give it the files of a carried path if it starts empty. */
+  readonly getsFiles: boolean;
 }
 export declare const RebuildVolume: MessageType<RebuildVolume>;
 export declare function createRebuildVolume(init?: Partial<RebuildVolume>): RebuildVolume;
@@ -6411,6 +6425,8 @@ export interface RebuildStatus {
   readonly loads: readonly RebuildVolume[];
   /** What only a person can do, as sentences. */
   readonly nextSteps: readonly string[];
+  /** The names of the volumes that are LEFT, and for which a task will wait. */
+  readonly awaited: readonly string[];
 }
 export declare const RebuildStatus: MessageType<RebuildStatus>;
 export declare function createRebuildStatus(init?: Partial<RebuildStatus>): RebuildStatus;

@@ -24,6 +24,7 @@ export const BackupOmissionKind = globalThis.Object.freeze({
   BIND: 3,
   PLUGIN_VOLUME: 4,
   ANONYMOUS_VOLUME: 5,
+  PRIVATE_IMAGE: 6,
 });
 
 export const TargetDamageKind = globalThis.Object.freeze({
@@ -391,6 +392,7 @@ export const RebuildVolumeOutcome = globalThis.Object.freeze({
   DISPOSABLE: 3,
   LOST: 4,
   LEFT: 5,
+  CARRIED: 6,
 });
 
 export const AdvanceRebuildRequestStep = globalThis.Object.freeze({
@@ -1471,11 +1473,12 @@ export function readBackupTarget(r, end) {
 export const BackupTarget = messageType('docker.swarmkit.v1.BackupTarget', createBackupTarget, writeBackupTarget, readBackupTarget);
 
 export function createUnsavedImage(init) {
-  return { reference: '', error: '', ...init };
+  return { reference: '', error: '', needsLogin: false, ...init };
 }
 export function writeUnsavedImage(m, w) {
   if (m.reference !== '') w.uint32(10).string(m.reference);
   if (m.error !== '') w.uint32(18).string(m.error);
+  if (m.needsLogin !== false) w.uint32(24).bool(m.needsLogin);
   return w;
 }
 export function readUnsavedImage(r, end) {
@@ -1489,6 +1492,10 @@ export function readUnsavedImage(r, end) {
       }
       case 2: {
         m.error = r.string();
+        break;
+      }
+      case 3: {
+        m.needsLogin = r.bool();
         break;
       }
       default:
@@ -1921,12 +1928,13 @@ export function readGetBackupStatusRequest(r, end) {
 export const GetBackupStatusRequest = messageType('docker.swarmkit.v1.GetBackupStatusRequest', createGetBackupStatusRequest, writeGetBackupStatusRequest, readGetBackupStatusRequest);
 
 export function createBackupStatus(init) {
-  return { targets: emptyList, volumes: emptyList, omissions: emptyList, ...init };
+  return { targets: emptyList, volumes: emptyList, omissions: emptyList, conditions: emptyList, ...init };
 }
 export function writeBackupStatus(m, w) {
   if (m.targets !== emptyList) for (const v of m.targets) writeBackupTargetStatus(v, w.uint32(10).fork()).ldelim();
   if (m.volumes !== emptyList) for (const v of m.volumes) writeVolumeBackupStatus(v, w.uint32(18).fork()).ldelim();
   if (m.omissions !== emptyList) for (const v of m.omissions) writeBackupOmission(v, w.uint32(26).fork()).ldelim();
+  if (m.conditions !== emptyList) for (const v of m.conditions) w.uint32(34).string(v);
   return w;
 }
 export function readBackupStatus(r, end) {
@@ -1944,6 +1952,10 @@ export function readBackupStatus(r, end) {
       }
       case 3: {
         m.omissions = withElement(m.omissions, readBackupOmission(r, readEnd(r)));
+        break;
+      }
+      case 4: {
+        m.conditions = withElement(m.conditions, r.string());
         break;
       }
       default:
@@ -4520,7 +4532,7 @@ export function readFloatingReport(r, end) {
 export const FloatingReport = messageType('docker.swarmkit.v1.FloatingReport', createFloatingReport, writeFloatingReport, readFloatingReport);
 
 export function createNodeVolume(init) {
-  return { name: '', driver: '', nodeBound: false, createdAt: undefined, hasOptions: false, optionsDigest: '', isDamaged: false, trackedId: '', generation: 0, setAside: '', createdMs: 0, discarded: undefined, stack: '', ...init };
+  return { name: '', driver: '', nodeBound: false, createdAt: undefined, hasOptions: false, optionsDigest: '', isDamaged: false, trackedId: '', generation: 0, setAside: '', createdMs: 0, discarded: undefined, stack: '', isUnwritten: false, ...init };
 }
 export function writeNodeVolume(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
@@ -4536,6 +4548,7 @@ export function writeNodeVolume(m, w) {
   if (m.createdMs !== 0) w.uint32(8800).uint32(m.createdMs);
   if (m.discarded !== undefined) writeDiscardedVolume(m.discarded, w.uint32(13682).fork()).ldelim();
   if (m.stack !== '') w.uint32(14322).string(m.stack);
+  if (m.isUnwritten !== false) w.uint32(14328).bool(m.isUnwritten);
   return w;
 }
 export function readNodeVolume(r, end) {
@@ -4593,6 +4606,10 @@ export function readNodeVolume(r, end) {
       }
       case 1790: {
         m.stack = r.string();
+        break;
+      }
+      case 1791: {
+        m.isUnwritten = r.bool();
         break;
       }
       default:
@@ -12195,7 +12212,7 @@ export function readMeta(r, end) {
 export const Meta = messageType('docker.swarmkit.v1.Meta', createMeta, writeMeta, readMeta);
 
 export function createNode(init) {
-  return { id: '', meta: undefined, spec: undefined, description: undefined, status: undefined, managerStatus: undefined, attachment: undefined, certificate: undefined, role: 0, attachments: emptyList, vxlanudpport: 0, gatewaySubnet: '', number: 0, cloneAddrs: emptyList, joinNetworks: emptyList, fitness: undefined, answersProbes: false, ...init };
+  return { id: '', meta: undefined, spec: undefined, description: undefined, status: undefined, managerStatus: undefined, attachment: undefined, certificate: undefined, role: 0, attachments: emptyList, vxlanudpport: 0, gatewaySubnet: '', number: 0, cloneAddrs: emptyList, joinNetworks: emptyList, fitness: undefined, answersProbes: false, isFromBackup: false, ...init };
 }
 export function writeNode(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -12215,6 +12232,7 @@ export function writeNode(m, w) {
   if (m.joinNetworks !== emptyList) for (const v of m.joinNetworks) w.uint32(12802).string(v);
   if (m.fitness !== undefined) writeNodeFitness(m.fitness, w.uint32(14402).fork()).ldelim();
   if (m.answersProbes !== false) w.uint32(14408).bool(m.answersProbes);
+  if (m.isFromBackup !== false) w.uint32(14416).bool(m.isFromBackup);
   return w;
 }
 export function readNode(r, end) {
@@ -12288,6 +12306,10 @@ export function readNode(r, end) {
       }
       case 1801: {
         m.answersProbes = r.bool();
+        break;
+      }
+      case 1802: {
+        m.isFromBackup = r.bool();
         break;
       }
       default:
@@ -15200,11 +15222,12 @@ export function readUseVolumeRequest(r, end) {
 export const UseVolumeRequest = messageType('docker.swarmkit.v1.UseVolumeRequest', createUseVolumeRequest, writeUseVolumeRequest, readUseVolumeRequest);
 
 export function createAbandonVolumeRequest(init) {
-  return { name: '', fromNode: '', ...init };
+  return { name: '', fromNode: '', onlyUnwritten: false, ...init };
 }
 export function writeAbandonVolumeRequest(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
   if (m.fromNode !== '') w.uint32(18).string(m.fromNode);
+  if (m.onlyUnwritten !== false) w.uint32(24).bool(m.onlyUnwritten);
   return w;
 }
 export function readAbandonVolumeRequest(r, end) {
@@ -15218,6 +15241,10 @@ export function readAbandonVolumeRequest(r, end) {
       }
       case 2: {
         m.fromNode = r.string();
+        break;
+      }
+      case 3: {
+        m.onlyUnwritten = r.bool();
         break;
       }
       default:
@@ -17820,7 +17847,7 @@ export function readFormerNode(r, end) {
 export const FormerNode = messageType('docker.swarmkit.v1.FormerNode', createFormerNode, writeFormerNode, readFormerNode);
 
 export function createRebuildVolume(init) {
-  return { name: '', nodeId: '', group: 0, outcome: 0, backup: undefined, reason: '', serviceNames: emptyList, stack: '', toNodeId: '', toName: '', loadCommand: '', loadTask: '', isTied: false, commonName: '', isSurplus: false, loadExecId: '', passedOver: emptyList, ...init };
+  return { name: '', nodeId: '', group: 0, outcome: 0, backup: undefined, reason: '', serviceNames: emptyList, stack: '', toNodeId: '', toName: '', loadCommand: '', loadTask: '', isTied: false, commonName: '', isSurplus: false, loadExecId: '', passedOver: emptyList, getsFiles: false, ...init };
 }
 export function writeRebuildVolume(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
@@ -17840,6 +17867,7 @@ export function writeRebuildVolume(m, w) {
   if (m.isSurplus !== false) w.uint32(120).bool(m.isSurplus);
   if (m.loadExecId !== '') w.uint32(130).string(m.loadExecId);
   if (m.passedOver !== emptyList) for (const v of m.passedOver) writeBackup(v, w.uint32(138).fork()).ldelim();
+  if (m.getsFiles !== false) w.uint32(240).bool(m.getsFiles);
   return w;
 }
 export function readRebuildVolume(r, end) {
@@ -17913,6 +17941,10 @@ export function readRebuildVolume(r, end) {
       }
       case 17: {
         m.passedOver = withElement(m.passedOver, readBackup(r, readEnd(r)));
+        break;
+      }
+      case 30: {
+        m.getsFiles = r.bool();
         break;
       }
       default:
@@ -18010,7 +18042,7 @@ export function readAdvanceRebuildRequest(r, end) {
 export const AdvanceRebuildRequest = messageType('docker.swarmkit.v1.AdvanceRebuildRequest', createAdvanceRebuildRequest, writeAdvanceRebuildRequest, readAdvanceRebuildRequest);
 
 export function createRebuildStatus(init) {
-  return { rebuild: undefined, images: emptyList, operations: emptyList, loads: emptyList, nextSteps: emptyList, ...init };
+  return { rebuild: undefined, images: emptyList, operations: emptyList, loads: emptyList, nextSteps: emptyList, awaited: emptyList, ...init };
 }
 export function writeRebuildStatus(m, w) {
   if (m.rebuild !== undefined) writeRebuild(m.rebuild, w.uint32(10).fork()).ldelim();
@@ -18018,6 +18050,7 @@ export function writeRebuildStatus(m, w) {
   if (m.operations !== emptyList) for (const v of m.operations) writeVolumeOperationStatus(v, w.uint32(26).fork()).ldelim();
   if (m.loads !== emptyList) for (const v of m.loads) writeRebuildVolume(v, w.uint32(34).fork()).ldelim();
   if (m.nextSteps !== emptyList) for (const v of m.nextSteps) w.uint32(42).string(v);
+  if (m.awaited !== emptyList) for (const v of m.awaited) w.uint32(50).string(v);
   return w;
 }
 export function readRebuildStatus(r, end) {
@@ -18043,6 +18076,10 @@ export function readRebuildStatus(r, end) {
       }
       case 5: {
         m.nextSteps = withElement(m.nextSteps, r.string());
+        break;
+      }
+      case 6: {
+        m.awaited = withElement(m.awaited, r.string());
         break;
       }
       default:

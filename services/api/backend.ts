@@ -4,6 +4,7 @@
  */
 
 import type { Duplex } from 'node:stream';
+import type { Chunks } from '#lib/chunks';
 import type { Restic } from '#lib/restic/restic';
 import type { CallOptions, Client } from '#lib/rpc/types';
 import type { Builds } from '#machine/builds/builds';
@@ -112,7 +113,7 @@ export interface ClusterCallOptions extends CallOptions {
 export interface RestoreRequest {
   readonly listenAddr: string;
   readonly advertiseAddr: string;
-  readonly file: Uint8Array;
+  readonly file: Chunks;
   readonly passphrase: string;
 }
 
@@ -179,7 +180,7 @@ export interface Swarm extends TargetRestore {
    * while there is no leader, as new as this manager's copy. Fails with `invalid_argument` if the
    * passphrase is too short.
    */
-  backup(passphrase: string, signal: AbortSignal): Promise<Uint8Array>;
+  backup(passphrase: string, signal: AbortSignal): Promise<Chunks>;
   /**
    * Makes this node the only manager of the cluster in the backup and returns the node id. Fails
    * with `unavailable` if the node is in a swarm, and with `invalid_argument` and the reason if the

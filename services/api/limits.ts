@@ -84,8 +84,8 @@ export const progressPeriodMs = 100;
 /** How long Docker waits for a container to obey its stop signal, unless told otherwise. */
 export const stopContainerDefaultMs = 10_000;
 
-/** 10,000 tasks take some 20 MiB; a backup is held in memory while it is checked. */
-export const backupBytesMax = 512 * 1024 * 1024;
+/** The converted state of a Docker Swarm, whose objects have at most half of this. */
+export const takenOverBytesMax = 512 * 1024 * 1024;
 
 /** How often a quiet client of `run`, `debug` or `port-forward` on a unix socket is written to. */
 export const clientProbeMs = 5_000;

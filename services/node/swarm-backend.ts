@@ -2,6 +2,7 @@
  * The swarm membership of this daemon as the API sees it: init, join, leave, unlock and restore,
  * and the control service of the cluster. Only one change of membership runs at a time.
  */
+import type { Chunks } from '#lib/chunks';
 import { isSystemError } from '#lib/disk/problem';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Client } from '#lib/rpc/types';
@@ -32,8 +33,7 @@ import { withAdvertiseAddress } from './membership/own-address.ts';
 import { leaveUnfinished, removeSwarm } from './membership/remove-membership.ts';
 import { readMembership } from './membership/saved-membership.ts';
 import { readNodeState, writeNodeState } from './node-state.ts';
-import { backupOf } from './recovery/backup.ts';
-import { type Backup, openBackup } from './recovery/backup-file.ts';
+import { backupOf, readBackup, type SavedState } from './recovery/backup.ts';
 import { refuseNeedlessRestart } from './recovery/force-new-cluster.ts';
 import { restoreFromTarget } from './recovery/from-target.ts';
 import { SwarmEntry, type SwarmEntryDeps, type SwarmEntryOptions } from './swarm-entry.ts';
@@ -243,7 +243,7 @@ export class SwarmBackend implements Swarm {
   }
 
   /** An encrypted backup of the cluster's current state. Managers only. */
-  async backup(passphrase: string, signal: AbortSignal): Promise<Uint8Array> {
+  async backup(passphrase: string, signal: AbortSignal): Promise<Chunks> {
     const manager = this.manager();
     const { clock, random } = this.#deps;
     const info = { clusterId: this.membership().clusterId, shoal: this.#options.version };
@@ -253,16 +253,16 @@ export class SwarmBackend implements Swarm {
   /** Makes this node the only manager of the backup's cluster. The node must not be in a swarm. */
   async restore(request: RestoreRequest): Promise<string> {
     this.#refuseWhenMember();
-    return this.#restore(await openBackup(Buffer.from(request.file), request.passphrase), request);
+    return this.#restore(await readBackup(request.file, request.passphrase), request);
   }
 
   async restoreFromTarget(request: TargetRestoreRequest, signal: AbortSignal) {
     this.#refuseWhenMember();
-    const restore = (backup: Backup): Promise<string> => this.#restore(backup, request);
+    const restore = (backup: SavedState): Promise<string> => this.#restore(backup, request);
     return restoreFromTarget(request, restore, this.#deps, signal);
   }
 
-  #restore(backup: Backup, request: TargetRestoreRequest | RestoreRequest) {
+  #restore(backup: SavedState, request: TargetRestoreRequest | RestoreRequest) {
     return this.#changes.run(async () => {
       this.#refuseWhenMember();
       return this.#entry.restore(backup, request);

@@ -9,7 +9,15 @@ import { newId } from '#lib/ids';
 import { requireIpv4Block } from '#lib/ip/ip-block';
 import { newCluster } from '#manager/control/cluster-object';
 import { createClusterSecurity, rootCaOf } from '#manager/nodes/ca/cluster-security';
-import { type Cluster, Node, NodeRole, NodeSpec, NodeSpecMembership } from '#proto/gen/swarm';
+import { writeSnapshot } from '#manager/state/store/snapshot';
+import {
+  type Cluster,
+  Node,
+  NodeRole,
+  NodeSpec,
+  NodeSpecMembership,
+  type StoreSnapshot,
+} from '#proto/gen/swarm';
 import { defaultGatewayRange, ipv4Blocks, networksWithin } from '#proto/model/mesh/gateway-range';
 import { newUnlockKey, unlockKeyOf } from '#proto/model/unlock-key';
 import type {
@@ -32,7 +40,7 @@ import { initialSpec, withOwnRoot } from './membership/initial-spec.ts';
 import { newNodeState } from './membership/new-state.ts';
 import { removeMembership } from './membership/remove-membership.ts';
 import { type NodeState, writeNodeState } from './node-state.ts';
-import type { Backup } from './recovery/backup-file.ts';
+import type { SavedState } from './recovery/backup.ts';
 import { restoredState } from './recovery/restored-state.ts';
 import { SwarmNode, type SwarmNodeDeps, type SwarmNodeOptions } from './swarm-node.ts';
 import { prepareEntry } from './takeover/entry.ts';
@@ -99,14 +107,14 @@ export class SwarmEntry {
 
   /** Makes this node the only manager of the backup's cluster. Returns the id of this node. */
   async restore(
-    { state, head }: Backup,
+    { state: saved, head }: SavedState,
     request: TargetRestoreRequest | RestoreRequest,
   ): Promise<string> {
     const { clock, random } = this.#deps;
     const nodeId = newId(random);
     const networks = await this.#hostNetworks();
-    const { material, chunks, cluster, isRehearsal } = restoredState(
-      state,
+    const { material, state, cluster, isRehearsal } = restoredState(
+      saved,
       nodeId,
       clock.now(),
       random,
@@ -117,7 +125,7 @@ export class SwarmEntry {
     const managers = [{ nodeId, addr: addresses.advertiseAddr }];
     const own = { ...addresses, managers, ...(isRehearsal && { isRehearsal }) };
     const node = new SwarmNode(this.#options, own, material, this.#deps);
-    await this.#startCluster(node, cluster, { state: chunks });
+    await this.#startCluster(node, cluster, { state });
     this.#deps.log.info('the swarm was restored from a backup', { ...head });
     return nodeId;
   }
@@ -174,7 +182,7 @@ export class SwarmEntry {
       return this.#startMember(state, [entry.address], material, entry.lock);
     const managers = [{ nodeId: material.nodeId, addr: state.advertiseAddr }];
     const node = new SwarmNode(this.#options, { ...state, managers }, material, this.#deps);
-    await this.#startCluster(node, entry.cluster, { state: entry.chunks });
+    await this.#startCluster(node, entry.cluster, { state: entry.state });
   }
 
   /**
@@ -184,13 +192,13 @@ export class SwarmEntry {
   async #startCluster(
     node: SwarmNode,
     cluster: Cluster,
-    from: { create?: (local: LocalManager) => Promise<void>; state?: Iterable<Uint8Array> },
+    from: { create?: (local: LocalManager) => Promise<void>; state?: StoreSnapshot },
   ): Promise<void> {
     const { files, lock } = this.#deps;
     try {
       const version = cluster.meta?.version?.index ?? 0;
       await lock.applySettings({ unlockKey: unlockKeyOf(cluster), version }, undefined);
-      const local = await node.startFirstManager(from.state);
+      const local = await node.startFirstManager(from.state && writeSnapshot(from.state));
       await awaitLeadership(local, this.#deps.clock);
       await from.create?.(local);
       await files.save(node.material);

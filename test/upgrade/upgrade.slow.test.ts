@@ -20,6 +20,7 @@ import type { BridgeNetwork } from '#machine/network/bridge/types';
 import { LocalVolumes } from '#machine/volumes/volumes';
 import { listRevisions } from '#manager/state/history/revisions';
 import { RaftNode } from '#manager/state/raft/node';
+import { readSnapshot } from '#manager/state/store/snapshot';
 import { MemoryStore } from '#manager/state/store/store';
 import type { ReadTx } from '#manager/state/store/types';
 import { StoreSnapshot } from '#proto/gen/swarm';
@@ -201,10 +202,15 @@ for (const { name, manager } of archives) {
     });
 
     test('backup → all objects as before, can be restored', async () => {
-      const { state } = await openBackup(saved.file('backup'), passphrase);
-      const tables = tablesOfBackup(state);
+      const { state } = await openBackup([saved.file('backup')], passphrase);
+      const tables = tablesOfBackup(Buffer.concat(state));
       assertStoreKept(tables, saved.objects.backup ?? saved.objects.store);
-      const restored = restoredState(state, 'new-node', new FakeClock().now(), random);
+      const restored = restoredState(
+        await readSnapshot(state),
+        'new-node',
+        new FakeClock().now(),
+        random,
+      );
       assert.equal(restored.material.clusterId, tables.cluster?.[0]?.id);
     });
 

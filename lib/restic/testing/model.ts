@@ -201,13 +201,13 @@ export class ModelRepositories implements Repositories {
     const order = nextOrder(listingOf(found), state.timeMs);
     const labels = { ...state, order, volumeId: '', volumeName: '', operationId: '' };
     const access = { uid: 0, gid: 0, permissions: 0o600 };
-    const entry = { path: '', access, content: Buffer.from(await state.seal(order)) };
+    const entry = { path: '', access, content: Buffer.concat(await state.seal(order)) };
     return this.#add(repository, labels, [entry]);
   }
 
-  async downloadState(repository: Repository, id: string, signal: AbortSignal): Promise<Buffer> {
+  async downloadState(repository: Repository, id: string, signal: AbortSignal): Promise<Buffer[]> {
     await this.#open('downloadState', repository, signal);
-    return this.#stored(repository, id).entries[0]?.content ?? Buffer.alloc(0);
+    return this.#stored(repository, id).entries.flatMap(({ content }) => content ?? []);
   }
 
   async forget(

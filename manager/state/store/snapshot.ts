@@ -4,6 +4,7 @@
  * one chunk at a time.
  */
 
+import { joined } from '#lib/chunks';
 import { messageOf, ShoalError } from '#lib/errors';
 import { nextTurn } from '#lib/slices';
 import { Reader, Writer } from '#proto/codec/runtime';
@@ -48,20 +49,41 @@ function* partsOf(state: State, backlog: Backlog | undefined): Generator<Partial
   for (const event of backlog?.events ?? []) yield { events: [event] };
 }
 
+function* chunksOf(parts: Iterable<Partial<StoreSnapshot>>): Generator<Uint8Array> {
+  let writer = Writer.create();
+  for (const part of parts) {
+    writeStoreSnapshot(StoreSnapshot.create(part), writer);
+    if (writer.len < snapshotChunkBytes) continue;
+    yield writer.finish();
+    writer = Writer.create();
+  }
+  if (writer.len > 0) yield writer.finish();
+}
+
 /** The arguments are immutable, so the stream may be slow. Other work can run between chunks. */
 export async function* encodeSnapshot(
   state: State,
   backlog?: Backlog,
 ): AsyncGenerator<Uint8Array, void, void> {
-  let writer = Writer.create();
-  for (const part of partsOf(state, backlog)) {
-    writeStoreSnapshot(StoreSnapshot.create(part), writer);
-    if (writer.len < snapshotChunkBytes) continue;
-    yield writer.finish();
-    writer = Writer.create();
+  for (const chunk of chunksOf(partsOf(state, backlog))) {
+    yield chunk;
+    if (chunk.length >= snapshotChunkBytes) await nextTurn();
+  }
+}
+
+async function* partsIn(
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+): AsyncGenerator<StoreSnapshot> {
+  let rest: Uint8Array = new Uint8Array(0);
+  for await (const chunk of chunks) {
+    const bytes = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
+    const end = wholeFieldsLength(bytes);
+    yield decodePart(bytes.subarray(0, end));
+    rest = bytes.slice(end);
+    if (rest.length > snapshotObjectBytesMax) throw damaged('an object is too large');
     await nextTurn();
   }
-  if (writer.len > 0) yield writer.finish();
+  if (rest.length > 0) throw damaged('it ends in the middle of an object');
 }
 
 /**
@@ -73,16 +95,37 @@ export async function decodeSnapshot(
   current: State,
 ): Promise<Decoded> {
   const loader = new Loader(current);
-  let rest: Uint8Array = new Uint8Array(0);
-  for await (const chunk of chunks) {
-    const bytes = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
-    const end = wholeFieldsLength(bytes);
-    loader.load(decodePart(bytes.subarray(0, end)));
-    rest = bytes.slice(end);
-    if (rest.length > snapshotObjectBytesMax) throw damaged('an object is too large');
-    await nextTurn();
-  }
-  if (rest.length > 0) throw damaged('it ends in the middle of an object');
+  for await (const part of partsIn(chunks)) loader.load(part);
+  return loader.finish();
+}
+
+/** The lists of a snapshot. Networks and services come before the tasks that share their parts. */
+const lists = [...tableNames.map((table) => fields[table]), 'events', 'eventFloors'] as const;
+/** Larger than any object, so that few bytes are copied twice. */
+const readBytesMin = 4 * 1024 * 1024;
+
+/** Like `StoreSnapshot.decode`, for a snapshot of any size. Throws `data_loss`. */
+export async function readSnapshot(chunks: Iterable<Uint8Array>): Promise<StoreSnapshot> {
+  const parts: StoreSnapshot[] = [];
+  for await (const part of partsIn(joined(chunks, readBytesMin))) parts.push(part);
+  const version = parts.reduce((newest, part) => Math.max(newest, part.version), 0);
+  const entries = lists.map((list) => [
+    list,
+    parts.flatMap((part): readonly object[] => part[list]),
+  ]);
+  return StoreSnapshot.create({ version, ...Object.fromEntries(entries) });
+}
+
+/** Like `StoreSnapshot.encode`, for a snapshot of any size. It encodes each chunk when it is read. */
+export function writeSnapshot(snapshot: StoreSnapshot): Iterable<Uint8Array> {
+  const objects = lists.flatMap((list) => snapshot[list].map((one) => ({ [list]: [one] })));
+  return chunksOf([{ version: snapshot.version }, ...objects]);
+}
+
+/** The state shares the objects of the snapshot, which it freezes. */
+export function stateOfSnapshot(snapshot: StoreSnapshot): State {
+  const loader = new Loader(emptyState());
+  loader.load(snapshot);
   return loader.finish();
 }
 

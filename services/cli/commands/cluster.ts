@@ -1,6 +1,8 @@
 /** `shoal cluster`: backs up the cluster to one encrypted file, and restores it. */
+import { createReadStream } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { type Command, Option } from 'commander';
+import type { Chunks } from '#lib/chunks';
 import { unlessMissing } from '#lib/errors';
 import { decodeLoosely } from '#lib/text/text-file';
 import { hasStatus } from '#services/client/api';
@@ -48,20 +50,21 @@ async function backup(context: Context, file: string, flags: BackupFlags): Promi
 
 async function sendBackup(
   context: Context,
-  content: Uint8Array,
+  content: Chunks,
   passphrase: string,
   { advertiseAddr, listenAddr }: RestoreFlags,
 ): Promise<void> {
   const { NodeID } = await context.client().post<{ NodeID: string }>('/shoal/v1/cluster/restore', {
     headers: headerOf(passphrase),
     query: { advertiseAddr, listenAddr },
-    stream: [content],
+    stream: content,
   });
   context.print(`Swarm restored: current node (${NodeID}) is now its only manager.\n`);
 }
 
 async function restoreFile(context: Context, file: string, flags: RestoreFlags): Promise<void> {
-  const content = await readFile(file);
+  // The file may be a pipe, and is sent once for each spelling of the passphrase.
+  const content: Chunks = await createReadStream(file).toArray();
   const spellings = await passphraseSpellings(context, flags);
   for (const passphrase of spellings) {
     try {

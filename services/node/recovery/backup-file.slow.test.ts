@@ -2,14 +2,25 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { describe, test } from 'node:test';
 import { seededRandom } from '#lib/random';
-import { openBackup, sealBackup } from './backup-file.ts';
+import { type Backup, openBackup as openChunks, sealBackup } from './backup-file.ts';
 
 const head = { clusterId: 'c1', createdAt: '2030-01-01T00:00:00Z', shoal: '1.2.3' };
 const state = Buffer.from('the whole state of a cluster');
 const passphrase = 'correct horse battery';
 
 /** Made once: deriving the key is slow on purpose. */
-const sealed = sealBackup({ head, state }, passphrase, seededRandom(1));
+const sealed = sealBackup({ head, state: [state] }, passphrase, seededRandom(1)).then((chunks) =>
+  Buffer.concat(chunks),
+);
+
+/** The file arrives in pieces that end anywhere. */
+function openBackup(file: Buffer, given: string): Promise<Backup> {
+  const starts = Array.from({ length: Math.ceil(file.length / 7) }, (_, at) => 7 * at);
+  return openChunks(
+    starts.map((at) => file.subarray(at, at + 7)),
+    given,
+  );
+}
 
 /** Replaces the checksum by a valid one. */
 function resealed(file: Buffer): Buffer {
@@ -23,7 +34,7 @@ describe('backup file', () => {
     assert.equal(file.includes('whole state'), false);
     const opened = await openBackup(file, passphrase);
     assert.deepEqual(opened.head, head);
-    assert.deepEqual(Buffer.from(opened.state), state);
+    assert.deepEqual(Buffer.concat(opened.state), state);
   });
 
   test('wrong passphrase → refused, with the cluster and the time of the backup', async () => {
@@ -34,7 +45,7 @@ describe('backup file', () => {
   });
 
   test('too short a passphrase → no backup is made', async () => {
-    const short = sealBackup({ head, state }, 'short', seededRandom(1));
+    const short = sealBackup({ head, state: [state] }, 'short', seededRandom(1));
     await assert.rejects(short, { message: /at least 8 characters/ });
   });
 

@@ -1,7 +1,8 @@
 /**
  * The format of a backup: a header in clear, the cluster's state encrypted with a key derived from
  * the passphrase, and a checksum of everything. A damaged file, another version and a wrong
- * passphrase give different errors. Time and randomness come from the caller.
+ * passphrase give different errors. Time and randomness come from the caller. The file is handled in
+ * pieces, so that only the memory limits its size.
  */
 import {
   createCipheriv,
@@ -11,8 +12,10 @@ import {
   scrypt,
   timingSafeEqual,
 } from 'node:crypto';
+import { type Chunks, lengthOf, sliceOf } from '#lib/chunks';
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
+import { nextTurn } from '#lib/slices';
 import { refusedAs } from '#proto/model/reasons/refusals';
 
 const magic = Buffer.from('SHOALBAK');
@@ -30,6 +33,8 @@ const headBytesMax = 64 * 1024;
 /** 64 MiB and 0.2 s per guess: little for the daemon, expensive for an attacker. */
 const scryptCost = { N: 2 ** 16, r: 8, p: 1 } as const;
 const scryptMemoryBytesMax = 256 * 1024 * 1024;
+/** Other work runs after this much, so that a large state delays no heartbeat. */
+const stepBytes = 1024 * 1024;
 /** Shorter passphrases can be guessed in spite of that cost. */
 export const passphraseCharsMin = 8;
 
@@ -44,10 +49,10 @@ export interface BackupHead {
   readonly order?: number;
 }
 
-export interface Backup {
+export interface Backup<State = Chunks> {
   readonly head: BackupHead;
   /** The store's snapshot. */
-  readonly state: Uint8Array;
+  readonly state: State;
 }
 
 function keyOf(passphrase: string, salt: Uint8Array): Promise<Buffer> {
@@ -61,6 +66,29 @@ function keyOf(passphrase: string, salt: Uint8Array): Promise<Buffer> {
   });
 }
 
+async function eachStep(
+  chunks: AsyncIterable<Uint8Array> | Chunks,
+  take: (bytes: Uint8Array) => void,
+): Promise<void> {
+  let bytes = 0;
+  for await (const chunk of chunks) {
+    for (let at = 0; at < chunk.length; at += stepBytes) {
+      const step = chunk.subarray(at, at + stepBytes);
+      take(step);
+      bytes += step.length;
+      if (bytes < stepBytes) continue;
+      bytes = 0;
+      await nextTurn();
+    }
+  }
+}
+
+async function digestOf(chunks: Chunks): Promise<Buffer> {
+  const hash = createHash('sha256');
+  await eachStep(chunks, (bytes) => hash.update(bytes));
+  return hash.digest();
+}
+
 export function checkPassphrase(passphrase: string): void {
   if (passphrase.length >= passphraseCharsMin) return;
   const message = `the passphrase of a backup needs at least ${passphraseCharsMin} characters: the file holds the key of the cluster's root certificate`;
@@ -69,10 +97,10 @@ export function checkPassphrase(passphrase: string): void {
 
 /** Returns the content of the file. Throws `invalid_argument` if the passphrase is too short. */
 export async function sealBackup(
-  { head, state }: Backup,
+  { head, state }: Backup<AsyncIterable<Uint8Array> | Chunks>,
   passphrase: string,
   random: Random,
-): Promise<Buffer> {
+): Promise<Chunks> {
   checkPassphrase(passphrase);
   const salt = random.bytes(saltBytes);
   const nonce = random.bytes(nonceBytes);
@@ -84,9 +112,11 @@ export async function sealBackup(
   const cipher = createCipheriv(algorithm, await keyOf(passphrase, salt), nonce);
   // Authenticates the header, so that it cannot be combined with another cluster's state.
   cipher.setAAD(clear);
-  const sealed = Buffer.concat([cipher.update(state), cipher.final()]);
-  const body = Buffer.concat([clear, nonce, cipher.getAuthTag(), sealed]);
-  return Buffer.concat([body, createHash('sha256').update(body).digest()]);
+  const sealed: Uint8Array[] = [];
+  await eachStep(state, (bytes) => sealed.push(cipher.update(bytes)));
+  sealed.push(cipher.final());
+  const body = [clear, nonce, cipher.getAuthTag(), ...sealed];
+  return [...body, await digestOf(body)];
 }
 
 function refused(why: string): ShoalError {
@@ -103,22 +133,24 @@ interface Parts {
   readonly clear: Uint8Array;
   readonly nonce: Uint8Array;
   readonly tag: Uint8Array;
-  readonly sealed: Uint8Array;
+  readonly sealed: Chunks;
 }
 
 /** Parses and checks everything that does not need the passphrase. */
-function partsOf(file: Buffer): Parts {
+async function partsOf(chunks: Chunks): Promise<Parts> {
   const headEnd = magic.length + lengthBytes;
-  if (!file.subarray(0, magic.length).equals(magic)) throw refused('it is not a Shoal backup');
-  const textBytes = file.length < headEnd ? 0 : file.readUInt32BE(magic.length);
+  const start = Buffer.concat(sliceOf(chunks, 0, headEnd + headBytesMax + nonceBytes + tagBytes));
+  if (!start.subarray(0, magic.length).equals(magic)) throw refused('it is not a Shoal backup');
+  const textBytes = start.length < headEnd ? 0 : start.readUInt32BE(magic.length);
   const bodyAt = headEnd + textBytes;
-  const end = file.length - digestBytes;
+  const end = lengthOf(chunks) - digestBytes;
   if (textBytes > headBytesMax || end < bodyAt + nonceBytes + tagBytes) {
     throw damaged('it is too short');
   }
-  const digest = createHash('sha256').update(file.subarray(0, end)).digest();
-  if (!timingSafeEqual(digest, file.subarray(end))) throw damaged('its checksum does not fit');
-  const json = JSON.parse(file.subarray(headEnd, bodyAt).toString());
+  const digest = await digestOf(sliceOf(chunks, 0, end));
+  if (!timingSafeEqual(digest, Buffer.concat(sliceOf(chunks, end))))
+    throw damaged('its checksum does not fit');
+  const json = JSON.parse(start.subarray(headEnd, bodyAt).toString());
   const { format, clusterId, createdAt, shoal, order, salt } = json as Record<string, unknown>;
   if (format !== formatVersion) {
     const what = `it has format ${String(format)}, written by Shoal ${String(shoal)}`;
@@ -133,21 +165,22 @@ function partsOf(file: Buffer): Parts {
       ...(typeof order === 'number' && { order }),
     },
     salt: Buffer.from(String(salt), 'base64'),
-    clear: file.subarray(0, bodyAt),
-    nonce: file.subarray(bodyAt, tagAt),
-    tag: file.subarray(tagAt, tagAt + tagBytes),
-    sealed: file.subarray(tagAt + tagBytes, end),
+    clear: start.subarray(0, bodyAt),
+    nonce: start.subarray(bodyAt, tagAt),
+    tag: start.subarray(tagAt, tagAt + tagBytes),
+    sealed: sliceOf(chunks, tagAt + tagBytes, end),
   };
 }
 
 /** Throws `invalid_argument` with the reason if the file or the passphrase is wrong. */
-export async function openBackup(file: Buffer, passphrase: string): Promise<Backup> {
-  const { head, salt, clear, nonce, tag, sealed } = partsOf(file);
+export async function openBackup(file: Chunks, passphrase: string): Promise<Backup> {
+  const { head, salt, clear, nonce, tag, sealed } = await partsOf(file);
   const key = await keyOf(passphrase, salt);
   const decipher = createDecipheriv(algorithm, key, nonce, { authTagLength: tagBytes });
   decipher.setAAD(clear);
   decipher.setAuthTag(tag);
-  const state = decipher.update(sealed);
+  const state: Uint8Array[] = [];
+  await eachStep(sealed, (bytes) => state.push(decipher.update(bytes)));
   try {
     decipher.final();
   } catch (cause) {

@@ -25,7 +25,7 @@ function manager(condition: RaftCondition, voters: number): Manager {
   return { raft, store } as unknown as Manager;
 }
 
-function backup(from: Manager): Promise<Buffer> {
+function backup(from: Manager): Promise<readonly Uint8Array[]> {
   const { signal } = new AbortController();
   const info = { clusterId: 'c1', shoal: '1' };
   return backupOf(from, info, passphrase, signal, new FakeClock(), seededRandom(1));
@@ -34,7 +34,7 @@ function backup(from: Manager): Promise<Buffer> {
 describe('backup without a leader', () => {
   test('the majority is lost → allowed, the own copy is the newest available', async () => {
     const { state } = await openBackup(await backup(manager('running', 3)), passphrase);
-    assert.equal(Buffer.from(state).toString(), 'state');
+    assert.equal(Buffer.concat(state).toString(), 'state');
   });
 
   test('a single manager that has stopped → allowed, there is no newer copy', async () => {

@@ -1,13 +1,22 @@
 /**
- * Creates a backup of a running cluster: a consistent snapshot of the replicated state, including
+ * Creates and reads the backup of a running cluster: a consistent snapshot of the replicated state, including
  * the root key and join tokens, encrypted with the operator's passphrase.
  */
+import type { Chunks } from '#lib/chunks';
 import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import type { Manager } from '#manager/manager';
 import type { RaftStatus } from '#manager/state/raft/types';
-import { type BackupHead, checkPassphrase, sealBackup } from './backup-file.ts';
+import { readSnapshot } from '#manager/state/store/snapshot';
+import type { StoreSnapshot } from '#proto/gen/swarm';
+import {
+  type Backup,
+  type BackupHead,
+  checkPassphrase,
+  openBackup,
+  sealBackup,
+} from './backup-file.ts';
 
 /**
  * A majority answers within milliseconds. Without one, this manager's copy is the newest available.
@@ -52,15 +61,17 @@ export async function backupOf(
   signal: AbortSignal,
   clock: Clock,
   random: Random,
-): Promise<Buffer> {
+): Promise<Chunks> {
   checkPassphrase(passphrase);
   await catchUp(manager, clock, signal);
-  const chunks: Uint8Array[] = [];
-  for await (const chunk of manager.store.snapshot()) chunks.push(chunk);
-  const createdAt = new Date(clock.now()).toISOString();
-  return sealBackup(
-    { head: { ...info, createdAt }, state: Buffer.concat(chunks) },
-    passphrase,
-    random,
-  );
+  const head = { ...info, createdAt: new Date(clock.now()).toISOString() };
+  return sealBackup({ head, state: manager.store.snapshot() }, passphrase, random);
+}
+
+export type SavedState = Backup<StoreSnapshot>;
+
+/** Throws `invalid_argument` with the reason if the file or the passphrase is wrong. */
+export async function readBackup(file: Chunks, passphrase: string): Promise<SavedState> {
+  const { head, state } = await openBackup(file, passphrase);
+  return { head, state: await readSnapshot(state) };
 }

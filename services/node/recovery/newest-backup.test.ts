@@ -10,7 +10,8 @@ import { context } from '#manager/control/testing/fixture';
 import { namedGapsMax } from '#manager/data/backups/restore/gaps';
 import { BackupSite, hourMs, minuteMs } from '#manager/data/backups/testing/site';
 import { createClusterSecurity, rootCaOf } from '#manager/nodes/ca/cluster-security';
-import { RestoreBackupRequest, StoreSnapshot, VolumeOperationPhase } from '#proto/gen/swarm';
+import { readSnapshot } from '#manager/state/store/snapshot';
+import { RestoreBackupRequest, type StoreSnapshot, VolumeOperationPhase } from '#proto/gen/swarm';
 import { accessOf, putTarget } from '#proto/model/backups/targets';
 import { volumeOperations } from '#proto/model/volumes/operations';
 import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
@@ -82,7 +83,7 @@ class History {
   async rebuild(): Promise<void> {
     const { site } = this;
     const [, state] = await this.#chooseState();
-    const resources = state ? StoreSnapshot.decode(state.content).resources : [];
+    const resources = state ? state.content.resources : [];
     const records = resources.filter(({ kind }) => kind === trackedVolumes.kind);
     const { lineage, formerLineages } = site.target();
     await site.store.update((tx) => {
@@ -159,8 +160,8 @@ class History {
     const { repositories, store, clock } = this.site;
     const listed = await this.#list();
     const read = (backupId: string) =>
-      readChosenState(listed, { url: '', atMs: undefined, backupId }, clock.now(), ({ id }) =>
-        repositories.downloadState(accessOf(store.view, 'far'), id, signal),
+      readChosenState(listed, { url: '', atMs: undefined, backupId }, clock.now(), async ({ id }) =>
+        readSnapshot(await repositories.downloadState(accessOf(store.view, 'far'), id, signal)),
       );
     const answer = await read('').then(
       ({ snapshot }): Answer => ({ id: snapshot.id, question: '' }),
@@ -170,10 +171,9 @@ class History {
     return [answer, answer.id === undefined ? undefined : await read(answer.id)] as const;
   }
 
-  async #checkRebuild(snapshot: Snapshot, state: Uint8Array): Promise<void> {
+  async #checkRebuild(snapshot: Snapshot, state: StoreSnapshot): Promise<void> {
     const { repositories, store, clock } = this.site;
-    const [record] = StoreSnapshot.decode(state)
-      .resources.filter(({ kind }) => kind === trackedVolumes.kind)
+    const [record] = state.resources.filter(({ kind }) => kind === trackedVolumes.kind)
       .map((resource) => trackedVolumes.of(resource));
     if (record === undefined) return;
     const head = { clusterId: 'cluster-1', createdAt: '', shoal: '0.7.0' };

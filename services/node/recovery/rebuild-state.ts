@@ -13,10 +13,10 @@ import { addressLabelsOf, forRebuild, forRehearsal } from '#manager/data/rebuild
 import { withoutVolumes } from '#manager/data/rebuild/recover';
 import { statusOfRebuild, stepsAfterRestore } from '#manager/data/rebuild/status';
 import { createClusterSecurity, rootCaOf } from '#manager/nodes/ca/cluster-security';
-import { decodeSnapshot } from '#manager/state/store/snapshot';
-import { emptyState, readers } from '#manager/state/store/state';
+import { stateOfSnapshot } from '#manager/state/store/snapshot';
+import { readers } from '#manager/state/store/state';
 import type { ReadTx } from '#manager/state/store/types';
-import { Meta, Rebuild, type RebuildStatus, StoreSnapshot, Version } from '#proto/gen/swarm';
+import { Meta, Rebuild, type RebuildStatus, type StoreSnapshot, Version } from '#proto/gen/swarm';
 import { backupTargets, targetName } from '#proto/model/backups/targets';
 import { levelFor, levelOfVersion } from '#proto/model/levels/table';
 import { rebuildKey, rebuilds } from '#proto/model/rebuild';
@@ -29,19 +29,19 @@ import type { FetchedState, TargetStateDeps } from './target-state.ts';
 
 export interface PlannedRebuild {
   /** The state to restore, with the record of the rebuild. */
-  readonly state: Uint8Array;
+  readonly state: StoreSnapshot;
   readonly plan: RebuildStatus;
   readonly warnings: readonly string[];
 }
 
-async function viewOf(chunks: readonly Uint8Array[]): Promise<ReadTx> {
-  const { tables } = await decodeSnapshot(chunks, emptyState());
+function viewOf(snapshot: StoreSnapshot): ReadTx {
+  const { tables } = stateOfSnapshot(snapshot);
   return readers(() => tables);
 }
 
 /** What the user must do after a restore that is no rebuild. */
-export async function stepsAfter(state: Uint8Array): Promise<string[]> {
-  return stepsAfterRestore(await viewOf([state]));
+export function stepsAfter(state: StoreSnapshot): string[] {
+  return stepsAfterRestore(viewOf(state));
 }
 
 /**
@@ -98,7 +98,7 @@ export async function planRebuild(
   signal: AbortSignal,
 ): Promise<PlannedRebuild> {
   const [{ isRehearsal }, { random }, nowMs] = [options, deps, deps.clock.now()];
-  const saved = StoreSnapshot.decode(fetched.state);
+  const saved = fetched.state;
   if (saved.services.some(({ isHeld }) => isHeld)) {
     const why =
       'the swarm was taking over a Docker Swarm; restore it without --replace and --rehearse';
@@ -110,9 +110,8 @@ export async function planRebuild(
     ? forRehearsal(held, rootCaOf(createClusterSecurity(random, nowMs)))
     : held;
   // The plan must judge the backups as the restored swarm will, which has a lineage of its own.
-  const bytes = StoreSnapshot.encode(snapshot);
-  const { chunks } = restoredState(bytes, 'planned', nowMs, random, [], doubtedMsOf(fetched));
-  const view = await viewOf(chunks);
+  const planned = restoredState(snapshot, 'planned', nowMs, random, [], doubtedMsOf(fetched));
+  const view = viewOf(planned.state);
   const repositories = must(deps.repositories, 'a target was read');
   const { listed } = fetched;
   const { found, warnings } = await listTargets(view, { name, listed }, repositories, signal);
@@ -139,7 +138,7 @@ export async function planRebuild(
     rebuilds.resourceOf(rebuildKey, rebuild, { meta }),
   ];
   return {
-    state: StoreSnapshot.encode({ ...snapshot, resources }),
+    state: { ...snapshot, resources },
     plan: statusOfRebuild(view, rebuild),
     warnings: [...warnings, ...data.notes],
   };

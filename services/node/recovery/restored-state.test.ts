@@ -34,8 +34,8 @@ const nowMs = new FakeClock().now();
 const security = createClusterSecurity(random, nowMs);
 const cluster = newCluster({ id: security.clusterId, rootCa: rootCaOf(security) });
 
-function stateOf(part: Partial<StoreSnapshot>): Uint8Array {
-  return StoreSnapshot.encode(StoreSnapshot.create({ version: 77, ...part }));
+function stateOf(part: Partial<StoreSnapshot>): StoreSnapshot {
+  return StoreSnapshot.create({ version: 77, ...part });
 }
 
 describe('state of a restored cluster', () => {
@@ -46,15 +46,13 @@ describe('state of a restored cluster', () => {
       User.create({ spec, trust: Trust.create({ generation: 'before' }) }),
     ];
     const resources = saved.map((one, at) => users.resourceOf(`u${at}`, one));
-    const { chunks } = restoredState(
+    const { state: result } = restoredState(
       stateOf({ clusters: [cluster], resources }),
       'n',
       nowMs,
       random,
     );
-    const [user, rule] = StoreSnapshot.decode(Buffer.concat(chunks)).resources.map((one) =>
-      users.of(one),
-    );
+    const [user, rule] = result.resources.map((one) => users.of(one));
     assert.deepEqual([user?.spec, user?.certificates], [spec, []]);
     assert.ok(rule?.trust);
     const login = (generation: string) => Principal.create({ subject: 'ann', generation });
@@ -65,8 +63,8 @@ describe('state of a restored cluster', () => {
 
   test('any backup → the same cluster, and a new manager signed by its root', () => {
     const state = stateOf({ clusters: [cluster] });
-    const { material, chunks } = restoredState(state, 'node-1', nowMs, random);
-    const restored = StoreSnapshot.decode(Buffer.concat(chunks));
+    const { material, state: result } = restoredState(state, 'node-1', nowMs, random);
+    const restored = result;
     assert.equal(restored.version, 77);
     assert.deepEqual(
       restored.clusters.map(({ id }) => id),
@@ -102,8 +100,8 @@ describe('state of a restored cluster', () => {
       Resource.create({ kind, payload }),
     );
     const state = stateOf({ clusters: [cluster], resources });
-    const { chunks } = restoredState(state, 'node-1', nowMs, random, [], 5_000);
-    const restored = StoreSnapshot.decode(Buffer.concat(chunks)).resources;
+    const { state: result } = restoredState(state, 'node-1', nowMs, random, [], 5_000);
+    const restored = result.resources;
     const restoredStateTime = { seconds: 5, nanos: 0 };
     assert.deepEqual(
       restored.map((resource) => backupTargets.of(resource)),
@@ -132,14 +130,14 @@ test('restore on a machine in the gateway range → only the blocks that would h
     Node.create({ id: gatewaySubnet, gatewaySubnet }),
   );
   const networks = ['10.0.0.0/8', '10.240.0.0/24'];
-  const { chunks } = restoredState(
+  const { state: result } = restoredState(
     stateOf({ clusters: [cluster], nodes }),
     'new',
     nowMs,
     random,
     networks,
   );
-  const restored = StoreSnapshot.decode(Buffer.concat(chunks)).nodes;
+  const restored = result.nodes;
   assert.deepEqual(
     restored.map(({ gatewaySubnet }) => gatewaySubnet),
     ['', '10.240.2.0/23', ''],
@@ -149,8 +147,13 @@ test('restore on a machine in the gateway range → only the blocks that would h
 
 test('restored cluster: a followed stack → paused', () => {
   const resources = [followedStacks.resourceOf('shop', FollowedStack.create({ stack: 'shop' }))];
-  const { chunks } = restoredState(stateOf({ clusters: [cluster], resources }), 'n', nowMs, random);
-  const restored = StoreSnapshot.decode(Buffer.concat(chunks)).resources;
+  const { state: result } = restoredState(
+    stateOf({ clusters: [cluster], resources }),
+    'n',
+    nowMs,
+    random,
+  );
+  const restored = result.resources;
   assert.deepEqual(
     restored.map((one) => followedStacks.of(one).status?.state),
     [GitStatusState.PAUSED],

@@ -37,7 +37,7 @@ export interface Restored {
   readonly cluster: Cluster;
   readonly material: Material;
   /** The store's snapshot, with the node of this machine. */
-  readonly chunks: readonly Uint8Array[];
+  readonly state: StoreSnapshot;
   readonly isRehearsal?: boolean;
 }
 
@@ -123,14 +123,13 @@ function nodesClearOf({ nodes, networks }: StoreSnapshot, hostNetworks: readonly
 
 /** The state of a backup, plus a new manager node for this machine, which has `joinNetworks`. */
 export function restoredState(
-  state: Uint8Array,
+  snapshot: StoreSnapshot,
   nodeId: string,
   nowMs: number,
   random: Random,
   joinNetworks: readonly string[] = [],
   savedMs = 0,
 ): Restored {
-  const snapshot = StoreSnapshot.decode(state);
   const cluster = clusterOf(snapshot);
   const { material, certificate } = identityIn(cluster, nodeId, nowMs, random);
   const { version } = snapshot;
@@ -151,7 +150,11 @@ export function restoredState(
       availability: NodeSpecAvailability.ACTIVE,
     }),
   });
-  const nodes = [...nodesClearOf(snapshot, joinNetworks), node];
+  const formers = nodesClearOf(snapshot, joinNetworks).map((one) => ({
+    ...one,
+    isFromBackup: true,
+  }));
+  const nodes = [...formers, node];
   const resources = snapshot.resources
     .filter((resource) => !isOpenBackup(resource) && !isEarlierRebuild(resource))
     .map((resource) => withoutAccess(resource, random))
@@ -159,8 +162,7 @@ export function restoredState(
   const isRehearsal = resources.some(
     (resource) => resource.kind === rebuilds.kind && rebuilds.of(resource).isRehearsal,
   );
-  const chunks = [StoreSnapshot.encode({ ...snapshot, nodes, resources })];
-  return { cluster, material, chunks, isRehearsal };
+  return { cluster, material, state: { ...snapshot, nodes, resources }, isRehearsal };
 }
 
 function decode(state: Uint8Array): StoreSnapshot {
@@ -188,5 +190,5 @@ export function takenOverState(
   }
   const { material, certificate } = identityIn(cluster, nodeId, nowMs, random);
   const nodes = snapshot.nodes.map((node) => (node === own ? { ...node, certificate } : node));
-  return { cluster, material, chunks: [StoreSnapshot.encode({ ...snapshot, nodes })] };
+  return { cluster, material, state: { ...snapshot, nodes } };
 }

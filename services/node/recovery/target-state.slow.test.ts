@@ -32,6 +32,6 @@ test('state in a target: saved → fetched; after a change of password, only wit
   };
   await assert.rejects(fetchState(request, deps, signal), /had then with --passphrase-file/);
   const fetched = await fetchState({ ...request, passphrase: 'test-password' }, deps, signal);
-  assert.deepEqual([fetched.snapshot, Buffer.from(fetched.state)], [saved, Buffer.from(state)]);
+  assert.deepEqual([fetched.snapshot, fetched.state], [saved, StoreSnapshot.decode(state)]);
   assert.match(warningsOf(fetched.state, '/mnt').join(), /no backup target has this URL/);
 });

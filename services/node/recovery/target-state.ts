@@ -7,13 +7,13 @@ import { missingRestic, shortId } from '#lib/restic/problems';
 import type { BackUpState, Repositories, Repository, Snapshot } from '#lib/restic/types';
 import { printable } from '#lib/text/printable';
 import type { Manager } from '#manager/manager';
-import { StoreSnapshot } from '#proto/gen/swarm';
+import type { StoreSnapshot } from '#proto/gen/swarm';
 import { backupTargets, targetName } from '#proto/model/backups/targets';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { unlockKeyOf } from '#proto/model/unlock-key';
 import type { TargetRestoreRequest } from '#services/api/target-restore';
-import { backupOf } from './backup.ts';
-import { type Backup, type BackupHead, openBackup } from './backup-file.ts';
+import { backupOf, readBackup, type SavedState } from './backup.ts';
+import type { BackupHead } from './backup-file.ts';
 import { clockSlackMs, describeState, nextIntactState, readChosenState } from './state-choice.ts';
 
 export interface TargetStateDeps {
@@ -62,7 +62,7 @@ export function refuseRelabelled(snapshot: Snapshot, head: BackupHead): void {
   throw new ShoalError('failed_precondition', `${what}: no leader has made it; ${otherState}`);
 }
 
-export interface FetchedState extends Backup {
+export interface FetchedState extends SavedState {
   readonly snapshot: Snapshot;
   /** All snapshots of the target, oldest first, with those that are missing. */
   readonly listed: readonly Snapshot[];
@@ -84,7 +84,7 @@ export async function fetchState(
   const needsNext = request.rebuild && request.backupId !== '' && request.atMs === undefined;
   const next = needsNext ? await nextIntactState(listed, snapshot, read) : undefined;
   try {
-    const backup = await openBackup(file, passphrase || passwordOf(repository));
+    const backup = await readBackup(file, passphrase || passwordOf(repository));
     refuseRelabelled(snapshot, backup.head);
     return { ...backup, snapshot, listed, next };
   } catch (error) {
@@ -97,8 +97,7 @@ export async function fetchState(
 }
 
 /** What the user must know about a cluster that was restored from `url`. */
-export function warningsOf(state: Uint8Array, url: string): string[] {
-  const { clusters, resources } = StoreSnapshot.decode(state);
+export function warningsOf({ clusters, resources }: StoreSnapshot, url: string): string[] {
   const targets = resources
     .filter(({ kind }) => kind === backupTargets.kind)
     .map((resource) => backupTargets.of(resource));

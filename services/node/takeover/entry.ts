@@ -1,7 +1,7 @@
 /** Lets a node of a Docker Swarm enter Shoal with its node id, as the first manager or later. */
 import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
-import type { Cluster } from '#proto/gen/swarm';
+import type { Cluster, StoreSnapshot } from '#proto/gen/swarm';
 import type { TakeoverRequest } from '#services/api/backend';
 import { formatHostPort, parseHostPort } from '../address.ts';
 import { expiryText, type Material, materialOf } from '../identity/material.ts';
@@ -21,7 +21,7 @@ export type Entry =
       readonly kind: 'first';
       readonly material: Material;
       readonly cluster: Cluster;
-      readonly chunks: readonly Uint8Array[];
+      readonly state: StoreSnapshot;
     }
   | {
       readonly kind: 'join';

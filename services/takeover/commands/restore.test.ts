@@ -24,8 +24,10 @@ describe('cluster restore --from-docker', () => {
       const backup = await backupFromDocker(context as TerminalContext, dockerRoot, {
         unlockKeyFile,
       });
-      const { state } = await openBackup(Buffer.from(backup.content), backup.passphrase);
-      const values = StoreSnapshot.decode(state).secrets.map(({ spec }) => spec?.data ?? []);
+      const { state } = await openBackup(backup.content, backup.passphrase);
+      const values = StoreSnapshot.decode(Buffer.concat(state)).secrets.map(
+        ({ spec }) => spec?.data ?? [],
+      );
       assert.ok(values.some((data) => Buffer.from(data).toString() === 'after the snapshot'));
       const advice = backup.advice.replaceAll('\n', ' ');
       assert.match(advice, /\(m1, w1\) are shown as Down.*1 volume: db_data on w1\..*Autolock/);

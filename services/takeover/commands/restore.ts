@@ -33,7 +33,7 @@ export interface DockerRestoreFlags {
 }
 
 export interface DockerBackup {
-  readonly content: Uint8Array;
+  readonly content: readonly Uint8Array[];
   readonly passphrase: string;
   /** What the operator must know once the swarm is restored. */
   readonly advice: string;
@@ -120,7 +120,7 @@ export async function backupFromDocker(
     shoal: readVersion(),
   };
   const passphrase = Buffer.from(systemRandom.bytes(passphraseBytes)).toString('base64');
-  const state = StoreSnapshot.encode(store);
+  const state = [StoreSnapshot.encode(store)];
   const content = await sealBackup({ head, state }, passphrase, systemRandom);
   return { content, passphrase, advice: adviceFor(store) };
 }

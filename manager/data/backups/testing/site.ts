@@ -116,10 +116,10 @@ export class BackupSite {
       answersInTunnel: async (subnet) =>
         store.view.node.all().some((node) => node.gatewaySubnet === subnet && this.answers(node)),
       backUpState: (repository, signal, isManual = false) => {
-        const seal = async (): Promise<Uint8Array> => {
+        const seal = async (): Promise<Uint8Array[]> => {
           const chunks: Uint8Array[] = [];
           for await (const chunk of this.store.snapshot()) chunks.push(chunk);
-          return Buffer.concat(chunks);
+          return chunks;
         };
         const state = { clusterId: 'cluster-1', hostname: 'm1', isManual, seal };
         return repositories.uploadState(repository, { ...state, timeMs: clock.now() }, signal);

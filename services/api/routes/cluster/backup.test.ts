@@ -22,7 +22,7 @@ describe('backup routes', () => {
   }
 
   test('backup: → the file unchanged, encrypted with the decoded passphrase', async () => {
-    give({ backup: async (given) => Buffer.from(`sealed with ${given}`) });
+    give({ backup: async (given) => [Buffer.from(`sealed with ${given}`)] });
     const reply = await harness.call('POST', '/shoal/v1/cluster/backup', { headers });
     assert.equal(reply.status, 200, reply.text);
     assert.equal(reply.headers['content-type'], 'application/octet-stream');
@@ -47,7 +47,7 @@ describe('backup routes', () => {
     const { status, value } = await harness.call('POST', path, { raw: file, headers });
     assert.deepEqual([status, value], [200, { NodeID: 'node-1' }]);
     const [request] = restored;
-    assert.deepEqual(Buffer.from(request?.file ?? []), file);
+    assert.deepEqual(Buffer.concat(request?.file ?? []), file);
     assert.equal(request?.passphrase, passphrase);
     assert.equal(request?.advertiseAddr, '192.0.2.1');
     assert.equal(request?.listenAddr, '0.0.0.0:2399');

@@ -1,8 +1,10 @@
 /** `/shoal/v1/cluster`: saves the whole cluster to one encrypted file, and restores it. */
 
 import { Readable } from 'node:stream';
+import type { Chunks } from '#lib/chunks';
 import { ShoalError } from '#lib/errors';
-import { readAtMost } from '#lib/read-at-most';
+import { chunksAtMost } from '#lib/read-at-most';
+import { stateBytesMaxIn, stateTooLargeText } from '#lib/restic/state-size';
 import { msOfTimestamp, parseRfc3339 } from '#proto/model/time';
 import type { TargetRestoredJson } from '#services/api-types/target-restore';
 import { invalidJson } from '../../convert/codec.ts';
@@ -10,7 +12,6 @@ import type { Reader } from '../../convert/reader.ts';
 import { rebuildJson } from '../../convert/rebuild.ts';
 import { type Answer, fileStream, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { backupBytesMax } from '../../limits.ts';
 import type { RebuildOptions } from '../../target-restore.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { readFields } from '../storage/calls.ts';
@@ -27,15 +28,15 @@ function passphraseOf(request: ApiRequest): string {
 }
 
 async function backup({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const bytes = await backend.swarm.backup(passphraseOf(request), request.signal);
-  return fileStream(Readable.from([bytes]), 'application/octet-stream');
+  const chunks = await backend.swarm.backup(passphraseOf(request), request.signal);
+  return fileStream(Readable.from(chunks), 'application/octet-stream');
 }
 
-async function readBackup(request: ApiRequest): Promise<Uint8Array> {
-  const bytes = await readAtMost(request.body, backupBytesMax);
-  if (bytes !== undefined) return bytes;
-  const message = `the backup is larger than ${backupBytesMax} bytes: it is not a backup of Shoal`;
-  throw new ShoalError('invalid_argument', message);
+async function readBackup({ backend }: RouteDeps, request: ApiRequest): Promise<Chunks> {
+  const { memoryBytes } = backend.machine();
+  const chunks = await chunksAtMost(request.body, stateBytesMaxIn(memoryBytes));
+  if (chunks !== undefined) return chunks;
+  throw new ShoalError('resource_exhausted', stateTooLargeText('the file', memoryBytes));
 }
 
 function bytesIn(body: Reader, name: string): Uint8Array {
@@ -119,7 +120,7 @@ async function restore(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const NodeID = await deps.backend.swarm.restore({
     listenAddr: request.text('listenAddr'),
     advertiseAddr: request.text('advertiseAddr'),
-    file: await readBackup(request),
+    file: await readBackup(deps, request),
     passphrase,
   });
   return json({ NodeID });

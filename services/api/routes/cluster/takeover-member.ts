@@ -8,7 +8,7 @@ import { invalidJson } from '../../convert/codec.ts';
 import { type Reader, readerOf } from '../../convert/reader.ts';
 import { type Answer, empty } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { backupBytesMax } from '../../limits.ts';
+import { takenOverBytesMax } from '../../limits.ts';
 import { readBody } from '../body.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 
@@ -51,9 +51,9 @@ function headerOf(request: ApiRequest): Reader {
 
 async function start({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const member = requestOf(headerOf(request));
-  const state = await readAtMost(request.body, backupBytesMax);
+  const state = await readAtMost(request.body, takenOverBytesMax);
   if (state === undefined) {
-    throw new ShoalError('invalid_argument', `the state is larger than ${backupBytesMax} bytes`);
+    throw new ShoalError('invalid_argument', `the state is larger than ${takenOverBytesMax} bytes`);
   }
   await backend.swarm.enterTakeover({ ...member, state });
   return empty();
