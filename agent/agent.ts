@@ -109,6 +109,7 @@ export class Agent {
       ...deps,
       volumeWork: deps.machine.volumeWork,
       pluginVolumes: deps.machine.pluginVolumes,
+      carriedVolumes: deps.machine.taskFiles.carriedVolumes,
       prepare: () => this.edge.lookForProgram(),
       runtimes: deps.runtime.ociRuntimes,
       hostNetworks: deps.machine.networks.hostNetworks,

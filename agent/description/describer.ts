@@ -12,6 +12,7 @@ import type { OciRuntimes } from '#machine/runtime/oci-runtimes';
 import type { VolumeWork } from '#machine/volumes/work/volume-work';
 import { createVolumeSupport, type NodeDescription } from '#proto/gen/swarm';
 import { isSameDescription, withVolumePlugins } from './node-description.ts';
+import { UnwrittenVolumes, type UnwrittenVolumesDeps } from './unwritten-volumes.ts';
 import { VolumeReport, type VolumeReportDeps } from './volume-report.ts';
 
 /** How often the description is checked; a new hostname or CPU is not urgent. */
@@ -22,6 +23,7 @@ const readMsMax = 2_000;
 export interface DescriberDeps extends Omit<VolumeReportDeps, 'onChange'> {
   readonly random: Random;
   readonly volumeWork: Pick<VolumeWork, 'operationIds' | 'watch' | 'versions' | 'lookForPrograms'>;
+  readonly carriedVolumes?: UnwrittenVolumesDeps['carriedVolumes'];
   readonly runtimes?: OciRuntimes;
   readonly hostNetworks?: Pick<HostNetworks, 'known' | 'refresh'>;
   readonly conditions?: Pick<NodeConditions, 'all' | 'unchecked' | 'watch'>;
@@ -37,6 +39,7 @@ export interface DescriberDeps extends Omit<VolumeReportDeps, 'onChange'> {
 export class Describer extends ReconcileLoop {
   readonly #deps: DescriberDeps;
   readonly #volumes: VolumeReport;
+  readonly #unwritten: UnwrittenVolumes | undefined;
   #current: NodeDescription;
   /** The read under way, which may outlast its round. */
   #reading: Promise<number> | undefined;
@@ -46,7 +49,12 @@ export class Describer extends ReconcileLoop {
       deps.conditions?.watch(wake) ?? (() => {});
     super({ ...deps, subscribe, timing: 'rough', round: () => this.#round() });
     this.#deps = deps;
-    this.#volumes = new VolumeReport({ ...deps, onChange: () => this.wake() });
+    const { carriedVolumes } = deps;
+    this.#unwritten =
+      carriedVolumes &&
+      new UnwrittenVolumes({ ...deps, carriedVolumes, onChange: () => this.#volumes.noteChange() });
+    const unwritten = (): readonly string[] => this.#unwritten?.names ?? [];
+    this.#volumes = new VolumeReport({ ...deps, unwritten, onChange: () => this.wake() });
     this.#current = this.#describe();
   }
 
@@ -72,8 +80,14 @@ export class Describer extends ReconcileLoop {
     return this.#current;
   }
 
+  override start(): void {
+    super.start();
+    this.#unwritten?.start();
+  }
+
   override async stop(): Promise<void> {
     this.#volumes.stop();
+    await this.#unwritten?.stop();
     await super.stop();
   }
 

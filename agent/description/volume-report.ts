@@ -54,8 +54,11 @@ export type ReportedVolumes = Pick<
 export function reportedVolumes(
   volumes: readonly Volume[],
   removals: readonly Removal[],
+  unwritten: readonly string[] = [],
 ): ReportedVolumes {
-  const all = volumes.filter((one) => isReported(one) && !isDiscarded(one)).map(nodeVolumeOf);
+  const all = volumes
+    .filter((one) => isReported(one) && !isDiscarded(one))
+    .map((one) => ({ ...nodeVolumeOf(one), isUnwritten: unwritten.includes(one.name) }));
   const secondsOf = ({ createdAt }: NodeVolume): number => createdAt?.seconds ?? 0;
   all.sort(
     (a, b) =>
@@ -139,6 +142,8 @@ export interface VolumeReportDeps {
   readonly pluginVolumes?: Pick<PluginVolumes, 'driverNames' | 'recorded' | 'watch'> | undefined;
   readonly clock: Clock;
   readonly log: Logger;
+  /** The names of the volumes that have only carried files. */
+  unwritten?(): readonly string[];
   /** Called when `refresh` has work to do. */
   onChange(): void;
 }
@@ -165,17 +170,21 @@ export class VolumeReport {
     return this.#operationIds;
   }
 
+  /** Has the volumes read again soon. */
+  noteChange(): void {
+    const { clock, onChange } = this.#deps;
+    const dueAtMs = Math.max(
+      clock.monotonic() + reportDelayMs,
+      this.#readAtMs + volumeReportPeriodMs,
+    );
+    if (this.#dueAtMs <= dueAtMs) return;
+    this.#dueAtMs = dueAtMs;
+    onChange();
+  }
+
   async start(): Promise<void> {
-    const { volumes, volumeWork, pluginVolumes, clock, onChange } = this.#deps;
-    const changed = (): void => {
-      const dueAtMs = Math.max(
-        clock.monotonic() + reportDelayMs,
-        this.#readAtMs + volumeReportPeriodMs,
-      );
-      if (this.#dueAtMs <= dueAtMs) return;
-      this.#dueAtMs = dueAtMs;
-      onChange();
-    };
+    const { volumes, volumeWork, pluginVolumes } = this.#deps;
+    const changed = (): void => this.noteChange();
     const operationsChanged = (): void => {
       if (!deepEqual(this.#listOperations(), this.#operationIds)) changed();
     };
@@ -219,7 +228,8 @@ export class VolumeReport {
     const operationIds = this.#listOperations();
     try {
       const all = await volumes.list();
-      this.#current = reportedVolumes([...all, ...this.#ofPlugins(all)], await volumes.removals());
+      const [both, removals] = [[...all, ...this.#ofPlugins(all)], await volumes.removals()];
+      this.#current = reportedVolumes(both, removals, this.#deps.unwritten?.());
     } catch (error) {
       log.error('the managers do not get the list of volumes', { err: explain(error) });
       this.#current = { ...this.#current, hasUnlistedVolumes: true };

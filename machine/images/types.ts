@@ -93,6 +93,8 @@ export interface TagDigests {
     signal: AbortSignal,
     stack?: string,
   ): Promise<string>;
+  /** Whether a machine without any login can pull the image. Rejects if the registry does not say. */
+  isPublic(reference: string, signal: AbortSignal): Promise<boolean>;
 }
 
 /**

@@ -68,6 +68,26 @@ describe('digestOf', () => {
   });
 });
 
+describe('isPublic', () => {
+  const image = `reg.test/web:1@sha256:${'a'.repeat(64)}`;
+
+  it('the registry wants a login, or lacks the image → false, and no login is tried', async () => {
+    for (const status of [401, 403, 404]) {
+      const queries = queriesTo(({ headers }) => {
+        assert.equal(headers.authorization, undefined);
+        return answer(status, '', { 'www-authenticate': 'Basic realm="r"' });
+      });
+      assert.equal(await queries.isPublic(image, never), false);
+    }
+  });
+
+  it('it has the digest → true; it fails → no answer', async () => {
+    const found = answer(200, '', { 'docker-content-digest': image.split('@')[1] ?? '' });
+    assert.equal(await queriesTo(() => found).isPublic(image, never), true);
+    await assert.rejects(queriesTo(() => answer(503)).isPublic(image, never));
+  });
+});
+
 describe('resolve', () => {
   it('one 503 → the digest from the next request', async () => {
     const statuses = [503, 200];

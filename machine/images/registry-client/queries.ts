@@ -109,7 +109,6 @@ export class RegistryQueries implements Registries, TagDigests {
     });
   }
 
-  /** Whether a machine without any login can pull the image. Rejects if the registry does not say. */
   async isPublic(text: string, signal: AbortSignal): Promise<boolean> {
     const reference = parseReference(text);
     const repository = openRepository(reference, undefined, this.#options, this.#deps);

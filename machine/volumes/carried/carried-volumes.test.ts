@@ -47,7 +47,8 @@ function archiveOf(files: Files): Buffer {
 }
 
 async function volumeIn(bench: ArchiveBench, name = 'html') {
-  const { mountpoint } = await bench.create(name);
+  const volume = await bench.create(name);
+  const { mountpoint } = volume;
   const disk = { syncDirectory: systemDisk.syncDirectory, syncFileSystem: async () => {} };
   const { volumes, runtime } = bench;
   const deps = { clock: new FakeClock(), disk: systemDisk, log: nullLogger };
@@ -87,6 +88,7 @@ async function volumeIn(bench: ArchiveBench, name = 'html') {
     restore: (files: Files, overrulesJob = false) =>
       carried.restore(name, archiveOf(files), overrulesJob),
     state: () => carried.stateOf(name),
+    isUnwritten: () => carried.isUnwritten(volume),
     files: async (): Promise<Files> => {
       const found: Record<string, string> = {};
       for (const path of await readdir(mountpoint, { recursive: true })) {
@@ -408,5 +410,19 @@ test(
       await volume.start({ a: '2', b: '2', c: '2' });
       assert.deepEqual(await volume.files(), { a: '2', b: '2', c: 'data' });
       assert.equal((await volume.state())?.isWritten, true);
+    }),
+);
+
+test(
+  'carried volumes: unwritten → only between the first archive and the first write',
+  asRoot,
+  () =>
+    withBench(async (bench) => {
+      const volume = await volumeIn(bench);
+      assert.equal(await volume.isUnwritten(), false);
+      await volume.start({ index: '1' });
+      assert.equal(await volume.isUnwritten(), true);
+      await writeFile(volume.at('index'), '2');
+      assert.equal(await volume.isUnwritten(), false);
     }),
 );

@@ -42,9 +42,16 @@ export interface CarriedVolumesDeps {
 export class CarriedVolumes {
   readonly #deps: CarriedVolumesDeps;
   readonly #mutex = new KeyedMutex();
+  readonly #watchers = new Set<() => void>();
 
   constructor(deps: CarriedVolumesDeps) {
     this.#deps = deps;
+  }
+
+  /** Calls the listener when a volume has been offered files. */
+  watch(listener: () => void): () => void {
+    this.#watchers.add(listener);
+    return () => this.#watchers.delete(listener);
   }
 
   /** Gives the volume the files of the archive if it may take them, and the folders to mount. */
@@ -88,6 +95,13 @@ export class CarriedVolumes {
     });
   }
 
+  /** Whether the volume has taken an archive, and has exactly its files. */
+  async isUnwritten({ name, mountpoint, options }: Volume): Promise<boolean> {
+    // With options it may be a share, whose server may hang.
+    if (Object.keys(options).length > 0 || (await readMark(mountpoint)).taken === '') return false;
+    return (await this.stateOf(name))?.isWritten === false;
+  }
+
   #using<T>(name: string, work: (volume: Volume) => Promise<T>): Promise<T> {
     const { volumes } = this.#deps;
     return volumes.use([name], async () => {
@@ -101,6 +115,7 @@ export class CarriedVolumes {
   async #save({ mountpoint }: Volume, mark: Mark): Promise<void> {
     await writeMark(mountpoint, mark);
     await this.#deps.disk.syncDirectory(mountpoint);
+    for (const listener of this.#watchers) listener();
   }
 
   async #offer(name: string, offer: FileOffer): Promise<void> {

@@ -3,6 +3,7 @@ import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { byOrder } from '#lib/restic/order';
 import { usualRoot } from '#lib/restic/tags';
 import { Turns } from '#lib/restic/turns';
+import { restoreConditionsOf } from '#manager/data/backups/conditions';
 import { backupCoverage } from '#manager/data/backups/coverage';
 import { omissionsOf } from '#manager/data/backups/omissions';
 import { type Found, flawText } from '#manager/data/backups/restore/doubts';
@@ -56,6 +57,7 @@ export function backupHandlers(deps: ControlDeps): Pick<ControlHandlers, BackupM
     getBackupStatus: async ({ all }) => ({
       ...(all ? backupCoverage : backupStatus)(deps.store.view, deps.clock.now()),
       omissions: omissionsOf(deps.store.view),
+      conditions: restoreConditionsOf(deps.store.view),
     }),
     listBackups: (request, { signal }) => listBackups(deps, listings, request, signal),
     runBackup: async (request, { signal }) => {

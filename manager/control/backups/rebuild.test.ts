@@ -277,6 +277,42 @@ test('rebuild: the load of a dump is skipped → the next steps say how to load 
     assert.match(nextSteps[0] ?? '', /SKIPPED.*: shoal service exec dump.1 -- sh -c '?load'?$/);
   }));
 
+test('rebuild: a carried folder → it needs consent only if a task has written to it', async () => {
+  for (const isWritten of [false, true]) {
+    await withSwarm({ conf: { carried: ['conf'] } }, async (swarm) => {
+      for (const host of isWritten ? [] : swarm.data.hosts.values()) host.unwritten.add('conf');
+      await swarm.data.run(1);
+      await swarm.lose();
+      await replaceAll(swarm);
+      const [volume] = rebuildIn(swarm.data.store.view)?.volumes ?? [];
+      assert.equal(volume?.outcome, isWritten ? Outcome.LOST : Outcome.CARRIED);
+      if (isWritten) return assert.rejects(swarm.step('START'), /would start empty/);
+      await swarm.step('START');
+      assert.equal(swarm.data.starts.length, 1);
+    });
+  }
+});
+
+test('rebuild: the volumes of a global service are skipped → it waits until they are given up', () =>
+  withSwarm({ log: { mode: 'global' }, cache: { mode: 'global' }, db: {} }, async (swarm) => {
+    const started = (): string[] => swarm.data.starts.map(({ name }) => name).sort();
+    await swarm.backUp('log');
+    await swarm.lose();
+    await replaceAll(swarm);
+    assert.deepEqual((await swarm.step('PLAN', { skippedVolumes: ['log'] })).awaited, ['log']);
+    await swarm.step('START', { allowsEmpty: true });
+    assert.deepEqual(started(), ['cache', 'cache', 'cache', 'db']);
+    const [{ status } = assert.fail()] = swarm.data.wanted('log');
+    assert.match(
+      status?.err ?? '',
+      /has not returned since.*"shoal volume recover log --from [abc]"/,
+    );
+    for (const fromNode of ['a', 'b', 'c'])
+      await swarm.control.abandonVolume({ name: 'log', fromNode, onlyUnwritten: false }, context);
+    await swarm.data.run();
+    assert.deepEqual(started().slice(4), ['log', 'log', 'log']);
+  }));
+
 test('rehearsal: → its tasks are isolated, its volumes get other ids, and it stays held back', () =>
   withSwarm({ db: {} }, async (swarm) => {
     await swarm.backUp('db');

@@ -88,7 +88,7 @@ export class LostSwarm {
       const [clusters, nodes, tasks] = [tx.cluster.all(), tx.node.all(), tx.task.all()];
       const held = forRebuild(StoreSnapshot.create({ clusters, nodes, tasks }));
       for (const task of tasks) if (!held.tasks.includes(task)) tx.remove('task', task.id);
-      for (const node of held.nodes) tx.update('node', node);
+      for (const node of held.nodes) tx.update('node', { ...node, isFromBackup: true });
       for (const cluster of held.clusters) tx.update('cluster', cluster);
       const spec = SecretSpec.create({ annotations: Annotations.create({ name: 'key' }) });
       tx.create('secret', Secret.create({ id: 'key', spec }));

@@ -30,7 +30,7 @@ async function use(cluster: DataCluster, node: string, fromNode = ''): Promise<u
 }
 
 async function abandon(cluster: DataCluster, fromNode = ''): Promise<unknown> {
-  return controlOf(cluster).abandonVolume({ name: 'db', fromNode }, context);
+  return controlOf(cluster).abandonVolume({ name: 'db', fromNode, onlyUnwritten: false }, context);
 }
 
 async function remove(cluster: DataCluster, nodeId: string): Promise<string> {

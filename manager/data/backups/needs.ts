@@ -5,7 +5,8 @@ import { isDisposable } from '#proto/model/volumes/away';
 import { isMarkedShared } from '#proto/model/volumes/local-data';
 
 /** Backup settings overrule the labels of the service: a disposable database may keep its dump there. */
-export function needsBackup({ service: { spec }, mount }: ServiceVolume): boolean {
+export function needsBackup({ service: { spec }, mount, isUnwritten }: ServiceVolume): boolean {
   if (hasBackupLabels(mount)) return true;
+  if (isUnwritten) return false;
   return !isDisposable(spec) && !isMarkedShared(mount.target, spec?.annotations?.labels);
 }

@@ -45,9 +45,15 @@ export function digestsOf(view: ReadTx): Digests {
     .map(({ id, nodeId, generation }) => [id, nodeId, generation]);
   // A failed upload may have left a snapshot that lacks files, which a restored cluster must skip.
   const failures = trackedVolumes.all(view).flatMap(({ failedUploadIds }) => failedUploadIds);
+  // A rebuild must not take a volume for a copy of carried files once it has data.
+  const unwritten = view.node
+    .all()
+    .flatMap(({ id, description }) =>
+      (description?.volumes ?? []).filter((one) => one.isUnwritten).map(({ name }) => [id, name]),
+    );
   return {
     stateDigest: sha256Hex(JSON.stringify(objects)),
-    ownersDigest: sha256Hex(JSON.stringify([...owners, ...failures])),
+    ownersDigest: sha256Hex(JSON.stringify([...owners, ...failures, ...unwritten])),
   };
 }
 

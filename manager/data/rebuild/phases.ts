@@ -2,9 +2,10 @@
 import { ShoalError } from '#lib/errors';
 import { volumesText } from '#manager/data/volumes/nodes';
 import { replicaFolders } from '#manager/state/places/folders';
+import { type ServiceVolume, serviceVolumes } from '#manager/state/places/inventory';
 import { placeOn } from '#manager/state/places/places';
-import { allRecords, isSlot, putRecord } from '#manager/state/places/records';
-import type { WriteTx } from '#manager/state/store/types';
+import { allRecords, isSlot, putRecord, storedRecord } from '#manager/state/places/records';
+import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import {
   type AdvanceRebuildRequest,
   RebuildVolumeOutcome as Outcome,
@@ -17,7 +18,10 @@ import {
 import { hostnameOf, isLost } from '#proto/model/node/basics';
 import { loadKeyOf } from '#proto/model/rebuild';
 import { asSet } from '#proto/model/revision/lists';
+import { readStored } from '#proto/model/settings/read';
+import { settings } from '#proto/model/settings/table';
 import { timestampOfMs } from '#proto/model/time';
+import { awayLabelsOf, isDisposable } from '#proto/model/volumes/away';
 import { replicaVolumesKey } from '#proto/model/volumes/replica-volumes';
 import { addressLabelsOf, withClusterLabels } from './prepare.ts';
 import { withOutcomes } from './recover.ts';
@@ -42,10 +46,34 @@ function settlePlaces(tx: WriteTx, { volumes }: Rebuild): void {
     if (volume === undefined) return place.state === VolumePlaceState.ASSIGNED ? [] : [place];
     const to = tx.node.get(volume.toNodeId);
     if (volume.outcome === Outcome.RESTORED && to) return [placeOn(to, volume.toName)];
-    return startsEmpty(volume) ? [] : [place];
+    return startsEmpty(volume) || volume.outcome === Outcome.CARRIED ? [] : [place];
   };
   for (const record of allRecords(tx).filter(isSlot))
     putRecord(tx, { ...record, places: record.places.flatMap(settled) });
+}
+
+/** The replicas that wait for a volume that is not restored. A global service needs a successor. */
+export function awaitedClaims(view: ReadTx, { volumes }: Rebuild): ServiceVolume[] {
+  const left = volumes.filter(({ outcome }) => outcome === Outcome.LEFT);
+  if (left.length === 0) return [];
+  return serviceVolumes(view).filter(({ name, nodeId, service: { spec }, record }) => {
+    const volume = left.find((one) => one.name === name && one.nodeId === nodeId);
+    if (volume === undefined || readStored(awayLabelsOf(spec), settings.volumesAway) === 'move')
+      return false;
+    if (isSlot(record)) return (spec?.replicated?.replicas ?? 0) > 0;
+    return spec?.global !== undefined && !volume.isSurplus && !isDisposable(spec);
+  });
+}
+
+/** The record of a global service ends with its node, so that of the successor gets the places. */
+function passGlobalPlacesOn(tx: WriteTx, rebuild: Rebuild): void {
+  for (const { name, nodeId, record } of awaitedClaims(tx, rebuild)) {
+    const replica = rebuild.nodes.find(({ id }) => id === nodeId)?.successorId;
+    if (isSlot(record) || !replica) continue;
+    const own = storedRecord(tx, { serviceName: record.serviceName, replica });
+    const places = record.places.filter((place) => place.name === name);
+    putRecord(tx, { ...own, places: [...own.places, ...places] });
+  }
 }
 
 /** A replica looks for its folders on the successor of their node, where the user has put them. */
@@ -74,6 +102,7 @@ export function startTasks(tx: WriteTx, stored: Rebuild, allowsEmpty: boolean): 
   if (!allowsEmpty)
     refuseAny(having(Outcome.LOST), (what) => `${what} would start empty: add --allow-empty`);
   settlePlaces(tx, rebuild);
+  passGlobalPlacesOn(tx, rebuild);
   settleFolders(tx, rebuild);
   return { ...rebuild, phase: RebuildPhase.STARTING };
 }

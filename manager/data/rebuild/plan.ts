@@ -37,6 +37,7 @@ import {
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { orderedOf } from '#proto/model/backups/order';
+import { fillsVolume } from '#proto/model/files/carried';
 import { rebuilds } from '#proto/model/rebuild';
 import { asSet } from '#proto/model/revision/lists';
 import { readStored } from '#proto/model/settings/read';
@@ -128,6 +129,17 @@ function withoutBackup(services: readonly Service[], reason: string): Partial<Re
 /** Whatever its service allows: a database may be disposable only because this volume has its dump. */
 const missingBackup = { outcome: Outcome.LOST, reason: 'it should have a backup, but has none' };
 
+function unsaved(claims: readonly ServiceVolume[], hasSettings: boolean): Partial<RebuildVolume> {
+  if (claims.length > 0 && claims.every(({ isUnwritten }) => isUnwritten))
+    return { outcome: Outcome.CARRIED };
+  const services = claims.map(({ service }) => service);
+  const getsFiles = claims.some(({ service, name }) => fillsVolume(service.spec?.task, name));
+  return {
+    ...(hasSettings ? missingBackup : withoutBackup(services, 'it has no backup')),
+    getsFiles,
+  };
+}
+
 function planVolumes(facts: Facts): DataPlan {
   const { view, inventory } = facts;
   const claims = groupBy(inventory, placeKey);
@@ -151,9 +163,7 @@ function planVolumes(facts: Facts): DataPlan {
         ? { backup, ...loadOf(configured.get(key)) }
         : obstacle && hasBackups(facts, nodeId, name)
           ? { outcome: Outcome.LEFT, reason: obstacle }
-          : configured.has(key)
-            ? missingBackup
-            : withoutBackup(services, 'it has no backup');
+          : unsaved(own, configured.has(key));
       const passedOver = passedOverOf(facts, nodeId, name, backup);
       const fields = { name, nodeId, group, isTied, commonName, passedOver, ...usedBy(services) };
       planned.set(key, RebuildVolume.create({ ...fields, ...fate }));

@@ -18,7 +18,7 @@ import { hostnameOf } from '#proto/model/node/basics';
 import { asSet } from '#proto/model/revision/lists';
 import { settings } from '#proto/model/settings/table';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
-import { dueLoads } from './phases.ts';
+import { awaitedClaims, dueLoads } from './phases.ts';
 import { addressLabelsOf } from './prepare.ts';
 import { loadCommandText } from './recover.ts';
 
@@ -135,6 +135,7 @@ export function statusOfRebuild(view: ReadTx, rebuild: Rebuild): RebuildStatus {
     rebuild,
     images: imagesOf(view),
     loads: dueLoads(rebuild),
+    awaited: asSet(awaitedClaims(view, rebuild).map(({ name }) => name)),
     nextSteps: [...aboutVolumes(view, rebuild), ...rebuild.notes, ...steps],
   });
 }

@@ -6,14 +6,14 @@ import { handOver } from '#manager/state/places/hand-over';
 import { Heirs, inherit } from '#manager/state/places/heirs';
 import { readHomes } from '#manager/state/places/homes';
 import { nextTaskOf, volumeGroup } from '#manager/state/places/inventory';
-import { homeOf, volumesOf } from '#manager/state/places/places';
+import { homeOf, isUnwritten, type NodeLookup, volumesOf } from '#manager/state/places/places';
 import { allRecords, isSlot } from '#manager/state/places/records';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import { isPending } from '#manager/tasks/scheduler/mirror';
 import { awaitedVolume } from '#manager/tasks/scheduler/volumes/volume-plan';
 import {
   type AbandonVolumeRequest,
-  type LeftVolumes,
+  LeftVolumes,
   type Node,
   type Task,
   TaskVolumes,
@@ -164,7 +164,17 @@ export function leaveNode(tx: WriteTx, node: Node): string[] {
 }
 
 /** Only the tasks that wait now may leave their data. Later tasks of their replicas wait again. */
-export function abandonVolume(tx: WriteTx, { name, fromNode }: AbandonVolumeRequest): LeftVolumes {
+export function abandonVolume(tx: WriteTx, request: AbandonVolumeRequest): LeftVolumes {
+  const { name, fromNode, onlyUnwritten } = request;
+  const homes = readHomes(tx);
+  const dataFolder = (task: Task): Folder[] =>
+    [homes.folderOf(task) ?? []].flat().filter(({ hasData }) => hasData);
+  const nodeOf: NodeLookup = (id) => tx.node.get(id);
+  const losesNothing = (task: Task): boolean =>
+    dataFolder(task).length === 0 &&
+    volumesOf(task, homes.recordOf(task).places, nodeOf)
+      .flatMap((volume) => homeOf(volume, nodeOf) ?? [])
+      .every((place) => isUnwritten(task, nodeOf(place.nodeId), place.name));
   const what = `cannot abandon volume ${printable(name, 80)}`;
   const waiting = tx.task
     .all()
@@ -172,11 +182,13 @@ export function abandonVolume(tx: WriteTx, { name, fromNode }: AbandonVolumeRequ
     .flatMap((task) => {
       const awaited = awaitedVolume(task);
       if (awaited?.name !== name || awaited.isBrief) return [];
+      if (onlyUnwritten && (task.nodeId !== '' || !losesNothing(task))) return [];
       return fromNode === '' || fromNode === awaited.hostname ? [{ task, ...awaited }] : [];
     });
   const hostnames = asSet(waiting.map(({ hostname }) => hostname));
   const [hostname] = hostnames;
   if (hostname === undefined) {
+    if (onlyUnwritten) return LeftVolumes.create();
     const where = fromNode === '' ? '' : ` on a node named ${printable(fromNode, 80)}`;
     throw refusal(what, `no task waits for it${where}`);
   }
@@ -186,9 +198,6 @@ export function abandonVolume(tx: WriteTx, { name, fromNode }: AbandonVolumeRequ
   const tasks = waiting.map(({ task }) => task);
   const localVolumes = TaskVolumes.create({ mayLeave: true });
   for (const task of tasks) tx.update('task', { ...task, localVolumes });
-  const homes = readHomes(tx);
-  const dataFolder = (task: Task): Folder[] =>
-    [homes.folderOf(task) ?? []].flat().filter(({ hasData }) => hasData);
   const others = tasks
     .flatMap((task) => [...homes.recordOf(task).places, ...dataFolder(task)])
     .filter((place) => place.hostname === hostname)

@@ -67,7 +67,9 @@ export function isRegistered(
   const node = mustGetNode(tx, nodeId);
   const status = NodeStatus.create({ state: NodeStatusState.READY, addr });
   return (
-    deepEqual(node.status, status) && deepEqual(node.description, storedForm(tx, node, description))
+    !node.isFromBackup &&
+    deepEqual(node.status, status) &&
+    deepEqual(node.description, storedForm(tx, node, description))
   );
 }
 
@@ -84,7 +86,7 @@ export function registerNode(
   refuseReplacedEngine(node, description);
   const status = NodeStatus.create({ state: NodeStatusState.READY, addr });
   const described = description === undefined ? {} : { description, joinNetworks: [] };
-  tx.update('node', { ...node, ...described, status });
+  tx.update('node', { ...node, ...described, status, isFromBackup: false });
 }
 
 /**

@@ -24,7 +24,7 @@ import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { awaitedFolder, type Folder, folderOf } from './folders.ts';
 import { Heirs } from './heirs.ts';
 import { homeOf, mayHaveData, type NodeLookup, volumesOf } from './places.ts';
-import { allRecords, currentRecord, replicaOf, tasksOf } from './records.ts';
+import { allRecords, currentRecord, isSlot, replicaOf, storedRecord, tasksOf } from './records.ts';
 
 /** A replica that has data in a volume. */
 export interface Holder {
@@ -45,6 +45,8 @@ export interface Homes {
   recordOf(task: Task): ReplicaVolumes;
   /** The replicas of all services, also of removed ones, with data in a volume of this name. */
   holdersOf(name: string): readonly Holder[];
+  /** For the task of a global service: where it had data on the nodes of a restored backup. */
+  formerPlacesOf(task: Task): readonly VolumePlace[];
   /** See `Heirs`. */
   heirOf(place: VolumePlace): Node | undefined;
   /** Whether the task may run without its volumes while their node is away. */
@@ -64,6 +66,7 @@ export const noHomes: Homes = {
   folderOf: () => undefined,
   recordOf: () => ReplicaVolumes.create(),
   holdersOf: () => [],
+  formerPlacesOf: () => [],
   heirOf: () => undefined,
   mayMove: () => false,
   mayStay: () => false,
@@ -99,6 +102,7 @@ function interruptedBefore(view: ReadTx, task: Task): Task | undefined {
 /** Valid as long as the view. */
 export function readHomes(view: ReadTx): Homes {
   let holders: ReadonlyMap<string, readonly Holder[]> | undefined;
+  let formers: readonly Node[] | undefined;
   const heirs = new Heirs(view);
   const specOf = (task: Task): ServiceSpec | undefined => view.service.get(task.serviceId)?.spec;
   const common = new Map<string, ReplicaVolumes | undefined>();
@@ -119,6 +123,17 @@ export function readHomes(view: ReadTx): Homes {
     holdersOf: (name) => {
       holders ??= readHolders(view);
       return holders.get(name) ?? [];
+    },
+    formerPlacesOf: (task) => {
+      const key = replicaOf(view, task);
+      if (key === undefined || isSlot(key)) return [];
+      formers ??= view.node.all().filter(({ isFromBackup }) => isFromBackup);
+      // A rebuild removes the former nodes, and passes their places on to their successors.
+      const passed = storedRecord(view, key).places.filter(({ nodeId }) => !view.node.get(nodeId));
+      const others = formers.flatMap(
+        ({ id }) => storedRecord(view, { ...key, replica: id }).places,
+      );
+      return [...passed, ...others];
     },
     heirOf: (place) => heirs.of(place),
     mayMove: (task) =>

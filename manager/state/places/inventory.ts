@@ -13,7 +13,7 @@ import { namedVolumeMounts } from '#proto/model/volumes/mounts';
 import { lastingSources, namesOn } from '#proto/model/volumes/names';
 import { replicaVolumesKey } from '#proto/model/volumes/replica-volumes';
 import { volumeUsers } from '#proto/model/volumes/users';
-import { isBoundTo, type NodeLookup, volumesOf } from './places.ts';
+import { isBoundTo, isUnwritten, type NodeLookup, volumesOf } from './places.ts';
 import { allRecords, isSlot } from './records.ts';
 
 /** A volume with data of a replica. The replica need not run, and its node may be gone. */
@@ -27,6 +27,8 @@ export interface ServiceVolume {
   /** The same for all volumes of one replica. */
   readonly taskKey: string;
   readonly record: ReplicaVolumes;
+  /** See `isUnwritten`. */
+  readonly isUnwritten: boolean;
 }
 
 /** The task that the replica would get next, as far as templates and constraints see it. */
@@ -57,9 +59,20 @@ export function serviceVolumes(view: ReadTx): ServiceVolume[] {
         .map(({ name, nodeId, hostname }) => ({
           ...{ name, nodeId, hostname },
           ...{ service, mount, taskKey, record },
+          isUnwritten: isUnwritten(task, nodeOf(nodeId), name),
         }));
     });
   });
+}
+
+/** Whether the volume needs no backup, because each replica that has it would get the same files again. */
+export function isReproducible(
+  inventory: readonly ServiceVolume[],
+  nodeId: string,
+  name: string,
+): boolean {
+  const claims = inventory.filter((one) => one.nodeId === nodeId && one.name === name);
+  return claims.length > 0 && claims.every((one) => one.isUnwritten);
 }
 
 /**

@@ -6,6 +6,7 @@ import {
   VolumePlace,
   VolumePlaceState,
 } from '#proto/gen/swarm';
+import { fillsVolume } from '#proto/model/files/carried';
 import { hostnameOf } from '#proto/model/node/basics';
 import { type Host, lastingSources, namesOn } from '#proto/model/volumes/names';
 import { reportedRemoval, reportedVolume } from '#proto/model/volumes/report';
@@ -43,6 +44,11 @@ export function volumesOf(
 /** False only if the node says that the volume is a share or in memory. */
 export function isBoundTo(node: Node | undefined, name: string): boolean {
   return reportedVolume(node, name)?.nodeBound !== false;
+}
+
+/** Whether the node says that the volume has only carried files, and the task carries them. */
+export function isUnwritten({ spec }: Task, node: Node | undefined, name: string): boolean {
+  return reportedVolume(node, name)?.isUnwritten === true && fillsVolume(spec, name);
 }
 
 /**

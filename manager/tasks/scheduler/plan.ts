@@ -22,6 +22,7 @@ import { inheritsRoom, notePredecessors } from './predecessors.ts';
 import { planReplacements } from './replacements.ts';
 import { makePicker } from './spread.ts';
 import { planByDataFolder, planByFolder } from './volumes/folder-plan.ts';
+import { waitForFormerNode } from './volumes/global-wait.ts';
 import { keepsRoom, withKeptRoom } from './volumes/kept-room.ts';
 import { planNear } from './volumes/near.ts';
 import type { RemovedWriters } from './volumes/removed-writers.ts';
@@ -49,7 +50,9 @@ function planPreassigned(task: Task, nodes: NodeSet, homes: Homes): Decision {
     const detail = `node ${task.nodeId} is gone`;
     return { kind: 'explain', task, reason: { code: 'no-node', detail } };
   }
-  const held = waitForOperation(task, homes);
+  const held =
+    waitForOperation(task, homes) ??
+    waitForFormerNode(task, info.node, (id) => nodes.get(id)?.node, homes);
   if (held !== undefined) return held;
   const pipeline = new Pipeline(task, {
     holds: homes.holds,

@@ -4,7 +4,7 @@
  */
 import type { ContainerSpec, SecretReference, ServiceSpec, TaskSpec } from '#proto/gen/swarm';
 import { secretBytesMax } from '../limits.ts';
-import { invalidLabel, read } from '../settings/read.ts';
+import { invalidLabel, read, readStored } from '../settings/read.ts';
 import { type Labels, settings } from '../settings/table.ts';
 import { entriesOf } from '../settings/values.ts';
 import type { CarriedVolume, MountedArchive } from './values.ts';
@@ -29,6 +29,13 @@ export function carriesFiles(task: TaskSpec | undefined): boolean {
 /** Throws `invalid_argument` for an invalid label. */
 export function carriedOf(labels: Labels | undefined): Carried {
   return { mounted: read(labels, settings.files), volumes: read(labels, settings.filesVolumes) };
+}
+
+/** Whether the task fills this volume with the files of its project if it finds it empty. */
+export function fillsVolume(task: TaskSpec | undefined, name: string): boolean {
+  return readStored(task?.container?.labels, settings.filesVolumes).some(
+    ({ volume, archive }) => volume === name && archive !== undefined,
+  );
 }
 
 export function archivesOf({ mounted, volumes }: Carried): string[] {

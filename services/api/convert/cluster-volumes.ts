@@ -103,6 +103,8 @@ export function clusterVolumesJson(nodes: readonly Node[], facts: StorageFacts) 
       ...ifSet('Damaged', volume.isDamaged),
       // The data exists only on this node.
       ...ifSet('NodeBound', volume.nodeBound),
+      // It had only the files of a carried path when its node last looked.
+      ...ifSet('Unwritten', volume.isUnwritten),
       // For a copy that is set aside: `moved`, `outdated`, `replaced` or `discarded`.
       ...ifSet('SetAside', volume.setAside),
       ...ifSet('Discarded', volume.discarded && discardedJson(volume.discarded)),

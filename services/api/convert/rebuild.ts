@@ -25,6 +25,7 @@ const outcomeTexts = {
   [Outcome.DISPOSABLE]: 'disposable',
   [Outcome.LOST]: 'lost',
   [Outcome.LEFT]: 'left',
+  [Outcome.CARRIED]: 'carried',
 } as const;
 
 function formerNodeJson(node: FormerNode) {
@@ -49,6 +50,8 @@ function volumeJson(volume: RebuildVolume) {
     Stack: volume.stack,
     ...ifSet('Backup', volume.backup && backupJson(volume.backup)),
     ...ifSet('Reason', volume.reason),
+    // Its tasks give it the files of a carried path if it starts empty.
+    ...ifSet('GetsFiles', volume.getsFiles),
     // Newer backups that are missing or damaged.
     ...(volume.passedOver.length > 0 && { PassedOver: volume.passedOver.map(backupJson) }),
   };
@@ -72,6 +75,7 @@ export function rebuildJson({
   operations,
   loads,
   nextSteps,
+  awaited,
 }: RebuildStatus) {
   const rebuild = must(stored, 'control returns the rebuild');
   return {
@@ -87,6 +91,8 @@ export function rebuildJson({
     Operations: operations.map(operationJson),
     // The commands of `shoal.backup.load` that have yet to run.
     Loads: loads.map(loadJson),
+    // The names of the volumes that are `left`, and for which a task will wait.
+    ...(awaited.length > 0 && { Awaited: awaited }),
     NextSteps: nextSteps,
   };
 }

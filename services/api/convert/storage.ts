@@ -173,13 +173,15 @@ function omissionJson({ kind, name, place }: BackupOmission) {
 }
 
 export function backupStatusJson(status: BackupStatus, nodes: readonly Node[]) {
-  const { targets, volumes, omissions } = status;
+  const { targets, volumes, omissions, conditions } = status;
   const byId = new Map(nodes.map((node) => [node.id, node]));
   return {
     Targets: targets.map(targetJson),
     Volumes: volumes.map((volume) => volumeBackupJson(volume, byId)),
     // What the services need, and no target would bring back.
     ...(omissions.length > 0 && { Omissions: omissions.map(omissionJson) }),
+    // Each text completes "A restore would need".
+    ...(conditions.length > 0 && { Conditions: conditions }),
     Nodes: nodes.map(nodeSupportJson),
   };
 }

@@ -58,7 +58,9 @@ export function successText(operation: OperationJson): string {
   const ids = Volumes.flatMap(({ Backup }) => (Backup === undefined ? [] : backupId(Backup)));
   const target = Kind === 'backup' ? ` to ${Target}` : '';
   const used = ids.length === 0 ? '' : ` (backup ${ids.join(', ')})`;
-  return `${doneVerbs[Kind]} ${namesText(operation)} ${placeText(operation)}${target}${used}`;
+  // A recovery only creates the task's volumes that have no backup.
+  const done = Kind === 'recover' ? Volumes.filter(({ Backup }) => Backup) : Volumes;
+  return `${doneVerbs[Kind]} ${namesText({ ...operation, Volumes: done })} ${placeText(operation)}${target}${used}`;
 }
 
 export function failureText(operation: OperationJson): string {

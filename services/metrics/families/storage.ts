@@ -14,7 +14,7 @@ import { msOfTimestamp } from '#proto/model/time';
 import { isOpen, volumeOperations } from '#proto/model/volumes/operations';
 import { enumLabel, type Family, family, msPerSecond, perItem, type Sample } from '../family.ts';
 
-export interface StorageState extends Omit<BackupStatus, 'omissions'> {
+export interface StorageState extends Omit<BackupStatus, 'omissions' | 'conditions'> {
   readonly operations: readonly VolumeOperation[];
   readonly nodes: readonly Node[];
 }

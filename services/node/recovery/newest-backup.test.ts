@@ -173,7 +173,8 @@ class History {
 
   async #checkRebuild(snapshot: Snapshot, state: StoreSnapshot): Promise<void> {
     const { repositories, store, clock } = this.site;
-    const [record] = state.resources.filter(({ kind }) => kind === trackedVolumes.kind)
+    const [record] = state.resources
+      .filter(({ kind }) => kind === trackedVolumes.kind)
       .map((resource) => trackedVolumes.of(resource));
     if (record === undefined) return;
     const head = { clusterId: 'cluster-1', createdAt: '', shoal: '0.7.0' };

@@ -87,7 +87,9 @@ export class ImageSaver {
         if (isPublic) return undefined;
         // A copy serves only the digest of its own manifest.
         if (found?.digest !== digest)
-          return isPublic === false ? UnsavedImage.create({ reference, needsLogin: true }) : undefined;
+          return isPublic === false
+            ? UnsavedImage.create({ reference, needsLogin: true })
+            : undefined;
       } else if (digest === '') return UnsavedImage.create({ reference });
       await this.#upload(target, image, location, known, signal);
       return undefined;

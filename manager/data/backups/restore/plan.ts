@@ -4,7 +4,12 @@ import { capitalize } from '#lib/text/human';
 import { type RestoredVolume, refuseHeir } from '#manager/data/volumes/begin';
 import { unusedNote } from '#manager/data/volumes/guard';
 import { volumesText } from '#manager/data/volumes/nodes';
-import { matesElsewhere, serviceVolumes, volumeGroup } from '#manager/state/places/inventory';
+import {
+  isReproducible,
+  matesElsewhere,
+  serviceVolumes,
+  volumeGroup,
+} from '#manager/state/places/inventory';
 import { chooseDestination } from '#manager/tasks/scheduler/volumes/destination';
 import type { Backup, RestoreBackupRequest } from '#proto/gen/swarm';
 import { hostnameOf, isLost } from '#proto/model/node/basics';
@@ -17,7 +22,7 @@ import { gapsAfter, gapsText, namedGapsMax, passedOverText } from './gaps.ts';
 import { lacksRestic, type RestorePlan, restored, wantedNode } from './parts.ts';
 import { ambiguous, backupsUpTo, candidatesFor, type Listing, seriesNamed } from './series.ts';
 import { atMsOf, chooseSource, type RestoreFacts, refusal, type Source } from './source.ts';
-import { globalSuccessors, hasStartedEmpty } from './successors.ts';
+import { awaitingNodes, globalSuccessors, hasStartedEmpty } from './successors.ts';
 
 interface Draft extends RestorePlan {
   readonly source: Source;
@@ -177,7 +182,8 @@ function planGlobalRecovery(facts: RestoreFacts, source: Source): RestorePlan | 
   if (place === undefined) return undefined;
   const lost = { ...place, name: request.volumeName };
   const wanted = wantedNode(facts);
-  const to = globalSuccessors(view, lost, backup.timeMs, inventory).find(
+  const awaiting = awaitingNodes(view, lost);
+  const to = [...awaiting, ...globalSuccessors(view, lost, backup.timeMs, inventory)].find(
     ({ nodeId }) => nodeId === (wanted ?? nodeId),
   );
   if (to === undefined) return undefined;
@@ -185,9 +191,9 @@ function planGlobalRecovery(facts: RestoreFacts, source: Source): RestorePlan | 
   const [fromNodeId, toNodeId] = [place.nodeId, to.nodeId];
   return {
     request: { volumes, fromNodeId, toNodeId, isRecovery: true, target: backup.target },
-    notes: [
-      `Node ${to.hostname} sets its own ${volumesText(volumes.map(({ name }) => name))} aside.`,
-    ],
+    notes: awaiting.includes(to)
+      ? []
+      : [`Node ${to.hostname} sets its own ${volumesText(volumes.map(({ name }) => name))} aside.`],
   };
 }
 
@@ -249,7 +255,10 @@ function recoveredVolumes(
   const volumes = [...names].map((each) =>
     restored(each, each === name ? backup : backupOfMate(facts, source, each)),
   );
-  const empty = volumes.filter((volume) => volume.backup === undefined).map((one) => one.name);
+  const empty = volumes
+    .filter((volume) => volume.backup === undefined)
+    .map((one) => one.name)
+    .filter((each) => !isReproducible(inventory, place?.nodeId ?? '', each));
   // The successor has made its own by now, which are better than empty ones.
   if (successorId !== undefined) return volumes.filter((volume) => volume.backup !== undefined);
   if (empty.length === 0 || allowsEmpty) return volumes;

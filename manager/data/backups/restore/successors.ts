@@ -1,8 +1,10 @@
-/** Finds the nodes on which a service has started empty in place of a lost one. Pure. */
+/** Finds the nodes on which a service waits or has started empty in place of a lost one. Pure. */
 import type { ServiceVolume } from '#manager/state/places/inventory';
 import { isSlot } from '#manager/state/places/records';
 import type { ReadTx } from '#manager/state/store/types';
-import { isLost } from '#proto/model/node/basics';
+import { isPending } from '#manager/tasks/scheduler/mirror';
+import { awaitedVolume } from '#manager/tasks/scheduler/volumes/volume-plan';
+import { hostnameOf, isLost } from '#proto/model/node/basics';
 import { msOfTimestamp } from '#proto/model/time';
 import { operationOn } from '#proto/model/volumes/operations';
 import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
@@ -53,4 +55,21 @@ export function globalSuccessors(
   return named
     .filter((volume) => hasStartedEmpty(view, volume, lost.nodeId, backupMs))
     .sort((a, b) => distance(a) - distance(b));
+}
+
+/** The nodes on which a global service waits for a volume of this name. A namesake comes first. */
+export function awaitingNodes(view: ReadTx, lost: LostVolume): LostVolume[] {
+  const waits = view.task
+    .all()
+    .filter(isPending)
+    .flatMap((task) => {
+      const [node, awaited] = [view.node.get(task.nodeId), awaitedVolume(task)];
+      if (node === undefined || isLost(node) || awaited?.name !== lost.name) return [];
+      if (operationOn(view, node.id, lost.name) !== undefined) return [];
+      const hostname = hostnameOf(node);
+      const distance =
+        2 * Number(awaited.nodeId !== lost.nodeId) + Number(hostname !== lost.hostname);
+      return { name: lost.name, nodeId: node.id, hostname, distance };
+    });
+  return waits.sort((a, b) => a.distance - b.distance);
 }

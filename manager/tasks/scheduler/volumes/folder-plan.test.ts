@@ -120,7 +120,9 @@ story(
   async (cluster) => {
     await cluster.connect('a', false);
     await cluster.run();
-    await cluster.store.update((tx) => abandonVolume(tx, { name: '/srv/pg', fromNode: '' }));
+    await cluster.store.update((tx) =>
+      abandonVolume(tx, { name: '/srv/pg', fromNode: '', onlyUnwritten: false }),
+    );
     assert.equal(await outcome(cluster), leftFolder);
     await cluster.connect('a', true);
     await cluster.connect('b', false);

@@ -1,8 +1,15 @@
 /** Says which command brings the backups of a lost node's volumes back. All advice asks here. Pure. */
-import { type ServiceVolume, serviceVolumes, volumeGroup } from '#manager/state/places/inventory';
+import {
+  isReproducible,
+  type ServiceVolume,
+  serviceVolumes,
+  volumeGroup,
+} from '#manager/state/places/inventory';
+import { isSlot } from '#manager/state/places/records';
 import type { ReadTx } from '#manager/state/store/types';
 import { NodeStatusState } from '#proto/gen/swarm';
 import { unmetConstraint } from '#proto/model/constraint';
+import { driverOptionsOf } from '#proto/model/volumes/mounts';
 import { trackedOn } from '#proto/model/volumes/tracked';
 import { tieOf } from './destination.ts';
 
@@ -22,10 +29,22 @@ export function recoveryOf(
   names: readonly string[],
   inventory: readonly ServiceVolume[] = serviceVolumes(view),
 ): Recovery {
+  // The task of a global service waits for such a volume on a new node.
+  const node = view.node.get(nodeId);
+  const isAwaited = (name: string): boolean =>
+    (node === undefined || node.isFromBackup) &&
+    inventory.some(
+      ({ record, mount, ...place }) =>
+        place.nodeId === nodeId &&
+        place.name === name &&
+        !isSlot(record) &&
+        Object.keys(driverOptionsOf(mount)).length === 0,
+    );
   // If the replicas have left the node, their volumes elsewhere show what kind this one is.
   const isTied = (name: string): boolean => {
     const used = inventory.filter((one) => one.name === name).map((one) => one.nodeId);
     const nodeIds = used.includes(nodeId) ? [nodeId] : [nodeId, ...used];
+    if (isAwaited(name)) return false;
     return nodeIds.some((id) => tieOf(view, id, [name], inventory) !== undefined);
   };
   const from = ['--from', nodeId];
@@ -36,7 +55,10 @@ export function recoveryOf(
   }
   const group = [...new Set(names.flatMap((name) => volumeGroup(view, nodeId, name, inventory)))];
   const hasGap = group.some(
-    (name) => !isTied(name) && trackedOn(view, nodeId, name)?.lastBackup === undefined,
+    (name) =>
+      !isTied(name) &&
+      !isReproducible(inventory, nodeId, name) &&
+      trackedOn(view, nodeId, name)?.lastBackup === undefined,
   );
   const others = view.node
     .all()

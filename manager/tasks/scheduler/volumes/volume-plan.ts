@@ -169,7 +169,7 @@ export function isFolder(name: string): boolean {
 }
 
 /** Empty without a backup. It must come before the advice that gives up the data. */
-function fromBackup(homes: Homes, nodeId: string, name: string): string {
+export function fromBackup(homes: Homes, nodeId: string, name: string): string {
   const advice = homes.recoveryAdvice?.(nodeId, name);
   return advice === undefined ? '' : `if the node is gone for good, ${advice}; `;
 }

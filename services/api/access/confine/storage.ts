@@ -50,15 +50,16 @@ function ownVolumes(user: UserSpec, all: readonly VolumeBackupStatus[]): VolumeB
 }
 
 /** An omitted image names no service, so only users of all stacks see it. */
-function ownBackups(scope: Scope, { targets, volumes, omissions }: BackupStatus): BackupStatus {
+function ownBackups(scope: Scope, status: BackupStatus): BackupStatus {
+  const { targets, volumes, omissions } = status;
   const own = ownVolumes(scope.user, volumes);
-  if (scope.isWholeSwarm) return { omissions, targets: targets.map(withoutAccess), volumes: own };
+  if (scope.isWholeSwarm) return { ...status, targets: targets.map(withoutAccess), volumes: own };
   const names = new Set(own.map(({ volume }) => volume?.name));
   const isOwn = ({ kind, name, place }: BackupOmission): boolean =>
     kind === BackupOmissionKind.VOLUME
       ? names.has(name) || seesVolume(scope.user, name)
       : scope.view.service.where('name', place.toLowerCase()).some(scope.owns);
-  return { omissions: omissions.filter(isOwn), targets: [], volumes: own };
+  return { omissions: omissions.filter(isOwn), conditions: [], targets: [], volumes: own };
 }
 
 function shownOperation(status: VolumeOperationStatus): VolumeOperationStatus {

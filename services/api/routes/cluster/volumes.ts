@@ -74,8 +74,9 @@ async function use({ backend }: RouteDeps, request: ApiRequest): Promise<Answer>
 }
 
 async function abandon({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const body = await readFields(request, ['From']);
-  const query = { name: request.param('name'), fromNode: body.text('From') };
+  const body = await readFields(request, ['From', 'OnlyUnwritten']);
+  const [fromNode, onlyUnwritten] = [body.text('From'), body.flag('OnlyUnwritten')];
+  const query = { name: request.param('name'), fromNode, onlyUnwritten };
   const call = backend.swarm.control().abandonVolume(query, callOptions(request));
   return leftJson(await call.catch(explainOlderLeader));
 }

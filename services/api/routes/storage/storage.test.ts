@@ -71,6 +71,7 @@ const leader: Partial<Control> = {
     targets: [{ target, warning: 'cannot open /mnt/nas' }],
     volumes: [statusOf('shop_db', workerId, 'shop_pg'), statusOf('bank_db', 'gone', 'bank_pg')],
     omissions: [],
+    conditions: [],
   }),
   listBackups: async () => ({
     backups: ['', 'shop_db', 'bank_db'].map(backupOf),

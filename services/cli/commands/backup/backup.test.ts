@@ -107,6 +107,27 @@ test('backup restore: no, a yes from a pipe, or --dry-run → nothing begins', a
   assert.match(runs[1]?.err ?? '', /without what was written.*add --yes/s);
 });
 
+test('volume recover --all: carried folders that no task has written to → no warning, and none counts as recovered', async () => {
+  const place = (Name: string) => ({ Name, ...on('w1'), NodeState: 'down', NodeBound: true });
+  const unwritten = ['conf', 'alone'].map((name) => ({ ...place(name), Unwritten: true }));
+  const both = [...Volumes, { ID: 'v2', Name: 'conf' }];
+  const answers = {
+    [status]: { body: { Volumes: [place('db')] } },
+    'GET /shoal/v1/volumes': { body: { Volumes: unwritten } },
+    'POST /shoal/v1/volumes/db/recover': {
+      body: operation({ Kind: 'recover', Phase: 'succeeded', Volumes: both }),
+    },
+    [`${ofOperation}/replicas`]: { body: [] },
+    'POST /shoal/v1/volumes/conf/abandon': { body: { Replicas: [] } },
+    'POST /shoal/v1/volumes/alone/abandon': { body: { Replicas: ['proxy.1'] } },
+  };
+  const { code, out, err } = await shoal('volume recover --all --yes'.split(' '), { answers });
+  assert.equal(code, 0, err);
+  assert.match(err, /conf: gets the project's files/);
+  assert.doesNotMatch(err, /no backup/);
+  assert.match(out, /^Recovered db (from|on) .*\nproxy.1 starts on another node, where alone gets/);
+});
+
 test('volume recover --all: → each task of a lost node once, and names what it cannot recover', async () => {
   const place = (Name: string, NodeState: string) => ({ Name, ...on('w1'), NodeState });
   const ready = { ...place('fine', 'ready'), ...on('w2') };

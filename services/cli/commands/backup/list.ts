@@ -120,6 +120,7 @@ async function status(context: Context, flags: ListOptions): Promise<void> {
     Volumes,
     Targets,
     Omissions = [],
+    Conditions = [],
   } = await context.client().get<BackupStatusJson>('/shoal/v1/backups/status', { all: true });
   const sorted = Volumes.filter(({ ID, State }) => ID || State !== 'unneeded').sort(
     (a, b) => compareNatural(a.Name, b.Name) || compareNatural(a.Hostname, b.Hostname),
@@ -133,6 +134,10 @@ async function status(context: Context, flags: ListOptions): Promise<void> {
   if (Omissions.length > 0 && !isForScript) {
     const lines = Omissions.map((one) => `  ${omissionText(one)}\n`);
     context.note(`A restore would not bring back:\n${lines.join('')}`);
+  }
+  if (Conditions.length > 0 && !isForScript) {
+    const lines = Conditions.map((text) => `  ${visible(text)}\n`);
+    context.note(`A restore would need:\n${lines.join('')}`);
   }
   const hasWarning = [...Volumes, ...Targets].some(({ Warning }) => Warning !== undefined);
   if (hasWarning && !isForScript) throw new Exit(1);

@@ -32,6 +32,8 @@ export interface Plan {
   readonly name: string;
   readonly at: string | undefined;
   readonly operation: OperationJson;
+  /** Those of its volumes that had only the files of a carried path. */
+  readonly unwritten?: readonly string[];
 }
 
 function post(context: Context, kind: Kind, name: string, body: object): Promise<OperationJson> {
@@ -60,9 +62,10 @@ export async function planRestore(
   return { kind, name, at, operation };
 }
 
-function planText({ kind, operation }: Plan, nowMs: number): string {
+function planText({ kind, operation, unwritten }: Plan, nowMs: number): string {
   const lines = operation.Volumes.map(({ Name, Backup }) => {
     if (Backup === undefined) {
+      if (unwritten?.includes(Name)) return `  ${Name}: gets the project's files\n`;
       return `  ${Name}: ${kind === 'recover' ? 'has no backup and STARTS EMPTY' : 'keeps its data'}\n`;
     }
     return `  ${Name}: ${chosenText(Backup, nowMs)}\n`;

@@ -7,6 +7,7 @@ import type { Finding } from '#proto/model/findings/finding';
 import type { RebuildJson, TargetRestoreJson } from '#services/api-types/target-restore';
 import { hasStatus } from '#services/client/api';
 import { findingText } from '#services/deploy/gate';
+import { patient } from '#services/deploy/wait/elections';
 import { requireConsent } from '#services/terminal/consent';
 import type { Context } from '../../context.ts';
 import { throwAll } from '../await-operations.ts';
@@ -47,6 +48,10 @@ const olderBackups: Finding = {
   Harm: 'data',
 };
 
+function startsEmpty({ Volumes }: RebuildJson): boolean {
+  return Volumes.some(({ Outcome }) => Outcome === 'lost');
+}
+
 /** A rehearsal loses nothing by older backups. It fails for them at its end. */
 function takesOlder({ Rehearsal, Volumes }: RebuildJson): boolean {
   const open = Volumes.filter(({ Outcome }) => Outcome !== 'restored');
@@ -61,15 +66,28 @@ export function rehearsalFailures(plan: RebuildJson): Error[] {
 /** Throws unless the user agrees to the data that is lost. Returns whether volumes start empty. */
 async function agreesToLoss(context: Context, plan: RebuildJson, flags: RebuildFlags) {
   if (plan.Phase !== 'restoring') return false;
-  const startsEmpty = plan.Volumes.some(({ Outcome }) => Outcome === 'lost');
-  if (startsEmpty) await requireConsent(context, { yes: allowsLoss(flags) }, [emptyVolumes]);
+  if (startsEmpty(plan)) await requireConsent(context, { yes: allowsLoss(flags) }, [emptyVolumes]);
   if (takesOlder(plan)) await requireConsent(context, flags, [olderBackups]);
-  return startsEmpty;
+  return startsEmpty(plan);
 }
 
-function endDryRun(context: Context, plan: RebuildJson): undefined {
-  if (takesOlder(plan)) context.note(findingText(olderBackups));
-  throwAll(rehearsalFailures(plan));
+/** Throws what the real run would, without a terminal. */
+function endDryRun(context: Context, plan: RebuildJson, flags: RebuildFlags): undefined {
+  const isOpen = plan.Phase === 'restoring';
+  const unagreed = [
+    ...(isOpen && startsEmpty(plan) && !allowsLoss(flags) ? [emptyVolumes] : []),
+    ...(isOpen && takesOlder(plan) && flags.yes !== true ? [olderBackups] : []),
+  ];
+  for (const finding of unagreed) context.note(findingText(finding));
+  throwAll([
+    ...(unagreed.length > 0
+      ? [new Error('the real run would stop for that, unless you agree or add --yes')]
+      : []),
+    ...(plan.Awaited ?? []).map(
+      (name) => new Error(`a task would wait for volume ${visible(name)}, which is not restored`),
+    ),
+    ...rehearsalFailures(plan),
+  ]);
 }
 
 async function restoreState(
@@ -94,7 +112,7 @@ async function restoreState(
     context.note('The former swarm must not run any more. Beside one that does, use --rehearse.\n');
   if (flags.dryRun === true) {
     noteSteps(context, 'Afterwards:', rebuild.NextSteps);
-    return endDryRun(context, rebuild);
+    return endDryRun(context, rebuild, flags);
   }
   const allowsEmpty = await agreesToLoss(context, rebuild, flags);
   if (NodeID !== '') return { rebuild, ownId: NodeID, allowsEmpty };
@@ -144,7 +162,7 @@ async function resume(
   flags: RebuildFlags,
   ownId: string,
 ): Promise<Begun | undefined> {
-  const client = context.client();
+  const client = patient(context, {}).client();
   const found = await client.get<RebuildJson>(rebuildPath).catch((error: unknown) => {
     throw hasStatus(error, 404) ? new Error(inSwarm) : error;
   });
@@ -153,8 +171,32 @@ async function resume(
   const rebuild = flags.dryRun ? found : await client.post<RebuildJson>(rebuildPath, { body });
   context.print(`This swarm was restored at ${rebuild.StartedAt}.\n`);
   context.print(planText(rebuild));
-  if (flags.dryRun === true) return endDryRun(context, rebuild);
+  if (flags.dryRun === true) return endDryRun(context, rebuild, flags);
   return { rebuild, ownId, allowsEmpty: await agreesToLoss(context, rebuild, flags) };
+}
+
+interface Membership {
+  readonly NodeID: string;
+  readonly LocalNodeState: string;
+  readonly ControlAvailable: boolean;
+}
+
+/** A manager reads its whole state at its start, and an earlier command may still restore it. */
+const pendingMsMax = 5 * 60_000;
+const pollMs = 250;
+
+async function settledMembership(context: Context): Promise<Membership> {
+  const startMs = context.nowMs();
+  for (let asked = 0; ; asked++) {
+    const { Swarm } = await context.client().get<{ Swarm: Membership }>('/info');
+    if (Swarm.LocalNodeState !== 'pending') return Swarm;
+    if (context.nowMs() - startMs >= pendingMsMax)
+      throw new Error(
+        'this node has been starting for 5 minutes: see "shoal info" and the log of shoald',
+      );
+    if (asked === 0) context.note('Waiting for this node to start\n');
+    await context.sleep(pollMs, new AbortController().signal);
+  }
 }
 
 /** Returns undefined after a dry run. */
@@ -163,9 +205,7 @@ export async function begin(
   request: TargetRestoreJson,
   flags: RebuildFlags,
 ): Promise<Begun | undefined> {
-  const { Swarm } = await context
-    .client()
-    .get<{ Swarm: { NodeID: string; ControlAvailable: boolean } }>('/info');
+  const Swarm = await settledMembership(context);
   if (Swarm.NodeID === '') return restoreState(context, request, flags);
   if (!Swarm.ControlAvailable) throw new Error(inSwarm);
   return resume(context, request, flags, Swarm.NodeID);

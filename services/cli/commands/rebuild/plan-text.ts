@@ -16,15 +16,18 @@ function nodeLine({ Hostname, Role, Labels, WasDown, Machine }: NodeJson): strin
   return `${Hostname} (${facts.join(', ')}): ${Machine ? `replaced by ${Machine}` : 'not replaced'}`;
 }
 
-function fateOf({ Outcome, Backup, Reason }: VolumeJson, nowMs: number): string {
+function fateOf({ Outcome, Backup, Reason, GetsFiles }: VolumeJson, nowMs: number): string {
   const size = Backup?.Size === undefined ? '' : `${humanSize(Backup.Size)}, `;
   const backup = Backup && `backup ${shortId(Backup.ID)}, ${size}${ageOf(Backup.Time, nowMs)} old`;
   const texts = {
     due: backup,
     restored: `is restored`,
     kept: 'its machine has joined with newer data, which stays',
-    disposable: 'starts empty, as its service allows',
-    lost: `STARTS EMPTY, because ${Reason}`,
+    carried: "gets the project's files, to which no service had written",
+    disposable: `${GetsFiles ? "gets the project's files" : 'starts empty'}, as its service allows`,
+    lost: GetsFiles
+      ? `gets the project's files, and LOSES WHAT SERVICES HAVE WRITTEN, because ${Reason}`
+      : `STARTS EMPTY, because ${Reason}`,
     left: `is NOT RESTORED: ${Reason}`,
   };
   return texts[Outcome] ?? '';

@@ -32,10 +32,41 @@ function restore(flags: string, found?: object | null, more: object = {}) {
 }
 
 test('rebuild --dry-run: → prints the plan and what is left for the user', async () => {
-  const { out, err } = await restore('--dry-run');
+  const { out, err } = await restore('--dry-run --allow-empty');
   assert.match(out, /^ {2}m1 \(manager, zone=a\): replaced by self$/m);
   assert.match(out, /^ {2}cache of m1: STARTS EMPTY, because it has no backup$/m);
   assert.match(err, /must not run any more.*\nAfterwards:\n {2}1. Point the DNS records.\n$/);
+});
+
+test('rebuild --dry-run: → it exits as the real run would', async () => {
+  const withPlan = (change: object) => ({
+    'POST /shoal/v1/cluster/restore': {
+      body: { NodeID: '', Plan: { ...plan, ...change }, Warnings: [] },
+    },
+  });
+  const volume = (Outcome: string) => [{ Name: 'conf', NodeID: 'old', Outcome }];
+  const cases = [
+    ['', {}, 1, /the real run would stop/],
+    [' --yes', {}, 0, /STARTS EMPTY/],
+    ['', { Volumes: volume('carried') }, 0, /conf of m1: gets the project's files/],
+    [' --yes', { Volumes: volume('left'), Awaited: ['conf'] }, 1, /would wait for volume conf/],
+  ] as const;
+  for (const [flags, change, exitCode, text] of cases) {
+    const { code, out, err } = await restore(`--dry-run${flags}`, undefined, withPlan(change));
+    assert.equal(code, exitCode, err);
+    assert.match(out + err, text);
+  }
+});
+
+test('rebuild: repeated while the daemon starts → it waits, and finds the rebuild', async () => {
+  const info = (LocalNodeState: string) => ({
+    body: {
+      Swarm: { NodeID: 'n1', LocalNodeState, ControlAvailable: LocalNodeState === 'active' },
+    },
+  });
+  const more = { 'GET /info': [info('pending'), info('pending'), info('active')] };
+  const { code, out } = await restore('--dry-run --yes', plan, more);
+  assert.deepEqual([code, /^This swarm was restored at/.test(out)], [0, true]);
 });
 
 test('rebuild: a volume would start empty, and nobody agrees → no second request', async () => {

@@ -4,7 +4,7 @@ import { messageOf } from '#lib/errors';
 import { warningText } from '#lib/text/warning';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { BackupStatusJson, VolumeBackupJson } from '#services/api-types/storage';
-import { ApiError } from '#services/client/api';
+import { ApiError, path } from '#services/client/api';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { following, throwAll } from '../await-operations.ts';
@@ -58,18 +58,33 @@ function backedUpVolumes(context: Context, flags: RecoverFlags): Promise<readonl
   });
 }
 
-async function lostVolumes(context: Context, flags: RecoverFlags): Promise<readonly Wanted[]> {
-  const lost = (await backedUpVolumes(context, flags)).filter(isLost);
+/** The local volumes of lost nodes that have no backup. */
+async function unsavedVolumes(context: Context, flags: RecoverFlags): Promise<NodeVolumeJson[]> {
   const { Volumes } = await context
     .client()
     .get<{ Volumes: NodeVolumeJson[] }>('/shoal/v1/volumes');
-  for (const volume of Volumes.filter((each) => isLost(each) && isOn(flags.from, each))) {
-    const { Name, Hostname, NodeBound, Backups, SetAside, Outdated } = volume;
-    if (!NodeBound || Backups || SetAside || Outdated) continue;
-    context.note(warningText(`no backup is known of volume ${Name} on node ${Hostname}`));
-  }
+  return Volumes.filter((each) => isLost(each) && isOn(flags.from, each)).filter(
+    ({ NodeBound, Backups, SetAside, Outdated, Unwritten }) =>
+      NodeBound && !(SetAside || Outdated) && !(Unwritten ? Backups?.LastAt : Backups),
+  );
+}
+
+async function lostVolumes(context: Context, flags: RecoverFlags): Promise<readonly Wanted[]> {
+  const lost = (await backedUpVolumes(context, flags)).filter(isLost);
   if (lost.length === 0) context.note('No volume with backups is on a lost node.\n');
   return lost.map(({ Name, NodeID }) => ({ name: Name, from: NodeID }));
+}
+
+/** Lets the replicas start whose volumes all have just the files that their tasks carry. */
+async function refill(context: Context, unwritten: readonly NodeVolumeJson[]): Promise<void> {
+  for (const { Name, Hostname } of unwritten) {
+    const body = { From: Hostname, OnlyUnwritten: true };
+    const { Replicas } = await context
+      .client()
+      .post<{ Replicas: string[] }>(path`/shoal/v1/volumes/${Name}/abandon`, { body });
+    for (const replica of Replicas)
+      context.print(`${replica} starts on another node, where ${Name} gets the project's files\n`);
+  }
 }
 
 function covers({ operation: { From, Volumes } }: Plan, { name, from }: Wanted): boolean {
@@ -89,21 +104,33 @@ async function recover(
     flags.all === true
       ? await lostVolumes(context, flags)
       : names.map((name) => ({ name, from: flags.from }));
+  const unsaved = await unsavedVolumes(context, flags);
+  const unwritten = unsaved.filter(({ Unwritten }) => Unwritten);
+  for (const { Name, Hostname, Unwritten } of flags.all === true ? unsaved : []) {
+    if (!Unwritten)
+      context.note(warningText(`no backup is known of volume ${Name} on node ${Hostname}`));
+  }
   const plans: Plan[] = [];
   const refusals: Error[] = [];
   for (const each of wanted) {
     // The volumes of one task are recovered together.
     if (plans.some((plan) => covers(plan, each))) continue;
     const { name, from } = each;
+    if (flags.all && unwritten.some(({ Name, NodeID }) => Name === name && NodeID === from))
+      continue;
     try {
-      plans.push(await planRestore(context, 'recover', name, { ...flags, ...(from && { from }) }));
+      const plan = await planRestore(context, 'recover', name, { ...flags, ...(from && { from }) });
+      const own = unwritten.filter(({ NodeID }) => NodeID === plan.operation.From.NodeID);
+      plans.push({ ...plan, unwritten: own.map(({ Name }) => Name) });
     } catch (error) {
       if (!(error instanceof ApiError) || wanted.length === 1) throw error;
       context.note(warningText(`volume ${name} is left out: ${messageOf(error)}`));
       refusals.push(new Error(`volume ${name} was not recovered: ${messageOf(error)}`));
     }
   }
-  throwAll([...refusals, ...(await carryOut(context, plans, flags))]);
+  const failures = await carryOut(context, plans, flags);
+  if (flags.all === true && flags.dryRun !== true) await refill(context, unwritten);
+  throwAll([...refusals, ...failures]);
 }
 
 export function addRecover(volume: ShoalCommand, context: Context): void {

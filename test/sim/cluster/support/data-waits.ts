@@ -43,7 +43,7 @@ export async function answerWaits(
     const isLost = reason.includes('was removed') && !isKept(fromNode, name);
     if (!isLost && !reason.includes('constraint node.hostname!=')) continue;
     await cluster.control(random, `abandon ${name} on ${fromNode}`, (control) =>
-      control.abandonVolume({ name, fromNode }),
+      control.abandonVolume({ name, fromNode, onlyUnwritten: false }),
     );
   }
 }

@@ -54,6 +54,8 @@ export class Host {
   /** The second of each volume's creation, which a volume that is created again does not share. */
   readonly volumes = new Map<string, number>();
   readonly removals = new Map<string, number>();
+  /** The volumes that have only carried files. */
+  readonly unwritten = new Set<string>();
   /** Whether the managers hear from it. */
   isConnected = true;
   /** `late`: the last report stays; `empty`: as after a failed read. */
@@ -77,6 +79,8 @@ export interface Settings {
   readonly sources: readonly string[];
   /** The sources that are bound to a directory of the node. */
   readonly withOptions?: readonly string[];
+  /** The sources that get the files of the project. */
+  readonly carried?: readonly string[];
   readonly constraints: readonly string[];
   readonly maxReplicas: number;
   readonly moves: boolean;
@@ -99,6 +103,7 @@ const volumeSupport = VolumeSupport.create({ rsyncVersion: '3.2.7', resticVersio
 function specOf(name: string, settings: Settings): ServiceSpec {
   const { mode, replicas, sources, constraints, maxReplicas, moves, force, labels, restarts } =
     settings;
+  const carried = settings.carried?.map((name) => `${name}=files`).join();
   const options = { type: 'none', o: 'bind', device: '/srv' };
   const bound = MountVolumeOptions.create({ driverConfig: { name: 'local', options } });
   const mounts = sources.map((source, index) => {
@@ -118,7 +123,11 @@ function specOf(name: string, settings: Settings): ServiceSpec {
       ? UpdateConfig.create({ order: UpdateConfigUpdateOrder.START_FIRST })
       : undefined,
     task: TaskSpec.create({
-      container: ContainerSpec.create({ image: 'db', mounts }),
+      container: ContainerSpec.create({
+        image: 'db',
+        mounts,
+        labels: carried ? { [labelSettings.filesVolumes.name]: carried } : {},
+      }),
       placement: Placement.create({ constraints, maxReplicas }),
       restart: RestartPolicy.create({ condition: restarts ? 2 : 0, delay: durationOfMs(stepMs) }),
       resources: ResourceRequirements.create({
@@ -328,6 +337,7 @@ export class DataCluster {
         NodeVolume.create({
           name,
           nodeBound: true,
+          isUnwritten: host.unwritten.has(name),
           createdAt: timestampOfMs(Math.floor(number) * 1000),
           createdMs: 1 + Math.round((number % 1) * 100),
         }),
