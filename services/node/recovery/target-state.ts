@@ -14,6 +14,7 @@ import { unlockKeyOf } from '#proto/model/unlock-key';
 import type { TargetRestoreRequest } from '#services/api/target-restore';
 import { backupOf, readBackup, type SavedState } from './backup.ts';
 import type { BackupHead } from './backup-file.ts';
+import { listAfterUploads } from './running-uploads.ts';
 import { clockSlackMs, describeState, nextIntactState, readChosenState } from './state-choice.ts';
 
 export interface TargetStateDeps {
@@ -78,7 +79,10 @@ export async function fetchState(
   if (repositories === undefined) throw missingRestic();
   const { url, password, credentials, passphrase } = request;
   const repository: Repository = { target: '', url, repositoryId: '', password, credentials };
-  const listed = await repositories.list(repository, signal, true);
+  const list = () => repositories.list(repository, signal, true);
+  const listed = await (request.rebuild?.isRehearsal
+    ? listAfterUploads(list, clock, signal)
+    : list());
   const read = ({ id }: Snapshot) => repositories.downloadState(repository, id, signal);
   const { snapshot, content: file } = await readChosenState(listed, request, clock.now(), read);
   const needsNext = request.rebuild && request.backupId !== '' && request.atMs === undefined;
