@@ -1148,7 +1148,7 @@ export interface RestoreBackupRequest {
   readonly newName: string;
   /** That volume exists, on `to_node` if several have its name, and its data is set aside. */
   readonly isInto: boolean;
-  /** Set by `FindBackup`. */
+  /** Set by `GetBackup`. */
   readonly isForFiles: boolean;
 }
 export declare const RestoreBackupRequest: MessageType<RestoreBackupRequest>;
@@ -1156,17 +1156,17 @@ export declare function createRestoreBackupRequest(init?: Partial<RestoreBackupR
 export declare function readRestoreBackupRequest(reader: Reader, end: number): RestoreBackupRequest;
 export declare function writeRestoreBackupRequest(message: RestoreBackupRequest, writer: Writer): Writer;
 
-export interface FindBackupResponse {
+export interface GetBackupResponse {
   readonly backup: Backup | undefined;
   /** The directory of the snapshot that has the volume's files. */
   readonly root: string;
   /** What the user should know about the choice. */
   readonly notes: readonly string[];
 }
-export declare const FindBackupResponse: MessageType<FindBackupResponse>;
-export declare function createFindBackupResponse(init?: Partial<FindBackupResponse>): FindBackupResponse;
-export declare function readFindBackupResponse(reader: Reader, end: number): FindBackupResponse;
-export declare function writeFindBackupResponse(message: FindBackupResponse, writer: Writer): Writer;
+export declare const GetBackupResponse: MessageType<GetBackupResponse>;
+export declare function createGetBackupResponse(init?: Partial<GetBackupResponse>): GetBackupResponse;
+export declare function readGetBackupResponse(reader: Reader, end: number): GetBackupResponse;
+export declare function writeGetBackupResponse(message: GetBackupResponse, writer: Writer): Writer;
 
 /** A local volume that has been backed up or moved, or is about to be. Volumes of one name on several nodes have different data, and so different records. The record outlives the owner node. */
 export interface TrackedVolume {
@@ -7300,7 +7300,7 @@ export declare const ControlService: {
     readonly runBackup: Method<RunBackupRequest, RunBackupResponse, false, false>;
     readonly restoreBackup: Method<RestoreBackupRequest, VolumeOperationStatus, false, false>;
     readonly restoreBackupCopy: Method<RestoreBackupRequest, VolumeOperationStatus, false, false>;
-    readonly findBackup: Method<RestoreBackupRequest, FindBackupResponse, false, false>;
+    readonly getBackup: Method<RestoreBackupRequest, GetBackupResponse, false, false>;
     readonly getRebuild: Method<GetRebuildRequest, RebuildStatus, false, false>;
     readonly advanceRebuild: Method<AdvanceRebuildRequest, RebuildStatus, false, false>;
     readonly recordAudit: Method<RecordAuditRequest, RecordAuditResponse, false, false>;

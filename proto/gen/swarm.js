@@ -2352,17 +2352,17 @@ export function readRestoreBackupRequest(r, end) {
 }
 export const RestoreBackupRequest = messageType('docker.swarmkit.v1.RestoreBackupRequest', createRestoreBackupRequest, writeRestoreBackupRequest, readRestoreBackupRequest);
 
-export function createFindBackupResponse(init) {
+export function createGetBackupResponse(init) {
   return { backup: undefined, root: '', notes: emptyList, ...init };
 }
-export function writeFindBackupResponse(m, w) {
+export function writeGetBackupResponse(m, w) {
   if (m.backup !== undefined) writeBackup(m.backup, w.uint32(10).fork()).ldelim();
   if (m.root !== '') w.uint32(18).string(m.root);
   if (m.notes !== emptyList) for (const v of m.notes) w.uint32(26).string(v);
   return w;
 }
-export function readFindBackupResponse(r, end) {
-  const m = createFindBackupResponse();
+export function readGetBackupResponse(r, end) {
+  const m = createGetBackupResponse();
   while (r.pos < end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
@@ -2384,7 +2384,7 @@ export function readFindBackupResponse(r, end) {
   }
   return m;
 }
-export const FindBackupResponse = messageType('docker.swarmkit.v1.FindBackupResponse', createFindBackupResponse, writeFindBackupResponse, readFindBackupResponse);
+export const GetBackupResponse = messageType('docker.swarmkit.v1.GetBackupResponse', createGetBackupResponse, writeGetBackupResponse, readGetBackupResponse);
 
 export function createTrackedVolume(init) {
   return { id: '', name: '', nodeId: '', hostname: '', generation: 0, isAdopted: false, isRetired: false, formerCopies: emptyList, lastBackup: undefined, backupError: '', backupDueAt: undefined, createdAt: undefined, isReported: false, abandonedGeneration: 0, backupPeers: undefined, failedUploadIds: emptyList, twinNodeIds: emptyList, ...init };
@@ -21287,10 +21287,10 @@ export const ControlService = {
       responseStream: false,
       roles: ["manager"],
     },
-    findBackup: {
-      path: '/docker.swarmkit.v1.Control/FindBackup',
+    getBackup: {
+      path: '/docker.swarmkit.v1.Control/GetBackup',
       request: RestoreBackupRequest,
-      response: FindBackupResponse,
+      response: GetBackupResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

@@ -17,7 +17,7 @@ import { unusedVolumeIds } from '#manager/data/volumes/guard';
 import type { ReadTx } from '#manager/state/store/types';
 import {
   type BackupTarget,
-  type FindBackupResponse,
+  type GetBackupResponse,
   type ListBackupsRequest,
   ListBackupsResponse,
   type RestoreBackupRequest,
@@ -38,7 +38,7 @@ type BackupMethods =
   | 'runBackup'
   | 'restoreBackup'
   | 'restoreBackupCopy'
-  | 'findBackup';
+  | 'getBackup';
 
 /** A response must stay within the size of a message. */
 const listedBackupsMax = 10_000;
@@ -75,7 +75,7 @@ export function backupHandlers(deps: ControlDeps): Pick<ControlHandlers, BackupM
         signal,
       );
     },
-    findBackup: (request, { signal }) => backupForFiles(deps, request, signal),
+    getBackup: (request, { signal }) => backupForFiles(deps, request, signal),
   };
 }
 
@@ -232,7 +232,7 @@ async function backupForFiles(
   deps: ControlDeps,
   wanted: RestoreBackupRequest,
   signal: AbortSignal,
-): Promise<FindBackupResponse> {
+): Promise<GetBackupResponse> {
   // As for a copy, the volume may be anywhere, or gone.
   const request = { ...wanted, newName: wanted.volumeName, isForFiles: true };
   const listing = { view: deps.store.view, found: await backupsFor(deps, request, signal) };

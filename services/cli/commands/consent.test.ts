@@ -30,7 +30,10 @@ const sends = (pattern: RegExp) => (seen: Seen) =>
 function restoreCase(line: string, Kind: 'restore' | 'recover', isHarmful: boolean): Case {
   const Volumes = ['db', 'copy'].map((Name) => ({ ID: Name, Name, Backup: backup }));
   const body = operation({ Kind, To: on('w1'), Volumes });
-  const answers = { [`POST /shoal/v1/volumes/db/${Kind}`]: { body } };
+  const answers = {
+    'GET /shoal/v1/volumes': { body: { Volumes: [] } },
+    [`POST /shoal/v1/volumes/db/${Kind}`]: { body },
+  };
   return { line, answers, isHarmful, changes: sends(/^POST.*BackupID/) };
 }
 
@@ -89,7 +92,7 @@ function rebuildCase(isHarmful: boolean): Case {
       'POST /shoal/v1/cluster/restore': { body: { NodeID: '', Plan, Warnings: [] } },
     },
     isHarmful,
-    changes: sends(/"AllowEmpty":true/),
+    changes: sends(isHarmful ? /"AllowEmpty":true/ : /^POST/),
   };
 }
 

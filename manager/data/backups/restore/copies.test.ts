@@ -65,7 +65,7 @@ withProduction(
   async (site) => {
     const find = async (init: Partial<RestoreBackupRequest> = {}) => {
       const request = RestoreBackupRequest.create({ volumeName: 'db', ...init });
-      const { backup, root } = await site.control.findBackup(request, context);
+      const { backup, root } = await site.control.getBackup(request, context);
       return [site.snapshots('db').findIndex(({ id }) => id === backup?.id), root];
     };
     await site.setState('w1', 'DOWN');
@@ -85,6 +85,6 @@ withProduction(
     const advice = new RegExp(
       `cannot read the backup of volume db: .* add --id ${first?.slice(0, 8)}`,
     );
-    await assert.rejects(site.control.findBackup(request, context), advice);
+    await assert.rejects(site.control.getBackup(request, context), advice);
   },
 );

@@ -76,7 +76,7 @@ withBackups('list: both files of the last backup are gone → it is missing', as
 
 withBackups('files: the newest backup is missing → asks, too', async (site, ids) => {
   site.lose(ids.db[1] ?? '', 'snapshot');
-  const found = site.control.findBackup(RestoreBackupRequest.create({ volumeName: 'db' }), context);
+  const found = site.control.getBackup(RestoreBackupRequest.create({ volumeName: 'db' }), context);
   await assert.rejects(found, new RegExp(`missing .* add --id ${short(ids.db[0])}$`));
 });
 

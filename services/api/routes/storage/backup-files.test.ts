@@ -13,7 +13,7 @@ let site: Site;
 /** The arguments of each run of restic. */
 const runs: string[] = [];
 
-const findBackup: Control['findBackup'] = async ({ isDryRun }) => {
+const getBackup: Control['getBackup'] = async ({ isDryRun }) => {
   if (isDryRun) throw new ShoalError('failed_precondition', 'add --id 0a0a');
   const backup = Backup.create({ id: 'b1', target: 'nas', volumeName: 'db' });
   return { backup, root: '/_data', notes: [] };
@@ -40,7 +40,7 @@ describe('files of a backup in the API', () => {
     await site.post('/secrets/create', { Name: 'key', Data: btoa('a long password') });
     const spec = BackupTargetSpec.create({ name: 'nas', url: '/mnt/nas', passwordSecret: 'key' });
     await backend.store.update((tx) => putTarget(tx, BackupTarget.create({ spec })));
-    backend.control = { ...backend.control, findBackup };
+    backend.control = { ...backend.control, getBackup };
     backend.restic = {
       read: (_, args) => Readable.from(restic(args), { objectMode: false }),
     };

@@ -6,7 +6,7 @@ import { posix } from 'node:path';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { damageIn } from '#lib/restic/damage';
 import { archiveOf, type FileSource, filesAt } from '#lib/restic/files';
-import { Backup, type FindBackupResponse, RestoreBackupRequest } from '#proto/gen/swarm';
+import { Backup, type GetBackupResponse, RestoreBackupRequest } from '#proto/gen/swarm';
 import { accessOf } from '#proto/model/backups/targets';
 import { parseRfc3339 } from '#proto/model/time';
 import type { ChosenBackupJson } from '#services/api-types/storage';
@@ -44,10 +44,10 @@ async function withBackup(
   request: ApiRequest,
   answer: (source: FileSource, chosen: ChosenBackupJson) => Promise<Answer>,
 ): Promise<Answer> {
-  const find = (isDryRun: boolean): Promise<FindBackupResponse> =>
+  const find = (isDryRun: boolean): Promise<GetBackupResponse> =>
     backend.swarm
       .control()
-      .findBackup({ ...wantedOf(request), isDryRun }, repositoryCallOptions(request))
+      .getBackup({ ...wantedOf(request), isDryRun }, repositoryCallOptions(request))
       .catch(olderLeader('that cannot read single files of a backup'));
   const { backup = Backup.create(), root, notes } = await find(false);
   const access = accessOf(backend.swarm.localStore().view, backup.target);

@@ -120,7 +120,7 @@ export function addCopy(backup: ShoalCommand, context: Context): void {
     .examples(
       'shoal backup cp uploads:2026/logo.png .',
       'shoal backup cp uploads:2026 old-2026 --at 3d',
-      'shoal backup cp uploads:2026/logo.png - | shoal service cp - web:/srv/uploads/2026',
+      'shoal backup cp uploads:logo.png - | shoal service cp - web:/srv/uploads',
     )
     .action((source: string, destination: string, flags: ChoiceFlags) =>
       copy(context, source, destination, flags),
