@@ -164,3 +164,21 @@ withBackup('a repair → waits for an upload, and outlasts the leader', async (s
   await site.finish();
   assert.deepEqual([count(site, 'rebuildIndex'), site.target().wantedCheck], [1, undefined]);
 });
+
+withBackup(
+  'the last backups were deleted → a warning until the next, and a new state',
+  async (site) => {
+    const [volume, state] = [site.snapshots('db')[0], site.target().lastStateBackup];
+    for (const id of [volume?.id, state?.id]) site.lose(id ?? '', 'snapshot');
+    await ask(site);
+    assert.equal(
+      site.status('db').warning,
+      'the last backup failed: it is missing from target far',
+    );
+    await site.pass(minuteMs);
+    assert.notEqual(site.target().lastStateBackup?.id, state?.id);
+    await site.backUp('db');
+    await ask(site);
+    assert.deepEqual([site.status('db').warning, site.targetWarning], ['', '']);
+  },
+);

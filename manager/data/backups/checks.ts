@@ -10,6 +10,7 @@ import { statePolicyOf } from '#proto/model/backups/target-spec';
 import { accessTo, backupTargets, putTarget } from '#proto/model/backups/targets';
 import { deepEqual } from '#proto/model/equal';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
+import { missingBackupIds, noteMissing } from './missing.ts';
 import { Retries } from './retries.ts';
 import { never } from './schedule.ts';
 import { dayMs } from './state.ts';
@@ -124,10 +125,14 @@ export class TargetChecks extends ReconcileLoop {
     seen: BackupTarget,
     signal: AbortSignal,
   ): Promise<(stored: BackupTarget) => BackupTarget> {
-    const { clock, log } = this.#deps;
+    const { clock, log, store, repositories } = this.#deps;
     const target = this.#name;
     try {
       const found = await this.#findDamage(seen, signal);
+      if (found === undefined) {
+        const missing = await missingBackupIds(store.view, seen, repositories, signal);
+        await store.update((tx) => noteMissing(tx, target, missing));
+      }
       this.#retries.reset();
       if (found === undefined) log.info('checked a backup target', { target });
       else log.warn('a backup target is damaged', { target, reason: found.detail });
