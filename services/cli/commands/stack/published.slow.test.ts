@@ -45,9 +45,11 @@ function clientsOf(harness: Harness, stack: string): Record<string, () => Promis
   const env = { HOME: '/home/user', ...(given as Record<string, string>) };
   const words = ['stack', 'deploy', '--detach=true', '--resolve-image=never', ...files, stack];
   const socket = harness.socketPath;
+  // Some files share a volume, or lack an external one. Only their first deployment may ask.
+  const consents = [['--yes']];
   return {
     shoal: async () => {
-      const { code, err } = await shoal(words, { socket, env });
+      const { code, err } = await shoal([...words, ...(consents.pop() ?? [])], { socket, env });
       return code === 0 ? '' : err;
     },
     docker: () =>

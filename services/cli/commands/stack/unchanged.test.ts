@@ -81,8 +81,8 @@ describe('an unchanged file', () => {
 
   const run = (input: string, ...words: string[]): Promise<Outcome> =>
     shoal(['stack', ...words, 's'], { socket: harness.socketPath, input });
-  const deployFile = (input: string): Promise<Outcome> =>
-    run(input, 'deploy', '-d', '--resolve-image=never', '-c', '-');
+  const deployFile = (input: string, ...flags: string[]): Promise<Outcome> =>
+    run(input, 'deploy', '-d', '--resolve-image=never', '-c', '-', ...flags);
   /** As `docker stack deploy`, which updates every service. */
   const sendAgain = async (change: (spec: Loose) => void = () => {}): Promise<void> => {
     const { Version, Spec } = await harness.get('/services/s_a');
@@ -98,10 +98,12 @@ describe('an unchanged file', () => {
         const a = { image: 'a', ...settings, deploy };
         const file = JSON.stringify({ services: { a }, volumes: { data: {} } });
         await run('', 'rm');
-        const first = await deployFile(file);
+        // Some settings need consent, such as start-first with a folder, but only once.
+        const first = await deployFile(file, '--yes');
         assert.equal(first.code, 0, first.err);
         const { version } = store;
-        assert.equal((await deployFile(file)).out, '');
+        const again = await deployFile(file);
+        assert.deepEqual([again.code, again.out], [0, ''], again.err);
         assert.equal(store.version, version);
         const [before] = store.view.service.all();
         // The first repetition is noted, so that Docker's clients see it in `PreviousSpec`.
