@@ -77,7 +77,8 @@ export function spentReceipts(
     if (backup === undefined) return false;
     const series = left.filter(({ volumeId }) => volumeId === backup.volumeId);
     const isCovered = series.some((one) => isOwn(one) && !one.lacksReceipt && isAfter(one, backup));
-    return series.length > 0 && !isCovered;
+    // A user may remove all backups of a volume on purpose, but a swarm always needs a state.
+    return (series.length > 0 || backup.volumeId === '') && !isCovered;
   };
   return receipts
     .filter(({ backupId }) => !staying.has(backupId))
