@@ -98,7 +98,7 @@ describe('the upkeep of the shop on three machines', () => {
     t.after(() => next.down());
     await next.startShop();
     const target = `cd ${lab.directory}; export RESTIC_REPOSITORY=backups RESTIC_PASSWORD=${password}`;
-    await mustType(next, 'm1', [target, ...stepsOf('Restore a backup')].join('\n'));
+    await mustType(next, 'm1', [target, ...stepsOf('A dump of another swarm')].join('\n'));
     await next.customers.awaitService();
     assertEachOnce(saved, await next.database.query('select item from orders'));
   });
