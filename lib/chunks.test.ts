@@ -3,22 +3,23 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { joined, lengthOf, sliceOf } from './chunks.ts';
 
-test('chunks: any pieces → sliced and joined like one buffer', () => {
-  const property = fc.property(
+test('chunks: any pieces → sliced and joined like one buffer', async () => {
+  const property = fc.asyncProperty(
     fc.array(fc.uint8Array()),
     fc.nat(40),
     fc.nat(40),
-    (chunks, start, size) => {
+    async (chunks, start, size) => {
       const whole = Buffer.concat(chunks);
       assert.equal(lengthOf(chunks), whole.length);
       assert.deepEqual(
         Buffer.concat(sliceOf(chunks, start, start + size)),
         whole.subarray(start, start + size),
       );
-      const pieces = [...joined(chunks, size)];
+      const pieces: Uint8Array[] = [];
+      for await (const piece of joined(chunks, size)) pieces.push(piece);
       assert.deepEqual(Buffer.concat(pieces), whole);
       assert.ok(pieces.slice(0, -1).every(({ length }) => length >= size));
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });

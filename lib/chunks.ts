@@ -19,9 +19,12 @@ export function sliceOf(chunks: Chunks, start: number, end = Number.POSITIVE_INF
 }
 
 /** Joins neighbours until each piece but the last has at least `bytesMin`. */
-export function* joined(chunks: Iterable<Uint8Array>, bytesMin: number): Generator<Uint8Array> {
+export async function* joined(
+  chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+  bytesMin: number,
+): AsyncGenerator<Uint8Array> {
   let [pending, bytes]: [Uint8Array[], number] = [[], 0];
-  for (const chunk of chunks) {
+  for await (const chunk of chunks) {
     pending.push(chunk);
     bytes += chunk.length;
     if (bytes < bytesMin) continue;

@@ -1,5 +1,6 @@
 /** Writes entries as a tar archive, with Node.js alone. Names and link targets are byte strings. */
 import { type Header, type Pack, pack } from 'tar-stream';
+import { joined } from '../chunks.ts';
 import { encodeNames } from './byte-names.ts';
 
 export const chunkBytes = 64 * 1024;
@@ -62,14 +63,5 @@ export async function* packEntries(entries: Sequence<Entry>): AsyncGenerator<Uin
   const tar = pack();
   fill(tar, entries).catch((error: Error) => tar.destroy(error));
   // Each header is a chunk of its own, and would be a packet of its own.
-  let chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of tar as unknown as AsyncIterable<Uint8Array>) {
-    chunks.push(chunk);
-    bytes += chunk.length;
-    if (bytes < chunkBytes) continue;
-    yield Buffer.concat(chunks);
-    [chunks, bytes] = [[], 0];
-  }
-  if (bytes > 0) yield Buffer.concat(chunks);
+  yield* joined(tar as unknown as AsyncIterable<Uint8Array>, chunkBytes);
 }
