@@ -1198,6 +1198,8 @@ export interface TrackedVolume {
   readonly abandonedGeneration: number;
   /** Absent if a leader before 0.7.0 has made the last backup, or if there are too many peers. */
   readonly backupPeers: BackupPeers | undefined;
+  /** backup_error is that of a check, which has not found the last backup in its target. */
+  readonly isBackupMissing: boolean;
   /** The newest operations whose upload has failed. A snapshot that one has left may lack files. */
   readonly failedUploadIds: readonly string[];
   /** The other nodes that reported the volume before the owner answered a call or finished a backup. They are not the owner's machine under a new id, and their data is older than the owner's. */

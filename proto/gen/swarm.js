@@ -2392,7 +2392,7 @@ export function readGetBackupResponse(r, end) {
 export const GetBackupResponse = messageType('docker.swarmkit.v1.GetBackupResponse', createGetBackupResponse, writeGetBackupResponse, readGetBackupResponse);
 
 export function createTrackedVolume(init) {
-  return { id: '', name: '', nodeId: '', hostname: '', generation: 0, isAdopted: false, isRetired: false, formerCopies: emptyList, lastBackup: undefined, backupError: '', backupDueAt: undefined, createdAt: undefined, isReported: false, abandonedGeneration: 0, backupPeers: undefined, failedUploadIds: emptyList, twinNodeIds: emptyList, ...init };
+  return { id: '', name: '', nodeId: '', hostname: '', generation: 0, isAdopted: false, isRetired: false, formerCopies: emptyList, lastBackup: undefined, backupError: '', backupDueAt: undefined, createdAt: undefined, isReported: false, abandonedGeneration: 0, backupPeers: undefined, isBackupMissing: false, failedUploadIds: emptyList, twinNodeIds: emptyList, ...init };
 }
 export function writeTrackedVolume(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -2410,6 +2410,7 @@ export function writeTrackedVolume(m, w) {
   if (m.isReported !== false) w.uint32(104).bool(m.isReported);
   if (m.abandonedGeneration !== 0) writeUint64(w.uint32(112), m.abandonedGeneration);
   if (m.backupPeers !== undefined) writeBackupPeers(m.backupPeers, w.uint32(122).fork()).ldelim();
+  if (m.isBackupMissing !== false) w.uint32(128).bool(m.isBackupMissing);
   if (m.failedUploadIds !== emptyList) for (const v of m.failedUploadIds) w.uint32(9042).string(v);
   if (m.twinNodeIds !== emptyList) for (const v of m.twinNodeIds) w.uint32(9522).string(v);
   return w;
@@ -2477,6 +2478,10 @@ export function readTrackedVolume(r, end) {
       }
       case 15: {
         m.backupPeers = readBackupPeers(r, readEnd(r));
+        break;
+      }
+      case 16: {
+        m.isBackupMissing = r.bool();
         break;
       }
       case 1130: {

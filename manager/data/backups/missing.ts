@@ -28,8 +28,12 @@ export function noteMissing(tx: WriteTx, name: string, ids: ReadonlySet<string>)
     const isMissing = ids.has(record.lastBackup?.id ?? '') && !record.isRetired;
     if (isMissing) names.add(record.name);
     // The error of a later attempt stays.
-    const [before, backupError] = isMissing ? ['', error] : [error, ''];
-    if (record.backupError === before) putTracked(tx, { ...record, backupError });
+    if (isMissing ? record.backupError === '' : record.isBackupMissing)
+      putTracked(tx, {
+        ...record,
+        backupError: isMissing ? error : '',
+        isBackupMissing: isMissing,
+      });
   }
   const target = backupTargets.get(tx, name);
   if (target === undefined) return;

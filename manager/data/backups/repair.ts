@@ -44,6 +44,6 @@ function dropLastBackups(tx: WriteTx, removed: readonly string[]): void {
   for (const record of trackedVolumes.all(tx)) {
     if (!removed.includes(record.lastBackup?.id ?? '')) continue;
     const backupError = 'it was damaged, and has been removed';
-    putTracked(tx, { ...record, lastBackup: undefined, backupError });
+    putTracked(tx, { ...record, lastBackup: undefined, backupError, isBackupMissing: false });
   }
 }

@@ -36,7 +36,7 @@ export function endOperation(
     const failedUploadIds = [...record.failedUploadIds, ...failed].slice(-failedUploadsMax);
     // Only a success shows that the owner is still a member: after a failure it may have joined again.
     const twinNodeIds = error === '' ? twinsOf(tx, record) : record.twinNodeIds;
-    putTracked(tx, { ...record, ...result, failedUploadIds, twinNodeIds });
+    putTracked(tx, { ...record, ...result, isBackupMissing: false, failedUploadIds, twinNodeIds });
   }
 }
 
