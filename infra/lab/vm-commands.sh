@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The commands of the lab of virtual machines. They replace those of commands.sh, except for stop,
-# kill, start, status and down, which both labs share.
+# kill, start, capture, status and down, which both labs share.
 
 # Sets MANAGERS, WORKERS, BARE, PACKAGE and SLOW_CLOCKS.
 parse_up() {

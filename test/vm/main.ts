@@ -1,7 +1,6 @@
 /**
- * `npm run e2e:vm [-- fresh|cloud-init|upgrade|takeover|availability]`: tests on virtual machines
- * what namespaces cannot show. Each suite boots its own guests, and its tests build on one another.
- * Needs root.
+ * `npm run e2e:vm [-- SUITE...]`: tests on virtual machines what namespaces cannot show. Each suite
+ * boots its own guests, and its tests build on one another. Needs root.
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import { after, before, describe } from 'node:test';
@@ -14,6 +13,7 @@ import { install } from './install.ts';
 import { VmLab } from './lab.ts';
 import { network } from './network.ts';
 import { currentPackage, releasedPackage } from './packages.ts';
+import { publicAddresses } from './public.ts';
 import { restarts } from './restarts.ts';
 import { takeover } from './takeover.ts';
 import { upgrade } from './upgrade.ts';
@@ -29,6 +29,10 @@ const suites: Readonly<Record<string, (lab: VmLab) => void>> = {
   'cloud-init'(lab: VmLab): void {
     before(() => lab.up('--package', 'none'));
     cloudInit(lab);
+  },
+  public(lab: VmLab): void {
+    before(() => lab.up('--bare'));
+    publicAddresses(lab);
   },
   upgrade(lab: VmLab): void {
     before(async () => {

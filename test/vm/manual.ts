@@ -29,8 +29,8 @@ function installGuide(): string {
 const nodes = [addresses.m1, '10.77.0.12', '10.77.0.13', addresses.w1];
 
 /** The install guide's script that turns ufw on. The lab relies on its rule for ssh. */
-export function enableUfw(): string {
-  return scriptForNodes('install.md', 'ufw', nodes);
+export function enableUfw(admitted = nodes): string {
+  return scriptForNodes('install.md', 'ufw', admitted);
 }
 
 export function admitVrrp(): string {
