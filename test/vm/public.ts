@@ -21,10 +21,11 @@ async function join(lab: VmLab): Promise<void> {
   }
   const printed = await lab.sh('m1', `shoal swarm init --advertise-addr ${publicAddress('m1')}`);
   const command = /shoal swarm join .*/.exec(printed)?.[0] ?? assert.fail(printed);
-  const rule = `allow from ${publicAddress('w1')} to any port 4789,51821 proto udp`;
-  await lab.sh('m1', `ufw delete ${rule}`);
+  // Without its rule, ufw would still admit w1's packets as answers to those that m1 sends.
+  const rule = 'INPUT -p udp --dport 51821 -j DROP';
+  await lab.sh('m1', `iptables -I ${rule}`);
   assert.match((await lab.exec('w1', 'sh', '-c', command)).stderr, /51821/);
-  await lab.sh('m1', `ufw ${rule}`);
+  await lab.sh('m1', `iptables -D ${rule}`);
   await lab.sh('w1', command);
   await lab.awaitReady();
 }
@@ -86,7 +87,7 @@ async function choose(lab: VmLab): Promise<void> {
 
 export function publicAddresses(lab: VmLab): void {
   testSteps(lab, {
-    "ufw closes WireGuard's port → the join names it, and succeeds once it is open": join,
+    "a firewall drops WireGuard's packets → the join names it, and succeeds once it is open": join,
     'an overlay, a published port and a route → 5 MB cross the nodes': serve,
     'a power cut of the worker → it returns, and the switch sees no page': cutPower,
     'clear text, and encryption again → the switch sees the page only in between': choose,
