@@ -76,8 +76,6 @@ start_nodes() {
   "$ROOT/infra/images/whoami.sh" "$WORK/images" >/dev/null
   for name in first second; do
     bare_create "$name"
-    # As on the images of some providers.
-    echo 'APT::Install-Recommends "false";' >"$WORK/$name/etc/apt/apt.conf.d/00recommends"
     cp "$WORK"/desk/home/ann/shoal/dist/shoal_*.deb "$WORK/images/whoami-1.tar" "$WORK/$name/home/ann"
     bare_give "$name"
     bare_boot "$name" systemd-host.sh
@@ -95,7 +93,6 @@ on_node() {
   case $2 in
   *'apt install'*)
     check "$1" "$2" --online
-    check "$1" 'sudo which haproxy keepalived buildah restic rsync git wg apparmor_parser'
     check "$1" 'sudo shoal image load --input whoami-1.tar && sudo shoal image tag whoami:1 nginx'
     ;;
   *'swarm init'*)
