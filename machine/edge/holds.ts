@@ -43,6 +43,12 @@ local function isInForce(txn, hold)
   return leftMs > 0 and leftMs <= waitMs + ${clockSlackMs}
 end
 
+-- A setting of HAProxy 3.1 and newer decides whether Lua gets booleans as numbers.
+local function isStopping(txn)
+  local stopping = txn.f:stopping()
+  return stopping == true or stopping == 1
+end
+
 -- Returns nothing while the client is there, and the first hop would notice that it leaves.
 local function lossOfClient(txn)
   local key = txn.f:fc_pp_unique_id() or ""
@@ -59,7 +65,7 @@ local function wait(txn)
   if txn.f:sc2_conn_cur() > ${waitingMax} then return "refused" end
   while entries:lookup(slot) do
     -- An old worker never learns that the hold has ended.
-    if not isInForce(txn, hold) or txn.f:stopping() == 1 then return "refused" end
+    if not isInForce(txn, hold) or isStopping(txn) then return "refused" end
     core.msleep(${pollMs} + txn.f:sc2_conn_cur() // ${waitingPerPollMs})
     local loss = lossOfClient(txn)
     if loss then return loss end
