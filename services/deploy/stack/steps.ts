@@ -7,6 +7,7 @@ import { dialledFirst } from '../plan/names.ts';
 import type { Finding } from '../plan/types.ts';
 import { routesText } from '../routes/addresses.ts';
 import type { Handover } from '../routes/handover.ts';
+import { dependenciesFirst, dependsOnAny } from '../service/order.ts';
 import { writeOnce } from '../wait/elections.ts';
 import { deployData } from './data.ts';
 import { planVolumes } from './dry-run.ts';
@@ -62,7 +63,14 @@ async function deployObjects(
   return { refused, findings };
 }
 
-/** Tries refused services again after the others: a later one may give up their port or route. */
+function isPublishing(spec: ServiceSpecJson): boolean {
+  return Boolean(spec.EndpointSpec?.Ports?.length) || routesText(spec) !== '';
+}
+
+/**
+ * Sends each service after its dependencies. Tries refused services again after the others: a later one
+ * may give up their port or route. Their dependents wait for that, unless nothing else can go on.
+ */
 export async function deployServices(
   specs: readonly ServiceSpecJson[],
   deploy: (spec: ServiceSpecJson) => Promise<Deployed>,
@@ -70,26 +78,33 @@ export async function deployServices(
 ): Promise<{ readonly services: Deployed[]; readonly errors: unknown[] }> {
   const services: Deployed[] = [];
   const refused = new Map<ServiceSpecJson, unknown>();
-  for (const spec of specs) {
+  const send = async (spec: ServiceSpecJson): Promise<void> => {
+    refused.delete(spec);
     try {
       services.push(await deploy(spec));
     } catch (error) {
       if (isChecked) throw error;
       refused.set(spec, error);
     }
-  }
-  const publishing = [...refused.keys()].filter(
-    (spec) => spec.EndpointSpec?.Ports?.length || routesText(spec) !== '',
-  );
-  if (services.length === 0 || publishing.length === 0) {
-    return { services, errors: [...refused.values()] };
-  }
-  for (const spec of publishing) refused.delete(spec);
-  const again = await deployServices(publishing, deploy, isChecked);
-  return {
-    services: [...services, ...again.services],
-    errors: [...refused.values(), ...again.errors],
   };
+  const mayRetry = (spec: ServiceSpecJson): boolean => refused.has(spec) && isPublishing(spec);
+  let open = isChecked ? specs : dependenciesFirst(specs);
+  while (open.length > 0) {
+    const count = services.length;
+    const later: ServiceSpecJson[] = [];
+    for (const spec of open) {
+      const waits = dependsOnAny(spec, later);
+      if (!waits) await send(spec);
+      if (waits || mayRetry(spec)) later.push(spec);
+    }
+    for (const spec of later.filter((one) => !refused.has(one))) {
+      if (services.length === count) await send(spec);
+    }
+    if (services.length === count) break;
+    const sent = new Set(services.map(({ spec }) => spec.Name));
+    open = later.filter((spec) => !sent.has(spec.Name) && (!refused.has(spec) || mayRetry(spec)));
+  }
+  return { services, errors: [...refused.values()] };
 }
 
 /** Throws the errors of all refused objects, except those of services that use a refused object. */

@@ -61,6 +61,14 @@ for (const kind of kinds) {
       assert.deepEqual(await names(), ['key', 'key.v1', 'key.v2']);
     });
 
+    test('users that depend on others → get the data after those', async () => {
+      await create('login');
+      await createService('a-app', 'login', '--label', 'shoal.depends-on=b-migrate:completed');
+      await createService('b-migrate', 'login', '--label', 'shoal.depends-on=c-db:healthy');
+      await createService('c-db', 'login');
+      assert.equal((await update('login', 'two')).out, 'login\nc-db\nb-migrate\na-app\n');
+    });
+
     test('the same data again → no new version; only services that have an older one', async () => {
       await create('same');
       await createService('follower', 'same');

@@ -15,6 +15,7 @@ import type { StatusJson } from '#services/api-types/status';
 import { hasStatus, path, unlessDenied } from '#services/client/api';
 import type { Client } from '#services/client/client';
 import { awaitProtections, requireEnforced } from '#services/deploy/routes/protections';
+import { dependenciesFirst } from '#services/deploy/service/order';
 import {
   type DataReference,
   dataReferences,
@@ -154,7 +155,10 @@ export async function update(
   for (const job of skipped) {
     context.note(`${job.Spec.Name}: keeps the old version, because an update runs the job again\n`);
   }
-  const services = users.filter((service) => !skipped.includes(service));
+  const specs = users.filter((service) => !skipped.includes(service)).map(({ Spec }) => Spec);
+  const services = dependenciesFirst(specs).flatMap((spec) =>
+    users.filter(({ Spec }) => Spec === spec),
+  );
   // An earlier attempt may have given services the new data, and broken them.
   const earlier = all
     .filter((service) => !isJob(service) && !users.includes(service))
