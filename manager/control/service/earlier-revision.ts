@@ -20,7 +20,7 @@ export function earlierRevisionOf(
   spec: ServiceSpec,
 ): EarlierRevision | undefined {
   const needsJob = dependenciesOf(spec).some(({ condition }) => condition === 'completed');
-  if (!needsJob || isJob(spec)) return undefined;
+  if (!needsJob || isJob(spec) || isJob(service.spec)) return undefined;
   const isLike = (other: ServiceSpec | undefined): boolean =>
     other !== undefined && hasSameContainer(view, other.task, spec.task);
   if (isLike(service.spec)) return service.earlierRevision;

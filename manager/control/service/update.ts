@@ -28,7 +28,6 @@ import { loginOf, withLogin } from '#proto/model/images/login';
 import { isJob } from '#proto/model/revision/iteration';
 import { withAutoscaling } from '#proto/model/scaling/replicas';
 import { updatedJobStatus } from '#proto/model/schedule/status';
-import { serviceModeOf } from '#proto/model/spec-defaults';
 import { timestampOfMs } from '#proto/model/time';
 import { validateServiceSpec } from '#proto/model/validate/service';
 import { redactService } from '../redact.ts';
@@ -38,6 +37,7 @@ import type { ControlDeps } from '../types.ts';
 import { admit, type Cause, isAbort } from './admission.ts';
 import { earlierRevisionOf, previousOf } from './earlier-revision.ts';
 import { withFollowedImage } from './followed-image.ts';
+import { readyForMode, refuseModeChange } from './mode.ts';
 import { promoted, takePromotion } from './promotion.ts';
 import { type ReleaseScope, withRelease } from './release.ts';
 import { isRepetition, withRepetitionNoted } from './repetition.ts';
@@ -83,6 +83,7 @@ export async function prepareUpdate(
     const service = requireStored(tx, 'service', id);
     refuseHeld(service, 'change');
     refuseIdentityChange(service, spec);
+    refuseModeChange(tx, service.spec, spec);
     const change = { view: tx, deps, spec, stored: service, rights };
     const attached = admit({ cause: causeFor(service), ...change });
     recordApprovals(tx, id, {
@@ -199,8 +200,9 @@ function versionToUpdate(service: Service, meta: Meta): Meta {
 }
 
 /** Replaces the spec. Its revision is the object's version before the change, hence unique. */
-function withNewSpec(scope: ReleaseScope, service: Service, spec: ServiceSpec): Service {
-  const { nowMs, isRollback } = scope;
+function withNewSpec(scope: ReleaseScope, stored: Service, spec: ServiceSpec): Service {
+  const { view, nowMs, isRollback } = scope;
+  const service = readyForMode(view, stored, spec);
   return withRelease(scope, service, {
     ...service,
     ...withAutoscaling(spec, service),
@@ -223,14 +225,6 @@ function refuseIdentityChange(service: Service, spec: ServiceSpec): void {
     const reason = `'${oldName}' stays '${oldName}': create '${newName}' and remove the old one`;
     throw new ShoalError('unimplemented', `renaming services is not supported (${reason})`);
   }
-  const oldMode = serviceModeOf(service.spec);
-  const newMode = serviceModeOf(spec);
-  if (oldMode === newMode) return;
-  const reason = `'${oldName}' is ${oldMode}, not ${newMode}: remove it and create it again`;
-  const details = { field: 'Mode' };
-  throw new ShoalError('unimplemented', `service mode change is not allowed (${reason})`, {
-    details,
-  });
 }
 
 /** Keeps the stored registry credentials if the new spec has none. */

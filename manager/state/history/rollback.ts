@@ -44,7 +44,7 @@ export function planRollback(
     const advice = '--replace-missing uses the objects that have these names now';
     throw refusal(`${[...missing].join(', ')}; ${advice}`);
   }
-  const keeps = request.keepReplicas && service.spec?.replicated !== undefined;
+  const keeps = request.keepReplicas && service.spec?.replicated && revision.spec.replicated;
   const replicated = keeps ? { replicas: desiredReplicas(service) } : revision.spec.replicated;
   const { spec } = withAutoscaling({ ...revision.spec, task, replicated }, service);
   return {

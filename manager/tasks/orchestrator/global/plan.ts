@@ -10,6 +10,7 @@ import { runEarlierRevision } from '../depends-on/earlier.ts';
 import { checkDependencies } from '../depends-on/hold.ts';
 import { Draft } from '../draft.ts';
 import { isFilled } from '../filled.ts';
+import { removeTasksOfJob } from '../jobs/former-job.ts';
 import { drainPollMs } from '../limits.ts';
 import { placementCheck } from '../placement.ts';
 import type { Plan, PlanInput } from '../plan.ts';
@@ -26,6 +27,7 @@ import { stopFailedUpdate } from '../update/update.ts';
 export function planGlobal(info: PlanInput): Plan {
   const draft = new Draft(info, 'by-node');
   useProbations(draft);
+  removeTasksOfJob(draft);
   checkDependencies(draft);
   adoptSpec(draft);
   if (draft.service.earlierRevision !== undefined) {

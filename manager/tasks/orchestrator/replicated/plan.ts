@@ -8,6 +8,7 @@ import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { runEarlierRevision } from '../depends-on/earlier.ts';
 import { checkDependencies } from '../depends-on/hold.ts';
 import { Draft } from '../draft.ts';
+import { awaitEndOfJob, removeTasksOfJob } from '../jobs/former-job.ts';
 import type { Plan, PlanInput } from '../plan.ts';
 import { abortFailedRelease } from '../release/abort.ts';
 import { holdRelease } from '../release/hold.ts';
@@ -24,7 +25,9 @@ import { scale } from './scale.ts';
 export function planReplicated(info: PlanInput): Plan {
   const draft = new Draft(info, 'by-number');
   useProbations(draft);
+  removeTasksOfJob(draft);
   checkDependencies(draft);
+  awaitEndOfJob(draft);
   if (abortFailedRelease(draft)) return draft.finish();
   retireDiscarded(draft);
   if (isSideBySide(draft.service)) {

@@ -4,6 +4,7 @@
  */
 import { assert } from '#lib/assert';
 import { TaskState, UpdateConfigFailureAction, UpdateConfigUpdateOrder } from '#proto/gen/swarm';
+import { isJob } from '#proto/model/revision/iteration';
 import type { EffectiveUpdateConfig } from '#proto/model/spec-defaults';
 import { awaitedByUpdate } from '../depends-on/wait.ts';
 import type { Draft } from '../draft.ts';
@@ -57,7 +58,7 @@ function handleFailure(
     draft.patchService(paused(service, failure));
     return false;
   }
-  if (service.previousSpec === undefined) {
+  if (service.previousSpec === undefined || isJob(service.previousSpec)) {
     draft.patchService(paused(service, failure, ' (there is no previous spec to roll back to)'));
     return false;
   }

@@ -1,0 +1,40 @@
+/** A service keeps its mode, as in Swarm. Only a migration may change from one of its forms to the other. */
+import { ShoalError } from '#lib/errors';
+import type { ReadTx } from '#manager/state/store/types';
+import { JobStatus, type Service, type ServiceSpec } from '#proto/gen/swarm';
+import { requireOfManagers } from '#proto/model/levels/managers';
+import { isJob } from '#proto/model/revision/iteration';
+import { areBothForms } from '#proto/model/revision/migration';
+import { serviceModeOf } from '#proto/model/spec-defaults';
+
+export function refuseModeChange(
+  view: ReadTx,
+  before: ServiceSpec | undefined,
+  spec: ServiceSpec,
+): void {
+  const [oldMode, newMode] = [serviceModeOf(before), serviceModeOf(spec)];
+  if (oldMode === newMode) return;
+  const name = before?.annotations?.name ?? '';
+  if (areBothForms(before, spec)) {
+    requireOfManagers(view, 'migrationForms', `service ${name} cannot get the mode ${newMode}`);
+    return;
+  }
+  const reason = `'${name}' is ${oldMode}, not ${newMode}: remove it and create it again`;
+  const details = { field: 'Mode' };
+  throw new ShoalError('unimplemented', `service mode change is not allowed (${reason})`, {
+    details,
+  });
+}
+
+/**
+ * The stored service, ready to get `spec`. In another form it waits for its dependencies again. If it
+ * has been a job before, its next iteration follows those that tasks still have.
+ */
+export function readyForMode(view: ReadTx, service: Service, spec: ServiceSpec): Service {
+  if (isJob(service.spec) === isJob(spec)) return service;
+  const index = view.task
+    .where('service', service.id)
+    .reduce((last, task) => Math.max(last, task.jobIteration?.index ?? 0), 0);
+  const jobStatus = JobStatus.create({ jobIteration: { index } });
+  return { ...service, jobStatus, dependenciesMet: undefined };
+}
