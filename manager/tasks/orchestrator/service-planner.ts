@@ -151,7 +151,12 @@ export class ServicePlanner {
       tasks: tasks.map((task) => times.task(task)),
       omittedSlots: 0,
       nodeOf,
-      others: { named, tasksOf, nodeOf: (nodeId) => watch(nodeOf(nodeId)) },
+      others: {
+        named,
+        all: () => view.service.all(),
+        tasksOf,
+        nodeOf: (nodeId) => watch(nodeOf(nodeId)),
+      },
       tasksOn: (nodeId) => view.task.where('node', nodeId),
       nodes: () => watch(view.node.all()),
       cluster: view.cluster.all()[0],

@@ -30,6 +30,7 @@ export class Dependents {
         previous === undefined ||
         change.kind !== 'update' ||
         observedState(task) !== observedState(previous) ||
+        task.spec !== previous.spec ||
         isUnready(task) !== isUnready(previous) ||
         task.desiredState !== previous.desiredState;
       if (isProgress) names.add(task.serviceAnnotations?.name ?? '');

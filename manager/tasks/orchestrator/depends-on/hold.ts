@@ -8,11 +8,12 @@ import { timestampOfMs } from '#proto/model/time';
 import type { Draft } from '../draft.ts';
 import { placeKeptMs } from '../limits.ts';
 import { volumeInUse } from '../restart/shared-volume.ts';
-import { activeTasks, type SlotKey } from '../slot.ts';
-import { createdAtMs, hasEnded } from '../task.ts';
+import { activeTasks, representatives, type SlotKey } from '../slot.ts';
+import { createdAtMs, hasEnded, isActive } from '../task.ts';
 import { isDirty } from '../update/dirty.ts';
+import { isPaused, isUnderWay, started } from '../update/status.ts';
+import { awaitedByRun, mustWaitAgain, tasksOfRun } from './runs.ts';
 import {
-  awaitedBy,
   awaitedByUpdate,
   hasStarted,
   isStarvingOthers,
@@ -38,8 +39,12 @@ function checkFirstStart(draft: Draft): void {
     if (service.dependenciesMet !== undefined) draft.patchService({ dependenciesMet: undefined });
     return;
   }
-  if (dependenciesOf(service.spec).length === 0 || wasReleased(service)) return;
-  const awaited = hasStarted(service, info.tasks) ? undefined : awaitedBy(service, info.others);
+  if (dependenciesOf(service.spec).length === 0) return;
+  if (wasReleased(service)) {
+    if (!mustWaitAgain(draft)) return;
+    draft.patchService({ dependenciesMet: undefined });
+  }
+  const awaited = hasStarted(service, tasksOfRun(draft)) ? undefined : awaitedByRun(draft);
   if (awaited !== undefined) {
     draft.hold(awaited);
     return;
@@ -68,6 +73,17 @@ export function replaceHeldTasks(draft: Draft, keys: readonly SlotKey[]): void {
     const tasks = activeTasks(draft.slotAt(key));
     const replaced = tasks.filter((task) => isDirty(draft, task) || isInTheWay(task));
     if (replaced.length > 0) draft.replace(replaced, TaskState.SHUTDOWN, key, TaskState.READY);
+  }
+}
+
+/** Prepares the next run of a migration that waits. It is an update, which its failure pauses. */
+export function prepareNextRun(draft: Draft, keys: readonly SlotKey[]): void {
+  if (draft.waitReason === undefined || isPaused(draft.service)) return;
+  for (const key of keys) {
+    const [last] = representatives(draft.slotAt(key));
+    if (last === undefined || isActive(last) || !isDirty(draft, last)) continue;
+    if (!isUnderWay(draft.service)) draft.patchService(started(draft.info.nowMs));
+    draft.replace([], TaskState.SHUTDOWN, key, TaskState.READY);
   }
 }
 

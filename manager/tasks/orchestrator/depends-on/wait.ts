@@ -1,7 +1,7 @@
 /**
  * Decides whether a service must wait for the services that it depends on. It waits once: after
  * its dependencies were met, its tasks are restarted and moved whatever state the others are in. A
- * job waits before each run, and an update until jobs have completed.
+ * migration waits before each run (`runs.ts`), and an update until jobs have completed.
  */
 
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
@@ -18,6 +18,7 @@ import { hasUnknownResult, isMet, type Target } from './conditions.ts';
 export interface ServiceLookup {
   /** Names are compared without regard to case. */
   readonly named: (name: string) => Service | undefined;
+  readonly all: () => readonly Service[];
   readonly tasksOf: (serviceId: string) => readonly Task[];
   readonly nodeOf: NodeLookup;
 }

@@ -21,6 +21,7 @@ import {
   specVersionOf,
 } from '../task.ts';
 import { isRollback } from '../update/config.ts';
+import { mayComplete } from './policy.ts';
 
 type DelayInput = Pick<PlanInput, 'service' | 'nodeOf' | 'nowMs'>;
 
@@ -52,8 +53,9 @@ export function delayEndMs(task: Task, slot: Slot, info: DelayInput): number {
   const predecessor = predecessorOf(task, slot.tasks);
   if (predecessor === undefined || !hasEnded(predecessor)) return createdMs;
   if (observedState(predecessor) === TaskState.SHUTDOWN) return createdMs;
-  // Neither a replacement nor a rollback waits for the failure of another revision.
-  const replaces = task.replacement !== undefined || isRollback(info.service);
+  // No replacement, rollback or next run of a migration waits for the end of another revision.
+  const replaces =
+    task.replacement !== undefined || isRollback(info.service) || mayComplete(predecessor);
   if (replaces && specVersionOf(predecessor) !== specVersionOf(task)) return createdMs;
   if (endedAfterCreation(predecessor, task, nowMs)) return createdMs;
   return createdMs + delayAfter(predecessor, task, info);
