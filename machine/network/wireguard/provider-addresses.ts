@@ -35,7 +35,7 @@ export async function requireUnusedAddresses(
   if (used.length === 0) return;
   throw new ShoalError(
     'failed_precondition',
-    `the encrypted tunnels would take ${used.join(', ')}, to which this machine has a connection, as to an iSCSI ` +
-      `volume: ${newAddressAdvice}`,
+    `the encrypted tunnels would take ${used.join(', ')}, which this machine is connected to, ` +
+      `perhaps for an iSCSI volume: ${newAddressAdvice}`,
   );
 }
