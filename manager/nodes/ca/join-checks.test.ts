@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { must } from '#lib/assert';
 import {
   Annotations,
+  ClusterSpec,
   EngineDescription,
   IPAMConfig,
   IPAMOptions,
@@ -104,14 +105,18 @@ const current = ownJoinRequest('');
 const older = { ...current, level: 6 };
 
 /** A swarm that encrypts, with a node `m1` at this address. */
-async function viewWith(addr: string, init: Partial<NodeDescription> = {}, isDown = false) {
-  const { store } = await setUp({ encryptsPublicTraffic: true });
+async function swarmAt(addr: string, init: Partial<NodeDescription> = {}, isDown = false) {
+  const fixture = await setUp({ encryptsPublicTraffic: true });
   const engine = EngineDescription.create({ plugins: [encryptionPlugin] });
   const description = NodeDescription.create({ hostname: 'm1', level: ownLevel, engine, ...init });
   const state = isDown ? NodeStatusState.DOWN : NodeStatusState.READY;
   const node = Node.create({ id: 'm1', description, status: NodeStatus.create({ addr, state }) });
-  await store.update((tx) => tx.create('node', node));
-  return store.view;
+  await fixture.store.update((tx) => tx.create('node', node));
+  return fixture;
+}
+
+async function viewWith(...args: Parameters<typeof swarmAt>) {
+  return (await swarmAt(...args)).store.view;
 }
 
 test('encryption: either end is public → required of all but a Docker Engine', async () => {
@@ -133,4 +138,33 @@ test('encryption: a peer cannot encrypt → refused with its name, unless it is 
   const refusal = /node m1 has no WireGuard.*--public-traffic clear/;
   assert.throws(() => checkEncryption(view, publicAddress, current), refusal);
   assert.ok(checkEncryption(await viewWith(privateAddress, lacking, true), publicAddress, current));
+});
+
+test('encryption: the only other node is a Docker Engine, or text is clear → not required', async () => {
+  const engine = await viewWith(publicAddress, { level: 0, engine: EngineDescription.create() });
+  assert.equal(checkEncryption(engine, publicAddress, current), false);
+  const { store } = await swarmAt(publicAddress);
+  await store.update((tx) => {
+    const cluster = must(tx.cluster.all()[0], 'it was created');
+    const annotations = Annotations.create({ labels: { 'shoal.public-traffic': 'clear' } });
+    tx.update('cluster', { ...cluster, spec: ClusterSpec.create({ annotations }) });
+  });
+  assert.equal(checkEncryption(store.view, publicAddress, older), false);
+});
+
+test("encryption: a join → judged by the named data path, or else by the caller's address", async () => {
+  for (const [address, dataPathAddr, isRequired] of [
+    [publicAddress, '', true],
+    [privateAddress, '', false],
+    [privateAddress, publicAddress, true],
+    [publicAddress, privateAddress, false],
+  ] as const) {
+    const { service, security } = await swarmAt(privateAddress);
+    const request = { csr, token: security.joinTokens.worker, abilities: current, dataPathAddr };
+    const answer = await service.nodeCaHandlers.issueNodeCertificate?.(
+      IssueNodeCertificateRequest.create(request),
+      { peer: { ...anonymous, address }, signal: new AbortController().signal },
+    );
+    assert.equal(answer?.mustEncrypt, isRequired, `from ${address}, with "${dataPathAddr}"`);
+  }
 });
