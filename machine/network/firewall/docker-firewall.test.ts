@@ -63,6 +63,10 @@ test("Oracle's chain → exemptions at its head, once, and again if a rejection 
   assert.deepEqual(planFor(...listed, ...oracle), []);
   assert.deepEqual(planFor(...oracle, ...listed), inserted);
   assert.deepEqual(planFor(...engine), []);
+  const dropping = oracle.map((line) => line.replace('REJECT', 'DROP'));
+  assert.deepEqual(planFor(...dropping, ...listed), inserted);
+  const ofOracleLinux = (line: string): string => line.replace(' Instance', ' BareMetalInstance');
+  assert.deepEqual(planFor(...oracle.map(ofOracleLinux)), inserted.map(ofOracleLinux));
 });
 
 function machine() {
@@ -138,6 +142,15 @@ describe("Docker's firewall", () => {
     firewall.notice(ruleAdded);
     assert.deepEqual(await after(groupMs), ['iptables-nft', 'iptables-nft-restore']);
     assert.equal(firewall.isPresent, false);
+  });
+
+  test("Oracle's rules in the legacy tables → polled, so that ours return after a reload", async () => {
+    const { firewall, state, after } = machine();
+    await after(0);
+    Object.assign(state, { variant: 'legacy', filter: oracle });
+    firewall.notice({ kind: 'changed' });
+    for (const ms of [groupMs, pollMs, pollMs, pollMs])
+      assert.deepEqual(await after(ms), ['iptables-legacy', 'iptables-legacy-restore']);
   });
 
   test("a UDP port returns to Docker's mesh → its flows are deleted, once", async () => {

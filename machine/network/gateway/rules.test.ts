@@ -153,6 +153,31 @@ test('gateway rules: table of the mesh known → its ports, its peers, and the n
   assert.doesNotMatch(tables, /lost_requests/);
 });
 
+test('gateway rules: public addresses → plain tunnel packets that could be forged there are dropped', () => {
+  const [own, other] = ['10.0.0.1', '203.0.113.2'];
+  const dropsOf = (more: Partial<GatewayMesh>): string[] => {
+    const base = { nodeAddress: own, subnets: [], ports: [], tunnelPort: 4789, mtuBytes: 1370 };
+    const lines = render({ ...desired6, mesh: { ...base, peers: [own, other], ...more } }).split(
+      '\n',
+    );
+    return lines
+      .map((line) => line.trim())
+      .filter((line) => /^udp dport (?!.*tunnel_peers)/.test(line));
+  };
+  assert.deepEqual(dropsOf({}), []);
+  assert.deepEqual(dropsOf({ isPrivate: true }), [
+    'udp dport 4789 ip daddr != { 10.0.0.0/8, 100.64.0.0/10, 127.0.0.0/8, 169.254.0.0/16, 172.16.0.0/12, 192.168.0.0/16 } drop',
+    'udp dport 4789 ip6 daddr != { ::1/128, fc00::/7, fe80::/10 } drop',
+  ]);
+  assert.deepEqual(
+    dropsOf({ encryptedPeers: [other], wireguardLink: 'shoal-wg' }),
+    ['ip', 'ip6'].flatMap((family) => [
+      `udp dport 4789 ${family} saddr @encrypted_peers drop`,
+      'udp dport 4790 iifname != "shoal-wg" drop',
+    ]),
+  );
+});
+
 test('gateway rules: node with IPv6 → second tables with the same chains', () => {
   const [, node = '', sandbox = ''] = render(desired6).split(/^\[.*\] nft$/m);
   assert.equal(

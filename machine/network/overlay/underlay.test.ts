@@ -27,6 +27,13 @@ const toPublic: Route = { destination: '203.0.113.0/25', device: 'eth0' };
 
 const cases: readonly [string, own: string, managers: string[], mtu: number, more?: Route][] = [
   ['the only node → its link', '10.0.0.5', ['10.0.0.5:2377'], 9_001],
+  [
+    'the only node, with a narrow route to itself → its link',
+    '10.0.0.5',
+    ['10.0.0.5:2377'],
+    9_001,
+    { destination: '10.0.0.5', device: 'eth0', mtu: 1_400 },
+  ],
   ['private peers behind a router → the link', '10.0.0.5', ['10.5.0.1:2377'], 9_001],
   ['a separate data network → its link', '10.1.0.5', ['100.64.0.2:2377'], 1_450],
   ['an address on lo → the route', '10.9.9.9', ['10.1.0.6:2377'], 1_450],

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { NetworkExecutor } from '../executor.ts';
 import { ModelKernel } from '../kernel/testing/model-kernel.ts';
 import { Reconciler } from './reconciler.ts';
-import { findWrongSysctls, nodeSysctls, routerSysctls } from './sysctls.ts';
+import { findWrongSysctls, nodeSysctls, routerSysctls, type Sysctls } from './sysctls.ts';
 
 const halfClose = 'net.netfilter.nf_conntrack_tcp_timeout_close_wait';
 const tunnel = { vni: 4097, port: 4789, local: '192.0.2.1', hardware: '02:76:00:00:00:01' };
@@ -51,4 +51,17 @@ test("sysctls: a longer timeout, systemd's loose filter, or a setting that is mi
   };
   assert.deepEqual(await wrong('86400', '2'), []);
   assert.deepEqual(await wrong('60', '1'), ['net.ipv4.conf.up0.rp_filter', halfClose]);
+});
+
+test('sysctls: a hardened system, with the default timeout → each setting that cuts traffic is wrong', async () => {
+  const hardened = {
+    readSysctl: async (_: unknown, key: string) => (key === halfClose ? '60' : '0'),
+  };
+  const wrong = async (settings: Sysctls): Promise<string[]> =>
+    (await findWrongSysctls(hardened, undefined, settings)).map(({ key }) => key).sort();
+  const forwarding = ['net.ipv4.ip_forward', 'net.ipv6.conf.all.forwarding'];
+  const ofLink = ['net.ipv4.conf.up0.forwarding', 'net.ipv4.conf.up0.route_localnet'];
+  assert.deepEqual(await wrong(nodeSysctls(true)), [...ofLink, ...forwarding, halfClose]);
+  const filter = 'net.ipv4.conf.default.rp_filter';
+  assert.deepEqual(await wrong(routerSysctls), [filter, ...forwarding, halfClose]);
 });

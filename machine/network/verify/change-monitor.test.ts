@@ -7,12 +7,14 @@ import type { NamespaceName } from '../kernel/objects.ts';
 import type { Operation } from '../kernel/operations.ts';
 import { ModelKernel } from '../kernel/testing/model-kernel.ts';
 import type { KernelEvent, Watch } from '../kernel/watch.ts';
+import { bridgeNamespace, sandboxName } from '../names.ts';
 import {
   ChangeMonitor,
   checkPeriodMs,
   idleCheckPeriodMs,
   ownChangeMs,
   pauseMinMs,
+  sysctlPeriodMs,
 } from './change-monitor.ts';
 import { ChangeGroup } from './changes.ts';
 import { groupMs, retryMs } from './kernel-watch.ts';
@@ -33,10 +35,14 @@ function bench(t: TestContext, canWatch = true) {
     watches.set(namespace, onEvent);
     return () => watches.delete(namespace);
   };
+  /** The namespaces in which forwarding is off. */
+  const stopped = new Set<NamespaceName>();
+  const readSysctl = async (namespace: NamespaceName, key: string) =>
+    stopped.has(namespace) && key === 'net.ipv4.ip_forward' ? '0' : undefined;
   const monitor = new ChangeMonitor(
     { namespacePrefix: 's-', hasIpv6: true },
     {
-      ...{ clock, log, kernel: { watch, readSysctl: async () => undefined } },
+      ...{ clock, log, kernel: { watch, readSysctl } },
       isInUse: (name) => name === 's-n-used',
       check: async () => ++state.checks > 0 && state.isRepaired,
     },
@@ -44,7 +50,7 @@ function bench(t: TestContext, canWatch = true) {
   monitor.start();
   t.after(() => monitor.stop());
   const tell = (event: KernelEvent, namespace?: string): void => watches.get(namespace)?.(event);
-  return { clock, state, monitor, watches, tell };
+  return { clock, state, monitor, watches, tell, stopped };
 }
 
 test('change monitor: no changes → rare checks', async (t) => {
@@ -120,6 +126,27 @@ test('change monitor: sandboxes come and go → watched meanwhile; one in use is
   tell({ kind: 'namespace', name: 's-n-used', exists: false });
   await clock.advanceAsync(promptMs);
   assert.deepEqual([state.checks, ...watches.keys()], [4, undefined]);
+});
+
+test('change monitor: forwarding is off → a check only where containers need it', async (t) => {
+  const { clock, state, monitor, tell, stopped } = bench(t);
+  const checksAfter = async (...namespaces: string[]): Promise<number> => {
+    for (const name of namespaces) tell({ kind: 'namespace', name, exists: true });
+    for (let ms = 0; ms < 2 * checkPeriodMs; ms += 1_000) await clock.advanceAsync(1_000);
+    state.checks = 0;
+    for (let ms = 0; ms < sysctlPeriodMs; ms += 1_000) await clock.advanceAsync(1_000);
+    return state.checks;
+  };
+  stopped.add(undefined);
+  assert.equal(await checksAfter(), 0, 'the node has no gateway network');
+  const bridge = bridgeNamespace('s-', 'b');
+  stopped.clear();
+  stopped.add(bridge);
+  assert.equal(await checksAfter(sandboxName('s-'), bridge), 0, 'a bridge does not route');
+  const stamp = monitor.stampOf(undefined);
+  stopped.add(undefined);
+  assert.equal(await checksAfter(), 1);
+  assert.notEqual(monitor.stampOf(undefined), stamp, 'a check skips an unchanged namespace');
 });
 
 test('change monitor: the watch fails → one warning and frequent checks, until it works', async (t) => {

@@ -93,6 +93,9 @@ test('public paths: links of 1,400 bytes → containers keep the MTU that IPv6 n
     const agent = await openAgent(bench, 'n1');
     await agent.open({ underlayMtu: 1_400 });
     assert.deepEqual(shown(agent, 'gw'), [1_280, ['n2']]);
+    // Links that never carried IPv6 get no more than before.
+    await agent.open({ underlayMtu: 1_300 });
+    assert.deepEqual(shown(agent, 'gw'), [1_250, ['n2']]);
   }));
 
 /** Runs the leader's loop once. */
