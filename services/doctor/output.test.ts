@@ -91,3 +91,44 @@ test("WireGuard has the address of an iSCSI volume → advice only on Oracle's i
   assert.match(check(oracle, '169.254.6.0', '169.254.2.2')[0]?.Text ?? '', /uses 169.254.2.2, so/);
   assert.deepEqual([...check(oracle, '169.254.6.0'), ...check([], '169.254.2.2')], []);
 });
+
+test('output chain: drops all → a problem only for what every service needs', () => {
+  const problems = (encryptedPeers: string[]): string[] => {
+    const tunnelPeers = ['192.0.2.1', '192.0.2.2'];
+    const machine = {
+      ...healthyMachine,
+      firewallTables: chain('drop'),
+      tunnelPeers,
+      encryptedPeers,
+    };
+    const all = checkFirewall({ machine, info: worker, peers: [] });
+    return all.flatMap(({ Kind, Remedy }) =>
+      Kind === 'problem' ? (Remedy.split(' out ')[1] ?? '') : [],
+    );
+  };
+  assert.deepEqual(problems([]), ['tcp dport 2400 accept', 'udp dport 4789 accept']);
+  assert.deepEqual(problems(['192.0.2.1', '192.0.2.2']), [
+    'tcp dport 2400 accept',
+    'udp dport 51821 accept',
+    'oifname shoal-wg accept',
+  ]);
+});
+
+test("output chain: the daemon's own, or conditions that outgoing packets do not meet → nothing", () => {
+  const own = chain('drop').map((table) => ({ ...table, name: 'inet shoal_wg' }));
+  assert.deepEqual(outgoing(own), []);
+  assert.deepEqual(outgoing(chain('accept', 'fib daddr type local tcp dport 2400 drop')), []);
+  // The node's own packets have no incoming interface.
+  assert.deepEqual(outgoing(chain('drop', 'iifname != "lo" accept')), []);
+});
+
+test('output chain: closes the port of managers → judged in their family, and not for the node itself', () => {
+  const withManager = (NodeID: string, Addr: string): DaemonInfo => ({
+    ...worker,
+    Swarm: { ...worker.Swarm, RemoteManagers: [{ NodeID, Addr }] },
+  });
+  const tables = chain('accept', 'meta nfproto ipv6 tcp dport 2400 drop');
+  assert.deepEqual(outgoing(tables), []);
+  assert.equal(outgoing(tables, withManager('m', '[2001:db8::2]:2400')).length, 1);
+  assert.deepEqual(outgoing(tables, withManager('w', '[2001:db8::2]:2400')), []);
+});
