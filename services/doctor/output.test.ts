@@ -132,3 +132,13 @@ test('output chain: closes the port of managers → judged in their family, and 
   assert.equal(outgoing(tables, withManager('m', '[2001:db8::2]:2400')).length, 1);
   assert.deepEqual(outgoing(tables, withManager('w', '[2001:db8::2]:2400')), []);
 });
+
+test('output chain: keeps plain tunnels off public addresses → a problem only if a node needs them', () => {
+  const firewallTables = chain('accept', 'ip daddr != 10.0.0.0/8 udp dport 4789 drop');
+  const problems = (encryptedPeers: string[]): number => {
+    const tunnelPeers = ['10.0.0.1', '10.0.0.2', '203.0.113.3'];
+    const machine = { ...healthyMachine, firewallTables, tunnelPeers, encryptedPeers };
+    return checkFirewall({ machine, info: worker, peers: [] }).length;
+  };
+  assert.deepEqual([problems([]), problems(['203.0.113.3'])], [1, 0]);
+});

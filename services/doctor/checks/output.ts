@@ -28,14 +28,15 @@ interface Flow extends Pick<NeededPort, 'use' | 'isRequired'> {
 }
 
 function toNodes(facts: EntranceFacts, needed: NeededPort, addresses: readonly string[]): Flow {
-  const { protocol, port } = needed;
+  const { protocol, port, except = [] } = needed;
   const isInside = needed.senders === 'wireguard';
+  const users = addresses.filter((address) => !except.includes(address));
   return {
     ...needed,
     port: { protocol, port },
     link: isInside ? wireguardLink : swarmLink(facts.machine.links, facts.info)?.name,
     // Any address of the mesh stands for all.
-    addresses: isInside ? [wireguardAddress(wireguardNumberMax)] : addresses,
+    addresses: isInside ? [wireguardAddress(wireguardNumberMax)] : users,
     target: `port ${port}/${protocol} of other nodes`,
     rule: isInside ? { link: wireguardLink } : { port: { protocol, port } },
   };
