@@ -17,6 +17,7 @@ import {
   parseConstraint,
   unmetConstraint,
 } from '#proto/model/constraint';
+import { whyPathsAreClosed } from '#proto/model/mesh/public-traffic';
 import { refusalOf } from '#proto/model/node/conditions';
 import { isRebooting } from '#proto/model/node/reboot';
 import { normalizeArchitecture } from '#proto/model/platform';
@@ -44,6 +45,7 @@ const descriptions: Readonly<Record<FilterName, Describe>> = {
   networks: feature("needs the swarm's networks", 'Run a current shoald on'),
   routes: feature('has routes', 'Run a current shoald on'),
   encryption: feature('needs encrypted networks', 'Install WireGuard and wireguard-tools on'),
+  'public-paths': publicPaths,
   macvlan: feature('needs macvlan networks', 'Load the kernel module macvlan on'),
   'image-mounts': feature('needs mounts of type image', 'Run a current shoald on'),
   swap: feature('has swap settings', 'Run a current shoald on'),
@@ -91,6 +93,13 @@ function nodeCondition(scope: Scope): Words[] {
     hint(`Repair ${nodeName(scope, node)}: ${refusalOf(node)?.message}`),
   ];
   return [{ reason: 'needs a node that takes new tasks', hints }];
+}
+
+function publicPaths(scope: Scope): Words[] {
+  const hints = ({ node }: NodeInfo): Hint[] => [
+    hint(`Node ${nodeName(scope, node)} ${whyPathsAreClosed(node)}`),
+  ];
+  return [{ reason: 'needs WireGuard to reach other nodes over public addresses', hints }];
 }
 
 function constraint(scope: Scope, task: Task, text: string): Words {

@@ -6,8 +6,10 @@ import { serviceSpec } from '#manager/control/testing/fixture';
 import { createTestStore } from '#manager/state/store/testing/test-store';
 import { Mirror } from '#manager/tasks/scheduler/mirror';
 import { Pipeline } from '#manager/tasks/scheduler/pipeline';
+import { makeNode, makeTask } from '#manager/tasks/scheduler/testing/objects';
 import {
   Annotations,
+  Cluster,
   Endpoint,
   Node,
   NodeDescription,
@@ -26,6 +28,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { ownLevel } from '#proto/model/levels/table';
 import { statusFor } from '#proto/model/reasons/task';
 import { type Diagnosis, listedMax } from './finding.ts';
 import { explainPending } from './placement.ts';
@@ -235,4 +238,24 @@ test('placement: only the old task is in the way → the first remedy is stop-fi
     explained?.diagnosis.hints?.[0]?.command,
     'shoal service update --update-order stop-first web',
   );
+});
+
+test('placement: the only fitting node has no WireGuard for its public paths → says so', async () => {
+  const store = createTestStore();
+  await store.update((tx) => {
+    tx.create('cluster', Cluster.create({ id: 'c', encryptsPublicTraffic: true }));
+    for (const id of ['m1', 'w1']) {
+      const init = { level: ownLevel, addr: '203.0.113.1', canEncrypt: id === 'm1' };
+      tx.create('node', makeNode(id, init));
+    }
+  });
+  const service = Service.create({ id: 'web', spec: serviceSpec('web') });
+  const task = makeTask('t', { meshPort: 80, nodeId: 'w1' });
+  const [explained] = await explainPending({ view: store.view, service, nowMs: 0 }, [task]);
+  const { refusals, hints } = must(explained, 'one task').diagnosis;
+  assert.deepEqual(
+    refusals?.map(({ condition }) => condition),
+    ['public-paths'],
+  );
+  assert.match(hints?.[0]?.text ?? '', /^Node w1 has no WireGuard: "shoal doctor" there/);
 });

@@ -6,10 +6,10 @@ import { slices } from '#lib/slices';
 import { isRollback } from '#manager/tasks/orchestrator/update/config';
 import { hostPortsOf, NodeInfo, reservationsOf } from '#manager/tasks/scheduler/node-info';
 import { revisionOf } from '#manager/tasks/scheduler/plan';
+import { SwarmFacts } from '#manager/tasks/scheduler/swarm-facts';
 import { awaitedVolume } from '#manager/tasks/scheduler/volumes/volume-plan';
 import { type Node, Task } from '#proto/gen/swarm';
 import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
-import { rulesIn } from '#proto/model/images/signatures';
 import { occupies } from '#proto/model/node/occupancy';
 import { isBlockedByOldTask } from '#proto/model/reasons/task';
 import { openRelease } from '#proto/model/release/release';
@@ -59,9 +59,8 @@ async function loadNodes(
   pending: readonly Task[],
 ): Promise<Map<string, NodeInfo>> {
   if (pending.length === 0) return new Map();
-  const nodes = new Map(
-    view.node.all().map((node) => [node.id, new NodeInfo(node, rulesIn(view))]),
-  );
+  const swarm = SwarmFacts.of(view);
+  const nodes = new Map(view.node.all().map((node) => [node.id, new NodeInfo(node, swarm)]));
   const tasks = pending.some(competes) ? view.task.all() : view.task.where('service', service.id);
   for await (const part of slices(tasks, sliceSize)) {
     for (const task of part) {

@@ -6,7 +6,6 @@
 import { replicaFolders } from '#manager/state/places/folders';
 import type { Change, Commit, ReadTx } from '#manager/state/store/types';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
-import { rulesIn, rulesOf } from '#proto/model/images/signatures';
 import { settings } from '#proto/model/settings/table';
 import { hasFailed } from '#proto/model/task-state';
 import { volumeOperations } from '#proto/model/volumes/operations';
@@ -55,7 +54,7 @@ export class Mirror {
   readonly #removedServices = new Set<string>();
 
   constructor(view: ReadTx) {
-    this.nodes.setSignatureRules(rulesIn(view));
+    this.nodes.swarm.setCluster(view.cluster.all()[0]);
     for (const node of view.node.all()) this.nodes.setNode(node);
     for (const task of view.task.all()) {
       this.#setTask(task);
@@ -95,8 +94,8 @@ export class Mirror {
     } else if (change.table === 'resource') {
       this.hasWork ||= holdKinds.includes(change.object.kind);
     } else if (change.table === 'cluster') {
-      this.nodes.setSignatureRules(rulesOf(change.object));
-      // The policy may allow more now.
+      this.nodes.swarm.setCluster(change.object);
+      // The policy may allow more now, or clear text.
       this.hasWork = true;
     } else if (change.table === 'service' && change.kind === 'remove') {
       this.#removedServices.add(change.object.id);

@@ -11,9 +11,8 @@ import {
   type Resources,
   type Task,
 } from '#proto/gen/swarm';
-import type { SignatureRules } from '#proto/model/images/signature-label';
-import { noRules } from '#proto/model/images/signatures';
 import { isActive } from '#proto/model/node/occupancy';
+import { SwarmFacts } from './swarm-facts.ts';
 
 /** A node with `failuresMax` failures within `failureWindowMs` comes last. SwarmKit's values. */
 export const failureWindowMs = 5 * 60_000;
@@ -45,8 +44,7 @@ export function genericAmounts(resources: readonly GenericResource[]): Map<strin
 export class NodeInfo {
   readonly id: string;
   node: Node;
-  /** Those of the swarm, which an older node would not apply. */
-  signatureRules: SignatureRules;
+  readonly swarm: SwarmFacts;
   /** Active tasks of all services. Serves as the node's load. */
   activeCount = 0;
   reservedNanoCpus = 0;
@@ -61,8 +59,8 @@ export class NodeInfo {
   /** Failure times by service revision, newest last. */
   readonly #failures = new Map<string, number[]>();
 
-  constructor(node: Node, signatureRules: SignatureRules = noRules) {
-    this.signatureRules = signatureRules;
+  constructor(node: Node, swarm = new SwarmFacts()) {
+    this.swarm = swarm;
     this.id = node.id;
     this.node = node;
   }

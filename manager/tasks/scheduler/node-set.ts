@@ -5,13 +5,13 @@
 
 import { SetMap } from '#lib/collections';
 import type { Node, Task } from '#proto/gen/swarm';
-import type { SignatureRules } from '#proto/model/images/signature-label';
-import { noRules } from '#proto/model/images/signatures';
 import { occupies } from '#proto/model/node/occupancy';
 import { NodeInfo } from './node-info.ts';
+import { SwarmFacts } from './swarm-facts.ts';
 import { VolumeIndex } from './volumes/volume-index.ts';
 
 export class NodeSet {
+  readonly swarm = new SwarmFacts();
   readonly #infos = new Map<string, NodeInfo>();
   readonly #buckets: Set<NodeInfo>[] = [];
   /** Nodes by service, for services with active tasks on the node. */
@@ -20,7 +20,6 @@ export class NodeSet {
   readonly #nodeOfTask = new Map<string, string>();
   /** Tasks whose node is not in the set. They are counted when it is added. */
   readonly #tasksOfUnknownNodes = new Map<string, Task>();
-  #signatureRules = noRules;
 
   get size(): number {
     return this.#infos.size;
@@ -57,19 +56,15 @@ export class NodeSet {
     }
   }
 
-  setSignatureRules(rules: SignatureRules): void {
-    this.#signatureRules = rules;
-    for (const info of this.#infos.values()) info.signatureRules = rules;
-  }
-
   setNode(node: Node): void {
+    this.swarm.setNode(node);
     const known = this.#infos.get(node.id);
     if (known !== undefined) {
       this.#volumes.update(known, known.node, node);
       known.node = node;
       return;
     }
-    const info = new NodeInfo(node, this.#signatureRules);
+    const info = new NodeInfo(node, this.swarm);
     this.#infos.set(node.id, info);
     this.#volumes.update(info, undefined, node);
     this.#bucket(0).add(info);
@@ -82,6 +77,7 @@ export class NodeSet {
     if (info === undefined) return;
     for (const task of [...info.tasks()]) this.deleteTask(task.id);
     this.#infos.delete(nodeId);
+    this.swarm.deleteNode(nodeId);
     this.#volumes.update(info, info.node, undefined);
     this.#bucket(info.activeCount).delete(info);
   }

@@ -140,7 +140,7 @@ describe('schedule', () => {
     const description = NodeDescription.create({ ...old.description, level: ownLevel });
     const planOn = (image: string, ...nodes: (typeof old)[]): Record<string, number> => {
       const set = makeSet(nodes);
-      set.setSignatureRules(new Map([['r.test/shop', ['key']]]));
+      set.swarm.signatureRules = new Map([['r.test/shop', ['key']]]);
       const spec = TaskSpec.create({ container: ContainerSpec.create({ image }) });
       return plan(
         tasks(2).map((task) => ({ ...task, spec })),

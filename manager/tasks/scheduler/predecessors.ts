@@ -31,7 +31,7 @@ export function without(info: NodeInfo, leaves: (task: Task) => boolean): NodeIn
   const { DOWN, READY } = NodeStatusState;
   const status =
     node.status && node.status.state !== DOWN ? { ...node.status, state: READY } : node.status;
-  const copy = new NodeInfo({ ...node, status }, info.signatureRules);
+  const copy = new NodeInfo({ ...node, status }, info.swarm);
   for (const task of info.tasks()) if (!leaves(task)) copy.set(task);
   return copy;
 }

@@ -58,7 +58,7 @@ function nodesWithout(tasks: readonly Task[], nodes: NodeSet): NodeInfo[] {
   const gone = new Set(tasks);
   return [...new Set(tasks.map(({ nodeId }) => nodes.get(nodeId)))].flatMap((info) => {
     if (info?.node.status?.state !== NodeStatusState.READY) return [];
-    const copy = new NodeInfo(info.node, info.signatureRules);
+    const copy = new NodeInfo(info.node, info.swarm);
     for (const task of info.tasks()) if (!gone.has(task)) copy.set(task);
     return [copy];
   });

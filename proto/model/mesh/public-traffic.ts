@@ -56,3 +56,10 @@ export function whyCannotEncrypt(node: Node): string | undefined {
   );
   return hasWireguard ? undefined : 'has no WireGuard: "shoal doctor" there says what it lacks';
 }
+
+/** Like `whyCannotEncrypt`, but also for a node whose WireGuard has failed on a path that needs it. */
+export function whyPathsAreClosed(node: Node): string | undefined {
+  const hasFailed = node.description?.lackCodes.some(({ code }) => code === 'closed-paths');
+  const failure = hasFailed ? 'could not set up WireGuard: "shoal info" there says why' : undefined;
+  return whyCannotEncrypt(node) ?? failure;
+}

@@ -241,6 +241,21 @@ describe('nodes on public addresses', () => {
     for (const port of [4789, encryptedPort])
       assert.equal(await forgedPacketsTaken(m1, w1, port), 0);
   });
+
+  test('that node → keeps its task, and gets new ones once it can encrypt', long, async () => {
+    const before = await processes();
+    await lab.mustShoal('m1', 'service scale --detach web=2');
+    const reason = /WireGuard for public addresses not possible on 1 node/;
+    await waitFor('the reason', deadlineMs, async () =>
+      reason.test(await lab.mustShoal('m1', 'service ps --no-trunc web')),
+    );
+    assert.deepEqual(await processes(), before);
+    await lab.lab('stop', 'w1');
+    await on('w1', 'umount /usr/bin/wg');
+    await lab.lab('start', 'w1');
+    await lab.awaitRunning('m1', 'web', 2);
+    await awaitPages(client);
+  });
 });
 
 describe('a public node joins a private swarm, and leaves it', long, () => {

@@ -62,6 +62,19 @@ export function encryptionFilter({ networks }: Task): Filter | undefined {
   return requiring(hasPlugin(encryptionPlugin), 'encrypted networks not possible');
 }
 
+/** A macvlan network needs no tunnel. The edges of all nodes send requests to a task with routes. */
+export function publicPathsFilter(task: Task): Filter | undefined {
+  const hasOverlay = task.networks.some(
+    ({ network }) => network !== undefined && !isNodeLocal(network) && !isLan(network),
+  );
+  if (!hasOverlay && !task.endpoint?.ports.some(isMesh) && !isRouted(task)) return undefined;
+  return {
+    lacks: ({ node, swarm }) => (swarm.isCutOff(node) ? '' : undefined),
+    explain: (nodes) => `WireGuard for public addresses not possible on ${countNodes(nodes)}`,
+    awaited: () => 'which cannot encrypt its traffic on public addresses',
+  };
+}
+
 export function lanFilter({ networks }: Task): Filter | undefined {
   if (!networks.some(({ network }) => network !== undefined && isLan(network))) return undefined;
   return requiring(hasPlugin(macvlanPlugin), 'macvlan networks not possible');
@@ -111,7 +124,7 @@ export function readyCheckFilter({ spec }: Task): Filter | undefined {
 /** An older node may have any image under a signed digest's name. */
 export function signaturesFilter({ spec }: Task): Filter {
   return {
-    lacks: ({ node, signatureRules: rules }) =>
+    lacks: ({ node, swarm: { signatureRules: rules } }) =>
       rules.size > 0 && lacks(node, 'signatures') && coveredImagesOf(rules, spec).length > 0
         ? ''
         : undefined,

@@ -38,6 +38,7 @@ import { NodeSet } from '../node-set.ts';
 export interface NodeInit {
   readonly availability?: NodeSpecAvailability;
   readonly state?: NodeStatusState;
+  readonly addr?: string;
   readonly labels?: Record<string, string>;
   readonly nanoCpus?: number;
   readonly memoryBytes?: number;
@@ -69,7 +70,10 @@ export function makeNode(id: string, init: NodeInit = {}): Node {
     id,
     role: init.role ?? NodeRole.WORKER,
     spec: NodeSpec.create({ annotations, availability }),
-    status: NodeStatus.create({ state: init.state ?? NodeStatusState.READY }),
+    status: NodeStatus.create({
+      state: init.state ?? NodeStatusState.READY,
+      addr: init.addr ?? '',
+    }),
     description: NodeDescription.create({
       hostname: id,
       resources,

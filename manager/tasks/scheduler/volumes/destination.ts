@@ -15,7 +15,6 @@ import {
 } from '#proto/gen/swarm';
 import { unmetConstraint } from '#proto/model/constraint';
 import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
-import { rulesIn } from '#proto/model/images/signatures';
 import { supports } from '#proto/model/levels/nodes';
 import { releaseOf } from '#proto/model/levels/table';
 import { hostnameOf, isLost } from '#proto/model/node/basics';
@@ -35,6 +34,7 @@ import { volumeUsers } from '#proto/model/volumes/users';
 import { readyFilter } from '../filters/ready.ts';
 import { NodeInfo } from '../node-info.ts';
 import { Pipeline } from '../pipeline.ts';
+import { SwarmFacts } from '../swarm-facts.ts';
 
 export interface DestinationRequest {
   readonly names: readonly string[];
@@ -201,7 +201,7 @@ export class Destinations {
   /** What the node has lost since it took the tasks, such as a plugin. */
   #lackInPlace(node: Node, tasks: readonly Task[]): string | undefined {
     if (node.status?.state !== NodeStatusState.READY) return undefined;
-    const info = new NodeInfo(node, rulesIn(this.#view));
+    const info = new NodeInfo(node, SwarmFacts.of(this.#view));
     for (const task of this.#view.task.where('node', node.id)) if (isActive(task)) info.set(task);
     for (const { id } of tasks) info.delete(id);
     return lackOf(info, tasks);
@@ -210,7 +210,8 @@ export class Destinations {
   /** The nodes with their tasks, also those that are about to arrive. The best one comes first. */
   #ranked(nodes: readonly Node[], request: DestinationRequest, tasks: readonly Task[]): NodeInfo[] {
     const view = this.#view;
-    const infos = new Map(nodes.map((node) => [node.id, new NodeInfo(node, rulesIn(view))]));
+    const swarm = SwarmFacts.of(view);
+    const infos = new Map(nodes.map((node) => [node.id, new NodeInfo(node, swarm)]));
     for (const info of infos.values()) {
       for (const task of view.task.where('node', info.id)) if (occupies(task)) info.set(task);
     }
