@@ -4,7 +4,7 @@
  */
 
 import type { ProbeOutcome } from '#machine/containers/prober';
-import type { PortConfig, Task, TaskState } from '#proto/gen/swarm';
+import type { Listeners, PortConfig, Task, TaskState } from '#proto/gen/swarm';
 import type { Reason } from '#proto/model/reasons/sentences';
 import type { ContainerView } from './next-step.ts';
 import type { Survivor } from './surviving-files.ts';
@@ -48,8 +48,8 @@ export interface TaskExecutor {
   /** Starts a container that never ran, or one whose end was missed. */
   start(task: Task, signal: AbortSignal): Promise<{ readonly pid: number }>;
   /**
-   * Whether RUNNING must wait until the health check has succeeded, or until the task listens on the
-   * ports of its routes. A check of the image is known after the first `inspect` of the container.
+   * Whether RUNNING must wait until the health check has succeeded, or until the task listens for
+   * requests. A check of the image is known after the first `inspect` of the container.
    */
   hasStartCheck(task: Task): boolean;
   /**
@@ -81,6 +81,8 @@ export interface TaskExecutor {
 
 /** Executes the tasks that have a container, which may outlive what this node knows of its task. */
 export interface ContainerTaskExecutor extends TaskExecutor {
+  /** Where the running container of the task accepts connections, and from whom it has some now. */
+  socketsOf(task: Task, pid: number): Listeners;
   /** Offers the files of a running task to its volume again. */
   restoreFiles?(survivor: Survivor): Promise<void>;
   /** Containers on this node whose label names a task. */

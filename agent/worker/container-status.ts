@@ -28,6 +28,7 @@ export function containerStatusOf(
           anonymousPaths: executor.anonymousPaths?.(task) ?? [],
           writtenPaths: before.container?.writtenPaths ?? [],
           folderKinds: before.container?.folderKinds ?? {},
+          listeners: before.container?.listeners,
           imageDigest: created?.imageDigest ?? before.container?.imageDigest ?? '',
         })
       : before.container,

@@ -22,6 +22,7 @@ import type { ContainerTaskExecutor, TaskExecutor } from '../task/types.ts';
 import type { BootMarker } from './boot-marker.ts';
 import { FolderWatch, type FolderWatchDeps, foldersOf } from './folder-watch.ts';
 import { InterimStatuses } from './interim-statuses.ts';
+import { hasListenersToReport, ListenerWatch } from './listener-watch.ts';
 import type { Reporter } from './reporter.ts';
 import { Runner, type RunnerDeps } from './runner.ts';
 import type { TaskFile } from './task-file.ts';
@@ -77,6 +78,7 @@ export class Worker {
   readonly #files: ReconcileLoop;
   readonly #written: WrittenFiles;
   readonly #folders: FolderWatch;
+  readonly #listeners: ListenerWatch;
   #isStopped = false;
   /** Whether a manager has sent all tasks of this node. Only then can orphans be recognized. */
   #isComplete = false;
@@ -95,6 +97,7 @@ export class Worker {
     const runners = (): Runner[] => [...this.#runners.values()];
     this.#written = new WrittenFiles({ ...deps, anonymous: deps.volumes.anonymous, runners });
     this.#folders = new FolderWatch({ ...deps, runners });
+    this.#listeners = new ListenerWatch({ ...deps, runners });
   }
 
   /** Resumes every saved task without asking a manager. */
@@ -104,6 +107,7 @@ export class Worker {
     this.#files.start();
     this.#written.start();
     this.#folders.start();
+    this.#listeners.start();
     this.#retryIfOutdated();
   }
 
@@ -214,6 +218,7 @@ export class Worker {
       this.#files.stop(),
       this.#written.stop(),
       this.#folders.stop(),
+      this.#listeners.stop(),
     ]);
     this.#statuses.flush();
     await this.#catchUp();
@@ -280,6 +285,7 @@ export class Worker {
       return this.#save({ kind: 'assign', task });
     }
     runner.update(task);
+    if (hasListenersToReport(runner)) this.#listeners.wake();
     return this.#save({ kind: 'assign', task: runner.task });
   }
 
@@ -332,6 +338,7 @@ export class Worker {
     if (status.state >= TaskState.RUNNING && status.container?.anonymousPaths.length)
       this.#written.wake();
     if (runner !== undefined && foldersOf(runner.task).length > 0) this.#folders.wake();
+    if (runner !== undefined && hasListenersToReport(runner)) this.#listeners.wake();
     void this.#save({ kind: 'status', taskId, status });
   }
 

@@ -9,7 +9,7 @@ import type { NodeFinding } from '#proto/gen/swarm';
 import { type Lack, messagesOf } from '#proto/model/reasons/lacks';
 import type { ContainerNetwork, ContainerNetworking } from './attachment/container-networking.ts';
 import { isOnLan } from './attachment/container-networking.ts';
-import { type StoppingTask, waitForDrain } from './attachment/draining.ts';
+import { hasOtherBackends, type StoppingTask, waitForDrain } from './attachment/draining.ts';
 import { HostnameServers } from './attachment/hostname-servers.ts';
 import { freeInterface } from './attachment/interfaces.ts';
 import type {
@@ -395,6 +395,10 @@ export class ContainerNetworks {
   /** Resolves when no node sends new connections to the task any more, or after a time limit. */
   waitForDrain(taskId: string, signal: AbortSignal, task?: StoppingTask): Promise<void> {
     return waitForDrain(this.#deps, taskId, signal, task);
+  }
+
+  hasOtherBackends(taskId: string): boolean {
+    return hasOtherBackends(this.#deps.tables.tables(), taskId);
   }
 
   /** What the managers need to know about this node's networks. */

@@ -2061,6 +2061,8 @@ export interface ContainerStatus {
   readonly imageDigest: string;
   /** Shoal only. Where the container has anonymous volumes, which no later task gets. */
   readonly anonymousPaths: readonly string[];
+  /** Shoal only. Set once a task with `Task.upstream` listens, or was waited for in vain. */
+  readonly listeners: Listeners | undefined;
   /** Shoal only. The exit code 0 may stand for any other, as after a WebAssembly module. */
   readonly isExitCodeUnknown: boolean;
   /** Shoal only. Those of `anonymous_paths` to which the task has written files. The node looks from time to time, so the list may be late. */
@@ -2072,6 +2074,18 @@ export declare const ContainerStatus: MessageType<ContainerStatus>;
 export declare function createContainerStatus(init?: Partial<ContainerStatus>): ContainerStatus;
 export declare function readContainerStatus(reader: Reader, end: number): ContainerStatus;
 export declare function writeContainerStatus(message: ContainerStatus, writer: Writer): Writer;
+
+/** Shoal only. Where other tasks can connect to a task. */
+export interface Listeners {
+  /** TCP ports, and the paths of unix sockets in mounts. */
+  readonly names: readonly string[];
+  /** The first addresses from which others have connected to these ports. */
+  readonly clients: readonly string[];
+}
+export declare const Listeners: MessageType<Listeners>;
+export declare function createListeners(init?: Partial<Listeners>): Listeners;
+export declare function readListeners(reader: Reader, end: number): Listeners;
+export declare function writeListeners(message: Listeners, writer: Writer): Writer;
 
 /** Ports that are published only on the task's node. */
 export interface PortStatus {
@@ -2790,7 +2804,7 @@ export interface UpdateConfig {
   /** The share of replaced slots that may fail, from 0 to 1. */
   readonly maxFailureRatio: number;
   readonly order: UpdateConfigUpdateOrder;
-  /** Shoal only, for services with routes. The user has named no order, so the rest of the spec decides it, as if there were no configuration. */
+  /** Shoal only. The user has named no order, so Shoal chooses it, as if there were no configuration. Set only where the choice may be start-first. */
   readonly isOrderOpen: boolean;
 }
 export declare const UpdateConfig: MessageType<UpdateConfig>;
@@ -4547,11 +4561,30 @@ export interface Service {
   readonly repeatedSpecVersion: Version | undefined;
   /** Shoal only. What clients that cannot ask their user have recently taken from the service. */
   readonly unaskedLosses: readonly UnaskedLoss[];
+  /** Shoal only. Set while the requests of routes may need the service. */
+  readonly upstream: UpstreamStatus | undefined;
 }
 export declare const Service: MessageType<Service>;
 export declare function createService(init?: Partial<Service>): Service;
 export declare function readService(reader: Reader, end: number): Service;
 export declare function writeService(message: Service, writer: Writer): Writer;
+
+/** Shoal only. See `proto/model/edge/upstreams.ts`. */
+export interface UpstreamStatus {
+  /** The names of the routed services that depend on this one. */
+  readonly fronts: readonly string[];
+  /** These two describe the newest task that has reported its listeners. */
+  readonly listeners: readonly string[];
+  readonly hasAnonymousVolumes: boolean;
+  /** It depends on no other service, except on jobs. */
+  readonly isLast: boolean;
+  /** A task of a front, or of another service behind it, has connected to one of the listeners. */
+  readonly isCalled: boolean;
+}
+export declare const UpstreamStatus: MessageType<UpstreamStatus>;
+export declare function createUpstreamStatus(init?: Partial<UpstreamStatus>): UpstreamStatus;
+export declare function readUpstreamStatus(reader: Reader, end: number): UpstreamStatus;
+export declare function writeUpstreamStatus(message: UpstreamStatus, writer: Writer): Writer;
 
 /** Either a mount with data, or the label of a route's protection with its former value. */
 export interface UnaskedLoss {
@@ -4690,7 +4723,7 @@ export interface Task {
   readonly localVolumes: TaskVolumes | undefined;
   /** Shoal only. Set if an update monitors the task: its node reports once more when the task has run for this long. */
   readonly monitor: Duration | undefined;
-  /** Shoal only. A task with routes and without a health check is STARTING for this long after it has begun to listen. Nodes before version 0.5.0 ignore it. */
+  /** Shoal only. A task with or behind routes, and without a health check, is STARTING for this long after it has begun to listen. Nodes before version 0.5.0 ignore it. */
   readonly probation: Duration | undefined;
   /** Shoal only. Why the task must leave its node, which no longer meets its constraints or reservations. The API shows such a task as rejected once it has been shut down. */
   readonly eviction: string;
@@ -4704,11 +4737,22 @@ export interface Task {
   readonly replacement: TaskReplacement | undefined;
   /** Shoal only. Set with the assignment in a rehearsal. The container reaches only the swarm's overlays. */
   readonly isIsolated: boolean;
+  /** Shoal only. Set if the requests of routes may need the task. Its node then reports its listeners. Nodes before version 0.7.0 ignore it. */
+  readonly upstream: TaskUpstream | undefined;
 }
 export declare const Task: MessageType<Task>;
 export declare function createTask(init?: Partial<Task>): Task;
 export declare function readTask(reader: Reader, end: number): Task;
 export declare function writeTask(message: Task, writer: Writer): Writer;
+
+export interface TaskUpstream {
+  /** What earlier tasks listened on. The task is STARTING until it does, too. */
+  readonly awaitedListeners: readonly string[];
+}
+export declare const TaskUpstream: MessageType<TaskUpstream>;
+export declare function createTaskUpstream(init?: Partial<TaskUpstream>): TaskUpstream;
+export declare function readTaskUpstream(reader: Reader, end: number): TaskUpstream;
+export declare function writeTaskUpstream(message: TaskUpstream, writer: Writer): Writer;
 
 /** The task does not start while the old one is wanted, so both may have the same room on a node. */
 export interface TaskReplacement {

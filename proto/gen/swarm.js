@@ -4914,7 +4914,7 @@ export function readImage(r, end) {
 export const Image = messageType('docker.swarmkit.v1.Image', createImage, writeImage, readImage);
 
 export function createContainerStatus(init) {
-  return { containerId: '', pid: 0, exitCode: 0, imageDigest: '', anonymousPaths: emptyList, isExitCodeUnknown: false, writtenPaths: emptyList, folderKinds: emptyMap, ...init };
+  return { containerId: '', pid: 0, exitCode: 0, imageDigest: '', anonymousPaths: emptyList, listeners: undefined, isExitCodeUnknown: false, writtenPaths: emptyList, folderKinds: emptyMap, ...init };
 }
 export function writeContainerStatus(m, w) {
   if (m.containerId !== '') w.uint32(10).string(m.containerId);
@@ -4922,6 +4922,7 @@ export function writeContainerStatus(m, w) {
   if (m.exitCode !== 0) w.uint32(24).int32(m.exitCode);
   if (m.imageDigest !== '') w.uint32(9362).string(m.imageDigest);
   if (m.anonymousPaths !== emptyList) for (const v of m.anonymousPaths) w.uint32(9522).string(v);
+  if (m.listeners !== undefined) writeListeners(m.listeners, w.uint32(9602).fork()).ldelim();
   if (m.isExitCodeUnknown !== false) w.uint32(12160).bool(m.isExitCodeUnknown);
   if (m.writtenPaths !== emptyList) for (const v of m.writtenPaths) w.uint32(13682).string(v);
   if (m.folderKinds !== emptyMap) for (const k of globalThis.Object.keys(m.folderKinds)) {
@@ -4956,6 +4957,10 @@ export function readContainerStatus(r, end) {
         m.anonymousPaths = withElement(m.anonymousPaths, r.string());
         break;
       }
+      case 1200: {
+        m.listeners = readListeners(r, readEnd(r));
+        break;
+      }
       case 1520: {
         m.isExitCodeUnknown = r.bool();
         break;
@@ -4984,6 +4989,35 @@ export function readContainerStatus(r, end) {
   return m;
 }
 export const ContainerStatus = messageType('docker.swarmkit.v1.ContainerStatus', createContainerStatus, writeContainerStatus, readContainerStatus);
+
+export function createListeners(init) {
+  return { names: emptyList, clients: emptyList, ...init };
+}
+export function writeListeners(m, w) {
+  if (m.names !== emptyList) for (const v of m.names) w.uint32(10).string(v);
+  if (m.clients !== emptyList) for (const v of m.clients) w.uint32(18).string(v);
+  return w;
+}
+export function readListeners(r, end) {
+  const m = createListeners();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.names = withElement(m.names, r.string());
+        break;
+      }
+      case 2: {
+        m.clients = withElement(m.clients, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Listeners = messageType('docker.swarmkit.v1.Listeners', createListeners, writeListeners, readListeners);
 
 export function createPortStatus(init) {
   return { ports: emptyList, ...init };
@@ -12417,7 +12451,7 @@ export function readNodeFitness(r, end) {
 export const NodeFitness = messageType('docker.swarmkit.v1.NodeFitness', createNodeFitness, writeNodeFitness, readNodeFitness);
 
 export function createService(init) {
-  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', earlierRevision: undefined, creationMark: undefined, primary: undefined, repeatedSpecVersion: undefined, unaskedLosses: emptyList, ...init };
+  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', earlierRevision: undefined, creationMark: undefined, primary: undefined, repeatedSpecVersion: undefined, unaskedLosses: emptyList, upstream: undefined, ...init };
 }
 export function writeService(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -12448,6 +12482,7 @@ export function writeService(m, w) {
   if (m.primary !== undefined) writePrimaryStatus(m.primary, w.uint32(8482).fork()).ldelim();
   if (m.repeatedSpecVersion !== undefined) writeVersion(m.repeatedSpecVersion, w.uint32(8490).fork()).ldelim();
   if (m.unaskedLosses !== emptyList) for (const v of m.unaskedLosses) writeUnaskedLoss(v, w.uint32(8562).fork()).ldelim();
+  if (m.upstream !== undefined) writeUpstreamStatus(m.upstream, w.uint32(9602).fork()).ldelim();
   return w;
 }
 export function readService(r, end) {
@@ -12554,6 +12589,10 @@ export function readService(r, end) {
         m.unaskedLosses = withElement(m.unaskedLosses, readUnaskedLoss(r, readEnd(r)));
         break;
       }
+      case 1200: {
+        m.upstream = readUpstreamStatus(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -12561,6 +12600,50 @@ export function readService(r, end) {
   return m;
 }
 export const Service = messageType('docker.swarmkit.v1.Service', createService, writeService, readService);
+
+export function createUpstreamStatus(init) {
+  return { fronts: emptyList, listeners: emptyList, hasAnonymousVolumes: false, isLast: false, isCalled: false, ...init };
+}
+export function writeUpstreamStatus(m, w) {
+  if (m.fronts !== emptyList) for (const v of m.fronts) w.uint32(10).string(v);
+  if (m.listeners !== emptyList) for (const v of m.listeners) w.uint32(18).string(v);
+  if (m.hasAnonymousVolumes !== false) w.uint32(24).bool(m.hasAnonymousVolumes);
+  if (m.isLast !== false) w.uint32(32).bool(m.isLast);
+  if (m.isCalled !== false) w.uint32(40).bool(m.isCalled);
+  return w;
+}
+export function readUpstreamStatus(r, end) {
+  const m = createUpstreamStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.fronts = withElement(m.fronts, r.string());
+        break;
+      }
+      case 2: {
+        m.listeners = withElement(m.listeners, r.string());
+        break;
+      }
+      case 3: {
+        m.hasAnonymousVolumes = r.bool();
+        break;
+      }
+      case 4: {
+        m.isLast = r.bool();
+        break;
+      }
+      case 5: {
+        m.isCalled = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UpstreamStatus = messageType('docker.swarmkit.v1.UpstreamStatus', createUpstreamStatus, writeUpstreamStatus, readUpstreamStatus);
 
 export function createUnaskedLoss(init) {
   return { at: undefined, actor: '', mount: undefined, label: '', value: '', isAutomatic: false, ...init };
@@ -12831,7 +12914,7 @@ export function readEndpointVirtualIP(r, end) {
 export const EndpointVirtualIP = messageType('docker.swarmkit.v1.Endpoint.VirtualIP', createEndpointVirtualIP, writeEndpointVirtualIP, readEndpointVirtualIP);
 
 export function createTask(init) {
-  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: emptyList, endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: emptyList, jobIteration: undefined, volumes: emptyList, hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, probation: undefined, eviction: '', routePorts: emptyMap, departure: undefined, stoppedFor: '', replacement: undefined, isIsolated: false, ...init };
+  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: emptyList, endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: emptyList, jobIteration: undefined, volumes: emptyList, hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, probation: undefined, eviction: '', routePorts: emptyMap, departure: undefined, stoppedFor: '', replacement: undefined, isIsolated: false, upstream: undefined, ...init };
 }
 export function writeTask(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -12866,6 +12949,7 @@ export function writeTask(m, w) {
   if (m.stoppedFor !== '') w.uint32(8962).string(m.stoppedFor);
   if (m.replacement !== undefined) writeTaskReplacement(m.replacement, w.uint32(8970).fork()).ldelim();
   if (m.isIsolated !== false) w.uint32(9040).bool(m.isIsolated);
+  if (m.upstream !== undefined) writeTaskUpstream(m.upstream, w.uint32(9602).fork()).ldelim();
   return w;
 }
 export function readTask(r, end) {
@@ -12994,6 +13078,10 @@ export function readTask(r, end) {
         m.isIsolated = r.bool();
         break;
       }
+      case 1200: {
+        m.upstream = readTaskUpstream(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -13001,6 +13089,30 @@ export function readTask(r, end) {
   return m;
 }
 export const Task = messageType('docker.swarmkit.v1.Task', createTask, writeTask, readTask);
+
+export function createTaskUpstream(init) {
+  return { awaitedListeners: emptyList, ...init };
+}
+export function writeTaskUpstream(m, w) {
+  if (m.awaitedListeners !== emptyList) for (const v of m.awaitedListeners) w.uint32(10).string(v);
+  return w;
+}
+export function readTaskUpstream(r, end) {
+  const m = createTaskUpstream();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.awaitedListeners = withElement(m.awaitedListeners, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TaskUpstream = messageType('docker.swarmkit.v1.TaskUpstream', createTaskUpstream, writeTaskUpstream, readTaskUpstream);
 
 export function createTaskReplacement(init) {
   return { oldTaskId: '', handedOverAt: undefined, ...init };

@@ -19,8 +19,9 @@ import {
   UpdateConfig,
   type UpdateConfigFailureAction,
   type UpdateConfigUpdateOrder,
+  type UpstreamStatus,
 } from '#proto/gen/swarm';
-import { orderOf } from './edge/update-order.ts';
+import { orderOf, type RolloutKind } from './edge/update-order.ts';
 import { msOfDuration } from './time.ts';
 
 export const defaultRestartDelaySeconds = 5;
@@ -63,12 +64,19 @@ export interface EffectiveUpdateConfig {
   readonly order: UpdateConfigUpdateOrder;
 }
 
-export function updateConfigOf(spec: ServiceSpec | undefined): EffectiveUpdateConfig {
-  return effective(filledUpdate(spec, spec?.update));
+/** The order of a service behind a route depends on `upstream`. */
+export function updateConfigOf(
+  spec: ServiceSpec | undefined,
+  upstream?: UpstreamStatus,
+): EffectiveUpdateConfig {
+  return effective(filledUpdate(spec, 'update', upstream));
 }
 
-export function rollbackConfigOf(spec: ServiceSpec | undefined): EffectiveUpdateConfig {
-  return effective(filledUpdate(spec, spec?.rollback));
+export function rollbackConfigOf(
+  spec: ServiceSpec | undefined,
+  upstream?: UpstreamStatus,
+): EffectiveUpdateConfig {
+  return effective(filledUpdate(spec, 'rollback', upstream));
 }
 
 function effective(config: UpdateConfig): EffectiveUpdateConfig {
@@ -125,12 +133,14 @@ function filledRestart(policy: RestartPolicy | undefined): RestartPolicy {
 
 function filledUpdate(
   spec: ServiceSpec | undefined,
-  config: UpdateConfig | undefined,
+  kind: RolloutKind,
+  upstream: UpstreamStatus | undefined,
 ): UpdateConfig {
+  const config = spec?.[kind];
   return UpdateConfig.create({
     ...(config ?? { parallelism: defaultUpdateParallelism }),
     monitor: config?.monitor ?? seconds(defaultMonitorSeconds),
-    order: orderOf(spec, config),
+    order: orderOf(spec, kind, upstream),
     isOrderOpen: false,
   });
 }
@@ -157,13 +167,13 @@ function filledTask(task: TaskSpec): TaskSpec {
 }
 
 /** Returns the spec with all defaults filled in. Jobs have no update config, which is refused. */
-export function withDefaults(spec: ServiceSpec): ServiceSpec {
+export function withDefaults(spec: ServiceSpec, upstream?: UpstreamStatus): ServiceSpec {
   const task = spec.task && filledTask(spec.task);
   if (spec.replicatedJob !== undefined || spec.globalJob !== undefined) return { ...spec, task };
   return {
     ...spec,
     task,
-    update: filledUpdate(spec, spec.update),
-    rollback: filledUpdate(spec, spec.rollback),
+    update: filledUpdate(spec, 'update', upstream),
+    rollback: filledUpdate(spec, 'rollback', upstream),
   };
 }

@@ -6,10 +6,9 @@ import { humanMemory } from '#lib/text/memory';
 import { printable } from '#lib/text/printable';
 import { durationText } from '#lib/text/units';
 import { builtLabel } from '#proto/model/images/built';
-import { settings } from '#proto/model/settings/table';
 import { isMasked, withMaskedOptions, withoutPasswords } from '#proto/model/volumes/passwords';
 import type { MountJson, ReferenceFileJson, ServiceSpecJson } from '#services/api-types/specs';
-import { essential, modeOf, withNormalLists } from './compare.ts';
+import { essential, modeOf, statedOrders, withNormalLists } from './compare.ts';
 import { imageLabel, stackLabel } from './stack-labels.ts';
 
 /** One field in which two specs differ. */
@@ -196,13 +195,10 @@ function shown(spec: ServiceSpecJson, networkNames: ReadonlyMap<string, string>)
   return { ...withStatedOrders(essential(fields) as Fields, spec), ...named };
 }
 
-/** With routes, an absent order may mean start-first, so that stop-first is not the default. */
 function withStatedOrders(fields: Fields, spec: ServiceSpecJson): Fields {
-  if (!spec.Labels?.[settings.route.name]) return fields;
-  const stated = (['UpdateConfig', 'RollbackConfig'] as const).flatMap((key) => {
-    const Order = spec[key]?.Order?.toLowerCase();
+  const stated = statedOrders(spec).map(([key, Order]) => {
     const others = own(fields, key);
-    return Order ? [[key, { ...(isObject(others) ? others : {}), Order }]] : [];
+    return [key, { ...(isObject(others) ? others : {}), Order }];
   });
   return { ...fields, ...Object.fromEntries(stated) };
 }

@@ -1,6 +1,7 @@
 /** Compares a stored service spec with a new one, so that deploying again updates only what differs. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { keepsOrderOpen } from '#proto/model/edge/update-order';
 import {
   asSet,
   normalAliases,
@@ -12,7 +13,6 @@ import {
   sortedBy,
   withoutRepetitions,
 } from '#proto/model/revision/lists';
-import { settings } from '#proto/model/settings/table';
 import type {
   ContainerSpecJson,
   PortJson,
@@ -142,11 +142,17 @@ function comparable(spec: ServiceSpecJson): unknown {
     UpdateConfig: withStoredRatio(spec.UpdateConfig),
     RollbackConfig: withStoredRatio(spec.RollbackConfig),
   });
-  // With routes, an absent order may mean start-first.
-  const configs = spec.Labels?.[settings.route.name]
-    ? [spec.UpdateConfig, spec.RollbackConfig]
-    : [];
-  return [rest, modeOf(spec), configs.map((config) => (config?.Order ?? '').toLowerCase())];
+  return [rest, modeOf(spec), statedOrders(spec)];
+}
+
+/** The orders that differ from an absent one even if they are stop-first, by the key of their config. */
+export function statedOrders(spec: ServiceSpecJson): [string, string][] {
+  const keys = { UpdateConfig: 'update', RollbackConfig: 'rollback' } as const;
+  return (['UpdateConfig', 'RollbackConfig'] as const).flatMap((key): [string, string][] => {
+    const order = spec[key]?.Order?.toLowerCase();
+    const counts = keepsOrderOpen(keys[key], spec.Labels, spec.UpdateConfig?.Order);
+    return order && counts ? [[key, order]] : [];
+  });
 }
 
 export function isSameService(a: ServiceSpecJson, b: ServiceSpecJson): boolean {

@@ -8,7 +8,6 @@ import { ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
 import { abortable, settleAll } from '#lib/signal';
-import { builtInDefaults, type DefaultsDeps, dnsWithDefaults } from '#machine/containers/defaults';
 import {
   afterReport,
   type HealthCheck,
@@ -22,29 +21,18 @@ import {
   type ProberDeps,
   probeUntilChange,
 } from '#machine/containers/prober';
-import type { TaskFiles } from '#machine/containers/task-files';
 import type { Healthcheck } from '#machine/images/registry-client/image-config';
 import type { ImageGate } from '#machine/images/signatures/gate';
 import type { ImageInfo } from '#machine/images/types';
-import {
-  hostnameAddressOf,
-  type TaskAttachment,
-} from '#machine/network/attachment/task-attachment';
 import type { ContainerNetworks } from '#machine/network/container-networks';
-import {
-  parseResolvConf,
-  renderHostResolvConf,
-  renderResolvConf,
-} from '#machine/network/resolver/resolv-conf';
 import type { HealthReport } from '#machine/runtime/health-report';
 import type { ContainerRequest, MountRequest, Runtime } from '#machine/runtime/types';
 import type { VolumeGate } from '#machine/volumes/gate';
-import type { ContainerSpec, NodeDescription, PortConfig, Task } from '#proto/gen/swarm';
+import type { ContainerSpec, Listeners, PortConfig, Task } from '#proto/gen/swarm';
 import { MountType, TaskState } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { containerIdOf } from '#proto/model/container-ids';
 import { isRouted } from '#proto/model/edge/routes';
-import type { Owner } from '#proto/model/files/archive';
 import { carriedOf, carriesFiles } from '#proto/model/files/carried';
 import { isBuilt } from '#proto/model/images/built';
 import { removedLogMs } from '#proto/model/logging/removed-log';
@@ -53,9 +41,8 @@ import { unhealthyGraceMs } from '#proto/model/ready';
 import type { Reason } from '#proto/model/reasons/sentences';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel, taskName } from '#proto/model/task-name';
-import { expandNames, expandTemplate, templateContextOf } from '#proto/model/template';
+import { expandNames, templateContextOf } from '#proto/model/template';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
-import type { DependencyStore } from '../../secrets/dependency-store.ts';
 import type { ContainerView } from '../next-step.ts';
 import { originOf } from '../origins.ts';
 import type { Survivor } from '../surviving-files.ts';
@@ -66,21 +53,17 @@ import type {
   WatchOutcome,
 } from '../types.ts';
 import { Adoptions } from './adoptions.ts';
-import {
-  checkCarried,
-  filesOwnerOf,
-  treesOf,
-  uncoveredVolumes,
-  volumeUsesOf,
-} from './carried-files.ts';
+import { checkCarried, filesOwnerOf, uncoveredVolumes, volumeUsesOf } from './carried-files.ts';
 import { followChecks, healthCheckOfTask } from './checks.ts';
-import { containerRequest, hostnameOf } from './container-request.ts';
+import { containerRequest } from './container-request.ts';
 import { viewOf } from './container-view.ts';
 import { ImagePuller, type ImagePullerDeps } from './image-puller.ts';
 import { type ListeningDeps, untilListening } from './listening.ts';
+import { type OwnFilesDeps, writeOwnFiles } from './own-files.ts';
 import { hostPortRequests, portConfigs, shareHostPort } from './ports.ts';
 import { isSameRegistry, parseRegistryAuth } from './registry-auth.ts';
-import { aliasEntries, networkingOf } from './task-networking.ts';
+import { networkingOf } from './task-networking.ts';
+import { socketsOf, untilListeningAsBefore, untilUnused } from './upstream.ts';
 
 /**
  * How many containers are created, started or removed at once. More would only slow each of them
@@ -96,20 +79,17 @@ const killedExitCode = 137;
 /** The parts of the network that the executor uses. */
 export type TaskNetwork = Pick<
   ContainerNetworks,
-  'attach' | 'publish' | 'started' | 'detach' | 'find' | 'has' | 'waitForDrain'
+  'attach' | 'publish' | 'started' | 'detach' | 'find' | 'has' | 'waitForDrain' | 'hasOtherBackends'
 >;
 
-export interface ExecutorDeps extends DefaultsDeps, ListeningDeps {
+export interface ExecutorDeps extends OwnFilesDeps, ListeningDeps {
   /** `machine/containerd/containers/containers.ts` implements its `containers`. */
   readonly runtime: Runtime;
   readonly copier: ImagePullerDeps['copier'];
   readonly network: TaskNetwork;
-  readonly taskFiles: TaskFiles;
   readonly imageGate: Pick<ImageGate, 'admit'>;
   readonly volumes: { readonly gate: Pick<VolumeGate, 'probe' | 'thawOf'> };
-  readonly dependencies: DependencyStore;
   readonly log: Logger;
-  describeNode(): NodeDescription;
   /** Gets the results of primary checks; undefined if there is none at present. */
   onPrimaryCheck(taskId: string, passes: boolean | undefined): void;
 }
@@ -214,7 +194,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       this.#deps.network.attach(containerIdOf(task.id), networkingOf(task)),
     ]);
     const filesOwner = await filesOwnerOf(task, image, runtime.images);
-    const files = await this.#writeFiles(task, spec, attachment, filesOwner);
+    const files = await writeOwnFiles(this.#deps, task, spec, attachment, filesOwner);
     const base = containerRequest(task, spec, {
       image: image.name,
       imageDigest: image.targetDigest,
@@ -249,7 +229,8 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const owner = carriesFiles(task.spec)
       ? (await runtime.containers.inspect(id))?.request.filesOwner
       : undefined;
-    if (!this.#prepared.delete(id)) await this.#writeFiles(task, specOf(task), attachment, owner);
+    const isPrepared = this.#prepared.delete(id);
+    if (!isPrepared) await writeOwnFiles(this.#deps, task, specOf(task), attachment, owner);
     // The task that this one replaces has ended by now, so its volumes show what it has written.
     for (const use of owner ? volumeUsesOf(task, specOf(task), owner, this.#deps.dependencies) : [])
       await taskFiles.carriedVolumes.ready(use);
@@ -275,7 +256,11 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   }
 
   hasStartCheck(task: Task): boolean {
-    return this.#healthCheck(task) !== undefined || isRouted(task);
+    return this.#healthCheck(task) !== undefined || mustListen(task);
+  }
+
+  socketsOf(task: Task, pid: number): Listeners {
+    return socketsOf(task, pid, this.#deps);
   }
 
   /** The results of a container's health checks; undefined if it has none. */
@@ -330,11 +315,13 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const outcome: WatchOutcome = check
       ? await probeUntilChange(check, isStarting, this.#proberDeps(task, id, starting), signal)
       : { kind: 'healthy' };
-    if (outcome.kind !== 'healthy' || !isStarting || !isRouted(starting.task())) return outcome;
+    if (outcome.kind !== 'healthy' || !isStarting || !mustListen(starting.task())) return outcome;
     const view = viewOf(await this.#deps.runtime.containers.inspect(id));
     if (view.kind !== 'running') return { kind: 'ended' };
     await untilListening(view.pid, starting, this.#deps, signal);
-    if (check !== undefined || starting.probationMs === 0) return outcome;
+    const isHealthy = check !== undefined;
+    await untilListeningAsBefore({ pid: view.pid, isHealthy }, starting, this.#deps, signal);
+    if (isHealthy || starting.probationMs === 0) return outcome;
     await sleep(this.#deps.clock, starting.probationMs, signal);
     await untilListening(view.pid, starting, this.#deps, signal);
     return outcome;
@@ -381,6 +368,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     // Do not drain an ended or unhealthy container: managers do not know about its state yet.
     if (task.desiredState >= TaskState.SHUTDOWN) {
       await this.#deps.network.waitForDrain(task.id, signal, task);
+      if (task.upstream !== undefined) await this.#finishRequests(task, signal);
       if (signal.aborted) throw signal.reason;
     }
     const { clock, runtime, volumes } = this.#deps;
@@ -394,6 +382,13 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const isLate = graceMs > 0 && clock.monotonic() - startMs >= graceMs;
     if (!isLate || code !== killedExitCode) return undefined;
     return { code: 'killed', detail: `${graceMs / 1000}s` };
+  }
+
+  /** Before the last task of a service stops, the leader holds the routes and waits for their requests. */
+  async #finishRequests(task: Task, signal: AbortSignal): Promise<void> {
+    if (!this.#deps.network.hasOtherBackends(task.id)) return;
+    const view = viewOf(await this.#deps.runtime.containers.inspect(containerIdOf(task.id)));
+    if (view.kind === 'running') await untilUnused(task, view.pid, this.#deps, signal);
   }
 
   holdsNetwork({ id }: Task): boolean {
@@ -457,37 +452,10 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     this.#deps.onPrimaryCheck(taskId, undefined);
     await taskFiles.remove(taskId, containerId);
   }
+}
 
-  /** Writes the agent's own files for the container: the files in /etc, secrets and configs. */
-  async #writeFiles(
-    task: Task,
-    spec: ContainerSpec,
-    attachment: TaskAttachment,
-    filesOwner: Owner | undefined,
-  ): Promise<MountRequest[]> {
-    const context = templateContextOf(task, this.#deps.describeNode());
-    const { containerId } = attachment;
-    const { taskFiles, dependencies, defaults = builtInDefaults } = this.#deps;
-    const fromNode = parseResolvConf(await taskFiles.readResolvConf());
-    const dns = dnsWithDefaults(spec.dnsConfig, defaults);
-    // A container with its own network uses the node's resolver, which forwards to the spec's
-    // servers.
-    const render = attachment.networking.kind === 'own' ? renderResolvConf : renderHostResolvConf;
-    const input = {
-      hostname: hostnameOf(task, spec, context),
-      address: hostnameAddressOf(attachment),
-      hosts: [
-        ...spec.hosts.map((entry) => expandTemplate(entry, context)),
-        ...aliasEntries(task, context),
-      ],
-      hostGatewayIps: defaults.hostGatewayIps,
-      resolvConf: render(dns, fromNode),
-    };
-    const etc = await taskFiles.writeEtc(containerId, input, spec.readOnly ? 'ro' : 'rw');
-    const secrets = dependencies.filesOf(spec, task.id, context);
-    const trees = filesOwner ? treesOf(task, spec, filesOwner, dependencies) : [];
-    return [...(await taskFiles.secrets.write(containerId, secrets, trees)), ...etc];
-  }
+function mustListen(task: Task): boolean {
+  return isRouted(task) || Boolean(task.upstream?.awaitedListeners.length);
 }
 
 function specOf(task: Task): ContainerSpec {

@@ -11,6 +11,7 @@ import type { ContainerNetworks } from '#machine/network/container-networks';
 import { type HostListener, parseListeners } from '#machine/network/listeners';
 import type { CheckTaskPortsResponse } from '#proto/gen/shoal';
 import { containerIdOf } from '#proto/model/container-ids';
+import { isRouted } from '#proto/model/edge/routes';
 import type { StartObserver } from '../types.ts';
 
 /** Most servers listen within a second. The pause grows with the time that has passed. */
@@ -18,7 +19,7 @@ const pauseMsMin = 25;
 const pauseMsMax = 1_000;
 const pauseShare = 0.1;
 /** A normal start should not show an error in `service ps`. */
-const explainAfterMs = 3_000;
+export const explainAfterMs = 3_000;
 const portsShownMax = 5;
 
 export interface ListeningDeps {
@@ -26,6 +27,10 @@ export interface ListeningDeps {
   readonly network: Pick<ContainerNetworks, 'find'>;
   /** Reads a file in /proc; empty if it does not exist. */
   readKernelFile(path: string): string;
+}
+
+export function pauseAfter(waitedMs: number): number {
+  return Math.min(pauseMsMax, Math.max(pauseMsMin, waitedMs * pauseShare));
 }
 
 /** Rejects when the signal aborts. Reads the ports again each time: a user may correct them. */
@@ -36,7 +41,7 @@ export async function untilListening(
   signal: AbortSignal,
 ): Promise<void> {
   const startMs = clock.monotonic();
-  for (;;) {
+  while (isRouted(observer.task())) {
     const { id, routePorts } = observer.task();
     const container = { id: containerIdOf(id), pid };
     const closed = findClosedPort(container, Object.values(routePorts), kernel);
@@ -45,23 +50,40 @@ export async function untilListening(
     const detail = `port ${closed.closedPort} of its route${closed.advice && `: ${closed.advice}`}`;
     const waitedMs = clock.monotonic() - startMs;
     if (waitedMs >= explainAfterMs) observer.onWait({ code, detail });
-    await sleep(clock, Math.min(pauseMsMax, Math.max(pauseMsMin, waitedMs * pauseShare)), signal);
+    await sleep(clock, pauseAfter(waitedMs), signal);
   }
+}
+
+export type Kernel = Omit<ListeningDeps, 'clock'>;
+
+function tcpListenersOf(pid: number, { readKernelFile }: Kernel): HostListener[] {
+  return ['tcp', 'tcp6'].flatMap((name) =>
+    parseListeners(readKernelFile(`/proc/${pid}/net/${name}`), 'tcp'),
+  );
+}
+
+/** The ports to which the edge can connect. */
+function servedPorts(id: string, listeners: readonly HostListener[], kernel: Kernel): Set<number> {
+  const attachment = kernel.network.find(id);
+  const served = ['0.0.0.0', '::', ...(attachment ? servedAddressesOf(attachment) : [])];
+  const isServed = ({ host }: HostListener): boolean => served.includes(unmapped(host));
+  return new Set(listeners.filter(isServed).map(({ port }) => port));
+}
+
+/** The ports to which other tasks can connect, on any of the container's networks. */
+export function openPortsOf(pid: number, kernel: Kernel): Set<number> {
+  const listeners = tcpListenersOf(pid, kernel);
+  return new Set(listeners.flatMap(({ host, port }) => (isLoopback(unmapped(host)) ? [] : port)));
 }
 
 /** The first of `ports` to which the edge could not connect; undefined if there is none. */
 export function findClosedPort(
   { id, pid }: { readonly id: string; readonly pid: number },
   ports: readonly number[],
-  { readKernelFile, network }: Omit<ListeningDeps, 'clock'>,
+  kernel: Kernel,
 ): CheckTaskPortsResponse | undefined {
-  const listeners = ['tcp', 'tcp6'].flatMap((name) =>
-    parseListeners(readKernelFile(`/proc/${pid}/net/${name}`), 'tcp'),
-  );
-  const attachment = network.find(id);
-  const served = ['0.0.0.0', '::', ...(attachment ? servedAddressesOf(attachment) : [])];
-  const isServed = ({ host }: HostListener): boolean => served.includes(unmapped(host));
-  const open = new Set(listeners.filter(isServed).map(({ port }) => port));
+  const listeners = tcpListenersOf(pid, kernel);
+  const open = servedPorts(id, listeners, kernel);
   const closedPort = ports.find((port) => !open.has(port));
   if (closedPort === undefined) return undefined;
   const areAllClosed = listeners.every(
@@ -82,7 +104,7 @@ export function findClosedPort(
 }
 
 /** Java binds an IPv4 address with a socket of IPv6, which has it in the last 32 bits. */
-function unmapped(host: string): string {
+export function unmapped(host: string): string {
   const value = parseIp(host)?.value ?? 0n;
   return value >> 32n === 0xffffn ? formatIp({ family: 4, value: value & 0xffff_ffffn }) : host;
 }

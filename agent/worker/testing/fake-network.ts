@@ -55,6 +55,8 @@ export class FakeNetwork implements TaskNetwork, AttachmentNetwork {
 
   async waitForDrain(): Promise<void> {}
 
+  hasOtherBackends = (): boolean => false;
+
   async detach(containerId: string): Promise<void> {
     this.attached.delete(containerId);
     for (const link of [...this.connected]) {

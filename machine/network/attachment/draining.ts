@@ -1,7 +1,7 @@
 /** Waits until no node sends new connections to a container that is to stop. */
 
 import type { Clock } from '#lib/clock';
-import { EndpointState, type NetworkTable } from '#proto/gen/shoal';
+import { EndpointState, type NetworkTable, type TableEndpoint } from '#proto/gen/shoal';
 import { type Task, TaskState } from '#proto/gen/swarm';
 import { replacedDrainMs, replaces, requestsDrainMs } from '#proto/model/edge/drain';
 import { isMesh } from '#proto/model/network';
@@ -50,6 +50,16 @@ export async function waitForDrain(
   await waitForTables(deps, limitMs, isDone, signal);
   if (limitMs >= replacedDrainMs || isDone() || !isReplaced(tables.tables(), taskId)) return;
   await waitForTables(deps, replacedDrainMs - limitMs, isDone, signal);
+}
+
+/** Whether another task of the same service gets the new connections. */
+export function hasOtherBackends(tables: readonly NetworkTable[], taskId: string): boolean {
+  return tables.some((table) => {
+    const own = findEndpoint(table, taskId);
+    const serves = ({ serviceId, state }: TableEndpoint): boolean =>
+      serviceId === own?.serviceId && state === EndpointState.ENDPOINT_READY;
+    return table.endpoints.some((other) => other !== own && serves(other));
+  });
 }
 
 function isReplaced(tables: readonly NetworkTable[], taskId: string): boolean {

@@ -44,7 +44,7 @@ export function serviceHandlers(deps: ControlDeps): Pick<ControlHandlers, Servic
     getService: async ({ serviceId, insertDefaults }) => {
       const service = redactService(requireStored(store.view, 'service', serviceId));
       if (!insertDefaults) return { service };
-      const spec = service.spec && withDefaults(service.spec);
+      const spec = service.spec && withDefaults(service.spec, service.upstream);
       return { service: { ...service, spec } };
     },
     listServices: async ({ filters }) => {

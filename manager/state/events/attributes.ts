@@ -11,6 +11,7 @@ import {
   type Service,
   type Task,
 } from '#proto/gen/swarm';
+import { deepEqual } from '#proto/model/equal';
 import { nodeStateText, updateStateText } from '#proto/model/events/state-texts';
 import { cloneConditions } from '#proto/model/node/clones';
 import { summarize } from '#proto/model/node/conditions';
@@ -60,7 +61,9 @@ function serviceAttributes(
   addChange(attributes, 'updatestate', states[0] ?? '', states[1] ?? '');
   addChange(attributes, 'rebalancestate', rebalanceText(previous), rebalanceText(service));
   Object.assign(attributes, releaseAttributes(service, previous));
-  const isNews = Object.keys(attributes).length > 1 || !hasNewFigures(service, previous);
+  const isDerived =
+    hasNewFigures(service, previous) || !deepEqual(service.upstream, previous.upstream);
+  const isNews = Object.keys(attributes).length > 1 || !isDerived;
   return isNews ? attributes : undefined;
 }
 

@@ -32,6 +32,7 @@ export function newTask(
     serviceAnnotations: spec?.annotations,
     endpoint: Endpoint.create({ spec: spec?.endpoint }),
     routePorts: routePortsOf(spec),
+    upstream: service.upstream && { awaitedListeners: service.upstream.listeners },
     logDriver: spec?.task?.logDriver ?? info.cluster?.spec?.taskDefaults?.logDriver,
     status: TaskStatus.create({ timestamp: timestampOfMs(info.nowMs), message: 'created' }),
     desiredState: desiredState === TaskState.RUNNING ? runState(service) : desiredState,

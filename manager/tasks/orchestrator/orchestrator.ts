@@ -5,6 +5,7 @@ import { TaskReaper } from './reaper/reaper.ts';
 import { VersionReaper } from './reaper/version-reaper.ts';
 import { ServiceLoop } from './service-loop.ts';
 import { StoredTimes } from './stored-times.ts';
+import { UpstreamKeeper } from './upstreams/keeper.ts';
 import { VolumeStops } from './volume-stops.ts';
 
 /** Lets `times` see every stored time. It must start before the loops that read them. */
@@ -32,6 +33,7 @@ export class Orchestrator {
     const times = new StoredTimes(deps.clock);
     this.#parts = [
       timeKeeper(times, deps),
+      new LeaderLoop(new UpstreamKeeper(deps), deps),
       new ServiceLoop('replicated', deps, times),
       new ServiceLoop('global', deps, times),
       new ServiceLoop('replicated-job', deps, times),

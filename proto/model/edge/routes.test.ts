@@ -6,7 +6,6 @@ import {
   ClusterSpec,
   ContainerSpec,
   EndpointSpec,
-  HealthConfig,
   Meta,
   Mount,
   MountType,
@@ -172,21 +171,6 @@ test('update order: requests can wait → a warning only if the drain may use up
   assert.equal(warningOf({}), '');
   assert.equal(warningOf({ 'shoal.route.drain': '1m', 'shoal.route.wait': '2m' }), '');
   assert.match(warningOf({ 'shoal.route.drain': '1m' }), /make shoal.route.wait longer/);
-});
-
-test('a database holds routes → a warning unless its spec shows a check', () => {
-  const warningOf = (container: Partial<ContainerSpec>): string => {
-    const annotations = Annotations.create({ labels: { 'shoal.hold-routes': 'true' } });
-    return serviceWarnings(ServiceSpec.create({ annotations, task: taskWith(container) })).join();
-  };
-  const checking = (test: string[]) => ({ healthcheck: HealthConfig.create({ test }) });
-  for (const container of [{}, checking(['NONE'])]) {
-    assert.match(warningOf(container), /without a health check, shoal.hold-routes/);
-  }
-  const primary = { labels: { 'shoal.primary-cmd': 'true' } };
-  for (const container of [checking(['CMD', 'true']), checking([]), primary]) {
-    assert.equal(warningOf(container), '');
-  }
 });
 
 test('routes: a port that is probably not meant → a warning', () => {

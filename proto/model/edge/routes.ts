@@ -7,6 +7,7 @@ import { settings } from '../settings/table.ts';
 import { fallbackHosts, isFallback } from './fallback.ts';
 import { HostClaims, type Rival } from './host-claims.ts';
 import { defaultPortAmong, routeKey } from './route.ts';
+import { frontsOf } from './upstreams.ts';
 
 export interface ServiceRoute {
   /** In lower case and ASCII. It may begin with `*.`, or be one of `fallbackHosts`. */
@@ -89,9 +90,14 @@ export function drainMsOf(spec: ServiceSpec | undefined): number {
   return Math.round(readStored(labels, settings.routeDrain));
 }
 
-/** Whether the service is a database that holds the routes of its users. */
-export function holdsRoutes({ spec }: Pick<Service, 'spec'>): boolean {
+/** Whether a label says that all routed services on its networks need the service. */
+export function isMarkedDatabase({ spec }: Pick<Service, 'spec'>): boolean {
   return readStored(spec?.annotations?.labels, settings.holdRoutes) === 'true';
+}
+
+/** Whether the routes of other services are held while planned work stops this one. */
+export function holdsRoutes(service: Pick<Service, 'spec' | 'upstream'>): boolean {
+  return frontsOf(service.upstream).length > 0 || isMarkedDatabase(service);
 }
 
 /** The `Task.route_ports` for a task of the spec. */

@@ -1,4 +1,4 @@
-/** The order in which the tasks of a service with routes are replaced, if the user names none. */
+/** The order in which the tasks of a service with or behind routes are replaced, if the user names none. */
 
 import {
   type Mount,
@@ -7,32 +7,72 @@ import {
   type ServiceSpec,
   type UpdateConfig,
   UpdateConfigUpdateOrder,
+  type UpstreamStatus,
 } from '#proto/gen/swarm';
 import { neededBy } from '../host-access/policy.ts';
+import { type Labels, settings } from '../settings/table.ts';
 import { staysTogether } from '../volumes/local-data.ts';
 import { hasRoutes } from './routes.ts';
+import { isStateless } from './upstreams.ts';
 
 const { START_FIRST, STOP_FIRST } = UpdateConfigUpdateOrder;
 
 /** Whether the user has left the order of the update or rollback to Shoal. */
-export function isOrderOpen(config: UpdateConfig | undefined): boolean {
+function isOrderOpen(config: UpdateConfig | undefined): boolean {
   return config === undefined || config.isOrderOpen;
 }
 
-/** `config` is the update or rollback configuration of the spec. */
+export type RolloutKind = 'update' | 'rollback';
+
+/**
+ * Whether an absent order may mean start-first, so that it differs from a stated stop-first.
+ * `updateOrder` is the stated order of updates, in the words of the API.
+ */
+export function keepsOrderOpen(
+  kind: RolloutKind,
+  labels: Labels | null | undefined,
+  updateOrder: string | undefined,
+): boolean {
+  if (kind === 'rollback' && updateOrder?.toLowerCase() === 'start-first') return true;
+  const { route, routeFallback, dependsOn } = settings;
+  return [route, routeFallback, dependsOn].some(({ name }) => labels?.[name]);
+}
+
+/** Undefined if the user has named none. A rollback without an order has that of updates. */
+export function namedOrderOf(
+  spec: ServiceSpec | undefined,
+  kind: RolloutKind,
+): UpdateConfigUpdateOrder | undefined {
+  return [spec?.[kind], spec?.update].find((config) => !isOrderOpen(config))?.order;
+}
+
 export function orderOf(
   spec: ServiceSpec | undefined,
-  config: UpdateConfig | undefined,
+  kind: RolloutKind,
+  upstream?: UpstreamStatus,
 ): UpdateConfigUpdateOrder {
-  if (config !== undefined && !config.isOrderOpen) return config.order;
-  const mayOverlap = spec !== undefined && hasRoutes(spec) && whyNoOverlap(spec) === undefined;
+  const named = namedOrderOf(spec, kind);
+  if (named !== undefined) return named;
+  const mayOverlap = spec && servesRequests(spec, upstream) && whyNoOverlap(spec) === undefined;
   return mayOverlap ? START_FIRST : STOP_FIRST;
 }
 
+/** Whether the service answers requests and leaves its state to others, so that it can run twice. */
+function servesRequests(spec: ServiceSpec | undefined, upstream?: UpstreamStatus): boolean {
+  return hasRoutes(spec) || (isStateless(upstream) && !hasIdentity(spec));
+}
+
+/** Whether the replicas know their slots, or elect a primary. */
+function hasIdentity(spec: ServiceSpec | undefined): boolean {
+  const { env = [], hostname = '', labels = {} } = spec?.task?.container ?? {};
+  if ([settings.primaryHttp, settings.primaryCmd].some(({ name }) => labels[name])) return true;
+  return [hostname, ...env].some((text) => text.includes('.Task.Slot'));
+}
+
 /** The changes in which two tasks run side by side, unless the user has said that they can share files. */
-export function overlappingKinds(spec: ServiceSpec | undefined): ('update' | 'rollback')[] {
+export function overlappingKinds(spec: ServiceSpec | undefined): RolloutKind[] {
   const kinds = staysTogether(spec) ? [] : (['update', 'rollback'] as const);
-  return kinds.filter((kind) => orderOf(spec, spec?.[kind]) === START_FIRST);
+  return kinds.filter((kind) => orderOf(spec, kind) === START_FIRST);
 }
 
 /**
@@ -59,15 +99,17 @@ export function whyNoOverlap(spec: ServiceSpec): string | undefined {
 
 /**
  * Whether a replica may run on two nodes at once while it moves. Unless the user has named an order,
- * the spec must show that the program has no need to be alone: it serves routes, or it has several
+ * the spec must show that the program has no need to be alone: it serves requests, or it has several
  * replicas that do not know their slots. A lone worker, such as a scheduler of jobs, may have that need.
  */
-export function mayRunTwice(spec: ServiceSpec | undefined, replicas: number): boolean {
+export function mayRunTwice(
+  spec: ServiceSpec | undefined,
+  replicas: number,
+  upstream?: UpstreamStatus,
+): boolean {
   if (!isOrderOpen(spec?.update)) return spec?.update?.order === START_FIRST;
-  const { mounts = [], env = [], hostname = '' } = spec?.task?.container ?? {};
-  if (mounts.some(isSharedForWriting)) return false;
-  const hasIdentity = [hostname, ...env].some((text) => text.includes('.Task.Slot'));
-  return hasRoutes(spec) || (replicas > 1 && !hasIdentity);
+  if (spec?.task?.container?.mounts.some(isSharedForWriting)) return false;
+  return servesRequests(spec, upstream) || (replicas > 1 && !hasIdentity(spec));
 }
 
 /** Each container has its own tmpfs and its own volumes without a name. */

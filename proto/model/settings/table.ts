@@ -304,9 +304,8 @@ export const settings = {
     help: 'How long an update waits for a running task to pass its ready check',
   }),
   holdRoutes: updates('shoal.hold-routes', word('true', 'false'), {
-    initial: 'false',
     flag: '--hold-routes',
-    help: "Make requests to the stack's routes wait while planned work stops this database",
+    help: "Make requests to the stack's routes wait while planned work stops this service, even without depends_on",
   }),
   runtime: runtimes('shoal.runtime', runtimeName, {
     initial: '',

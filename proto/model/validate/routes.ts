@@ -4,10 +4,8 @@ import { PortConfigProtocol, type ServiceSpec, UpdateConfigUpdateOrder } from '#
 import { bypassedPortsOf, namedRoutesOf } from '../edge/named-routes.ts';
 import { optionsOf, readOptions } from '../edge/options.ts';
 import { routeKey } from '../edge/route.ts';
-import { defaultPortOf, hasRoutes, holdsRoutes, httpsPort } from '../edge/routes.ts';
+import { defaultPortOf, hasRoutes, httpsPort } from '../edge/routes.ts';
 import { whyNoOverlap } from '../edge/update-order.ts';
-import { hasHealthCheck } from '../http-check.ts';
-import { hasPrimaryCheck } from '../primary.ts';
 import { releasePolicyOf } from '../release/release.ts';
 import { isJob } from '../revision/iteration.ts';
 import { invalidLabel, read, readStored } from '../settings/read.ts';
@@ -39,25 +37,12 @@ export function validateRoutes(spec: ServiceSpec): void {
 }
 
 export function routeWarnings(spec: ServiceSpec): string[] {
-  if (!hasRoutes(spec)) return holdWarnings(spec);
+  if (!hasRoutes(spec)) return [];
   return [
     ...guessedPortWarnings(spec),
     ...tlsPortWarnings(spec),
     ...optionWarnings(spec),
     ...orderWarnings(spec),
-    ...holdWarnings(spec),
-  ];
-}
-
-/** Only the node knows the health check of an image. Any setting of a check shows that there is one. */
-function holdWarnings(spec: ServiceSpec): string[] {
-  const container = spec.task?.container;
-  const tunesCheck = container?.healthcheck?.test.length === 0;
-  const isChecked = hasHealthCheck(container) || tunesCheck || hasPrimaryCheck(spec.task);
-  if (isChecked || !holdsRoutes({ spec })) return [];
-  return [
-    `without a health check, ${settings.holdRoutes.name} releases the requests before the new task ` +
-      'accepts connections: add a check, or set its interval if the image has one',
   ];
 }
 

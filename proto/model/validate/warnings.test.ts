@@ -113,7 +113,7 @@ it('service warnings: start-first with a volume → only if the tasks can write 
     const task = TaskSpec.create({ container: ContainerSpec.create({ mounts }) });
     return serviceWarnings(ServiceSpec.create({ task, ...orders })).join();
   };
-  assert.match(warningsOf(false, { update: first }), /the update order .* write to db at/);
+  assert.match(warningsOf(false, { update: first }), /update and rollback order .* write to db at/);
   assert.match(warningsOf(false, { rollback: first }), /the rollback order .* write to db at/);
   assert.equal(warningsOf(true, { update: first }) + warningsOf(false, {}), '');
 });

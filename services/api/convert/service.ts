@@ -11,6 +11,7 @@ import {
   type ListServiceStatusesResponseServiceStatus as ServiceStatus,
   type UpdateStatus,
 } from '#proto/gen/swarm';
+import { frontsOf } from '#proto/model/edge/upstreams';
 import { updateStateText } from '#proto/model/events/state-texts';
 import { hasPrimaryCheck } from '#proto/model/primary';
 import type { ReasonCode } from '#proto/model/reasons/sentences';
@@ -99,6 +100,11 @@ function primaryJson({ spec, primary }: Service): PrimaryJson | undefined {
   return { TaskID: primary.taskId, NodeID: primary.nodeId, ...standbys };
 }
 
+function upstreamJson({ upstream }: Service) {
+  const names = frontsOf(upstream);
+  return names.length > 0 ? { NeededBy: names, Listeners: upstream?.listeners ?? [] } : undefined;
+}
+
 /** Only an inspection shows these, as `AcceptedDiscards`. */
 export function acceptedDiscardJson({ path, actor, at }: AcceptedDiscard) {
   return { Path: path, Actor: actor, At: rfc3339(at) };
@@ -131,5 +137,6 @@ export function serviceJson(service: Service, status?: ServiceStatus, problem?: 
     ...ifSet<'ReleaseStatus', ReleaseJson>('ReleaseStatus', releaseJson(service)),
     ...ifSet('FollowStatus', followJson(service)),
     ...ifSet('PrimaryStatus', primaryJson(service)),
+    ...ifSet('UpstreamStatus', upstreamJson(service)),
   };
 }

@@ -252,6 +252,13 @@ function primary({ PrimaryStatus }: ServiceJson, { Labels }: ContainerSpecJson):
   ]);
 }
 
+function behindRoutes({ UpstreamStatus }: ServiceJson): string {
+  return block('Behind routes', [
+    ['Needed by', UpstreamStatus?.NeededBy.join(', ')],
+    ['Listens on', UpstreamStatus?.Listeners.join(', ')],
+  ]);
+}
+
 export function renderService(service: ServiceJson, nowMs: number): string {
   const { Spec } = service;
   const { ContainerSpec, Resources } = Spec.TaskTemplate;
@@ -290,6 +297,7 @@ export function renderService(service: ServiceJson, nowMs: number): string {
     ]),
     section('Ports', ports(service)),
     prettyRoutes(service),
+    behindRoutes(service),
     health(ContainerSpec),
     readyCheck(ContainerSpec),
     primary(service, ContainerSpec),

@@ -19,7 +19,8 @@ function bypasses(spec: ServiceSpecJson): Finding[] {
 
 /** The lock file of a database does not keep a second server out of another container. */
 function overlaps(spec: ServiceSpecJson): Finding[] {
-  const orders = { update: spec.UpdateConfig?.Order, rollback: spec.RollbackConfig?.Order };
+  const update = spec.UpdateConfig?.Order;
+  const orders = { update, rollback: spec.RollbackConfig?.Order || update };
   const kinds = Object.entries(orders).flatMap(([kind, order]) =>
     order === 'start-first' ? kind : [],
   );

@@ -21,7 +21,7 @@ export const mutants: readonly Mutant[] = [
   {
     ...{ by, needs, path },
     name: 'a drain runs a lone worker twice',
-    search: 'return mayRunTwice(service.spec, desiredReplicas(service));',
+    search: 'return mayRunTwice(service.spec, desiredReplicas(service), service.upstream);',
     replace: 'return true;',
   },
 ];

@@ -119,9 +119,8 @@ export const mutants: readonly Mutant[] = [
     name: 'a container that starts again after a reboot does not get its secrets again',
     needs: ['reboot without managers'],
     path: 'agent/task/executor/executor.ts',
-    search:
-      'if (!this.#prepared.delete(id)) await this.#writeFiles(task, specOf(task), attachment, owner);',
-    replace: 'this.#prepared.delete(id);',
+    search: 'if (!isPrepared) await writeOwnFiles(',
+    replace: 'if (false) await writeOwnFiles(',
     by: 'cluster',
   },
   {

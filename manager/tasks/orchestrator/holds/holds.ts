@@ -5,7 +5,8 @@ import type { TableHold } from '#proto/gen/shoal';
 import type { Service, Task } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { specInForce } from '#proto/model/depends-on';
-import { holdsRoutes, isRoutedService } from '#proto/model/edge/routes';
+import { holdsRoutes, isMarkedDatabase, isRoutedService } from '#proto/model/edge/routes';
+import { frontsOf } from '#proto/model/edge/upstreams';
 import { attachmentsOf } from '#proto/model/network';
 import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
@@ -23,7 +24,8 @@ export function networksOf(service: Service | undefined): string[] {
 
 /** Other stacks do not count: a user who may change one stack must not delay the requests of another. */
 function uses(user: Service, database: Service): boolean {
-  if (user.id === database.id) return false;
+  if (frontsOf(database.upstream).includes(user.spec?.annotations?.name ?? '')) return true;
+  if (user.id === database.id || !isMarkedDatabase(database)) return false;
   if (stackOf(user.spec?.annotations) !== stackOf(database.spec?.annotations)) return false;
   const shared = networksOf(database);
   return networksOf(user).some((id) => shared.includes(id));

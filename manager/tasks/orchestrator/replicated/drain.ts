@@ -195,7 +195,7 @@ function mayOverlap(draft: Draft, old: Task): boolean {
   if (isSideBySide(service)) return true;
   if (isDirty(draft, old))
     return updateConfig(service).order === UpdateConfigUpdateOrder.START_FIRST;
-  return mayRunTwice(service.spec, desiredReplicas(service));
+  return mayRunTwice(service.spec, desiredReplicas(service), service.upstream);
 }
 
 /** A careful drain stops no more replicas at a time than an update does. Undefined if one may stop. */

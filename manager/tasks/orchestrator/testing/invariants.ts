@@ -45,7 +45,9 @@ function checkCounts(view: ReadTx, service: Service, commit: Commit): void {
   }
   const isReplicated = serviceModeOf(service.spec) === 'replicated';
   const slots = [...groupSlots(tasks, isReplicated ? 'by-number' : 'by-node').values()];
-  const orders = [updateConfigOf(service.spec).order, rollbackConfigOf(service.spec).order];
+  const orders = [updateConfigOf, rollbackConfigOf].map(
+    (of) => of(service.spec, service.upstream).order,
+  );
   const startsFirst =
     orders.includes(UpdateConfigUpdateOrder.START_FIRST) || service.release !== undefined;
   const moving = service.rebalance?.moves.map(({ slot }) => slot) ?? [];

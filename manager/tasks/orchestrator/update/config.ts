@@ -6,7 +6,7 @@ import {
   UpdateConfigUpdateOrder,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { isOrderOpen } from '#proto/model/edge/update-order';
+import { namedOrderOf } from '#proto/model/edge/update-order';
 import { obstacleOf } from '#proto/model/release/obstacles';
 import { openRelease, releasePolicyOf } from '#proto/model/release/release';
 import {
@@ -25,7 +25,7 @@ export function isRollback(service: Service): boolean {
  */
 export function updateConfig(service: Service): EffectiveUpdateConfig {
   if (isRollback(service)) return rollbackConfig(service);
-  const config = updateConfigOf(service.spec);
+  const config = updateConfigOf(service.spec, service.upstream);
   if (openRelease(service) === undefined) return config;
   const order = UpdateConfigUpdateOrder.START_FIRST;
   const failureAction = UpdateConfigFailureAction.ROLLBACK;
@@ -40,7 +40,7 @@ export function stopsFirst(service: Service): boolean {
 }
 
 function rollbackConfig(service: Service): EffectiveUpdateConfig {
-  const config = rollbackConfigOf(service.spec);
+  const config = rollbackConfigOf(service.spec, service.upstream);
   const order = UpdateConfigUpdateOrder.START_FIRST;
   return abortsRelease(service) ? { ...config, order } : config;
 }
@@ -52,8 +52,8 @@ export function mayStopFirst(service: Service): boolean {
   const { ROLLBACK_PAUSED, ROLLBACK_COMPLETED } = UpdateStatusUpdateState;
   const state = service.updateStatus?.state;
   const wasRollback = state === ROLLBACK_PAUSED || state === ROLLBACK_COMPLETED;
-  const config = isRollback(service) || wasRollback ? service.spec?.rollback : service.spec?.update;
-  return isOrderOpen(config) || config?.order === UpdateConfigUpdateOrder.STOP_FIRST;
+  const kind = isRollback(service) || wasRollback ? 'rollback' : 'update';
+  return namedOrderOf(service.spec, kind) !== UpdateConfigUpdateOrder.START_FIRST;
 }
 
 /** Whether the current spec has aborted a release, and is one that can run beside the canary. */

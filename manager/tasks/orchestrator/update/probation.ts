@@ -1,10 +1,11 @@
 /**
  * Decides which new tasks must last for a while before they count as running. Without a health
- * check, a task with routes is ready once it listens, and many servers listen before they load their
- * application. During the probation, the old tasks keep running and get all requests.
+ * check, a task with or behind routes is ready once it listens, and many servers listen before they
+ * load their application. During the probation, the old tasks keep running and get all requests.
  */
 import type { Task } from '#proto/gen/swarm';
 import { hasRoutes } from '#proto/model/edge/routes';
+import { frontsOf } from '#proto/model/edge/upstreams';
 import { hasHealthCheck } from '#proto/model/http-check';
 import { openRelease } from '#proto/model/release/release';
 import { isRunning } from '#proto/model/task-state';
@@ -22,7 +23,8 @@ const probationMsMax = 30_000;
  */
 export function tasksAtRisk(draft: Draft): readonly Task[] {
   const { service, info } = draft;
-  if (!hasRoutes(service.spec) || isRollback(service) || openRelease(service)) return [];
+  const getsRequests = hasRoutes(service.spec) || frontsOf(service.upstream).length > 0;
+  if (!getsRequests || isRollback(service) || openRelease(service)) return [];
   if (hasHealthCheck(service.spec?.task?.container)) return [];
   draft.spanSlots();
   const running = info.tasks.filter((task) => isActive(task) && isRunning(task));

@@ -1,21 +1,22 @@
 /**
- * Keeps an absent `Order` apart from `stop-first` for a service with routes, whose default order
- * depends on its spec. Other services get and show `stop-first`, as in Docker.
+ * Keeps an absent `Order` apart from `stop-first` where Shoal may choose start-first. Other services
+ * get and show `stop-first`, as in Docker.
  */
 import type { ServiceSpec, UpdateConfig } from '#proto/gen/swarm';
-import { hasRoutes } from '#proto/model/edge/routes';
+import { keepsOrderOpen, type RolloutKind } from '#proto/model/edge/update-order';
 import type { Reader } from '../reader.ts';
 
 /** `input` is the JSON from which `spec` was decoded. */
 export function withOpenOrders(spec: ServiceSpec, input: Reader): ServiceSpec {
-  if (!hasRoutes(spec)) return spec;
-  const marked = (config: UpdateConfig | undefined, name: string): UpdateConfig | undefined =>
-    config && { ...config, isOrderOpen: input.object(name).text('Order') === '' };
-  return {
-    ...spec,
-    update: marked(spec.update, 'UpdateConfig'),
-    rollback: marked(spec.rollback, 'RollbackConfig'),
+  const orders = {
+    update: input.object('UpdateConfig').text('Order'),
+    rollback: input.object('RollbackConfig').text('Order'),
   };
+  const marked = (kind: RolloutKind): UpdateConfig | undefined => {
+    const mayBeOpen = keepsOrderOpen(kind, spec.annotations?.labels, orders.update);
+    return spec[kind] && { ...spec[kind], isOrderOpen: mayBeOpen && orders[kind] === '' };
+  };
+  return { ...spec, update: marked('update'), rollback: marked('rollback') };
 }
 
 /** Leaves an open order out, so that it stays open when a client sends the spec back. */

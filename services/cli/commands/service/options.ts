@@ -412,9 +412,12 @@ function rollout(kind: 'update' | 'rollback', failureActions: readonly string[])
       },
       {
         flags: `--${kind}-order <string>`,
-        text: 'Order in which a task is replaced; with routes, start-first if possible',
+        text:
+          kind === 'update'
+            ? 'Order in which a task is replaced; with or behind routes, start-first if possible'
+            : 'Order in which a task is replaced; that of updates by default',
         choices: ['start-first', 'stop-first'],
-        initial: 'stop-first',
+        ...(kind === 'update' && { initial: 'stop-first' }),
       },
     ],
   };

@@ -3,6 +3,7 @@
 import { definedFields } from '#lib/objects';
 import { parseDuration } from '#lib/text/duration';
 import { parseBytes, parseCpus, parseInteger, parsePairs, parseRatio } from '#lib/text/units';
+import { keepsOrderOpen, type RolloutKind } from '#proto/model/edge/update-order';
 import { settings, settingsOn, topicOf } from '#proto/model/settings/table';
 import type {
   ContainerSpecJson,
@@ -157,13 +158,13 @@ function rolloutOf(
 }
 
 function applyRollouts(spec: ServiceSpecJson, flags: ServiceFlags): void {
-  // Without an order, the managers update a service with routes start-first where they can.
-  const hasRoutes = Boolean(spec.Labels?.[settings.route.name]);
-  const defaults: UpdateConfigJson = hasRoutes
-    ? rolloutDefaults
-    : { ...rolloutDefaults, Order: 'stop-first' };
-  const update = rolloutOf('update', flags, spec.UpdateConfig, defaults);
-  const rollback = rolloutOf('rollback', flags, spec.RollbackConfig, defaults);
+  const defaults = (kind: RolloutKind, updateOrder?: string): UpdateConfigJson =>
+    keepsOrderOpen(kind, spec.Labels, updateOrder)
+      ? rolloutDefaults
+      : { ...rolloutDefaults, Order: 'stop-first' };
+  const update = rolloutOf('update', flags, spec.UpdateConfig, defaults('update'));
+  const ofRollbacks = defaults('rollback', update?.Order);
+  const rollback = rolloutOf('rollback', flags, spec.RollbackConfig, ofRollbacks);
   if (isJob({ Spec: spec }) && (update ?? rollback) !== undefined) {
     throw new Error('update and rollback configuration is not supported for jobs');
   }
