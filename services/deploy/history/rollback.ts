@@ -18,6 +18,7 @@ import { storeConsent } from '../plan/anonymous-volumes.ts';
 import { findingsOfChanges } from '../plan/changes.ts';
 import { observe } from '../plan/observe.ts';
 import { plan, planHandovers } from '../plan/plan.ts';
+import { requestGaps } from '../plan/request-gaps.ts';
 import { earlierData } from '../plan/returning-data.ts';
 import { type Finding, named } from '../plan/types.ts';
 import { noteAddresses } from '../routes/addresses.ts';
@@ -119,6 +120,7 @@ export async function prepare(
   const findings = [
     ...lostEdits(edits, keeping),
     ...plan({ ...observed, ...desired, takers: handover.takers }),
+    ...requestGaps(desired.wanted, changes),
     ...(await earlierData(context.client(), stack, changed)),
     ...(await findingsOfChanges(context.client(), changes)),
   ].map((one) => (one.Kind.startsWith('files-') ? one : { ...one, Remedy: '' }));

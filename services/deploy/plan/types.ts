@@ -109,6 +109,7 @@ export type Finding = AnyFinding<
   | 'stack-replaced'
   | 'route-lost'
   | 'route-gap'
+  | 'request-gap'
   | 'protection-lost'
   | 'protection-bypassed'
   | 'name-clash'

@@ -14,6 +14,7 @@ import { doubtsOf, inPush } from '../plan/doubts.ts';
 import { observe } from '../plan/observe.ts';
 import { plan, planHandovers } from '../plan/plan.ts';
 import { undoneRepairs } from '../plan/repairs.ts';
+import { requestGaps } from '../plan/request-gaps.ts';
 import { rejectedData } from '../plan/returning-data.ts';
 import { undoneRollbacks } from '../plan/rolled-back.ts';
 import { type Desired, type Finding, named, type ServiceChange } from '../plan/types.ts';
@@ -118,6 +119,7 @@ async function allFindings(client: Api, prepared: Prepared, applied?: Applied): 
   const needsConfigs =
     loaded.document.source.wasEncrypted !== undefined && specs.configs.length > 0;
   const configs = needsConfigs ? await client.list<DataJson>('/configs', [stackFilter(stack)]) : [];
+  const changes = changesOf(prepared, applied);
   const findings = [
     ...prepared.findings,
     ...doubtsOf({
@@ -126,7 +128,8 @@ async function allFindings(client: Api, prepared: Prepared, applied?: Applied): 
       configs: configs.map(({ Spec }) => Spec),
       ofFiles: (await source.doubts?.()) ?? [],
     }),
-    ...(await findingsOfChanges(client, changesOf(prepared, applied))),
+    ...(await findingsOfChanges(client, changes)),
+    ...(applied ? requestGaps(specs.services, changes, specs.configs) : []),
     ...(applied ? await findingsOfUpdates(client, prepared, applied) : []),
   ];
   return isPush ? findings.map(inPush) : findings;
