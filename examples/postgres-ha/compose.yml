@@ -35,7 +35,4 @@ services:
 
   # Names the user and its database, which would otherwise be `app`.
   dump: { environment: { POSTGRES_USER: shop } }
-  db:
-    environment: { POSTGRES_USER: shop }
-    # Requests to the site wait while an update, a drain or a reboot stops the primary.
-    deploy: { labels: { shoal.hold-routes: "true" } }
+  db: { environment: { POSTGRES_USER: shop } }

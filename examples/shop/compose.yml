@@ -52,10 +52,6 @@ services:
       test: [CMD, pg_isready, --host=127.0.0.1, --username=shop]
       start_period: 10m
       start_interval: 1s
-    deploy:
-      labels:
-        # Requests to the site wait while the database is updated or moved.
-        shoal.hold-routes: "true"
 
 volumes:
   db:

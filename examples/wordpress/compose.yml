@@ -6,7 +6,7 @@
 #   DOMAIN=blog.example.com shoal stack deploy -c compose.yml blog
 #
 # Open the site at once: its first visitor chooses the administrator's password. WordPress keeps
-# uploads and plugins in a volume, so it has one replica and is away for a moment in each update.
+# uploads and plugins in a volume, so it has one replica, and requests wait during an update.
 
 services:
   wordpress:
