@@ -342,6 +342,16 @@ export declare const ServiceRevisionCause: {
 };
 export type ServiceRevisionCause = (typeof ServiceRevisionCause)[keyof typeof ServiceRevisionCause];
 
+export declare const ServiceRevisionOutcome: {
+  readonly UNJUDGED: 0;
+  readonly WORKED: 1;
+  readonly FAILED: 2;
+  readonly ABORTED: 3;
+  readonly UNFINISHED: 4;
+  readonly OPEN: 5;
+};
+export type ServiceRevisionOutcome = (typeof ServiceRevisionOutcome)[keyof typeof ServiceRevisionOutcome];
+
 export declare const AssignmentChangeAssignmentAction: {
   readonly UPDATE: 0;
   readonly REMOVE: 1;
@@ -3332,6 +3342,8 @@ export interface UpdateServiceRequest {
   readonly isUnasked: boolean;
   /** The update is a step of a stack's automatic rollback, whose losses are listed, too. */
   readonly isAutomatic: boolean;
+  /** The spec is from a stack file. It resumes a paused update even if it only changes the replicas. */
+  readonly isFromFile: boolean;
 }
 export declare const UpdateServiceRequest: MessageType<UpdateServiceRequest>;
 export declare function createUpdateServiceRequest(init?: Partial<UpdateServiceRequest>): UpdateServiceRequest;
@@ -4323,6 +4335,8 @@ export interface ServiceRevision {
   /** It was still waiting for a job when it was replaced, so it has never run. */
   readonly hasWaited: boolean;
   readonly mark: DeploymentMark | undefined;
+  /** Stored when a user's change replaces the revision. Otherwise it follows from the other fields. */
+  readonly outcome: ServiceRevisionOutcome;
 }
 export declare const ServiceRevision: MessageType<ServiceRevision>;
 export declare function createServiceRevision(init?: Partial<ServiceRevision>): ServiceRevision;

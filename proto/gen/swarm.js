@@ -298,6 +298,15 @@ export const ServiceRevisionCause = globalThis.Object.freeze({
   AUTO_ROLLBACK: 4,
 });
 
+export const ServiceRevisionOutcome = globalThis.Object.freeze({
+  UNJUDGED: 0,
+  WORKED: 1,
+  FAILED: 2,
+  ABORTED: 3,
+  UNFINISHED: 4,
+  OPEN: 5,
+});
+
 export const AssignmentChangeAssignmentAction = globalThis.Object.freeze({
   UPDATE: 0,
   REMOVE: 1,
@@ -8764,7 +8773,7 @@ export function readCreateServiceResponse(r, end) {
 export const CreateServiceResponse = messageType('docker.swarmkit.v1.CreateServiceResponse', createCreateServiceResponse, writeCreateServiceResponse, readCreateServiceResponse);
 
 export function createUpdateServiceRequest(init) {
-  return { serviceId: '', serviceVersion: undefined, spec: undefined, rollback: 0, registryAuthFrom: 0, restoredRevision: 0, volumeRights: undefined, mark: undefined, isUnasked: false, isAutomatic: false, ...init };
+  return { serviceId: '', serviceVersion: undefined, spec: undefined, rollback: 0, registryAuthFrom: 0, restoredRevision: 0, volumeRights: undefined, mark: undefined, isUnasked: false, isAutomatic: false, isFromFile: false, ...init };
 }
 export function writeUpdateServiceRequest(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
@@ -8777,6 +8786,7 @@ export function writeUpdateServiceRequest(m, w) {
   if (m.mark !== undefined) writeDeploymentMark(m.mark, w.uint32(8170).fork()).ldelim();
   if (m.isUnasked !== false) w.uint32(8176).bool(m.isUnasked);
   if (m.isAutomatic !== false) w.uint32(8184).bool(m.isAutomatic);
+  if (m.isFromFile !== false) w.uint32(8192).bool(m.isFromFile);
   return w;
 }
 export function readUpdateServiceRequest(r, end) {
@@ -8822,6 +8832,10 @@ export function readUpdateServiceRequest(r, end) {
       }
       case 1023: {
         m.isAutomatic = r.bool();
+        break;
+      }
+      case 1024: {
+        m.isFromFile = r.bool();
         break;
       }
       default:
@@ -11787,7 +11801,7 @@ export function readListDeploymentsResponse(r, end) {
 export const ListDeploymentsResponse = messageType('docker.swarmkit.v1.ListDeploymentsResponse', createListDeploymentsResponse, writeListDeploymentsResponse, readListDeploymentsResponse);
 
 export function createServiceRevision(init) {
-  return { number: 0, cause: 0, createdAt: undefined, actor: '', spec: undefined, specVersion: 0, restored: 0, previousReplicas: undefined, networkNames: emptyMap, rollout: undefined, hasFailed: false, release: undefined, hasWaited: false, mark: undefined, ...init };
+  return { number: 0, cause: 0, createdAt: undefined, actor: '', spec: undefined, specVersion: 0, restored: 0, previousReplicas: undefined, networkNames: emptyMap, rollout: undefined, hasFailed: false, release: undefined, hasWaited: false, mark: undefined, outcome: 0, ...init };
 }
 export function writeServiceRevision(m, w) {
   if (m.number !== 0) writeUint64(w.uint32(8), m.number);
@@ -11808,6 +11822,7 @@ export function writeServiceRevision(m, w) {
   if (m.release !== undefined) writeReleaseStatus(m.release, w.uint32(98).fork()).ldelim();
   if (m.hasWaited !== false) w.uint32(104).bool(m.hasWaited);
   if (m.mark !== undefined) writeDeploymentMark(m.mark, w.uint32(114).fork()).ldelim();
+  if (m.outcome !== 0) w.uint32(120).int32(m.outcome);
   return w;
 }
 export function readServiceRevision(r, end) {
@@ -11878,6 +11893,10 @@ export function readServiceRevision(r, end) {
       }
       case 14: {
         m.mark = readDeploymentMark(r, readEnd(r));
+        break;
+      }
+      case 15: {
+        m.outcome = r.int32();
         break;
       }
       default:

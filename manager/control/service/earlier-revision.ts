@@ -2,7 +2,6 @@
  * Keeps the revision that ran before, if a new spec may have to wait for a job such as a migration.
  * `manager/tasks/orchestrator/depends-on/earlier.ts` runs it, and drops it when the jobs have completed.
  */
-import { listRevisions } from '#manager/state/history/revisions';
 import type { ReadTx } from '#manager/state/store/types';
 import type { EarlierRevision, Service, ServiceSpec } from '#proto/gen/swarm';
 import { dependenciesOf } from '#proto/model/depends-on';
@@ -15,47 +14,28 @@ import { hasSameContainer, type ReleaseScope, stableOf } from './release.ts';
 
 /** The earlier revision of the stored `service` once it has `spec`. */
 export function earlierRevisionOf(
-  { view, isRollback }: ReleaseScope,
+  scope: ReleaseScope,
   service: Service,
   spec: ServiceSpec,
 ): EarlierRevision | undefined {
+  const { view, isRollback, revisions } = scope;
   const needsJob = dependenciesOf(spec).some(({ condition }) => condition === 'completed');
   if (!needsJob || isJob(spec) || isJob(service.spec)) return undefined;
   const isLike = (other: ServiceSpec | undefined): boolean =>
     other !== undefined && hasSameContainer(view, other.task, spec.task);
   if (isLike(service.spec)) return service.earlierRevision;
-  const revisions = listRevisions(view, service);
   // A rollback does not wait, unless its revision has never run.
   if (isRollback && revisions.some((one) => !one.hasWaited && isLike(one.spec))) return undefined;
-  const ran = service.earlierRevision ?? lastRun(view, service);
+  const ran = service.earlierRevision ?? lastRun(scope, service);
   if (isLike(ran.spec)) return undefined;
   const index = ran.specVersion?.index ?? 0;
   const number = revisions.findLast(({ specVersion }) => specVersion <= index)?.number ?? 0;
   return { ...ran, number };
 }
 
-/**
- * What a rollback of `spec` restores. If the stored spec still waits for its job, it has never run. It
- * counts only if `spec` keeps its container or returns to the earlier one.
- */
-export function previousOf(
-  { view }: ReleaseScope,
-  service: Service,
-  spec: ServiceSpec,
-): Pick<Service, 'previousSpec' | 'previousSpecVersion'> {
-  const { spec: ran, specVersion } = service.earlierRevision ?? {};
-  const isLike = (other: ServiceSpec | undefined): boolean =>
-    hasSameContainer(view, other?.task, spec.task);
-  if (ran === undefined || isLike(service.spec) || isLike(ran)) {
-    return { previousSpec: service.spec, previousSpecVersion: service.specVersion };
-  }
-  const previousSpec = { ...ran, replicated: service.spec?.replicated };
-  return { previousSpec, previousSpecVersion: specVersion };
-}
-
-function lastRun(view: ReadTx, service: Service): Omit<EarlierRevision, 'number'> {
-  const { previousSpec, previousSpecVersion } = stableOf(view, service) ?? {};
-  return previousSpec !== undefined && isComplete(view, service.id, previousSpec)
+function lastRun(scope: ReleaseScope, service: Service): Omit<EarlierRevision, 'number'> {
+  const { previousSpec, previousSpecVersion } = stableOf(scope, service) ?? {};
+  return previousSpec !== undefined && isComplete(scope.view, service.id, previousSpec)
     ? { spec: previousSpec, specVersion: previousSpecVersion }
     : { spec: service.spec, specVersion: service.specVersion };
 }

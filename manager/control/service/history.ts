@@ -1,7 +1,7 @@
 /** The reads that tell a service's past, and why its tasks do not run. */
 import { explainService } from '#manager/health/explain/explain';
-import { listRevisions } from '#manager/state/history/revisions';
 import { planRollback } from '#manager/state/history/rollback';
+import { judgedRevisions } from '#manager/tasks/orchestrator/update/outcome';
 import type { Service } from '#proto/gen/swarm';
 import { requireStored } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
@@ -14,7 +14,7 @@ export function historyHandlers(deps: ControlDeps): Pick<ControlHandlers, Method
   const find = (id: string): Service => requireStored(store.view, 'service', id);
   return {
     listServiceRevisions: async ({ serviceId }) => ({
-      revisions: listRevisions(store.view, find(serviceId)),
+      revisions: judgedRevisions(store.view, find(serviceId), clock.now()),
     }),
     getRollbackSpec: async (request) => planRollback(store.view, find(request.serviceId), request),
     getServiceExplanation: async ({ serviceId }) => {

@@ -6,12 +6,12 @@ import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
-import { listRevisions } from '#manager/state/history/revisions';
 import type { ReadTx } from '#manager/state/store/types';
 import {
   ReleaseStatus,
   ReleaseStatusState,
   type Service,
+  type ServiceRevision,
   type ServiceSpec,
   TaskSpec,
   UpdateStatus,
@@ -28,6 +28,7 @@ import {
 import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { timestampOfMs } from '#proto/model/time';
+import { lastWorking, noPrevious, type Previous, scaledLike } from './previous.ts';
 
 const { HOLDING, PROMOTED } = ReleaseStatusState;
 const noSpec = TaskSpec.create();
@@ -38,9 +39,9 @@ export interface ReleaseScope {
   readonly nowMs: number;
   /** A rollback never goes in steps. */
   readonly isRollback: boolean;
+  /** The history of the stored service, with outcomes. */
+  readonly revisions: readonly ServiceRevision[];
 }
-
-type Stable = Pick<Service, 'previousSpec' | 'previousSpecVersion'>;
 
 /** `before` is the stored service, and `after` what an ordinary update would make of it. */
 export function withRelease(scope: ReleaseScope, before: Service, after: Service): Service {
@@ -49,11 +50,11 @@ export function withRelease(scope: ReleaseScope, before: Service, after: Service
     hasSameContainer(scope.view, spec?.task, after.spec?.task);
   if (open !== undefined && isLike(before.previousSpec)) {
     const how = scope.isRollback ? 'a rollback' : 'an update to the stable spec';
-    return { ...after, release: abortedRelease(before, open, `aborted by ${how}`) };
+    return { ...after, ...noPrevious, release: abortedRelease(before, open, `aborted by ${how}`) };
   }
   if (open !== undefined && isLike(before.spec)) return continued(before, after, open);
   if (!scope.isRollback && releasePolicyOf(after.spec) !== undefined) {
-    const stable = stableOf(scope.view, before);
+    const stable = stableOf(scope, before);
     if (stable !== undefined && !isLike(stable.previousSpec) && !isLike(before.spec)) {
       return started(scope, before, { ...after, ...stable });
     }
@@ -65,32 +66,31 @@ export function hasSameContainer(view: ReadTx, left = noSpec, right = noSpec): b
   return makesSameContainer(left, right, view.cluster.all()[0]?.spec?.taskDefaults?.logDriver);
 }
 
-/** The spec that serves now. Undefined if no task runs: then there is no traffic to protect. */
-export function stableOf(view: ReadTx, service: Service): Stable | undefined {
-  const { previousSpec, previousSpecVersion } = service;
-  const previous = { previousSpec, previousSpecVersion };
-  // A spec that waits for a job has not run yet.
-  const { spec, specVersion } = service.earlierRevision ?? service;
+/**
+ * The spec that a release keeps serving: the last one that has worked, or else the one that runs.
+ * Undefined if no task runs: then there is no traffic to protect.
+ */
+export function stableOf(
+  { view, revisions }: ReleaseScope,
+  service: Service,
+): Previous | undefined {
+  const { spec, specVersion, previousSpec, previousSpecVersion } = service;
   const current = { previousSpec: spec, previousSpecVersion: specVersion };
   const open = openRelease(service);
-  if (open !== undefined) return open.state === HOLDING ? previous : current;
-  const running = view.task.where('service', service.id).filter(isServing);
-  if (running.length === 0) return undefined;
-  if (service.earlierRevision !== undefined) return current;
-  const { UPDATING, PAUSED } = UpdateStatusUpdateState;
-  const state = service.updateStatus?.state;
-  if (previousSpec === undefined || (state !== UPDATING && state !== PAUSED)) return current;
-  // An unfinished update may have stopped at its first task because its spec is bad.
-  const countOf = (spec: ServiceSpec | undefined): number =>
-    running.filter((task) => hasSameContainer(view, task.spec, spec?.task)).length;
-  return countOf(previousSpec) > countOf(service.spec) ? previous : current;
+  if (open) return open.state === HOLDING ? { previousSpec, previousSpecVersion } : current;
+  if (!view.task.where('service', service.id).some(isServing)) return undefined;
+  // A spec that waits for a job has not run yet.
+  const { spec: ran, specVersion: ranVersion } = service.earlierRevision ?? {};
+  if (ran !== undefined) return { previousSpec: ran, previousSpecVersion: ranVersion };
+  const working = lastWorking(service, revisions);
+  return working.previousSpec === undefined ? current : working;
 }
 
-function started({ view, random, nowMs }: ReleaseScope, before: Service, after: Service): Service {
+function started(scope: ReleaseScope, before: Service, after: Service): Service {
+  const { view, random, nowMs, revisions } = scope;
   refuseUnfitStable(after);
   refuseWithoutRoom(view, after);
   const open = openRelease(before);
-  const revisions = listRevisions(view, before);
   const stableIndex = after.previousSpecVersion?.index ?? 0;
   const release = ReleaseStatus.create({
     revision: must(revisions.at(-1), 'the current spec is a revision').number + 1,
@@ -121,15 +121,13 @@ function oldestVersionAfter(open: ReleaseStatus): ReleaseStatus['oldestSpecVersi
   return open.state === PROMOTED ? open.canarySpecVersion : open.oldestSpecVersion;
 }
 
-/** The canary stays the same. An abort must not undo scaling, which may have met a higher load. */
+/** The canary stays the same. */
 function continued(before: Service, after: Service, open: ReleaseStatus): Service {
   const { previousSpec, previousSpecVersion, updateStatus } = before;
-  const replicated = after.spec?.replicated;
-  const isScaled = replicated?.replicas !== before.spec?.replicated?.replicas;
+  const isScaled = after.spec?.replicated?.replicas !== before.spec?.replicated?.replicas;
   return {
     ...after,
-    previousSpec: previousSpec && isScaled ? { ...previousSpec, replicated } : previousSpec,
-    previousSpecVersion,
+    ...(isScaled ? scaledLike(after.spec, before) : { previousSpec, previousSpecVersion }),
     updateStatus,
     release: withNewSteps(open, before.spec, after.spec),
   };

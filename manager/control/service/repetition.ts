@@ -4,6 +4,7 @@ import type { ReadTx } from '#manager/state/store/types';
 import { type Service, type ServiceSpec, TaskState } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
+import { isUpdateOpen } from '#proto/model/scaling/open-update';
 import { withAutoscaling } from '#proto/model/scaling/replicas';
 import { hasFailed } from '#proto/model/task-state';
 
@@ -17,8 +18,12 @@ export function isRepetition(view: ReadTx, service: Service, spec: ServiceSpec):
   return !isJob(spec) || !hasFailedRun(view, service);
 }
 
-/** Notes for Docker's clients that an update has changed neither the spec nor the previous one. */
+/**
+ * Notes for Docker's clients that an update has changed neither the spec nor the previous one. While
+ * an update is open, they keep seeing the spec that a rollback restores.
+ */
 export function withRepetitionNoted(before: Service, after: Service): Service {
+  if (isUpdateOpen(before)) return after;
   const index = after.specVersion?.index ?? 0;
   if (after.repeatedSpecVersion?.index === index) return after;
   const isHidden =

@@ -230,14 +230,14 @@ describe('control: updating a service', () => {
   it('a new spec → the old one is kept, with a new revision and no update status', async () => {
     const fixture = createFixture();
     const created = await create(fixture, withImage('web', 'nginx:1'));
-    const status = UpdateStatus.create({ state: UpdateStatusUpdateState.PAUSED });
-    const paused = await fixture.store.update((tx) =>
+    const status = UpdateStatus.create({ state: UpdateStatusUpdateState.COMPLETED });
+    const done = await fixture.store.update((tx) =>
       tx.update('service', { ...created, updateStatus: status }),
     );
-    const updated = await update(fixture, paused, { spec: withImage('web', 'nginx:2') });
+    const updated = await update(fixture, done, { spec: withImage('web', 'nginx:2') });
     assert.equal(updated.spec?.task?.container?.image, 'nginx:2');
     assert.equal(updated.previousSpec?.task?.container?.image, 'nginx:1');
-    assert.equal(updated.specVersion?.index, paused.meta?.version?.index);
+    assert.equal(updated.specVersion?.index, done.meta?.version?.index);
     assert.equal(updated.previousSpecVersion?.index, 0);
     assert.equal(updated.updateStatus, undefined);
   });

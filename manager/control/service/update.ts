@@ -1,15 +1,17 @@
 /**
  * Updates a service to a new spec, or rolls it back to the previous one. Each change gets a new
- * revision, keeps the old spec for a rollback and ends an update that is still running. It is one
- * transaction of `manager/state/store/store.ts`. Its commit wakes
- * `manager/tasks/orchestrator/service-loop.ts`, which changes the tasks. `release.ts` has the exceptions
- * for services with releases.
+ * revision, keeps the last spec that has worked for a rollback and ends an update that is still
+ * running. It is one transaction of `manager/state/store/store.ts`. Its commit wakes
+ * `manager/tasks/orchestrator/service-loop.ts`, which changes the tasks. `release.ts` and `scaling.ts`
+ * have the exceptions.
  */
 
 import { ShoalError } from '#lib/errors';
 import { listRevisions, recordChange } from '#manager/state/history/revisions';
 import { isSameSpec } from '#manager/state/history/specs';
-import type { WriteTx } from '#manager/state/store/types';
+import { scaledVersionOf } from '#manager/state/history/storage';
+import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { judgedRevisions } from '#manager/tasks/orchestrator/update/outcome';
 import {
   ContainerSpecPullOptions,
   type Meta,
@@ -26,6 +28,7 @@ import {
 import { withUnaskedLosses } from '#proto/model/findings/unasked';
 import { loginOf, withLogin } from '#proto/model/images/login';
 import { isJob } from '#proto/model/revision/iteration';
+import { requireRollbackSpec } from '#proto/model/revision/outcome';
 import { withAutoscaling } from '#proto/model/scaling/replicas';
 import { updatedJobStatus } from '#proto/model/schedule/status';
 import { timestampOfMs } from '#proto/model/time';
@@ -35,13 +38,15 @@ import { isCurrent, requireId, requireStored, requireVersion } from '../request.
 import { refuseHeld } from '../takeover/refusals.ts';
 import type { ControlDeps } from '../types.ts';
 import { admit, type Cause, isAbort } from './admission.ts';
-import { earlierRevisionOf, previousOf } from './earlier-revision.ts';
+import { earlierRevisionOf } from './earlier-revision.ts';
 import { withFollowedImage } from './followed-image.ts';
 import { readyForMode, refuseModeChange } from './mode.ts';
+import { previousOf } from './previous.ts';
 import { promoted, takePromotion } from './promotion.ts';
 import { type ReleaseScope, withRelease } from './release.ts';
 import { isRepetition, withRepetitionNoted } from './repetition.ts';
 import { refuseClosedPorts } from './route-listeners.ts';
+import { scaledDuringUpdate } from './scaling.ts';
 import { withSignedImages } from './signatures.ts';
 import { recordApprovals } from './volume-approvals.ts';
 import { awaitVolumeReports } from './volume-options.ts';
@@ -94,14 +99,17 @@ export async function prepareUpdate(
     });
     const followed = restored === 0 ? withFollowedImage(attached, service) : attached;
     const next = withAuth(followed, service, request.registryAuthFrom);
-    const seen = versionToUpdate(service, meta);
-    const nowMs = deps.clock.now();
-    const scope = { view: tx, random: deps.random, nowMs, isRollback: restored !== 0 };
+    const seen = versionToUpdate(tx, service, meta);
+    const scope = scopeOf(deps, tx, service, restored !== 0);
+    const { nowMs } = scope;
+    const mayScale = restored === 0 && revision === undefined && !request.isFromFile;
+    const scaled = mayScale ? scaledDuringUpdate(service, next) : undefined;
     const isSame =
       revision === undefined
         ? restored === 0 && isRepetition(tx, service, next)
         : isSameSpec(service.spec, withAutoscaling(next, service).spec);
-    const changed = isSame ? repeated(service, next, nowMs) : withNewSpec(scope, service, next);
+    const changed =
+      scaled ?? (isSame ? repeated(service, next, nowMs) : withNewSpec(scope, service, next));
     const updated =
       revision === undefined
         ? withRepetitionNoted(service, changed)
@@ -110,7 +118,9 @@ export async function prepareUpdate(
     const noted = withUnaskedLosses(tx, service, updated, { ...request, nowMs });
     const after = tx.update('service', { ...withLogin(noted, loginOf(spec.task)), meta: seen });
     const cause = restored === 0 ? ServiceRevisionCause.UPDATE : ServiceRevisionCause.ROLLBACK;
-    recordChange(tx, { before: service, after, cause, restored, mark: request.mark });
+    // The update goes on after scaling, so it is too early for a verdict.
+    const outcome = scaled ? undefined : scope.revisions.at(-1)?.outcome;
+    recordChange(tx, { before: service, after, cause, restored, mark: request.mark, outcome });
     return after;
   };
 }
@@ -126,11 +136,9 @@ async function rollBack(deps: ControlDeps, request: UpdateServiceRequest): Promi
   return deps.store.update((tx) => {
     const service = requireStored(tx, 'service', id);
     refuseHeld(service, 'change');
-    const { previousSpec } = service;
-    if (previousSpec === undefined) {
-      const message = `service ${id} does not have a previous spec: it was never updated`;
-      throw new ShoalError('failed_precondition', message);
-    }
+    const scope = scopeOf(deps, tx, service, true);
+    const { nowMs, revisions } = scope;
+    const previousSpec = requireRollbackSpec(service, revisions);
     const target = signed && previousSpec === checked ? signed : previousSpec;
     const change = { view: tx, deps, spec: target, stored: service, rights };
     const spec = admit({ cause: 'rollback', ...change });
@@ -140,15 +148,24 @@ async function rollBack(deps: ControlDeps, request: UpdateServiceRequest): Promi
       rights,
       isRollback: true,
     });
-    const nowMs = deps.clock.now();
-    const seen = versionToUpdate(service, meta);
-    const scope = { view: tx, random: deps.random, nowMs, isRollback: true };
+    const seen = versionToUpdate(tx, service, meta);
     const updated = withNewSpec(scope, service, spec);
     const noted = withUnaskedLosses(tx, service, updated, { ...request, nowMs });
     const after = tx.update('service', { ...noted, meta: seen });
-    recordChange(tx, { before: service, after, cause: ServiceRevisionCause.ROLLBACK });
+    const outcome = revisions.at(-1)?.outcome;
+    recordChange(tx, { before: service, after, cause: ServiceRevisionCause.ROLLBACK, outcome });
     return after;
   });
+}
+
+function scopeOf(
+  { random, clock }: ControlDeps,
+  view: ReadTx,
+  service: Service,
+  isRollback: boolean,
+): ReleaseScope {
+  const nowMs = clock.now();
+  return { view, random, nowMs, isRollback, revisions: judgedRevisions(view, service, nowMs) };
 }
 
 /**
@@ -190,11 +207,12 @@ function rollbackStarted(spec: ServiceSpec, nowMs: number): UpdateStatus | undef
 /**
  * The version to base the update on. The cluster itself writes addresses and update progress to the
  * service, which must not make a user's update fail. A caller has seen the current spec if its
- * version is above `specVersion`, the version of the object that the spec replaced.
+ * version is above `specVersion`, the version of the object that the spec replaced. Scaling during an
+ * update keeps `specVersion`, so the caller must have seen that change, too.
  */
-function versionToUpdate(service: Service, meta: Meta): Meta {
+function versionToUpdate(view: ReadTx, service: Service, meta: Meta): Meta {
   const seen = meta.version?.index ?? 0;
-  const revision = service.specVersion?.index ?? 0;
+  const revision = Math.max(service.specVersion?.index ?? 0, scaledVersionOf(view, service.id) - 1);
   const newest = service.meta?.version?.index ?? 0;
   return seen > revision && seen < newest ? { ...meta, version: service.meta?.version } : meta;
 }
@@ -207,7 +225,7 @@ function withNewSpec(scope: ReleaseScope, stored: Service, spec: ServiceSpec): S
     ...service,
     ...withAutoscaling(spec, service),
     specVersion: service.meta?.version,
-    ...previousOf(scope, service, spec),
+    ...previousOf(service, spec, scope.revisions),
     earlierRevision: earlierRevisionOf(scope, service, spec),
     jobStatus: updatedJobStatus(service, spec, nowMs, isRollback),
     updateStatus: isRollback ? rollbackStarted(spec, nowMs) : undefined,

@@ -1,6 +1,13 @@
 /** Stores a user's consent that new tasks of a service start without the files of former ones. */
 import { ShoalError } from '#lib/errors';
-import { AcceptedDiscard } from '#proto/gen/swarm';
+import { listRevisions } from '#manager/state/history/revisions';
+import type { ReadTx } from '#manager/state/store/types';
+import {
+  AcceptedDiscard,
+  type Service,
+  ServiceRevisionCause,
+  type ServiceSpec,
+} from '#proto/gen/swarm';
 import { timestampOfMs } from '#proto/model/time';
 import { anonymousPathsMax } from '#proto/model/volumes/anonymous';
 import {
@@ -21,6 +28,14 @@ const pathLengthMax = 4096;
 const tasksMax = 500;
 const idLengthMax = 64;
 
+/** The spec before the user's change. Undefined if that change has rolled itself back. */
+function formerSpecOf(view: ReadTx, service: Service): ServiceSpec | undefined {
+  if (service.previousSpec !== undefined) return service.previousSpec;
+  // A spec that has failed is only in the history.
+  const [current, former] = listRevisions(view, service).toReversed();
+  return current?.cause === ServiceRevisionCause.AUTO_ROLLBACK ? undefined : former?.spec;
+}
+
 export function discardHandlers({
   store,
   clock,
@@ -38,7 +53,8 @@ export function discardHandlers({
       }
       return store.update((tx) => {
         const service = requireStored(tx, 'service', requireId('service', serviceId));
-        const terms = termsOf(service);
+        const former = formerSpecOf(tx, service);
+        const terms = former && termsOf(service, former);
         const origin = { actor: tx.actor, at: timestampOfMs(clock.now()) };
         // An earlier consent stays, because a later one does not cover its tasks.
         const standing = standingConsents(tx, service).map(({ path }) => path);

@@ -188,7 +188,7 @@ scenario('explain: a paused update → proposes the revision before it', async (
   await create({ replicas: 2 });
   await cluster.updateService('web', { image: 'bad' });
   await cluster.run(2_000);
-  assert.match(await explain(), /update! 0: update paused.*shoal service rollback --to 1 web/);
+  assert.match(await explain(), /update! 0: update paused.*shoal service rollback web$/m);
 });
 
 scenario(

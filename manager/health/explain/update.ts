@@ -1,14 +1,15 @@
 /** Explains an update that is under way, has paused, or was rolled back by itself. */
 
 import { listRevisions } from '#manager/state/history/revisions';
+import { judgedRevisions } from '#manager/tasks/orchestrator/update/outcome';
 import { isPaused, isUnderWay } from '#manager/tasks/orchestrator/update/status';
-import { type ServiceRevision, UpdateStatusUpdateState } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
+import { UpdateStatusUpdateState } from '#proto/gen/swarm';
 import { isSideBySide } from '#proto/model/release/release';
+import { lastWorkingRevision, rollbackSpecOf } from '#proto/model/revision/outcome';
 import { type Diagnosis, type Hint, hint, type Scope, serviceName } from './finding.ts';
 import { explainRelease } from './release.ts';
 
-const { COMPLETED, ROLLBACK_COMPLETED } = UpdateStatusUpdateState;
+const { ROLLBACK_COMPLETED } = UpdateStatusUpdateState;
 
 export function explainUpdate(scope: Scope): Diagnosis | undefined {
   const { view, service } = scope;
@@ -29,20 +30,12 @@ export function explainUpdate(scope: Scope): Diagnosis | undefined {
   return { kind: 'update', needsAction: false, reason: message, hints: [history] };
 }
 
-/** After several bad updates, the previous spec is a bad one, too. */
 function rollbackHints(scope: Scope): Hint[] {
-  const revisions = listRevisions(scope.view, scope.service);
-  const bad = revisions.filter((revision) => !wasRolledOut(revision));
-  const good = revisions.findLast(
-    ({ spec }) => spec !== undefined && !bad.some((one) => deepEqual(one.spec?.task, spec.task)),
-  );
-  if (good === undefined) return [];
-  const words = ['service', 'rollback', '--to', String(good.number), serviceName(scope)];
-  return [hint('Return to the last revision whose rollout did not fail', ...words)];
-}
-
-function wasRolledOut({ rollout }: ServiceRevision): boolean {
-  return (
-    rollout === undefined || rollout.state === COMPLETED || rollout.state === ROLLBACK_COMPLETED
-  );
+  const { view, service, nowMs } = scope;
+  const revisions = judgedRevisions(view, service, nowMs);
+  const text = 'Return to the last revision that has worked';
+  const name = serviceName(scope);
+  if (rollbackSpecOf(service, revisions)) return [hint(text, 'service', 'rollback', name)];
+  const good = lastWorkingRevision(revisions);
+  return good ? [hint(text, 'service', 'rollback', '--to', String(good.number), name)] : [];
 }

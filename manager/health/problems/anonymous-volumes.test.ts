@@ -65,7 +65,7 @@ async function reportFiles(cluster: TestCluster, writtenPaths: readonly string[]
 function accept({ store }: TestCluster, taskIds: string[] = []): Promise<void> {
   return store.update((tx) => {
     const service = must(tx.service.get('db'), 'it exists');
-    const terms = termsOf({ ...service, previousSpec: service.spec });
+    const terms = termsOf(service, must(service.spec, 'it has one'));
     acceptedDiscards.put(tx, 'db', {
       consents: [AcceptedDiscard.create({ path, taskIds, ...terms })],
     });

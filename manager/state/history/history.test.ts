@@ -12,6 +12,7 @@ import {
   ReleaseStatusState,
   type Service,
   type ServiceRevision,
+  ServiceRevisionOutcome,
   ServiceSpec,
   TaskSpec,
   UpdateConfig,
@@ -130,7 +131,7 @@ test('history: a new service → its first revision is stored with the first cha
   );
   world.fixture.clock.advance(5_000);
   for (const tag of [1, 2]) await world.update(spec(tag));
-  assert.deepEqual(world.revisions[0], first);
+  assert.deepEqual(world.revisions[0], { ...first, outcome: ServiceRevisionOutcome.WORKED });
 });
 
 test('history: callers take turns → each service names its own creator', async () => {

@@ -10,6 +10,7 @@ import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import {
   ServiceRevisionCause as Cause,
   type DeploymentMark,
+  ServiceRevisionOutcome as Outcome,
   type ReleaseStatus,
   ReleaseStatusState,
   type Service,
@@ -19,7 +20,7 @@ import {
 } from '#proto/gen/swarm';
 import { openRelease, releasePolicyOf } from '#proto/model/release/release';
 import { abortedRelease, completedRelease } from '#proto/model/release/transitions';
-import { isSameSpec, keptSpec, networkNamesOf } from './specs.ts';
+import { isSameSpec, isScaling, keptSpec, networkNamesOf } from './specs.ts';
 import {
   pruneRevisions,
   putRevision,
@@ -49,18 +50,20 @@ export interface SpecChange {
   /** The revision that a rollback restores. By default, the newest with the same spec. */
   readonly restored?: number;
   readonly mark?: DeploymentMark | undefined;
+  /** That of the replaced spec, which only its tasks may tell. */
+  readonly outcome?: Outcome | undefined;
 }
 
 /** An update that changes nothing, as each `docker stack deploy` sends them, is left out. */
 export function recordChange(tx: WriteTx, change: SpecChange): void {
-  const { before, after } = change;
+  const { before, after, cause } = change;
   const last = closeLast(tx, change);
   closeRelease(tx, change);
   if (!isSameSpec(last.spec, after.spec)) {
     putRevision(tx, after.id, {
       ...revisionOf(tx, after),
       number: last.number + 1,
-      cause: isScaling(change) ? Cause.SCALE : change.cause,
+      cause: cause === Cause.UPDATE && isScaling(before.spec, after.spec) ? Cause.SCALE : cause,
       restored: restoredBy(tx, change),
       previousReplicas: before.spec?.replicated,
       mark: change.mark,
@@ -70,7 +73,8 @@ export function recordChange(tx: WriteTx, change: SpecChange): void {
 }
 
 /** Saves how far the rollout of the replaced spec came, and returns its revision. */
-function closeLast(tx: WriteTx, { before, after, cause }: SpecChange): ServiceRevision {
+function closeLast(tx: WriteTx, change: SpecChange): ServiceRevision {
+  const { before, after, cause } = change;
   const resource = storedRevisions(tx, before.id).at(-1);
   const stored = resource && serviceRevisions.of(resource);
   const missing = unrecorded(tx, before, stored);
@@ -79,9 +83,18 @@ function closeLast(tx: WriteTx, { before, after, cause }: SpecChange): ServiceRe
   const hasFailed = cause === Cause.AUTO_ROLLBACK;
   const rollout = hasFailed ? after.updateStatus : before.updateStatus;
   const hasWaited = before.earlierRevision !== undefined;
-  if (rollout !== undefined) putRevision(tx, before.id, { ...last, rollout, hasFailed, hasWaited });
-  else if (hasWaited !== last.hasWaited) putRevision(tx, before.id, { ...last, hasWaited });
+  const outcome = isSameSpec(before.spec, after.spec) ? Outcome.UNJUDGED : finalOutcome(change);
+  if (rollout !== undefined || hasWaited !== last.hasWaited || outcome !== last.outcome) {
+    const ended = rollout && { rollout, hasFailed };
+    putRevision(tx, before.id, { ...last, ...ended, hasWaited, outcome });
+  }
   return last;
+}
+
+/** While a release is open, a later revision may still end it. */
+function finalOutcome({ before, outcome = Outcome.UNJUDGED }: SpecChange): Outcome {
+  if (openRelease(before)) return Outcome.UNJUDGED;
+  return outcome === Outcome.OPEN ? Outcome.UNFINISHED : outcome;
 }
 
 /** Whether the steps are turned off before the first began. The service calls that a promotion. */
@@ -125,12 +138,6 @@ function describe(view: ReadTx, spec?: ServiceSpec, version?: Version): ServiceR
     specVersion: version?.index ?? 0,
     networkNames: networkNamesOf(view, spec),
   });
-}
-
-function isScaling({ before: { spec: old }, after: { spec }, cause }: SpecChange): boolean {
-  if (cause !== Cause.UPDATE || spec?.replicated === undefined) return false;
-  if (spec.replicated.replicas === old?.replicated?.replicas) return false;
-  return isSameSpec(old, { ...spec, replicated: old?.replicated });
 }
 
 function restoredBy(view: ReadTx, { before, after, cause, restored }: SpecChange): number {

@@ -29,6 +29,15 @@ export function isSameSpec(a: ServiceSpec | undefined, b: ServiceSpec | undefine
   );
 }
 
+export function isSameButReplicas(a: ServiceSpec | undefined, b: ServiceSpec | undefined): boolean {
+  return isSameSpec(a, b?.replicated ? { ...b, replicated: a?.replicated } : b);
+}
+
+/** Whether the specs differ in the number of replicas, and in nothing else. */
+export function isScaling(from: ServiceSpec | undefined, to: ServiceSpec | undefined): boolean {
+  return from?.replicated?.replicas !== to?.replicated?.replicas && isSameButReplicas(from, to);
+}
+
 /** The names of the spec's networks that exist, by id. */
 export function networkNamesOf(
   view: ReadTx,

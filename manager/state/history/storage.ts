@@ -36,6 +36,12 @@ export function storedRevision(
   return serviceRevisions.get(view, numberedId(serviceId, number));
 }
 
+/** The version of the transaction that has scaled the service, if that was its last change; else 0. */
+export function scaledVersionOf(view: ReadTx, serviceId: string): number {
+  const last = storedRevisions(view, serviceId).at(-1);
+  return last?.annotations?.labels.cause === 'scale' ? (last.meta?.version?.index ?? 0) : 0;
+}
+
 export function numberedId(owner: string, number: number): string {
   return `${owner}@${String(number).padStart(numberDigits, '0')}`;
 }

@@ -20,7 +20,7 @@ test('a consent to discard files: its change is rolled back → a later change d
   await cluster.deploy({ force: 1 });
   const consent = AcceptedDiscard.create({
     path: '/q',
-    ...termsOf({ ...service(), previousSpec }),
+    ...termsOf(service(), must(previousSpec, 'it has one')),
   });
   await store.update((tx) => acceptedDiscards.put(tx, service().id, { consents: [consent] }));
   assert.equal(await standsAfter(2), true);

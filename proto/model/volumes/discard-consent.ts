@@ -29,13 +29,11 @@ function digestOf(spec: ServiceSpec | undefined): string {
   return spec?.task ? containerDigest(spec.task) : '';
 }
 
-/** The terms of a consent to the service's last change. Undefined if that has rolled itself back. */
-export function termsOf({
-  spec,
-  specVersion,
-  previousSpec,
-}: Service): Pick<AcceptedDiscard, 'repository' | 'formerContainer' | 'firstVersion'> | undefined {
-  if (previousSpec === undefined) return undefined;
+/** The terms of a consent to the service's last change, whose rollback restores `previousSpec`. */
+export function termsOf(
+  { spec, specVersion }: Service,
+  previousSpec: ServiceSpec,
+): Pick<AcceptedDiscard, 'repository' | 'formerContainer' | 'firstVersion'> {
   const former = digestOf(previousSpec);
   const formerContainer = former === digestOf(spec) ? '' : former;
   const firstVersion = specVersion?.index ?? 0;

@@ -3,6 +3,7 @@
 import {
   ServiceRevisionCause as Cause,
   type DeploymentMark,
+  ServiceRevisionOutcome as Outcome,
   type ReleaseStatus,
   type ServiceProblem,
   type ServiceRevision,
@@ -24,6 +25,15 @@ const causeTexts = {
   [Cause.ROLLBACK]: 'rollback',
   [Cause.AUTO_ROLLBACK]: 'auto-rollback',
 } as const satisfies Record<Cause, string>;
+
+const outcomeTexts = {
+  [Outcome.UNJUDGED]: undefined,
+  [Outcome.WORKED]: 'worked',
+  [Outcome.FAILED]: 'failed',
+  [Outcome.ABORTED]: 'aborted',
+  [Outcome.UNFINISHED]: 'unfinished',
+  [Outcome.OPEN]: 'open',
+} as const satisfies Record<Outcome, string | undefined>;
 
 export function specJson(spec: ServiceSpec): ServiceSpecJson {
   return serviceSpec.encode(spec) as ServiceSpecJson;
@@ -71,12 +81,13 @@ function markJson({ number, restored, removed }: DeploymentMark) {
   return { Number: number, ...ifSet('Restored', restored), Removed: removed };
 }
 
-/** `all` is the whole history, oldest first. */
+/** `all` is the whole history with its outcomes, oldest first. */
 export function revisionJson(revision: ServiceRevision, all: readonly ServiceRevision[]) {
   const { createdAt, actor, restored } = revision;
   const isCurrent = revision === all.at(-1);
   const State = rolloutState(revision, isCurrent);
   const Image = revision.spec?.task?.container?.image ?? '';
+  const outcome = outcomeTexts[revision.outcome];
   const hasStopped = State === 'failed' || State === 'paused';
   return {
     /** Counts from 1 in each service. */
@@ -89,6 +100,8 @@ export function revisionJson(revision: ServiceRevision, all: readonly ServiceRev
     // The revision that a rollback restored.
     ...ifSet('Restored', restored),
     ...(State && ({ State } as const)),
+    // A rollback restores only one that has `worked`, unless the user names it.
+    ...(outcome && ({ Outcome: outcome } as const)),
     ...(hasStopped && { Message: revision.rollout?.message ?? '' }),
     // The release that the revision started.
     ...ifSet('Release', revision.release && releaseSummaryJson(revision.release)),

@@ -1,6 +1,12 @@
 /** The autoscaling and rebalancing of a service as the API shows them. */
 
-import type { RebalanceStatus, Service, ServiceSpec, TaskMove } from '#proto/gen/swarm';
+import {
+  type RebalanceStatus,
+  type Service,
+  type ServiceSpec,
+  type TaskMove,
+  UpdateStatusUpdateState,
+} from '#proto/gen/swarm';
 import { rebalanceStateTexts } from '#proto/model/scaling/rebalance';
 import { activeScalePolicy, desiredReplicas } from '#proto/model/scaling/replicas';
 import { replicasOf } from '#proto/model/spec-defaults';
@@ -55,6 +61,21 @@ export function rebalanceJson(status: RebalanceStatus) {
 
 /** Tells the client if the spec that it `sent` does not have the effect that it expects. */
 export function scalingWarnings(sent: ServiceSpec, stored?: Service, before?: Service): string[] {
+  return [...autoscaleWarnings(sent, stored, before), ...pauseWarnings(stored)];
+}
+
+/** Only scaling leaves an update paused. */
+function pauseWarnings(stored: Service | undefined): string[] {
+  if (stored?.updateStatus?.state !== UpdateStatusUpdateState.PAUSED) return [];
+  const name = stored.spec?.annotations?.name;
+  const back = stored.previousSpec ? `"service rollback ${name}" undoes it, and ` : '';
+  return [
+    `the update of service ${name} stays paused, and new replicas get its spec: ` +
+      `${back}"service update ${name}" resumes it`,
+  ];
+}
+
+function autoscaleWarnings(sent: ServiceSpec, stored?: Service, before?: Service): string[] {
   const policy = activeScalePolicy(sent);
   if (policy === undefined || stored === undefined) return [];
   const name = stored.spec?.annotations?.name;

@@ -94,7 +94,7 @@ test('one service was rolled back automatically → no deployment; the target is
   addRevision(a, 2_000, markOf(2));
   addRevision(a, 3_000, { Cause: 'auto-rollback' });
   const deployments = deploymentsOf([a]);
-  assert.deepEqual([deployments.length, usualTarget(deployments)], [2, 1]);
+  assert.deepEqual([deployments.length, usualTarget(deployments, [a])], [2, 1]);
   addRevision(a, 4_000, markOf(3));
   const all = deploymentsOf([a]);
   const found = returnOf(a, all.slice(0, 2), all.slice(2));
@@ -113,8 +113,14 @@ test('a renaming was interrupted and repeated → a rollback returns to the time
   });
   for (const number of [2, 3])
     addRevision(site, number, { Deployment: { Number: number, Removed: ['web'] } });
-  assert.equal(usualTarget(deploymentsOf([site], [record(1), record(2), record(3, 'web')])), 1);
-  assert.equal(usualTarget(deploymentsOf([site], [record(1), record(2, 'web'), record(3)])), 2);
+  assert.equal(
+    usualTarget(deploymentsOf([site], [record(1), record(2), record(3, 'web')]), [site]),
+    1,
+  );
+  assert.equal(
+    usualTarget(deploymentsOf([site], [record(1), record(2, 'web'), record(3)]), [site]),
+    2,
+  );
 });
 
 test('a new leader has finished a commit under a second number → a rollback goes to the commit before', () => {
@@ -136,7 +142,7 @@ test('a new leader has finished a commit under a second number → a rollback go
       Removed: [],
     };
   });
-  assert.equal(usualTarget(deploymentsOf([web], records)), 1);
+  assert.equal(usualTarget(deploymentsOf([web], records), [web]), 1);
 });
 
 test('a service was scaled to 0 by hand before a deployment → its rollback keeps the replicas', () => {

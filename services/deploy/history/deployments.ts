@@ -5,6 +5,7 @@
 import { isGitActor } from '#proto/model/events/actor';
 import type { DeploymentJson } from '#services/api-types/deployments';
 import type { RevisionJson } from '#services/api-types/history';
+import { mayReturn } from './stable.ts';
 
 /** `docker stack deploy` asks a registry between two services. */
 const gapMsMax = 10_000;
@@ -159,11 +160,14 @@ export function isUnfinished({ record }: PastDeployment): boolean {
 }
 
 /**
- * The number of the deployment before the last one. Rollbacks of single services are not undone,
- * which would deploy what they have removed. After a rollback of the stack it is the same target
- * again, so that the command can be repeated.
+ * The number of the newest deployment before the last one that brings back no failed revision.
+ * Rollbacks of single services are not undone, which would deploy what they have removed. After a
+ * rollback of the stack it is the same target again, so that the command can be repeated.
  */
-export function usualTarget(deployments: readonly PastDeployment[]): number | undefined {
+export function usualTarget(
+  deployments: readonly PastDeployment[],
+  services: readonly ServiceHistory[],
+): number | undefined {
   const last = deployments.findLastIndex((each) =>
     isRollback(each) ? each.mark !== undefined : each.changes.length + removedBy(each).length > 0,
   );
@@ -171,9 +175,18 @@ export function usualTarget(deployments: readonly PastDeployment[]): number | un
   const isAttempt = (each: PastDeployment): boolean =>
     isUnfinished(each) && (each.record?.Commit === commit || each.record?.State === 'interrupted');
   const earlier = deployments.slice(0, Math.max(0, last)).filter((each) => !isAttempt(each));
+  const isSound = (each: PastDeployment): boolean => {
+    const end = deployments.indexOf(each) + 1;
+    return services.every((history) => {
+      const to = returnOf(history, deployments.slice(0, end), deployments.slice(end));
+      const restored = revisionOf(history, to);
+      return restored === undefined || mayReturn(restored);
+    });
+  };
+  const isWhole = (each: PastDeployment): boolean => !isHalfDone(each) && !isUndone(each);
   return (
     deployments[last]?.mark?.Restored ??
-    earlier.findLast((each) => each.number && !isHalfDone(each) && !isUndone(each))?.number
+    earlier.findLast((each) => each.number && isWhole(each) && isSound(each))?.number
   );
 }
 
@@ -186,6 +199,11 @@ export type Return =
   /** Its revision of that time is no longer kept. */
   | { readonly kind: 'dropped' }
   | { readonly kind: 'changed'; readonly revision: number; readonly keepsReplicas: boolean };
+
+/** The revision to which the service returns. Undefined if it does not change. */
+export function revisionOf({ revisions }: ServiceHistory, to: Return): RevisionJson | undefined {
+  return revisions.find(({ Revision }) => to.kind === 'changed' && Revision === to.revision);
+}
 
 /** The service returns to the spec that the `later` deployments have replaced. */
 export function returnOf(

@@ -11,6 +11,7 @@ import { type Api, path, unlessDenied } from '#services/client/api';
 import type { DeployContext } from '../context.ts';
 import { checkStackName, stackFilter } from '../stack/objects.ts';
 import { deploymentsOf, type PastDeployment, type ServiceHistory } from './deployments.ts';
+import { withOutcomes } from './stable.ts';
 
 export interface PastService extends ServiceHistory {
   readonly service: ServiceJson;
@@ -57,7 +58,7 @@ export async function readPast(client: Api, stack: string): Promise<Past> {
     services.push({
       name: service.Spec.Name,
       service,
-      revisions: (await unlessDenied(history)) ?? [],
+      revisions: withOutcomes((await unlessDenied(history)) ?? []),
     });
   }
   const removed: RemovedService[] = [];
@@ -66,7 +67,7 @@ export async function readPast(client: Api, stack: string): Promise<Past> {
       const revisions = await client.get<KeptRevisionJson[]>(
         path`/shoal/v1/stacks/${stack}/removed/${ID}`,
       );
-      removed.push({ name, revisions, removedIn });
+      removed.push({ name, revisions: withOutcomes(revisions), removedIn });
     }
   }
   return {

@@ -3,6 +3,7 @@
 import { settings } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { KeptRevisionJson } from '#services/api-types/deployments';
+import type { RevisionJson } from '#services/api-types/history';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, path } from '#services/client/api';
 import { isSameService } from '#services/service-spec/compare';
@@ -15,12 +16,13 @@ import {
   type Return,
   removedBy,
   returnOf,
+  revisionOf,
   type ServiceHistory,
   usualTarget,
 } from './deployments.ts';
 import { keptNotes, protectedLike, withInherited } from './kept-protections.ts';
 import type { Past } from './past.ts';
-import { releaseStart, stableRevision } from './stable.ts';
+import { mayReturn, stableBefore, stableNote } from './stable.ts';
 
 export interface PlanFlags {
   readonly to?: string;
@@ -57,17 +59,17 @@ export interface RollbackPlan {
   readonly services: readonly PlannedService[];
   /** What does not return, and why. */
   readonly notes: readonly string[];
-  /** Absent if the target has none, or if a service gets an earlier version than its canary. */
+  /** Absent if the target has none, or if a service gets another version than the target's. */
   readonly commit: string | undefined;
   readonly refusals: readonly Error[];
 }
 
 export function findTarget(
   stack: string,
-  { deployments, unnumbered }: Past,
+  { deployments, unnumbered, services }: Past,
   to: string | undefined,
 ): PastDeployment {
-  const wanted = to ?? usualTarget(deployments);
+  const wanted = to ?? usualTarget(deployments, services);
   const isOfCommit = ({ number, record }: PastDeployment): boolean =>
     number !== undefined && hasCommit(record, to);
   // A commit that has changed nothing stands for the deployment before it.
@@ -78,6 +80,10 @@ export function findTarget(
     deployments.findLast(isOfCommit) ??
     deployments.find(({ number }) => number && number === unchanged?.After);
   if (found !== undefined) return found;
+  if (wanted === undefined && usualTarget(deployments, []) !== undefined) {
+    const advice = `"shoal stack history ${stack}" shows them, and --to restores one anyway`;
+    throw new Error(`stack ${stack} has no earlier deployment that has worked: ${advice}`);
+  }
   const what = wanted === undefined ? 'earlier deployment' : `deployment ${wanted}`;
   throw new Error(
     `stack ${stack} has no ${what}: "shoal stack history ${stack}" shows those it keeps`,
@@ -139,9 +145,9 @@ function withRouteProtections(past: Past, plan: RollbackPlan): RollbackPlan {
 /** Such a rollback would wait for the migration again or, under a leader of 0.3.0, run without it. */
 function unmigrated({ services }: Past, { service, spec, change }: PlannedService): string[] {
   const { revisions = [] } = services.find((each) => each.service === service) ?? {};
-  const { Cause, State } = revisions.find(({ Revision }) => Revision === change?.revision) ?? {};
+  const { Outcome } = revisions.find(({ Revision }) => Revision === change?.revision) ?? {};
   const [job] = awaitedBy(spec);
-  if (job === undefined || State !== 'superseded' || Cause?.endsWith('rollback')) return [];
+  if (job === undefined || Outcome !== 'unfinished') return [];
   return [
     `the update of service ${spec.Name} to revision ${change?.revision} never finished, and ` +
       `${job} may have failed. Choose an earlier deployment with --to, or deploy the files again`,
@@ -158,22 +164,20 @@ function runsOnceAmong(all: readonly PlannedService[]): (planned: PlannedService
   };
 }
 
-function stableNote(name: string, stable: number, canary: number): string {
-  return (
-    `service ${name} keeps the stable version, revision ${stable}: the release of revision ` +
-    `${canary} never completed. Deploy its files to start it again`
-  );
+/** A rollback has no steps, so it restores no canary even if the user names its deployment. */
+function isSkipped(revision: RevisionJson, { to, keepProtections }: PlanFlags): boolean {
+  const isNamed = to !== undefined && keepProtections !== true;
+  return isNamed ? revision.Outcome === 'aborted' : !mayReturn(revision);
 }
 
-/** Adds to `notes` if it chooses another revision. A release that still holds just goes on. */
-function withoutCanary({ name, revisions }: ServiceHistory, to: Return, notes: string[]): Return {
-  if (to.kind !== 'changed') return to;
-  const wanted = revisions.find(({ Revision }) => Revision === to.revision);
-  if (!wanted || releaseStart(revisions, wanted)?.Release?.State !== 'aborted') return to;
-  const stable = stableRevision(revisions, wanted);
-  if (stable === undefined) return { kind: 'dropped' };
-  notes.push(stableNote(name, stable.Revision, to.revision));
-  return { ...to, revision: stable.Revision };
+/** Adds to `notes` if it chooses another revision. */
+function toWorking(history: ServiceHistory, to: Return, flags: PlanFlags, notes: string[]): Return {
+  const wanted = revisionOf(history, to);
+  if (to.kind !== 'changed' || wanted === undefined || !isSkipped(wanted, flags)) return to;
+  const stable = stableBefore(history.revisions, wanted);
+  if (stable === undefined && wanted.Outcome === 'aborted') return { kind: 'dropped' };
+  notes.push(stableNote(history, stable, wanted));
+  return stable ? { ...to, revision: stable.Revision } : { kind: 'unchanged' };
 }
 
 /** Those that existed at the target. The value is undefined if its spec of that time is not kept. */
@@ -181,6 +185,7 @@ function removedSince(
   past: Past,
   earlier: readonly PastDeployment[],
   later: readonly PastDeployment[],
+  flags: PlanFlags,
   notes: string[],
 ): Map<string, KeptRevisionJson | undefined> {
   const found = new Map<string, KeptRevisionJson | undefined>();
@@ -195,10 +200,12 @@ function removedSince(
         to?.kind === 'changed' ? Revision === to.revision : to?.kind === 'unchanged';
       const { revisions = [] } = history ?? {};
       const wanted = revisions.findLast(isWanted);
-      const stable = wanted && stableRevision(revisions, wanted);
-      if (stable && stable !== wanted)
-        notes.push(stableNote(name, stable.Revision, wanted.Revision));
-      found.set(name, stable);
+      // The removal has ended a rollout that was open.
+      const isBad = wanted && (wanted.Outcome === 'open' || isSkipped(wanted, flags));
+      const stable = isBad ? stableBefore(revisions, wanted) : undefined;
+      if (stable && wanted) notes.push(stableNote({ name, revisions }, stable, wanted));
+      // Without another revision, the service is better back as it was than gone.
+      found.set(name, stable ?? (wanted?.Outcome === 'aborted' ? undefined : wanted));
     }
   }
   return found;
@@ -217,7 +224,7 @@ function planReturns(
 } {
   const stableNotes: string[] = [];
   const [returning, lost]: [ReturningService[], string[]] = [[], []];
-  for (const [name, revision] of removedSince(past, earlier, later, stableNotes)) {
+  for (const [name, revision] of removedSince(past, earlier, later, flags, stableNotes)) {
     const { service } = past.services.find((one) => one.name === name) ?? {};
     if (revision?.Spec !== undefined && flags.skipRemoved !== true) {
       returning.push({
@@ -252,7 +259,7 @@ export async function planRollback(
   for (const history of past.services) {
     const { name, service } = history;
     if (returning.some((one) => one.service === service)) continue;
-    const found = withoutCanary(history, returnOf(history, earlier, later), stableNotes);
+    const found = toWorking(history, returnOf(history, earlier, later), flags, stableNotes);
     if (found.kind === 'changed') all.push(await planChange(client, service, found, flags));
     else if (found.kind === 'unchanged') all.push({ service, spec: service.Spec });
     else if (found.kind === 'added' && prunes) removals.push(service);

@@ -1,15 +1,11 @@
 /** Says after a failed deployment what runs, and how to return to one that worked. */
 
-import type { RevisionJson } from '#services/api-types/history';
 import type { DeployContext } from '../context.ts';
 import { isJob } from '../wait/convergence.ts';
-import { isUndone, returnOf } from './deployments.ts';
+import { isUndone, returnOf, revisionOf } from './deployments.ts';
 import { type Past, requirePast } from './past.ts';
+import { hasWorked } from './stable.ts';
 import { versionLines } from './versions.ts';
-
-function hasWorked(revision: RevisionJson | undefined): boolean {
-  return (revision?.State ?? 'completed') === 'completed';
-}
 
 /**
  * The number of the newest deployment whose updates have all completed. Undefined if a rollback to
@@ -26,9 +22,12 @@ export function soundTarget(
     const [earlier, later] = [deployments.slice(0, end), deployments.slice(end)];
     const returns = others.map((history) => ({ history, to: returnOf(history, earlier, later) }));
     if (returns.some(({ to }) => to.kind === 'dropped')) return undefined;
-    const isSound = returns.every(({ history: { revisions }, to }) => {
-      if (to.kind !== 'changed') return to.kind === 'added' || hasWorked(revisions.at(-1));
-      return hasWorked(revisions.find(({ Revision }) => Revision === to.revision));
+    const isSound = returns.every(({ history, to }) => {
+      if (to.kind === 'added') return true;
+      // A service that has never run says nothing about the deployments that left it alone.
+      const current = history.revisions.slice(-1).find(({ State }) => State !== undefined);
+      const revision = to.kind === 'changed' ? revisionOf(history, to) : current;
+      return revision === undefined || hasWorked(revision);
     });
     const isRolledBack = earlier.at(-1)?.record?.State === 'failed' && later[0]?.mark?.Restored;
     if (!isSound || isRolledBack || earlier.slice(-1).some(isUndone)) continue;

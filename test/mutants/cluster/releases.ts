@@ -7,8 +7,8 @@ export const mutants: readonly Mutant[] = [
     name: 'releases: a changed label makes the canary the stable spec',
     needs: ['releases'],
     path: 'manager/control/service/release.ts',
-    search: '{ ...previousSpec, replicated } : previousSpec,',
-    replace: '{ ...previousSpec, replicated } : before.spec,',
+    search: ': { previousSpec, previousSpecVersion }),',
+    replace: ': { previousSpec: before.spec, previousSpecVersion }),',
   },
   {
     by: 'cluster',

@@ -88,10 +88,12 @@ const events: Readonly<Record<string, (cluster: ReleaseCluster) => Promise<void>
     await crash(cluster);
   },
   'a rollback, and back again': async (cluster) => {
+    const { spec } = cluster.web;
     await cluster.rollBack();
     await cluster.run(1_000);
     assert.equal(cluster.web.earlierRevision, undefined);
-    await cluster.rollBack();
+    await assert.rejects(cluster.rollBack(), /revision 2 was never fully rolled out/);
+    await cluster.send({ spec, restoredRevision: 2 });
     await crash(cluster);
   },
 };
@@ -112,13 +114,14 @@ for (const [name, happen] of Object.entries(events)) {
   });
 }
 
-test('failed migration: scaled, and that is rolled back → the replicas change, not their revision', async (t) => {
+test('failed migration: scaled and rolled back → the revision that ran, with the new replicas', async (t) => {
   const cluster = await start(t);
   await cluster.update({ image: 'app:2' });
   await cluster.update({ replicas: 3 });
   await assertEarlier(cluster, 3);
   await cluster.rollBack();
-  await assertEarlier(cluster, 2);
+  await mend(cluster);
+  await assertEarlier(cluster, 3);
 });
 
 test('failed migration: a global service gets a node → it runs the earlier revision there', async (t) => {

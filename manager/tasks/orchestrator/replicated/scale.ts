@@ -1,12 +1,18 @@
 /** The scaling part of a plan: chooses the slots to keep, and the numbers of new ones. */
 import { groupBy } from '#lib/collections';
-import { TaskState } from '#proto/gen/swarm';
+import { type Task, TaskState } from '#proto/gen/swarm';
 import { primaryIdOf } from '#proto/model/primary';
 import { runsReady } from '#proto/model/ready';
+import { isUpdateOpen } from '#proto/model/scaling/open-update';
 import type { Draft } from '../draft.ts';
 import { isFilled } from '../filled.ts';
 import { firstDesiredState } from '../restart/delay.ts';
 import { activeTasks, representatives, type Slot, type SlotKey } from '../slot.ts';
+import { isRollback } from '../update/config.ts';
+import { isDirty } from '../update/dirty.ts';
+
+/** More than `worthOf` any other slot. */
+const pinnedWorth = 3;
 
 /** Adds and removes slots to match `replicas`, and returns the remaining ones. Pinned slots go last. */
 export function scale(
@@ -18,7 +24,8 @@ export function scale(
   const slots = draft.slots();
   const filled = slots.filter((slot) => isFilled(draft, slot));
   if (filled.length !== replicas) draft.spanSlots();
-  const kept = filled.length > replicas ? pinnedFirst(filled, isPinned).slice(0, replicas) : filled;
+  const kept =
+    filled.length > replicas ? bestOf(draft, filled, isPinned).slice(0, replicas) : filled;
   const keptSlots = new Set(kept);
   for (const slot of slots) {
     if (!keptSlots.has(slot)) draft.remove(slot.tasks);
@@ -40,9 +47,23 @@ export function scale(
     .map(({ key }) => key);
 }
 
-function pinnedFirst(slots: readonly Slot[], isPinned: (slot: Slot) => boolean): Slot[] {
-  const ordered = chooseSlotsToKeep(slots, slots.length);
-  return [...ordered.filter(isPinned), ...ordered.filter((slot) => !isPinned(slot))];
+function bestOf(draft: Draft, slots: readonly Slot[], isPinned: (slot: Slot) => boolean): Slot[] {
+  const ranked = chooseSlotsToKeep(slots, slots.length).map((slot) => ({
+    slot,
+    rank: isPinned(slot) ? pinnedWorth : worthOf(draft, slot),
+  }));
+  return ranked.sort((a, b) => b.rank - a.rank).map(({ slot }) => slot);
+}
+
+/**
+ * While an update is open, serving counts more than spreading, and a spec that has worked more than one
+ * that may crash in a moment. That is the old spec, unless a rollback is under way.
+ */
+function worthOf(draft: Draft, slot: Slot): number {
+  if (!isUpdateOpen(draft.service)) return 0;
+  const serving = activeTasks(slot).filter(runsReady);
+  const isProven = (task: Task): boolean => isDirty(draft, task) !== isRollback(draft.service);
+  return Number(serving.length > 0) + Number(serving.some(isProven));
 }
 
 function isPresent(slot: Slot): boolean {

@@ -1,6 +1,7 @@
 /** `/shoal/v1/stacks/{name}/deployments`: the records of a stack's deployments. */
 
 import { ListDeploymentsRequest, type ListDeploymentsResponse } from '#proto/gen/swarm';
+import { withOutcomes } from '#proto/model/revision/outcome';
 import { invalid } from '#proto/model/validate/common';
 import { deploymentJson, deploymentStateOf } from '../../convert/deployment.ts';
 import { revisionJson, specJson } from '../../convert/history.ts';
@@ -33,7 +34,8 @@ export async function list(deps: RouteDeps, request: ApiRequest) {
 }
 
 export async function removed(deps: RouteDeps, request: ApiRequest) {
-  const { revisions } = await read(deps, request, { removedServiceId: request.param('id') });
+  const kept = await read(deps, request, { removedServiceId: request.param('id') });
+  const revisions = withOutcomes(kept.revisions);
   return revisions.map((revision) => ({
     ...revisionJson(revision, revisions),
     ...(revision.spec && { Spec: specJson(revision.spec) }),

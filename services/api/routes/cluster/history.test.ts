@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
+import { UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
 import type { RevisionJson } from '#services/api-types/history';
 import { changeText } from '#services/service-spec/changes';
 import { Harness, type Loose, type Reply } from '../../testing/harness.ts';
@@ -181,4 +182,44 @@ scenario('explain: the leader does not know the method → says to upgrade', asy
     Promise.reject(new ShoalError('unimplemented', ''));
   api.backend.control = { ...api.backend.control, getServiceExplanation };
   assert.match((await api.call('GET', `${base}/explain`)).text, /upgrade all managers/);
+});
+
+/** No orchestrator runs here. */
+async function pause(): Promise<void> {
+  const updateStatus = UpdateStatus.create({ state: UpdateStatusUpdateState.PAUSED });
+  await api.backend.store.update((tx) => {
+    tx.update('service', { ...must(tx.service.all()[0], 'it exists'), updateStatus });
+  });
+}
+
+scenario('rollback: no revision is named → the last that has worked, and no other', async () => {
+  await post('/services/create', spec({}));
+  for (const Image of ['bad:2', 'bad:3']) {
+    await update(spec({ Image }));
+    await pause();
+  }
+  const { json: plan } = await rollback('dryRun=1');
+  assert.deepEqual([plan.Revision, plan.Changes.map(changeText)], [1, ['Image: bad:3 → web:1']]);
+  assert.deepEqual((await rollback('')).json, plan);
+  const outcomes = (await api.get(`${base}/history`)).map(({ Outcome }: Loose) => Outcome);
+  assert.deepEqual(outcomes, ['worked', 'failed', 'failed', 'worked']);
+  assert.match((await rollback('')).json.message, /revision 3 has failed.*--to 3 web/);
+  const { Warnings } = (await rollback('to=3')).json;
+  assert.deepEqual(Warnings, ['revision 3 has failed, and this deploys it again']);
+});
+
+scenario('a paused update gets other replicas → only a stack file resumes it', async () => {
+  const Labels = { 'com.docker.stack.namespace': 's' };
+  await post('/services/create', { ...spec({}), Labels });
+  await update({ ...spec({ Image: 'bad:2' }), Labels });
+  await pause();
+  const { Spec, Version } = await api.get('/services/web');
+  const body = { ...Spec, Mode: { Replicated: { Replicas: 2 } } };
+  const { text } = await api.call('POST', `/services/web/update?version=${Version.Index}`, {
+    body,
+  });
+  assert.match(text, /stays paused/);
+  await update({ ...spec({ Image: 'bad:2' }, 3), Labels });
+  const { UpdateStatus: status, PreviousSpec } = await api.get('/services/web');
+  assert.deepEqual([status, PreviousSpec.TaskTemplate.ContainerSpec.Image], [undefined, 'web:1']);
 });

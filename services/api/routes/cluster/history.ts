@@ -2,9 +2,24 @@
 
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
-import { type Service, UpdateServiceRequest } from '#proto/gen/swarm';
+import {
+  ServiceRevisionOutcome as Outcome,
+  type Service,
+  type ServiceRevision,
+  type ServiceSpec,
+  UpdateServiceRequest,
+  UpdateServiceRequestRollback,
+} from '#proto/gen/swarm';
 import { lostProtectionWarnings, withProtectionsOf } from '#proto/model/edge/named-routes';
 import { requireRevision } from '#proto/model/revision/history';
+import {
+  hasWorked,
+  outcomeText,
+  previousRevisionOf,
+  requireRollbackSpec,
+  withOutcomes,
+} from '#proto/model/revision/outcome';
+import { withAutoscaling } from '#proto/model/scaling/replicas';
 import { markHeader, parseMark } from '#services/service-spec/deployment-mark';
 import { changesJson, problemJson, revisionJson, specJson } from '../../convert/history.ts';
 import { json } from '../../http/answer.ts';
@@ -31,49 +46,90 @@ function revisionNumber(text: string): number {
 
 const explainOlderLeader = olderLeader('without history and explanations');
 
-/** All revisions or, if the path names one, that one with its spec. */
-export async function history({ control, request, service }: Call) {
+async function revisionsOf({ control, request, service }: Call): Promise<ServiceRevision[]> {
   const { revisions } = await control
     .listServiceRevisions({ serviceId: service.id }, callOptions(request))
     .catch(explainOlderLeader);
+  return withOutcomes(revisions);
+}
+
+/** All revisions or, if the path names one, that one with its spec. */
+export async function history(call: Call) {
+  const { request, service } = call;
+  const revisions = await revisionsOf(call);
   const wanted = request.param('revision');
   if (wanted === '') return revisions.map((revision) => revisionJson(revision, revisions));
   const found = requireRevision(service, revisions, revisionNumber(wanted));
   return { ...revisionJson(found, revisions), ...(found.spec && { Spec: specJson(found.spec) }) };
 }
 
+interface Return {
+  /** Undefined if the history no longer has it. */
+  readonly revision: ServiceRevision | undefined;
+  readonly spec: ServiceSpec;
+  readonly networkNames: Readonly<Record<string, string>>;
+  /** Undefined if the service has that spec already. */
+  readonly update: Partial<UpdateServiceRequest> | undefined;
+}
+
+/** The same request as that of Docker's clients. */
+function toPrevious({ service }: Call, revisions: readonly ServiceRevision[]): Return {
+  const spec = requireRollbackSpec(service, revisions);
+  const revision = previousRevisionOf(service, revisions);
+  const networkNames = { ...revision?.networkNames, ...revisions.at(-1)?.networkNames };
+  const update = { spec: service.spec, rollback: UpdateServiceRequestRollback.PREVIOUS };
+  // The managers keep the replicas of an autoscaled service.
+  return { revision, spec: withAutoscaling(spec, service).spec ?? spec, networkNames, update };
+}
+
 /** Sends the old spec as an update, so that it is checked like one, also against the user's role. */
-export async function rollback({ deps, control, request, service }: Call) {
+async function toNamed(call: Call, revisions: readonly ServiceRevision[]): Promise<Return> {
+  const { control, request, service } = call;
+  const revision = requireRevision(service, revisions, revisionNumber(request.text('to')));
   const query = {
     serviceId: service.id,
-    revision: revisionNumber(request.text('to')),
+    revision: revision.number,
     keepReplicas: request.flag('keepReplicas'),
     replaceMissing: request.flag('replaceMissing'),
   };
+  const plan = await control.getRollbackSpec(query, callOptions(request));
+  const isAutomatic = request.flag('keepProtections');
+  const restored = isAutomatic ? withProtectionsOf(service.spec, plan.spec) : plan.spec;
+  const spec = must(restored, 'a plan has a spec');
+  const update = {
+    spec: withRequestAuth(spec, request),
+    restoredRevision: revision.number,
+    isAutomatic,
+  };
+  const { networkNames, isCurrent } = plan;
+  return { revision, spec, networkNames, update: isCurrent ? undefined : update };
+}
+
+export async function rollback(call: Call) {
+  const { deps, control, request, service } = call;
   const serviceVersion =
     request.text('version') === ''
       ? service.meta?.version
       : { index: versionParam(request, 'service') };
-  const plan = await control.getRollbackSpec(query, callOptions(request)).catch(explainOlderLeader);
-  if (plan.isCurrent) return { Changes: [], Unchanged: true };
-  const restored = request.flag('keepProtections')
-    ? withProtectionsOf(service.spec, plan.spec)
-    : plan.spec;
-  const spec = must(restored, 'a plan has a spec');
-  const update = UpdateServiceRequest.create({
-    serviceId: service.id,
-    serviceVersion,
-    spec: withRequestAuth(spec, request),
-    restoredRevision: query.revision,
-    mark: parseMark(request.header(markHeader)),
-    isAutomatic: request.flag('keepProtections'),
-  });
+  const revisions = await revisionsOf(call);
+  const { revision, spec, networkNames, update } =
+    request.texts('to').length > 0 ? await toNamed(call, revisions) : toPrevious(call, revisions);
+  if (update === undefined) return { Changes: [], Unchanged: true };
+  const mark = parseMark(request.header(markHeader));
+  const whole = { serviceId: service.id, serviceVersion, mark, ...update };
   const copy = request.flag('dryRun') ? await dryRunBackend(deps, request) : undefined;
-  await (copy?.swarm.control() ?? control).updateService(update, callOptions(request));
-  const warnings = lostProtectionWarnings(spec, service.spec);
+  const target = copy?.swarm.control() ?? control;
+  await target.updateService(UpdateServiceRequest.create(whole), callOptions(request));
+  const isBad = revision && !hasWorked(revision) && revision.outcome !== Outcome.OPEN;
+  const warnings = [
+    ...(isBad ? [`${outcomeText(revision)}, and this deploys it again`] : []),
+    ...lostProtectionWarnings(spec, service.spec),
+  ];
   return {
+    /** The restored revision. Absent if the history no longer has it. */
+    Revision: revision?.number,
     /** From the spec that the service had to the restored one. */
-    Changes: changesJson(must(service.spec, 'a service has a spec'), spec, plan.networkNames),
+    Changes: changesJson(must(service.spec, 'a service has a spec'), spec, networkNames),
     Warnings: warnings.length > 0 ? warnings : undefined,
   };
 }
@@ -107,7 +163,7 @@ export const historyRoutes: Routes = [
   }),
   route('POST', '/shoal/v1/services/{id}/rollback', onService(rollback), {
     role: 'operator',
-    description: 'Restores an earlier revision of a service.',
+    description: 'Restores the revision `to` of a service, or else the last one that has worked.',
   }),
   route('GET', '/shoal/v1/services/{id}/explain', onService(explain), {
     role: 'viewer',

@@ -56,6 +56,19 @@ async function resolveNetworks(
   );
 }
 
+export function readServiceBody(request: ApiRequest): Promise<unknown> {
+  return requiredJson(request, { ...bodyJsonLimits, exactKey: 'ForceUpdate' });
+}
+
+/**
+ * Whether a valid body comes from a stack file. `docker stack deploy` and `docker service scale` send
+ * the same request, except that a spec which was read from the daemon names its runtime.
+ */
+export function isFromFile(body: unknown, { annotations }: ServiceSpec): boolean {
+  const { TaskTemplate } = body as { readonly TaskTemplate?: { readonly Runtime?: string } };
+  return stackOf(annotations) !== '' && !TaskTemplate?.Runtime;
+}
+
 /**
  * The spec in the body. It names networks by id, so that a service stays attached to a renamed
  * network.
@@ -64,9 +77,9 @@ export async function readServiceSpec(
   deps: RouteDeps,
   control: Control,
   request: ApiRequest,
+  body?: unknown,
 ): Promise<ServiceSpec> {
-  const body = await requiredJson(request, { ...bodyJsonLimits, exactKey: 'ForceUpdate' });
-  const spec = serviceSpec.decode(body, '');
+  const spec = serviceSpec.decode(body ?? (await readServiceBody(request)), '');
   if (spec.networks.length === 0 && (spec.task?.networks.length ?? 0) === 0) return spec;
   return {
     ...spec,

@@ -48,6 +48,8 @@ import { resolveService } from './resolve.ts';
 import { planTaking } from './route-move.ts';
 import { secretWarnings } from './secret-warnings.ts';
 import {
+  isFromFile,
+  readServiceBody,
   readServiceSpec,
   registryAuthSource,
   withRequestAuth,
@@ -180,7 +182,8 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = deps.backend.swarm.control();
   const serviceVersion = Version.create({ index: versionParam(request, 'service') });
   const rollback = rollbackOf(request);
-  const read = await readServiceSpec(deps, control, request);
+  const body = await readServiceBody(request);
+  const read = await readServiceSpec(deps, control, request, body);
   const current = await resolveService(control, request, request.param('id'));
   const plain = withPlainSettings(withStoredPasswords(read, current), current.spec);
   const whole = withSwapSettings(withStoredAddresses(plain, current), request, current);
@@ -197,6 +200,7 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     mark: parseMark(request.header(markHeader)),
     isUnasked: !request.isOwnClient,
     isAutomatic: request.flag('automatic'),
+    isFromFile: isFromFile(body, read),
   });
   if (request.flag('takeRoutes') && routed !== undefined) {
     const { services } = await control.listServices({ filters: undefined }, callOptions(request));

@@ -75,7 +75,10 @@ export function history(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   return answerWith(deps, request, async (context): Promise<StackHistoryJson> => {
     const past = await pastOf(context, request);
     const listed = request.flag('all') ? wholeHistory(past) : past.deployments;
-    return { Deployments: listed.map(pastJson), RollbackTarget: usualTarget(past.deployments) };
+    return {
+      Deployments: listed.map(pastJson),
+      RollbackTarget: usualTarget(past.deployments, past.services),
+    };
   });
 }
 

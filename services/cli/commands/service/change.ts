@@ -54,7 +54,8 @@ export function targetOf(service: ServiceJson, body: ServiceSpecJson): Target {
   return {
     id,
     name: Spec.Name,
-    isRollback: continuesRollback(service, body),
+    // Scaling lets a rollback go on.
+    isRollback: continuesRollback(service, { ...body, ...(Spec.Mode && { Mode: Spec.Mode }) }),
     ...(isBeside ? { earlierRelease: release.Revision } : {}),
   };
 }
@@ -237,7 +238,9 @@ async function scale(context: Context, texts: readonly string[], flags: WaitFlag
       throw new Error(`${name}: scale can only be used with replicated or replicated-job mode`);
     }
     const body = { ...service.Spec, Mode: withReplicas(Mode, replicas) };
-    await sendService(context, service, body);
+    // The same spec again would resume a paused update.
+    const isPaused = rolloutOf(service).kind === 'failed';
+    if (!isPaused || !isSameService(service.Spec, body)) await sendService(context, service, body);
     context.print(`${name} scaled to ${replicas}\n`);
     targets.push(targetOf(service, body));
   });

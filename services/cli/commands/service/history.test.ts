@@ -64,9 +64,9 @@ test('service history: a digest, many changes, control characters → a short, h
   );
 });
 
-test('service rollback: --dry-run → prints the changes; without --to it sends nothing', async () => {
+test('service rollback: --dry-run → prints the changes; --keep-replicas without --to → sends nothing', async () => {
   assert.match((await run('rollback', '--to', '1', '--dry-run')).out, /^Labels\.a: .* \(new\)\n$/);
-  const { err, seen } = await run('rollback', '--dry-run');
+  const { err, seen } = await run('rollback', '--keep-replicas');
   assert.match(err, /need --to REVISION/);
   assert.deepEqual(seen, []);
 });

@@ -1,4 +1,4 @@
-/** `service rollback`: to the previous spec, as in Swarm, or to any revision that is kept. */
+/** `service rollback`: to the last spec that has worked, or to any revision that is kept. */
 
 import { visible } from '#lib/text/visible';
 import type { ServiceJson } from '#services/api-types/cluster';
@@ -25,11 +25,25 @@ interface RollbackFlags extends WaitFlags, ConsentFlags {
   readonly replaceMissing?: boolean;
 }
 
+function printChanges(context: Context, { Changes }: RollbackJson): void {
+  for (const change of Changes) context.print(`${visible(changeText(change))}\n`);
+}
+
+async function preview(context: Context, name: string): Promise<void> {
+  const query = { dryRun: 'true' };
+  const url = path`/shoal/v1/services/${name}/rollback`;
+  const answer = await context.client().post<RollbackJson>(url, { query });
+  if (answer.Revision) context.note(`${name} would return to revision ${answer.Revision}\n`);
+  printChanges(context, answer);
+  showWarnings(context, answer);
+}
+
 async function run(context: Context, name: string, flags: RollbackFlags): Promise<void> {
   const { to, dryRun = false, keepReplicas = false, replaceMissing = false } = flags;
   if (to === undefined) {
-    if (!dryRun && !keepReplicas && !replaceMissing) return rollback(context, name, flags);
-    throw new Error('--dry-run, --keep-replicas and --replace-missing need --to REVISION');
+    if (keepReplicas || replaceMissing)
+      throw new Error('--keep-replicas and --replace-missing need --to REVISION');
+    return dryRun ? preview(context, name) : rollback(context, name, flags);
   }
   const client = context.client();
   const service = await client.get<ServiceJson>(path`/services/${name}`);
@@ -57,7 +71,7 @@ async function run(context: Context, name: string, flags: RollbackFlags): Promis
   if (answer.Unchanged === true) {
     context.note(`${name} has the spec of revision ${to} already\n`);
   } else if (dryRun) {
-    for (const change of answer.Changes) context.print(`${visible(changeText(change))}\n`);
+    printChanges(context, answer);
   } else {
     context.print(`${name}\n`);
   }
@@ -73,10 +87,10 @@ async function run(context: Context, name: string, flags: RollbackFlags): Promis
 export function addRollbackCommand(service: ShoalCommand, context: Context): void {
   service
     .command('rollback')
-    .description('Return a service to its previous spec, or to an earlier revision')
+    .description('Return a service to the last spec that worked, or to a revision')
     .argument('<service>')
-    .option('--to <revision>', 'Restore this revision of "service history"')
-    .option('--dry-run', 'With --to: only show what would change')
+    .option('--to <revision>', 'Restore this revision, even if it has failed')
+    .option('--dry-run', 'Only show what would change')
     .option('--keep-replicas', 'With --to: keep the current number of replicas')
     .option('--replace-missing', 'With --to: find removed secrets, configs and networks by name')
     .option('-d, --detach', 'Do not wait for the service to converge')

@@ -124,6 +124,23 @@ describe('stack rollback', () => {
     assert.match((await succeed('stack history s')).out, /^4 .* rollback to 2 +s_a /m);
   });
 
+  test('two deployments have failed → the one before them; a failed one only with --to', async () => {
+    const { store } = harness.backend;
+    await deploy(pair(1));
+    for (const tag of [2, 3]) {
+      await deploy(pair(tag));
+      await store.update((tx) => {
+        const service = must(tx.service.where('name', 's_a')[0], 'it was deployed');
+        tx.update('service', { ...service, updateStatus: UpdateStatus.create({ state: PAUSED }) });
+      });
+    }
+    await succeed('stack rollback -d s');
+    assert.deepEqual(await images(), ['a:1', 'b:1']);
+    const { out } = await succeed('stack rollback -d --to 2 s');
+    assert.match(out, /revision 2 has failed/);
+    assert.deepEqual(await images(), ['a:2', 'b:2']);
+  });
+
   test('a service has rolled itself back → its failed update is no longer reported', async () => {
     for (const tag of [1, 2]) await deploy(`a: {image: "a:${tag}"}`);
     const { store } = harness.backend;
@@ -227,7 +244,7 @@ describe('stack rollback', () => {
     assert.deepEqual(await images(), ['a:1', 'c:1', 'j:1', 'o:1']);
   });
 
-  test('two deployments have waited for a migration → the first of them is refused', async () => {
+  test('two deployments have waited for a migration → the first is skipped, and refused with --to', async () => {
     const needs = 'depends_on: {job: {condition: service_completed_successfully}}';
     const job = 'job: {image: j, deploy: {mode: replicated-job}}';
     for (const tag of [1, 2, 3]) {
@@ -239,8 +256,8 @@ describe('stack rollback', () => {
           tx.update('service', { ...one, updateStatus });
       });
     }
-    await refuse('', /s_a to revision 2 never finished, and s_job may have failed/);
-    await succeed('stack rollback -d --to 1 s');
+    await refuse(' --to 2', /s_a to revision 2 never finished, and s_job may have failed/);
+    await succeed('stack rollback -d s');
     assert.deepEqual(await images(), ['a:1', 'j:latest']);
   });
 

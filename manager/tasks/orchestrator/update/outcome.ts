@@ -1,0 +1,96 @@
+/**
+ * Judges the current revision of a service by its tasks, which can know better than the status of its
+ * rollout: an update stays paused when its tasks recover, and a new service has no update at all.
+ */
+import { listRevisions } from '#manager/state/history/revisions';
+import type { ReadTx } from '#manager/state/store/types';
+import {
+  ServiceRevisionOutcome as Outcome,
+  type Service,
+  type ServiceRevision,
+  type Task,
+  TaskState,
+  UpdateConfigFailureAction,
+} from '#proto/gen/swarm';
+import { runsReady } from '#proto/model/ready';
+import { openRelease } from '#proto/model/release/release';
+import { makesSameContainer } from '#proto/model/revision/container-identity';
+import { isJob } from '#proto/model/revision/iteration';
+import { withOutcomes } from '#proto/model/revision/outcome';
+import { matchesSpec } from '#proto/model/revision/revision';
+import { desiredReplicas } from '#proto/model/scaling/replicas';
+import { updateConfigOf } from '#proto/model/spec-defaults';
+import { hasFailed, isWanted, observedState } from '#proto/model/task-state';
+import { msOfTimestamp } from '#proto/model/time';
+import { mayComplete } from '../restart/policy.ts';
+import { measuredMs } from './run-times.ts';
+
+/** If its node has not measured a task, this much of its life may have gone into waiting and pulling. */
+const startMsMax = 60_000;
+
+/** The history of the service, in which each revision has its outcome. */
+export function judgedRevisions(view: ReadTx, service: Service, nowMs: number): ServiceRevision[] {
+  const history = listRevisions(view, service);
+  const recorded = withOutcomes(history);
+  const outcome = outcomeByTasks(view, service, recorded, nowMs);
+  if (outcome === undefined) return recorded;
+  return withOutcomes(history.map((one) => (one === history.at(-1) ? { ...one, outcome } : one)));
+}
+
+/** Undefined if the tasks do not contradict the records. */
+function outcomeByTasks(
+  view: ReadTx,
+  service: Service,
+  revisions: readonly ServiceRevision[],
+  nowMs: number,
+): Outcome | undefined {
+  if (isJob(service.spec)) return Outcome.WORKED;
+  if (openRelease(service) || service.earlierRevision) return undefined;
+  const recorded = revisions.at(-1)?.outcome;
+  if (recorded === Outcome.WORKED && wasMonitored(service, revisions)) return undefined;
+  const defaultLog = view.cluster.all()[0]?.spec?.taskDefaults?.logDriver;
+  const tasks = view.task.where('service', service.id);
+  const own = tasks.filter((it) => matchesSpec(it, service, view.node.get(it.nodeId), defaultLog));
+  const { monitorMs } = updateConfigOf(service.spec);
+  const hasLasted = (task: Task): boolean => isDone(task) || ranMs(task, nowMs) >= monitorMs;
+  const hasFailures = own.some(hasFailed);
+  if (recorded === Outcome.WORKED) {
+    // The orchestrator has not begun the update yet.
+    if (own.length === 0 && tasks.some(isWanted)) return Outcome.UNFINISHED;
+    return hasFailures && !own.some(hasLasted) ? Outcome.FAILED : undefined;
+  }
+  // A task in a crash loop runs, too, for a moment.
+  const isDoubted = hasFailures || recorded !== Outcome.OPEN;
+  const sound = own.filter(
+    (it) => isDone(it) || (isWanted(it) && runsReady(it) && (!isDoubted || hasLasted(it))),
+  );
+  const needed = service.spec?.replicated ? desiredReplicas(service) : 0;
+  const isWhole = sound.length >= Math.max(1, needed, tasks.filter(isWanted).length);
+  return isWhole ? Outcome.WORKED : undefined;
+}
+
+/** Whether an update to the service's container has completed, which a failure would have prevented. */
+function wasMonitored({ spec: current }: Service, revisions: readonly ServiceRevision[]): boolean {
+  return revisions.some(
+    ({ spec, rollout, hasFailed }) =>
+      rollout?.completedAt !== undefined &&
+      !hasFailed &&
+      updateConfigOf(spec).failureAction !== UpdateConfigFailureAction.CONTINUE &&
+      spec?.task !== undefined &&
+      current?.task !== undefined &&
+      makesSameContainer(spec.task, current.task),
+  );
+}
+
+function isDone(task: Task): boolean {
+  return observedState(task) === TaskState.COMPLETE && mayComplete(task);
+}
+
+/** For how long the task has run at least; negative if it may never have. */
+function ranMs(task: Task, nowMs: number): number {
+  const { status, meta } = task;
+  const reportedMs = msOfTimestamp(status?.appliedAt ?? status?.timestamp);
+  if (runsReady(task)) return nowMs - reportedMs + (measuredMs(status) ?? 0);
+  if (isWanted(task)) return -1;
+  return measuredMs(status) ?? reportedMs - msOfTimestamp(meta?.createdAt) - startMsMax;
+}
