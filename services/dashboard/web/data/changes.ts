@@ -85,22 +85,29 @@ export function restart(serviceId: string, agreed: Agreed): Promise<Warnings> {
   );
 }
 
-export function rollbackPath(serviceId: string, to: number, keepsReplicas: boolean): string {
-  return `/shoal/v1/services/${serviceId}/rollback?to=${to}&keepReplicas=${keepsReplicas}`;
+/** Without `to`, the managers choose the revision, as for `service rollback`. */
+export function rollbackPath(
+  serviceId: string,
+  to: number | undefined,
+  keepsReplicas: boolean,
+): string {
+  const named = to === undefined ? '' : `to=${to}&`;
+  return `/shoal/v1/services/${serviceId}/rollback?${named}keepReplicas=${keepsReplicas}`;
 }
 
+/** `path` is the `rollbackPath` that the user has previewed, and `revision` the one that it restores. */
 export async function rollBack(
   serviceId: string,
-  to: number,
-  keepsReplicas: boolean,
+  path: string,
+  revision: number | undefined,
   agreed: Agreed,
 ): Promise<Warnings> {
-  const revision = `/shoal/v1/services/${serviceId}/history/${to}`;
-  const { Spec } = await get<{ Spec?: ServiceSpecJson }>(revision);
+  const history = `/shoal/v1/services/${serviceId}/history/${revision}`;
+  const { Spec } = revision ? await get<{ Spec?: ServiceSpecJson }>(history) : {};
   return withCheck(serviceId, agreed, async (checked) => {
     // The rollback itself says why a spec is missing.
     if (Spec !== undefined) await checked(Spec);
-    await post(rollbackPath(serviceId, to, keepsReplicas));
+    await post(path);
     return [];
   });
 }

@@ -4,12 +4,12 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { FieldChangeJson, RevisionJson, RollbackJson } from '#services/api-types/history';
 import { releaseLines } from '#services/service-spec/release-text';
-import { shortDigest } from '../../model/text.ts';
+import { capitalized, shortDigest } from '../../model/text.ts';
 import { get, post } from '../data/api.ts';
 import { rollBack, rollbackPath } from '../data/changes.ts';
 import { useLoad } from '../data/hooks.ts';
 import { useLive } from '../data/live.ts';
-import { Action, type Closable, CloseFooter, Confirm, Dialog } from '../parts/dialog.tsx';
+import { Action, type Closable, Confirm } from '../parts/dialog.tsx';
 import { Checkbox, Notice, Pending } from '../parts/layout.tsx';
 import { Age, Badge, type OfService } from '../parts/status.tsx';
 
@@ -47,52 +47,56 @@ export function RevisionChanges(
   return <Changes changes={revision.Changes} />;
 }
 
-function RestoreDialog({
+function RollbackPlan({ plan }: { readonly plan: RollbackJson }): VNode {
+  const { Changes: changes, Warnings = [] } = plan;
+  const isRestart = changes.length > 0 && changes.every(({ Field }) => Field === 'ForceUpdate');
+  return (
+    <>
+      <Notice tone="warn">{Warnings.map(capitalized).join('\n')}</Notice>
+      {isRestart ? (
+        <p>
+          This only undoes a restart: the tasks are replaced once more, with the same settings. To
+          go further back, restore a revision under History.
+        </p>
+      ) : (
+        <Changes changes={changes} />
+      )}
+      {changes.length === 0 && <p>This changes nothing.</p>}
+    </>
+  );
+}
+
+/** Without `to`, it offers the last revision that has worked, or says why there is none. */
+export function RollbackDialog({
   service,
   to,
   onClose,
-}: OfService & Closable & { readonly to: number }): VNode {
+}: OfService & Closable & { readonly to?: number }): VNode {
   const [keepsReplicas, setKeepsReplicas] = useState(false);
-  const path = rollbackPath(service.ID, to, keepsReplicas);
-  const { value, error } = useLoad((dryRun) => post<RollbackJson>(dryRun), `${path}&dryRun=1`, [
-    service.Version,
-  ]);
+  const { ID, Name, Version } = service;
+  const path = rollbackPath(ID, to, keepsReplicas);
+  const preview = `${path}&dryRun=1`;
+  const { value, error } = useLoad((dryRun) => post<RollbackJson>(dryRun), preview, [Version]);
+  const revision = to ?? value?.Revision;
   const scales = keepsReplicas || value?.Changes.some(({ Field }) => /\bReplicas$/.test(Field));
+  const flags = to === undefined ? '' : `--to ${to} ${keepsReplicas ? '--keep-replicas ' : ''}`;
   return (
     <Confirm
-      title={`Roll back ${service.Name} to revision ${to}?`}
+      title={`Roll back ${Name}${revision ? ` to revision ${revision}` : ''}?`}
       verb="Roll back"
+      isDanger={Boolean(value?.Warnings?.length)}
       isDisabled={value === undefined}
       onClose={onClose}
-      command={`shoal service rollback --to ${to}${keepsReplicas ? ' --keep-replicas' : ''} ${service.Name}`}
-      run={(agreed) => rollBack(service.ID, to, keepsReplicas, agreed)}
+      command={`shoal service rollback ${flags}${Name}`}
+      run={(agreed) => rollBack(ID, path, revision, agreed)}
     >
-      {value === undefined ? <Pending error={error} /> : <Changes changes={value.Changes} />}
-      {value?.Changes.length === 0 && <p>This changes nothing.</p>}
-      {scales && (
+      {value === undefined ? <Pending error={error} /> : <RollbackPlan plan={value} />}
+      {scales && to !== undefined && (
         <Checkbox checked={keepsReplicas} onChange={setKeepsReplicas}>
           Keep the current number of replicas
         </Checkbox>
       )}
     </Confirm>
-  );
-}
-
-/** Offers the newest earlier revision that did not fail. */
-export function RollbackDialog({ service, onClose }: OfService & Closable): VNode {
-  const { value, error } = useLoad(get<RevisionJson[]>, `/shoal/v1/services/${service.ID}/history`);
-  const previous = value?.findLast(({ Current, State }) => !Current && State !== 'failed');
-  if (previous !== undefined)
-    return <RestoreDialog service={service} to={previous.Revision} onClose={onClose} />;
-  return (
-    <Dialog title={`Roll back ${service.Name}`} onClose={onClose}>
-      {value === undefined ? (
-        <Pending error={error} />
-      ) : (
-        <p>The service has no earlier revision.</p>
-      )}
-      <CloseFooter onClose={onClose} />
-    </Dialog>
   );
 }
 
@@ -120,7 +124,7 @@ function Revision({ service, revision }: OfService & { readonly revision: Revisi
           {!Current && user.Role !== 'viewer' && (
             <Action
               label="Restore"
-              dialog={(close) => <RestoreDialog service={service} to={number} onClose={close} />}
+              dialog={(close) => <RollbackDialog service={service} to={number} onClose={close} />}
             />
           )}
         </div>

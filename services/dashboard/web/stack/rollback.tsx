@@ -51,6 +51,20 @@ function Course({ stack, to }: Target): VNode {
   );
 }
 
+/** After a rollback, the usual target is the deployment that the stack has returned to. */
+function Further({ stack, to, onClose }: Target & Closable): VNode {
+  return (
+    <p>
+      This changes nothing: the services are as deployment {to} left them. To go further back, use
+      Restore on an earlier one under{' '}
+      <a href={href('stacks', stack.name, 'deployments')} onClick={onClose}>
+        Deployments
+      </a>
+      .
+    </p>
+  );
+}
+
 function Plan({ plan }: { readonly plan: RollbackPlanJson }): VNode {
   return (
     <>
@@ -61,7 +75,6 @@ function Plan({ plan }: { readonly plan: RollbackPlanJson }): VNode {
           <Changes changes={step.Changes ?? []} />
         </div>
       ))}
-      {plan.Steps.length === 0 && <p>This changes nothing.</p>}
       <Notice tone="idle">{plan.Notes.map(capitalized).join('\n')}</Notice>
     </>
   );
@@ -79,6 +92,7 @@ function RollbackDialog({ stack, to: offered, onClose }: Target & Closable): VNo
     attempts,
   ]);
   const endsOther = Boolean(value?.Steps.length) && stack.history.some(isUnderWay);
+  const isThere = value?.Steps.length === 0;
   const run = async (): Promise<Warnings> => {
     await post(`${path}?${query}&plan=${value?.ID}`).finally(() => setAttempts(attempts + 1));
     location.assign(href('stacks', stack.name, 'deployments'));
@@ -94,7 +108,11 @@ function RollbackDialog({ stack, to: offered, onClose }: Target & Closable): VNo
       command={`shoal stack rollback --to ${to} ${shellText([...chosen.map(({ flag }) => flag), stack.name])}`}
       run={run}
     >
-      <Course stack={stack} to={to} />
+      {isThere ? (
+        <Further stack={stack} to={to} onClose={onClose} />
+      ) : (
+        <Course stack={stack} to={to} />
+      )}
       <Notice tone="warn">{endsOther && 'This ends the deployment that is under way.'}</Notice>
       {value === undefined ? <Pending error={error} /> : <Plan plan={value} />}
       <details>
