@@ -123,8 +123,8 @@ class UpdateJudge {
     this.#cluster.tell(`  ${nameOf(service)}: ${service.updateStatus?.message}`);
     if (!isUpdating(before)) return;
     if (state === COMPLETED || state === ROLLBACK_COMPLETED) this.#checkCompletion(before);
-    // The rollback of a user keeps the spec that it replaces.
-    else if (isPaused(service) || service.previousSpec === undefined) {
+    // The rollback of a user names no failed task.
+    else if (isPaused(service) || service.updateStatus?.reason?.failedTaskId) {
       this.#checkFailure(service, before);
     }
   }
