@@ -48,6 +48,18 @@ describe('the passphrase of a backup', () => {
     }
   });
 
+  test('a file whose first line is empty → an error that names the file', async () => {
+    const secret = join(folder, 'secret');
+    for (const text of ['', '\r\nhorse\r\n']) {
+      await writeFile(secret, text);
+      for (const line of ['backup --force', 'restore']) {
+        const flags = ['--passphrase-file', secret, join(folder, 'backup')];
+        const { err } = await shoal(['cluster', ...line.split(' '), ...flags], { answers });
+        assert.ok(err.includes(`the first line of ${secret} is empty`), err);
+      }
+    }
+  });
+
   test('UTF-16 through a pipe → also tries what version 0.5.0 read', async () => {
     const tried = await sentBy('restore', 'pipe', Buffer.from('\uFEFFab\r\n', 'utf16le'));
     assert.ok(tried.includes('\uFFFD\uFFFDa\0b\0'));

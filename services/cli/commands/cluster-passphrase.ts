@@ -21,8 +21,13 @@ async function askNew(context: Context): Promise<string> {
   throw new Error('the two passphrases differ: nothing was written');
 }
 
+function emptyFile(file: string): Error {
+  return new Error(`the first line of ${file} is empty: write the passphrase there`);
+}
+
 async function readNew(context: Context, file: string): Promise<string> {
   const bytes = await readFile(file);
+  if (firstLineOf(bytes) === '') throw emptyFile(file);
   if (decodeLoosely(bytes).trimEnd().includes('\n')) {
     context.note(warningText(`only the first line of ${file} is the passphrase.`));
   }
@@ -61,7 +66,11 @@ export async function passphraseSpellings(
   context: Context,
   { passphraseFile }: PassphraseFlags,
 ): Promise<string[]> {
-  if (passphraseFile !== undefined) return spellingsIn(await readFile(passphraseFile));
+  if (passphraseFile !== undefined) {
+    const spellings = spellingsIn(await readFile(passphraseFile)).filter(Boolean);
+    if (spellings.length === 0) throw emptyFile(passphraseFile);
+    return spellings;
+  }
   const given = context.variable(passphraseVariable);
   if (given) return [...new Set([given, given.trim()])];
   return spellingsIn(await readSecretBytes(context, prompt));
