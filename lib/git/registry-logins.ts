@@ -1,7 +1,13 @@
 /** Reads the secret of `stack follow --registry-secret`. Errors quote nothing of it. */
 import { invalid } from '../errors.ts';
 import { isObject } from '../objects.ts';
-import { contentLines, type Line, unwrapped } from '../text/secret-text.ts';
+import {
+  contentLines,
+  doubtsAbout,
+  type Line,
+  unwrapped,
+  valueDoubts,
+} from '../text/secret-text.ts';
 
 interface Auth {
   /** `USER:PASSWORD` in base64. */
@@ -18,9 +24,14 @@ const loginPair = /^[^\s:\uFFFD]+:\S/;
 const encoded = (pair: string): string => Buffer.from(pair).toString('base64');
 const decoded = (auth: string): string => Buffer.from(auth, 'base64').toString();
 
-function entryOfLine({ number, text }: Line): Entry {
+function loginIn({ text }: Line): { readonly registry: string; readonly pair: string } {
   const [, registry = '', login = ''] = loginLine.exec(unwrapped(text)) ?? [];
-  const pair = unwrapped(login);
+  return { registry, pair: unwrapped(login) };
+}
+
+function entryOfLine(line: Line): Entry {
+  const { number } = line;
+  const { registry, pair } = loginIn(line);
   if (!loginPair.test(pair)) throw invalid(`--registry-secret, line ${number}: want ${lineForm}`);
   return [registry.toLowerCase(), { auth: encoded(pair) }];
 }
@@ -73,6 +84,17 @@ export function dockerConfigOf(secretText: string): string {
     throw invalid('--registry-secret has two logins for one registry: remove one');
   }
   return JSON.stringify({ auths });
+}
+
+/** Warns of passwords that `dockerConfigOf` accepts, but probably not as they are meant. */
+export function loginWarnings(what: string, secretText: string): string[] {
+  if (unwrapped(secretText).startsWith('{')) return [];
+  const passwords = contentLines(secretText).map((line) => {
+    const { pair } = loginIn(line);
+    // Before a comment, the quotes around a whole login stay.
+    return { ...line, text: /^["']/.test(pair) ? pair : pair.replace(/^[^:]*:/, '') };
+  });
+  return doubtsAbout(what, passwords, valueDoubts);
 }
 
 /** The texts to mask. `config` is a result of `dockerConfigOf`, or empty. */

@@ -1,9 +1,12 @@
 /** Warns of secrets that are probably not read as their author means them. */
 import { isShoalError } from '#lib/errors';
+import { loginWarnings } from '#lib/git/registry-logins';
+import { decodeLoosely } from '#lib/text/text-file';
 import type { Secret, SecretSpec, ServiceSpec } from '#proto/gen/swarm';
 import { optionsOf } from '#proto/model/edge/options';
 import { secretNamed } from '#proto/model/edge/secret-certificate';
 import { usersWarnings } from '#proto/model/edge/users';
+import { stacksUsing } from '#proto/model/git/followed';
 import { checkSecretEnv } from '#proto/model/secrets/check';
 import { mayUse } from '../../access/confine/service-spec.ts';
 import type { RouteDeps } from '../deps.ts';
@@ -32,10 +35,28 @@ export function secretWarnings(
   }
 }
 
-/** Routes take new users at once, without an update of their service. */
+function warningsOfLogins({ annotations, data }: SecretSpec): string[] {
+  return loginWarnings(`secret ${annotations?.name}`, decodeLoosely(Buffer.from(data)));
+}
+
+/** For `stack follow --registry-secret`. Call it once the leader has let the user use that secret. */
+export function registrySecretWarnings({ backend }: RouteDeps, name: string): string[] {
+  const view = name === '' ? undefined : localView(backend.swarm);
+  const spec = view && secretNamed(view, name)?.spec;
+  return spec ? warningsOfLogins(spec) : [];
+}
+
+/** Routes and followed stacks take new logins without an update of a service. */
 export function newDataWarnings({ backend }: RouteDeps, secret: SecretSpec): string[] {
-  const services = localView(backend.swarm)?.service.all() ?? [];
+  const view = localView(backend.swarm);
+  if (view === undefined) return [];
   const name = secret.annotations?.name ?? '';
-  const hasUsers = services.some(({ spec }) => optionsOf(spec)?.usersSecret === name);
-  return hasUsers ? usersWarnings(secret) : [];
+  const hasUsers = view.service.all().some(({ spec }) => optionsOf(spec)?.usersSecret === name);
+  const hasLogins = stacksUsing(view, name).some(
+    ({ spec }) => spec?.registrySecret.toLowerCase() === name.toLowerCase(),
+  );
+  return [
+    ...(hasUsers ? usersWarnings(secret) : []),
+    ...(hasLogins ? warningsOfLogins(secret) : []),
+  ];
 }

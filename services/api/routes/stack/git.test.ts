@@ -46,3 +46,17 @@ test('followed stacks: at the limit → no further one, but new settings', async
   await assert.rejects(site.post(`${stacks}/more/follow`, body), /at most 100 stacks/);
   await site.post(`${stacks}/s0/follow`, { ...body, Ref: 'next' });
 });
+
+test('followed stacks: a registry password with a comment or quotes → a warning that quotes nothing', async (t) => {
+  const { site } = await LoginSite.start(t);
+  const secret = (text: string) => ({ Name: 'logins', Data: btoa(text) });
+  await site.post('/secrets/create', secret('a.test "ann:x"\nb.test ann:hunter # ci'));
+  assert.deepEqual(
+    await site.post(`${stacks}/shop/follow`, { ...body, RegistrySecret: 'logins' }),
+    {
+      Warnings: ['secret logins, line 2: a comment is part of the value'],
+    },
+  );
+  const { Warnings } = await site.post('/secrets/create?replace=1', secret('a.test ann:"hunter"'));
+  assert.deepEqual(Warnings, ['secret logins, line 1: quotes are part of the value']);
+});

@@ -2,9 +2,10 @@
 import { ShoalError } from '#lib/errors';
 import { type FollowedStack, GitSpec, GitStatus } from '#proto/gen/swarm';
 import { rfc3339 } from '#proto/model/time';
-import { type Answer, empty } from '../../http/answer.ts';
+import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { callOptions, olderLeader } from '../cluster/control.ts';
+import { registrySecretWarnings } from '../cluster/secret-warnings.ts';
 import { asJson, type RouteDeps, type Routes, route } from '../deps.ts';
 import { readFields } from '../storage/calls.ts';
 
@@ -87,7 +88,8 @@ export async function list({ backend }: RouteDeps, request: ApiRequest) {
   };
 }
 
-async function follow({ backend, user }: RouteDeps, request: ApiRequest): Promise<Answer> {
+async function follow(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const { backend, user } = deps;
   const control = backend.swarm.control();
   if (user !== undefined && user.principal === undefined) {
     const message = `the swarm cannot look up the role of ${user.name} later: follow as a user of "shoal user add", or on the unix socket`;
@@ -109,7 +111,8 @@ async function follow({ backend, user }: RouteDeps, request: ApiRequest): Promis
   };
   const query = { stack: request.param('name'), spec, principal: user?.principal };
   await control.followStack(query, callOptions(request)).catch(explainOlderLeader);
-  return empty(202);
+  const Warnings = registrySecretWarnings(deps, spec.registrySecret);
+  return Warnings.length > 0 ? json({ Warnings }, 202) : empty(202);
 }
 
 async function sync({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -135,7 +138,8 @@ export const gitRoutes: Routes = [
   }),
   route('POST', '/shoal/v1/stacks/{name}/follow', follow, {
     role: 'operator',
-    description: 'Makes a stack follow the repository at `URL`, with the rights of the caller.',
+    description:
+      'Makes a stack follow the repository at `URL`, with the rights of the caller. The answer may have `Warnings`.',
   }),
   route('DELETE', '/shoal/v1/stacks/{name}/follow', unfollow, {
     role: 'operator',

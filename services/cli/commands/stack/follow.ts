@@ -139,7 +139,10 @@ async function follow(context: Context, stack: string, flags: FollowFlags): Prom
   };
   const [before] = await readFollowed(context, stack);
   await agreeToRights(context, stack, flags, before);
-  await context.client().post(path`/shoal/v1/stacks/${stack}/follow`, { body });
+  const answer = await context
+    .client()
+    .post<{ Warnings?: string[] } | undefined>(path`/shoal/v1/stacks/${stack}/follow`, { body });
+  for (const text of answer?.Warnings ?? []) context.note(warningText(text));
   if (before !== undefined) context.note(`This replaces: ${followCommand(before)}\n`);
   context.print(`Stack ${stack} follows ${flags.ref || 'the default branch'} of ${flags.git}\n`);
   const followed = await context
