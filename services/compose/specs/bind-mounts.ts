@@ -16,6 +16,8 @@ export interface BindMount {
   readonly isReadOnly: boolean;
   /** Whether the file says `rw` or `read_only: false`, although that is the default. */
   readonly saysWritable: boolean;
+  /** Whether the file says `create_host_path: false`. */
+  readonly mustExist: boolean;
   /** The entry of `volumes`. */
   readonly node: Node;
 }
@@ -30,15 +32,20 @@ export function bindMountsOf({ project, document }: Loaded): BindMount[] {
   return [...objectsOf(document, 'services')].flatMap(([service, serviceNode]) => {
     const items = entryOf(serviceNode, 'volumes')?.value ?? null;
     const volumes = own(project.services, service)?.volumes ?? [];
-    return volumes.flatMap(({ type, source = '', target: given = '', read_only }): BindMount[] => {
-      const target = cleanPath(given);
-      const node = isList(items) ? items.findLast((item) => volumeKey(item) === target) : undefined;
-      if (type !== 'bind' || node === undefined) return [];
-      const written = writtenForm(node);
-      const isRelative = !/^[/~]/.test(written.source);
-      const isReadOnly = read_only === true;
-      const saysWritable = !isReadOnly && (written.hasRw || read_only === false);
-      return [{ service, source, target, isRelative, isReadOnly, saysWritable, node }];
-    });
+    return volumes.flatMap(
+      ({ type, source = '', target: given = '', read_only, bind }): BindMount[] => {
+        const target = cleanPath(given);
+        const node = isList(items)
+          ? items.findLast((item) => volumeKey(item) === target)
+          : undefined;
+        if (type !== 'bind' || node === undefined) return [];
+        const written = writtenForm(node);
+        const isRelative = !/^[/~]/.test(written.source);
+        const isReadOnly = read_only === true;
+        const saysWritable = !isReadOnly && (written.hasRw || read_only === false);
+        const mustExist = bind?.create_host_path === false;
+        return [{ service, source, target, isRelative, isReadOnly, saysWritable, mustExist, node }];
+      },
+    );
   });
 }

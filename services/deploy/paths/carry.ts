@@ -1,9 +1,7 @@
 /** Lets the relative paths of a project travel with its deployment, if the stack asks for that. */
 
 import { ShoalError } from '#lib/errors';
-import { sha256Hex } from '#lib/sha256';
 import { visible } from '#lib/text/visible';
-import { packArchive } from '#proto/model/files/archive';
 import { releaseOf } from '#proto/model/levels/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, hasStatus } from '#services/client/api';
@@ -20,12 +18,12 @@ import {
   surveyVolumes,
   type VolumePlace,
 } from './inspect.ts';
-import { archiveKeysOf, carriedVolumesOf, rememberedChoice, volumeEntriesOf } from './labels.ts';
-import { layOut } from './layout.ts';
-import { isVolumeKey, keyOf, pathText, upwardsFrom } from './names.ts';
+import { carriedVolumesOf, rememberedChoice } from './labels.ts';
+import { isVolumeKey, keyOf, upwardsFrom } from './names.ts';
+import { outcomeOf } from './pack.ts';
 import { changingVolumes, pathFindings, pathLines } from './report.ts';
 import { rewrite, volumeName } from './rewrite.ts';
-import type { Layout, ProjectFiles } from './types.ts';
+import type { ProjectFiles } from './types.ts';
 
 export interface CarryInput {
   readonly stack: string;
@@ -101,32 +99,13 @@ async function requireSupport(client: Api): Promise<void> {
   }
 }
 
-/** Viewers see the label, so it is too short to confirm a guess of a password among the files. */
-const fingerprintChars = 4;
-
-/** By key, for the volumes that a user has filled. A checkout that lacks such a path has not edited it. */
-function fingerprintsOf(
-  { paths, unfit }: Layout,
-  files: ProjectFiles,
-  formerPrint: (key: string) => string | undefined,
-): Map<string, string> {
-  const all = new Map<string, string>();
-  for (const key of new Set(paths.map(({ home }) => home.key))) {
-    const own = paths.filter(({ source, home }) => home.key === key && unfit.has(source));
-    const prints = own.flatMap(({ source }) => files.fingerprint(source) ?? []).join();
-    const print = prints ? sha256Hex(prints).slice(0, fingerprintChars) : formerPrint(key);
-    if (print !== undefined) all.set(key, print);
-  }
-  return all;
-}
-
 /** Prints what becomes of each path. `running` are the services of the stack. */
 export async function carryPaths(
   context: DeployContext,
   input: CarryInput,
   running: readonly ServiceSpecJson[],
 ): Promise<Carrying> {
-  const { stack, loaded, files } = input;
+  const { stack, loaded } = input;
   const { project } = loaded;
   const client = context.client();
   const mounts = bindMountsOf(loaded).filter(({ isRelative }) => isRelative);
@@ -142,32 +121,7 @@ export async function carryPaths(
   if (isInferred && volumeKeys.length === 0) return untouched;
   await requireSupport(client);
   await awaitReports(context, survey);
-  const directory = loaded.document.source.resolvePath('.');
-  const nameOf = (key: string): string => volumeName(stack, project, key);
-  const archiveKeys = running.flatMap(archiveKeysOf);
-  const layout = layOut({ directory, mounts, files, volumeKeys, archiveKeys });
-  const archives = new Map(
-    [...layout.archives].map(([key, { source, entries }]) => [
-      key,
-      { path: pathText(directory, source), bytes: packArchive(entries) },
-    ]),
-  );
-  const formerPrint = (key: string): string | undefined =>
-    running.flatMap(volumeEntriesOf).find(({ volume }) => volume === nameOf(key))?.fingerprint;
-  const fingerprints = fingerprintsOf(layout, files, formerPrint);
-  const editedKeys = [...fingerprints]
-    .filter(([key, print]) => print !== (formerPrint(key) ?? print))
-    .map(([key]) => key);
-  const outcome = {
-    directory,
-    project,
-    layout,
-    archives,
-    archiveKeys,
-    editedKeys,
-    copies,
-    volumeName: nameOf,
-  };
+  const outcome = outcomeOf({ ...input, mounts, running, volumeKeys, copies });
   const findings = pathFindings(outcome);
   if (!findings.some(({ Refuses }) => Refuses)) {
     for (const line of pathLines(outcome)) context.print(`${visible(line)}\n`);
@@ -177,7 +131,7 @@ export async function carryPaths(
     const own = copies.filter((copy) => copy.name === name);
     return own.length > 0 && own.every(({ state }) => state?.Written === false);
   });
-  const rewritten = rewrite(stack, project, layout, archives, fingerprints);
+  const rewritten = rewrite(stack, project, outcome.layout, outcome.archives, outcome.fingerprints);
   const changing = changingVolumes(outcome);
   return {
     isOn: true,

@@ -17,7 +17,7 @@ export function carriedVolumesOf(spec: ServiceSpecJson): string[] {
 }
 
 /** The keys of the read-only archives. */
-function mountedArchivesOf({ TaskTemplate }: ServiceSpecJson): string[] {
+export function mountedArchivesOf({ TaskTemplate }: ServiceSpecJson): string[] {
   return readStored(TaskTemplate.ContainerSpec.Labels, settings.files).map(
     ({ archive }) => archive,
   );

@@ -74,6 +74,7 @@ class Planner {
 
   plan(): Layout {
     for (const one of this.#sources) this.#placeWritten(one);
+    const written = new Set(this.#volumes.keys());
     // A folder leaves out the paths in it that have a volume, so those come first.
     for (const one of this.#sources.toReversed()) {
       if (!this.#volumes.has(one)) this.#placeReadOnly(one);
@@ -86,7 +87,11 @@ class Planner {
       if (one.kind === 'missing' && !hasInner && this.#wasArchive(one))
         this.#unfit.set(one.source, 'is missing, but the running services have its files');
     }
-    const paths = this.#sources.map((one) => ({ ...one, home: this.#homeOf(one) }));
+    const paths = this.#sources.map((one) => ({
+      ...one,
+      home: this.#homeOf(one),
+      hasWriter: written.has(one),
+    }));
     return { paths, archives: this.#archives, unfit: this.#unfit };
   }
 

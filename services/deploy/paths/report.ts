@@ -1,38 +1,20 @@
 /** Says what becomes of each carried path, and which cannot travel or lose an edit. Pure. */
 
-import { messageOf } from '#lib/errors';
 import { sha256Hex } from '#lib/sha256';
 import { counted, humanSize } from '#lib/text/human';
 import { shellWord } from '#lib/text/shell-quote';
 import { archiveBytesMax, hasFiles } from '#proto/model/files/archive';
-import { errorAt } from '#services/compose/document/node';
-import type { Project } from '#services/compose/load';
 import type { Finding } from '../plan/types.ts';
 import { keptEditAdvice } from './edits.ts';
 import type { Copy } from './inspect.ts';
 import { pathText } from './names.ts';
-import { homeMountsOf, type PackedArchive } from './rewrite.ts';
-import type { CarriedPath, Layout } from './types.ts';
+import { copiesOf, hasData, type Outcome, unfitMount } from './outcome.ts';
+import { homeMountsOf } from './rewrite.ts';
+import type { CarriedPath } from './types.ts';
+import { mountsWithoutContent } from './without-content.ts';
 
 /** The dry run of a deployment holds all archives at once, and has room for twice as much. */
 export const stackBytesMax = 2 * archiveBytesMax;
-
-export interface Outcome {
-  readonly directory: string;
-  readonly project: Project;
-  readonly layout: Layout;
-  readonly archives: ReadonlyMap<string, PackedArchive>;
-  /** The keys of the archives that the running services have. */
-  readonly archiveKeys: readonly string[];
-  /** The keys of the volumes that were copied in, and whose paths have changed since. */
-  readonly editedKeys: readonly string[];
-  readonly copies: readonly Copy[];
-  volumeName(key: string): string;
-}
-
-function copiesOf({ copies, volumeName }: Outcome, { home }: CarriedPath): Copy[] {
-  return home.kind === 'volume' ? copies.filter(({ name }) => name === volumeName(home.key)) : [];
-}
 
 /** The copies that are known not to have taken the archive. */
 function copiesWithout({ archives, copies, volumeName }: Outcome, key: string): Copy[] {
@@ -40,11 +22,6 @@ function copiesWithout({ archives, copies, volumeName }: Outcome, key: string): 
   return copies.filter(
     ({ name, state }) => name === volumeName(key) && state && state.Taken !== digest,
   );
-}
-
-/** A copy whose node does not answer may have data. */
-function hasData(outcome: Outcome, path: CarriedPath): boolean {
-  return copiesOf(outcome, path).some(({ state }) => state?.Written !== false);
 }
 
 /** Undefined if the archive has no files. */
@@ -91,15 +68,9 @@ export function pathLines(outcome: Outcome): string[] {
 }
 
 function refusal(outcome: Outcome, path: CarriedPath, problem: string, Remedy: string): Finding[] {
-  const Name = pathText(outcome.directory, path.source);
-  return path.mounts.slice(0, 1).map(({ node }) => ({
-    Kind: 'path-unfit',
-    Harm: 'none',
-    Name,
-    Text: messageOf(errorAt(node, `mounts ${Name}, which ${problem}`)),
-    Remedy,
-    Refuses: true,
-  }));
+  return path.mounts
+    .slice(0, 1)
+    .map((mount) => ({ ...unfitMount(outcome, mount, problem, Remedy), Refuses: true }));
 }
 
 function unfitPaths(outcome: Outcome): Finding[] {
@@ -182,5 +153,5 @@ function keptEdits(outcome: Outcome): Finding[] {
 }
 
 export function pathFindings(outcome: Outcome): Finding[] {
-  return [...unfitPaths(outcome), ...oversized(outcome), ...keptEdits(outcome)];
+  return [unfitPaths, mountsWithoutContent, oversized, keptEdits].flatMap((find) => find(outcome));
 }

@@ -40,6 +40,8 @@ export interface CarriedPath {
   readonly kind: PathKind;
   readonly mounts: readonly BindMount[];
   readonly home: Home;
+  /** Whether a service can write to it, also through a folder around it. */
+  readonly hasWriter: boolean;
 }
 
 export interface Archive {

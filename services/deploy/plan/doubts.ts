@@ -83,7 +83,12 @@ export function doubtsOf(input: DoubtsInput): Finding[] {
 }
 
 /** A stack with these findings looks healthy, but does not work as its files say. */
-const unnoticedKinds: readonly Finding['Kind'][] = ['edit-kept', 'edit-early', 'data-split'];
+const unnoticedKinds: readonly Finding['Kind'][] = [
+  'edit-kept',
+  'edit-early',
+  'data-split',
+  'path-unfit',
+];
 
 /** No user reads the warnings of a push, so it also needs consent to what would go unnoticed. */
 export function inPush(finding: Finding): Finding {

@@ -1,23 +1,12 @@
 import assert from 'node:assert/strict';
-import { chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { afterEach, beforeEach, describe, test } from 'node:test';
-import { must } from '#lib/assert';
+import { chmodSync, cpSync, rmSync } from 'node:fs';
+import { beforeEach, describe, test } from 'node:test';
 import { sha256Hex } from '#lib/sha256';
-import type { CarriedVolumeState, InspectMountsRequest } from '#proto/gen/shoal';
-import {
-  type ContainerSpec,
-  EngineDescription,
-  NodeDescription,
-  NodeVolume,
-} from '#proto/gen/swarm';
+import { NodeDescription } from '#proto/gen/swarm';
 import { unpackArchive } from '#proto/model/files/archive';
-import { piecesOf } from '#proto/model/files/carried';
-import { ownLevelFields } from '#proto/model/levels/wire';
-import { Harness, type Loose } from '#services/api/testing/harness';
 import { managerId, workerId } from '#services/api/testing/objects';
-import { type Outcome, shoal } from '../../testing/shoal.ts';
+import { shoal } from '../../testing/shoal.ts';
+import { pathsBench } from './testing/paths-bench.ts';
 
 const site = `services:
   web:
@@ -28,72 +17,12 @@ const site = `services:
     volumes: ["./data:/data"]
 `;
 
-let harness: Harness;
-let folder = '';
-/** The carried volumes of the worker. */
-let volumes: CarriedVolumeState[] = [];
-
-function write(files: Readonly<Record<string, string | Buffer>>): void {
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, 'one', name)), { recursive: true });
-    writeFileSync(join(folder, 'one', name), text);
-  }
-}
-
-async function deploy(flags = '', checkout = 'one'): Promise<Outcome> {
-  const file = join(folder, checkout, 'compose.yml');
-  const words = `stack deploy --resolve-image=never -d -c ${file} s ${flags}`.trim().split(' ');
-  const outcome = await shoal(words, { socket: harness.socketPath });
-  return { ...outcome, err: outcome.err.replaceAll(`${folder}/${checkout}/`, '') };
-}
-
-async function setVolumes(
-  states: readonly Partial<CarriedVolumeState>[],
-  engineVersion = '',
-): Promise<void> {
-  volumes = states.map((one) => ({ name: '', isWritten: true, taken: '', declined: '', ...one }));
-  await harness.backend.store.update((tx) => {
-    for (const node of tx.node.all()) {
-      const own = node.id === workerId ? volumes : [];
-      const description = NodeDescription.create({
-        ...{ ...node.description, ...ownLevelFields },
-        engine: EngineDescription.create({ engineVersion }),
-        volumes: own.map(({ name }) => NodeVolume.create({ name, nodeBound: true })),
-      });
-      tx.update('node', { ...node, description });
-    }
-  });
-}
-
-const version = (): number => harness.backend.store.version;
-const containerOf = (name: string): ContainerSpec =>
-  must(harness.backend.store.view.service.where('name', name)[0]?.spec?.task?.container, name);
-
-function archiveOf(service: string, key: string): Buffer {
-  const { secret } = harness.backend.store.view;
-  const pieces = piecesOf(containerOf(service), key);
-  return Buffer.concat(pieces.flatMap(({ secretId }) => secret.get(secretId)?.spec?.data ?? []));
-}
-
 describe('stack deploy with relative paths', () => {
-  beforeEach(async () => {
-    harness = await Harness.start();
-    folder = mkdtempSync(join(tmpdir(), 'shoal-paths-'));
-    write({ 'compose.yml': site, 'nginx.conf': 'one', 'html/index': 'hi', 'data/.gitkeep': '' });
-    await setVolumes([]);
-    for (const id of [managerId, workerId]) {
-      const inspectMounts = async ({ bindSources, volumes: names }: InspectMountsRequest) => ({
-        sharedSources: [],
-        missingSources: bindSources.filter((path) => !path.startsWith(`/${id}`)),
-        volumes: id === workerId ? volumes.filter(({ name }) => names.includes(name)) : [],
-      });
-      harness.backend.agents.set(id, { inspectMounts } as Loose);
-    }
-  });
-  afterEach(async () => {
-    await harness.stop();
-    rmSync(folder, { recursive: true });
-  });
+  const bench = pathsBench();
+  const { at, write, deploy, setVolumes, version, containerOf, archiveOf } = bench;
+  beforeEach(() =>
+    write({ 'compose.yml': site, 'nginx.conf': 'one', 'html/index': 'hi', 'data/.gitkeep': '' }),
+  );
 
   test('without the switch → all missing sources with their lines, and the offer; --strict stops', async () => {
     const before = version();
@@ -105,7 +34,7 @@ describe('stack deploy with relative paths', () => {
     );
     assert.equal(err.match(/Add --carry-paths/g)?.length, 3);
     assert.equal((await deploy()).code, 0);
-    assert.equal(containerOf('s_db').mounts[0]?.source, join(folder, 'one', 'data'));
+    assert.equal(containerOf('s_db').mounts[0]?.source, at('data'));
     // No node has these folders, so no data stays behind in them.
     assert.equal((await deploy('--carry-paths --strict')).code, 0);
   });
@@ -118,9 +47,9 @@ describe('stack deploy with relative paths', () => {
       'Path ./html: volume s_path.html, which gets your files and edits until a service writes to it (1 file, 2B)',
       'Path ./nginx.conf: read-only on every node (1 file, 3B)',
     ]);
-    assert.equal(harness.backend.store.view.config.size, 0);
-    cpSync(join(folder, 'one'), join(folder, 'two'), { recursive: true });
-    rmSync(join(folder, 'two', 'data'), { recursive: true });
+    assert.equal(bench.backend().store.view.config.size, 0);
+    cpSync(at(''), at('../two'), { recursive: true });
+    rmSync(at('../two/data'), { recursive: true });
     const before = version();
     assert.deepEqual([(await deploy('--strict', 'two')).code, version()], [0, before]);
   });
@@ -141,7 +70,7 @@ describe('stack deploy with relative paths', () => {
     write({ 'nginx.conf': Buffer.alloc(7_000_000, 'x') });
     const { out, err } = await deploy('--strict');
     assert.deepEqual(out.match(/(?<=Updating service )\w+/g), ['s_web'], err);
-    chmodSync(join(folder, 'one', 'nginx.conf'), 0o4750);
+    chmodSync(at('nginx.conf'), 0o4750);
     await deploy();
     const key = containerOf('s_web').labels['shoal.files']?.split('=')[1] ?? '';
     const [file] = unpackArchive(archiveOf('s_web', key));
@@ -156,7 +85,7 @@ describe('stack deploy with relative paths', () => {
     await deploy('--prune');
     assert.doesNotMatch((await deploy('--prune')).out, /Removing/);
     const { code, err } = await shoal(['stack', 'rollback', '-d', 's'], {
-      socket: harness.socketPath,
+      socket: bench.socket(),
     });
     assert.deepEqual([code, /warning/.test(err)], [0, false], err);
     assert.deepEqual(archiveOf('s_web', 'ro.nginx.conf'), before);
@@ -208,9 +137,9 @@ describe('stack deploy with relative paths', () => {
     await deploy();
     const before = version();
     assert.equal((await deploy('--strict')).code, 0);
-    rmSync(join(folder, 'one', 'data'), { recursive: true });
+    rmSync(at('data'), { recursive: true });
     assert.deepEqual([(await deploy('--strict')).code, version()], [0, before]);
-    const { err } = await shoal(['stack', 'rollback', '-d', 's'], { socket: harness.socketPath });
+    const { err } = await shoal(['stack', 'rollback', '-d', 's'], { socket: bench.socket() });
     assert.match(err, /s_path.data keeps the files that were copied in/);
   });
 
@@ -237,7 +166,7 @@ describe('stack deploy with relative paths', () => {
 
   test('a node has not reported a volume above the path → the path lies in it', async () => {
     write({ 'compose.yml': site.replace('./data:', './data/db:') });
-    volumes = [{ name: 's_path.data', isWritten: true, taken: '', declined: '' }];
+    bench.setUnreported([{ name: 's_path.data' }]);
     assert.match((await deploy()).out, /db: in volume s_path.data, which keeps its data/);
   });
 
@@ -268,7 +197,7 @@ describe('stack deploy with relative paths', () => {
   test('the node of a volume does not answer → a finding, but only for an edit', async () => {
     await deploy('--carry-paths');
     await setVolumes([{ name: 's_path.html' }]);
-    harness.backend.agents.delete(workerId);
+    bench.backend().agents.delete(workerId);
     write({ 'nginx.conf': 'two' });
     assert.equal((await deploy('--strict')).code, 0);
     write({ 'html/index': 'new' });
@@ -284,7 +213,7 @@ describe('stack deploy with relative paths', () => {
     await setVolumes([{ name: 's_path.html', taken: sha256Hex(archiveOf('s_web', 'path.html')) }]);
     const before = version();
     const { err } = await shoal(['stack', 'rollback', '-d', '--strict', 's'], {
-      socket: harness.socketPath,
+      socket: bench.socket(),
     });
     assert.match(err, /s_path.html has data of its own/);
     assert.equal(version(), before);
@@ -303,7 +232,7 @@ describe('stack deploy with relative paths', () => {
         file('');
         const { code, err } = await (back.startsWith('the')
           ? deploy()
-          : shoal(back.split(' '), { socket: harness.socketPath }));
+          : shoal(back.split(' '), { socket: bench.socket() }));
         assert.equal(code, Number(isThere), err);
       });
     }
@@ -319,7 +248,7 @@ describe('stack deploy with relative paths', () => {
 
   test('the last file of a folder is removed → its volume gets an empty archive', async () => {
     await deploy('--carry-paths');
-    rmSync(join(folder, 'one', 'html', 'index'));
+    rmSync(at('html/index'));
     await deploy();
     assert.equal(unpackArchive(archiveOf('s_web', 'path.html')).length, 1);
   });
@@ -352,7 +281,7 @@ describe('stack deploy with relative paths', () => {
 
   test('a mount is dropped, and the nodes may have unlisted volumes → the data is named', async () => {
     await deploy('--carry-paths');
-    await harness.backend.store.update((tx) => {
+    await bench.backend().store.update((tx) => {
       for (const node of tx.node.all()) {
         const description = NodeDescription.create({
           ...node.description,
@@ -372,7 +301,7 @@ describe('stack deploy with relative paths', () => {
 
   test('a file that the service has is missing, as an ignored key is → refused', async () => {
     await deploy('--carry-paths');
-    rmSync(join(folder, 'one', 'nginx.conf'));
+    rmSync(at('nginx.conf'));
     const before = version();
     const { code, err } = await deploy();
     assert.deepEqual([code, version()], [1, before]);
@@ -398,7 +327,7 @@ describe('stack deploy with relative paths', () => {
     write({ 'compose.yml': `x-shoal: {carry_paths: true}\n${site}${declared}` });
     await deploy();
     assert.equal(containerOf('s_db').mounts[0]?.volumeOptions?.labels.a, 'b');
-    const { out } = await shoal(['stack', 'config', '-c', join(folder, 'one', 'compose.yml')]);
+    const { out } = await shoal(['stack', 'config', '-c', at('compose.yml')]);
     write({ 'compose.yml': out });
     const before = version();
     assert.deepEqual([(await deploy()).code, version()], [0, before]);

@@ -1,0 +1,41 @@
+/** Carried paths beyond plain files: missing and shared ones, links, owners, devices and names. */
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { pathsBench } from './testing/paths-bench.ts';
+
+describe('carried paths as under Compose', () => {
+  const bench = pathsBench();
+  const { write, setVolumes } = bench;
+  const deploy = (flags = '', stack = 's') => bench.deploy(`--carry-paths ${flags}`, 'one', stack);
+  /** Each entry is a service. */
+  const compose = (services: Readonly<Record<string, string>>, more = ''): void => {
+    const lines = Object.entries(services).map(([key, text]) => `  ${key}: {image: a, ${text}}\n`);
+    write({ 'compose.yml': `services:\n${lines.join('')}${more}` });
+  };
+
+  test('create_host_path: false, and the path is missing → refused, unless its volume exists', async () => {
+    compose({
+      a: 'volumes: [{type: bind, source: ./db, target: /db, bind: {create_host_path: false}}]',
+    });
+    const { code, err } = await deploy('--yes');
+    assert.equal(code, 1);
+    assert.match(err, /line 2: .* mounts .\/db, which is missing, and create_host_path is false/);
+    await setVolumes([{ name: 's_path.db' }]);
+    assert.equal((await deploy('--strict')).code, 0);
+  });
+
+  test('a missing path to which no service can write → a finding, once', async () => {
+    compose({ a: 'volumes: ["./Site:/www:ro", "./up/new:/new:ro"]', b: 'volumes: ["./up:/up"]' });
+    const { code, err } = await deploy('--strict');
+    assert.deepEqual([code, err.match(/(?<=mounts )\S+(?=, which is missing)/g)], [1, ['./Site']]);
+    assert.equal((await deploy()).code, 0);
+    assert.equal((await deploy('--strict')).code, 0);
+  });
+
+  test('a missing read-only path whose volume was filled, or an empty folder → no finding', async () => {
+    compose({ a: 'volumes: ["./model:/m:ro", "./none:/n:ro"]' });
+    write({ 'none/.gitkeep': '' });
+    await setVolumes([{ name: 's_path.model' }]);
+    assert.equal((await deploy('--strict')).code, 0);
+  });
+});
