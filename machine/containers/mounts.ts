@@ -20,13 +20,14 @@ import {
   subpathRefusal,
 } from '#proto/model/validate/mount';
 import { anonymousPathsMax } from '#proto/model/volumes/anonymous';
+import { containerFilesAdvice, isContainerFilesPath } from '#proto/model/volumes/engine-paths';
 import { namedVolumeMounts, sourceKey } from '#proto/model/volumes/mounts';
 import type { ImageInfo } from '../images/types.ts';
 import type { MountRequest, Runtime } from '../runtime/types.ts';
 import { anonymousVolumeName } from '../volumes/anonymous/anonymous-volumes.ts';
 import type { BindSource } from '../volumes/bind-sources.ts';
 import { hasShareBelow, isOnShare } from '../volumes/folder-kinds.ts';
-import { containerFilesAdvice, isContainerFilesPath, isSocketPath } from '../volumes/node-paths.ts';
+import { isSocketPath } from '../volumes/node-paths.ts';
 import { isPluginMount } from '../volumes/plugins/container-mounts.ts';
 import type { PluginVolumes } from '../volumes/plugins/plugin-volumes.ts';
 import { isPluginDriver } from '../volumes/plugins/requests.ts';

@@ -3,6 +3,7 @@
  * counterparts on this node.
  */
 import { posix } from 'node:path';
+import { dockerRoot } from '#proto/model/volumes/engine-paths';
 
 export interface NodePaths {
   /** The socket of this node's own API; empty if it has none. */
@@ -14,7 +15,6 @@ export interface NodePaths {
 }
 
 const socketPaths = new Set(['/var/run/docker.sock', '/run/docker.sock']);
-export const dockerRoot = '/var/lib/docker';
 export const dockerVolumes = `${dockerRoot}/volumes`;
 
 /** Some shells on Windows only leave a path unchanged if it is written `//var/run/docker.sock`. */
@@ -35,20 +35,10 @@ export function isSocketDirectory(path: string): boolean {
   return isSocketPath(`${path}/docker.sock`);
 }
 
-/** Whether a mount of the path is meant to show the logs or other files of an Engine's containers. */
-export function isContainerFilesPath(source: string, dataRoot = dockerRoot): boolean {
-  const path = normalizePath(source);
-  return path === dataRoot || `${path}/`.startsWith(`${dataRoot}/containers/`);
-}
-
 /** Whether the path is the directory with all volumes of an Engine. */
 export function isVolumesPath(source: string, dataRoot = dockerRoot): boolean {
   return normalizePath(source) === `${dataRoot}/volumes`;
 }
-
-export const containerFilesAdvice =
-  'Shoal keeps no logs or other files of containers there: collect logs with a log driver or ' +
-  'through /var/run/docker.sock';
 
 /** Where the source of a bind mount leads on this node. All other paths stay as they are. */
 export function resolveNodePath(source: string, paths: NodePaths): string {

@@ -1,6 +1,7 @@
 /** Finds the sources of bind mounts that nodes lack, before a task is rejected there. */
 import { groupBy } from '#lib/collections';
 import { messageOf } from '#lib/errors';
+import { containerFilesAdvice, isContainerFilesPath } from '#proto/model/volumes/engine-paths';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { NodeMountsJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
@@ -71,6 +72,14 @@ function nodesText(lacks: readonly Lack[]): string {
   return `${all.slice(0, namesMax).join(', ')}${more}`;
 }
 
+function remedyFor(source: string): string {
+  if (isContainerFilesPath(source)) return `Remove the mount. ${containerFilesAdvice}`;
+  return (
+    'Put it on those nodes, or exclude them in deploy.placement.constraints. For a new ' +
+    'folder, use a relative path with --carry-paths, or bind: {create_host_path: true}'
+  );
+}
+
 function findingOf({ loaded, carries }: SourcesInput, lacks: readonly Lack[]): Finding[] {
   return lacks.slice(0, 1).map(({ mount: { source, isRelative, node } }) => {
     const offersSwitch = isRelative && !carries;
@@ -78,8 +87,7 @@ function findingOf({ loaded, carries }: SourcesInput, lacks: readonly Lack[]): F
     const Name = offersSwitch ? `${pathText(directory, source)} (${source})` : source;
     const Remedy = offersSwitch
       ? 'Add --carry-paths, which sends such files to the nodes and makes volumes of such folders'
-      : 'Put it on those nodes, or exclude them in deploy.placement.constraints. For a new ' +
-        'folder, use a relative path with --carry-paths, or bind: {create_host_path: true}';
+      : remedyFor(source);
     const isHopeless = lacks.some(({ isEverywhere, isNew }) => isEverywhere && isNew);
     return {
       Kind: 'source-missing',

@@ -1,15 +1,10 @@
 /** Finds the mounts of a service that have other contents after its move. */
-import {
-  dockerRoot,
-  isContainerFilesPath,
-  isSocketDirectory,
-  isSocketPath,
-  isVolumesPath,
-} from '#machine/volumes/node-paths';
+import { isSocketDirectory, isSocketPath, isVolumesPath } from '#machine/volumes/node-paths';
 import { type Mount, MountType, type Service, Task, type TaskSpec } from '#proto/gen/swarm';
 import { isJob } from '#proto/model/revision/iteration';
 import { settings } from '#proto/model/settings/table';
 import { isGlobal } from '#proto/model/spec-defaults';
+import { dockerRoot, isContainerFilesPath } from '#proto/model/volumes/engine-paths';
 import { awaitedFoldersOf } from '#proto/model/volumes/folders';
 import type { Finding } from '../finding.ts';
 import { differs, subjectOf } from './findings.ts';

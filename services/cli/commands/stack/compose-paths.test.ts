@@ -38,4 +38,9 @@ describe('carried paths as under Compose', () => {
     await setVolumes([{ name: 's_path.model' }]);
     assert.equal((await deploy('--strict')).code, 0);
   });
+
+  test("a mount of Docker's container files → the advice to remove it", async () => {
+    compose({ a: 'volumes: ["/var/lib/docker/containers:/logs:ro"]' });
+    assert.match((await deploy()).err, /Remove the mount. Shoal keeps no logs/);
+  });
 });

@@ -5,15 +5,11 @@ import { refuseBridgeSettings } from '#machine/containers/standalone/on-bridges'
 import { newNetwork } from '#machine/network/bridge/new-network';
 import { nameOption } from '#machine/network/bridge/options';
 import { hostLink } from '#machine/network/names';
-import {
-  isContainerFilesPath,
-  isSocketDirectory,
-  isSocketPath,
-  isVolumesPath,
-} from '#machine/volumes/node-paths';
+import { isSocketDirectory, isSocketPath, isVolumesPath } from '#machine/volumes/node-paths';
 import type { Harm } from '#proto/model/findings/finding';
 import { defaultGatewayRange } from '#proto/model/mesh/gateway-range';
 import { refusalOf } from '#proto/model/validate/common';
+import { isContainerFilesPath } from '#proto/model/volumes/engine-paths';
 import { Reader } from '#services/api/convert/reader';
 import { createRequestOf } from '#services/api/convert/run/create';
 import { type Peer, peerNamesOf } from '#services/api/convert/run/peers';
