@@ -65,9 +65,39 @@ export const readNetwork = named((node) => {
   return overlay as typeof read;
 });
 
-export const readVolume = named(
-  shape({ name: text, external, driver: text, driver_opts: table(text), labels }),
-);
+const volumeShape = shape({ name: text, external, driver: text, driver_opts: table(text), labels });
+
+interface VolumeDriver {
+  readonly driver?: string | undefined;
+  readonly driver_opts?: Readonly<Record<string, string>> | undefined;
+}
+
+export function mountOptionsOf({ driver_opts }: VolumeDriver): string[] {
+  return driver_opts?.o?.split(',') ?? [];
+}
+
+/** Whether the `device` of the volume is a folder. */
+export function isBindVolume(volume: VolumeDriver): boolean {
+  const { driver = 'local' } = volume;
+  return driver === 'local' && mountOptionsOf(volume).some((option) => /^r?bind$/.test(option));
+}
+
+/** The `device` of a volume as it is written, unless a node fills in its start. */
+export function deviceNodeOf(volume: Node | undefined): Node | undefined {
+  const options = volume && entryOf(volume, 'driver_opts');
+  const device = options && entryOf(options, 'device');
+  return typeof device?.value === 'string' && /^(?!\{\{)./.test(device.value) ? device : undefined;
+}
+
+/** As in Compose, the path of a folder counts from the project. A node would count from its own. */
+export const readVolume = named((node) => {
+  const read = volumeShape(node);
+  const device = deviceNodeOf(node);
+  if (device === undefined || !isBindVolume(read)) return read;
+  const driver_opts: Record<string, string> = { ...read.driver_opts };
+  driver_opts.device = hostPath(device, text(device));
+  return { ...read, driver_opts };
+});
 
 const dataShape = shape({
   name: text,

@@ -4,10 +4,11 @@ import { messageOf } from '#lib/errors';
 import { containerFilesAdvice, isContainerFilesPath } from '#proto/model/volumes/engine-paths';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { NodeMountsJson } from '#services/api-types/node';
-import type { ServiceSpecJson } from '#services/api-types/specs';
+import type { MountJson, ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, unlessDenied } from '#services/client/api';
 import { errorAt } from '#services/compose/document/node';
 import type { Loaded } from '#services/compose/load';
+import { isBindVolume } from '#services/compose/model/objects';
 import { type BindMount, bindMountsOf } from '#services/compose/specs/bind-mounts';
 import { fullName } from '#services/compose/specs/scope';
 import { accepts } from '#services/service-spec/placement';
@@ -34,11 +35,17 @@ export interface BindSources {
 /** The answers of the nodes, with the nodes themselves. */
 export type Answers = readonly (NodeMountsJson & { readonly node: NodeJson })[];
 
-/** Leaves out the sources that a node creates, and templates, which differ from task to task. */
+/** Empty unless the mount needs a path that the node does not create. */
+function sourceOf({ Type, Source = '', BindOptions, VolumeOptions }: MountJson): string {
+  const { Name: driver, Options: driver_opts } = VolumeOptions?.DriverConfig ?? {};
+  if (isBindVolume({ driver, driver_opts })) return driver_opts?.device ?? '';
+  return Type === 'bind' && BindOptions?.CreateMountpoint !== true ? Source : '';
+}
+
+/** Leaves out templates, which differ from task to task. */
 function sourcesOf(spec: ServiceSpecJson | undefined): string[] {
   return (spec?.TaskTemplate.ContainerSpec.Mounts ?? [])
-    .filter(({ Type, BindOptions }) => Type === 'bind' && BindOptions?.CreateMountpoint !== true)
-    .map(({ Source = '' }) => Source)
+    .map(sourceOf)
     .filter((source) => source.startsWith('/') && !source.includes('{{'));
 }
 
@@ -53,13 +60,14 @@ interface Lack {
 function lackOf(input: SourcesInput, answers: Answers, mount: BindMount): Lack[] {
   const name = fullName(input.stack, 'services', mount.service);
   const spec = named(input.wanted, name);
-  if (!spec || replicasOf(spec) === 0 || !sourcesOf(spec).includes(mount.source)) return [];
+  const source = mount.device?.path ?? mount.source;
+  if (!spec || replicasOf(spec) === 0 || !sourcesOf(spec).includes(source)) return [];
   const eligible = answers.map(({ node }) => node).filter((node) => accepts(node, spec));
   const nodes = [...new Set(eligible)].filter((node) =>
-    answers.some((one) => one.node === node && one.MissingSources.includes(mount.source)),
+    answers.some((one) => one.node === node && one.MissingSources.includes(source)),
   );
   const isEverywhere = eligible.every((node) => nodes.includes(node));
-  const isNew = !sourcesOf(named(input.running, name)).includes(mount.source);
+  const isNew = !sourcesOf(named(input.running, name)).includes(source);
   return nodes.length > 0 && (isNew || isEverywhere) ? [{ mount, nodes, isEverywhere, isNew }] : [];
 }
 

@@ -131,7 +131,7 @@ export async function carryPaths(
     const own = copies.filter((copy) => copy.name === name);
     return own.length > 0 && own.every(({ state }) => state?.Written === false);
   });
-  const rewritten = rewrite(stack, project, outcome.layout, outcome.archives, outcome.fingerprints);
+  const rewritten = rewrite(stack, outcome);
   const changing = changingVolumes(outcome);
   return {
     isOn: true,

@@ -31,6 +31,8 @@ export interface HomeMount {
   readonly target: string;
   readonly home: Home;
   readonly isReadOnly: boolean;
+  /** Whether an empty folder starts with the files of the image, as a named volume does. */
+  readonly takesImage?: boolean;
 }
 
 export function volumeName(stack: string, { volumes }: Project, key: string): string {
@@ -46,13 +48,18 @@ function contains(outer: Home, inner: Home): boolean {
  * The mounts that replace the relative ones of a service. A folder comes with a mount for each path
  * in it that has another home, so that all services see the same files.
  */
-export function homeMountsOf(key: string, service: ProjectService, { paths }: Layout): HomeMount[] {
+export function homeMountsOf(
+  key: string,
+  service: ProjectService,
+  { paths, archives }: Layout,
+): HomeMount[] {
   const written = (service.volumes ?? []).map(({ target = '' }) => cleanPath(target));
   return paths.flatMap(({ source, mounts, home }) =>
     mounts
       .filter((mount) => mount.service === key)
-      .flatMap(({ target, isReadOnly }) => {
-        const all: HomeMount[] = [{ target, home, isReadOnly }];
+      .flatMap(({ target, isReadOnly, device }) => {
+        const takesImage = device?.takesImage === true && !archives.has(home.key);
+        const all: HomeMount[] = [{ target, home, isReadOnly, takesImage }];
         for (const inner of paths.filter((other) => liesIn(other.source, source))) {
           const place = posix.join(target, pathFrom(source, inner.source));
           const covers = (one: string): boolean => `${place}/`.startsWith(`${one}/`);
@@ -89,10 +96,10 @@ function secretsOf(stack: string, key: string, archive: PackedArchive): [string,
 }
 
 /** As with a bind mount, the container does not see what its image has at the target. */
-function volumeOf({ target, home, isReadOnly }: HomeMount): Volume[] {
+function volumeOf({ target, home, isReadOnly, takesImage }: HomeMount): Volume[] {
   if (home.kind === 'archive') return [];
   const { key: source, subpath } = home;
-  const volume = { nocopy: true, ...(subpath !== '' && { subpath }) };
+  const volume = { nocopy: takesImage !== true, ...(subpath !== '' && { subpath }) };
   return [{ type: 'volume', source, target, volume, ...(isReadOnly && { read_only: true }) }];
 }
 
@@ -130,13 +137,17 @@ function withHomes(
   };
 }
 
+interface Rewriting {
+  readonly project: Project;
+  readonly layout: Layout;
+  readonly archives: ReadonlyMap<string, PackedArchive>;
+  readonly fingerprints: ReadonlyMap<string, string>;
+}
+
 /** A volume that the files declare under its key keeps its labels, name and options. */
 export function rewrite(
   stack: string,
-  project: Project,
-  layout: Layout,
-  archives: ReadonlyMap<string, PackedArchive>,
-  fingerprints: ReadonlyMap<string, string> = new Map(),
+  { project, layout, archives, fingerprints }: Rewriting,
 ): Project {
   const entryOf = (key: string): CarriedVolume => ({
     volume: volumeName(stack, project, key),
@@ -147,8 +158,15 @@ export function rewrite(
     key,
     withHomes(service, homeMountsOf(key, service, layout), archives, entryOf),
   ]);
-  const volumes = layout.paths.flatMap(({ home }) =>
-    home.kind === 'volume' ? [[home.key, {}]] : [],
+  // The labels of a volume whose device is a path may ask for backups.
+  const labelsOf = (key: string): [string, string][] =>
+    layout.paths
+      .flatMap(({ home, mounts }) => (home.key === key ? mounts : []))
+      .flatMap(({ device }) =>
+        Object.entries(own(project.volumes, device?.key ?? '')?.labels ?? {}),
+      );
+  const volumes = layout.paths.flatMap(({ home: { kind, key } }) =>
+    kind === 'volume' ? [[key, { labels: Object.fromEntries(labelsOf(key)) }]] : [],
   );
   const secrets = [...archives].flatMap(([key, archive]) => secretsOf(stack, key, archive));
   return {
@@ -168,11 +186,21 @@ export function withRelativePaths(loaded: Loaded): Project {
       const mount = relative.find(
         ({ service: user, target }) => user === key && target === cleanPath(volume.target ?? ''),
       );
-      if (mount === undefined) return volume;
+      if (mount === undefined || mount.device !== undefined) return volume;
       const source = pathText(directory, mount.source);
       return { ...volume, source, ...(mount.saysWritable && { read_only: false }) };
     });
     return [key, { ...service, volumes }];
   });
-  return { ...loaded.project, services: Object.fromEntries(services) };
+  const volumes = Object.entries(loaded.project.volumes).map(([key, volume]) => {
+    const path = relative.find(({ device }) => device?.key === key)?.device?.path;
+    if (path === undefined) return [key, volume];
+    const device = pathText(directory, path);
+    return [key, { ...volume, driver_opts: { ...volume.driver_opts, device } }];
+  });
+  return {
+    ...loaded.project,
+    services: Object.fromEntries(services),
+    volumes: Object.fromEntries(volumes),
+  };
 }

@@ -1,17 +1,21 @@
 /** Carried paths beyond plain files: missing and shared ones, links, owners, devices and names. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { unpackArchive } from '#proto/model/files/archive';
+import { shoal } from '../../testing/shoal.ts';
 import { pathsBench } from './testing/paths-bench.ts';
 
 describe('carried paths as under Compose', () => {
   const bench = pathsBench();
-  const { write, setVolumes } = bench;
+  const { at, write, setVolumes, version, containerOf, archiveOf } = bench;
   const deploy = (flags = '', stack = 's') => bench.deploy(`--carry-paths ${flags}`, 'one', stack);
   /** Each entry is a service. */
   const compose = (services: Readonly<Record<string, string>>, more = ''): void => {
     const lines = Object.entries(services).map(([key, text]) => `  ${key}: {image: a, ${text}}\n`);
     write({ 'compose.yml': `services:\n${lines.join('')}${more}` });
   };
+  const pathsIn = (service: string, key: string): string[] =>
+    unpackArchive(archiveOf(service, key)).map(({ path }) => path);
 
   test('create_host_path: false, and the path is missing → refused, unless its volume exists', async () => {
     compose({
@@ -37,6 +41,35 @@ describe('carried paths as under Compose', () => {
     write({ 'none/.gitkeep': '' });
     await setVolumes([{ name: 's_path.model' }]);
     assert.equal((await deploy('--strict')).code, 0);
+  });
+
+  const store =
+    'volumes: {store: {labels: {a: b}, driver_opts: {type: none, o: bind, device: ./store}}}';
+
+  test('a volume has a relative device → carried like that folder, with its labels', async () => {
+    compose({ a: 'volumes: ["store:/data"]' }, `${store}\nx-shoal: {carry_paths: true}`);
+    assert.match((await deploy('--strict')).out, /^Path .\/store: volume s_path.store/);
+    const options = () => containerOf('s_a').mounts[0]?.volumeOptions;
+    assert.deepEqual(
+      [options()?.driverConfig, options()?.labels.a, options()?.nocopy],
+      [undefined, 'b', false],
+    );
+    write({ 'store/seed': '1' });
+    await deploy();
+    assert.deepEqual([pathsIn('s_a', 'path.store'), options()?.nocopy], [['', 'seed'], true]);
+    write({ 'compose.yml': (await shoal(['stack', 'config', '-c', at('compose.yml')])).out });
+    const before = version();
+    assert.deepEqual([(await deploy()).code, version()], [0, before]);
+  });
+
+  test('a relative device without the switch → the path in the project, and the offer', async () => {
+    compose({ a: 'volumes: ["store:/data"]' }, store);
+    assert.match(
+      (await bench.deploy()).err,
+      /mounts .\/store .* is missing on .*\n.*--carry-paths/,
+    );
+    const [mount] = containerOf('s_a').mounts;
+    assert.equal(mount?.volumeOptions?.driverConfig?.options.device, at('store'));
   });
 
   test("a mount of Docker's container files → the advice to remove it", async () => {
