@@ -20,7 +20,7 @@ import {
 } from './inspect.ts';
 import { carriedVolumesOf, rememberedChoice } from './labels.ts';
 import { isVolumeKey, keyOf, upwardsFrom } from './names.ts';
-import { outcomeOf } from './pack.ts';
+import { fittingOutcome } from './pack.ts';
 import { changingVolumes, pathFindings, pathLines } from './report.ts';
 import { rewrite, volumeName } from './rewrite.ts';
 import type { ProjectFiles } from './types.ts';
@@ -121,7 +121,7 @@ export async function carryPaths(
   if (isInferred && volumeKeys.length === 0) return untouched;
   await requireSupport(client);
   await awaitReports(context, survey);
-  const outcome = outcomeOf({ ...input, mounts, running, volumeKeys, copies });
+  const outcome = fittingOutcome({ ...input, mounts, running, volumeKeys, copies });
   const findings = pathFindings(outcome);
   if (!findings.some(({ Refuses }) => Refuses)) {
     for (const line of pathLines(outcome)) context.print(`${visible(line)}\n`);

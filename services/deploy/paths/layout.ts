@@ -19,6 +19,8 @@ export interface LayoutInput {
   readonly volumeKeys: readonly string[];
   /** The keys of the archives that the running services have. */
   readonly archiveKeys: readonly string[];
+  /** The paths to leave out of this folder, because no service sees them. */
+  readonly hiddenIn?: (folder: string) => readonly string[];
 }
 
 interface Source {
@@ -178,8 +180,16 @@ class Planner {
     this.#volumes.set(one, this.#existingVolume(one) ?? this.#ownVolume(one));
   }
 
-  /** Puts an empty mount point in place of each of the `others`. Undefined if the path is unfit. */
-  #read({ source, kind }: Source, others: readonly Source[]): ArchiveEntry[] | undefined {
+  #hiddenIn(folder: string): Source[] {
+    return (this.#input.hiddenIn?.(folder) ?? [])
+      .filter((path) => liesIn(path, folder))
+      .map((source) => ({ source, kind: this.#input.files.kindOf(source), mounts: [] }))
+      .filter(({ kind }) => kind !== 'missing');
+  }
+
+  /** Puts an empty mount point in place of each of the `inner` paths. Undefined if the path is unfit. */
+  #read({ source, kind }: Source, inner: readonly Source[]): ArchiveEntry[] | undefined {
+    const others = [...inner, ...this.#hiddenIn(source)];
     const skipped = others.map((other) => other.source);
     const reading = kind === 'missing' ? undefined : this.#input.files.read(source, skipped);
     if (reading?.kind === 'unfit') {

@@ -29,6 +29,11 @@ export function liesIn(path: string, folder: string): boolean {
   return way !== '' && way.split('/')[0] !== '..' && !isAbsolute(way);
 }
 
+/** Also true for the folder itself. */
+export function liesAt(path: string, folder: string): boolean {
+  return path === folder || liesIn(path, folder);
+}
+
 /** The path itself, and then each folder above it. */
 export function upwardsFrom(path: string): string[] {
   return dirname(path) === path ? [path] : [path, ...upwardsFrom(dirname(path))];

@@ -2,10 +2,12 @@
 import { sha256Hex } from '#lib/sha256';
 import { packArchive } from '#proto/model/files/archive';
 import type { Loaded } from '#services/compose/load';
+import { hiddenPaths } from './hidden.ts';
 import { archiveKeysOf, volumeEntriesOf } from './labels.ts';
 import { type LayoutInput, layOut } from './layout.ts';
 import { pathText } from './names.ts';
 import type { Outcome } from './outcome.ts';
+import { oversized } from './report.ts';
 import { volumeName } from './rewrite.ts';
 import type { Layout, ProjectFiles } from './types.ts';
 
@@ -41,12 +43,12 @@ function formerPrintOf({ stack, loaded, running }: PackInput, key: string): stri
   return running.flatMap(volumeEntriesOf).find(({ volume }) => volume === name)?.fingerprint;
 }
 
-export function outcomeOf(input: PackInput): Outcome {
+function outcomeOf(input: PackInput, hiddenIn: (folder: string) => readonly string[]): Outcome {
   const { stack, loaded, files, running, copies } = input;
   const { project } = loaded;
   const directory = loaded.document.source.resolvePath('.');
   const archiveKeys = running.flatMap(archiveKeysOf);
-  const layout = layOut({ ...input, directory, archiveKeys });
+  const layout = layOut({ ...input, directory, archiveKeys, hiddenIn });
   const archives = new Map(
     [...layout.archives].map(([key, { source, entries }]) => [
       key,
@@ -62,4 +64,24 @@ export function outcomeOf(input: PackInput): Outcome {
     ...{ fingerprints, editedKeys, copies },
     volumeName: (key) => volumeName(stack, project, key),
   };
+}
+
+/**
+ * A folder that cannot travel whole goes without what all services hide. Others keep that, because a
+ * volume with data could not get it later, when the mount on top is removed.
+ */
+export function fittingOutcome(input: PackInput): Outcome {
+  const whole = outcomeOf(input, () => []);
+  const hidden = hiddenPaths(input.loaded.project.services, input.mounts);
+  if (hidden.length === 0) return whole;
+  // The volume of a path that the user has copied in takes no archive.
+  const isCopiedIn = (source: string): boolean =>
+    whole.layout.paths.some(
+      (path) => path.source === source && formerPrintOf(input, path.home.key) !== undefined,
+    );
+  const unfit = [...whole.layout.unfit.keys()];
+  const without = (applies: (folder: string) => boolean): Outcome =>
+    outcomeOf(input, (folder) => (applies(folder) && !isCopiedIn(folder) ? hidden : []));
+  const fitting = unfit.length > 0 ? without((folder) => unfit.includes(folder)) : whole;
+  return oversized(fitting).length > 0 ? without(() => true) : fitting;
 }

@@ -114,7 +114,7 @@ function excess(outcome: Outcome, keys: Iterable<string>, max: number, whose: st
   return refusal(outcome, largest, problem, Remedy);
 }
 
-function oversized(outcome: Outcome): Finding[] {
+export function oversized(outcome: Outcome): Finding[] {
   const ofServices = Object.entries(outcome.project.services).flatMap(([name, service]) => {
     const keys = homeMountsOf(name, service, outcome.layout).map(({ home }) => home.key);
     return excess(outcome, keys, archiveBytesMax, `service ${name}`);

@@ -72,6 +72,23 @@ describe('carried paths as under Compose', () => {
     assert.equal(mount?.volumeOptions?.driverConfig?.options.device, at('store'));
   });
 
+  test('a folder is too large only with what all services hide → it travels without that', async () => {
+    write({ 'app/main.js': '1', 'app/node_modules/a': '1' });
+    const app = 'volumes: ["./app:/app", "/app/node_modules"]';
+    compose({ a: app });
+    await deploy();
+    assert.ok(pathsIn('s_a', 'path.app').includes('node_modules/a'));
+    write({ 'app/node_modules/a': Buffer.alloc(8_000_001) });
+    compose({ a: app, b: 'volumes: ["./app:/src:ro"]' });
+    assert.match((await deploy()).err, /mounts .\/app, which has more than the 8MB/);
+    compose({ a: app, b: 'volumes: ["./app:/src:ro"], tmpfs: /src/node_modules' });
+    await deploy();
+    assert.deepEqual(pathsIn('s_a', 'path.app'), ['', 'main.js', 'node_modules']);
+    await setVolumes([{ name: 's_path.app' }]);
+    const before = version();
+    assert.deepEqual([(await deploy()).code, version()], [0, before]);
+  });
+
   test("a mount of Docker's container files → the advice to remove it", async () => {
     compose({ a: 'volumes: ["/var/lib/docker/containers:/logs:ro"]' });
     assert.match((await deploy()).err, /Remove the mount. Shoal keeps no logs/);
