@@ -70,6 +70,8 @@ export interface Place {
   readonly stats: Stats | undefined;
   /** The absolute path below the root, without links as far as it exists. */
   readonly path: string;
+  /** Whether an absolute link or a `..` would have led out of a directory that is not a root. */
+  readonly hasLeft: boolean;
   close(): Promise<void>;
 }
 
@@ -83,6 +85,7 @@ class Walk {
   readonly #steps: Step[] = [];
   #todo: string[];
   #links = 0;
+  #hasLeft = false;
   /** A path that ends with a slash only means a directory. */
   readonly #wantsDirectory: boolean;
 
@@ -95,6 +98,7 @@ class Walk {
   async run(followsLast: boolean): Promise<Place> {
     for (let name = this.#todo.shift(); name !== undefined; name = this.#todo.shift()) {
       if (name === '..') {
+        this.#hasLeft ||= this.#steps.length === 0;
         await this.#steps.pop()?.directory.close();
         continue;
       }
@@ -117,6 +121,7 @@ class Walk {
   async #follow(name: string): Promise<void> {
     if (++this.#links > linksMax) throw new FileError('ELOOP', this.#pathOf(name));
     const target = await readlink(entryPath(this.#directory, name), 'latin1');
+    this.#hasLeft ||= target.startsWith('/');
     if (target.startsWith('/')) await this.close();
     this.#todo.unshift(...partsOf(target));
   }
@@ -132,7 +137,8 @@ class Walk {
 
   #place(name: string, stats: Stats | undefined): Place {
     const close = (): Promise<void> => this.close();
-    return { directory: this.#directory, name, stats, path: this.#pathOf(name), close };
+    const path = this.#pathOf(name);
+    return { directory: this.#directory, name, stats, path, hasLeft: this.#hasLeft, close };
   }
 
   async close(): Promise<void> {

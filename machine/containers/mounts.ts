@@ -32,7 +32,7 @@ import { isPluginMount } from '../volumes/plugins/container-mounts.ts';
 import type { PluginVolumes } from '../volumes/plugins/plugin-volumes.ts';
 import { isPluginDriver } from '../volumes/plugins/requests.ts';
 import type { Origin } from '../volumes/records.ts';
-import { comingSubpathOf, requireUnmoved, subpathOf } from '../volumes/subpaths.ts';
+import { requireUnmoved, subpathOf } from '../volumes/subpaths.ts';
 import { containersWith } from '../volumes/volume-users.ts';
 import type { LocalVolumes, Volume, VolumeDemands } from '../volumes/volumes.ts';
 import { bindOptions, neededPropagation, tmpfsOptions } from './mount-options.ts';
@@ -288,7 +288,7 @@ async function prepareVolume(
   mount: Mount,
   { taskId, context, demands, carriedVolumes = [], originOf, isIsolated }: OneMountInput,
   { disk, volumes, pluginVolumes, signal, fill }: MountDeps,
-): Promise<Pick<MountRequest, 'source' | 'subpath' | 'volume' | 'plugin'>> {
+): Promise<Pick<MountRequest, 'source' | 'subpath' | 'volume' | 'volumeRoot' | 'plugin'>> {
   const { labels = {}, driverConfig, subpath = '', nocopy = false } = mount.volumeOptions ?? {};
   const driver = driverConfig?.name ?? '';
   if (isPluginDriver(driver) && pluginVolumes === undefined) {
@@ -329,8 +329,12 @@ async function prepareVolume(
   return volumes.use([volume.name], async () => {
     if (takesContent) await fill(volume, mount.target);
     await volumes.anonymous.noteFilled(volume);
-    const find = carriedVolumes.includes(volume.name) ? comingSubpathOf : subpathOf;
-    const source = await find(disk, volume, subpath);
+    if (subpath !== '' && carriedVolumes.includes(volume.name)) {
+      const volumeRoot = await disk.realPath(volume.mountpoint);
+      const source = posix.resolve(volumeRoot, subpath);
+      return { source, volume: volume.name, subpath, volumeRoot };
+    }
+    const source = await subpathOf(disk, volume, subpath);
     return { source, volume: volume.name, ...(subpath !== '' && { subpath }) };
   });
 }
@@ -358,8 +362,9 @@ export async function startWithVolumes<T>(
   const release = info && (await pluginVolumes?.containers.hold(info, signal));
   try {
     return await volumes.use(names, async () => {
-      for (const { volume, source } of local)
-        await requireUnmoved(disk, await volumes.find(volume), source);
+      // The runtime follows and checks the links below a `volumeRoot`.
+      for (const { volume, source, volumeRoot = source } of local)
+        await requireUnmoved(disk, await volumes.find(volume), volumeRoot);
       return start();
     });
   } finally {
@@ -370,10 +375,10 @@ export async function startWithVolumes<T>(
 /** The mounts of volumes of the driver `local`. */
 function localMountsOf(
   mounts: readonly MountRequest[],
-): readonly { readonly volume: string; readonly source: string }[] {
+): readonly (MountRequest & { readonly volume: string })[] {
   return mounts
     .filter((mount): boolean => !isPluginMount(mount))
-    .flatMap(({ volume, source }) => (volume === undefined ? [] : [{ volume, source }]));
+    .flatMap(({ volume, ...mount }) => (volume === undefined ? [] : [{ ...mount, volume }]));
 }
 
 /** Call after the removal of a container. Volumes that it lent with `--volumes-from` stay. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -142,4 +142,20 @@ test('ulimits: the node allows less than at the creation → lower defaults, or 
   ]);
   const ulimits = [{ name: 'core', soft: 5, hard: 5 }];
   await assert.rejects(resolve({ namespaces, ulimits }, { core: 0 }), /core=5 is above/);
+});
+
+test('a link in a carried volume → its present target, unless that is outside', async (t) => {
+  const volumeRoot = await mkdtemp(join(tmpdir(), 'shoal-links-'));
+  t.after(() => rm(volumeRoot, { recursive: true }));
+  const source = join(volumeRoot, 'live');
+  const sourceFor = async (target: string): Promise<string | undefined> => {
+    await rm(source, { force: true });
+    await symlink(target, source);
+    const mount = { type: 'bind', source, target: '/c', options: [], subpath: 'live' } as const;
+    const { mounts } = await resolve({ mounts: [{ ...mount, volume: 'v', volumeRoot }] });
+    return mounts.find(({ destination }) => destination === '/c')?.source;
+  };
+  for (const name of ['one', 'two']) assert.equal(await sourceFor(name), join(volumeRoot, name));
+  for (const target of ['/etc', '..', 'live'])
+    await assert.rejects(sourceFor(target), /"live" in volume v cannot be mounted/);
 });

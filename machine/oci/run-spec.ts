@@ -1,13 +1,14 @@
 /**
  * Completes the spec of a container with what holds for one run only: the numbers of devices, the
  * files of their drivers, the namespaces of other containers, the volumes from Docker, the
- * variables from secrets, and the ulimits that the node allows.
+ * targets of links in volumes, the variables from secrets, and the ulimits that the node allows.
  */
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ShoalError } from '#lib/errors';
 import { parseDeviceRule } from '#proto/model/kernel/devices';
 import { peerOf } from '../runtime/access.ts';
+import { currentSourceOf } from '../runtime/mount-source.ts';
 import type { ContainerInfo, ContainerRequest, DiskLimit } from '../runtime/types.ts';
 import { cdiEdits, readCdiCatalog } from './cdi.ts';
 import { devicesBelow, mapDevices, requireDevice, unlessAbsent } from './device-nodes.ts';
@@ -17,7 +18,7 @@ import type { HostCapabilities } from './host-capabilities.ts';
 import { fitRlimits, hasIoController, renderResources } from './limits.ts';
 import { linkedVolumeMounts } from './linked-volumes.ts';
 import { shmBind } from './mounts.ts';
-import type { OciBlockIo, OciNamespace, OciResources, OciSpec, OciUser } from './oci.ts';
+import type { OciBlockIo, OciMount, OciNamespace, OciResources, OciSpec, OciUser } from './oci.ts';
 import { readSecretEnv } from './secret-env.ts';
 import type { SharedMemory } from './shared-memory.ts';
 
@@ -36,7 +37,7 @@ export function needsRunSpec(request: ContainerRequest): boolean {
   return (
     request.isPrivileged === true ||
     request.secretEnv !== undefined ||
-    request.mounts.some(({ nodeVolumes }) => nodeVolumes !== undefined) ||
+    request.mounts.some(({ nodeVolumes, volumeRoot }) => nodeVolumes ?? volumeRoot) ||
     [devices, deviceRules, cdiDevices, gpus, resources.disks].some((list) => list?.length) ||
     Object.values(namespaces).some((mode) => mode === 'shareable' || peerOf(mode) !== undefined)
   );
@@ -161,6 +162,14 @@ async function resourcesOf(
   return { ...plain, devices, blockIO };
 }
 
+function followLinks(base: OciSpec, { mounts }: ContainerRequest): Promise<OciMount[]> {
+  const followed = base.mounts.map(async (mount) => {
+    const asked = mounts.find(({ target }) => target === mount.destination);
+    return asked?.volumeRoot ? { ...mount, source: await currentSourceOf(asked) } : mount;
+  });
+  return Promise.all(followed);
+}
+
 /** `base` is the spec of the creation. Errors: failed_precondition, invalid_argument. */
 export async function resolveRunSpec(
   base: OciSpec,
@@ -181,5 +190,6 @@ export async function resolveRunSpec(
   ];
   const rlimits = fitRlimits(base.process.rlimits, request.ulimits, deps.info);
   const process = { ...base.process, rlimits };
-  return edits.reduce<OciSpec>(applyEdits, { ...base, process, linux });
+  const mounts = await followLinks(base, request);
+  return edits.reduce<OciSpec>(applyEdits, { ...base, process, linux, mounts });
 }

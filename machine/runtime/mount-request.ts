@@ -11,6 +11,8 @@ export interface MountRequest {
   readonly subpath?: string;
   /** The name of the volume at `source`. The runtime only stores it. */
   readonly volume?: string;
+  /** The directory of the volume, if each start follows the links in `subpath` that stay in it. */
+  readonly volumeRoot?: string;
   /** Set for a volume of a plugin. With `takesContent`, it gets the image's files if it is empty. */
   readonly plugin?: { readonly driver: string; readonly takesContent: boolean };
   /** After a takeover: the volumes of `directory` appear at `subpath`, also the linked ones. */

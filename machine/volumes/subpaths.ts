@@ -1,6 +1,6 @@
 /** Resolves the directories that `volume-subpath` names, so that none leads out of its volume. */
 
-import { join, resolve, sep } from 'node:path';
+import { join, sep } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Volume } from './records.ts';
@@ -20,11 +20,6 @@ export async function subpathOf(disk: Disk, volume: Volume, path: string): Promi
   } catch (error) {
     throw isShoalError(error) ? error : refused(error);
   }
-}
-
-/** Like `subpathOf`, for a path that need not exist yet. `requireUnmoved` checks it at the start. */
-export async function comingSubpathOf(disk: Disk, volume: Volume, path: string): Promise<string> {
-  return path === '' ? volume.mountpoint : resolve(await disk.realPath(volume.mountpoint), path);
 }
 
 /**

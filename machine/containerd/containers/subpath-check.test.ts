@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { requestOf } from '../../runtime/testing/runtime-suite.ts';
-import { requireOwnSubpaths, subpathMountsOf } from './subpath-check.ts';
+import { lastSubpathsOf, requireOwnSubpaths, subpathMountsOf } from './subpath-check.ts';
 
 const whole = { type: 'bind', source: '/v', target: '/data', options: [], volume: 'v' } as const;
 
@@ -21,6 +21,16 @@ test('subpaths: the container has another folder than the volume, or a link lead
   await check('inner', '/alias');
   for (const subpath of ['inner', 'link', 'missing'])
     await assert.rejects(check(subpath, '/outside'), /in volume v was replaced/);
+
+  const linked = { ...whole, source: join(root, 'link'), subpath: 'link', volumeRoot: root };
+  await requireOwnSubpaths(root, [{ ...linked, target: '/outside' }]);
+  await assert.rejects(requireOwnSubpaths(root, [{ ...linked, target: '/inner' }]), /replaced/);
+  const lastOf = async (name: string): Promise<string[]> => {
+    const started = { type: 'bind', source: join(root, name), destination: '/data', options: [] };
+    return (await lastSubpathsOf([linked], [started])).map(({ source }) => source);
+  };
+  assert.deepEqual([await lastOf('inner'), await lastOf('missing')], [[join(root, 'inner')], []]);
+  await assert.rejects(lastOf('link'), /has become a symbolic link/);
 });
 
 test('subpaths: whole volumes, and runtimes with a sandbox → not checked', () => {

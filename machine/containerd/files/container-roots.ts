@@ -15,13 +15,14 @@ import type { Mount } from '#proto/gen/containerd/types';
 import { callOptions } from '../../containerd-client/connection.ts';
 import { textOf } from '../../containerd-client/values.ts';
 import { type ImageViews, shortenLowerdirs } from '../../images/view.ts';
-import type { OciSpec } from '../../oci/oci.ts';
+import type { OciMount, OciSpec } from '../../oci/oci.ts';
 import type { ContainerRoot, FileChange } from '../../runtime/types.ts';
 import { unescapeField } from '../../volumes/file-system.ts';
 import type { ContainersDeps } from '../containers/deps.ts';
 import type { ImageMounts } from '../containers/image-mounts.ts';
 import { initPaths } from '../containers/init-layer.ts';
 import { parseStored } from '../containers/record.ts';
+import { isSubpath, lastSubpathsOf, requireOwnSubpaths } from '../containers/subpath-check.ts';
 import { bindAll, bindAllInChild } from './binds.ts';
 import { changesOf } from './changes.ts';
 import { type FirstMount, PrivateMounts, safeOptions } from './private-mounts.ts';
@@ -150,11 +151,21 @@ export class ContainerRoots {
       const mountPaths = mounts.map(({ destination }) => posix.normalize(destination));
       return { mounts: await PrivateMounts.open(first, mountPoint), mountPaths };
     }
+    // The file system of a plugin may hang, so the daemon does not look at it.
+    const local = (request?.mounts ?? []).filter((one) => isSubpath(one) && !one.plugin);
+    const subpaths = await lastSubpathsOf(local, mounts);
+    // A source that is gone now may be a link a moment later.
+    const isGone = ({ destination }: OciMount): boolean =>
+      local.some(({ target }) => target === destination) &&
+      !subpaths.some(({ target }) => target === destination);
     return imageMounts.whileMounted(images, async () => {
       const opened = await PrivateMounts.open(first, mountPoint);
       try {
-        const binds = { mounts, mountPoint, namespace: opened.namespacePath };
-        return { mounts: opened, mountPaths: await bind(opened.root, binds, clock) };
+        const present = mounts.filter((one) => !isGone(one));
+        const binds = { mounts: present, mountPoint, namespace: opened.namespacePath };
+        const mountPaths = await bind(opened.root, binds, clock);
+        await requireOwnSubpaths(`/proc/self/fd/${opened.root.fd}`, subpaths);
+        return { mounts: opened, mountPaths };
       } catch (error) {
         await opened.close();
         throw error;

@@ -5,6 +5,7 @@ import { entryPath, pathOnly, toBytes, walk } from '#lib/files/walk';
 import { mayBeOpenForWriting } from '#lib/linux/files';
 import { settleAll } from '#lib/signal';
 import { slices } from '#lib/slices';
+import { followInside } from '../../runtime/mount-source.ts';
 import type { MountRequest } from '../../runtime/types.ts';
 import { filesAtOnce } from './content.ts';
 
@@ -32,6 +33,8 @@ export async function heldPaths(
   if (writable.length === 0) return new Set();
   const top = await realpath(mountpoint);
   const held = new Set(writable.map(({ source }) => toBytes(relative(top, source))));
+  for (const { subpath = '' } of writable)
+    held.add(toBytes((await followInside(top, subpath)) ?? subpath));
   const root = await open(mountpoint);
   try {
     const check = async (path: string): Promise<void> => {

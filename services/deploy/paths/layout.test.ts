@@ -14,7 +14,7 @@ import type { Layout, ProjectFiles } from './types.ts';
 /** The project lies in /app. An empty file is a data file. */
 function projectWith(
   texts: Readonly<Record<string, string>>,
-): Pick<ProjectFiles, 'kindOf' | 'read'> {
+): Pick<ProjectFiles, 'kindOf' | 'read' | 'follow'> {
   const files = new Map(Object.entries(texts).map(([name, text]) => [`/app/${name}`, text]));
   const below = (path: string): string[] => [...files.keys()].filter((one) => liesIn(one, path));
   const entryOf = (path: string, text?: string): ArchiveEntry => ({
@@ -26,6 +26,7 @@ function projectWith(
       if (files.has(path)) return files.get(path) === '' ? 'data-file' : 'file';
       return below(path).length > 0 ? 'folder' : 'missing';
     },
+    follow: (_, path) => path,
     read: (path, skipped) => {
       const names = below(path)
         .filter((one) => !skipped.some((other) => one === other || liesIn(one, other)))

@@ -7,14 +7,14 @@ import { dirname, posix } from 'node:path';
 import { groupBy } from '#lib/collections';
 import { type ArchiveEntry, hasFiles } from '#proto/model/files/archive';
 import type { BindMount } from '#services/compose/specs/bind-mounts';
-import { type KeyKind, keyOf, liesIn, pathFrom, pathOfKey, upwardsFrom } from './names.ts';
+import { type KeyKind, keyOf, liesAt, liesIn, pathFrom, pathOfKey, upwardsFrom } from './names.ts';
 import type { Archive, Home, Layout, PathKind, PathVolume, ProjectFiles } from './types.ts';
 
 export interface LayoutInput {
   /** The directory of the project. */
   readonly directory: string;
   readonly mounts: readonly BindMount[];
-  readonly files: Pick<ProjectFiles, 'kindOf' | 'read'>;
+  readonly files: Pick<ProjectFiles, 'kindOf' | 'read' | 'follow'>;
   /** The keys of the stack's volumes that a node has, or that a service mounts. */
   readonly volumeKeys: readonly string[];
   /** The keys of the archives that the running services have. */
@@ -46,6 +46,11 @@ function addEntry(entries: Map<string, ArchiveEntry>, entry: ArchiveEntry): void
   if (entry.path !== '') addEntry(entries, folderAt(posix.dirname(entry.path).replace(/^\.$/, '')));
 }
 
+/** A node finds a mount point behind a link by itself. */
+function isBehindLink(entries: ReadonlyMap<string, ArchiveEntry>, path: string): boolean {
+  return upwardsFrom(path).some((above) => entries.get(above)?.kind === 'link');
+}
+
 /** Whether the entries give a new volume nothing that it would not have anyway. */
 function isBare([top, ...others]: readonly ArchiveEntry[]): boolean {
   const isWritableForAll = ((top?.mode ?? 0) & 0o002) !== 0;
@@ -59,6 +64,9 @@ class Planner {
   readonly #volumes = new Map<Source, PathVolume>();
   readonly #archives = new Map<string, Archive>();
   readonly #unfit = new Map<string, string>();
+  readonly #strayLinks = new Map<string, string>();
+  /** The targets of the mounted links. */
+  readonly #linked: string[] = [];
 
   constructor(input: LayoutInput) {
     this.#input = input;
@@ -94,7 +102,7 @@ class Planner {
       home: this.#homeOf(one),
       hasWriter: written.has(one),
     }));
-    return { paths, archives: this.#archives, unfit: this.#unfit };
+    return { paths, archives: this.#archives, unfit: this.#unfit, strayLinks: this.#strayLinks };
   }
 
   #key(kind: KeyKind, path: string): string {
@@ -161,7 +169,22 @@ class Planner {
     if (fresh === undefined) return;
     const existing = this.#existingVolume(one);
     // A file in a written folder stays in that folder, so that a program can replace it.
-    this.#volumes.set(one, existing ?? (isFile(one) ? (inherited ?? fresh) : fresh));
+    // So does a link to another place in it, which both must show.
+    const stays = isFile(one) || (writer !== undefined && this.#isLinkIn(writer, one));
+    this.#volumes.set(one, existing ?? (stays ? (inherited ?? fresh) : fresh));
+  }
+
+  #isLinkIn(outer: Source, { source }: Source): boolean {
+    return (this.#input.files.follow(outer.source, source) ?? source) !== source;
+  }
+
+  /** A node follows the links in the path of `inner`, but finds only what that volume has. */
+  #checkLinks(outer: Source, inner: Source, others: readonly Source[]): void {
+    const target = this.#input.files.follow(outer.source, inner.source);
+    if (target === inner.source) return;
+    if (target === undefined || others.some(({ source }) => liesAt(target, source)))
+      this.#strayLinks.set(inner.source, outer.source);
+    else this.#linked.push(target);
   }
 
   #placeReadOnly(one: Source): void {
@@ -183,6 +206,7 @@ class Planner {
   #hiddenIn(folder: string): Source[] {
     return (this.#input.hiddenIn?.(folder) ?? [])
       .filter((path) => liesIn(path, folder))
+      .filter((path) => !this.#linked.some((one) => liesAt(one, path) || liesIn(path, one)))
       .map((source) => ({ source, kind: this.#input.files.kindOf(source), mounts: [] }))
       .filter(({ kind }) => kind !== 'missing');
   }
@@ -200,6 +224,7 @@ class Planner {
     for (const other of others) {
       if (skipped.some((outer) => liesIn(other.source, outer))) continue;
       const point = folderAt(pathFrom(source, other.source));
+      if (isBehindLink(entries, point.path)) continue;
       addEntry(entries, isFile(other) ? { ...point, kind: 'file', mode: 0o644 } : point);
     }
     return [...entries.values()];
@@ -216,6 +241,8 @@ class Planner {
       const others = this.#sources.filter(
         (other) => liesIn(other.source, one.source) && this.#volumes.get(other)?.key !== key,
       );
+      for (const [inner] of members.filter(([{ source }]) => liesIn(source, one.source)))
+        this.#checkLinks(one, inner, others);
       const entries = this.#read(one, others);
       if (entries === undefined) return;
       const subpath = pathFrom(folder, one.source);

@@ -18,6 +18,11 @@ export interface ProjectFiles {
   kindOf(path: string): PathKind;
   /** Reads a file or folder that exists, without the paths in `skipped`. */
   read(path: string, skipped: readonly string[]): Reading;
+  /**
+   * Where a path in `folder` leads, without links. Undefined if a link in the path is absolute, leads out
+   * of the folder or has no end.
+   */
+  follow(folder: string, path: string): string | undefined;
   /** For a path that is unfit. Undefined if it is missing or cannot be read. */
   fingerprint(path: string): string | undefined;
 }
@@ -57,4 +62,6 @@ export interface Layout {
   readonly archives: ReadonlyMap<string, Archive>;
   /** Paths that cannot travel, with the reason. Only a volume that has data can do without them. */
   readonly unfit: ReadonlyMap<string, string>;
+  /** Paths with a link that leads out of their volume, with the folder for which that stands. */
+  readonly strayLinks: ReadonlyMap<string, string>;
 }

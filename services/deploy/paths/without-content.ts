@@ -1,6 +1,7 @@
-/** Finds the mounts that would get nothing, because their paths are missing. Pure. */
+/** Finds the mounts that would get nothing: those of missing paths, and of links that lead away. Pure. */
 import { own } from '#lib/objects';
 import type { Finding } from '../plan/types.ts';
+import { pathText } from './names.ts';
 import { copiesOf, hasData, isKnown, type Outcome, unfitMount } from './outcome.ts';
 import type { CarriedPath } from './types.ts';
 
@@ -32,9 +33,23 @@ function emptyPath(outcome: Outcome, path: CarriedPath): Finding[] {
   return [unfitMount(outcome, mount, problem, Remedy)];
 }
 
+/** The volume may have other links than the project once it has data. */
+function strayLink(outcome: Outcome, path: CarriedPath): Finding[] {
+  const [mount] = path.mounts;
+  const folder = outcome.layout.strayLinks.get(path.source);
+  if (mount === undefined || folder === undefined) return [];
+  if (isKnown(outcome, path) && hasData(outcome, path)) return [];
+  const name = pathText(outcome.directory, folder);
+  const problem = `has a symbolic link that is absolute, or leads out of the volume for ${name}`;
+  const Remedy =
+    'Mount the target of the link instead, or make it a relative link that stays in that volume';
+  return [{ ...unfitMount(outcome, mount, problem, Remedy), Refuses: true }];
+}
+
 export function mountsWithoutContent(outcome: Outcome): Finding[] {
-  const { paths, unfit } = outcome.layout;
+  const { paths, unfit, strayLinks } = outcome.layout;
   return paths.flatMap((path) => {
+    if (strayLinks.has(path.source)) return strayLink(outcome, path);
     if (path.kind !== 'missing' || unfit.has(path.source)) return [];
     if (isFilledElsewhere(outcome, path)) return [];
     return [...forbiddenPath(outcome, path), ...emptyPath(outcome, path)].slice(0, 1);

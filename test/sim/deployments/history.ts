@@ -43,7 +43,12 @@ function sourceOf(file: File): StackSource {
   const unused = (): never => assert.fail('the files need nothing else');
   const outside = { variable: () => undefined, resolvePath: String, readFile: unused };
   const loaded = loadCompose([{ name: 'compose.yaml', text: textOf(file) }], outside);
-  const files = { kindOf: unused, read: unused, fingerprint: unused };
+  const files = {
+    kindOf: unused,
+    read: unused,
+    follow: unused,
+    fingerprint: unused,
+  };
   return {
     loaded,
     files,

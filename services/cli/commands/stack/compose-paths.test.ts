@@ -1,5 +1,6 @@
 /** Carried paths beyond plain files: missing and shared ones, links, owners, devices and names. */
 import assert from 'node:assert/strict';
+import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { unpackArchive } from '#proto/model/files/archive';
 import { shoal } from '../../testing/shoal.ts';
@@ -41,6 +42,43 @@ describe('carried paths as under Compose', () => {
     write({ 'none/.gitkeep': '' });
     await setVolumes([{ name: 's_path.model' }]);
     assert.equal((await deploy('--strict')).code, 0);
+  });
+
+  test('a link in a written folder → mounted from that volume, unless it leads out of it', async () => {
+    write({ 'certs/archive/1.pem': 'one', 'other.pem': 'two' });
+    mkdirSync(at('certs/live'));
+    symlinkSync('archive', at('certs/now'));
+    const deployLink = (target: string, more = '') => {
+      rmSync(at('certs/live/chain.pem'), { force: true });
+      symlinkSync(target, at('certs/live/chain.pem'));
+      const web = `volumes: ["./certs/live/chain.pem:/chain.pem:ro", ${more}]`;
+      compose({ renew: 'volumes: ["./certs:/certs"]', web });
+      return deploy('--strict');
+    };
+    const away = [at('certs/archive/1.pem'), '../../other.pem', '../../certs/archive/1.pem'];
+    for (const target of [...away, 'chain.pem'])
+      assert.match((await deployLink(target)).err, /chain.pem, which has a symbolic link/, target);
+    const apart = await deployLink('../archive/1.pem', '"./certs/archive:/a"');
+    assert.match(apart.err, /chain.pem, which has a symbolic link/);
+    assert.equal((await deployLink('../now/1.pem', '"./certs/now:/now"')).code, 0);
+    assert.deepEqual(
+      containerOf('s_web').mounts.map(({ source, volumeOptions }) => [
+        source,
+        volumeOptions?.subpath,
+      ]),
+      [
+        ['s_path.certs', 'live/chain.pem'],
+        ['s_path.certs', 'now'],
+      ],
+    );
+  });
+
+  test('a path with a volume lies behind a link in a read-only folder → a valid archive', async () => {
+    write({ 'site/v1/page': '1' });
+    symlinkSync('v1', at('site/now'));
+    compose({ a: 'volumes: ["./site:/site:ro", "./site/now/up:/site/now/up"]' });
+    await deploy();
+    assert.deepEqual(pathsIn('s_a', 'ro.site'), ['', 'now', 'v1', 'v1/page']);
   });
 
   const store =

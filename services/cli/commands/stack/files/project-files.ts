@@ -11,7 +11,7 @@ import {
   type Stats,
   statSync,
 } from 'node:fs';
-import { join, posix } from 'node:path';
+import { isAbsolute, join, posix, sep } from 'node:path';
 import { hasCode, isShoalError } from '#lib/errors';
 import { codeOf } from '#lib/files/walk';
 import { humanSize } from '#lib/text/human';
@@ -22,7 +22,7 @@ import {
   archiveEntriesMax,
   modeBits,
 } from '#proto/model/files/archive';
-import { liesIn } from '#services/deploy/paths/names';
+import { liesIn, pathFrom } from '#services/deploy/paths/names';
 import type { PathKind, ProjectFiles, Reading } from '#services/deploy/paths/types';
 import type { Checkout } from '../../../context.ts';
 import { confine, realDirectoryOf } from './confine.ts';
@@ -40,6 +40,9 @@ const nothing = new Uint8Array();
 const rowBytesMax = 48;
 /** Leaves room for the folders above the path, and for mount points. */
 const entriesMax = archiveEntriesMax - 100;
+
+/** That of Linux. */
+const linksMax = 40;
 
 class Unfit extends Error {}
 
@@ -74,6 +77,33 @@ function kindOfUnreadable(path: string): PathKind {
   } catch {
     return 'folder';
   }
+}
+
+/** Undefined unless the path is a link. `read` reports a path that cannot be examined. */
+function linkAt(path: string): string | undefined {
+  try {
+    return readlinkSync(path);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Takes each step as a node does, to which the folder is all that there is. */
+function follow(folder: string, path: string): string | undefined {
+  const [done, todo]: [string[], string[]] = [[], pathFrom(folder, path).split('/')];
+  let links = 0;
+  for (let name = todo.shift(); name !== undefined; name = todo.shift()) {
+    if (name === '' || name === '.') continue;
+    if (name === '..') {
+      if (done.pop() === undefined) return undefined;
+      continue;
+    }
+    const target = linkAt(join(folder, ...done, name));
+    if (target === undefined) done.push(name);
+    else if (isAbsolute(target) || ++links > linksMax) return undefined;
+    else todo.unshift(...target.replaceAll(sep, '/').split('/'));
+  }
+  return join(folder, ...done);
 }
 
 class TreeReader {
@@ -129,6 +159,7 @@ export function projectFiles(
     return root === undefined || path === root || liesIn(path, root);
   };
   return {
+    follow,
     kindOf: (path) => {
       if (!isInCheckout(path)) return 'foreign';
       if (checkout !== undefined) confine(checkout, path);
