@@ -28,6 +28,7 @@ import { hasVariables } from '#proto/model/secrets/decrypted';
 import { secretEntries } from '#proto/model/secrets/entries';
 import { maskableTexts } from '#proto/model/secrets/mask';
 import { type DataSources, expandData, type TemplateContext } from '#proto/model/template';
+import { msOfTimestamp } from '#proto/model/time';
 import { templateDriver } from '#proto/model/validate/data';
 import { AwaitedError } from '../task/temporary.ts';
 import type { SavedDependencies } from './saved-dependencies.ts';
@@ -149,6 +150,14 @@ export class DependencyStore {
       ({ secretId, secretName }) => this.#secretOf(secretId, secretName, taskId)?.data ?? [],
     );
     return Buffer.concat(pieces);
+  }
+
+  /** When the archive got its present files. An edit replaces the secrets that it changes. */
+  archiveTimeOf(spec: ContainerSpec, taskId: string, name: string): Date | undefined {
+    const times = piecesOf(spec, name)
+      .flatMap(({ secretId }) => this.#find(secretId, taskId)?.meta?.createdAt ?? [])
+      .map(msOfTimestamp);
+    return times.length === 0 ? undefined : new Date(Math.max(...times));
   }
 
   /**

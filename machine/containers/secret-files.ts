@@ -27,6 +27,8 @@ export interface SecretTree {
   readonly entries: readonly ArchiveEntry[];
   /** Gets the entries that have no owner. */
   readonly user: Owner;
+  /** The same in all tasks with these files, because web servers tell it to caches. */
+  readonly modifiedAt?: Date | undefined;
 }
 
 /** Read-only, but executable if the file's mode says so: configs are often start scripts. */
@@ -77,10 +79,10 @@ export class SecretFiles {
         return mountOf(source, target);
       }),
     );
-    for (const [index, { targets, entries, user }] of trees.entries()) {
+    for (const [index, { targets, entries, user, modifiedAt }] of trees.entries()) {
       const source = join(directory, `tree-${index}`);
       await this.#deps.disk.removeTree(source);
-      await writeEntries(source, entries, user);
+      await writeEntries(source, entries, user, modifiedAt);
       mounts.push(...targets.map((target) => mountOf(source, target)));
     }
     return mounts;

@@ -1,5 +1,5 @@
 /** Unpacks an archive of carried files at a place that no container can reach yet. */
-import { chmod, lchown, mkdir, symlink, writeFile } from 'node:fs/promises';
+import { chmod, lchown, lutimes, mkdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ArchiveEntry, Owner } from '#proto/model/files/archive';
 
@@ -8,6 +8,7 @@ export async function writeEntries(
   root: string,
   entries: readonly ArchiveEntry[],
   user: Owner,
+  modifiedAt?: Date,
 ): Promise<void> {
   for (const { path, kind, mode, owner = user, data } of entries) {
     const target = join(root, path);
@@ -17,4 +18,6 @@ export async function writeEntries(
     await lchown(target, ...owner);
     if (kind !== 'link') await chmod(target, mode);
   }
+  if (modifiedAt === undefined) return;
+  for (const { path } of entries) await lutimes(join(root, path), modifiedAt, modifiedAt);
 }

@@ -12,7 +12,7 @@ import { archivesOf, carriedOf, carriesFiles } from '#proto/model/files/carried'
 import type { DependencyStore } from '../../secrets/dependency-store.ts';
 import { isMeantToEnd } from '../surviving-files.ts';
 
-type Archives = Pick<DependencyStore, 'archiveOf'>;
+type Archives = Pick<DependencyStore, 'archiveOf' | 'archiveTimeOf'>;
 
 /** Throws if an archive is missing or damaged, while the task that this one replaces still runs. */
 export function checkCarried(task: Task, spec: ContainerSpec, archives: Archives): void {
@@ -52,6 +52,7 @@ export function treesOf(
     entries: unpackArchive(archives.archiveOf(spec, task.id, name)),
     targets: all,
     user,
+    modifiedAt: archives.archiveTimeOf(spec, task.id, name),
   }));
 }
 
