@@ -26,6 +26,7 @@ const exemptions: Readonly<Record<string, readonly string[]>> = {
     'machine/plugins/host/mounts.ts',
     'machine/volumes/plugins/system-paths.ts',
     'services/client/dial.ts',
+    'services/deploy/paths/read-only-advice.ts',
   ],
   'it only keeps a text from saying something twice': [
     'manager/nodes/relay/engine-logs/call.ts',

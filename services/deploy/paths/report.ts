@@ -35,7 +35,11 @@ function contentText({ layout, archives }: Outcome, key: string): string | undef
 function fateOf(outcome: Outcome, path: CarriedPath): string {
   const { home, source } = path;
   const content = contentText(outcome, home.key);
-  if (home.kind === 'archive') return `read-only on every node (${content ?? 'no files'})`;
+  if (home.kind === 'archive') {
+    const isUnasked = path.mounts.some(({ isReadOnly }) => !isReadOnly);
+    const advice = isUnasked ? '; mount it with rw if a service changes it or its owner' : '';
+    return `read-only on every node (${content ?? 'no files'})${advice}`;
+  }
   const volume = `${home.subpath === '' ? '' : 'in '}volume ${outcome.volumeName(home.key)}`;
   const unfit = outcome.layout.unfit.get(source);
   if (unfit !== undefined)

@@ -11,6 +11,7 @@ import { adviceFor, cleanExitAdvice } from '#proto/model/reasons/advice';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { ExplanationJson } from '#services/api-types/history';
 import { type Api, hasStatus, path } from '#services/client/api';
+import { readOnlyAdvice } from '../paths/read-only-advice.ts';
 import { type Clue, Clues, followedTasksMax } from './clues.ts';
 import { isGlobal, slotOf } from './convergence.ts';
 import { failureText, isFailure, withoutIds } from './failures.ts';
@@ -200,7 +201,8 @@ export class Inquiry {
     const key = JSON.stringify([withoutIds(reason), output.lines]);
     if (this.#failures.has(key)) return;
     this.#failures.add(key);
-    const advice = task.Status.State === 'complete' ? cleanExitAdvice : adviceFor(codeOf(task));
+    const usual = task.Status.State === 'complete' ? cleanExitAdvice : adviceFor(codeOf(task));
+    const advice = readOnlyAdvice(task.Spec?.ContainerSpec?.Labels, output.lines) ?? usual;
     const about = { ...namesOf(place, task), taskId: task.ID, reason, advice };
     this.#report({ kind: 'failure', ...about, ...output });
   }

@@ -45,7 +45,7 @@ describe('stack deploy with relative paths', () => {
     assert.deepEqual(out.split('\n').slice(0, 3), [
       'Path ./data: volume s_path.data, which starts empty',
       'Path ./html: volume s_path.html, which gets your files and edits until a service writes to it (1 file, 2B)',
-      'Path ./nginx.conf: read-only on every node (1 file, 3B)',
+      'Path ./nginx.conf: read-only on every node (1 file, 3B); mount it with rw if a service changes it or its owner',
     ]);
     assert.equal(bench.backend().store.view.config.size, 0);
     cpSync(at(''), at('../two'), { recursive: true });
