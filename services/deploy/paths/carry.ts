@@ -8,6 +8,7 @@ import { type Api, hasStatus } from '#services/client/api';
 import type { Loaded, Project } from '#services/compose/load';
 import { type BindMount, bindMountsOf } from '#services/compose/specs/bind-mounts';
 import type { DeployContext } from '../context.ts';
+import { readForeign } from '../plan/observe.ts';
 import type { Finding } from '../plan/types.ts';
 import {
   awaitReports,
@@ -20,6 +21,7 @@ import {
 } from './inspect.ts';
 import { carriedVolumesOf, rememberedChoice } from './labels.ts';
 import { isVolumeKey, keyOf, upwardsFrom } from './names.ts';
+import { newPaths, splitPaths } from './other-stacks.ts';
 import { fittingOutcome } from './pack.ts';
 import { changingVolumes, pathFindings, pathLines } from './report.ts';
 import { rewrite, volumeName } from './rewrite.ts';
@@ -122,7 +124,12 @@ export async function carryPaths(
   await requireSupport(client);
   await awaitReports(context, survey);
   const outcome = fittingOutcome({ ...input, mounts, running, volumeKeys, copies });
-  const findings = pathFindings(outcome);
+  const foreign = newPaths(outcome).length > 0 ? await readForeign(client, stack) : [];
+  const split = splitPaths(outcome, foreign, volumes);
+  // Such a path is missing because another stack fills it.
+  const isExplained = ({ Name, Refuses }: Finding): boolean =>
+    !Refuses && split.some((one) => one.Name === Name);
+  const findings = [...pathFindings(outcome).filter((one) => !isExplained(one)), ...split];
   if (!findings.some(({ Refuses }) => Refuses)) {
     for (const line of pathLines(outcome)) context.print(`${visible(line)}\n`);
   }

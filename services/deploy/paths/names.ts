@@ -65,3 +65,11 @@ export function pathOfKey(directory: string, key: string): string | undefined {
   const isPlain = isVolumeKey(key) && names.every((name) => plainName.test(name));
   return isPlain ? join(directory, ...names) : undefined;
 }
+
+/** The names in the path for which a key and a subpath of its volume stand. A hash is one name. */
+export function namesInKey(key: string, subpath = ''): string[] {
+  const way = key.slice(key.indexOf('.') + 1);
+  const inner = key.startsWith('file.') || subpath === '' ? [] : subpath.split('/');
+  if (key === keyOf('path', sep, sep)) return inner;
+  return [...(way.includes('---') ? [way] : way.split('--')), ...inner];
+}

@@ -126,7 +126,7 @@ export async function observe(
   return { running, foreign, shared, shares, withoutData, ...data, denied: [...denied].sort() };
 }
 
-async function readForeign(client: Api, stack: string): Promise<ServiceSpecJson[]> {
+export async function readForeign(client: Api, stack: string): Promise<ServiceSpecJson[]> {
   const services = await client.get<ServiceJson[]>('/services');
   return services.map(({ Spec }) => Spec).filter(({ Labels }) => Labels?.[stackLabel] !== stack);
 }

@@ -44,6 +44,34 @@ describe('carried paths as under Compose', () => {
     assert.equal((await deploy('--strict')).code, 0);
   });
 
+  test('another stack has a path outside the project → data is split, once', async () => {
+    compose({ a: 'volumes: ["../media:/m", "./data:/d"]' });
+    assert.equal((await deploy('--strict', 'fetch')).code, 0);
+    await setVolumes([{ name: 'fetch_path...--media' }]);
+    for (const source of ['../media', '../../media/films', './media']) {
+      compose({ a: `volumes: ["${source}:/m:ro", "./data:/d", "../other:/o"]` });
+      const { code, err } = await deploy();
+      assert.deepEqual([code, err.match(/warning:/g)?.length], [1, 1], err);
+      assert.match(err, /own copy of \S*media.* service fetch_a.*\n.*"name: fetch_path...--media"/);
+    }
+    await deploy('--yes');
+    assert.equal((await deploy('--strict')).code, 0);
+  });
+
+  test('two stacks only read a path, or name one volume for it → no finding', async () => {
+    write({ '../ca.pem': 'x' });
+    const file = (name: string): void =>
+      compose(
+        { a: `volumes: ["../ca.pem:/ca", "../media:/m${name && ':ro'}"]` },
+        `volumes: {path...--media: {${name}}}`,
+      );
+    file('');
+    await deploy('', 'fetch');
+    file('name: fetch_path...--media');
+    const { code, err } = await deploy('--strict');
+    assert.deepEqual([code, err], [0, '']);
+  });
+
   test('a link in a written folder → mounted from that volume, unless it leads out of it', async () => {
     write({ 'certs/archive/1.pem': 'one', 'other.pem': 'two' });
     mkdirSync(at('certs/live'));
