@@ -3,7 +3,7 @@
  * memory, below a directory that only root can read.
  */
 
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { type Disk, ownerOnly } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
 import type { RunCommand } from '#lib/process/command';
@@ -36,6 +36,13 @@ const mountOptions = ['bind', 'rprivate', 'ro', 'nosuid', 'nodev', 'exec'];
 
 function mountOf(source: string, target: string): MountRequest {
   return { type: 'bind', source, target, options: mountOptions, isInternal: true };
+}
+
+const treePrefix = 'tree-';
+
+/** Whether the mount is that of a carried file or folder. */
+export function isTree({ source, isInternal }: MountRequest): boolean {
+  return isInternal === true && basename(source).startsWith(treePrefix);
 }
 
 export interface SecretFilesDeps {
@@ -80,7 +87,7 @@ export class SecretFiles {
       }),
     );
     for (const [index, { targets, entries, user, modifiedAt }] of trees.entries()) {
-      const source = join(directory, `tree-${index}`);
+      const source = join(directory, `${treePrefix}${index}`);
       await this.#deps.disk.removeTree(source);
       await writeEntries(source, entries, user, modifiedAt);
       mounts.push(...targets.map((target) => mountOf(source, target)));

@@ -2,7 +2,12 @@
 import { join } from 'node:path';
 import type { ImageInfo } from '../images/types.ts';
 import type { ContainerInfo, MountRequest } from '../runtime/types.ts';
-import { CarriedVolumes, type CarriedVolumesDeps } from '../volumes/carried/carried-volumes.ts';
+import {
+  CarriedVolumes,
+  type CarriedVolumesDeps,
+  type VolumeUse,
+} from '../volumes/carried/carried-volumes.ts';
+import { createMountPoint, mountPointsIn } from '../volumes/carried/mount-points.ts';
 import { type EtcFilesInput, etcMounts, readNodeResolvConf, writeEtcFiles } from './etc-files.ts';
 import { Inheritances } from './inheritances.ts';
 import {
@@ -14,7 +19,7 @@ import {
   removeAnonymousVolumes,
   startWithVolumes,
 } from './mounts.ts';
-import { SecretFiles, type SecretFilesDeps } from './secret-files.ts';
+import { isTree, SecretFiles, type SecretFilesDeps } from './secret-files.ts';
 
 export interface TaskFilesOptions {
   readonly dataRoot: string;
@@ -49,6 +54,18 @@ export class TaskFiles {
     findImage: MountDeps['findImage'],
   ): Promise<MountRequest[]> {
     return prepareMounts(input, mountDepsOf(image, this.#deps, signal, findImage));
+  }
+
+  /** Gives the carried volumes their files, and all carried folders the mount points in them. */
+  async readyCarried(containerId: string, uses: readonly VolumeUse[]): Promise<void> {
+    for (const use of uses) await this.carriedVolumes.ready(use);
+    const { mounts = [] } =
+      (await this.#deps.runtime.containers.inspect(containerId))?.request ?? {};
+    for (const { name } of uses) await this.carriedVolumes.provideMountPoints(name, mounts);
+    for (const top of new Set(mounts.filter(isTree).map(({ source }) => source))) {
+      for (const point of await mountPointsIn(top, mounts, ({ source }) => source === top))
+        await createMountPoint(top, point);
+    }
   }
 
   /** Calls `start` once the file systems of the container's volumes are mounted. */

@@ -232,8 +232,8 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const isPrepared = this.#prepared.delete(id);
     if (!isPrepared) await writeOwnFiles(this.#deps, task, specOf(task), attachment, owner);
     // The task that this one replaces has ended by now, so its volumes show what it has written.
-    for (const use of owner ? volumeUsesOf(task, specOf(task), owner, this.#deps.dependencies) : [])
-      await taskFiles.carriedVolumes.ready(use);
+    const uses = owner && volumeUsesOf(task, specOf(task), owner, this.#deps.dependencies);
+    if (uses !== undefined) await taskFiles.readyCarried(id, uses);
     // Managers start a replacement once the old task has ended, and that may still have its ports.
     const held = [...this.#releases].filter(([, ended]) => shareHostPort(ended, task));
     if (held.length > 0) {

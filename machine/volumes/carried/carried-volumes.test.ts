@@ -7,97 +7,19 @@ import {
   mkdir,
   open,
   readdir,
-  readFile,
   rm,
   stat,
   symlink,
   writeFile,
 } from 'node:fs/promises';
-import { join, posix } from 'node:path';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { systemDisk } from '#lib/disk/system-disk';
-import { nullLogger } from '#lib/log';
 import { sha256Hex } from '#lib/sha256';
-import { FakeClock } from '#lib/testing/fake-clock';
-import { type ArchiveEntry, type Owner, packArchive } from '#proto/model/files/archive';
-import type { ContainerRequest } from '../../runtime/types.ts';
-import { type ArchiveBench, withBench } from '../testing/archive-bench.ts';
-import { Fences } from '../work/fences.ts';
-import { VolumeWork } from '../work/volume-work.ts';
-import { CarriedVolumes, type VolumeUse } from './carried-volumes.ts';
+import type { Owner } from '#proto/model/files/archive';
+import { withBench } from '../testing/archive-bench.ts';
+import { archiveOf, asRoot, volumeIn } from '../testing/carried-bench.ts';
 import { readMark, writeMark } from './marks.ts';
 import { overwrite } from './overwrite.ts';
-
-type Files = Readonly<Record<string, string>>;
-
-const own: Owner = [process.getuid?.() ?? 0, process.getgid?.() ?? 0];
-const asRoot = { skip: own[0] !== 0 && 'only root can give files away' };
-
-function archiveOf(files: Files): Buffer {
-  const folders = new Set(['.', ...Object.keys(files).map(posix.dirname)]);
-  const entry = (path: string, kind: ArchiveEntry['kind'], text = ''): ArchiveEntry => ({
-    ...{ path, kind, mode: kind === 'file' ? 0o640 : 0o750 },
-    data: Buffer.from(text),
-  });
-  return packArchive([
-    ...[...folders].map((path) => entry(path === '.' ? '' : path, 'folder')),
-    ...Object.entries(files).map(([path, text]) => entry(path, 'file', text)),
-  ]);
-}
-
-async function volumeIn(bench: ArchiveBench, name = 'html') {
-  const volume = await bench.create(name);
-  const { mountpoint } = volume;
-  const disk = { syncDirectory: systemDisk.syncDirectory, syncFileSystem: async () => {} };
-  const { volumes, runtime } = bench;
-  const deps = { clock: new FakeClock(), disk: systemDisk, log: nullLogger };
-  const fences = await Fences.open(join(bench.directory, 'volumes'), deps);
-  const volumeWork = await VolumeWork.open({
-    ...deps,
-    fences,
-    volumes,
-    runtime,
-    hostname: () => 'w1',
-  });
-  const carried = new CarriedVolumes({ disk, volumes, volumeWork });
-  const mounts = [{ subpath: '', writes: true }];
-  const at = (path: string): string => join(mountpoint, path);
-  return {
-    at,
-    disk,
-    fences,
-    /** Starts a container that mounts this path of the volume. */
-    run: async (id: string, path = '', options: readonly string[] = []): Promise<void> => {
-      const mount = { type: 'bind', source: at(path), target: '/data', options, volume: name };
-      const request = {
-        id,
-        name: id,
-        image: 'app',
-        labels: {},
-        mounts: [mount],
-        command: [],
-        args: [],
-      };
-      runtime.addImage('app');
-      await runtime.containers.create(request as unknown as ContainerRequest);
-      await runtime.containers.start(id);
-    },
-    start: (files: Files | undefined, use: Partial<VolumeUse> = {}) =>
-      carried.ready({ name, archive: files && archiveOf(files), user: own, mounts, ...use }),
-    restore: (files: Files, overrulesJob = false) =>
-      carried.restore(name, archiveOf(files), overrulesJob),
-    state: () => carried.stateOf(name),
-    isUnwritten: () => carried.isUnwritten(volume),
-    files: async (): Promise<Files> => {
-      const found: Record<string, string> = {};
-      for (const path of await readdir(mountpoint, { recursive: true })) {
-        if ((await stat(at(path))).isFile()) found[path] = await readFile(at(path), 'utf8');
-      }
-      return found;
-    },
-  };
-}
 
 test(
   'carried volumes: edits and a rollback → followed, with modes, until a program writes',

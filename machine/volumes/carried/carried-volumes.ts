@@ -3,17 +3,20 @@ import { chown, open, opendir } from 'node:fs/promises';
 import { must } from '#lib/assert';
 import type { Disk } from '#lib/disk/disk';
 import { isShoalError, ShoalError } from '#lib/errors';
-import { entryPath, FileError, makeDirectories, toBytes } from '#lib/files/walk';
+import { atPath, entryPath, FileError, makeDirectories, toBytes } from '#lib/files/walk';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import { sha256Hex } from '#lib/sha256';
 import { type ArchiveEntry, type Owner, unpackArchive } from '#proto/model/files/archive';
-import type { ContainerInfo } from '../../runtime/types.ts';
+import type { ContainerInfo, MountRequest, Runtime } from '../../runtime/types.ts';
 import type { Volume } from '../records.ts';
+import { containersWith } from '../volume-users.ts';
 import type { LocalVolumes } from '../volumes.ts';
 import type { VolumeWork } from '../work/volume-work.ts';
-import { contentOf, listingOf, readListing } from './content.ts';
+import { contentOf, type Listing, listingOf, readListing } from './content.ts';
 import { decide, isSettled, type Mark, type Offer, root } from './decide.ts';
 import { readMark, writeMark } from './marks.ts';
+import { createMountPoint, type MountPoint, mountPointsIn } from './mount-points.ts';
+import { contentWithout, pointKeyOf, recognize, standIns } from './own-files.ts';
 import { type Outcome, type Update, updateFiles } from './update-files.ts';
 
 /** What a task that is about to start needs of such a volume. */
@@ -35,6 +38,7 @@ export interface CarriedState extends Pick<Mark, 'taken' | 'declined'> {
 
 export interface CarriedVolumesDeps {
   readonly disk: Pick<Disk, 'syncDirectory' | 'syncFileSystem'>;
+  readonly runtime: { readonly containers: Pick<Runtime['containers'], 'list'> };
   readonly volumes: Pick<LocalVolumes, 'find' | 'hold' | 'use'>;
   readonly volumeWork: Pick<VolumeWork, 'whileFrozen'>;
   /** By default, it reads the volume's extended attribute. */
@@ -46,6 +50,8 @@ export class CarriedVolumes {
   readonly #readMark: typeof readMark;
   readonly #mutex = new KeyedMutex();
   readonly #watchers = new Set<() => void>();
+  /** By volume: the declined archive for which this process has found that the volume has data. */
+  readonly #confirmed = new Map<string, string>();
 
   constructor(deps: CarriedVolumesDeps) {
     this.#deps = deps;
@@ -60,7 +66,7 @@ export class CarriedVolumes {
 
   /** Gives the volume the files of the archive if it may take them, and the folders to mount. */
   ready(use: VolumeUse): Promise<void> {
-    const { name, archive, mounts, user } = use;
+    const { name, archive, mounts } = use;
     return this.#mutex.run(name, async () => {
       if (archive !== undefined) await this.#offer(name, offerOf(archive, use));
       await this.#using(name, async (volume) => {
@@ -71,16 +77,36 @@ export class CarriedVolumes {
     });
   }
 
+  /** Creates what a container's `mounts` need inside the volume, and notes that it is no data. */
+  provideMountPoints(name: string, mounts: readonly MountRequest[]): Promise<void> {
+    const provide = async (volume: Volume): Promise<void> => {
+      const { mountpoint } = volume;
+      const missing: MountPoint[] = [];
+      for (const point of await pointsIn(volume, mounts)) {
+        if (!(await atPath(mountpoint, point.path, false, () => true))) missing.push(point);
+      }
+      if (missing.length === 0) return;
+      const mark = await this.#readMark(mountpoint);
+      const points = new Set([...missing.map(({ path }) => pointKeyOf(path)), ...mark.points]);
+      await this.#save(volume, { ...mark, points: [...points] });
+      for (const point of missing) await createMountPoint(mountpoint, point);
+    };
+    return this.#mutex.run(name, () => this.#using(name, provide));
+  }
+
   /** Brings back the files of a task that has outlived those with other files, unless there is data. */
   restore(name: string, archive: Uint8Array, overrulesJob: boolean): Promise<void> {
     return this.#mutex.run(name, async () => {
       const volume = await this.#deps.volumes.find(name);
       if (volume === undefined) return;
-      const { taken, declined, content, isFromJob } = await this.#readMark(volume.mountpoint);
-      if ([taken, declined].includes(sha256Hex(archive)) || (isFromJob && !overrulesJob)) return;
+      const { taken, declined, isFromJob } = await this.#readMark(volume.mountpoint);
+      const digest = sha256Hex(archive);
+      if (taken === digest || (isFromJob && !overrulesJob)) return;
+      if (declined === digest && this.#confirmed.get(name) === digest) return;
+      const { mark, content } = await this.#using(name, (found) => this.#look(found));
       // To decline the archive would silence the warning of the next plan.
-      if (await this.#using(name, (found) => isWritten(found, content))) return;
-      await this.#offer(name, offerOf(archive, { name, archive, user: root, mounts: [] }));
+      if (content !== mark.content) this.#confirmed.set(name, declined);
+      else await this.#offer(name, offerOf(archive, { name, archive, user: root, mounts: [] }));
     });
   }
 
@@ -91,8 +117,12 @@ export class CarriedVolumes {
     return this.#mutex.run(name, async () => {
       const release = await this.#deps.volumes.hold([name], 'read');
       try {
-        const { taken, declined, content } = await this.#readMark(volume.mountpoint);
-        return { taken, declined, isWritten: await isWritten(volume, content) };
+        const { points } = await this.#readMark(volume.mountpoint);
+        const { mark, content } = await this.#look(volume);
+        // The containers that show these points may be gone at the next look. A disk may be full.
+        if (mark.points.some((key) => !points.includes(key)))
+          await writeMark(volume.mountpoint, mark).catch(() => undefined);
+        return { taken: mark.taken, declined: mark.declined, isWritten: content !== mark.content };
       } finally {
         release();
       }
@@ -117,6 +147,18 @@ export class CarriedVolumes {
     });
   }
 
+  async #look(volume: Volume, offer?: Offer): Promise<Look> {
+    const mark = await this.#readMark(volume.mountpoint);
+    const listing = await readListing(volume.mountpoint);
+    if (listing === undefined) return { mark };
+    const mounted = await pathsIn(volume, await this.#usersOf(volume));
+    return { listing, ...recognize(listing, mark, mounted, offer?.content) };
+  }
+
+  async #usersOf({ name }: Volume): Promise<readonly ContainerInfo[]> {
+    return containersWith(await this.#deps.runtime.containers.list(), name);
+  }
+
   async #save({ mountpoint }: Volume, mark: Mark): Promise<void> {
     await writeMark(mountpoint, mark);
     await this.#deps.disk.syncDirectory(mountpoint);
@@ -126,10 +168,9 @@ export class CarriedVolumes {
   async #offer(name: string, offer: FileOffer): Promise<void> {
     // Most volumes keep their files, and the containers of a database must not be frozen to learn that.
     const outdated = await this.#using(name, async (volume) => {
-      const before = await this.#readMark(volume.mountpoint);
-      if (isSettled(before, offer)) return undefined;
-      const present = await readListing(volume.mountpoint);
-      const { action, mark } = decide(before, offer, present && contentOf(present));
+      if (isSettled(await this.#readMark(volume.mountpoint), offer)) return undefined;
+      const { mark: before, content } = await this.#look(volume, offer);
+      const { action, mark } = decide(before, offer, content);
       return action === 'keep' ? this.#save(volume, mark).then(() => undefined) : volume;
     });
     if (outdated === undefined) return;
@@ -158,22 +199,27 @@ export class CarriedVolumes {
     signal: AbortSignal,
   ): Promise<Finish> {
     const { name, mountpoint } = volume;
-    const before = await this.#readMark(mountpoint);
-    const present = await readListing(mountpoint);
-    const { action, mark } = decide(before, offer, present && contentOf(present));
+    const { mark: before, listing, content } = await this.#look(volume, offer);
+    const { action, mark } = decide(before, offer, content);
     if (action === 'keep') return async () => mark;
     const writable = frozen
       .flatMap(({ request }) => request.mounts)
       .filter((mount) => mount.volume === name && !mount.options.includes('ro'));
     // Writers outlive a crash of the daemon, and what they then write would be taken for torn files.
     if (writable.length === 0) await this.#save(volume, { ...before, isUpdating: true });
-    const files = new Map(action === 'update' ? present : []);
+    const files = new Map(action === 'update' ? listing : []);
+    const users = (await this.#usersOf(volume)).filter(({ state }) => state !== 'exited');
+    const mounted = await pathsIn(volume, users);
+    const kept = standIns(files, offer.entries, mounted);
+    const points =
+      action === 'update' ? kept.map(({ path }) => pointKeyOf(toBytes(path))) : mark.points;
+    /** What the volume has now counts as the project's. */
+    const asItIs = (): Partial<Mark> => ({ taken: '', content: contentOf(files), points: [] });
     // Older tasks run on after an update that stops halfway, and what they write must count as data.
-    const halfway = (): Mark => {
-      const content = contentOf(files);
-      return content === before.content ? before : { ...before, taken: '', content };
-    };
-    const common = { entries: offer.entries, user: mark.owner, writable };
+    const halfway = (): Mark =>
+      contentWithout(files, before.points) === before.content ? before : { ...before, ...asItIs() };
+    const entries = [...offer.entries, ...kept];
+    const common = { entries, user: mark.owner, writable, mounted };
     const update = (part: Update['part'], limit?: AbortSignal): Promise<Outcome> =>
       updateFiles(mountpoint, files, { ...common, part, signal: limit }).catch(
         async (error: unknown) => {
@@ -187,9 +233,32 @@ export class CarriedVolumes {
       const outcome = isSplit && first !== 'changed' ? await update('rest') : first;
       if (outcome === 'changed') return { ...halfway(), declined: offer.digest };
       // The next offer of the archive removes the files that have stayed.
-      return outcome === 'done' ? mark : { ...mark, taken: '', content: contentOf(files) };
+      return { ...mark, ...(outcome === 'done' ? { points } : asItIs()) };
     };
   }
+}
+
+/** `listing` and `content` are absent if the volume has more than an archive can. */
+interface Look {
+  readonly mark: Mark;
+  readonly listing?: Listing;
+  /** The digest of the files, without the mount points of the mark. */
+  readonly content?: string;
+}
+
+function pointsIn(
+  { name, mountpoint }: Volume,
+  mounts: readonly MountRequest[],
+): Promise<MountPoint[]> {
+  return mountPointsIn(mountpoint, mounts, ({ volume }) => volume === name);
+}
+
+/** Where these containers have other mounts in the volume. */
+async function pathsIn(volume: Volume, containers: readonly ContainerInfo[]): Promise<string[]> {
+  const paths: string[] = [];
+  for (const { request } of containers)
+    paths.push(...(await pointsIn(volume, request.mounts)).map(({ path }) => path));
+  return paths;
 }
 
 /** Does the part of an edit for which the containers need not wait. Returns the new mark. */
@@ -223,11 +292,6 @@ function offerOf(
         writes && entries.some(({ path, kind }) => path === subpath && kind === 'file'),
     ),
   };
-}
-
-async function isWritten({ mountpoint }: Volume, content: string): Promise<boolean> {
-  const present = await readListing(mountpoint);
-  return (present && contentOf(present)) !== content;
 }
 
 /** A writable folder may start empty, as for a new replica. A file or a read-only folder may not. */

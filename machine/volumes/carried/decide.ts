@@ -14,6 +14,8 @@ export interface Mark {
   readonly content: string;
   /** The user that got those files. */
   readonly owner: Owner;
+  /** The keys of the empty files that are only there for mounts. */
+  readonly points: readonly string[];
   /** The digest of the archive that it has not taken, if the last task brought such a one. */
   readonly declined: string;
   /** Set during an update while no writer runs, so that a crash does not turn the files into data. */
@@ -27,6 +29,7 @@ export const noMark: Mark = {
   taken: '',
   content: noContent,
   owner: root,
+  points: [],
   declined: '',
   isUpdating: false,
   isFromJob: false,
@@ -64,7 +67,8 @@ export function isSettled(mark: Mark, offer: Offer): boolean {
 /** `present` is the digest of the volume's files, if they have one. */
 export function decide(mark: Mark, offer: Offer, present: string | undefined): Decision {
   const { digest, content, isFromJob } = offer;
-  const taken = { ...noMark, taken: digest, content, isFromJob, owner: ownerAfter(mark, offer) };
+  const kept = { owner: ownerAfter(mark, offer), points: mark.points };
+  const taken = { ...noMark, ...kept, taken: digest, content, isFromJob };
   // The files are those of the offer if a user has copied them in.
   if (present === mark.content || present === content) return { action: 'update', mark: taken };
   // Such a file that is neither the old nor the new one may have got data since the crash.

@@ -1,5 +1,5 @@
 /**
- * Keeps the mark of a volume in an extended attribute of its directory. A move takes it along, and
+ * Keeps the mark of a volume in extended attributes of its directory. A move takes it along, and
  * no program finds an unknown file among its own. A volume that has lost its mark counts as written.
  */
 import { getAttribute, setAttribute } from '#lib/linux/attributes';
@@ -7,23 +7,33 @@ import { type Mark, noMark } from './decide.ts';
 
 const attribute = 'user.shoal.files';
 const form = /^([\da-f]*) ([\da-f]+) (\d{1,10}):(\d{1,10}) ([\da-f]*) ([01]) ([01])$/;
+/** A volume may move to a node of version 0.6.0, which reads only the first, in exactly that form. */
+const secondAttribute = 'user.shoal.files.more';
+const secondForm = /^((?: [\da-f]+)*)$/;
+/** More do not fit. The others are found again, as long as containers have their mounts. */
+const pointsMax = 100;
 
 export async function readMark(directory: string): Promise<Mark> {
   const found = form.exec((await getAttribute(directory, attribute)) ?? '');
   if (found === null) return noMark;
   const [, taken = '', content = '', uid, gid, declined = '', updating, job] = found;
+  const [, points = ''] =
+    secondForm.exec((await getAttribute(directory, secondAttribute)) ?? '') ?? [];
   return {
     taken,
     content,
     owner: [Number(uid), Number(gid)],
+    points: points.split(' ').slice(1),
     declined,
     isUpdating: updating === '1',
     isFromJob: job === '1',
   };
 }
 
-export function writeMark(directory: string, mark: Mark): Promise<void> {
+export async function writeMark(directory: string, mark: Mark): Promise<void> {
   const { taken, content, owner, declined, isUpdating, isFromJob } = mark;
   const words = [taken, content, owner.join(':'), declined, Number(isUpdating), Number(isFromJob)];
-  return setAttribute(directory, attribute, words.join(' '));
+  const more = ['', ...mark.points.slice(0, pointsMax)];
+  await setAttribute(directory, secondAttribute, more.join(' '));
+  await setAttribute(directory, attribute, words.join(' '));
 }

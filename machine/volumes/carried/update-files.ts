@@ -114,6 +114,8 @@ export interface Update {
   readonly user: Owner;
   /** The writable mounts of the volume in containers that have not ended. */
   readonly writable: readonly MountRequest[];
+  /** The paths at which containers have other mounts. Such a folder stays when it becomes empty. */
+  readonly mounted: readonly string[];
   readonly signal: AbortSignal | undefined;
 }
 
@@ -168,10 +170,10 @@ async function removeFiles(
   root: FileHandle,
   present: Map<string, string>,
   held: ReadonlySet<string>,
-  { entries, signal }: Update,
+  { entries, mounted, signal }: Update,
 ): Promise<void> {
   const wanted = listingOf(entries);
-  const kept = new Set([...entries.map(({ path }) => toBytes(path)), ...held]);
+  const kept = new Set([...entries.map(({ path }) => toBytes(path)), ...held, ...mounted]);
   for (const path of present.keys()) {
     if (wanted.has(path) || held.has(path)) continue;
     signal?.throwIfAborted();
