@@ -1,4 +1,5 @@
 /** Reads and merges Compose files. Pure: files are text, everything else comes from `Outside`. */
+import { ownerIn } from '#proto/model/files/owner';
 import { assemble } from './assembly/assemble.ts';
 import { documentsOf } from './assembly/sections.ts';
 import { projectBudget } from './document/budget.ts';
@@ -66,7 +67,14 @@ export interface Project {
 
 /** The top-level key with the options of `shoal stack deploy`. Other programs ignore it. */
 export const optionsKey = 'x-shoal';
-const readOptions = shape({ carry_paths: flag, rollback_on_failure: flag });
+const owner: Reader<string> = (node) => {
+  if (ownerIn(text(node)) !== undefined) return text(node);
+  throw errorAt(
+    node,
+    `must be UID or UID:GID in numbers, such as "1000:1000", not "${text(node)}"`,
+  );
+};
+const readOptions = shape({ carry_paths: flag, paths_owner: owner, rollback_on_failure: flag });
 
 export interface Loaded {
   readonly options: ReturnType<typeof readOptions>;

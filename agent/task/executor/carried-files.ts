@@ -9,6 +9,7 @@ import type { VolumeUse } from '#machine/volumes/carried/carried-volumes';
 import { type ContainerSpec, MountType, type Task } from '#proto/gen/swarm';
 import { type Owner, unpackArchive } from '#proto/model/files/archive';
 import { archivesOf, carriedOf, carriesFiles } from '#proto/model/files/carried';
+import { projectOwnerOf } from '#proto/model/files/owner';
 import type { DependencyStore } from '../../secrets/dependency-store.ts';
 import { isMeantToEnd } from '../surviving-files.ts';
 
@@ -51,7 +52,7 @@ export function treesOf(
   return [...targets].map(([name, all]) => ({
     entries: unpackArchive(archives.archiveOf(spec, task.id, name)),
     targets: all,
-    user,
+    user: user[0] === 0 ? (projectOwnerOf(spec.labels) ?? user) : user,
     modifiedAt: archives.archiveTimeOf(spec, task.id, name),
   }));
 }
@@ -73,6 +74,7 @@ export function volumeUsesOf(
     if (mounts.length === 0) return [];
     const data = archive === undefined ? undefined : archives.archiveOf(spec, task.id, archive);
     const isCopiedIn = fingerprint !== undefined;
-    return [{ name, archive: data, isCopiedIn, isFromJob: isMeantToEnd(task), user, mounts }];
+    const owners = { user, projectOwner: projectOwnerOf(spec.labels) };
+    return [{ name, archive: data, isCopiedIn, isFromJob: isMeantToEnd(task), ...owners, mounts }];
   });
 }

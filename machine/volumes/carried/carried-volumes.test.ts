@@ -348,3 +348,23 @@ test(
       assert.equal(await volume.isUnwritten(), false);
     }),
 );
+
+test(
+  'carried volumes: root and a project with an owner → its files, until a writer has a user',
+  asRoot,
+  () =>
+    withBench(async (bench) => {
+      const [filled, empty] = [await volumeIn(bench), await volumeIn(bench, 'empty')];
+      const ownersAfter = async (user: Owner, projectOwner?: Owner): Promise<number[]> => {
+        await filled.start({ a: '1' }, { user, projectOwner });
+        await empty.start(undefined, { user, projectOwner });
+        return [(await stat(filled.at('a'))).uid, (await stat(empty.at(''))).uid];
+      };
+      assert.deepEqual(await ownersAfter([0, 0]), [0, 0]);
+      assert.deepEqual(await ownersAfter([0, 0], [1000, 100]), [1000, 1000]);
+      await filled.restore({ a: '2' });
+      assert.deepEqual(await ownersAfter([0, 0]), [1000, 1000]);
+      assert.deepEqual(await ownersAfter([33, 33], [1000, 100]), [33, 33]);
+      assert.deepEqual(await ownersAfter([0, 0], [1000, 100]), [33, 33]);
+    }),
+);

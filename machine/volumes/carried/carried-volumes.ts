@@ -13,7 +13,7 @@ import { containersWith } from '../volume-users.ts';
 import type { LocalVolumes } from '../volumes.ts';
 import type { VolumeWork } from '../work/volume-work.ts';
 import { contentOf, type Listing, listingOf, readListing } from './content.ts';
-import { decide, isSettled, type Mark, type Offer, root } from './decide.ts';
+import { decide, filesOwnerIn, isSettled, type Mark, type Offer, root } from './decide.ts';
 import { readMark, writeMark } from './marks.ts';
 import { createMountPoint, type MountPoint, mountPointsIn } from './mount-points.ts';
 import { contentWithout, pointKeyOf, recognize, standIns } from './own-files.ts';
@@ -27,6 +27,8 @@ export interface VolumeUse {
   readonly isCopiedIn?: boolean;
   readonly isFromJob?: boolean;
   readonly user: Owner;
+  /** Gets the files in place of root. */
+  readonly projectOwner?: Owner | undefined;
   /** The container's mounts of the volume. The subpath is empty for the whole volume. */
   readonly mounts: readonly { readonly subpath: string; readonly writes: boolean }[];
 }
@@ -72,7 +74,7 @@ export class CarriedVolumes {
       await this.#using(name, async (volume) => {
         if (use.isCopiedIn) await requireFiles(volume, use);
         for (const { subpath, writes } of mounts)
-          await provideFolder(volume, subpath, writes ? user : root);
+          await provideFolder(volume, subpath, writes ? use : { user: root });
       });
     });
   }
@@ -219,7 +221,7 @@ export class CarriedVolumes {
     const halfway = (): Mark =>
       contentWithout(files, before.points) === before.content ? before : { ...before, ...asItIs() };
     const entries = [...offer.entries, ...kept];
-    const common = { entries, user: mark.owner, writable, mounted };
+    const common = { entries, user: filesOwnerIn(mark), writable, mounted };
     const update = (part: Update['part'], limit?: AbortSignal): Promise<Outcome> =>
       updateFiles(mountpoint, files, { ...common, part, signal: limit }).catch(
         async (error: unknown) => {
@@ -275,17 +277,19 @@ interface FileOffer extends Offer {
 
 function offerOf(
   archive: Uint8Array,
-  { name, mounts, user, isFromJob = false }: VolumeUse,
+  { name, mounts, user, projectOwner, isFromJob = false }: VolumeUse,
 ): FileOffer {
   const entries = unpackArchive(archive);
   if (entries[0]?.kind !== 'folder') {
     throw new ShoalError('invalid_argument', `the archive for volume ${name} is not a folder`);
   }
+  const isWriter = mounts.some(({ writes }) => writes);
   return {
     entries,
     digest: sha256Hex(archive),
     content: contentOf(listingOf(entries)),
-    writer: mounts.some(({ writes }) => writes) ? user : root,
+    writer: isWriter ? user : root,
+    projectOwner: isWriter ? projectOwner : undefined,
     isFromJob,
     writesFile: mounts.some(
       ({ subpath, writes }) =>
@@ -304,21 +308,22 @@ async function requireFiles({ name, mountpoint }: Volume, { mounts }: VolumeUse)
 }
 
 /**
- * Creates a missing folder, as Compose does. An empty folder of root passes to the container's user,
- * who could otherwise not write to it.
+ * Creates a missing folder, as Compose does. An empty folder of root or of the project's owner
+ * passes to the container's user, who could otherwise not write to it.
  */
 async function provideFolder(
   { name, mountpoint }: Volume,
   subpath: string,
-  [uid, gid]: Owner,
+  { user, projectOwner = root }: Pick<VolumeUse, 'user' | 'projectOwner'>,
 ): Promise<void> {
+  const [uid, gid] = user[0] === 0 ? projectOwner : user;
   const top = await open(mountpoint);
   try {
     const place = await makeDirectories(top, toBytes(subpath), 0o755);
     try {
       const folder = entryPath(place.directory, '.');
-      if (uid !== 0 && place.stats?.uid === 0 && (await isEmpty(folder)))
-        await chown(folder, uid, gid);
+      const passes = [0, projectOwner[0]].some((one) => one !== uid && one === place.stats?.uid);
+      if (uid !== 0 && passes && (await isEmpty(folder))) await chown(folder, uid, gid);
     } finally {
       await place.close();
     }

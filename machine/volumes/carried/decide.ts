@@ -14,6 +14,8 @@ export interface Mark {
   readonly content: string;
   /** The user that got those files. */
   readonly owner: Owner;
+  /** The owner of the project, who gets the files while `owner` is root. */
+  readonly projectOwner: Owner;
   /** The keys of the empty files that are only there for mounts. */
   readonly points: readonly string[];
   /** The digest of the archive that it has not taken, if the last task brought such a one. */
@@ -29,6 +31,7 @@ export const noMark: Mark = {
   taken: '',
   content: noContent,
   owner: root,
+  projectOwner: root,
   points: [],
   declined: '',
   isUpdating: false,
@@ -42,6 +45,8 @@ export interface Offer {
   readonly content: string;
   /** The user of the container; root if it only reads the volume. */
   readonly writer: Owner;
+  /** Undefined if the task names none, or only reads the volume. */
+  readonly projectOwner: Owner | undefined;
   readonly isFromJob: boolean;
   /** Whether the task mounts a file of the archive by itself, to write to it. */
   readonly writesFile: boolean;
@@ -54,20 +59,29 @@ export interface Decision {
 }
 
 /** The first writer that is not root keeps the files, whichever service starts later. */
-function ownerAfter({ owner }: Mark, { writer }: Offer): Owner {
-  return owner[0] === 0 && writer[0] !== 0 ? writer : owner;
+function ownersAfter(mark: Mark, offer: Offer): Pick<Mark, 'owner' | 'projectOwner'> {
+  const { writer, projectOwner = mark.projectOwner } = offer;
+  return { owner: mark.owner[0] === 0 && writer[0] !== 0 ? writer : mark.owner, projectOwner };
+}
+
+/** Who gets the files that have no owner in the archive. */
+export function filesOwnerIn({ owner, projectOwner }: Mark): Owner {
+  return owner[0] === 0 ? projectOwner : owner;
 }
 
 /** Whether the decision is known without reading the volume. */
 export function isSettled(mark: Mark, offer: Offer): boolean {
   const isCurrent = mark.taken === offer.digest && !mark.declined && !mark.isUpdating;
-  return isCurrent && mark.isFromJob === offer.isFromJob && ownerAfter(mark, offer) === mark.owner;
+  const after = filesOwnerIn({ ...mark, ...ownersAfter(mark, offer) });
+  const keepsOwner = after.join() === filesOwnerIn(mark).join();
+  const keepsWriter = ownersAfter(mark, offer).owner === mark.owner;
+  return isCurrent && mark.isFromJob === offer.isFromJob && keepsOwner && keepsWriter;
 }
 
 /** `present` is the digest of the volume's files, if they have one. */
 export function decide(mark: Mark, offer: Offer, present: string | undefined): Decision {
   const { digest, content, isFromJob } = offer;
-  const kept = { owner: ownerAfter(mark, offer), points: mark.points };
+  const kept = { ...ownersAfter(mark, offer), points: mark.points };
   const taken = { ...noMark, ...kept, taken: digest, content, isFromJob };
   // The files are those of the offer if a user has copied them in.
   if (present === mark.content || present === content) return { action: 'update', mark: taken };

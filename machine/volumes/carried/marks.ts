@@ -9,7 +9,7 @@ const attribute = 'user.shoal.files';
 const form = /^([\da-f]*) ([\da-f]+) (\d{1,10}):(\d{1,10}) ([\da-f]*) ([01]) ([01])$/;
 /** A volume may move to a node of version 0.6.0, which reads only the first, in exactly that form. */
 const secondAttribute = 'user.shoal.files.more';
-const secondForm = /^((?: [\da-f]+)*)$/;
+const secondForm = /^(\d{1,10}):(\d{1,10})((?: [\da-f]+)*)$/;
 /** More do not fit. The others are found again, as long as containers have their mounts. */
 const pointsMax = 100;
 
@@ -17,12 +17,13 @@ export async function readMark(directory: string): Promise<Mark> {
   const found = form.exec((await getAttribute(directory, attribute)) ?? '');
   if (found === null) return noMark;
   const [, taken = '', content = '', uid, gid, declined = '', updating, job] = found;
-  const [, points = ''] =
+  const [, projectUid = 0, projectGid = 0, points = ''] =
     secondForm.exec((await getAttribute(directory, secondAttribute)) ?? '') ?? [];
   return {
     taken,
     content,
     owner: [Number(uid), Number(gid)],
+    projectOwner: [Number(projectUid), Number(projectGid)],
     points: points.split(' ').slice(1),
     declined,
     isUpdating: updating === '1',
@@ -33,7 +34,7 @@ export async function readMark(directory: string): Promise<Mark> {
 export async function writeMark(directory: string, mark: Mark): Promise<void> {
   const { taken, content, owner, declined, isUpdating, isFromJob } = mark;
   const words = [taken, content, owner.join(':'), declined, Number(isUpdating), Number(isFromJob)];
-  const more = ['', ...mark.points.slice(0, pointsMax)];
+  const more = [mark.projectOwner.join(':'), ...mark.points.slice(0, pointsMax)];
   await setAttribute(directory, secondAttribute, more.join(' '));
   await setAttribute(directory, attribute, words.join(' '));
 }

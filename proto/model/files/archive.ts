@@ -15,7 +15,7 @@ export const modeBits = 0o1777;
 const version = 1;
 const kinds = ['file', 'folder', 'link'] as const;
 /** The next number means "unchanged" in chown(2). */
-const ownerMax = 2 ** 32 - 2;
+export const ownerMax = 2 ** 32 - 2;
 
 export type Owner = readonly [uid: number, gid: number];
 

@@ -2,6 +2,7 @@
 
 import { ShoalError } from '#lib/errors';
 import { visible } from '#lib/text/visible';
+import { ownerIn } from '#proto/model/files/owner';
 import { releaseOf } from '#proto/model/levels/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, hasStatus } from '#services/client/api';
@@ -10,6 +11,7 @@ import { type BindMount, bindMountsOf } from '#services/compose/specs/bind-mount
 import type { DeployContext } from '../context.ts';
 import { readForeign } from '../plan/observe.ts';
 import type { Finding } from '../plan/types.ts';
+import { carriersOf } from './carriers.ts';
 import {
   awaitReports,
   type Copy,
@@ -22,6 +24,7 @@ import {
 import { carriedVolumesOf, rememberedChoice } from './labels.ts';
 import { isVolumeKey, keyOf, upwardsFrom } from './names.ts';
 import { newPaths, splitPaths } from './other-stacks.ts';
+import { ownersOf } from './owners.ts';
 import { fittingOutcome } from './pack.ts';
 import { changingVolumes, pathFindings, pathLines } from './report.ts';
 import { rewrite, volumeName } from './rewrite.ts';
@@ -107,7 +110,7 @@ export async function carryPaths(
   input: CarryInput,
   running: readonly ServiceSpecJson[],
 ): Promise<Carrying> {
-  const { stack, loaded } = input;
+  const { stack, loaded, files } = input;
   const { project } = loaded;
   const client = context.client();
   const mounts = bindMountsOf(loaded).filter(({ isRelative }) => isRelative);
@@ -138,7 +141,13 @@ export async function carryPaths(
     const own = copies.filter((copy) => copy.name === name);
     return own.length > 0 && own.every(({ state }) => state?.Written === false);
   });
-  const rewritten = rewrite(stack, outcome);
+  const carriers = carriersOf(stack, outcome);
+  const named = ownerIn(loaded.options.paths_owner ?? '');
+  const rewritten = rewrite(
+    stack,
+    outcome,
+    ownersOf({ carriers, named, ofCheckout: files.owner() }),
+  );
   const changing = changingVolumes(outcome);
   return {
     isOn: true,

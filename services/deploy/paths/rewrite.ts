@@ -2,7 +2,9 @@
 import { posix } from 'node:path';
 import { own } from '#lib/objects';
 import { sha256Hex } from '#lib/sha256';
+import type { Owner } from '#proto/model/files/archive';
 import { carriedPathLabel, pieceBytesMax, pieceName } from '#proto/model/files/carried';
+import { projectOwnerLabel } from '#proto/model/files/owner';
 import {
   type CarriedVolume,
   carriedVolumeText,
@@ -108,6 +110,7 @@ function withHomes(
   mounts: readonly HomeMount[],
   archives: ReadonlyMap<string, PackedArchive>,
   entryOf: (key: string) => CarriedVolume,
+  owner: Owner | undefined,
 ): ProjectService {
   if (mounts.length === 0) return service;
   const keysOf = (all: readonly HomeMount[]): string[] => [
@@ -133,7 +136,11 @@ function withHomes(
     ...service,
     volumes: [...others, ...byTarget.flatMap(volumeOf)],
     secrets: [...(service.secrets ?? []), ...pieces.map((source) => ({ source, mode: 0o400 }))],
-    labels: { ...service.labels, ...Object.fromEntries(labels) },
+    labels: {
+      ...service.labels,
+      ...Object.fromEntries(labels),
+      ...(owner && { [projectOwnerLabel]: owner.join(':') }),
+    },
   };
 }
 
@@ -148,6 +155,7 @@ interface Rewriting {
 export function rewrite(
   stack: string,
   { project, layout, archives, fingerprints }: Rewriting,
+  owners: ReadonlyMap<string, Owner>,
 ): Project {
   const entryOf = (key: string): CarriedVolume => ({
     volume: volumeName(stack, project, key),
@@ -156,7 +164,7 @@ export function rewrite(
   });
   const services = Object.entries(project.services).map(([key, service]) => [
     key,
-    withHomes(service, homeMountsOf(key, service, layout), archives, entryOf),
+    withHomes(service, homeMountsOf(key, service, layout), archives, entryOf, owners.get(key)),
   ]);
   // The labels of a volume whose device is a path may ask for backups.
   const labelsOf = (key: string): [string, string][] =>

@@ -1,5 +1,5 @@
 /** What carrying the paths of a project reads, and what it makes of them. */
-import type { ArchiveEntry } from '#proto/model/files/archive';
+import type { ArchiveEntry, Owner } from '#proto/model/files/archive';
 import type { BindMount } from '#services/compose/specs/bind-mounts';
 
 /**
@@ -23,6 +23,8 @@ export interface ProjectFiles {
    * of the folder or has no end.
    */
   follow(folder: string, path: string): string | undefined;
+  /** That of the project's directory. Undefined on Windows and in the checkout of a push. */
+  owner(): Owner | undefined;
   /** For a path that is unfit. Undefined if it is missing or cannot be read. */
   fingerprint(path: string): string | undefined;
 }

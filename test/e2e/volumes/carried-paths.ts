@@ -1,6 +1,6 @@
 /** A stack takes its relative paths to nodes that cannot see them. */
 import assert from 'node:assert/strict';
-import { rmSync } from 'node:fs';
+import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { run } from '../support/command.ts';
@@ -128,6 +128,36 @@ export function carriedPathTests(): void {
   );
   test('a task writes during an edit, and to a file that it removes → all arrives', long, race);
   test('a deployment right after a restore → its task starts at the data', long, restoredPath);
+  test('mounts inside folders, a link and an owner → as under Compose', long, asUnderCompose);
+}
+
+async function asUnderCompose(): Promise<void> {
+  const services = `  mixed:
+    <<: *idle
+    environment: {PUID: 1000}
+    volumes: ["./app:/app", "./env:/app/.env:ro", "./ro:/ro:ro", "./env:/ro/new/.env:ro", "./certs:/certs"]
+  tls: {<<: *idle, volumes: ["./certs/live:/chain:ro"]}`;
+  const compose = `${file.split('services:')[0]}services:\n${services}\n`;
+  checkout.write({ 'compose.yml': compose, env: 'e', 'ro/page': 'p', 'certs/1': 'one' });
+  symlinkSync('1', join(checkout.directory, 'certs/live'));
+  const facts = new Set<string>();
+  for (const page of ['1', '2']) {
+    checkout.write({ 'app/page': page });
+    await deploy('--carry-paths --yes');
+    assert.equal(await inTask('mixed', 'cat /app/page /app/.env /ro/new/.env'), `${page}ee`);
+    facts.add(await inTask('mixed', 'stat -c %u /app/page /ro/page; stat -c %y /ro/page'));
+  }
+  assert.equal(facts.size, 1);
+  assert.match([...facts].join(), /^1000\n1000\n/);
+  assert.equal(await inTask('tls', 'cat /chain'), 'one');
+  await inTask('mixed', 'printf two >/certs/2; ln -sf 2 /certs/live');
+  await checkout.must('service update --force paths_tls');
+  assert.equal(await inTask('tls', 'cat /chain'), 'two');
+  await inTask('mixed', 'ln -sf ../volume.json /certs/live');
+  assert.match(
+    await checkout.must('service update --force paths_tls', 1),
+    /leads out of the volume/,
+  );
 }
 
 async function failedEdits(): Promise<void> {

@@ -47,6 +47,7 @@ function sourceOf(file: File): StackSource {
     kindOf: unused,
     read: unused,
     follow: unused,
+    owner: unused,
     fingerprint: unused,
   };
   return {

@@ -1,10 +1,13 @@
 /** Carried paths beyond plain files: missing and shared ones, links, owners, devices and names. */
 import assert from 'node:assert/strict';
-import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
+import { chownSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { unpackArchive } from '#proto/model/files/archive';
+import { projectOwnerLabel } from '#proto/model/files/owner';
 import { shoal } from '../../testing/shoal.ts';
 import { pathsBench } from './testing/paths-bench.ts';
+
+const asRoot = { skip: process.getuid?.() !== 0 && 'only root can give files away' };
 
 describe('carried paths as under Compose', () => {
   const bench = pathsBench();
@@ -17,6 +20,7 @@ describe('carried paths as under Compose', () => {
   };
   const pathsIn = (service: string, key: string): string[] =>
     unpackArchive(archiveOf(service, key)).map(({ path }) => path);
+  const ownerOf = (service: string) => containerOf(service).labels[projectOwnerLabel];
 
   test('create_host_path: false, and the path is missing → refused, unless its volume exists', async () => {
     compose({
@@ -107,6 +111,43 @@ describe('carried paths as under Compose', () => {
     compose({ a: 'volumes: ["./site:/site:ro", "./site/now/up:/site/now/up"]' });
     await deploy();
     assert.deepEqual(pathsIn('s_a', 'ro.site'), ['', 'now', 'v1', 'v1/page']);
+  });
+
+  test(
+    'the project has an owner → new paths get it, and keep it in another checkout',
+    asRoot,
+    async () => {
+      write({ key: 'k' });
+      const key = 'volumes: ["./key:/key"]';
+      compose({ old: key });
+      await deploy();
+      compose({ old: key, app: key, db: 'volumes: ["./db:/db"]', bare: `${key}, cap_drop: [ALL]` });
+      for (const owner of [1000, 501]) {
+        for (const path of ['', 'key']) chownSync(at(path), owner, 100);
+        await deploy();
+        assert.deepEqual(['s_old', 's_app', 's_db', 's_bare'].map(ownerOf), [
+          undefined,
+          '1000:100',
+          undefined,
+          undefined,
+        ]);
+      }
+    },
+  );
+
+  test('variables or the stack file name an owner → it counts, also for those who share a volume', async () => {
+    const services = (environment: string): Record<string, string> => ({
+      app: `volumes: ["./media:/m"], environment: {${environment}}`,
+      copy: 'volumes: ["./media:/m"]',
+    });
+    compose(services('PUID: 911, PGID: 100'));
+    await deploy('--yes');
+    assert.deepEqual(['s_app', 's_copy'].map(ownerOf), ['911:100', '911:100']);
+    compose(services('PUID: 911'), 'x-shoal: {paths_owner: 33}');
+    await deploy();
+    assert.deepEqual(['s_app', 's_copy'].map(ownerOf), ['33:33', '33:33']);
+    compose(services(''), 'x-shoal: {paths_owner: www-data}');
+    assert.match((await deploy()).err, /line 4: x-shoal.paths_owner must be UID or UID:GID/);
   });
 
   const store =

@@ -21,6 +21,7 @@ import {
   archiveBytesMax,
   archiveEntriesMax,
   modeBits,
+  type Owner,
 } from '#proto/model/files/archive';
 import { liesIn, pathFrom } from '#services/deploy/paths/names';
 import type { PathKind, ProjectFiles, Reading } from '#services/deploy/paths/types';
@@ -158,8 +159,13 @@ export function projectFiles(
     const root = checkout && realDirectoryOf(checkout);
     return root === undefined || path === root || liesIn(path, root);
   };
+  const ownerOfProject = (): Owner => {
+    const { uid, gid } = statSync(directory);
+    return [uid, gid];
+  };
   return {
     follow,
+    owner: () => (checkout || process.platform === 'win32' ? undefined : ownerOfProject()),
     kindOf: (path) => {
       if (!isInCheckout(path)) return 'foreign';
       if (checkout !== undefined) confine(checkout, path);
