@@ -5,5 +5,7 @@ export { stackLabel } from '#proto/model/access/roles';
 export const imageLabel = 'com.docker.stack.image';
 /** Marks the services of a stack whose relative paths travel with its deployments. */
 export const carryLabel = 'shoal-stack.carry-paths';
+/** Lists the names of other stacks' services that the carried files of a service dial. */
+export const fileDialsLabel = 'shoal-stack.files-dial';
 /** Marks a stack's secret or config whose data no longer comes from the files. */
 export const editedLabel = 'shoal-stack.edited';

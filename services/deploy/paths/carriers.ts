@@ -1,5 +1,8 @@
+/** What each service gets of the carried paths. Pure. */
+import { posix } from 'node:path';
 import { fullName } from '#services/compose/specs/scope';
-import { named } from '../plan/types.ts';
+import { type CarriedFile, named } from '../plan/types.ts';
+import { pathText } from './names.ts';
 import { hasData, mountsHome, type Outcome } from './outcome.ts';
 import type { Carrier } from './owners.ts';
 import { homeMountsOf } from './rewrite.ts';
@@ -21,4 +24,23 @@ export function carriersOf(stack: string, outcome: Outcome): Carrier[] {
       },
     ];
   });
+}
+
+/** The files of the project that the service with this full name sees. */
+export function filesOf(stack: string, outcome: Outcome, name: string): CarriedFile[] {
+  const { project, layout, directory } = outcome;
+  const homes = Object.entries(project.services)
+    .filter(([key]) => fullName(stack, 'services', key) === name)
+    .flatMap(([key, service]) => homeMountsOf(key, service, layout).map(({ home }) => home));
+  return layout.paths
+    .filter(({ home }) => homes.includes(home))
+    .flatMap(({ source, home }) => {
+      const top = home.kind === 'volume' && home.subpath !== '' ? `${home.subpath}/` : '';
+      return (layout.archives.get(home.key)?.entries ?? [])
+        .filter(({ path, kind }) => kind === 'file' && `${path}/`.startsWith(top))
+        .map(({ path, data }) => ({
+          path: pathText(directory, posix.join(source, path.slice(top.length))),
+          data,
+        }));
+    });
 }

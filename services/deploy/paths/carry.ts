@@ -10,8 +10,8 @@ import type { Loaded, Project } from '#services/compose/load';
 import { type BindMount, bindMountsOf } from '#services/compose/specs/bind-mounts';
 import type { DeployContext } from '../context.ts';
 import { readForeign } from '../plan/observe.ts';
-import type { Finding } from '../plan/types.ts';
-import { carriersOf } from './carriers.ts';
+import type { Finding, StackFiles } from '../plan/types.ts';
+import { carriersOf, filesOf } from './carriers.ts';
 import {
   awaitReports,
   type Copy,
@@ -52,6 +52,7 @@ export interface Carrying {
   readonly copies: readonly Copy[];
   /** Those of all nodes. Undefined if no path is carried. */
   readonly volumes?: readonly VolumePlace[];
+  readonly filesOf?: StackFiles['carried'];
 }
 
 /** The keys of those volumes that stand for paths. The files may give such a key another name. */
@@ -158,5 +159,6 @@ export async function carryPaths(
     unwritten,
     copies,
     volumes,
+    filesOf: (name) => filesOf(stack, outcome, name),
   };
 }

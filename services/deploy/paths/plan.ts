@@ -6,7 +6,7 @@ import type { Project } from '#services/compose/load';
 import { bindMountsOf } from '#services/compose/specs/bind-mounts';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import type { DeployContext } from '../context.ts';
-import type { Finding } from '../plan/types.ts';
+import type { Finding, StackFiles } from '../plan/types.ts';
 import { stackFilter } from '../stack/objects.ts';
 import { inspectSources } from './bind-sources.ts';
 import { type CarryInput, carryPaths } from './carry.ts';
@@ -22,6 +22,7 @@ export interface PathPlan {
   readonly withoutData: readonly string[];
   /** The carried volumes on the nodes, before the deployment. */
   readonly copies: readonly Copy[];
+  readonly filesOf?: StackFiles['carried'];
 }
 
 export async function planPaths(
@@ -51,6 +52,7 @@ export async function planPaths(
   const paths = {
     isOn,
     copies,
+    filesOf: carrying.filesOf,
     findings: [
       ...[...findings, ...binds.findings, ...unstagedEdits(running, wanted, changing)],
       ...[...apartVolumes(now), ...left.flatMap((bind) => bind.findings)],

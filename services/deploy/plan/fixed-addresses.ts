@@ -1,7 +1,7 @@
 /** Finds the settings that name a fixed address of the files, which no task gets. Pure. */
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { entryOf, objectsOf } from '#services/compose/document/node';
-import { placeText, type SettingText, textsOf } from './settings-texts.ts';
+import { carriedTextsOf, placeText, type SettingText, textsOf } from './settings-texts.ts';
 import { type Comparison, type Finding, named, type StackFiles } from './types.ts';
 
 const ipv4 = /(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}(?!\w|\.\w)/g;
@@ -43,8 +43,11 @@ function findingsOf(
   const known = new Set(
     before && textsOf(before, []).flatMap((one) => [...addressesIn(one).keys()]),
   );
-  // The configs of a running service are not compared, so they may have had the address before.
-  return textsOf(spec, before === undefined ? files.configs : []).flatMap((setting) =>
+  // The configs and files of a running service are not compared, so they may have had the address before.
+  const texts = before
+    ? textsOf(spec, [])
+    : [...textsOf(spec, files.configs), ...carriedTextsOf(files, spec)];
+  return texts.flatMap((setting) =>
     [...addressesIn(setting)].flatMap(([address, offset]): Finding[] => {
       const owner = owners.get(address);
       if (owner === undefined || known.has(address)) return [];

@@ -6,13 +6,22 @@ import { must } from '#lib/assert';
 import { getOrCreate } from '#lib/collections';
 import { containerNameLabel, linksLabel } from '#proto/model/compose-names';
 import { dependenciesIn } from '#proto/model/depends-on';
+import { shortListMax } from '#proto/model/limits';
 import type { DataSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import { nodeNetworks } from '#services/compose/specs/references';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
-import { stackLabel } from '#services/service-spec/stack-labels';
+import { fileDialsLabel, stackLabel } from '#services/service-spec/stack-labels';
+import { archiveKeysOf } from '../paths/labels.ts';
+import { isJob } from '../wait/convergence.ts';
 import { type Dialled, dialledNames } from './dialled-names.ts';
-import { configNamesOf, placeText, type SettingText, textsOf } from './settings-texts.ts';
-import type { Comparison, Finding } from './types.ts';
+import {
+  carriedTextsOf,
+  configNamesOf,
+  placeText,
+  type SettingText,
+  textsOf,
+} from './settings-texts.ts';
+import { type Comparison, type Finding, named, type Observed, type StackFiles } from './types.ts';
 
 interface Dial extends Dialled {
   readonly setting: SettingText;
@@ -55,15 +64,27 @@ function isOnSharedNetwork(stack: string, spec: ServiceSpecJson): boolean {
 export function mayClash(stack: string, spec: ServiceSpecJson): boolean {
   return (
     isOnSharedNetwork(stack, spec) ||
-    configNamesOf(spec).length > 0 ||
+    configNamesOf(spec).length + archiveKeysOf(spec).length > 0 ||
     textsOf(spec, []).some((setting) => dialledNames(setting).length > 0)
   );
+}
+
+function dialsIn(settings: readonly SettingText[]): Dial[] {
+  return settings.flatMap((setting) => dialledNames(setting).map((one) => ({ ...one, setting })));
+}
+
+/** The carried files of a running service cannot be read, so a label has what they dial. */
+function storedDialsOf(spec: ServiceSpecJson | undefined): Dial[] {
+  const setting = { kind: 'file', field: '', text: '' } as const;
+  const names = spec?.Labels?.[fileDialsLabel]?.split(',') ?? [];
+  return names.map((name) => ({ name, offset: 0, setting }));
 }
 
 function memberOf(
   spec: ServiceSpecJson,
   networkNames: ReadonlyMap<string, string>,
   configs: readonly DataSpecJson[],
+  carried: readonly SettingText[] = [],
 ): Member {
   const { Labels = {}, TaskTemplate } = spec;
   const everywhere = [spec.Name, TaskTemplate.ContainerSpec?.Hostname, Labels[containerNameLabel]];
@@ -77,9 +98,10 @@ function memberOf(
     ...links.map((link) => link.split('=')[0]),
     ...hosts.flatMap((entry) => entry.toLowerCase().split(/\s+/)),
   ]);
-  const dials = textsOf(spec, configs)
-    .flatMap((setting) => dialledNames(setting).map((dialled) => ({ ...dialled, setting })))
-    .filter(({ name }) => !settled.has(name));
+  const dials = [
+    ...dialsIn([...textsOf(spec, configs), ...carried]),
+    ...storedDialsOf(spec),
+  ].filter(({ name }) => !settled.has(name));
   return { spec, stack: Labels[stackLabel] ?? '', names: new Map(names), dials };
 }
 
@@ -168,7 +190,7 @@ function findingOf({ files }: Comparison, { client, dial, owners }: Clash): Find
       ? `${start} several stacks: ${names.join(', ')}`
       : `${start} ${names.join(', ')} instead of a service of stack ${client.stack}`,
     Remedy: isAmbiguous
-      ? `Write the full name there, such as ${meant}, or take the other services off that network`
+      ? `Write the full name there, such as ${meant}, or take the other services off that network. If the program accepts no underscore, give that service an alias that no other has`
       : `Give service ${client.spec.Name} a network with its own "${name}", or write ${meant} if you mean that`,
   };
 }
@@ -178,17 +200,48 @@ export function nameClashes(now: Comparison): Finding[] {
   if (now.shared === undefined) return [];
   const { networkNames, configs: stored } = now.shared;
   const written = now.files?.configs ?? [];
-  const membersOf = (specs: readonly ServiceSpecJson[], configs: readonly DataSpecJson[]) =>
-    specs.map((spec) => memberOf(spec, networkNames, configs));
-  const foreign = membersOf(now.foreign, stored);
+  const foreign = now.foreign.map((spec) => memberOf(spec, networkNames, stored));
   // A config that the user may not read counts as unchanged.
-  const before = membersOf(now.before, [...written, ...stored]);
-  const after = membersOf(now.after, [...stored, ...written]);
+  const before = now.before.map((spec) => {
+    // So do the files of a job, which gets no label.
+    const hasFiles = isJob({ Spec: spec }) && archiveKeysOf(spec).length > 0;
+    const carried = hasFiles ? carriedTextsOf(now.files, spec) : [];
+    return memberOf(spec, networkNames, [...written, ...stored], carried);
+  });
+  const after = now.after.map((spec) =>
+    memberOf(spec, networkNames, [...stored, ...written], carriedTextsOf(now.files, spec)),
+  );
   const ever = ownersIn([...before, ...after, ...foreign]);
   const known = clashesOf(before, foreign, ever);
   return [...clashesOf(after, foreign, ever)]
     .filter(([key]) => !known.has(key))
     .map(([, clash]) => findingOf(now, clash));
+}
+
+/**
+ * Notes the names of other stacks that the carried files of each service dial, for later plans. Other
+ * words stay out of the label, because viewers see it. A job gets none: each update runs it again.
+ */
+export function withFileDials(
+  specs: readonly ServiceSpecJson[],
+  { running, foreign, shared }: Observed,
+  files: StackFiles,
+): readonly ServiceSpecJson[] {
+  if (files.carried === undefined) return specs;
+  const networkNames = shared?.networkNames ?? new Map();
+  const owners = ownersIn(shared ? foreign.map((spec) => memberOf(spec, networkNames, [])) : []);
+  const before = running.map(({ Spec }) => Spec);
+  return specs.map((spec) => {
+    const known = storedDialsOf(named(before, spec.Name)).map(({ name }) => name);
+    if (isJob({ Spec: spec }) || owners.size + known.length === 0) return spec;
+    const client = memberOf(spec, networkNames, []);
+    // Another user may see fewer services, so a name stays as long as a file has it.
+    const names = dialsIn(carriedTextsOf(files, spec))
+      .filter((dial) => known.includes(dial.name) || foreignOwners(client, dial, owners).length > 0)
+      .map(({ name }) => name);
+    const value = [...new Set(names)].sort().slice(0, shortListMax).join(',');
+    return value === '' ? spec : { ...spec, Labels: { ...spec.Labels, [fileDialsLabel]: value } };
+  });
 }
 
 /**

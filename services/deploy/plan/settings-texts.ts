@@ -4,12 +4,14 @@ import { placeOf } from '#services/compose/specs/places';
 import type { StackFiles } from './types.ts';
 
 export interface SettingText {
-  readonly kind: 'variable' | 'command' | 'label' | 'hosts' | 'dns' | 'config';
+  readonly kind: 'variable' | 'command' | 'label' | 'hosts' | 'dns' | 'config' | 'file';
   /** The path in the spec. */
   readonly field: string;
   /** A variable is `NAME=VALUE`; a label is only its value. */
   readonly text: string;
   readonly configName?: string;
+  /** The path of a carried file. Absent if only a label tells of that file. */
+  readonly fileName?: string;
 }
 
 const container = 'TaskTemplate.ContainerSpec';
@@ -54,6 +56,21 @@ export function textsOf(spec: ServiceSpecJson, configs: readonly DataSpecJson[])
   ];
 }
 
+/** The carried files of a service, except those that are not text. */
+export function carriedTextsOf(
+  files: StackFiles | undefined,
+  { Name }: ServiceSpecJson,
+): SettingText[] {
+  return (files?.carried?.(Name) ?? [])
+    .filter(({ data }) => !data.includes(0))
+    .map(({ path, data }) => ({
+      kind: 'file',
+      field: `${container}.Mounts`,
+      text: Buffer.from(data).toString('latin1'),
+      fileName: path,
+    }));
+}
+
 /**
  * Names a setting for a person, such as `compose.yml, line 7: services.web.command`. It quotes no
  * value, because that may have a password. `offset` is the position of interest in the text.
@@ -61,13 +78,15 @@ export function textsOf(spec: ServiceSpecJson, configs: readonly DataSpecJson[])
 export function placeText(
   files: StackFiles | undefined,
   spec: ServiceSpecJson,
-  { kind, field, text, configName }: SettingText,
+  { kind, field, text, configName, fileName }: SettingText,
   offset: number,
 ): string {
-  if (configName !== undefined) {
+  const name = configName === undefined ? fileName : `config ${configName}`;
+  if (name !== undefined) {
     const line = text.slice(0, offset).split('\n').length;
-    return `line ${line} of config ${configName}, in service ${spec.Name},`;
+    return `line ${line} of ${name}, in service ${spec.Name},`;
   }
+  if (kind === 'file') return `a carried file of service ${spec.Name}`;
   const node = files && placeOf(files.stack, files.loaded, { kind: 'service', spec }, field);
   if (node === undefined) return `service ${spec.Name}`;
   const [variable = ''] = text.split('=', 1);

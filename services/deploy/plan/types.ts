@@ -36,10 +36,18 @@ export interface SharedNetworks {
   readonly configs: readonly DataSpecJson[];
 }
 
+export interface CarriedFile {
+  /** As the stack file would write it. */
+  readonly path: string;
+  readonly data: Uint8Array;
+}
+
 export interface StackFiles {
   readonly stack: string;
   readonly loaded: Loaded;
   readonly configs: readonly DataSpecJson[];
+  /** The files that the service with this full name sees. Undefined if no path is carried. */
+  readonly carried?: ((service: string) => readonly CarriedFile[]) | undefined;
 }
 
 /** Where the files get their variables. */

@@ -11,13 +11,20 @@ import { rememberedChoice, withPathLabels } from '../paths/labels.ts';
 import type { PathPlan } from '../paths/plan.ts';
 import { findingsOfChanges } from '../plan/changes.ts';
 import { doubtsOf, inPush } from '../plan/doubts.ts';
+import { withFileDials } from '../plan/names.ts';
 import { observe } from '../plan/observe.ts';
 import { plan, planHandovers } from '../plan/plan.ts';
 import { undoneRepairs } from '../plan/repairs.ts';
 import { requestGaps } from '../plan/request-gaps.ts';
 import { rejectedData } from '../plan/returning-data.ts';
 import { undoneRollbacks } from '../plan/rolled-back.ts';
-import { type Desired, type Finding, named, type ServiceChange } from '../plan/types.ts';
+import {
+  type Desired,
+  type Finding,
+  named,
+  type ServiceChange,
+  type StackFiles,
+} from '../plan/types.ts';
 import { Handover } from '../routes/handover.ts';
 import { silenced } from './announce.ts';
 import { DryRunClient, ReadingClient } from './dry-run.ts';
@@ -67,11 +74,16 @@ async function rehearse(
   return undefined;
 }
 
-function desiredBy({ stack, specs, flags, source }: Draft): Desired {
+function filesOf({ stack, specs, source, paths }: Draft): StackFiles {
+  return { stack, loaded: source.loaded, configs: specs.configs, carried: paths.filesOf };
+}
+
+function desiredBy(draft: Draft): Desired {
+  const { specs, flags, source } = draft;
   const externalVolumes = Object.entries(source.loaded.project.volumes)
     .filter(([, { external, driver = 'local' }]) => external === true && driver === 'local')
     .map(([key, { name }]) => name ?? key);
-  const files = { stack, loaded: source.loaded, configs: specs.configs };
+  const files = filesOf(draft);
   return { wanted: specs.services, prunes: flags.prune === true, externalVolumes, files };
 }
 
@@ -143,12 +155,13 @@ export async function prepare(context: DeployContext, given: Draft): Promise<Pre
   const before = running.map(({ Spec }) => Spec);
   const carries = paths.isOn ?? rememberedChoice(before);
   const wanted = given.specs.services;
-  const services = withPathLabels(wanted, carries, !flags.isFromGit).map((spec) =>
+  const labelled = withPathLabels(wanted, carries, !flags.isFromGit).map((spec) =>
     withRouteSecrets(spec, source.loaded.project, named(before, spec.Name)),
   );
+  const observed = await observe(context.client(), stack, running, labelled);
+  const services = withFileDials(labelled, observed, filesOf(given));
   const specs = { ...given.specs, services };
   const draft = { ...given, specs };
-  const observed = await observe(context.client(), stack, running, specs.services);
   const desired = desiredBy(draft);
   const health = await readHealth(context, past, services, flags.rollbackOnFailure === true);
   const unchecked = { ...draft, past, health, isChecked: false };

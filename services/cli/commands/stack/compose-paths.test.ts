@@ -200,4 +200,30 @@ describe('carried paths as under Compose', () => {
     compose({ a: 'volumes: ["/var/lib/docker/containers:/logs:ro"]' });
     assert.match((await deploy()).err, /Remove the mount. Shoal keeps no logs/);
   });
+
+  test('a carried file dials a name that several stacks have → a finding, once, whichever comes last', async () => {
+    await shoal(['network', 'create', 'edge'], { socket: bench.socket() });
+    const deployAs = (stack: string, services: Record<string, string>, flags = '--strict') => {
+      compose(services, 'networks: {edge: {external: true}}');
+      return deploy(flags, stack);
+    };
+    const web = { web: 'networks: [edge]' };
+    const front = { nginx: 'networks: [edge], volumes: ["./conf:/conf:ro"]' };
+    write({ 'conf/site.conf': '# password:1234\nproxy_pass http://web;' });
+    await deployAs('blog', web);
+    assert.equal((await deployAs('front', front)).code, 0);
+    assert.match(
+      (await deployAs('wiki', web, '--yes')).err,
+      /a carried file of service front_nginx dials "web"/,
+    );
+    assert.equal((await deployAs('front', front)).code, 0);
+    const { err } = await deployAs('back', front, '--yes');
+    assert.match(
+      err,
+      /line 2 of .\/conf\/site.conf, in service back_nginx, dials "web".*\n.*alias/,
+    );
+    assert.equal((await deployAs('back', front)).code, 0);
+    const { out } = await shoal(['service', 'inspect', 'back_nginx'], { socket: bench.socket() });
+    assert.doesNotMatch(out + err, /password/);
+  });
 });
