@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { parse } from 'yaml';
 import { must } from '#lib/assert';
@@ -37,7 +38,9 @@ describe('the examples', () => {
       putTarget(tx, BackupTarget.create({ spec: BackupTargetSpec.create({ name: 'nas' }) }));
     });
     const targetDigest = `sha256:${'d'.repeat(64)}`;
-    backend.builds.build = async ({ tags }) => {
+    backend.builds.build = async ({ context, tags }) => {
+      // The client cannot finish sending a context that is larger than the socket's buffers.
+      if (context.kind === 'archive') await buffer(context.archive);
       const images = tags.map((tag) => makeImage(tag, 'a', { digest: '', targetDigest }));
       backend.runtime.imageFacts = [...backend.runtime.imageFacts, ...images];
       return must(images[0], 'a build has a tag').configDigest;
