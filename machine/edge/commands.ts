@@ -59,6 +59,10 @@ export function commandsFor(change: Change): Command[] {
         gone(served.maps[file], next.maps[file]).map((key) => `del map ${file} ${key}`),
       ),
     );
+  const puts = (file: MapFile, isWanted: (key: string) => boolean): Command[] => {
+    const entries = [...next.maps[file]].filter(([key]) => isWanted(key));
+    return batched(putEntries(file, served.maps[file], entries));
+  };
   const late = [
     ...removals('previews.map', 'options.map', 'prefixes.map'),
     ...gone(served.certificates, next.certificates).flatMap(deleteCertificate),
@@ -75,7 +79,9 @@ export function commandsFor(change: Change): Command[] {
     ...[...next.certificates].flatMap(([host, digest]) =>
       served.certificates.get(host) === digest ? [] : putCertificate(host, change),
     ),
-    ...mapFiles.flatMap((file) => batched(putEntries(file, served.maps[file], next.maps[file]))),
+    // A held route may get another slot, which has no server.
+    ...puts('node.map', (key) => isHold('node.map', key)),
+    ...mapFiles.flatMap((file) => puts(file, (key) => !isHold(file, key))),
     ...removals('challenges.map', 'node.map', 'routes.map'),
     ...reweighted((from, to) => to < from),
     ...gone(before, after)
@@ -83,6 +89,10 @@ export function commandsFor(change: Change): Command[] {
       .map((server) => ({ line: maintenance(server) })),
     ...late.map((command) => ({ ...command, isLate: true })),
   ];
+}
+
+function isHold(file: MapFile, key: string): boolean {
+  return file === 'node.map' && slotOf(key) !== undefined;
 }
 
 /** Joins commands that have no answer. */
@@ -154,9 +164,9 @@ function deleteCertificate(host: string): Command[] {
 function putEntries(
   file: MapFile,
   before: ReadonlyMap<string, string>,
-  after: ReadonlyMap<string, string>,
+  after: readonly [string, string][],
 ): string[] {
-  return [...after]
+  return after
     .filter(([key, value]) => before.get(key) !== value)
     .map(([key, value]) => `${before.has(key) ? 'set' : 'add'} map ${file} ${key} ${value}`);
 }

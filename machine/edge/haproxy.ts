@@ -292,7 +292,11 @@ export class Haproxy implements EdgeProxy {
     const next = nextLayout({ ...accepted, certificates }, served, blocked);
     if (next === undefined || isReloadCheaper(served, next)) return undefined;
     const commands = commandsFor({ served, next, retired, pems, features: settings });
-    if (commands.length === 0) return next;
+    if (commands.length === 0) {
+      // A slot that is given up needs no command, but keeps its servers.
+      this.#retire(served, next);
+      return next;
+    }
     await this.#files.write(renderFiles(settings, next));
     this.#workers.learn(worker, next);
     const firstLate = commands.find(({ isLate }) => isLate);
@@ -304,11 +308,15 @@ export class Haproxy implements EdgeProxy {
       this.#deps.log.warn('HAProxy has refused a command and will be reloaded', fields);
       return undefined;
     }
-    const nowMs = this.#deps.clock.monotonic();
-    for (const server of serversOf(served).keys()) retired.set(server, nowMs);
-    for (const server of serversOf(next).keys()) retired.delete(server);
+    this.#retire(served, next);
     await this.#master.clearLog();
     return next;
+  }
+
+  #retire(served: Layout, next: Layout): void {
+    const nowMs = this.#deps.clock.monotonic();
+    for (const server of serversOf(served).keys()) this.#retired.set(server, nowMs);
+    for (const server of serversOf(next).keys()) this.#retired.delete(server);
   }
 
   /** The worker serves an earlier state, in which these routes may be open. */

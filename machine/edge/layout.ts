@@ -61,7 +61,7 @@ export interface Wanted extends Pick<Accepted, 'routes' | 'challenges' | 'usersK
 export function freshLayout(wanted: Wanted): Layout {
   const { pools } = place(wanted, () => 0);
   const slots = freshRanges([...pools.values()].map(({ kind }) => kind));
-  return placeAmong(wanted, { slots, pools: new Map() }, []).layout;
+  return placeAmong(wanted, { slots, pools: new Map(), maps: emptyMaps() }, []).layout;
 }
 
 /**
@@ -79,7 +79,7 @@ export function nextLayout(
 
 function placeAmong(
   wanted: Wanted,
-  served: Pick<Layout, 'slots' | 'pools'>,
+  served: Omit<Layout, 'certificates'>,
   blocked: Iterable<number>,
 ): { readonly layout: Layout; readonly isFull: boolean } {
   const taken = new Set([...blocked, ...[...served.pools.values()].map(({ slot }) => slot)]);
@@ -95,7 +95,39 @@ function placeAmong(
     slots[kind] = { ...slots[kind], next: slot };
     return slot;
   });
-  return { layout: { ...placed, slots }, isFull };
+  return { layout: withChosenSlots({ ...placed, slots }, served), isFull };
+}
+
+/** The key of a pool without its kind, which depends on the route's options. */
+function purposeOf(key: string): string {
+  return key.split(' ').toSpliced(-2, 1).join(' ');
+}
+
+/**
+ * A waiting request has chosen its slot. If other options give the route another one, the former slot
+ * therefore stays, with the route's hold and servers, until a layout has released its requests.
+ */
+function withChosenSlots(next: Layout, served: Pick<Layout, 'pools' | 'maps'>): Layout {
+  const wasHeld = ([, { slot }]: [string, Pool]): boolean =>
+    served.maps['node.map'].has(slotName(slot));
+  const held = new Set([...served.pools].filter(wasHeld).map(([key]) => purposeOf(key)));
+  if (held.size === 0) return next;
+  const [pools, entries] = [new Map(next.pools), new Map(next.maps['node.map'])];
+  const successors = groupBy([...next.pools], ([key]) => purposeOf(key));
+  for (const [key, pool] of served.pools) {
+    if (pools.has(key) || !held.has(purposeOf(key))) continue;
+    const successor = successors.get(purposeOf(key))?.[0]?.[1];
+    if (successor === undefined) continue;
+    pools.set(key, { ...pool, servers: successor.servers });
+    const hold = entries.get(slotName(successor.slot));
+    if (hold !== undefined) entries.set(slotName(pool.slot), hold);
+  }
+  return { ...next, pools, maps: { ...next.maps, 'node.map': entries } };
+}
+
+function emptyMaps(): Record<MapFile, Map<string, string>> {
+  const empty = mapFiles.map((file) => [file, new Map()]);
+  return Object.fromEntries(empty);
 }
 
 /** Whether to reload now, while no new route waits for it. */
@@ -158,8 +190,7 @@ function place(
   slotFor: (key: string, kind: SlotKind) => number,
 ): Omit<Layout, 'slots'> {
   const pools = new Map<string, Pool>();
-  const empty = mapFiles.map((file) => [file, new Map()]);
-  const maps: Record<MapFile, Map<string, string>> = Object.fromEntries(empty);
+  const maps = emptyMaps();
   const addPool = poolAdder(pools, maps, holds, slotFor);
   const logins = loginsAmong(routes);
   const written = new Set<string>();

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { must } from '#lib/assert';
 import { bitsOf, ipBlockHas } from '#lib/ip/ip-block';
 import { RouteOptions } from '#proto/gen/shoal';
 import { accept } from './accept.ts';
@@ -131,6 +132,44 @@ test('commands: two tasks swap their weights → one rises before the other fall
     ),
   );
   assert.deepEqual(commandsFor({ served, next: served, ...rest }), []);
+});
+
+test('layout: the options of a held route change → the slots of waiting requests get the next task', () => {
+  const hold = { taskId: 'old', waitMs: 1_000 };
+  type Change = Record<'compress' | 'mayRepeat' | 'isH2c', boolean>;
+  const change = fc.record({
+    compress: fc.boolean(),
+    mayRepeat: fc.boolean(),
+    isH2c: fc.boolean(),
+  });
+  const wantedOf = ({ compress, ...rest }: Change, isHeld: boolean) => {
+    const options = RouteOptions.create({ compress });
+    const route = routeOf('a', isHeld ? [] : [backendOf('next')], { ...rest, options });
+    const holds = new Map([[route.owner, 'hold']]);
+    return { ...nothing, routes: [isHeld ? { ...route, hold } : route], holds };
+  };
+  const slotsOf = ({ pools }: Layout): number[] => [...pools.values()].map(({ slot }) => slot);
+  const property = fc.property(fc.array(change, { minLength: 1 }), change, (changes, last) => {
+    let served = empty;
+    const [chosen, watched] = [new Set<number>(), new Set<string>()];
+    for (const one of changes) {
+      const next = must(nextLayout(wantedOf(one, true), served, []), 'slots are free');
+      const rest = { retired: new Set<string>(), pems: new Map<string, string>(), features };
+      const lines = commandsFor({ served, next, ...rest }).map(({ line }) => line);
+      assert.doesNotMatch(lines.join(';'), /map routes\.map .*add map node\.map r\d/);
+      served = next;
+      for (const slot of slotsOf(served)) chosen.add(slot);
+      watched.add(served.maps['routes.map'].get('a:/')?.split(':')[0] ?? '');
+      for (const slot of watched) assert.equal(served.maps['node.map'].get(slot), 'hold');
+    }
+    const released = must(nextLayout(wantedOf(last, false), served, []), 'slots are free');
+    assert.ok([...chosen].every((slot) => slotsOf(released).includes(slot)));
+    assert.ok([...released.pools.values()].every(({ servers }) => servers.size === 1));
+    assert.ok(![...released.maps['node.map'].values()].includes('hold'));
+    const { size } = freshLayout(wantedOf(last, false)).pools;
+    assert.equal(nextLayout(wantedOf(last, false), released, [])?.pools.size, size);
+  });
+  fc.assert(property, seeded);
 });
 
 test('bundle: CRLF and text around the blocks → the clean bundle; a wrong key → refused', () => {

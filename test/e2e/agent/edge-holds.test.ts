@@ -85,6 +85,24 @@ test(
   },
 );
 
+test('hold: the options of the route change → the requests go on waiting', options, async (t) => {
+  const { backend, seen } = await startApp(t, 'app');
+  const edge = await Edge.open(t);
+  const compressing = { options: RouteOptions.create({ compress: true }) };
+  const answers: Promise<unknown>[] = [];
+  for (const change of [{}, compressing, { mayRepeat: false }, compressing]) {
+    await edge.proxy.apply(serving([], { hold, ...change }));
+    answers.push(edge.who('a.test/'), edge.who('a.test/', { method: 'POST' }));
+    await untilWaiting(edge, answers.length);
+  }
+  await edge.proxy.apply(serving([backend], { mayRepeat: false }));
+  assert.deepEqual(new Set(await Promise.all(answers)), new Set(['app']));
+  // The slots that were kept for these requests are given up with their servers.
+  await edge.proxy.apply(serving([backend], { mayRepeat: false }));
+  await edge.proxy.apply(serving([backend], compressing));
+  assert.deepEqual([seen.length, edge.reloads], [answers.length, 0]);
+});
+
 test('hold: the client leaves → its request never runs', options, async (t) => {
   const { backend, seen } = await startApp(t, 'app');
   const edge = await Edge.open(t);
