@@ -47,6 +47,9 @@ export const drainRetryMs = 5_000;
 /** How often a drain looks at what sends it no event: other replicas, services and nodes. */
 export const drainPollMs = 500;
 
+/** So long the only task of a service serves at least, so that all nodes pass their waiting requests on. */
+export const firstAnswersMs = 1_000;
+
 /** A report on a monitor period takes milliseconds. After this time, the update says that it waits. */
 export const lateReportMs = 2_000;
 

@@ -1,6 +1,7 @@
 /** Requests wait while planned work has stopped a service with one replica and a volume. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import { ask, Load } from './client.ts';
@@ -10,7 +11,9 @@ const host = 'single.internal';
 
 async function assertUnnoticed(work: () => Promise<unknown>): Promise<void> {
   const clients = await postingClients(host);
-  const load = new Load(clients.map((client, index) => ({ ...client, isHttp2: index % 2 === 0 })));
+  const load = new Load(
+    clients.map((client, index) => ({ ...client, isHttp2: index % 2 === 0, patienceMs: 60_000 })),
+  );
   try {
     await work();
   } finally {
@@ -36,6 +39,19 @@ export function holdTests(): void {
 
   test('a stop-first update → no request fails', () =>
     assertUnnoticed(() => lab.mustShoal('m1', 'service update --force single')));
+
+  test('20 updates, one every 3 s, of a program that starts in 4 s → no request fails', long, () =>
+    assertUnnoticed(async () => {
+      for (let count = 1; count <= 20; count++) {
+        const change = `--env-add LISTEN_AFTER_MS=4000 --env-add COUNT=${count}`;
+        // Compression gives the route another slot in the proxy.
+        const options = `--label-add shoal.route.compress=${count % 2 === 1}`;
+        const update = `service update --detach ${change} ${options} single`;
+        await Promise.all([lab.mustShoal('m1', update), sleep(3_000)]);
+      }
+      await shown('service inspect --format {{.UpdateStatus.State}} single', /^completed/);
+    }),
+  );
 
   test(
     'the leader is killed during the wait → no request of the other nodes fails',

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { must } from '#lib/assert';
+import { getOrCreate } from '#lib/collections';
 import {
   Annotations,
   Cluster,
@@ -17,13 +18,18 @@ import {
   NodeStatusState,
   OrchestrationConfig,
   PrimaryStatus,
+  TaskState,
   UpdateConfig,
   UpdateConfigFailureAction,
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
 import { ownLevel } from '#proto/model/levels/table';
+import { runsReady } from '#proto/model/ready';
+import { observedState } from '#proto/model/task-state';
 import { runs } from '#test/support/runs';
+import { firstAnswersMs } from '../limits.ts';
 import { type ServiceChange, TestCluster } from '../testing/test-cluster.ts';
+import { rolledBack } from '../update/status.ts';
 import { holdOf } from './holds.ts';
 
 const { ROLLBACK, PAUSE } = UpdateConfigFailureAction;
@@ -203,5 +209,107 @@ test('holds: a node hands its primary over → only that task stops, and request
   });
   await elect(must(on('n2')[0], 'a task runs'));
   assert.equal(site.isHeld('web'), false);
+  await site.stop();
+});
+
+/** Its tasks need 4 s to start, or to become ready. `spans` has the lengths of holds and of the gaps. */
+async function slowSite(kind: 'slow' | 'unready', limit: number, slow = 'web') {
+  const labels = kind === 'unready' ? { 'shoal.ready-cmd': 'true' } : {};
+  const task = { ...specOf({}).task, container: ContainerSpec.create({ labels }) };
+  const site = await Site.with(
+    { web: { ...specOf(route), task }, db: { ...specOf(database), task } },
+    limit,
+  );
+  const starts = new Map<string, number>();
+  site.behave = (one) => {
+    if (one.serviceId !== slow || one.spec?.container?.image === 'good') return 'healthy';
+    if (observedState(one) < TaskState.STARTING) return kind;
+    const ageMs = site.clock.now() - getOrCreate(starts, one.id, () => site.clock.now());
+    if (one.spec?.container?.image === 'hangs' || ageMs < 4_000) return kind;
+    return 'healthy';
+  };
+  const spans = { held: [] as number[], open: [] as number[] };
+  let [wasHeld, sinceMs] = [false, Number.NEGATIVE_INFINITY];
+  site.store.watch(() => {
+    if (site.isHeld('web') === wasHeld) return;
+    spans[wasHeld ? 'held' : 'open'].push(site.clock.now() - sinceMs);
+    [wasHeld, sinceMs] = [!wasHeld, site.clock.now()];
+    if (!wasHeld && !site.running(slow).some(runsReady)) site.failing.add('web');
+  });
+  const images = (): unknown[] => site.running(slow).map(({ spec }) => spec?.container?.image);
+  return { site, spans, images };
+}
+
+test('holds: updates come faster than a task starts → each hold ends with a task that serves', () => {
+  const gaps = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 5, maxLength: 12 });
+  const scene = fc.tuple(
+    fc.constantFrom('slow', 'unready' as const),
+    fc.constantFrom(0, 5),
+    fc.constantFrom('web', 'db'),
+  );
+  return fc.assert(
+    fc.asyncProperty(gaps, scene, async (history, [kind, limit, slow]) => {
+      const { site, spans, images } = await slowSite(kind, limit, slow);
+      for (const [at, gap] of history.entries()) {
+        await site.updateService(slow, { image: `v${at}` });
+        if (gap % 7 === 0) await site.restartLeader();
+        await site.run(gap * 100, 100);
+      }
+      await site.run(12_000, 100);
+      assert.deepEqual([images(), site.failing.has('web')], [[`v${history.length - 1}`], false]);
+      assert.ok(Math.max(...spans.held) < 5_000, `held for ${spans.held}`);
+      assert.ok(Math.min(...spans.open) >= firstAnswersMs, `open for ${spans.open}`);
+      await site.stop();
+    }),
+    { seed: 1, numRuns: runs(60) },
+  );
+});
+
+test('holds: the awaited task hangs → the next update replaces it when the wait is over, a rollback at once', async () => {
+  for (const isRollback of [false, true]) {
+    const { site, images } = await slowSite('slow', 5);
+    await site.updateService('web', { image: 'hangs' });
+    await site.run(2_000);
+    if (isRollback) {
+      const service = site.service('web');
+      const patch = rolledBack(service, 'by hand', site.clock.now());
+      await site.store.update((tx) => tx.update('service', { ...service, ...patch }));
+    } else {
+      await site.updateService('web', { image: 'good' });
+      await site.run(25_000, 500);
+      const { message = '' } = site.service('web').updateStatus ?? {};
+      assert.match(message, /waiting for task \w+ to answer the requests that wait for it/);
+    }
+    await site.run(isRollback ? 1_000 : 5_000);
+    assert.deepEqual([images(), site.failing.has('web')], [['good'], false]);
+    await site.stop();
+  }
+});
+
+test('holds: the awaited task crashes after the next update has come → they last until that one serves', async () => {
+  const { site, spans, images } = await slowSite('slow', 5);
+  await site.updateService('web', { image: 'hangs' });
+  await site.run(2_000);
+  await site.updateService('web', { image: 'v2' });
+  await site.run(1_000);
+  const usual = site.behave;
+  site.behave = (task) => (task.spec?.container?.image === 'hangs' ? 'fails' : usual(task));
+  await site.run(2_000);
+  await site.updateService('web', { image: 'v3' });
+  await site.settle();
+  assert.deepEqual(
+    [images(), site.failing.has('web'), spans.held.length > 0],
+    [['v3'], false, true],
+  );
+  await site.stop();
+});
+
+test('holds: a label changes while the new task is not ready yet → they go on', async () => {
+  const { site, spans } = await slowSite('unready', 5);
+  await site.updateService('web', { image: 'v2' });
+  await site.run(2_000);
+  await site.updateService('web', { spec: specOf({ ...route, team: 'a' }).spec ?? {} });
+  await site.settle();
+  assert.deepEqual([site.failing.has('web'), spans.held.length], [false, 1]);
   await site.stop();
 });

@@ -36,6 +36,12 @@ export function usersOf(view: ReadTx, database: Service): Service[] {
   return view.service.all().filter((user) => waitMsOf(user) > 0 && uses(user, database));
 }
 
+/** How long requests wait at most while the service is stopped. 0 if none do. */
+export function longestWaitMsOf(all: readonly Service[], service: Service): number {
+  const users = holdsRoutes(service) ? all.filter((user) => uses(user, service)) : [];
+  return Math.max(...[service, ...users].map(waitMsOf));
+}
+
 /** Each change of a routed task asks for them, and the search reads all services. */
 const databases = new WeakMap<object, readonly Service[]>();
 

@@ -2,16 +2,25 @@
 import { versionOf } from '#manager/state/store/store';
 import type { ReadTx } from '#manager/state/store/types';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
+import { hasRoutes, holdsRoutes } from '#proto/model/edge/routes';
 import { isPassedOver } from '#proto/model/primary';
 import { isUnready } from '#proto/model/ready';
 import { isStandby } from '#proto/model/release/release';
 import { isServing } from '#proto/model/release/transitions';
+import { readStored } from '#proto/model/settings/read';
+import { settings } from '#proto/model/settings/table';
 import { isGlobal } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
+import { msOfTimestamp } from '#proto/model/time';
 import { groupSlots, type Slot } from '../slot.ts';
-import { endedByItself, isActive, specVersionOf } from '../task.ts';
+import { endedByItself, isActive, reportedAtMs, specVersionOf } from '../task.ts';
 import { isRollback } from '../update/config.ts';
 import { isUnderWay } from '../update/status.ts';
+
+/** Whether a planned stop of the service may make requests wait. */
+export function causesHolds(service: Service | undefined): boolean {
+  return service !== undefined && (hasRoutes(service.spec) || holdsRoutes(service));
+}
 
 /** In the order of their slots. Empty if a task serves, after a crash, and when scaled to zero. */
 export function plannedStopsOf(view: ReadTx, service: Service): Task[] {
@@ -29,11 +38,17 @@ export function plannedStopsOf(view: ReadTx, service: Service): Task[] {
 /** Outside of an update, a task that is not ready may have been ready since its start. */
 function serves(service: Service, task: Task): boolean {
   if (!isServing(task) || isStandby(service, task) || isPassedOver(service, task)) return false;
-  return !(
-    isUnready(task) &&
-    isUnderWay(service) &&
-    specVersionOf(task) === specVersionOf(service)
-  );
+  return !(isUnready(task) && isAttempt(service, task));
+}
+
+/** Whether an open update has started the task, or one that a change has overtaken during the hold. */
+function isAttempt(service: Service, task: Task): boolean {
+  if (specVersionOf(task) === specVersionOf(service)) return isUnderWay(service);
+  // A new spec has no status until the orchestrator finds a task to replace.
+  if (service.updateStatus !== undefined && !isUnderWay(service)) return false;
+  const heldSinceMs = msOfTimestamp(task.replacement?.handedOverAt);
+  const latestMs = Math.max(reportedAtMs(task), msOfTimestamp(service.meta?.updatedAt));
+  return latestMs < heldSinceMs + readStored(service.spec?.annotations?.labels, settings.routeWait);
 }
 
 function isStoppedByPlan(task: Task): boolean {
@@ -48,12 +63,10 @@ function isStoppedByPlan(task: Task): boolean {
  * The task that has left the slot last, if that was planned and another is to follow. The failed
  * attempts of an update do not count, because its rollback may come at once.
  */
-function stopAwaitingSuccessor(service: Service, { tasks }: Slot): Task | undefined {
+export function stopAwaitingSuccessor(service: Service, { tasks }: Slot): Task | undefined {
   if (!tasks.some(isActive)) return undefined;
-  const isAttempt = (task: Task): boolean =>
-    isRollback(service) || (isUnderWay(service) && specVersionOf(task) === specVersionOf(service));
   const left = tasks.filter((task) => {
-    if (endedByItself(task)) return !isAttempt(task);
+    if (endedByItself(task)) return !isRollback(service) && !isAttempt(service, task);
     return !isActive(task) && (task.isLost || observedState(task) >= TaskState.STARTING);
   });
   const last = left.sort((a, b) => versionOf(a) - versionOf(b)).at(-1);

@@ -11,14 +11,13 @@ import {
   type WriteTx,
 } from '#manager/state/store/types';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
-import { hasRoutes, holdsRoutes } from '#proto/model/edge/routes';
 import { isUnattended } from '#proto/model/one-off';
 import { runsReady } from '#proto/model/ready';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
-import { plannedStopsOf } from '../holds/planned-stops.ts';
+import { causesHolds, plannedStopsOf } from '../holds/planned-stops.ts';
 import {
   firstAttempt,
   historyLimit,
@@ -42,11 +41,6 @@ function hasFoundVolumes(task: Task, previous: Task | undefined): boolean {
   const wasPending = previous?.status?.state === TaskState.PENDING;
   const isAssigned = task.status?.state === TaskState.ASSIGNED;
   return wasPending && isAssigned && nodeBoundSources(task.spec).length > 0;
-}
-
-/** While requests wait for a task of such a service, the task whose stop they wait for stays. */
-function causesHolds(service: Service | undefined): boolean {
-  return service !== undefined && (hasRoutes(service.spec) || holdsRoutes(service));
 }
 
 export class TaskReaper implements Planner {
@@ -188,6 +182,7 @@ export class TaskReaper implements Planner {
       (task) => task.desiredState !== TaskState.REMOVE && !isResult(service, task),
     );
     const surplus = planHistory(history, historyLimit(service, tx.cluster.all()[0]), nodeOf);
+    // While requests wait, the task whose stop they wait for stays.
     const stops = surplus.length > 0 && causesHolds(service) ? plannedStopsOf(tx, service) : [];
     const kept = [firstAttempt(service, history), ...stops];
     removed.push(...surplus.filter((task) => !kept.includes(task)));

@@ -8,6 +8,7 @@ import { isJob } from '#proto/model/revision/iteration';
 import type { EffectiveUpdateConfig } from '#proto/model/spec-defaults';
 import { awaitedByUpdate } from '../depends-on/wait.ts';
 import type { Draft } from '../draft.ts';
+import { awaitedTask } from '../holds/awaited-task.ts';
 import { replaceTasks } from '../restart/restart.ts';
 import { blockingNode } from '../restart/unfit-node.ts';
 import { activeTasks, type SlotKey } from '../slot.ts';
@@ -143,6 +144,7 @@ function startPending(
     if (busy >= slotsMax) return;
     if (progress.kind !== 'pending' || awaitedDrain(draft, key) !== '') continue;
     if (!startFirst && blockingNode(draft, key) !== '') continue;
+    if (awaitedTask(draft, key) !== undefined) continue;
     const isPrimary = progress.old.some(({ id }) => id === draft.service.primary?.taskId);
     if (!isUnready(state)) {
       if (isPrimary && !areOthersProven(draft, states, key, monitorMs)) continue;
@@ -183,6 +185,11 @@ function awaitedDrain(draft: Draft, key: SlotKey): string {
   return `task ${task.id} to leave its drained node${problem ? `: ${problem}` : ''}`;
 }
 
+function awaitedAnswers(draft: Draft, key: SlotKey): string {
+  const task = awaitedTask(draft, key);
+  return task === undefined ? '' : `task ${task.id} to answer the requests that wait for it`;
+}
+
 /** What delays the update, such as a report of the scheduler or an agent; empty if nothing. */
 function delayOf(draft: Draft, states: readonly SlotState[]): string {
   let reason = '';
@@ -193,7 +200,7 @@ function delayOf(draft: Draft, states: readonly SlotState[]): string {
     else if (progress.task.replacement !== undefined) reason = blockingNode(draft, key);
   }
   for (const { key } of states.filter(isPending))
-    reason ||= awaitedDrain(draft, key) || blockingNode(draft, key);
+    reason ||= awaitedDrain(draft, key) || blockingNode(draft, key) || awaitedAnswers(draft, key);
   const isMoving = states.some(
     ({ key, progress }) => progress.kind === 'starting' && !isHeldUp(draft, draft.slotAt(key)),
   );
