@@ -29,7 +29,7 @@ async function watched(t: TestContext) {
     return disk.conditions.all.map(({ summary }) => summary).join();
   };
   await after({});
-  return { disk, after };
+  return { disk, after, clock };
 }
 
 test('disk watch: space runs out and returns → full until there is twice the limit', async (t) => {
@@ -122,6 +122,33 @@ test('disk watch: a stalled disk answers, but late each time → it stays stalle
   }
   answer.resolve();
   assert.equal(await after({}, 2 * watchPeriodMs), '');
+});
+
+test('disk watch: writes take seconds, always or in bursts → slow after about a minute, until they are quick', async (t) => {
+  for (const [stallMs, periodMs] of [[1_500], [7_000], [4_600, 5_000], [3_000, 3_300]] as const) {
+    const { disk, after, clock } = await watched(t);
+    const writeMs = (): number => stallMs - (periodMs ? clock.now() % periodMs : 0);
+    assert.equal(await after({ writeMs }, 25_000), '');
+    assert.equal(await after({}, 65_000), 'disk slow: /data', `${stallMs} ms`);
+    assert.equal(disk.watch.problem, undefined, 'the node still takes tasks');
+    assert.equal(await after({ writeMs: () => 0 }, 20_000), 'disk slow: /data');
+    assert.equal(await after({}, 40_000), '');
+    await after({ writes: 0 }, 2 * writePeriodMs);
+    assert.ok(disk.writes <= 2, 'writes are rare again');
+  }
+});
+
+test('disk watch: a short stall now and then, or a single long one → never slow', async (t) => {
+  for (const [stallMs, periodMs] of [
+    [3_000, 10_000],
+    [120_000, 3_600_000],
+  ] as const) {
+    const { disk, after, clock } = await watched(t);
+    const [types, startMs] = [new Set<string>(), clock.now()];
+    disk.conditions.watch(({ condition }) => types.add(condition.type));
+    await after({ writeMs: () => stallMs - ((clock.now() - startMs) % periodMs) }, 600_000);
+    assert.deepEqual([...types], stallMs > 60_000 ? ['disk-stalled'] : []);
+  }
 });
 
 test('disk watch: removals on a full disk → the reserve is spent as needed, and filled later', async (t) => {

@@ -103,3 +103,11 @@ export function diskCondition(state: DiskState, directory: string): NodeConditio
   const message = `${summary}: ${effect}; ${remedy}`;
   return nodeCondition({ type, summary, message, refusesTasks });
 }
+
+export function slowCondition(directory: string): NodeCondition {
+  const summary = `disk slow: ${directory}`;
+  const message =
+    `${summary}: its writes have been taking seconds; ` +
+    'look for a program that keeps it busy, and check the storage behind it';
+  return nodeCondition({ type: 'disk-slow', summary, message });
+}

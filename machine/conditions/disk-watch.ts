@@ -1,9 +1,11 @@
 /**
  * Watches the disks that the daemon writes to, and keeps a condition for each one that is filling,
- * full, read-only, failing or stalled. It also makes room for removals on a full disk.
+ * full, read-only, failing, slow or stalled. It also makes room for removals on a full disk.
  */
 import { join } from 'node:path';
 import { type Clock, within } from '#lib/clock';
+import { getOrCreate } from '#lib/collections';
+import type { DiskProblem } from '#lib/disk/problem';
 import type { DiskSpace, Disks } from '#lib/disk/space';
 import { explain } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
@@ -16,9 +18,11 @@ import {
   isFilling,
   judgeFilling,
   judgeSpace,
+  slowCondition,
 } from './disk-state.ts';
 import type { NodeConditions } from './node-conditions.ts';
 import { pieceBytes, piecesMax, type Reserve } from './reserve.ts';
+import { SlowWrites, suspectPeriodMs } from './slow-writes.ts';
 
 /** A round without a write costs two system calls for each disk. */
 export const watchPeriodMs = 4_000;
@@ -63,6 +67,7 @@ export class DiskWatch extends ReconcileLoop {
   readonly #mutex = new KeyedMutex();
   /** One directory for each file system, with its state. */
   #states = new Map<string, DiskState | undefined>();
+  readonly #writes = new Map<string, SlowWrites>();
   #dataSpace: DiskSpace | undefined;
   #writeDueMs = 0;
   #isReserveFull = false;
@@ -139,12 +144,19 @@ export class DiskWatch extends ReconcileLoop {
   async #round(): Promise<number> {
     const { clock } = this.#deps;
     if (this.#isHanging && ++this.#hangingRounds === stalledRounds) this.#setStalled();
-    const mayWrite = this.problem !== undefined || clock.monotonic() >= this.#writeDueMs;
+    const isDue = clock.monotonic() >= this.#writeDueMs;
+    const mayWrite = isDue || this.problem !== undefined || this.#isSuspected;
     await this.#attempt('the disks were not checked', () => this.#look(mayWrite));
     if (!this.#isReserveFull) {
       await this.#attempt('the reserve for a full disk was not written', () => this.#refill());
     }
-    return clock.now() + watchPeriodMs;
+    return clock.now() + (this.#isSuspected ? suspectPeriodMs : watchPeriodMs);
+  }
+
+  /** Whether a disk that takes writes has lately been slow. */
+  get #isSuspected(): boolean {
+    if (this.#isHanging || this.problem !== undefined) return false;
+    return [...this.#states.keys()].some((directory) => this.#writes.get(directory)?.isSuspected);
   }
 
   /** Needs neither the disk nor the thread pool. */
@@ -190,7 +202,10 @@ export class DiskWatch extends ReconcileLoop {
     this.#states = states;
     for (const directory of new Set([...before.keys(), ...states.keys()])) {
       const state = states.get(directory);
-      conditions.set(`disk ${directory}`, state && diskCondition(state, directory));
+      if (!states.has(directory)) this.#writes.delete(directory);
+      const isSlow = this.#writes.get(directory)?.isSlow && (!state || isFilling(state));
+      const usual = state && diskCondition(state, directory);
+      conditions.set(`disk ${directory}`, isSlow ? slowCondition(directory) : usual);
     }
     conditions.set('disks', undefined);
   }
@@ -204,8 +219,16 @@ export class DiskWatch extends ReconcileLoop {
     const [room, before] = [await space, this.#states.get(directory)];
     if (directory === this.#options.dataRoot) this.#dataSpace = room;
     const state =
-      judgeSpace(room, before) ?? (mayWrite ? await disks.tryWrite(directory) : undefined);
+      judgeSpace(room, before) ?? (mayWrite ? await this.#timedWrite(directory) : undefined);
     return state ?? (this.#options.ignoresFilling ? undefined : judgeFilling(room, before));
+  }
+
+  async #timedWrite(directory: string): Promise<DiskProblem | undefined> {
+    const { disks, clock } = this.#deps;
+    const startMs = clock.monotonic();
+    const problem = await disks.tryWrite(directory);
+    getOrCreate(this.#writes, directory, () => new SlowWrites()).note(clock.monotonic() - startMs);
+    return problem;
   }
 
   async #directories(): Promise<readonly string[]> {

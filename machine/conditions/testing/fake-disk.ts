@@ -1,5 +1,5 @@
 /** A disk whose space a test sets, with the real watch and conditions on top. */
-import type { Clock } from '#lib/clock';
+import { type Clock, sleep } from '#lib/clock';
 import type { DiskProblem } from '#lib/disk/problem';
 import type { Disks } from '#lib/disk/space';
 import { nullLogger } from '#lib/log';
@@ -15,6 +15,9 @@ export class FakeDisk {
   isReadOnly = false;
   /** What a write meets although there is space. */
   writeProblem: DiskProblem | undefined;
+  /** How long a write takes that begins now. */
+  writeMs: () => number = () => 0;
+  writes = 0;
   /** Thrown by the look at the space. */
   failure: Error | undefined;
   /** The look at the space waits for this. */
@@ -28,7 +31,12 @@ export class FakeDisk {
     const disks: Disks = {
       device: async () => 1,
       isReadOnly: async () => this.isReadOnly,
-      tryWrite: async () => this.writeProblem,
+      tryWrite: async () => {
+        this.writes++;
+        const ms = this.writeMs();
+        if (ms > 0) await sleep(clock, ms);
+        return this.writeProblem;
+      },
       space: async () => {
         await this.delay;
         if (this.failure !== undefined) throw this.failure;

@@ -12,7 +12,7 @@ import type { Client } from '#lib/rpc/types';
 import type { RaftPeerService } from '#proto/gen/shoal';
 import type { HandoverCause, LeadCause, Position, RoleName } from './consensus/types.ts';
 
-export type { LeadCause, Position };
+export type { HandoverCause, LeadCause, Position };
 
 /**
  * A committed entry that carries a proposal. Indexes have gaps, because the log also holds other
@@ -84,6 +84,8 @@ export interface RaftStatus {
   readonly formerLeader?: string | undefined;
   /** How long the leader's entries have waited for the disks of a majority, without progress. */
   readonly commitWaitMs?: number;
+  /** Whether a majority has lately stored the leader's entries much faster than its own disk. */
+  readonly isOutrun?: boolean;
   readonly leader?:
     | { readonly raftId: number; readonly nodeId: string; readonly address: string }
     | undefined;

@@ -138,3 +138,21 @@ test('fitness: any lasting faults → a node is left for the clients, and the ve
   });
   await fc.assert(property, { seed: 1, numRuns: 40 });
 });
+
+test("fitness: the leader's disk is slow → it hands over only to managers that are faster", async (t) => {
+  const slow = { conditions: [nodeCondition({ type: 'disk-slow' })] };
+  const scene = await Scene.start(t, 'abc');
+  scene.isOutrun = true;
+  await scene.describe('b', slow);
+  await scene.after(10);
+  assert.deepEqual(scene.successors, [], 'a few slow writes are no reason');
+  scene.isOutrun = false;
+  await scene.describe('a', slow);
+  await scene.after(10);
+  assert.deepEqual(scene.successors, [], 'the others may only not have noticed yet');
+  scene.isOutrun = true;
+  assert.deepEqual([await scene.after(3), scene.successors], [{}, ['c']]);
+  await scene.describe('c', slow);
+  await scene.after(120);
+  assert.deepEqual(scene.successors, ['c']);
+});

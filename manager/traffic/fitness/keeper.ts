@@ -1,6 +1,6 @@
 /**
- * Stores how fit each node is, and hands the lead to a manager with better links. The tables follow
- * only what is stored, so a new leader changes nothing until it has its own reports.
+ * Stores how fit each node is, and hands the lead to a manager with better links or a faster disk.
+ * The tables follow only what is stored, so a new leader changes nothing until it has its own reports.
  */
 import { pause } from '#lib/clock';
 import { ReconcileLoop } from '#lib/reconcile-loop';
@@ -18,7 +18,7 @@ import { deepEqual } from '#proto/model/equal';
 import type { Sights } from '../network-tables/sight.ts';
 import { judgeFitness } from './judge.ts';
 import { lookMs, type Streaks } from './streaks.ts';
-import { successorOf } from './successor.ts';
+import { handoverOf, leadsWithSlowDisk } from './successor.ts';
 
 /** The swarm takes no writes during a handover, so one that has failed is not repeated at once. */
 const handoverPauseMs = 30_000;
@@ -49,7 +49,7 @@ export class FitnessKeeper extends ReconcileLoop {
   }
 
   async #round(signal: AbortSignal): Promise<number> {
-    const { store, sights, clock } = this.#deps;
+    const { store, sights, clock, raft } = this.#deps;
     try {
       // First, so that the nodes have had the time of one look to get the last verdict.
       await this.#handOver(signal);
@@ -59,7 +59,7 @@ export class FitnessKeeper extends ReconcileLoop {
     } finally {
       await pause(clock, lookMs, signal);
     }
-    if (this.#streaks.size > 0) this.wake();
+    if (this.#streaks.size > 0 || leadsWithSlowDisk(store.view, raft.status())) this.wake();
     return clock.now() + fullReconcilePeriodMs;
   }
 
@@ -83,10 +83,11 @@ export class FitnessKeeper extends ReconcileLoop {
 
   async #handOver(signal: AbortSignal): Promise<void> {
     const { store, sights, raft, clock, log } = this.#deps;
-    const successor = successorOf(store.view, sights, raft.status());
-    if (successor === undefined || clock.monotonic() - this.#handoverAtMs < handoverPauseMs) return;
+    const handover = handoverOf(store.view, sights, raft.status());
+    if (handover === undefined || clock.monotonic() - this.#handoverAtMs < handoverPauseMs) return;
     this.#handoverAtMs = clock.monotonic();
-    log.warn('handing the lead to a manager that reaches more nodes', { to: successor.nodeId });
-    await abortable(raft.transferLeadership(successor.raftId, 'broken-link'), signal);
+    const { to, cause } = handover;
+    log.warn('handing the lead to a fitter manager', { to: to.nodeId, cause });
+    await abortable(raft.transferLeadership(to.raftId, cause), signal);
   }
 }

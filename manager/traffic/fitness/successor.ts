@@ -1,27 +1,46 @@
-/** Finds a manager that should lead, because it reaches a node that the leader does not. Pure. */
-import type { MemberStatus, RaftStatus } from '#manager/state/raft/types';
+/** Finds a manager that should lead, because it has better links or a faster disk than the leader. Pure. */
+import type { HandoverCause, MemberStatus, RaftStatus } from '#manager/state/raft/types';
 import type { ReadTx } from '#manager/state/store/types';
-import { hasStalledDisk } from '#proto/model/node/conditions';
+import { hasSlowDisk, hasStalledDisk } from '#proto/model/node/conditions';
 import type { Sights } from '../network-tables/sight.ts';
+
+type Status = Pick<RaftStatus, 'raftId' | 'members' | 'commit' | 'isOutrun'>;
+
+export interface Handover {
+  readonly to: MemberStatus;
+  readonly cause: HandoverCause;
+}
+
+function ownIdOf({ raftId, members }: Status): string {
+  return members.find((member) => member.raftId === raftId)?.nodeId ?? '';
+}
+
+export function leadsWithSlowDisk(view: ReadTx, status: Status): boolean {
+  return hasSlowDisk(view.node.get(ownIdOf(status))?.description?.conditions);
+}
 
 /**
  * Broken tunnels alone do not hinder a leader: a node must have lost its session. The successor has
  * no broken link, so it has no reason to pass the lead on.
  */
-export function successorOf(
-  view: ReadTx,
-  sights: Sights,
-  { raftId, members, commit }: Pick<RaftStatus, 'raftId' | 'members' | 'commit'>,
-): MemberStatus | undefined {
-  const ownId = members.find((member) => member.raftId === raftId)?.nodeId ?? '';
+export function handoverOf(view: ReadTx, sights: Sights, status: Status): Handover | undefined {
+  const ownId = ownIdOf(status);
   const lost = (view.node.get(ownId)?.fitness?.silentPeerIds ?? []).filter(
     (id) => sights.sightOf(id) === undefined && sights.sightOf(ownId)?.silentNodes.has(id),
   );
-  if (lost.length === 0) return undefined;
-  return members.find(({ nodeId, learner, reachable, matchIndex = 0 }) => {
+  const candidates = status.members.filter(({ nodeId, learner, reachable, matchIndex = 0 }) => {
     const { fitness, description } = view.node.get(nodeId) ?? {};
-    if (learner || !reachable || matchIndex < commit) return false;
-    if (fitness?.silentPeerIds.length || hasStalledDisk(description?.conditions)) return false;
-    return lost.every((id) => sights.sightOf(nodeId)?.answeringNodes.has(id));
+    if (learner || !reachable || matchIndex < status.commit) return false;
+    return !fitness?.silentPeerIds.length && !hasStalledDisk(description?.conditions);
   });
+  const linked = candidates.find(({ nodeId }) =>
+    lost.every((id) => sights.sightOf(nodeId)?.answeringNodes.has(id)),
+  );
+  if (lost.length > 0 && linked !== undefined) return { to: linked, cause: 'broken-link' };
+  // Nodes notice a fault that all share at different times, so their conditions are no comparison.
+  if (!leadsWithSlowDisk(view, status) || status.isOutrun !== true) return undefined;
+  const faster = candidates.find(
+    ({ nodeId }) => !hasSlowDisk(view.node.get(nodeId)?.description?.conditions),
+  );
+  return faster && { to: faster, cause: 'disk-slow' };
 }

@@ -24,6 +24,7 @@ const reasonTexts = {
   election: 'did not answer, so the managers held an election',
   handover: 'handed over, as a manager does before it stops or is demoted',
   'disk-stalled': 'has a disk that does not answer',
+  'disk-slow': 'has a disk that is much slower than those of the others',
   'node-down': 'is down',
   unreachable: 'is silent, or its VRRP packets are lost',
   'closed-ports': 'has a firewall that closes port 80 or 443',
@@ -45,7 +46,7 @@ export type RoleReason = keyof typeof reasonTexts;
 
 /** The reasons for which each role can move. */
 export const reasonsByRole: Readonly<Record<string, readonly RoleReason[]>> = {
-  leader: ['election', 'handover', 'disk-stalled', 'broken-link'],
+  leader: ['election', 'handover', 'disk-stalled', 'disk-slow', 'broken-link'],
   address: [
     'node-down',
     'unreachable',

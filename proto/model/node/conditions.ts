@@ -28,6 +28,7 @@ export type ConditionType =
   | 'disk-filling'
   | 'disk-full'
   | 'disk-read-only'
+  | 'disk-slow'
   | 'disk-stalled'
   | 'edge'
   | 'manager-stopped'
@@ -153,6 +154,10 @@ export function refusalOf(node: Node | undefined): NodeCondition | undefined {
 /** Whether a disk of the node has stopped answering. Its tasks may hang although they run. */
 export function hasStalledDisk(conditions: readonly NodeCondition[] = []): boolean {
   return conditions.some(({ type }) => type === 'disk-stalled');
+}
+
+export function hasSlowDisk(conditions: readonly NodeCondition[] = []): boolean {
+  return conditions.some(({ type }) => type === 'disk-slow');
 }
 
 /** The summaries in one line, each once. */

@@ -17,8 +17,8 @@ const bugs: readonly Omit<Mutant, 'by' | 'needs'>[] = [
   {
     name: 'fitness: a leader with a broken link keeps the lead',
     path: 'manager/traffic/fitness/successor.ts',
-    search: 'if (lost.length === 0) return undefined;',
-    replace: 'if (lost.length >= 0) return undefined;',
+    search: 'if (lost.length > 0 && linked !== undefined)',
+    replace: 'if (lost.length < 0 && linked !== undefined)',
   },
 ];
 

@@ -133,9 +133,9 @@ export class Consensus {
     return this.#leadCause;
   }
 
-  /** How long this leader's entries have waited for a majority, without any progress. */
-  get commitTicks(): number {
-    return this.#leading?.lag.commitTicks ?? 0;
+  /** How the disks keep up. Only a leader knows it. */
+  get lag(): Omit<Leader['lag'], 'tick'> | undefined {
+    return this.#leading?.lag;
   }
 
   /** True from the arrival of a snapshot until its write has ended. */

@@ -9,7 +9,7 @@ import type { LogView } from './log.ts';
 const patience = { min: 5, max: 25 };
 /** The others must have been this many times faster, or they would be no better leaders. */
 const speedFactor = 3;
-/** A slow commit is remembered with a half-life of this many election timeouts. */
+/** A slow commit or a lag is remembered with a half-life of this many election timeouts. */
 const halfLife = 30;
 
 export class DiskLag {
@@ -19,6 +19,7 @@ export class DiskLag {
   #lagTicks = 0;
   #commitTicks = 0;
   #slowestCommitTicks = 0;
+  #longestLagTicks = 0;
 
   constructor(electionTicks: number) {
     this.#electionTicks = electionTicks;
@@ -29,6 +30,12 @@ export class DiskLag {
     return this.#commitTicks;
   }
 
+  /** Whether the others have lately stored entries much faster than the leader. */
+  get isOutrun(): boolean {
+    // A commit that takes less than a tick may not have been seen at all.
+    return this.#longestLagTicks >= speedFactor * (this.#slowestCommitTicks + 1);
+  }
+
   /** Returns true if the leader should hand over now. The wait then begins again. */
   tick({ durable, commit, lastIndex }: Pick<LogView, 'durable' | 'commit' | 'lastIndex'>): boolean {
     const timeout = this.#electionTicks;
@@ -36,8 +43,9 @@ export class DiskLag {
     this.#commitTicks = commit < lastIndex && commit === this.#commit ? this.#commitTicks + 1 : 0;
     this.#durable = durable;
     this.#commit = commit;
-    const remembered = this.#slowestCommitTicks * 0.5 ** (1 / (halfLife * timeout));
-    this.#slowestCommitTicks = Math.max(remembered, this.#commitTicks);
+    const fading = 0.5 ** (1 / (halfLife * timeout));
+    this.#slowestCommitTicks = Math.max(this.#slowestCommitTicks * fading, this.#commitTicks);
+    this.#longestLagTicks = Math.max(this.#longestLagTicks * fading, this.#lagTicks);
     const compared = Math.min(speedFactor * this.#slowestCommitTicks, patience.max * timeout);
     if (this.#lagTicks < Math.max(patience.min * timeout, compared)) return false;
     this.#lagTicks = 0;

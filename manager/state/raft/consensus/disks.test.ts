@@ -45,12 +45,27 @@ test("disks: the leader's hangs → it hands over, says why, and catches up afte
   assert.deepEqual(group.roles, ['follower 3', 'leader 3', 'follower 3']);
 });
 
+test("disks: only the leader's takes seconds → it knows for a while that it is outrun", () => {
+  for (const [slow, isOutrun] of [
+    [[1], true],
+    [[1, 2], false],
+  ] as const) {
+    const group = hung(3, ...slow);
+    group.tick(2 * electionTicks, 1, 2, 3);
+    for (const id of slow) group.at(id).isDiskHeld = false;
+    group.tick(electionTicks, 1, 2, 3);
+    assert.deepEqual([group.roles[0], group.core(1).lag?.isOutrun], ['leader 2', isOutrun]);
+    group.tick(3 * long, 1, 2, 3);
+    assert.equal(group.core(1).lag?.isOutrun, false);
+  }
+});
+
 test('disks: no majority of the others can write → the lead stays', () => {
   for (const group of [hung(1, 1), hung(2, 1), hung(3, 1, 2), hung(3, 1, 2, 3), hung(4, 1, 2)]) {
     group.tick(long, ...group.core(1).configuration.voters);
     assert.deepEqual(group.sentOf('campaign-now'), []);
     assert.equal(group.roles[0], 'leader 2');
-    assert.ok(group.core(1).commitTicks >= long - 1);
+    assert.ok((group.core(1).lag?.commitTicks ?? 0) >= long - 1);
   }
 });
 
@@ -79,6 +94,7 @@ test('disks: all are slow, and each write takes another time → the lead stays'
     for (let ticks = 0; ticks < 3 * long; ticks++) {
       if (random.integer(50) === 0) group.propose(1, 'a');
       tick();
+      assert.ok(!group.core(1).lag?.isOutrun, `seed ${seed}`);
     }
     assert.equal(group.roles[0], 'leader 2', `seed ${seed}`);
     assert.ok(group.at(1).applied.length > 0);

@@ -121,7 +121,7 @@ export interface VoteRefusal extends Envelope<'vote-refusal'> {
  * Why a leader hands over: it was asked to, its disk is far behind those of a majority, or the
  * successor reaches a node that it does not.
  */
-export type HandoverCause = 'handover' | 'disk-stalled' | 'broken-link';
+export type HandoverCause = 'handover' | 'disk-stalled' | 'disk-slow' | 'broken-link';
 export type LeadCause = 'election' | HandoverCause;
 
 export interface CampaignNow extends Envelope<'campaign-now'> {

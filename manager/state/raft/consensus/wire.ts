@@ -29,6 +29,7 @@ const changeKinds = ['make-voter', 'remove', 'update', 'make-learner'] as const;
 const transferMark = new TextEncoder().encode('CampaignTransfer');
 const causeMarks = new Map<HandoverCause, Uint8Array>([
   ['disk-stalled', new TextEncoder().encode('DiskStalled')],
+  ['disk-slow', new TextEncoder().encode('DiskSlow')],
   ['broken-link', new TextEncoder().encode('BrokenLink')],
 ]);
 const none: readonly never[] = [];

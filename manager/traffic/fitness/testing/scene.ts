@@ -33,6 +33,8 @@ export class Scene implements Sights {
   readonly store = createTestStore(this.#clock);
   /** The nodes to which the leader has tried to hand over. */
   readonly successors: string[] = [];
+  /** Whether the other managers store entries much faster than the leader. */
+  isOutrun = false;
   readonly #ids: readonly string[];
   readonly #reports = new Map<string, Partial<ReportTablesRequest>>();
   #keeper: FitnessKeeper | undefined;
@@ -74,7 +76,11 @@ export class Scene implements Sights {
       reachable: true,
     }));
     const raft = {
-      status: (): RaftStatus => ({ ...statusBeforeStart('running', undefined), members }),
+      status: (): RaftStatus => ({
+        ...statusBeforeStart('running', undefined),
+        members,
+        isOutrun: this.isOutrun,
+      }),
       transferLeadership: async (to = 0): Promise<void> => {
         this.successors.push(this.#ids[to] ?? '');
       },
