@@ -31,6 +31,7 @@ import { rebalanceHandlers } from './service/rebalance.ts';
 import { moveRoutes } from './service/route-move.ts';
 import { serviceHandlers } from './service/services.ts';
 import { signatureHandlers } from './service/signatures.ts';
+import { switchoverHandlers } from './service/switchover.ts';
 import { updateService } from './service/update.ts';
 import { statusHandlers } from './swarm-status.ts';
 import { takeoverHandlers } from './takeover/handlers.ts';
@@ -70,6 +71,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group(loginHandlers),
     ...group(signatureHandlers),
     ...group(rebalanceHandlers),
+    ...group(switchoverHandlers),
     ...group(routeListHandlers),
     ...group((own) => statusHandlers(own, forecasts)),
     ...group(alertHandlers),

@@ -3199,6 +3199,23 @@ export declare function createRemoveTaskResponse(init?: Partial<RemoveTaskRespon
 export declare function readRemoveTaskResponse(reader: Reader, end: number): RemoveTaskResponse;
 export declare function writeRemoveTaskResponse(message: RemoveTaskResponse, writer: Writer): Writer;
 
+export interface SwitchOverRequest {
+  readonly serviceId: string;
+  /** The present primary. So a repeated request does not stop its successor, too. */
+  readonly taskId: string;
+}
+export declare const SwitchOverRequest: MessageType<SwitchOverRequest>;
+export declare function createSwitchOverRequest(init?: Partial<SwitchOverRequest>): SwitchOverRequest;
+export declare function readSwitchOverRequest(reader: Reader, end: number): SwitchOverRequest;
+export declare function writeSwitchOverRequest(message: SwitchOverRequest, writer: Writer): Writer;
+
+export interface SwitchOverResponse {
+}
+export declare const SwitchOverResponse: MessageType<SwitchOverResponse>;
+export declare function createSwitchOverResponse(init?: Partial<SwitchOverResponse>): SwitchOverResponse;
+export declare function readSwitchOverResponse(reader: Reader, end: number): SwitchOverResponse;
+export declare function writeSwitchOverResponse(message: SwitchOverResponse, writer: Writer): Writer;
+
 /** Empty fields keep the settings of the service, or of the debug image. */
 export interface CreateOneOffTaskRequest {
   readonly serviceId: string;
@@ -4745,7 +4762,7 @@ export interface Task {
   readonly routePorts: Readonly<Record<string, number>>;
   /** Shoal only. Set once the task's node is drained and the task waits for its replacement. */
   readonly departure: TaskDeparture | undefined;
-  /** Shoal only. The id of the `VolumeOperation` that needs the task's volumes to rest. The task is replaced, whatever its restart policy says. */
+  /** Shoal only. The id of the `VolumeOperation` that needs the task's volumes to rest, or `switchover`. The task is replaced, whatever its restart policy says. */
   readonly stoppedFor: string;
   /** Shoal only. Set if a stop-first update prepares the task while the old one still runs. */
   readonly replacement: TaskReplacement | undefined;
@@ -7307,6 +7324,7 @@ export declare const ControlService: {
     readonly renewServiceLogin: Method<RenewServiceLoginRequest, RenewServiceLoginResponse, false, false>;
     readonly rebalanceService: Method<RebalanceServiceRequest, RebalanceServiceResponse, false, false>;
     readonly getRebalancePlan: Method<GetRebalancePlanRequest, GetRebalancePlanResponse, false, false>;
+    readonly switchOver: Method<SwitchOverRequest, SwitchOverResponse, false, false>;
     readonly getStatus: Method<GetStatusRequest, GetStatusResponse, false, false>;
     readonly getForecast: Method<GetForecastRequest, GetForecastResponse, false, false>;
     readonly listAlerts: Method<ListAlertsRequest, ListAlertsResponse, false, false>;

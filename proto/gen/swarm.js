@@ -8380,6 +8380,54 @@ export function readRemoveTaskResponse(r, end) {
 }
 export const RemoveTaskResponse = messageType('docker.swarmkit.v1.RemoveTaskResponse', createRemoveTaskResponse, writeRemoveTaskResponse, readRemoveTaskResponse);
 
+export function createSwitchOverRequest(init) {
+  return { serviceId: '', taskId: '', ...init };
+}
+export function writeSwitchOverRequest(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  if (m.taskId !== '') w.uint32(18).string(m.taskId);
+  return w;
+}
+export function readSwitchOverRequest(r, end) {
+  const m = createSwitchOverRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 2: {
+        m.taskId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const SwitchOverRequest = messageType('docker.swarmkit.v1.SwitchOverRequest', createSwitchOverRequest, writeSwitchOverRequest, readSwitchOverRequest);
+
+export function createSwitchOverResponse(init) {
+  return { ...init };
+}
+export function writeSwitchOverResponse(m, w) {
+  return w;
+}
+export function readSwitchOverResponse(r, end) {
+  const m = createSwitchOverResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const SwitchOverResponse = messageType('docker.swarmkit.v1.SwitchOverResponse', createSwitchOverResponse, writeSwitchOverResponse, readSwitchOverResponse);
+
 export function createCreateOneOffTaskRequest(init) {
   return { serviceId: '', entrypoint: emptyList, command: emptyList, env: emptyList, dir: '', user: '', tty: false, columns: 0, rows: 0, replica: '', volumes: 0, debugTaskId: '', debugImage: '', capabilityAdd: emptyList, registryAuth: '', openStdin: false, ...init };
 }
@@ -20906,6 +20954,14 @@ export const ControlService = {
       responseStream: false,
       roles: ["manager"],
       isReadOnly: true,
+    },
+    switchOver: {
+      path: '/docker.swarmkit.v1.Control/SwitchOver',
+      request: SwitchOverRequest,
+      response: SwitchOverResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
     },
     getStatus: {
       path: '/docker.swarmkit.v1.Control/GetStatus',

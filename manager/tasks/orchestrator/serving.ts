@@ -29,6 +29,14 @@ function findsReadyTask(view: ReadTx, service: Service): boolean {
   });
 }
 
+/** Whether a task beside the primary runs and is ready, on a node that answers. */
+export function hasReadyStandby(view: ReadTx, service: Service): boolean {
+  return view.task.where('service', service.id).some((task) => {
+    if (task.id === primaryIdOf(service) || !isServing(task) || isUnready(task)) return false;
+    return !isDown(view.node.get(task.nodeId));
+  });
+}
+
 /** Whether the running task leaves its service's connections to the primary or to ready tasks. */
 export function yieldsToOthers(view: ReadTx, task: Task): boolean {
   const service = view.service.get(task.serviceId);

@@ -14,7 +14,7 @@ export const inwardCalls: ReadonlySet<string> = new Set([
   ...['removeTask', 'createOneOffTask', 'endOneOffTasks'],
   ...['openDeployment', 'updateDeployment', 'cancelDeployment', 'appendDeploymentLog'],
   ...['beginDeployment', 'reportDeployment', 'unfollowStack'],
-  ...['createService', 'updateService', 'removeService', 'renewServiceLogin'],
+  ...['createService', 'updateService', 'removeService', 'renewServiceLogin', 'switchOver'],
   ...['rebalanceService', 'checkSignatures', 'moveRoutes', 'renewRouteAuthority'],
   ...['createNetwork', 'removeNetwork', 'muteAlerts'],
   ...['createSecret', 'updateSecret', 'removeSecret'],

@@ -30,7 +30,7 @@ export const inwardRoutes: ReadonlySet<string> = new Set([
   ...posts(`${v1}/nodes/{id}`, 'drain', 'drain/keep-volumes'),
   ...['/services', '/secrets', '/configs'].flatMap(objects),
   ...posts(`${v1}/services/{id}`, 'login', 'rebalance', 'promote', 'abort', 'rollback', 'plan'),
-  ...posts(`${v1}/services/{id}`, 'exec', 'run', 'debug', 'connect'),
+  ...posts(`${v1}/services/{id}`, 'exec', 'run', 'debug', 'connect', 'switchover'),
   ...below(`${v1}/services/{id}`, 'DELETE /rebalance', 'DELETE /run', 'PUT /archive'),
   ...posts(`${v1}/stacks/{name}`, 'deployments', 'deployments/{number}', 'cancel'),
   ...posts(`${v1}/stacks/{name}`, 'records', 'records/{record}', 'records/{record}/log'),

@@ -182,6 +182,7 @@ export function writeChecks(scope: Scope): WriteChecks {
     removeService: ({ serviceId }, options) => scope.service(serviceId, options),
     renewServiceLogin: ({ serviceId }, options) => scope.service(serviceId, options),
     acceptDiscards: ({ serviceId }, options) => scope.service(serviceId, options),
+    switchOver: ({ serviceId }, options) => scope.service(serviceId, options),
     rebalanceService: ({ serviceId }, options) => scope.service(serviceId, options),
     // The route checks the task again once it has a node, and before it can start.
     createOneOffTask: async ({ serviceId }, options) => {

@@ -59,6 +59,7 @@ import {
 } from './service-spec.ts';
 import { withStoredPasswords } from './stored-passwords.ts';
 import { swapWarnings, withSwapSettings } from './swap.ts';
+import { switchoverRoutes } from './switchover.ts';
 
 const filterKeys = ['id', 'label', 'mode', 'name', 'runtime'] as const;
 const modes = ['replicated', 'global', 'replicated-job', 'global-job'];
@@ -232,6 +233,7 @@ export const serviceRoutes: Routes = [
   route('DELETE', '/services/{id}', remove, { role: 'operator' }),
   ...loginRoutes,
   ...rebalanceRoutes,
+  ...switchoverRoutes,
   ...releaseRoutes,
   ...historyRoutes,
 ];

@@ -26,6 +26,7 @@ export async function serviceCommand(context: Context, args: readonly string[]):
     adding(['digests'], async () => (await import('./digests.ts')).addDigestsCommand),
     adding(['explain'], async () => (await import('./explain.ts')).addExplainCommand),
     adding(['rebalance'], async () => (await import('./rebalance.ts')).addRebalanceCommand),
+    adding(['switchover'], async () => (await import('./switchover.ts')).addSwitchoverCommand),
     adding(['logs'], async () => (await import('./logs.ts')).addLogsCommand),
     adding(
       ['exec', 'cp', 'top', 'stats'],

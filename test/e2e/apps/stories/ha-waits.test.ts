@@ -42,6 +42,12 @@ describe('planned changes of the primary', () => {
     }
   });
 
+  test('three switchovers → likewise', async (t) => {
+    for (let round = 0; round < 3; round++) {
+      assert.equal(await assertUnnoticed(t, () => lab.cli('service switchover shop_db')), 1);
+    }
+  });
+
   test("a reboot of the primary's machine → likewise", async (t) => {
     const primaryNode = (): Promise<string> =>
       lab.cli('service inspect --format {{.PrimaryStatus.NodeID}} shop_db');
