@@ -164,6 +164,7 @@ export class ContainerNetworks {
     await this.edge.follow(() => tryEach(this.#deps.log, failure, steps));
     this.#routing = this.#repairs.add({ run: () => this.#gateway.ensureSandbox() });
     this.#probes.setTables(this.#deps.tables.tables());
+    this.#probes.setWritten(this.#deps.tables.tables());
     this.#probes.start();
     this.#wireguard.start();
     this.#tableLoop.start();

@@ -68,12 +68,13 @@ export class TableLoop extends ReconcileLoop {
   }
 
   async #writeChanges(): Promise<void> {
+    const tables = this.#deps.tables.tables();
     const isMeshDue = (await this.#deps.mesh.hasOtherListeners()) || this.#deps.mesh.isOutdated;
     // Wait for both even if one fails.
     await settleAll([
       this.#reconcileOverlays(),
       ...(isMeshDue ? [this.#deps.mesh.reconciler.change()] : []),
-    ]);
+    ]).finally(() => this.#deps.probes.setWritten(tables));
   }
 
   /** Set up WireGuard before the encrypted tunnels that use it, and remove it after them. */

@@ -40,6 +40,7 @@ it('probes: 100 silent nodes → probed a few at a time, and the warnings stay s
     onPathsChange: () => {},
   });
   probes.setTables([table]);
+  probes.setWritten([table]);
   probes.start();
   clock.advance((missesMax + 2) * probePeriodMs);
   assert.equal(probes.silent.size, 100);

@@ -110,8 +110,15 @@ export class NodeProbes {
       this.#tunnels.setTargets(targets);
       this.#doubted.forget((id) => !targets.has(id));
     }
+    this.#doubted.follow(tables.find(({ gateway }) => gateway)?.nodes ?? []);
+  }
+
+  /**
+   * Measures the paths to the nodes of tables that are in the kernel. An earlier probe would take the
+   * default route, and providers take packets to private addresses for a scan.
+   */
+  setWritten(tables: readonly NetworkTable[]): void {
     const { nodes = [], mtu } = tables.find(({ gateway }) => gateway) ?? {};
-    this.#doubted.follow(nodes);
     this.#paths.setTargets(
       this.#pathTargets.get(nodes, mtu, () => pathTargets(tables, this.#nodeId)),
     );
