@@ -92,6 +92,14 @@ for (const [situation, init, message] of [
   });
 }
 
+test('public traffic: a machine has joined again → its former entry is no obstacle', async () => {
+  const { store, choose, traffic } = await olderSwarm({ state: NodeStatusState.DOWN });
+  const again = makeNode('w1', { level: 7, canEncrypt: true, addr: '10.0.0.2' });
+  await store.update((tx) => tx.create('node', { ...again, id: 'again' }));
+  await choose('encrypted');
+  assert.equal(traffic(), 'encrypted');
+});
+
 test('public traffic: a path is closed, or a node does not answer → refused, with the nodes', async () => {
   const { answers, choose, traffic } = await olderSwarm();
   answers.w2 = ['w1', 'm1'];

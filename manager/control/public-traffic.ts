@@ -10,6 +10,7 @@ import {
 } from '#proto/model/mesh/public-traffic';
 import { wireguardPort } from '#proto/model/mesh/tunnel-ports';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
+import { isFormerEntry } from '#proto/model/node/former-entry';
 import type { ControlDeps } from './types.ts';
 
 /** A node probes for 8 s, and the client waits 20 s for the answer. */
@@ -64,7 +65,8 @@ export async function refuseCutPaths(
   const { view } = deps.store;
   const what = 'the swarm cannot encrypt its traffic on public addresses';
   requireOfManagers(view, 'encryptedPaths', what);
-  await tryPaths(deps, view.node.all(), `${what}, and nothing was changed`);
+  const nodes = view.node.all().filter((node) => !isFormerEntry(view, node));
+  await tryPaths(deps, nodes, `${what}, and nothing was changed`);
 }
 
 /** Throws `failed_precondition` if a group that leaves Docker would lack a path that it has there. */

@@ -258,6 +258,23 @@ for (const isAdopted of [true, false]) {
   });
 }
 
+test('wireguard: machines have joined again → their former rows are not silent nodes', async () => {
+  const { state, wireguard, clock } = bench();
+  const table = gatewayOf(true, 'a', 'b', 'c');
+  const former = table.nodes.map((row) => {
+    return { ...row, nodeId: `former ${row.nodeId}`, number: row.number + 10, wireguardKey: '' };
+  });
+  state.tables = [{ ...table, nodes: [...table.nodes, ...former] }];
+  state.answering = ['169.254.2.2'];
+  await wireguard.change();
+  const silent = wireguard.silentPeers();
+  await clock.advanceAsync(10_000);
+  assert.deepEqual(
+    (await silent).map(({ nodeId }) => nodeId),
+    ['c', 'former c'],
+  );
+});
+
 test('wireguard: node cannot encrypt → a warning only while it has public paths, and no trial', async () => {
   const { state, wireguard } = bench({ kind: 'none', reason: 'no module' });
   await assert.rejects(wireguard.beginTrial(), /has no WireGuard: no module/);

@@ -168,11 +168,12 @@ export class NodeWireguard {
   /** Probes the encrypted paths, and those of a trial. Resolves to the nodes that do not answer. */
   async silentPeers(): Promise<readonly TableNode[]> {
     const gateway = this.#tables().find((table) => table.gateway);
-    if (gateway === undefined || ownNode(gateway, this.#nodeId) === undefined)
+    const own = gateway && ownNode(gateway, this.#nodeId);
+    if (own === undefined)
       throw new ShoalError('unavailable', 'the node has no table of the other nodes yet');
     const peers = encryptedPeers(gateway, this.#nodeId);
     if (peers.length > 0) await this.change();
-    return silentAmong(peers, this.applied, this.#deps);
+    return silentAmong(own, peers, this.applied, this.#deps);
   }
 
   #tables(): readonly NetworkTable[] {

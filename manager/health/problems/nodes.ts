@@ -13,6 +13,7 @@ import { obstacleFor } from '#proto/model/levels/obstacles';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
 import { gatewayClaims, nodeClashes } from '#proto/model/node/claims';
 import { clashKind } from '#proto/model/node/clashes';
+import { isFormerEntry } from '#proto/model/node/former-entry';
 import { isDrainedForReboot, isRebooting } from '#proto/model/node/reboot';
 import { problemRecords } from '#proto/model/problems';
 import { isDrained } from '#proto/model/volumes/drain';
@@ -80,17 +81,9 @@ function isStillDockers(view: ReadTx, node: Node): boolean {
   return isUnseen && originOf(view, node.id).digest !== '';
 }
 
-/** Whether the node is down, and a ready one has its name and its address. */
-function isReplaced(view: ReadTx, node: Node): boolean {
-  const namesakes = isDown(node) ? view.node.where('name', hostnameOf(node).toLowerCase()) : [];
-  return namesakes.some(
-    ({ status }) => status?.state === NodeStatusState.READY && status.addr === node.status?.addr,
-  );
-}
-
 function lossHint(view: ReadTx, node: Node): Hint {
   const { id, role } = node;
-  if (isReplaced(view, node)) {
+  if (isFormerEntry(view, node)) {
     const joined = 'A machine with its name and address has joined again';
     return role === NodeRole.MANAGER
       ? hint(`${joined}. Demote the former entry, and then remove it`, 'node', 'demote', id)
