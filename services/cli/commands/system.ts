@@ -3,6 +3,8 @@
 import type { Command } from 'commander';
 import { humanMemory } from '#lib/text/memory';
 import { allowedBy } from '#proto/model/host-access/policy';
+import { readStored } from '#proto/model/settings/read';
+import { settings } from '#proto/model/settings/table';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { InfoJson, VersionJson } from '#services/api-types/node';
 import { unlessRefused } from '#services/client/api';
@@ -17,6 +19,7 @@ export function renderInfo(info: InfoJson): string {
   const { Swarm, NATS } = info;
   const managers = (Swarm.RemoteManagers ?? []).map(({ Addr }) => `   ${Addr}\n`).join('');
   const allowed = allowedBy(Swarm.Cluster?.Spec?.Labels).join(', ');
+  const traffic = readStored(Swarm.Cluster?.Spec?.Labels, settings.publicTraffic);
   const member =
     Swarm.NodeID === ''
       ? ''
@@ -27,6 +30,7 @@ export function renderInfo(info: InfoJson): string {
             ? `  Managers: ${Swarm.Managers ?? 0}\n  Nodes: ${Swarm.Nodes ?? 0}\n`
             : '',
           allowed === '' ? '' : `  Services May Use: ${allowed}\n`,
+          traffic === 'clear' ? '  Public Traffic: clear text\n' : '',
           Swarm.GatewayRange ? `  Gateway Range: ${Swarm.GatewayRange}\n` : '',
           `  Node Address: ${Swarm.NodeAddr}\n`,
           managers === '' ? '' : `  Manager Addresses:\n${managers}`,

@@ -173,6 +173,7 @@ describe('nodes on public addresses', () => {
       assert.match(refused.stderr, /clear text.*nothing was changed: this opens access/s);
       const end = await keepConnections(client);
       await mustChoose('clear', '--yes');
+      assert.match(await lab.mustShoal('m1', 'info'), /Public Traffic: clear text/);
       assert.deepEqual(await seenOnWire(client), Object.keys(texts));
       assert.equal(await forgedPacketsTaken(m1, w1, 4789), 10);
       await end();
