@@ -27,8 +27,6 @@ import {
   type Cluster,
   ControlService,
   DispatcherService,
-  HealthCheckResponse,
-  HealthCheckResponseServingStatus,
   HealthService,
   LogBrokerService,
   type Node,
@@ -55,7 +53,7 @@ import { CaService } from './nodes/ca/ca-service.ts';
 import { rotateJoinTokens } from './nodes/ca/join-token.ts';
 import { updatedRootCa } from './nodes/ca/rotation/next-root.ts';
 import { standingOf } from './nodes/ca/standing.ts';
-import { Membership } from './nodes/membership/membership.ts';
+import { healthHandlers, Membership, type MembershipDeps } from './nodes/membership/membership.ts';
 import { callEngineLogs } from './nodes/relay/engine-logs/call.ts';
 import { readEngineLogs } from './nodes/relay/engine-logs/read.ts';
 import { NodeCalls } from './nodes/relay/node-calls.ts';
@@ -78,6 +76,7 @@ type NodeImages = Pick<Client<typeof AgentService>, 'findImage' | 'readImage'>;
 export type ManagerOptions = RaftOptions;
 export type ManagerDeps = Omit<RaftDeps, 'stateMachine'> &
   Pick<ControlDeps, 'verifier'> &
+  Pick<MembershipDeps, 'dialBack'> &
   Pick<LeaderDeps, 'answersInTunnel'> &
   Pick<LeaderDeps, 'readTcpTable' | 'isMachineUp' | 'tagDigests' | 'acmeNetwork' | 'gitRunner'> &
   Pick<LeaderDeps, 'alertNetwork' | 'repositories' | 'backUpState' | 'ownGatewayTable'> & {
@@ -140,7 +139,7 @@ export class Manager {
     const caStore = actingAs(this.store, systemActor('ca'));
     this.#ca = new CaService({ store: caStore, clock, random, log, leaderAddress, ownAddress });
     const onJoined = (): void => this.#serving?.dispatcher.managersChanged();
-    this.#membership = new Membership({ raft: this.raft, store: this.store, log, onJoined });
+    this.#membership = new Membership({ ...deps, raft: this.raft, store: this.store, onJoined });
     const controlDeps: ControlDeps & { readonly store: MemoryStore } = {
       store: this.store,
       clock,
@@ -265,7 +264,7 @@ export class Manager {
     server.handle(NodeCAService, this.#ca.nodeCaHandlers);
     // A manager that lags behind gets newer state from members that its own copy may not list yet.
     server.handle(RaftPeerService, this.raft.handlers, 'certificate');
-    server.handle(HealthService, this.#health);
+    server.handle(HealthService, healthHandlers);
     const refuseControl = () => withoutEffect(refuse());
     server.handle(
       ControlService,
@@ -331,11 +330,6 @@ export class Manager {
       tx.create('node', node);
     }, systemActor('init'));
   }
-
-  readonly #health: Handlers<typeof HealthService> = {
-    check: async () =>
-      HealthCheckResponse.create({ status: HealthCheckResponseServingStatus.SERVING }),
-  };
 
   #controlMembership(): ControlMembership {
     const { leader, raftId, members } = this.raft.status();

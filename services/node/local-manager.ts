@@ -31,6 +31,7 @@ import { LockReconciler } from './lock/lock-reconciler.ts';
 import type { LockSettings, NodeLock } from './lock/node-lock.ts';
 import { RaftKeys } from './lock/raft-keys.ts';
 import { ManagerPorts } from './manager-ports.ts';
+import { dialBack } from './membership/dial-back.ts';
 import type { Paths } from './paths.ts';
 import { TargetImages, type TargetImagesDeps } from './recovery/target-images.ts';
 import { stateSaver } from './recovery/target-state.ts';
@@ -136,6 +137,7 @@ export class LocalManager {
         },
         answersInTunnel: openProbe && ((subnet) => answersInTunnel(subnet, { clock, openProbe })),
         connect: (target, id) => connections.client(RaftPeerService, target, id),
+        dialBack: (target, id) => dialBack(connections, target, id),
         connectRelay: (target, id, use) =>
           use === 'transfer'
             ? connections.transferClient(RelayService, target, id)

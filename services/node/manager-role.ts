@@ -15,6 +15,7 @@ import {
 } from './local-manager.ts';
 import type { NodeLock } from './lock/node-lock.ts';
 import { demote } from './membership/demote.ts';
+import { whileAnswering } from './membership/dial-back.ts';
 import type { NodeStateFile } from './node-state.ts';
 import { ManagerResumer, type ManagerResumerDeps } from './recovery/manager-resumer.ts';
 
@@ -85,26 +86,32 @@ export class ManagerRole {
     this.#resumer.reset();
     await this.#deps.file.saveRaftId(0);
     await LocalManager.removeState(this.#deps.disk, this.#options.paths);
-    const { advertiseAddr } = this.#deps.file.state;
     const { lock, files, addresses, managerDeps } = this.#deps;
     await lock.applySettings(
       await fetchLockSettings(addresses, managerDeps(), signal),
       this.#deps.material().certPem,
     );
     await files.reseal();
-    await this.#startManager(await joinRaftGroup(addresses, advertiseAddr, managerDeps(), signal));
+    await this.#startManager(await this.#joinGroup(signal));
     await this.#saveRaftId();
   }
 
   /** Replaces this node's member of the Raft group by a new one, which gets the leader's state. */
   async #rejoinManagers(signal: AbortSignal): Promise<void> {
     await this.stopManager();
-    const { file, addresses, managerDeps } = this.#deps;
-    const mode = await joinRaftGroup(addresses, file.state.advertiseAddr, managerDeps(), signal);
+    const mode = await this.#joinGroup(signal);
     await this.#deps.file.saveRaftId(0);
     await LocalManager.removeState(this.#deps.disk, this.#options.paths);
     await this.#startManager(mode);
     await this.#saveRaftId();
+  }
+
+  #joinGroup(signal: AbortSignal): Promise<StartMode> {
+    const { listenAddr, advertiseAddr } = this.#deps.file.state;
+    const deps = this.#deps.managerDeps();
+    return whileAnswering(listenAddr, deps, () =>
+      joinRaftGroup(this.#deps.addresses, advertiseAddr, deps, signal),
+    );
   }
 
   async stopManager(): Promise<void> {

@@ -41,6 +41,7 @@ test('manager: calls the agent of a node that listens at it → the agent answer
       log: nullLogger,
       connect: notUsed,
       connectRelay: notUsed,
+      dialBack: notUsed,
       notifyOwnAgent: notUsed,
       ownImages: { findImage: notUsed, readImage: notUsed },
       onFatal: notUsed,

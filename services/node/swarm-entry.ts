@@ -42,6 +42,7 @@ import {
   addressAdvice,
   namedTunnelEnd,
   newNodeState,
+  refuseLeadersAddress,
 } from './membership/new-state.ts';
 import { removeMembership } from './membership/remove-membership.ts';
 import { type NodeState, writeNodeState } from './node-state.ts';
@@ -152,6 +153,7 @@ export class SwarmEntry {
     const advice: string[] = [];
     try {
       const state = { ...this.#newState(request, callerAddr), ...(isRehearsal && { isRehearsal }) };
+      refuseLeadersAddress(state, addresses[0]);
       advice.push(...addressAdvice(state, callerAddr, interfaces));
       const node = await this.#saveMember(state, addresses, material);
       const silent = mustEncrypt

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import type { Raft } from '#manager/state/raft/types';
 import type { ReadTx } from '#manager/state/store/types';
@@ -12,6 +13,7 @@ import {
   RaftMember,
   Takeover,
 } from '#proto/gen/swarm';
+import { ownJoinRequest } from '#proto/model/levels/wire';
 import { rebuilds } from '#proto/model/rebuild';
 import { Membership, reachableAddress } from './membership.ts';
 import { planRoles } from './role-manager.ts';
@@ -25,6 +27,7 @@ const member = (raftId: number, nodeId: string) => ({
 });
 
 const { MANAGER, WORKER } = NodeRole;
+const others = { log: nullLogger, dialBack: async () => {} };
 
 function node(id: string, role: NodeRole, desiredRole: NodeRole): Node {
   return Node.create({ id, role, spec: NodeSpec.create({ desiredRole }) });
@@ -78,7 +81,7 @@ describe('membership', () => {
     ];
     const store = { view: viewOf(nodes) };
     const onJoined = (): void => void added.push('agents are told');
-    const { join } = new Membership({ raft, store, log: nullLogger, onJoined }).handlers;
+    const { join } = new Membership({ raft, store, ...others, onJoined }).handlers;
     const ask = async (nodeId: string) => {
       const peer = { role: 'manager', nodeId, organization: 'c', address: '192.0.2.9' } as const;
       const context = { peer, signal: new AbortController().signal };
@@ -96,7 +99,7 @@ describe('membership', () => {
     const addMember = async () => ({ raftId: 7, members: [], removed: [] });
     const raft = { addMember } as unknown as Raft;
     const store = { view: viewOf([node('a', MANAGER, MANAGER)], 'devices') };
-    const { join } = new Membership({ raft, store, log: nullLogger }).handlers;
+    const { join } = new Membership({ raft, store, ...others }).handlers;
     const peer = { role: 'manager', nodeId: 'a', organization: 'c', address: '192.0.2.9' } as const;
     const ask = async (hostAccess: boolean) =>
       join?.(JoinRequest.create({ addr: ':2377', hostAccess }), {
@@ -114,7 +117,7 @@ describe('membership', () => {
     const peer = { role: 'manager', nodeId: 'a', organization: 'c', address: '192.0.2.9' } as const;
     const ask = async (phase: string, level: number) => {
       const store = { view: viewOf([node('a', MANAGER, MANAGER)], '', phase) };
-      const { join } = new Membership({ raft, store, log: nullLogger }).handlers;
+      const { join } = new Membership({ raft, store, ...others }).handlers;
       const request = JoinRequest.create({ addr: ':2377', level });
       return join?.(request, { peer, signal: new AbortController().signal });
     };
@@ -141,7 +144,7 @@ describe('membership', () => {
           return viewOf(nodes);
         },
       };
-      const { join } = new Membership({ raft, store, log: nullLogger }).handlers;
+      const { join } = new Membership({ raft, store, ...others }).handlers;
       const peer = { role: 'manager', nodeId: 'a', organization: 'c', address: '' } as const;
       const context = { peer, signal: new AbortController().signal };
       const request = JoinRequest.create({ addr: '192.0.2.9:2377' });
@@ -159,7 +162,7 @@ describe('membership', () => {
       },
     } as unknown as Raft;
     const store = { view: viewOf([]) };
-    const { leave } = new Membership({ raft, store, log: nullLogger }).handlers;
+    const { leave } = new Membership({ raft, store, ...others }).handlers;
     const peer = { role: 'manager', nodeId: 'b', organization: 'c', address: '' } as const;
     const context = { peer, signal: new AbortController().signal };
     const request = (raftId: number) =>
@@ -207,4 +210,32 @@ describe('role manager', () => {
   test('all roles as desired → no steps', () => {
     assert.deepEqual(planRoles([node('a', MANAGER, MANAGER), node('b', WORKER, WORKER)], []), []);
   });
+});
+
+test('join: no answer at the advertised address → refused, unless the node is a member or older', async () => {
+  const added: string[] = [];
+  const raft = {
+    status: () => ({ members: [member(1, 'member')] }),
+    addMember: async ({ nodeId }: { nodeId: string }) => {
+      added.push(nodeId);
+      return { raftId: 7, members: [], removed: [] };
+    },
+  } as unknown as Raft;
+  const ids = ['answering', 'silent', 'member', 'older'];
+  const store = { view: viewOf(ids.map((id) => node(id, MANAGER, MANAGER))) };
+  const dialBack = async (address: string, nodeId: string): Promise<void> => {
+    if (`${nodeId} ${address}` !== 'answering 192.0.2.9:2377')
+      throw new ShoalError('unavailable', 'no route');
+  };
+  const { join } = new Membership({ raft, store, ...others, dialBack }).handlers;
+  const ask = async (nodeId: string, request = ownJoinRequest(':2377')) => {
+    const peer = { role: 'manager', nodeId, organization: 'c', address: '192.0.2.9' } as const;
+    return join?.(request, { peer, signal: new AbortController().signal });
+  };
+  const message = /does not reach it at 192.0.2.9:2377.*no route/;
+  await assert.rejects(ask('silent'), { code: 'failed_precondition', message });
+  await ask('answering');
+  await ask('member');
+  await ask('older', { ...ownJoinRequest(':2377'), level: 6 });
+  assert.deepEqual(added, ['answering', 'member', 'older']);
 });

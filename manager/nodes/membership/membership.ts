@@ -3,12 +3,15 @@
  * leader. A member's identity comes from its certificate, never from the request.
  */
 import { isIP } from 'node:net';
-import { ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { CallContext, Handlers } from '#lib/rpc/types';
 import type { Member, Raft } from '#manager/state/raft/types';
 import type { Store } from '#manager/state/store/types';
 import {
+  HealthCheckResponse,
+  HealthCheckResponseServingStatus,
+  type HealthService,
   type JoinRequest,
   JoinResponse,
   type LeaveRequest,
@@ -27,7 +30,14 @@ export interface MembershipDeps {
   readonly log: Logger;
   /** Announces a new manager to the agents at once, before the ones they know can be demoted. */
   readonly onJoined?: () => void;
+  /** Rejects unless the node answers at this address. */
+  dialBack(address: string, nodeId: string): Promise<void>;
 }
+
+export const healthHandlers: Handlers<typeof HealthService> = {
+  check: async () =>
+    HealthCheckResponse.create({ status: HealthCheckResponseServingStatus.SERVING }),
+};
 
 /** Returns `addr` (HOST:PORT). An empty or unspecified host is replaced by `address`. */
 export function reachableAddress(addr: string, address: string): string {
@@ -63,6 +73,7 @@ export class Membership {
     const advice = 'upgrade it first. It has joined, and works as a worker until then';
     const isLacking = (feature: Feature): boolean => levelOfJoin(request) < levelFor(feature);
     refuseUnfitManager(this.#deps.store.view, peer.nodeId, isLacking, advice);
+    if (!isLacking('dialBack')) await this.#requireAnswer(peer.nodeId, address);
     const joined = await this.#deps.raft.addMember({ nodeId: peer.nodeId, address });
     try {
       // Adding the member may have taken long enough for the node to be demoted or removed.
@@ -78,6 +89,22 @@ export class Membership {
       members: joined.members.map(memberMessage),
       removedMembers: joined.removed,
     });
+  }
+
+  /** A member that asks again has lost its log, and must get it back in any case. */
+  async #requireAnswer(nodeId: string, address: string): Promise<void> {
+    if (this.#deps.raft.status().members.some((member) => member.nodeId === nodeId)) return;
+    try {
+      await this.#deps.dialBack(address, nodeId);
+    } catch (error) {
+      if (!isShoalError(error)) throw error;
+      throw new ShoalError(
+        'failed_precondition',
+        `this node cannot become a manager: the leader does not reach it at ${address}, which it ` +
+          `advertises (${error.message}). Open that TCP port to all nodes, also in your provider's ` +
+          'firewall. If the address is wrong, let the node join with another --advertise-addr',
+      );
+    }
   }
 
   /** Checks the desired role, because a demoted node keeps its manager certificate for a moment. */

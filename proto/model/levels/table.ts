@@ -104,6 +104,8 @@ const levels = {
   volumeLookups: 7,
   /** The node's tunnels cross public addresses through WireGuard. */
   encryptedPaths: 7,
+  /** A node that becomes a manager answers on its port before it has joined the others. */
+  dialBack: 7,
   /** As the leader, it turns a job into an ordinary service, and back. */
   migrationForms: 7,
 } as const satisfies Record<string, Level>;

@@ -110,10 +110,13 @@ export async function joinCluster(options: JoinOptions, deps: JoinDeps): Promise
 function silenceAdvice(address: string): string {
   const { host, port } = parseHostPort(address);
   const open = `Firewalls, also a provider's, must let this machine reach port ${port}/tcp of ${host}`;
-  if (isIP(host) === 0 || isPublicAddress(host)) return open;
+  if (isIP(host) === 0) return open;
+  const doubt = isPublicAddress(host)
+    ? 'The manager may also advertise an address that is not its own'
+    : 'That is a private address: if this machine is in another network, the managers must ' +
+      'advertise public ones';
   return (
-    `${open}. That is a private address: if this machine is in another network, the managers must ` +
-    'advertise public ones. On an only manager, "shoal swarm init --force-new-cluster ' +
+    `${open}. ${doubt}. On an only manager, "shoal swarm init --force-new-cluster ` +
     '--advertise-addr PUBLIC_IP" changes that, and keeps the swarm'
   );
 }

@@ -2,6 +2,7 @@
  * The first saved state of a node that enters a swarm: its listen, advertised and data path
  * addresses. Pure.
  */
+import { ShoalError } from '#lib/errors';
 import { isPublicAddress } from '#lib/ip/public-address';
 import type { InitRequest } from '#services/api/backend';
 import {
@@ -9,6 +10,7 @@ import {
   dataPathAddress,
   formatHostPort,
   type Interfaces,
+  isLocal,
   listenAddress,
   parseHostPort,
 } from '../address.ts';
@@ -57,9 +59,20 @@ export function newNodeState(
   };
 }
 
+/** Users copy the flag from `swarm init`. Throws `invalid_argument`. */
+export function refuseLeadersAddress({ advertiseAddr }: NodeState, leader?: string): void {
+  if (advertiseAddr !== leader) return;
+  throw new ShoalError(
+    'invalid_argument',
+    `this node cannot advertise ${leader}, which is the leader's address: leave out ` +
+      "--advertise-addr, or name this machine's own address",
+  );
+}
+
 /**
  * Advice if the operator has named a public address and the leader sees a private one, or the other
- * way round. That matters once the node leads: all others then dial it there.
+ * way round, or an address that the machine lacks and the leader does not see. That matters once the
+ * node leads: all others then dial it there.
  */
 export function addressAdvice(
   { advertiseAddr }: NodeState,
@@ -68,10 +81,12 @@ export function addressAdvice(
 ): string[] {
   const seen = seenChoice(seenAddress, interfaces)?.host;
   const { host } = parseHostPort(advertiseAddr);
-  if (seen === undefined || isPublicAddress(seen) === isPublicAddress(host)) return [];
-  const risk = isPublicAddress(host)
-    ? "If it leads as a manager, the swarm's traffic moves to public addresses"
-    : 'It can be a manager only if all nodes reach that private address';
+  if (seen === undefined || seen === host) return [];
+  if (isPublicAddress(seen) === isPublicAddress(host) && isLocal(host, interfaces)) return [];
+  const risk =
+    isPublicAddress(host) && !isPublicAddress(seen)
+      ? "If it leads as a manager, the swarm's traffic moves to public addresses"
+      : `It can be a manager only if all nodes reach it at ${host}`;
   return [
     `this node advertises ${host}, but the leader sees it at ${seen}. ${risk}. To avoid that, ` +
       `let it leave, and join with --advertise-addr ${seen}`,

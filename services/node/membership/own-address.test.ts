@@ -207,6 +207,12 @@ describe('behind NAT', () => {
     assert.equal(summary(newNodeState(flags, '', here, seen)), `${seen}:2377 ${own} observed`);
   });
 
+  test('join: names another address than the leader sees → advice, unless the machine has it', () => {
+    const typo = newNodeState({ ...noFlags, advertiseAddr: '203.0.113.55' }, '', here, seen);
+    assert.match(addressAdvice(typo, seen, here).join(), /reach it at 203.0.113.55\..*113.5$/);
+    assert.deepEqual(addressAdvice(typo, seen, machine(seen, '203.0.113.55')), []);
+  });
+
   test("the daemon's default is the public address → it is not replaced by the private one", () => {
     assert.equal(currentHost(newNodeState(noFlags, seen, here), seen, here), seen);
   });

@@ -22,9 +22,9 @@ const hosts = ['m1', 'w1', 'w2'] as const;
 const deadlineMs = 60_000;
 const wireguardPort = '51821/udp';
 
-async function join(host: string, role = 'worker') {
+async function join(host: string, role: string, ...flags: readonly string[]) {
   const token = (await lab.mustShoal('m1', `swarm join-token -q ${role}`)).trim();
-  return lab.docker(host, 'swarm', 'join', '--token', token, publicAddress('m1'));
+  return lab.docker(host, 'swarm', 'join', '--token', token, ...flags, publicAddress('m1'));
 }
 
 async function mustJoin(host: string, role = 'worker'): Promise<void> {
@@ -32,9 +32,14 @@ async function mustJoin(host: string, role = 'worker'): Promise<void> {
   assert.equal(code, 0, stderr);
 }
 
-async function assertRefused(host: string, role: string, remedy: RegExp): Promise<void> {
+async function assertRefused(
+  host: string,
+  role: string,
+  remedy: RegExp,
+  ...flags: readonly string[]
+): Promise<void> {
   const nodes = (await lab.nodes('m1')).length;
-  assert.match((await join(host, role)).stderr, remedy);
+  assert.match((await join(host, role, ...flags)).stderr, remedy);
   assert.equal((await lab.nodes('m1')).length, nodes);
   await assertOutside(host);
 }
@@ -83,6 +88,16 @@ function firstTries(): void {
     await lab.lab('open-port', 'w1', wireguardPort);
   });
 
+  test("a manager advertises a wrong address, or the leader's → refused", async () => {
+    const advertising = (address: string, remedy: RegExp) =>
+      assertRefused('w1', 'manager', remedy, '--advertise-addr', address);
+    await advertising(publicAddress('m1'), /which is the leader's address/);
+    await advertising(
+      privateAddress('w1'),
+      /the leader does not reach it at 10\..*--advertise-addr/,
+    );
+  });
+
   test('a machine without WireGuard → refused with the package', async () => {
     await lab.mustExec('w1', 'sh', '-c', 'mount --bind /bin/false "$(command -v wg)"');
     await assertRefused('w1', 'worker', /this machine lacks it.*wireguard-tools/);
@@ -102,7 +117,11 @@ function firstTries(): void {
 function runningSwarm(): void {
   test('joins without flags → each node is known by its public address', async () => {
     await lab.mustShoal('m1', `swarm init --advertise-addr ${publicAddress('m1')}`);
-    await Promise.all([mustJoin('w1'), mustJoin('w2')]);
+    const wire = await lab.capture(async () => {
+      await Promise.all([mustJoin('w1'), mustJoin('w2')]);
+    });
+    // No probe for an address of containers has left a machine: 10.240.0.1, and the probes' port.
+    assert.doesNotMatch(wire.toString('hex'), /0af00001[0-9a-f]{4}2746/);
     for (const { Description, Status } of await lab.nodes('m1')) {
       const own = await lab.mustDocker(Description.Hostname, 'info', '-f', '{{.Swarm.NodeAddr}}');
       const address = publicAddress(Description.Hostname);
