@@ -177,10 +177,14 @@ function runningSwarm(): void {
       );
       return true;
     });
+    const [lost] = await containersOf(lab, 'all', 'plain');
     await lab.lab('power-off', 'm1');
     await waitFor('another leader', deadlineMs, async () => (await lab.leader('w1')) !== 'm1');
     await lab.lab('power-on', 'm1');
-    await lab.awaitRunning('m1', 'all', hosts.length);
+    await waitFor('a new task on m1', deadlineMs, async () => {
+      const [first] = await containersOf(lab, 'all', 'plain');
+      return first?.host === 'm1' && first.taskId !== lost?.taskId;
+    });
     await assertLargePagesCross();
   });
 }
