@@ -23,7 +23,10 @@ export async function dialBack(
 ): Promise<void> {
   const channel = connections.open(address, nodeId);
   try {
-    await createClient(HealthService, channel).check({ service: '' }, { deadlineMs: dialDeadlineMs });
+    await createClient(HealthService, channel).check(
+      { service: '' },
+      { deadlineMs: dialDeadlineMs },
+    );
   } finally {
     channel.close();
   }
