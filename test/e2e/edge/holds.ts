@@ -9,8 +9,8 @@ import { at, lab, postingClients, servedEverywhere, shown, withoutLeader } from 
 
 const host = 'single.internal';
 
-async function assertUnnoticed(work: () => Promise<unknown>): Promise<void> {
-  const clients = await postingClients(host);
+export async function assertUnnoticed(work: () => Promise<unknown>, site = host): Promise<void> {
+  const clients = await postingClients(site);
   const load = new Load(
     clients.map((client, index) => ({ ...client, isHttp2: index % 2 === 0, patienceMs: 60_000 })),
   );

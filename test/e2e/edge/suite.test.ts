@@ -14,6 +14,7 @@ import { problemTests } from './problems.ts';
 import { releaseTests } from './releases.ts';
 import { routeTests } from './routes.ts';
 import { traefikTests } from './traefik.ts';
+import { upstreamTests } from './upstreams.ts';
 
 describe('three managers and a worker', () => {
   before(() => lab.start());
@@ -21,6 +22,7 @@ describe('three managers and a worker', () => {
 
   describe('routes', routeTests);
   describe('holds', holdTests);
+  describe('services behind a route', upstreamTests);
   describe('access logs', accessLogTests);
   describe('problems', long, problemTests);
   describe('a floating address', floatingTests);

@@ -1,8 +1,8 @@
 // An application that makes updates hard: it listens late, and exits at once on SIGTERM.
 // Port 8080 speaks HTTP/1.1 and echoes on WebSockets; port 9090 answers like a gRPC server.
-// With TLS_PEM, port 8443 speaks HTTPS.
+// With TLS_PEM, port 8443 speaks HTTPS. With NEXT, it asks that service before each answer.
 import { createHash } from 'node:crypto';
-import { createServer } from 'node:http';
+import { createServer, get } from 'node:http';
 import { createServer as createHttp2Server } from 'node:http2';
 import { createServer as createHttpsServer } from 'node:https';
 import { hostname } from 'node:os';
@@ -11,6 +11,13 @@ const { VERSION = '1', LISTEN_AFTER_MS = '0', FAIL_EVERY = '0', HANG_EVERY = '0'
 const kibibyte = 'x'.repeat(1024);
 const task = hostname();
 let count = 0;
+
+function askNext(response, then) {
+  const fail = () => response.writeHead(502).end();
+  get(`http://${process.env.NEXT}:8080/`, { agent: false }, (next) =>
+    next.resume().on('end', next.statusCode === 200 ? then : fail),
+  ).on('error', fail);
+}
 
 const server = createServer((request, response) => {
   const { url, headers } = request;
@@ -21,7 +28,8 @@ const server = createServer((request, response) => {
   response.statusCode = ++count % Number(FAIL_EVERY) === 0 ? 500 : 200;
   if (count % Number(HANG_EVERY) === 0) return;
   const answer = () => response.end(JSON.stringify({ version: VERSION, task, url, headers }));
-  request.resume().on('end', () => (waitMs > 0 ? setTimeout(answer, waitMs) : answer()));
+  const work = () => (waitMs > 0 ? setTimeout(answer, waitMs) : answer());
+  request.resume().on('end', () => (process.env.NEXT ? askNext(response, work) : work()));
 });
 server.keepAliveTimeout = 600_000;
 server.on('upgrade', ({ headers }, socket) => {
