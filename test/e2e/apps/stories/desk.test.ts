@@ -1,13 +1,12 @@
 /** The Django application in `../desk`: harmless changes need no consent, although it has flaws. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { gitToolsPath, skipWithoutGitTools } from '../../../support/git-tools.ts';
 import { encrypt } from '../../support/age.ts';
-import { mustRun } from '../../support/command.ts';
 import { waitFor } from '../../support/wait.ts';
+import { Checkout } from '../checkout.ts';
 import { request } from '../clients/curl.ts';
 import { AppsLab, deadlineMs } from '../lab.ts';
 
@@ -20,41 +19,15 @@ function visit(path: string, ...flags: readonly string[]): Promise<string> {
 }
 
 /** A checkout of the application, and its stack. */
-class Desk {
+class Desk extends Checkout {
   readonly #stack: string;
-  readonly #flags: string;
-  readonly #folder: string;
   #tickets = 0;
 
-  constructor(stack: string, flags: string) {
-    this.#stack = stack;
-    this.#flags = flags;
-    this.#folder = join(lab.directory, stack);
-    cpSync(join(import.meta.dirname, '..', 'desk'), this.#folder, { recursive: true });
-  }
-
-  write(name: string, text: string): void {
-    writeFileSync(join(this.#folder, name), text);
-  }
-
-  read(name: string): string {
-    return readFileSync(join(this.#folder, name), 'utf8');
-  }
-
-  edit(name: string, from: string, to: string): void {
-    assert.ok(this.read(name).includes(from), `${name} has ${from}`);
-    this.write(name, this.read(name).replace(from, to));
-  }
-
-  /** Runs without a terminal, as in a pipeline. Throws unless the exit code is 0. */
-  deploy(...more: readonly string[]): Promise<string> {
-    const words =
-      `stack deploy --build --env-file .env -c compose.yml ${this.#flags} ${this.#stack}`.split(
-        ' ',
-      );
+  constructor(stack: string, more: string) {
     const env = { PATH: `${process.env.PATH}:${gitToolsPath}`, SOPS_AGE_KEY_FILE: keyFile };
-    const command = ['-C', this.#folder, 'node', ...lab.cliArguments([...words, ...more])];
-    return mustRun('env', command, { env });
+    const flags = `--build --env-file .env -c compose.yml ${more}`;
+    super(lab, { project: 'desk', stack, flags, env });
+    this.#stack = stack;
   }
 
   /** Each service with data writes some. The page must then show this text, and all tickets. */
