@@ -5,9 +5,9 @@ import type { Metric } from '../../measure/report.ts';
 import { runRounds } from '../skeleton/rounds.ts';
 import { deployments } from './deployments.ts';
 import { healthChecks } from './health.ts';
+import { lostRequests } from './lost-requests.ts';
 import { pgbench, postgresAway } from './postgres.ts';
 import { registry } from './registry.ts';
-import { volumeUpdates } from './volume-updates.ts';
 
 function deploymentMetrics(name: string): Metric[] {
   return [
@@ -23,17 +23,20 @@ function deploymentMetrics(name: string): Metric[] {
   ];
 }
 
+function requestMetrics(layout: string, subject: string): Metric[] {
+  const what = `failed requests in 20 updates of ${subject}`;
+  return [
+    { id: `${layout}Failed`, what, unit: '', goal: valueAtMost(0) },
+    { id: `${layout}Sent`, what: '  of', unit: '' },
+    { id: `${layout}Wait`, what: '  the slowest answer', unit: 's' },
+  ];
+}
+
 const metrics: readonly Metric[] = [
   ...deploymentMetrics('shop'),
   ...deploymentMetrics('wordpress'),
-  {
-    id: 'volumeFailed',
-    what: 'failed requests in 20 updates of one replica with a volume',
-    unit: '',
-    goal: valueAtMost(0),
-  },
-  { id: 'volumeSent', what: '  of', unit: '' },
-  { id: 'volumeWait', what: '  the slowest answer', unit: 's' },
+  ...requestMetrics('volume', 'one replica with a volume'),
+  ...requestMetrics('django', 'Django behind nginx'),
   { id: 'away', what: 'PostgreSQL away in an update', unit: 's' },
   { id: 'awayOwn', what: '  its own stop and start', unit: 's', isControl: true },
   { id: 'awayMore', what: '  the rest', unit: 's', goal: valueAtMost(0.4) },
@@ -53,11 +56,12 @@ const metrics: readonly Metric[] = [
 const differences = `Both sides pull from the same registry into empty image stores, and get the same stack files.
 These use host ports and dnsrr, because Docker's mesh and service addresses need IPVS. The sides differ here:
 - The clients of PostgreSQL use a service address on Shoal, and the task's address on Docker.
-- The replica with a volume has a route on Shoal, and Traefik in front of it on Docker.
+- The replica with a volume, and Django's nginx, have a route on Shoal, and Traefik in front on Docker.
+- That nginx uses Django's service address on Shoal, and looks the task up each second on Docker.
 - The health check is --health-http on Shoal, and busybox's wget on Docker.`;
 
 export function runApps(options: BenchOptions): Promise<boolean> {
-  const measurements = [...deployments, volumeUpdates, postgresAway, pgbench, healthChecks];
+  const measurements = [...deployments, ...lostRequests, postgresAway, pgbench, healthChecks];
   const labSettings = {
     SHOAL_LAB_ROOT: process.env.SHOAL_LAB_ROOT || 'debian13',
     SHOALD_ARGS: `--insecure-registry ${registry}`,
