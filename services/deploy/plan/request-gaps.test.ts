@@ -37,6 +37,10 @@ const cases: readonly (readonly [string, string, RegExp?])[] = [
   ['nothing mentions it', `${chain}, ${changed('cache')}`, /s_cache is replaced, if they need it/],
   ['it has clients of its own', `${chain}, ${changed('mqtt', 'ports: ["1883:1883"]')}`],
   ['a worker', `${chain}, ${changed('worker', 'depends_on: [db]')}`],
+  [
+    'a worker with the image of the routed service',
+    `${changed('web', 'deploy: {labels: {shoal.route: "a.test:80"}}')}, ${changed('worker')}`,
+  ],
   ['a migration', `${nginx()}, ${changed('migrate', 'restart: "no"')}`],
   ['it keeps its tasks', `${nginx()}, web: {image: app, deploy: {labels: {a: vN}}}`],
   ['another replica serves', `${nginx()}, ${changed('web', 'deploy: {replicas: 2}')}`],

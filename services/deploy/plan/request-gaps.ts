@@ -36,6 +36,8 @@ function partOf(spec: ServiceSpecJson): Part {
   };
 }
 
+const imageOf = ({ spec }: Part): string => spec.TaskTemplate.ContainerSpec.Image;
+
 function isReplaced({ before, after }: ServiceChange): boolean {
   if (before === undefined || after === undefined) return false;
   if (replicasOf(before.Spec) === 0 || replicasOf(after) === 0) return false;
@@ -59,9 +61,13 @@ function dials({ spec }: Part, { name, key }: Part, configs: readonly DataSpecJs
     .some((dialled) => [name, key].some((own) => own.toLowerCase() === dialled.name));
 }
 
-/** The files say nothing of who uses the service: it has no clients of its own, and no dependents. */
+/**
+ * The files say nothing of who uses the service: it has no clients of its own, and no dependents. With
+ * the image of the routed service, it is that application's worker.
+ */
 function isUnexplained(part: Part, front: Part, parts: readonly Part[]): boolean {
   if (part.isRouted || part.dependencies.includes(front.name)) return false;
+  if (imageOf(part) === imageOf(front)) return false;
   if (front.dependencies.length === 0) return true;
   const hasClients = Boolean(part.spec.EndpointSpec?.Ports?.length);
   const isNamed = parts.some(({ dependencies }) => dependencies.includes(part.name));
@@ -76,8 +82,7 @@ function gap(front: Part, { name }: Part, text: string, Remedy: string): Finding
 /** `chain` has the routed service and those that it depends on. */
 function staleAddresses(front: Part, chain: readonly Part[], part: Part): Finding[] {
   const proxy = chain.find(
-    ({ spec, dependencies }) =>
-      dependencies.includes(part.name) && resolvingOnce.test(spec.TaskTemplate.ContainerSpec.Image),
+    (one) => one.dependencies.includes(part.name) && resolvingOnce.test(imageOf(one)),
   );
   if (proxy === undefined || part.spec.EndpointSpec?.Mode !== 'dnsrr') return [];
   const text = `fail once ${part.name} has a new address, unless ${proxy.name} looks it up again`;
