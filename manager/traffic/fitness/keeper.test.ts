@@ -156,3 +156,14 @@ test("fitness: the leader's disk is slow → it hands over only to managers that
   await scene.after(120);
   assert.deepEqual(scene.successors, ['c']);
 });
+
+test('lead: Raft reaches the managers, but no node has a session → handed to the next one, not at once', async (t) => {
+  const scene = await Scene.start(t);
+  await scene.setDown('b');
+  await scene.after(60);
+  await scene.setDown('c');
+  await scene.after(7);
+  assert.deepEqual(scene.successors, []);
+  await scene.after(10);
+  assert.deepEqual(scene.successors, ['b']);
+});

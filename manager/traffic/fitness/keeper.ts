@@ -18,10 +18,13 @@ import { deepEqual } from '#proto/model/equal';
 import type { Sights } from '../network-tables/sight.ts';
 import { judgeFitness } from './judge.ts';
 import { lookMs, type Streaks } from './streaks.ts';
-import { handoverOf, leadsWithSlowDisk } from './successor.ts';
+import { type Handover, handoverOf, heirOfUndialled, leadsWithSlowDisk } from './successor.ts';
 
 /** The swarm takes no writes during a handover, so one that has failed is not repeated at once. */
 const handoverPauseMs = 30_000;
+
+/** Longer than nodes need to find a new leader, and shorter than it waits for those whose machines are up. */
+const undialledMs = 10_000;
 
 const fit = NodeFitness.create();
 
@@ -41,6 +44,7 @@ export class FitnessKeeper extends ReconcileLoop {
   #streaks: Streaks = new Map();
   /** On the monotonic clock. */
   #handoverAtMs = Number.NEGATIVE_INFINITY;
+  #undialledSinceMs: number | undefined;
 
   constructor(deps: FitnessKeeperDeps) {
     const subscribe = wakeOn(deps.store, matters);
@@ -59,7 +63,8 @@ export class FitnessKeeper extends ReconcileLoop {
     } finally {
       await pause(clock, lookMs, signal);
     }
-    if (this.#streaks.size > 0 || leadsWithSlowDisk(store.view, raft.status())) this.wake();
+    const isWatching = this.#streaks.size > 0 || this.#undialledSinceMs !== undefined;
+    if (isWatching || leadsWithSlowDisk(store.view, raft.status())) this.wake();
     return clock.now() + fullReconcilePeriodMs;
   }
 
@@ -83,11 +88,21 @@ export class FitnessKeeper extends ReconcileLoop {
 
   async #handOver(signal: AbortSignal): Promise<void> {
     const { store, sights, raft, clock, log } = this.#deps;
-    const handover = handoverOf(store.view, sights, raft.status());
+    const handover = handoverOf(store.view, sights, raft.status()) ?? this.#ifUndialled();
     if (handover === undefined || clock.monotonic() - this.#handoverAtMs < handoverPauseMs) return;
     this.#handoverAtMs = clock.monotonic();
     const { to, cause } = handover;
     log.warn('handing the lead to a fitter manager', { to: to.nodeId, cause });
     await abortable(raft.transferLeadership(to.raftId, cause), signal);
+  }
+
+  #ifUndialled(): Handover | undefined {
+    const { store, sights, raft, clock } = this.#deps;
+    const to = heirOfUndialled(store.view, sights, raft.status());
+    const sinceMs = this.#undialledSinceMs ?? clock.monotonic();
+    this.#undialledSinceMs = to && sinceMs;
+    return to && clock.monotonic() - sinceMs >= undialledMs
+      ? { to, cause: 'broken-link' }
+      : undefined;
   }
 }

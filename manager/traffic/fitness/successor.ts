@@ -1,6 +1,7 @@
 /** Finds a manager that should lead, because it has better links or a faster disk than the leader. Pure. */
 import type { HandoverCause, MemberStatus, RaftStatus } from '#manager/state/raft/types';
 import type { ReadTx } from '#manager/state/store/types';
+import { type Node, NodeStatusState } from '#proto/gen/swarm';
 import { hasSlowDisk, hasStalledDisk } from '#proto/model/node/conditions';
 import type { Sights } from '../network-tables/sight.ts';
 
@@ -15,8 +16,28 @@ function ownIdOf({ raftId, members }: Status): string {
   return members.find((member) => member.raftId === raftId)?.nodeId ?? '';
 }
 
+const isReady = (node: Node | undefined): boolean => node?.status?.state === NodeStatusState.READY;
+
 export function leadsWithSlowDisk(view: ReadTx, status: Status): boolean {
   return hasSlowDisk(view.node.get(ownIdOf(status))?.description?.conditions);
+}
+
+/**
+ * The manager to try next if no other node gets a session with this leader, although Raft reaches that
+ * manager. Raft needs only one end of a link to dial, but the nodes must dial the leader. Nothing tells
+ * which manager they can dial, so the managers take turns.
+ */
+export function heirOfUndialled(
+  view: ReadTx,
+  sights: Sights,
+  status: Status,
+): MemberStatus | undefined {
+  const ownId = ownIdOf(status);
+  const voters = status.members.filter(({ learner, reachable }) => reachable && !learner);
+  const others = voters.filter(({ nodeId }) => nodeId !== ownId);
+  const heir = others.find(({ raftId }) => raftId > status.raftId) ?? others[0];
+  if (!heir || isReady(view.node.get(heir.nodeId)) || !sights.sightOf(ownId)) return undefined;
+  return view.node.all().every((node) => node.id === ownId || !isReady(node)) ? heir : undefined;
 }
 
 /**
