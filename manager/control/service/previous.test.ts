@@ -120,6 +120,36 @@ test('a second change comes before the orchestrator has seen the first → neith
   }
 });
 
+test('an update is rolled back before its task has lasted → a second rollback is refused', async () => {
+  const cluster = await running({ replicas: 1 });
+  await cluster.update({ image: 'app:2' });
+  await cluster.runUntil(() => cluster.picture === '1 app:2');
+  await cluster.rollBack();
+  await assert.rejects(cluster.rollBack(), errorWith('failed_precondition', 'never fully'));
+});
+
+test('a release follows an update that has only just replaced all tasks → they serve on', async () => {
+  const cluster = await running({ replicas: 1 });
+  await cluster.update({ image: 'app:2' });
+  await cluster.runUntil(() => cluster.picture === '1 app:2');
+  await cluster.update({ image: 'app:3', steps: '50%:manual' });
+  await cluster.run(1_000);
+  assert.equal(cluster.picture, '1 app:2, 1 app:3');
+  await cluster.rollBack();
+  assert.equal(await rolledBack(cluster), '1 app:1');
+});
+
+test('no spec has worked, and an old task serves → the failed spec is not the stable one', async () => {
+  const cluster = await running({ image: 'bad:1' });
+  cluster.behave = (task) => (imageOf(task) === 'bad:3' ? 'fails' : 'healthy');
+  await cluster.update({ image: 'app:2' });
+  await cluster.runUntil(() => cluster.picture === '2 app:2');
+  await cluster.update({ image: 'bad:3' });
+  await cluster.runUntil(() => stateOf(cluster) === PAUSED);
+  await cluster.update({ image: 'app:4', steps: '50%:manual' });
+  assert.equal(cluster.web.previousSpec, undefined);
+});
+
 test('scaling during a rollback → it goes on as a rollback', async () => {
   const cluster = await paused();
   await cluster.rollBack();

@@ -7,6 +7,7 @@ import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
 import type { ReadTx } from '#manager/state/store/types';
+import { provenTasks } from '#manager/tasks/orchestrator/update/outcome';
 import {
   ReleaseStatus,
   ReleaseStatusState,
@@ -16,6 +17,7 @@ import {
   TaskSpec,
   UpdateStatus,
   UpdateStatusUpdateState,
+  type Version,
 } from '#proto/gen/swarm';
 import { obstacleOf } from '#proto/model/release/obstacles';
 import { canaryCount, openRelease, releasePolicyOf } from '#proto/model/release/release';
@@ -67,11 +69,11 @@ export function hasSameContainer(view: ReadTx, left = noSpec, right = noSpec): b
 }
 
 /**
- * The spec that a release keeps serving: the last one that has worked, or else the one that runs.
- * Undefined if no task runs: then there is no traffic to protect.
+ * The spec that a release keeps serving: the last one that has worked, or else the current one if some
+ * of its tasks have lasted. Undefined if there is none, or no task runs: then there is nothing to protect.
  */
 export function stableOf(
-  { view, revisions }: ReleaseScope,
+  { view, revisions, nowMs }: ReleaseScope,
   service: Service,
 ): Previous | undefined {
   const { spec, specVersion, previousSpec, previousSpecVersion } = service;
@@ -83,7 +85,8 @@ export function stableOf(
   const { spec: ran, specVersion: ranVersion } = service.earlierRevision ?? {};
   if (ran !== undefined) return { previousSpec: ran, previousSpecVersion: ranVersion };
   const working = lastWorking(service, revisions);
-  return working.previousSpec === undefined ? current : working;
+  if (working.previousSpec !== undefined) return working;
+  return provenTasks(view, service, nowMs).length > 0 ? current : undefined;
 }
 
 function started(scope: ReleaseScope, before: Service, after: Service): Service {
@@ -95,7 +98,7 @@ function started(scope: ReleaseScope, before: Service, after: Service): Service 
   const release = ReleaseStatus.create({
     revision: must(revisions.at(-1), 'the current spec is a revision').number + 1,
     canarySpecVersion: after.specVersion,
-    stableSpecVersion: after.previousSpecVersion,
+    stableSpecVersion: newestStableVersion(view, before, after),
     stableRevision:
       open?.state === HOLDING
         ? open.stableRevision
@@ -113,6 +116,19 @@ function started(scope: ReleaseScope, before: Service, after: Service): Service 
     message: 'update in progress',
   });
   return { ...after, release, updateStatus };
+}
+
+/**
+ * Tasks with a later version stop at once. If an unfinished update has made most of those that serve,
+ * they stay beside the stable ones.
+ */
+function newestStableVersion(view: ReadTx, before: Service, after: Service): Version | undefined {
+  const open = openRelease(before);
+  if (open) return open.state === HOLDING ? open.stableSpecVersion : after.previousSpecVersion;
+  const serving = view.task.where('service', before.id).filter(isServing);
+  const stableIndex = after.previousSpecVersion?.index ?? 0;
+  const later = serving.filter(({ specVersion }) => (specVersion?.index ?? 0) > stableIndex);
+  return later.length * 2 > serving.length ? before.specVersion : after.previousSpecVersion;
 }
 
 /** The old tasks that a promoted blue-green release keeps must not serve again. */

@@ -27,6 +27,8 @@ import { measuredMs } from './run-times.ts';
 
 /** If its node has not measured a task, this much of its life may have gone into waiting and pulling. */
 const startMsMax = 60_000;
+/** Without a failure, this much of a monitor period is proof enough. The period can be hours. */
+const proofMsMax = 5_000;
 
 /** The history of the service, in which each revision has its outcome. */
 export function judgedRevisions(view: ReadTx, service: Service, nowMs: number): ServiceRevision[] {
@@ -48,25 +50,44 @@ function outcomeByTasks(
   if (openRelease(service) || service.earlierRevision) return undefined;
   const recorded = revisions.at(-1)?.outcome;
   if (recorded === Outcome.WORKED && wasMonitored(service, revisions)) return undefined;
-  const defaultLog = view.cluster.all()[0]?.spec?.taskDefaults?.logDriver;
   const tasks = view.task.where('service', service.id);
-  const own = tasks.filter((it) => matchesSpec(it, service, view.node.get(it.nodeId), defaultLog));
-  const { monitorMs } = updateConfigOf(service.spec);
-  const hasLasted = (task: Task): boolean => isDone(task) || ranMs(task, nowMs) >= monitorMs;
-  const hasFailures = own.some(hasFailed);
+  const own = ownTasks(view, service);
   if (recorded === Outcome.WORKED) {
     // The orchestrator has not begun the update yet.
     if (own.length === 0 && tasks.some(isWanted)) return Outcome.UNFINISHED;
-    return hasFailures && !own.some(hasLasted) ? Outcome.FAILED : undefined;
+    const hasLasted = lastingTest(service, own, nowMs);
+    return own.some(hasFailed) && !own.some(hasLasted) ? Outcome.FAILED : undefined;
   }
-  // A task in a crash loop runs, too, for a moment.
-  const isDoubted = hasFailures || recorded !== Outcome.OPEN;
-  const sound = own.filter(
-    (it) => isDone(it) || (isWanted(it) && runsReady(it) && (!isDoubted || hasLasted(it))),
-  );
+  const sound = provenTasks(view, service, nowMs);
   const needed = service.spec?.replicated ? desiredReplicas(service) : 0;
   const isWhole = sound.length >= Math.max(1, needed, tasks.filter(isWanted).length);
   return isWhole ? Outcome.WORKED : undefined;
+}
+
+/** The tasks with the current spec that serve and have lasted. In a crash loop, tasks run, too. */
+export function provenTasks(view: ReadTx, service: Service, nowMs: number): Task[] {
+  const own = ownTasks(view, service);
+  const serving = own.filter((it) => isDone(it) || (isWanted(it) && runsReady(it)));
+  return serving.filter(lastingTest(service, own, nowMs));
+}
+
+function ownTasks(view: ReadTx, service: Service): Task[] {
+  const defaultLog = view.cluster.all()[0]?.spec?.taskDefaults?.logDriver;
+  return view.task
+    .where('service', service.id)
+    .filter((task) => matchesSpec(task, service, view.node.get(task.nodeId), defaultLog));
+}
+
+function lastingTest(service: Service, own: readonly Task[], nowMs: number) {
+  const { monitorMs } = updateConfigOf(service.spec);
+  const isDoubted = own.some(hasFailed);
+  return (task: Task): boolean => {
+    if (isDone(task)) return true;
+    if (!isDoubted) return ranMs(task, nowMs) >= Math.min(monitorMs, proofMsMax);
+    // The report of the next crash may be late. A node confirms the period if the task asks for that.
+    const confirmedMs = task.monitor && measuredMs(task.status);
+    return (confirmedMs ?? ranMs(task, nowMs)) >= monitorMs;
+  };
 }
 
 /** Whether an update to the service's container has completed, which a failure would have prevented. */
