@@ -7,7 +7,8 @@ import { explainHeldTasks } from '../depends-on/hold.ts';
 import type { Draft } from '../draft.ts';
 import { activeTasks, compareAge, isPreparing, type Slot, type SlotKey } from '../slot.ts';
 import { endedByItself, hasEnded, mustLeave, runState } from '../task.ts';
-import { stopsFirst } from '../update/config.ts';
+import { isRollback, stopsFirst } from '../update/config.ts';
+import { isDirty } from '../update/dirty.ts';
 import { isPaused } from '../update/status.ts';
 import { dropPausedReplacements, noteHandOver, taskToReplace } from '../update/stop-first.ts';
 import {
@@ -55,7 +56,9 @@ function retire(draft: Draft, key: SlotKey, task: Task, mayReplace: boolean): vo
   // An operation on volumes only interrupts a task, so it is replaced even on a paused node.
   const isInterrupted = task.stoppedFor !== '' && !endedByItself(task);
   const old = taskToReplace(draft, key, [task]);
-  const keepsOld = old !== undefined && isPaused(draft.service);
+  // A rollback decides itself when it is the turn of a slot that still serves.
+  const isUndone = isRollback(draft.service) && isDirty(draft, task);
+  const keepsOld = old !== undefined && (isPaused(draft.service) || isUndone);
   if (
     hasSuccessor ||
     keepsOld ||

@@ -12,6 +12,7 @@ import { awaitedTask } from '../holds/awaited-task.ts';
 import { replaceTasks } from '../restart/restart.ts';
 import { blockingNode } from '../restart/unfit-node.ts';
 import { activeTasks, type SlotKey } from '../slot.ts';
+import { specVersionOf } from '../task.ts';
 import { isRollback, updateConfig } from './config.ts';
 import { assessSlots, hasFailed } from './failure.ts';
 import { makeRoom } from './make-room.ts';
@@ -139,7 +140,7 @@ function startPending(
   const ready = states.filter((state) => !isUnready(state));
   let spare = spareReplicas(draft) - ready.filter((it) => it.progress.kind === 'starting').length;
   // Unready replicas go first: they have nothing to lose, and the update may mend them.
-  for (const state of [...states.filter(isUnready), ...ready]) {
+  for (const state of [...states.filter(isUnready), ...inTurn(draft, ready)]) {
     const { key, progress } = state;
     if (busy >= slotsMax) return;
     if (progress.kind !== 'pending' || awaitedDrain(draft, key) !== '') continue;
@@ -157,6 +158,16 @@ function startPending(
     replaceTasks(draft, key, retired);
     busy++;
   }
+}
+
+/** A rollback replaces the newest tasks first, because the older ones may be all that serves. */
+function inTurn({ service }: Draft, states: readonly SlotState[]): readonly SlotState[] {
+  if (!isRollback(service)) return states;
+  const versionOf = ({ progress }: SlotState): number =>
+    progress.kind === 'pending'
+      ? Math.min(...progress.old.map(specVersionOf), Number.MAX_VALUE)
+      : 0;
+  return states.toSorted((a, b) => versionOf(b) - versionOf(a));
 }
 
 /**
