@@ -6,13 +6,14 @@ import { runsReady } from '#proto/model/ready';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
 import type { Draft } from '../draft.ts';
 import { isFilled } from '../filled.ts';
+import { stopAwaitingSuccessor } from '../holds/planned-stops.ts';
 import { firstDesiredState } from '../restart/delay.ts';
 import { activeTasks, representatives, type Slot, type SlotKey } from '../slot.ts';
 import { isRollback } from '../update/config.ts';
 import { isDirty } from '../update/dirty.ts';
 
 /** More than `worthOf` any other slot. */
-const pinnedWorth = 3;
+const pinnedWorth = 4;
 
 /** Adds and removes slots to match `replicas`, and returns the remaining ones. Pinned slots go last. */
 export function scale(
@@ -57,13 +58,15 @@ function bestOf(draft: Draft, slots: readonly Slot[], isPinned: (slot: Slot) => 
 
 /**
  * While an update is open, serving counts more than spreading, and a spec that has worked more than one
- * that may crash in a moment. That is the old spec, unless a rollback is under way.
+ * that may crash in a moment. That is the old spec, unless a rollback is under way. If no slot serves,
+ * requests wait only as long as one with a planned stop is left.
  */
 function worthOf(draft: Draft, slot: Slot): number {
   if (!isUpdateOpen(draft.service)) return 0;
   const serving = activeTasks(slot).filter(runsReady);
   const isProven = (task: Task): boolean => isDirty(draft, task) !== isRollback(draft.service);
-  return Number(serving.length > 0) + Number(serving.some(isProven));
+  if (serving.length > 0) return serving.some(isProven) ? 3 : 2;
+  return stopAwaitingSuccessor(draft.service, slot) ? 1 : 0;
 }
 
 function isPresent(slot: Slot): boolean {
