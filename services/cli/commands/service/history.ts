@@ -72,6 +72,7 @@ function columnsAt(nowMs: number, trunc: boolean): readonly Column<RevisionJson>
     { name: 'Changes', cell: (one) => changeLines(one).join('; '), hidden: true },
     { name: 'Current', cell: ({ Current }) => Current, hidden: true },
     { name: 'Image', cell: ({ Image }) => Image, hidden: true },
+    { name: 'Outcome', cell: ({ Outcome = '' }) => Outcome, hidden: true },
   ];
 }
 
