@@ -165,6 +165,22 @@ export function dashboardTests(): void {
     await see(/Scaled.*Rolled back to revision 1.*Updated.*Created/);
   });
 
+  it('a rollback would undo a restart, or deploy a failed revision → the dialog says so', async () => {
+    const offers = async (text: string | RegExp): Promise<void> => {
+      await button('Roll back').click();
+      await see(text, 'dialog');
+      await page.keyboard.press('Escape');
+    };
+    await lab.mustShoal('m1', 'service update -q --force seen');
+    await offers('only undoes a restart');
+    const failing = 'service update -q --update-failure-action rollback --entrypoint /none seen';
+    assert.equal((await lab.shoal('m1', ...failing.split(' '))).code, 1);
+    await offers(/revision 6 has failed/);
+    await page.locator('.history li:has(.number:text-is("6"))').getByText('Restore').click();
+    await see('Revision 6 has failed, and this deploys it again', 'dialog');
+    await page.keyboard.press('Escape');
+  });
+
   it('a stack → its secret and config name their user, and its network verifies', async () => {
     await deployShop();
     await section('Stacks');
@@ -206,6 +222,9 @@ export function dashboardTests(): void {
     await see('tier', 'dialog .changes');
     await confirm();
     await see(/Rollback to deployment 1.*Succeeded/, '.history');
+    await button('Roll back').click();
+    await see('To go further back', 'dialog');
+    await page.keyboard.press('Escape');
     await section('Events');
     await see('deployment 3, a rollback to 1, succeeded');
     await section('Cluster');
