@@ -62,7 +62,11 @@ function restartCheck(cluster: SimCluster): () => void {
     const [task, other] = tasks.filter(({ status }) => (status?.state ?? 0) <= TaskState.RUNNING);
     // With a second task, one of them also waits for the other to stop.
     const id = task?.desiredState === TaskState.READY && other === undefined ? task.id : '';
-    if (id === '' || id !== held.id) held = { id, sinceMs: cluster.nowMs };
+    // A leader takes a while to step down after a paused manager has cost it the quorum.
+    const mayLackQuorum = cluster
+      .faultsSince(cluster.nowMs)
+      .some(({ kind, hosts }) => kind === 'pause' && hosts.some((it) => it.daemon?.manager));
+    if (id === '' || id !== held.id || mayLackQuorum) held = { id, sinceMs: cluster.nowMs };
     const waitedMs = Math.round(cluster.nowMs - Math.max(held.sinceMs, leadership.steadySinceMs));
     if (waitedMs <= restartDelayMs + lateMsMax) return;
     const facts = `${name} has waited for ${waitedMs} ms, with a delay of ${restartDelayMs} ms`;

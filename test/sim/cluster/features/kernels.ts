@@ -176,7 +176,9 @@ class Kernels {
     const cluster = this.#cluster;
     const deletedAtMs = cluster.nowMs;
     for (;;) {
-      await cluster.sleep(pick(random, patiencesMs));
+      // An object may return meanwhile, and then go with its node, which may join again.
+      const untilMs = cluster.nowMs + pick(random, patiencesMs);
+      while (cluster.nowMs < untilMs && missing() !== undefined) await cluster.sleep(pollMs);
       if (missing() === undefined) return;
       const { value = [] } = await cluster.attempt('network verify', () =>
         (cluster.leader ?? host).call(async ({ node }) => {

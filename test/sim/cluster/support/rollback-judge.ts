@@ -41,10 +41,12 @@ const serves = (task: Task): boolean => isWanted(task) && isRunning(task) && !is
 
 export class RollbackJudge {
   readonly #cluster: SimCluster;
-  /** The versions that have failed an update with a bad image, or whose release was aborted. */
+  /** The versions with a bad image, or whose release was aborted. */
   readonly #rejected = new Set<number>();
   /** The versions that a user has asked for by the number of a revision. */
   readonly named = new Set<number>();
+  /** The version of the last spec that has had a single replica. */
+  #singleVersion: number | undefined;
 
   constructor(cluster: SimCluster, name: string) {
     this.#cluster = cluster;
@@ -58,6 +60,7 @@ export class RollbackJudge {
         }
       }
       if (before !== service) this.#judgeChange(before, service);
+      if (replicasOf(service) === 1) this.#singleVersion = service.specVersion?.index;
       this.#judgeStops(before, service, changes);
     });
   }
@@ -73,7 +76,8 @@ export class RollbackJudge {
         cluster.fail('no rollback deploys a failed version unasked', facts);
       }
     }
-    if (to === from && isPaused(before) && replicasOf(before) !== replicasOf(after)) {
+    const isScaled = to === from && !isRollback(after) && replicasOf(before) !== replicasOf(after);
+    if (isScaled && isPaused(before)) {
       cluster.count('paused updates that were scaled');
       const facts = `${nameOf(after)}: ${after.updateStatus?.message}`;
       if (!isPaused(after)) cluster.fail('scaling leaves an update paused', facts);
@@ -82,7 +86,9 @@ export class RollbackJudge {
     const hasFailed = to === from ? after.updateStatus?.state === PAUSED : hasRolledBack;
     const isAborted = [before, after].map((it) => it.release?.state === ReleaseStatusState.ABORTED);
     if (isAborted[1] && !isAborted[0]) this.#rejected.add(from);
-    if (hasFailed && isBad(before.spec?.task)) this.#rejected.add(from);
+    // A fault may keep the managers from seeing that a task has crashed.
+    const isKnown = hasFailed || (to !== from && isUndisturbed(cluster));
+    if (isKnown && isBad(before.spec?.task)) this.#rejected.add(from);
   }
 
   #judgeStops(before: Service, after: Service, changes: readonly TaskChange[]): void {
@@ -96,10 +102,12 @@ export class RollbackJudge {
     cluster.count('serving tasks stopped by a rollback or by scaling');
     if (cluster.view.task.where('service', after.id).some(serves)) return;
     const wanted = versionOf(after.spec?.task);
-    if (!isUndisturbed(cluster) || (isRollback(after) && isBad(after.spec?.task))) return;
-    // The only replica has to stop before another version starts. Its requests wait meanwhile.
+    if (!isUndisturbed(cluster) || (this.named.has(wanted) && isBad(after.spec?.task))) return;
+    // The only replica has to stop before another version starts, also if the service is scaled up
+    // after its turn has come. Its requests wait meanwhile.
+    const wasSingle = this.#singleVersion === after.specVersion?.index;
     const isStopFirst = after.spec?.rollback?.order === UpdateConfigUpdateOrder.STOP_FIRST;
-    const mustStop = isStopFirst && replicasOf(after) === 1 && versionOf(stopped.spec) !== wanted;
+    const mustStop = isStopFirst && wasSingle && versionOf(stopped.spec) !== wanted;
     if (isRollback(after) && mustStop) return;
     const facts = `${labelOf(stopped)} was retired, in "${after.updateStatus?.message}"`;
     cluster.fail('no rollback, and no scaling of a paused update, stops the last good task', facts);
