@@ -17,7 +17,8 @@ services:
     image: ${PYBASE}
     working_dir: /app
     command: [sh, -c, "python3 manage.py migrate && exec gunicorn -b 0.0.0.0:8000 -w 2 site_.wsgi"]
-    environment: { ROUND: "${ROUND}", SECRET_KEY: key, POSTGRES_PASSWORD: password, ALLOWED_HOSTS: site.test }
+    environment:
+      { ROUND: "${ROUND}", SECRET_KEY: key, POSTGRES_PASSWORD: password, ALLOWED_HOSTS: site.test }
     volumes:
       - ${DESK}/app:/app:ro
       - uploads:/uploads
