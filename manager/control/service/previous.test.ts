@@ -190,6 +190,18 @@ test('a second rollback after a failed update or an abort → refused, with the 
   }
 });
 
+test('a second rollback, and older revisions have worked, too → the advice names none of them', async () => {
+  const cluster = await running();
+  await cluster.update({ image: 'app:2' });
+  await cluster.run(3_000);
+  await cluster.update({ image: 'bad:3' });
+  await cluster.run(3_000);
+  await cluster.rollBack();
+  assert.equal(await rolledBack(cluster), '2 app:2');
+  const message = 'revision 3 has failed. "shoal service rollback --to 3 web" deploys';
+  await assert.rejects(cluster.rollBack(), errorWith('failed_precondition', message));
+});
+
 test('two specs that have worked → rollbacks go back and forth, as in Swarm', async () => {
   const cluster = await running();
   await cluster.update({ image: 'app:2' });

@@ -131,14 +131,13 @@ export function requireRollbackSpec(
   throw new ShoalError('failed_precondition', whyNoRollback(service, revisions));
 }
 
-/** The newest revision that has worked, and whose tasks differ from the current ones. */
+/** The newest revision that has worked. Undefined if that is the current one. */
 export function lastWorkingRevision(
   revisions: readonly ServiceRevision[],
 ): ServiceRevision | undefined {
   const current = revisions.at(-1);
-  return revisions.findLast(
-    (one) => hasWorked(one) && one.spec && current && !needSameTasks(one, current),
-  );
+  if (current === undefined || hasWorked(current)) return undefined;
+  return revisions.findLast((one) => hasWorked(one) && one.spec && !needSameTasks(one, current));
 }
 
 /** Also says which revisions the user can name. */
