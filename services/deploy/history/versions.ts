@@ -26,7 +26,9 @@ export async function versionLines(
   const versions = await readVersions(client, stack);
   const tasks = await client.list<TaskJson>('/tasks', [stackFilter(stack)]);
   const running = groupBy(
-    tasks.filter(({ Status }) => Status.State === 'running'),
+    tasks.filter(
+      ({ Status, DesiredState }) => Status.State === 'running' && DesiredState === 'running',
+    ),
     ({ ServiceID }) => ServiceID,
   );
   return services.map(({ name, service, revisions }) => {
