@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { AsyncLocalStorage, createHook } from 'node:async_hooks';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
-import { deferred } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import { modelPlaces } from '#machine/testing/model-host';
 import { createNode, TaskState } from '#proto/gen/swarm';
@@ -84,7 +83,7 @@ test('agent: restarted without managers → resumes its tasks and keeps its addr
 
 test('agent: cleaning up old networks takes long → the leader knows the node, no task starts yet', () =>
   withBench(async (bench) => {
-    const gate = deferred<void>();
+    const gate = Promise.withResolvers<void>();
     const read = bench.kernel.read.bind(bench.kernel);
     // The probe reads only the node's own namespace.
     bench.kernel.read = (namespace) =>

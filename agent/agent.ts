@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { sleep } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import type { ContainerNetworks } from '#machine/network/container-networks';
 import type { NetworkAbilities } from '#machine/network/networks';
 import type { NodeResolver } from '#machine/network/resolver/node-resolver';
@@ -72,7 +72,7 @@ export class Agent {
   /** Reads the saved tables, keys and volumes, once for all attempts to start. */
   #loading: Promise<unknown> | undefined;
   /** Resolves when `start` has ended, even with an error. Assignments wait for it. */
-  readonly #started = deferred<void>();
+  readonly #started = Promise.withResolvers<void>();
   /** This node as the managers last described it. */
   #node: Node | undefined;
   #reporting: Promise<void> | undefined;

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { createHook } from 'node:async_hooks';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
-import { deferred } from '#lib/signal';
 import { plainRequest } from '#machine/containers/standalone/testing/records';
 import { type Bench, stop, withBench } from './testing/bench.ts';
 
@@ -54,7 +53,7 @@ test('standalone container: its stop lasts through a join → its port is free a
     const { networks, standalone } = bench.machine;
     await networks.leave();
     const id = await runStandalone(bench, 'first');
-    const gate = deferred<void>();
+    const gate = Promise.withResolvers<void>();
     const { containers } = bench.runtime;
     const stopNow = containers.stop.bind(containers);
     containers.stop = (...call) => gate.promise.then(() => stopNow(...call));

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { joined, lengthOf, sliceOf } from './chunks.ts';
 
 test('chunks: any pieces → sliced and joined like one buffer', async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(fc.uint8Array()),
     fc.nat(40),
     fc.nat(40),

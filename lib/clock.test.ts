@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { systemClock, type Timing, within, withRoughTimers } from './clock.ts';
-import { deferred } from './signal.ts';
 import { FakeClock } from './testing/fake-clock.ts';
 
 const dayMs = 86_400_000;
@@ -50,7 +49,7 @@ test('rough timers: periodic checks beside a heartbeat → keep their periods, a
   );
 });
 
-test('rough timers: any mix → each fires once within its limits, and a cancelled one never', () => {
+test('rough timers: any mix → each fires once within its limits, and a cancelled one never', async () => {
   const timer = fc.record({
     delayMs: fc.nat(6_000),
     timing: fc.constantFrom<Timing>('exact', 'rough'),
@@ -75,7 +74,7 @@ test('rough timers: any mix → each fires once within its limits, and a cancell
     }
     assert.equal(exact.pendingCount, 0);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test('within: the promise settles in time → its outcome, and no timer is left', async () => {
@@ -87,7 +86,7 @@ test('within: the promise settles in time → its outcome, and no timer is left'
 
 test('within: timeout → undefined, even if the promise rejects later', async () => {
   const clock = new FakeClock();
-  const work = deferred<string>();
+  const work = Promise.withResolvers<string>();
   const outcome = within(clock, 100, work.promise);
   clock.advance(100);
   assert.equal(await outcome, undefined);
@@ -101,7 +100,7 @@ for (const [answerMs, expected] of [
 ] as const) {
   test(`within: a stall beyond the limit of 1 s, and an answer ${answerMs} ms later → ${expected}`, async () => {
     const clock = new FakeClock();
-    const answer = deferred<string>();
+    const answer = Promise.withResolvers<string>();
     const waiting = within(clock, 1_000, answer.promise);
     clock.stall(30_000);
     await clock.advanceAsync(answerMs);

@@ -3,8 +3,6 @@
  * that they move by hand, so that no test waits or depends on the machine's load.
  */
 
-import { deferred } from './signal.ts';
-
 export interface Timer {
   /** Keeps the callback from running. Does nothing if it has already run. */
   cancel(): void;
@@ -119,7 +117,7 @@ export async function within<T>(
   limitMs: number,
   promise: Promise<T>,
 ): Promise<T | undefined> {
-  const timeout = deferred<undefined>();
+  const timeout = Promise.withResolvers<undefined>();
   const expire = (): void => timeout.resolve(undefined);
   const dueMs = clock.monotonic() + limitMs;
   let timer = clock.schedule(limitMs, () => {

@@ -1,20 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { addCount, getOrCreate, groupBy, RecentMap, SetMap } from './collections.ts';
+import { addCount, RecentMap, SetMap } from './collections.ts';
 
 describe('collections', () => {
-  it('groupBy: mixed items → groups and items in their first order', () => {
-    const groups = groupBy(['bb', 'a', 'cc', 'd'], ({ length }) => length);
-    assert.deepEqual([...groups.values()].map(String), ['bb,cc', 'a,d']);
-  });
-
-  it('getOrCreate: a key is used twice → its first value stays, even a falsy one', () => {
-    const map = new Map<string, number>();
-    const values = [0, 1].map((value) => getOrCreate(map, 'a', () => value));
-    assert.deepEqual(values, [0, 0]);
-    assert.deepEqual([...map], [['a', 0]]);
-  });
-
   it('addCount: a count returns to zero → its key is gone', () => {
     const counts = new Map<string, number>();
     addCount(counts, 'a', 2);
@@ -38,5 +26,11 @@ describe('collections', () => {
     const map = new RecentMap<string, number>(3);
     for (const key of ['a', 'b', 'c', 'a', 'd']) map.set(key, 1);
     assert.deepEqual([...map.keys()], ['c', 'a', 'd']);
+  });
+
+  it('RecentMap: keys are inserted on a read → the first value stays, and so does the limit', () => {
+    const map = new RecentMap<string, number>(2);
+    for (const [at, key] of ['a', 'b', 'b', 'c'].entries()) map.getOrInsert(key, at);
+    assert.deepEqual([...map].join(' '), 'b,1 c,3');
   });
 });

@@ -1,26 +1,4 @@
-/** Grouping, counting and maps of bounded size. */
-
-/** Groups and their items keep the order of `items`. Node.js 20 has no `Map.groupBy`. */
-export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
-}
-
-/** Returns the value of `key`, which `create` makes at the first use. */
-export function getOrCreate<K, V>(map: Map<K, V>, key: K, create: () => NoInfer<V>): V {
-  let value = map.get(key);
-  if (value === undefined) {
-    value = create();
-    map.set(key, value);
-  }
-  return value;
-}
+/** Sums, counts and maps of bounded size. */
 
 export function sumOf<K extends string>(items: readonly Record<K, number>[], key: K): number {
   return items.reduce((total, item) => total + item[key], 0);
@@ -77,5 +55,15 @@ export class RecentMap<K, V> extends Map<K, V> {
     this.delete(key);
     if (this.size >= this.#sizeMax) this.delete(this.keys().next().value as K);
     return super.set(key, value);
+  }
+
+  /** The methods of `Map` insert without calling `set`, and would exceed the size. */
+  override getOrInsertComputed(key: K, compute: (key: K) => V): V {
+    if (!this.has(key)) this.set(key, compute(key));
+    return this.get(key) as V;
+  }
+
+  override getOrInsert(key: K, value: V): V {
+    return this.getOrInsertComputed(key, () => value);
   }
 }

@@ -160,7 +160,7 @@ export function messageOf(error: unknown): string {
 /** Returns the message of a thrown value and of its causes, for a log line. */
 export function explain(error: unknown): string {
   const parts: string[] = [];
-  for (let at = error; at !== undefined && parts.length < 8; ) {
+  for (let at = error; at !== undefined && parts.length < 8;) {
     parts.push(at instanceof Error ? at.message || at.name : String(at));
     at = at instanceof Error ? at.cause : undefined;
   }

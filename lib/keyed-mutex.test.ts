@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { KeyedMutex } from './keyed-mutex.ts';
-import { deferred } from './signal.ts';
 import { settle } from './testing/fake-clock.ts';
 
 test('keyed mutex: same id → one after the other; another id → in parallel', async () => {
   const turns = new KeyedMutex();
-  const first = deferred<void>();
+  const first = Promise.withResolvers<void>();
   const story: string[] = [];
   const work = (word: string, until?: Promise<void>) => async (): Promise<void> => {
     story.push(`${word} begins`);
@@ -38,7 +37,7 @@ test('keyed mutex: work fails → its caller gets the error, the next work runs'
 
 test('keyed mutex: settled → resolves once all work has ended, even if it failed', async () => {
   const turns = new KeyedMutex();
-  const first = deferred<void>();
+  const first = Promise.withResolvers<void>();
   const failing = turns.run('a', () => first.promise);
   let isSettled = false;
   const settled = turns.settled().then(() => {

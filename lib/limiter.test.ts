@@ -1,12 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Limiter } from './limiter.ts';
-import { deferred } from './signal.ts';
 import { settle } from './testing/fake-clock.ts';
 
 test('limiter: more work than slots → the rest waits and runs in order', async () => {
   const limiter = new Limiter(2);
-  const gates = [deferred<void>(), deferred<void>(), deferred<void>()];
+  const gates = [
+    Promise.withResolvers<void>(),
+    Promise.withResolvers<void>(),
+    Promise.withResolvers<void>(),
+  ];
   const started: number[] = [];
   const all = gates.map((gate, index) =>
     limiter.run(() => {
@@ -27,7 +30,7 @@ test('limiter: more work than slots → the rest waits and runs in order', async
 
 test('limiter: abort while waiting → rejects and takes no slot', async () => {
   const limiter = new Limiter(1);
-  const gate = deferred<void>();
+  const gate = Promise.withResolvers<void>();
   const first = limiter.run(() => gate.promise);
   const abort = new AbortController();
   const second = limiter.run(async () => 'ran', abort.signal);

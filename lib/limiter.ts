@@ -2,7 +2,7 @@
  * A semaphore: runs a limited number of functions at once and queues the rest in order of arrival,
  * so that a burst cannot take a whole machine.
  */
-import { abortable, deferred } from './signal.ts';
+import { abortable } from './signal.ts';
 
 export class Limiter {
   readonly #runningMax: number;
@@ -33,7 +33,7 @@ export class Limiter {
       this.#running++;
       return;
     }
-    const { promise: turn, resolve: admit } = deferred<void>();
+    const { promise: turn, resolve: admit } = Promise.withResolvers<void>();
     this.#waiting.push(admit);
     if (signal === undefined) return turn;
     try {

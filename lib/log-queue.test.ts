@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LogQueue, waitingBytesMax } from './log-queue.ts';
-import { deferred } from './signal.ts';
 import { FakeClock, settle } from './testing/fake-clock.ts';
 
 test('log queue: a write hangs → lines wait up to a limit, and the dropped ones are counted', async () => {
-  const thaw = deferred<void>();
+  const thaw = Promise.withResolvers<void>();
   const batches: string[] = [];
   const queue: LogQueue = new LogQueue({
     clock: new FakeClock(),

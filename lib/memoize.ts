@@ -1,5 +1,5 @@
 /** Caches the results of a pure function of a text. */
-import { getOrCreate, RecentMap } from './collections.ts';
+import { RecentMap } from './collections.ts';
 
 /**
  * Callers share the results and must not change them. Errors are not cached. A full cache drops its
@@ -10,5 +10,5 @@ export function memoize<T extends string | object>(
   compute: (text: string) => T,
 ): (text: string) => T {
   const results = new RecentMap<string, T>(entriesMax);
-  return (text) => getOrCreate(results, text, () => compute(text));
+  return (text) => results.getOrInsertComputed(text, () => compute(text));
 }

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import type { Method } from '#lib/rpc/service';
 import type { Handlers } from '#lib/rpc/types';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import {
   ControlService,
@@ -43,7 +43,7 @@ describe('linearizable reads', () => {
   });
 
   test('a read → waits for the confirmation; a write does not', async () => {
-    const confirmed = deferred<void>();
+    const confirmed = Promise.withResolvers<void>();
     const { calls, handlers } = setUp(() => confirmed.promise);
     const answer = handlers.listNodes?.(ListNodesRequest.create(), context);
     await handlers.createService?.(CreateServiceRequest.create(), context);
@@ -65,7 +65,7 @@ describe('linearizable reads', () => {
 
 describe('linearizable reads on an isolated leader', () => {
   test('no confirmation in time → unavailable', async () => {
-    const never = deferred<void>().promise;
+    const never = Promise.withResolvers<void>().promise;
     const { clock, handlers } = setUp((signal) => abortable(never, signal));
     const answer = handlers.listNodes?.(ListNodesRequest.create(), context);
     const refused = assert.rejects(async () => answer, { code: 'unavailable', message: /confirm/ });

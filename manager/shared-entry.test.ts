@@ -1,7 +1,7 @@
 /** The loops that follow proposals, together, on a store that commits when the test says so. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
@@ -128,7 +128,7 @@ test('leader: any entries fail → one task and one port per service, and follow
     minLength: 10,
     maxLength: 30,
   });
-  const property = fc.asyncProperty(story, async (steps) => {
+  const property = fc.property(story, async (steps) => {
     const { clock, store, proposer, commitAll, create } = await setUp(t);
     const follower = createHeldStore(clock).store;
     follower.leadershipChanged(false);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
@@ -40,7 +40,7 @@ function planOf(change: Partial<FloatingSituation>, number = 1): FloatingPlan {
   });
 }
 
-test('floating: any nodes → those that speak VRRP know exactly each other, and are equals', () => {
+test('floating: any nodes → those that speak VRRP know exactly each other, and are equals', async () => {
   const swarms = fc.uniqueArray(fc.integer({ min: 1, max: 99 }), {
     minLength: 1,
     maxLength: 30,
@@ -57,7 +57,7 @@ test('floating: any nodes → those that speak VRRP know exactly each other, and
       assert.equal(priority, all[0]?.priority);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 30 });
+  await fc.assert(property, { seed: 1, numRuns: 30 });
 });
 
 test('floating: a node that cannot take part → it changes nothing, and says why', () => {

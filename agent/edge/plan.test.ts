@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   BackendFault,
   EndpointState,
@@ -76,7 +76,7 @@ test('edge plan: a ready task without a path → no backend, and a problem of it
   assert.equal(problems.get(host), 'task web.1 gets no requests: no path');
 });
 
-test('edge plan: any tasks → only ready ones get requests, and silent ones only as the last', () => {
+test('edge plan: any tasks → only ready ones get requests, and silent ones only as the last', async () => {
   const task = fc.record({
     state: fc.constantFrom(...Object.values(EndpointState)),
     nodeId: fc.constantFrom('near', 'silent', 'far'),
@@ -107,10 +107,10 @@ test('edge plan: any tasks → only ready ones get requests, and silent ones onl
       );
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
-test('edge plan: any tasks fail probes → they get requests only if their whole side fails', () => {
+test('edge plan: any tasks fail probes → they get requests only if their whole side fails', async () => {
   const tasks = fc.array(fc.record({ isCanary: fc.boolean(), fails: fc.boolean() }));
   const property = fc.property(tasks, (all) => {
     const faults = all.flatMap(({ fails }, at) =>
@@ -126,7 +126,7 @@ test('edge plan: any tasks fail probes → they get requests only if their whole
       expected,
     );
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 const reachable = { silentNodes: new Set<string>(), pathTo: () => ({ address: '::', source: '' }) };
@@ -153,7 +153,7 @@ function lotsWith(ids: readonly string[], service: Partial<TableService> = {}): 
 
 const taskIds = fc.uniqueArray(fc.stringMatching(/^[a-m\d]{25}$/), { minLength: 2, maxLength: 8 });
 
-test('affinity: any tasks → fair shares in any order, and only the clients of a lost task move', () => {
+test('affinity: any tasks → fair shares in any order, and only the clients of a lost task move', async () => {
   const check = (ids: string[]): void => {
     const lots = lotsWith(ids);
     assert.deepEqual(lotsWith(ids.toReversed()), lots);
@@ -164,10 +164,10 @@ test('affinity: any tasks → fair shares in any order, and only the clients of 
     const fewer = lotsWith(ids.slice(1));
     assert.ok(lots.every((id, lot) => id === ids[0] || id === fewer[lot]));
   };
-  fc.assert(fc.property(taskIds, check), { seed: 1, numRuns: 50 });
+  await fc.assert(fc.property(taskIds, check), { seed: 1, numRuns: 50 });
 });
 
-test('affinity: any release up to its end → its share, and no client returns to an old task', () => {
+test('affinity: any release up to its end → its share, and no client returns to an old task', async () => {
   const steps = fc.uniqueArray(fc.integer({ min: 1, max: 99 }), { minLength: 1, maxLength: 3 });
   const check = (old: string[], percents: number[]): void => {
     const fresh = (count: number): string[] => old.slice(0, count).map((id) => `new${id}`);
@@ -191,7 +191,7 @@ test('affinity: any release up to its end → its share, and no client returns t
       );
     }
   };
-  fc.assert(fc.property(taskIds, steps, check), { seed: 1, numRuns: 30 });
+  await fc.assert(fc.property(taskIds, steps, check), { seed: 1, numRuns: 30 });
 });
 
 test('edge plan: a guarded task without the options of its route → no backend', () => {

@@ -1,6 +1,5 @@
 /** Derives the routes and backends of the proxy from the table of the gateway network. Pure. */
 
-import { groupBy } from '#lib/collections';
 import { backendWeightMax, type EdgeBackend, type EdgeRoute } from '#machine/edge/types';
 import type { EdgeNetworks } from '#machine/network/edge/paths';
 import { fittestOf } from '#machine/network/rows/backends';
@@ -66,7 +65,7 @@ export function planEdge(
 ): EdgePlan {
   const faulty = new Set(faults.map(({ taskId, port }) => `${taskId} ${port}`));
   const routed = table.endpoints.filter(isRouted);
-  const byService = groupBy(routed, ({ serviceId }) => serviceId);
+  const byService = Map.groupBy(routed, ({ serviceId }) => serviceId);
   const routes = new Map<string, EdgeRoute>();
   const problems = new Map<string, string>();
   for (const service of table.services) {

@@ -5,7 +5,7 @@
  */
 import { type Clock, within } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
-import { deferred, withEither } from '#lib/signal';
+import { withEither } from '#lib/signal';
 import { repositoryOf } from '#machine/images/match';
 import type { RegistryAuth } from '#machine/images/registry-client/credentials';
 import type { ImageInfo, Images } from '#machine/images/types';
@@ -59,7 +59,7 @@ export async function fetchMissingImage(
     search = copier.locate({ ...wanted, onDoubt: () => {} });
     return search;
   };
-  const answered = deferred<'answered'>();
+  const answered = Promise.withResolvers<'answered'>();
   const onAnswer = (): void => answered.resolve('answered');
   const giveUp = new AbortController();
   const pulling = withEither([signal, giveUp.signal], (either) => pull(either, onAnswer));

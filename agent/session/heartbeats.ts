@@ -95,7 +95,7 @@ export class Heartbeats {
       });
     const patienceMs = Math.max(answerMsMin, this.#periodMs, this.#slowestMs * slownessFactor);
     const limitMs = Math.round(Math.min(answerMsMax, patienceMs));
-    for (let waitedMs = 0; waitedMs < limitMs; ) {
+    for (let waitedMs = 0; waitedMs < limitMs;) {
       const sliceMs = waitedMs === 0 ? firstSliceMs : waitSliceMs;
       const beganMs = clock.monotonic();
       if (await within(clock, sliceMs, answered)) return;

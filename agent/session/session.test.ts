@@ -5,7 +5,6 @@ import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { foreignRoot } from '#lib/rpc/caller';
 import { protocolRefusal } from '#lib/rpc/protocol';
-import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import type { AssignmentsMessage } from '#proto/gen/swarm';
 import {
@@ -320,7 +319,7 @@ test('session: a heartbeat without an answer → another manager after two secon
 
 test('session: this process stands still for ten seconds → the session stays', () =>
   withSession(['m1'], async ({ clock, connections, last }) => {
-    const answer = deferred<number>();
+    const answer = Promise.withResolvers<number>();
     last().onHeartbeat = () => answer.promise;
     last().register();
     await settle();

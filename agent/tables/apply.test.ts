@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   createNetworkTable,
   createTableChange,
@@ -134,9 +134,9 @@ test('tables: a new leader does not know a key yet → the node keeps its known 
   ]);
 });
 
-test('tables: any sequence of changes → the same as the whole table', () => {
+test('tables: any sequence of changes → the same as the whole table', async () => {
   const anyChange = fc.record({ id: fc.nat(4), isRemoval: fc.boolean(), last: fc.nat(200) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyChange, { maxLength: 30 }), (steps) => {
       let tables: Tables = new Map([['n', createNetworkTable({ networkId: 'n' })]]);
       const model = new Map<string, string>();
@@ -166,9 +166,9 @@ test('table file: tables → the same after writing and reading; other text is r
   assert.throws(() => parseTables('{'), SyntaxError);
 });
 
-test('tables: saved at any time, with any messages since → the same as after all messages', () => {
+test('tables: saved at any time, with any messages since → the same as after all messages', async () => {
   const steps = fc.array(fc.constantFrom('whole', 'change', 'gone'), { maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.nat(), fc.nat(), (kinds, oneCut, otherCut) => {
       const states: Tables[] = [new Map()];
       const messages = kinds.map((kind, index) => {

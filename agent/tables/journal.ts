@@ -118,7 +118,7 @@ function framed(body: Uint8Array): Uint8Array {
 /** Stops at the first incomplete message, which has not taken effect. */
 function bodiesIn(bytes: Buffer): Buffer[] {
   const bodies: Buffer[] = [];
-  for (let at = 0; at + headBytes <= bytes.length; ) {
+  for (let at = 0; at + headBytes <= bytes.length;) {
     const start = at + headBytes;
     at = start + bytes.readUInt32LE(at);
     const body = bytes.subarray(start, at);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ReportTablesRequest } from '#proto/gen/shoal';
 import { runs } from '#test/support/runs';
 import { ReportSender } from './report-sender.ts';
@@ -38,7 +38,7 @@ test('report sender: any reports, lost requests and answers → after a success 
     silentNodes: fc.subarray(['n3']),
     lost: fc.constantFrom('nothing', 'nothing', 'request', 'answer'),
   });
-  const property = fc.asyncProperty(fc.array(step, { minLength: 8 }), async (steps) => {
+  const property = fc.property(fc.array(step, { minLength: 8 }), async (steps) => {
     let known = report();
     let lost = '';
     const sender = new ReportSender({

@@ -4,7 +4,6 @@ import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
-import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import {
   createNetworkTable,
@@ -30,7 +29,7 @@ class Bench {
   readonly disk = new MemoryDisk({ delay: () => this.diskDelay });
   leader: string | undefined = 'm1:2377';
   version = 0;
-  readonly check = deferred<void>();
+  readonly check = Promise.withResolvers<void>();
   readonly tables: NodeTables;
 
   constructor() {
@@ -108,7 +107,7 @@ test('node tables: the disk hangs → changes take effect, and a protection is c
     const { manager, tables, clock } = bench;
     const confirmed = (): number | undefined => manager.reports.at(-1)?.applied.n1;
     await bench.until('opened', () => manager.streams.length === 1);
-    const thaw = deferred<void>();
+    const thaw = Promise.withResolvers<void>();
     bench.diskDelay = thaw.promise;
     try {
       manager.pushTables({ ...table, gateway: true });

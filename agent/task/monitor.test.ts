@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nullLogger } from '#lib/log';
-import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { Task, TaskState, TaskStatus } from '#proto/gen/swarm';
 import { durationOfMs, msOfDuration, timestampOfMs } from '#proto/model/time';
@@ -16,7 +15,7 @@ const running: ContainerView = { kind: 'running', pid: 7 };
 class Bench {
   readonly clock = new FakeClock();
   readonly passed: number[] = [];
-  readonly watching = deferred<void>();
+  readonly watching = Promise.withResolvers<void>();
   isRunning = async (): Promise<boolean> => true;
   monitor = this.open(TaskStatus.create({ state: STARTING }));
 

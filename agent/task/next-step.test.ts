@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TaskState } from '#proto/gen/swarm';
 import { isTerminal, taskStates } from '#proto/model/task-state';
 import type { ContainerView, Step, TaskView } from './next-step.ts';
@@ -215,8 +215,8 @@ const anyView: fc.Arbitrary<TaskView> = fc.record({
   isCleared: fc.boolean(),
 });
 
-test('next step: any view → states only move forward, and terminal ones never change', () => {
-  fc.assert(
+test('next step: any view → states only move forward, and terminal ones never change', async () => {
+  await fc.assert(
     fc.property(anyView, (view) => {
       const step = nextStep(view, 0);
       if (step.kind !== 'report') return;
@@ -227,8 +227,8 @@ test('next step: any view → states only move forward, and terminal ones never 
   );
 });
 
-test('next step: any view → only a new or lost container starts, and only if it should run', () => {
-  fc.assert(
+test('next step: any view → only a new or lost container starts, and only if it should run', async () => {
+  await fc.assert(
     fc.property(anyView, (view) => {
       if (nextStep(view, 0).kind !== 'start') return;
       const isNew = view.container.kind === 'created' && view.observed === TaskState.STARTING;
@@ -240,8 +240,8 @@ test('next step: any view → only a new or lost container starts, and only if i
   );
 });
 
-test('next step: any stopped, removed or ended task → its running container is shut down', () => {
-  fc.assert(
+test('next step: any stopped, removed or ended task → its running container is shut down', async () => {
+  await fc.assert(
     fc.property(anyView, (view) => {
       const isUnwanted =
         view.isRemoved || isTerminal(view.observed) || view.desired >= TaskState.SHUTDOWN;

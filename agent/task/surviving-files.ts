@@ -1,5 +1,4 @@
 /** Decides whose files a carried volume should have once tasks with other files are gone. Pure. */
-import { groupBy } from '#lib/collections';
 import { type ContainerSpec, type Task, TaskState, type TaskStatus } from '#proto/gen/swarm';
 import { compareCreation } from '#proto/model/clocks/creation-order';
 import { piecesOf } from '#proto/model/files/carried';
@@ -43,14 +42,16 @@ function versionOf({ spec, archive }: Carrier): string {
 
 /** A running task for each volume whose remaining tasks all carry the same files. */
 export function survivorsOf(tasks: readonly TaskWithStatus[]): Survivor[] {
-  return [...groupBy(tasks.flatMap(carriersOf), ({ volume }) => volume).values()].flatMap((all) => {
-    const left = all.filter(({ status }) => !isTerminal(status.state));
-    const survivor = left.find(
-      ({ task, status }) =>
-        status.state === TaskState.RUNNING && isActive(task.desiredState) && !isMeantToEnd(task),
-    );
-    if (survivor === undefined || new Set(left.map(versionOf)).size > 1) return [];
-    const newest = all.toSorted((a, b) => compareCreation(a.task, b.task)).at(-1);
-    return { ...survivor, followsFailure: newest?.status.state === TaskState.FAILED };
-  });
+  return [...Map.groupBy(tasks.flatMap(carriersOf), ({ volume }) => volume).values()].flatMap(
+    (all) => {
+      const left = all.filter(({ status }) => !isTerminal(status.state));
+      const survivor = left.find(
+        ({ task, status }) =>
+          status.state === TaskState.RUNNING && isActive(task.desiredState) && !isMeantToEnd(task),
+      );
+      if (survivor === undefined || new Set(left.map(versionOf)).size > 1) return [];
+      const newest = all.toSorted((a, b) => compareCreation(a.task, b.task)).at(-1);
+      return { ...survivor, followsFailure: newest?.status.state === TaskState.FAILED };
+    },
+  );
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nullLogger } from '#lib/log';
 import type { CallContext } from '#lib/rpc/types';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { db, facts, never, WorkNode, workOf } from '#machine/volumes/work/testing/work-node';
 import { createVolumeProgress, createVolumeWork, type VolumeProgress } from '#proto/gen/shoal';
@@ -70,7 +70,7 @@ test('node description: a volume is fenced, then set aside → the managers lear
 
 test('progress: fast updates, then silence → the newest, repeats, every note and the result', async () => {
   const clock = new FakeClock();
-  const end = deferred<void>();
+  const end = Promise.withResolvers<void>();
   const seen: VolumeProgress[] = [];
   const reading = (async () => {
     const stream = progressOf(clock, never, async (_signal, onProgress) => {
@@ -96,7 +96,7 @@ test('progress: the reader leaves → the work has ended when the stream has', a
   let hasEnded = false;
   const stream = progressOf(clock, never, (signal, onProgress) => {
     onProgress({ doneBytes: 1 });
-    return abortable(deferred<object>().promise, signal).finally(() => {
+    return abortable(Promise.withResolvers<object>().promise, signal).finally(() => {
       hasEnded = true;
     });
   })[Symbol.asyncIterator]();

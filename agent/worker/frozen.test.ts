@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { deferred } from '#lib/signal';
 import { VolumeGate } from '#machine/volumes/gate';
 import { createContainerSpec, createTaskSpec, TaskState } from '#proto/gen/swarm';
 import { onNode, taskOf } from './testing/node.ts';
@@ -13,7 +12,7 @@ test('worker: a task is frozen for an edit of its carried files → its stop wai
     const task = { ...plain, spec: createTaskSpec({ ...plain.spec, container }) };
     await node.complete([task]);
     await node.until('it runs', () => node.stateOf('a') === TaskState.RUNNING);
-    const thaw = deferred<void>();
+    const thaw = Promise.withResolvers<void>();
     t.mock.method(VolumeGate.prototype, 'thawOf', () => thaw.promise);
     await node.complete([{ ...task, desiredState: TaskState.SHUTDOWN }]);
     const laterMs = node.clock.monotonic() + 15_000;

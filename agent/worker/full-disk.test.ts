@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
-import { deferred } from '#lib/signal';
 import { TaskState } from '#proto/gen/swarm';
 import { decodeFile, type TaskChange } from './task-record.ts';
 import { type Node, onNode, taskOf } from './testing/node.ts';
@@ -88,7 +87,7 @@ for (const [step, expected] of [
 ] as const) {
   test(`worker: the disk hangs in the step ${step} → the task ${expected ? 'may move' : 'stays, because it may run'}`, (t) =>
     onNode(async (node) => {
-      const thaw = deferred<void>();
+      const thaw = Promise.withResolvers<void>();
       const hanging = t.mock.method(node.runtime.fake.containers, step);
       hanging.mock.mockImplementationOnce(async (): Promise<never> => {
         node.disk.delay = thaw.promise;

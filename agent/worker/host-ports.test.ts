@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { deferred } from '#lib/signal';
 import {
   createEndpoint,
   createPortConfig,
@@ -18,7 +17,7 @@ function publishing(id: string, desiredState: TaskState, publishedPort = 8080): 
 
 test('worker: an ended task still has its host port → its replacement waits for the port', (t) =>
   onNode(async (node) => {
-    const detached = deferred<void>();
+    const detached = Promise.withResolvers<void>();
     const detach = node.network.detach.bind(node.network);
     t.mock.method(node.network, 'detach', (id: string) => detached.promise.then(() => detach(id)));
     await node.complete([publishing('old', TaskState.RUNNING), publishing('new', TaskState.READY)]);
@@ -37,7 +36,7 @@ test('worker: an ended task still has its host port → its replacement waits fo
 
 test('worker: the release of a host port hangs → other ports do not wait, and the wait for it ends', (t) =>
   onNode(async (node) => {
-    const detached = deferred<void>();
+    const detached = Promise.withResolvers<void>();
     t.mock.method(node.network, 'detach', () => detached.promise);
     const publish = t.mock.method(node.network, 'publish');
     await node.complete([publishing('old', TaskState.RUNNING)]);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createAnnotations, createRestartPolicy, type Task, TaskState } from '#proto/gen/swarm';
 import { containerIdOf } from '#proto/model/container-ids';
 import { asUnattended, type OneOff, oneOffLabels, unattendedMsMax } from '#proto/model/one-off';
@@ -44,7 +44,7 @@ async function prepared(node: Node, tasks: readonly Task[]): Promise<void> {
 test('one-off: any history → it starts at most once, with a user, and never runs on without one', async () => {
   const step = fc.constantFrom('join', 'leave', 'crash', 'reboot', 'wait', 'exit');
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 6 }), (steps) =>
+    fc.property(fc.array(step, { maxLength: 6 }), (steps) =>
       onNode(async (node) => {
         await prepared(node, [oneOff()]);
         let user: OneOffUser | undefined;

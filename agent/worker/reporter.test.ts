@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
-import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import type { TaskStatus } from '#proto/gen/swarm';
 import { createTaskStatus, TaskState } from '#proto/gen/swarm';
@@ -65,7 +64,7 @@ test('reporter: a status older than the known one → dropped', () =>
   }));
 
 test('reporter: statuses during a call → one more call for all of them', async () => {
-  const gate = deferred<void>();
+  const gate = Promise.withResolvers<void>();
   await withReporter(
     async ({ reporter, texts }) => {
       reporter.connected();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import type { LogFields, Logger } from '#lib/log';
 import { nullLogger } from '#lib/log';
@@ -135,8 +135,8 @@ const anyChange: fc.Arbitrary<TaskChange> = fc.oneof(
   anyId.map((taskId): TaskChange => ({ kind: 'forget', taskId })),
 );
 
-test('task file: any changes in any batches → the same after reading', () => {
-  fc.assert(
+test('task file: any changes in any batches → the same after reading', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.array(anyChange, { minLength: 1, maxLength: 5 })), (batches) => {
       const expected = new Map<string, StoredTask>();
       for (const batch of batches) applyChanges(expected, batch);

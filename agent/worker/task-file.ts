@@ -7,7 +7,6 @@ import { damagedPath, setAside, writeDurable } from '#lib/disk/durable';
 import { withPath } from '#lib/disk/problem';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { type Deferred, deferred } from '#lib/signal';
 import type { Decoded, StoredTask, TaskChange } from './task-record.ts';
 import { applyChanges, changesOf, decodeFile, encodeFrame, fileHeader } from './task-record.ts';
 
@@ -25,7 +24,7 @@ export class TaskFile {
   #bytes = 0;
   #compactedBytes = 0;
   #pending: TaskChange[] = [];
-  #flushed: Deferred<void> = deferred();
+  #flushed: PromiseWithResolvers<void> = Promise.withResolvers();
   /** Whether a caller waits for `#flushed`. */
   #isWanted = false;
   #writer: Promise<void> | undefined;
@@ -96,7 +95,7 @@ export class TaskFile {
       const flushed = this.#flushed;
       this.#pending = [];
       this.#isWanted = false;
-      this.#flushed = deferred();
+      this.#flushed = Promise.withResolvers();
       try {
         await this.#writeBatch(changes);
         flushed.resolve();

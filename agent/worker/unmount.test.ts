@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { deferred } from '#lib/signal';
 import { TaskFiles } from '#machine/containers/task-files';
 import { TaskState } from '#proto/gen/swarm';
 import { onNode, taskOf } from './testing/node.ts';
 
 test("worker: a plugin is slow to unmount → the task's end is reported after that", (t) =>
   onNode(async (node) => {
-    const unmounted = deferred<void>();
+    const unmounted = Promise.withResolvers<void>();
     const { mock } = t.mock.method(TaskFiles.prototype, 'unmountAfter', () => unmounted.promise);
     await node.complete([taskOf('a')]);
     await node.until('it runs', () => node.stateOf('a') === TaskState.RUNNING);

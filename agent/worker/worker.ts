@@ -44,12 +44,7 @@ const saveWaitMsMax = 5_000;
 const restoreRetryMs = 10_000;
 
 type OwnRunnerDeps =
-  | 'executor'
-  | 'awaitsManagers'
-  | 'restartAtMs'
-  | 'startAtMs'
-  | 'onStatus'
-  | 'onForgotten';
+  'executor' | 'awaitsManagers' | 'restartAtMs' | 'startAtMs' | 'onStatus' | 'onForgotten';
 
 export interface WorkerDeps
   extends Omit<RunnerDeps, OwnRunnerDeps>,

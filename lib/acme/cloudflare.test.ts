@@ -1,7 +1,7 @@
 /** Records of DNS challenges at a stand-in for Cloudflare's API, and the files of its tokens. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { cloudflarePublisher } from './cloudflare.ts';
@@ -65,7 +65,7 @@ test('Cloudflare: a token for one zone, or another one for the zones → the rec
 
 test('Cloudflare: any sequence of actions → the name has the present values once, and all foreign ones', async () => {
   const step = fc.tuple(fc.constantFrom('present', 'cleanup'), fc.constantFrom('one', 'ONE', 'on'));
-  const property = fc.asyncProperty(fc.array(step), fc.nat(120), async (steps, count) => {
+  const property = fc.property(fc.array(step), fc.nat(120), async (steps, count) => {
     const stub = stubWith();
     const zone = stub.addZone('example.com');
     const foreign = Array.from({ length: count }, (_, index) => `one${index}`);

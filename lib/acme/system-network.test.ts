@@ -57,7 +57,7 @@ test('ACME network: a huge answer, no TLS, or no answer → the cause', async (t
 
 test('ACME network: a DNS server answers, or closes early → the message, or the cause', async (t) => {
   const server = createTcpServer((socket) =>
-    socket.once('data', (bytes) =>
+    socket.once('data', (bytes: Buffer) =>
       socket.end(bytes.includes('cut') ? bytes.subarray(0, 3) : bytes),
     ),
   );

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runs } from '#test/support/runs';
 import { CronExpression, cronExpression, expressionsMax, longestGapMs } from './cron-expression.ts';
 import { plainCronForm } from './plain-form.ts';
@@ -90,7 +90,7 @@ test('cron: other forms, and values out of range → refused with what to write'
 
 const hourMs = 3_600_000;
 
-test('cron: any start before a due time, also when clocks change → the same due time', () => {
+test('cron: any start before a due time, also when clocks change → the same due time', async () => {
   const minute = fc.constantFrom('0', '30', '*/20', '15,45');
   const hour = fc.constantFrom('*', '0', '1', '2', '3', '*/2', '1-3');
   const zone = fc.constantFrom('Europe/Berlin', 'America/New_York', 'Australia/Lord_Howe');
@@ -103,7 +103,7 @@ test('cron: any start before a due time, also when clocks change → the same du
     '2026-10-03T15:30:00Z',
   );
   const offset = fc.integer({ min: -4 * hourMs, max: 3 * hourMs });
-  fc.assert(
+  await fc.assert(
     fc.property(
       minute,
       hour,
@@ -137,7 +137,7 @@ test('cron: many different expressions → the oldest shared one is dropped', ()
   assert.notEqual(cronExpression('0 3 * * *', 'Europe/Berlin'), first);
 });
 
-test('cron: a shared expression, asked in any order → the answers of a new one', () => {
+test('cron: a shared expression, asked in any order → the answers of a new one', async () => {
   const startMs = Date.parse('2026-10-20T00:00:00Z');
   const minutes = fc.array(fc.nat(12 * 1_440), { maxLength: 20 });
   const property = fc.property(minutes, (all) => {
@@ -146,7 +146,7 @@ test('cron: a shared expression, asked in any order → the answers of a new one
       assert.equal(cronExpression('30 2 * * *', 'Europe/Berlin').next(ms), expected);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 20 });
+  await fc.assert(property, { seed: 1, numRuns: 20 });
 });
 
 test('longestGapMs: gaps within an hour, a day, a week and a year → the longest, in minutes', () => {

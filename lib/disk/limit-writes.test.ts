@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { deferred } from '../signal.ts';
 import { writeDurable } from './durable.ts';
 import { limitWrites, writesMax } from './limit-writes.ts';
 import { MemoryDisk } from './testing/memory-disk.ts';
 
 test('limited writes: the disk hangs → few calls reach it, and other directories work', async () => {
-  const thaw = deferred<void>();
+  const thaw = Promise.withResolvers<void>();
   let calls = 0;
   const memory = new MemoryDisk({
     delay: async (_operation, path) => {

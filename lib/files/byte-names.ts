@@ -47,7 +47,7 @@ interface Internals {
 
 /** Each record is `LENGTH KEY=VALUE\n`, and its length counts all of it. */
 function* paxNames(records: string): Generator<[string, string]> {
-  for (let rest = records; ; ) {
+  for (let rest = records; ;) {
     const length = Number.parseInt(rest, 10);
     if (!(length > 0)) return;
     const [, key, value = ''] = /^\d+ (path|linkpath)=(.*)\n$/s.exec(rest.slice(0, length)) ?? [];

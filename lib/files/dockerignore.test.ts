@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import dockerignore from '@balena/dockerignore';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runs } from '#test/support/runs';
 import { ignoreRulesMax, keptPaths, parseIgnoreFile } from './dockerignore.ts';
 
@@ -31,7 +31,7 @@ test('.dockerignore: a malformed pattern → refused with its line', () => {
   assert.throws(() => parseIgnoreFile('a\n[b'), /line 2: invalid pattern \[b/);
 });
 
-test('.dockerignore: any pattern and path → the answer of a port of Docker’s matcher', () => {
+test('.dockerignore: any pattern and path → the answer of a port of Docker’s matcher', async () => {
   const parts = fc.constantFrom('a', 'b', '/', '.', '*', '?', '**', '**/', '[ab]', '[^a]', '\\*');
   const patterns = fc.array(parts, { minLength: 1, maxLength: 6 }).map((each) => each.join(''));
   const names = fc.array(fc.constantFrom('a', 'b', 'ab', 'a.b', '*'), {
@@ -44,7 +44,7 @@ test('.dockerignore: any pattern and path → the answer of a port of Docker’s
     const expected = path.some((_, at) => matcher.ignores(path.slice(0, at + 1).join('/')));
     assert.equal(parseIgnoreFile(pattern).ignores(path.join('/')), expected);
   });
-  fc.assert(property, { seed: 1, numRuns: runs(20_000) });
+  await fc.assert(property, { seed: 1, numRuns: runs(20_000) });
 });
 
 test('.dockerignore: a pattern on which a RegExp backtracks for years → answered', () => {

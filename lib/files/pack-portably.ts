@@ -59,7 +59,7 @@ function kindOf(
 function* contentOf(path: Buffer, size: number): Generator<Uint8Array> {
   const file = openSync(path, 'r');
   try {
-    for (let left = size; left > 0; ) {
+    for (let left = size; left > 0;) {
       const chunk = Buffer.allocUnsafe(Math.min(left, chunkBytes));
       const count = readSync(file, chunk);
       if (count === 0) {

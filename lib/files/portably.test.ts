@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { describe, type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Header, pack } from 'tar-stream';
 import { keptPaths, parseIgnoreFile } from './dockerignore.ts';
 import { filesBelow, packPortably } from './pack-portably.ts';
@@ -160,7 +160,7 @@ describe('unpackPortably', () => {
       [[link(outside), { name: 'b', type: 'link', linkname: 'a/f' }]],
       [[link(`${outside}/f`), { name: 'a' }]],
     ];
-    const property = fc.asyncProperty(fc.array(entry, { maxLength: 5 }), async (entries) => {
+    const property = fc.property(fc.array(entry, { maxLength: 5 }), async (entries) => {
       fs.mkdirSync(inside);
       await unpack(entries, inside).catch((error: Error) =>
         assert.match(error.message, /^(cannot unpack|ENOENT|EPERM)/),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   blockAround,
   formatIp,
@@ -38,8 +38,8 @@ test('address: malformed text → undefined', () => {
   }
 });
 
-test('address: any number → formatted and parsed to the same number', () => {
-  fc.assert(
+test('address: any number → formatted and parsed to the same number', async () => {
+  await fc.assert(
     fc.property(fc.bigInt({ min: 0n, max: (1n << 128n) - 1n }), (value) => {
       assert.equal(parseIp(formatIp({ family: 6, value }))?.value, value);
       const short = value & 0xffffffffn;

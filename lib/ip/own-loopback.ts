@@ -4,7 +4,6 @@
  */
 import { type AddressInfo, connect, type Server, type Socket } from 'node:net';
 import { type Clock, within } from '../clock.ts';
-import { deferred } from '../signal.ts';
 
 /** The one loopback address on which no published port answers. Only Linux has it by default. */
 export const ownLoopback = '127.0.0.83';
@@ -15,7 +14,7 @@ const arrivalWaitMs = 1_000;
 /** Whether a connection to the address of a listening server arrives at that server. */
 export async function isReachable(server: Server, clock: Clock): Promise<boolean> {
   const { address, port } = server.address() as AddressInfo;
-  const arrived = deferred<boolean>();
+  const arrived = Promise.withResolvers<boolean>();
   const probe = connect(port, address).on('error', () => arrived.resolve(false));
   const onConnection = ({ remotePort }: Socket): void => {
     if (remotePort === probe.localPort) arrived.resolve(true);

@@ -94,7 +94,7 @@ export class Attributes {
 
   bytes(type: number): Buffer | undefined {
     const bytes = this.#bytes;
-    for (let at = this.#start; at + attributeHeaderBytes <= bytes.length; ) {
+    for (let at = this.#start; at + attributeHeaderBytes <= bytes.length;) {
       const length = Math.max(attributeHeaderBytes, bytes.readUInt16LE(at));
       if ((bytes.readUInt16LE(at + 2) & typeMask) === type)
         return bytes.subarray(at + attributeHeaderBytes, at + length);

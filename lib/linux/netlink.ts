@@ -78,7 +78,7 @@ function messagesIn(buffer: Uint8Array, length: number): NetlinkMessage[] {
   if (length > buffer.length) throw new SystemError('read from netlink', EMSGSIZE);
   const bytes = Buffer.from(buffer.subarray(0, length));
   const messages: NetlinkMessage[] = [];
-  for (let at = 0; at + headerBytes <= length; ) {
+  for (let at = 0; at + headerBytes <= length;) {
     const end = at + Math.max(headerBytes, bytes.readUInt32LE(at));
     messages.push({
       type: bytes.readUInt16LE(at + 4),

@@ -6,7 +6,6 @@ import { constants } from 'node:os';
 import type * as workerThreads from 'node:worker_threads';
 import { Worker } from 'node:worker_threads';
 import { ShoalError } from '../errors.ts';
-import { type Deferred, deferred } from '../signal.ts';
 import { type Call, declarations, type Koffi, libraryName, native, tryCall } from './native.ts';
 
 /**
@@ -54,7 +53,7 @@ function serve({ parentPort, workerData }: typeof workerThreads): void {
 class CallThread {
   hasEnded = false;
   readonly #worker: Worker;
-  readonly #waiting: Deferred<number>[] = [];
+  readonly #waiting: PromiseWithResolvers<number>[] = [];
   readonly #idle: NodeJS.Timeout;
 
   constructor() {
@@ -84,7 +83,7 @@ class CallThread {
   }
 
   run(calls: readonly Call[]): Promise<number> {
-    const answer = deferred<number>();
+    const answer = Promise.withResolvers<number>();
     this.#worker.postMessage(calls);
     this.#waiting.push(answer);
     this.#worker.ref();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runs } from '#test/support/runs';
 import { sleep } from '../clock.ts';
 import { FakeClock, settle } from '../testing/fake-clock.ts';
@@ -87,39 +87,35 @@ test('merge: any sources, pauses and limits → complete, ordered per source, or
     bytesMax: fc.integer({ min: 8, max: 400 }),
     batchBytesMax: fc.nat(99),
   });
-  const property = fc.asyncProperty(
-    fc.array(source, { maxLength: 6 }),
-    sizes,
-    async (all, size) => {
-      let reading: Reading | undefined;
-      const lists = all.map(({ steps }, at) => {
-        let time = 0;
-        return steps.map((step, index) => {
-          time += step;
-          return item(at, index, time);
-        });
+  const property = fc.property(fc.array(source, { maxLength: 6 }), sizes, async (all, size) => {
+    let reading: Reading | undefined;
+    const lists = all.map(({ steps }, at) => {
+      let time = 0;
+      return steps.map((step, index) => {
+        time += step;
+        return item(at, index, time);
       });
-      const sources = all.map(({ pauses, isLate }, at) => {
-        const pauseOf = (index: number): number =>
-          (pauses[index % pauses.length] ?? 0) + (isLate && index === 0 ? 6_000 : 0);
-        return paced(lists[at] ?? [], pauseOf, () => (reading as Reading).clock);
-      });
-      reading = new Reading([], { ...size, batchBytesMax: size.batchBytesMax + 1 });
-      for (const open of sources) reading.merge.add(open);
-      reading.merge.close();
-      await reading.finish();
-      assert.ok(reading.hasEnded, 'the merge ends');
-      for (const [at, list] of lists.entries()) {
-        assert.deepEqual(
-          reading.items.filter((found) => found.source === at),
-          list,
-        );
-      }
-      if (all.some(({ isLate }) => isLate)) return;
-      const times = reading.items.map(({ time }) => time);
-      assert.deepEqual(times, [...times].sort());
-    },
-  );
+    });
+    const sources = all.map(({ pauses, isLate }, at) => {
+      const pauseOf = (index: number): number =>
+        (pauses[index % pauses.length] ?? 0) + (isLate && index === 0 ? 6_000 : 0);
+      return paced(lists[at] ?? [], pauseOf, () => (reading as Reading).clock);
+    });
+    reading = new Reading([], { ...size, batchBytesMax: size.batchBytesMax + 1 });
+    for (const open of sources) reading.merge.add(open);
+    reading.merge.close();
+    await reading.finish();
+    assert.ok(reading.hasEnded, 'the merge ends');
+    for (const [at, list] of lists.entries()) {
+      assert.deepEqual(
+        reading.items.filter((found) => found.source === at),
+        list,
+      );
+    }
+    if (all.some(({ isLate }) => isLate)) return;
+    const times = reading.items.map(({ time }) => time);
+    assert.deepEqual(times, [...times].sort());
+  });
   await fc.assert(property, { seed: 11, numRuns: runs(150) });
 });
 

@@ -9,7 +9,6 @@ import { systemClock } from '../clock.ts';
 import { systemDisk } from '../disk/system-disk.ts';
 import { poll } from '../poll.ts';
 import { identify } from '../process-identity.ts';
-import { deferred } from '../signal.ts';
 import { type DetachedOptions, DetachedProgram, startDetached } from './detached.ts';
 import { programAt } from './programs.ts';
 import { type Child, killGroup, startProgram } from './start.ts';
@@ -45,7 +44,7 @@ test(
   async (t) => {
     const pidFile = await pidFileFor(t);
     const log = await open(`${pidFile}.log`, 'a');
-    const exited = deferred<void>();
+    const exited = Promise.withResolvers<void>();
     const launch = { log: log.fd, onExit: exited.resolve };
     const first = programOf(pidFile);
     const script = 'pwd; echo oops >&2; exec sleep 600';

@@ -4,7 +4,7 @@ import type { Readable, Writable } from 'node:stream';
 import { type Clock, pause, within } from '../clock.ts';
 import { inShell, sh } from '../process/script.ts';
 import { type Child, killGroup, startProgram } from '../process/start.ts';
-import { abortable, deferred } from '../signal.ts';
+import { abortable } from '../signal.ts';
 import { type Activity, StallWatch } from './stall.ts';
 
 const tickMs = 1_000;
@@ -95,7 +95,7 @@ class Supervised {
   readonly #clock: Clock;
   readonly #child: Child;
   readonly #watch: StallWatch;
-  readonly #stopped = deferred<void>();
+  readonly #stopped = Promise.withResolvers<void>();
   readonly #output: Buffer[] = [];
   readonly #errorLines: string[] = [];
   #messageBytes = 0;

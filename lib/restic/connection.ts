@@ -50,7 +50,7 @@ export class NamelessFiles {
     await unlink(path);
     let start = 0;
     for (const bytes of content) {
-      for (let at = 0; at < bytes.length; )
+      for (let at = 0; at < bytes.length;)
         at += (await handle.write(bytes, at, bytes.length - at, start + at)).bytesWritten;
       start += bytes.length;
     }

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { receiptFor } from './receipts.ts';
 import { receiptOf, receiptTags, storedSnapshotOf, tagsOf } from './tags.ts';
 import { snapshotWith } from './testing/fixtures.ts';
 
 const entry = { id: 'a'.repeat(64), time: '1970-01-01T01:00:00+01:00', hostname: 'shoal' };
 
-test('tags: any names → read back unchanged, after restic has split and trimmed them', () => {
+test('tags: any names → read back unchanged, after restic has split and trimmed them', async () => {
   const text = fc.string({ unit: fc.constantFrom(...'a,%= \n\u00a0ä2C') });
   const labels = fc.record({ volumeId: text, volumeName: text, hostname: text, lineage: text });
-  fc.assert(
+  await fc.assert(
     fc.property(labels, fc.nat(), fc.boolean(), (part, sizeBytes, hasHoles) => {
       const snapshot = snapshotWith({ ...part, sizeBytes });
       const argument = tagsOf(snapshot, hasHoles).join(',');

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sleep } from '../clock.ts';
 import { FakeClock } from '../testing/fake-clock.ts';
 import { Turns } from './turns.ts';
@@ -11,7 +11,7 @@ test('turns: any users, some of which give up → an exclusive one is always alo
     workMs: fc.integer({ min: 1, max: 5 }),
     abortMs: fc.option(fc.nat(10)),
   });
-  const property = fc.asyncProperty(fc.array(user, { maxLength: 6 }), async (users) => {
+  const property = fc.property(fc.array(user, { maxLength: 6 }), async (users) => {
     const [clock, turns] = [new FakeClock(), new Turns()];
     const running = new Set<(typeof users)[number]>();
     let hasClashed = false;

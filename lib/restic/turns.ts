@@ -1,5 +1,5 @@
 /** Lets any number of sharing users run together, or one exclusive user, in order of arrival. */
-import { abortable, deferred } from '../signal.ts';
+import { abortable } from '../signal.ts';
 
 interface User {
   readonly key: string;
@@ -20,7 +20,7 @@ export class Turns {
     const earlier = [...this.#users].filter(
       (other) => other.key === key && (isExclusive || other.isExclusive),
     );
-    const end = deferred<void>();
+    const end = Promise.withResolvers<void>();
     const user: User = { key, isExclusive, ended: end.promise };
     this.#users.add(user);
     try {

@@ -3,7 +3,6 @@
  * is full, the producer stops reading from the connection; this is how back pressure reaches the
  * peer.
  */
-import type { Deferred } from '#lib/signal';
 
 /** A little read-ahead: the next message is decoded while the consumer handles the last one. */
 const itemsMax = 16;
@@ -19,7 +18,7 @@ export interface InboxEvents {
 export class Inbox<T> implements AsyncIterableIterator<T> {
   readonly #events: InboxEvents;
   #items: T[] = [];
-  #waiter: Omit<Deferred<IteratorResult<T>>, 'promise'> | undefined;
+  #waiter: Omit<PromiseWithResolvers<IteratorResult<T>>, 'promise'> | undefined;
   #isClosed = false;
   #failure: { readonly error: unknown } | undefined;
   #isFull = false;

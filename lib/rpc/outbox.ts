@@ -2,7 +2,6 @@
  * The send queue of a stream: it keeps messages in order, limits how much is in flight to the
  * socket, and tells the sender when its message was written or that the call has failed.
  */
-import type { Deferred } from '#lib/signal';
 
 /** Calls `done` once the bytes have been written to the socket. */
 export type Write<Bytes = Buffer> = (bytes: Bytes, done: () => void) => void;
@@ -14,7 +13,7 @@ export interface OutboxOptions {
 
 interface Message<Bytes> {
   readonly bytes: Bytes;
-  readonly settle: Omit<Deferred<void>, 'promise'> | undefined;
+  readonly settle: Omit<PromiseWithResolvers<void>, 'promise'> | undefined;
 }
 
 /** Enough to fill a socket's buffer, and little memory even with many slow peers. */

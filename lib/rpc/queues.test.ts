@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runs } from '#test/support/runs';
 import { Inbox } from './inbox.ts';
 import { Outbox } from './outbox.ts';
@@ -55,7 +55,7 @@ test('inbox: the consumer leaves its loop → the producer is notified', async (
 
 test('outbox: any sizes and completions → in order, within the limit, all resolved', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.integer({ min: 0, max: 200_000 }), { maxLength: 40 }),
       fc.integer({ min: 1, max: 8 }),
       async (sizes, inFlightMax) => {

@@ -8,7 +8,6 @@ import * as grpc from '@grpc/grpc-js';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { type Logger, nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
-import { deferred } from '#lib/signal';
 import { crossSign } from '#lib/tls/certificate';
 import { type Channel, openChannel } from './channel.ts';
 import { createClient } from './client.ts';
@@ -447,7 +446,7 @@ suite('rpc', () => {
         done();
       },
     );
-    const answer = deferred<void>();
+    const answer = Promise.withResolvers<void>();
     let isCalled = false;
     const { server, address } = await startServer(authority, (target) =>
       target.handle(EchoService, {

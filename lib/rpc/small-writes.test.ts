@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { seededRandom } from '#lib/random';
 import { createClient } from './client.ts';
 import { channelTo, EchoService, startServer, TestAuthority, type Text } from './testing/echo.ts';
@@ -48,7 +48,7 @@ test('property: streams send messages of any parts at once → each arrives whol
   };
   const streams = fc.array(fc.array(length, { maxLength: 5 }), { minLength: 2, maxLength: 4 });
   await fc.assert(
-    fc.asyncProperty(streams, async (all) => void (await Promise.all(all.map(check)))),
+    fc.property(streams, async (all) => void (await Promise.all(all.map(check)))),
     { seed: 1, numRuns: 15 },
   );
 });

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Metadata } from '@grpc/grpc-js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ShoalError } from '#lib/errors';
 import { detailsTrailer, errorOf, isFromHandler, statusOf } from './status.ts';
 
-test('status: any code, message and details → an equal error at the other end', () => {
-  fc.assert(
+test('status: any code, message and details → an equal error at the other end', async () => {
+  await fc.assert(
     fc.property(
       fc.constantFrom('not_found' as const, 'aborted' as const, 'unavailable' as const),
       fc.string({ unit: 'grapheme', maxLength: 200 }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { jsonProblem } from './json-problem.ts';
 
 function problemOf(text: string): string {
@@ -20,9 +20,9 @@ test('json: syntax error → described without quoting the text', () => {
   assert.match(problemOf('{"a":1} secret'), /^Unexpected non-whitespace character after JSON/);
 });
 
-test('property: a syntax error at any position → no part of the text in the description', () => {
+test('property: a syntax error at any position → no part of the text in the description', async () => {
   const secret = 'hunter2';
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat({ max: 40 }), fc.constantFrom('', '}', '"', '\n', 'x'), (at, wrong) => {
       const text = `{"User": "ann", "Password": "${secret}", "n": 1}`;
       const broken = `${text.slice(0, at)}${wrong}${text.slice(at + 1)}`;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Mask, MaskedWriter } from './mask.ts';
 
 function masked(text: string, secrets: readonly string[], ...known: readonly string[]): string {
@@ -54,7 +54,7 @@ test('masked: colours inside a secret → hidden; elsewhere they stay', () => {
   assert.equal(masked('\x1b[31mswordfish\x1b[0m', ['swordfish']), '\x1b[31m***\x1b[0m');
 });
 
-test('masked writer: any pieces → the same output as for the whole text', () => {
+test('masked writer: any pieces → the same output as for the whole text', async () => {
   const secrets = ['abcab', 'abcabcd', 'swordfish'];
   const mask = new Mask(secrets);
   const words = fc.array(fc.constantFrom(...secrets, 'ab', 'sword', ' ', '\n'));
@@ -69,5 +69,5 @@ test('masked writer: any pieces → the same output as for the whole text', () =
     writer.end();
     assert.equal(shown.join(''), mask.apply(text));
   });
-  fc.assert(check, { seed: 1, numRuns: 50 });
+  await fc.assert(check, { seed: 1, numRuns: 50 });
 });

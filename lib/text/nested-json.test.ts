@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { jsonDepthMax, parseNestedJson } from './nested-json.ts';
 
 const parse = (text: string, valuesMax = 30_000): unknown =>
@@ -27,8 +27,8 @@ test('nested JSON: more values than allowed → refused; commas in strings do no
   assert.throws(() => parse(`[${'[1,2],'.repeat(1_000)}1]`), /more than 1000 entries in one list/);
 });
 
-test('property: any value of usual depth → the result of JSON.parse', () => {
-  fc.assert(
+test('property: any value of usual depth → the result of JSON.parse', async () => {
+  await fc.assert(
     fc.property(fc.json({ maxDepth: 8 }), (text) => {
       assert.deepEqual(parse(text), JSON.parse(text));
     }),

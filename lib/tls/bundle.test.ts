@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { coversHost, pemText, readBundle } from './bundle.ts';
 import { generateKey, privateKeyOf } from './keys.ts';
 import { serverCertificate } from './testing/server-certificate.ts';
@@ -13,7 +13,7 @@ const { leaf, intermediate, root, key, formerIntermediate } = serverCertificate(
   endMs,
 );
 
-test('bundle: any order, encoding, line end and form of the key → the same chain and key', () => {
+test('bundle: any order, encoding, line end and form of the key → the same chain and key', async () => {
   const sec1 = privateKeyOf(key).export({ type: 'sec1', format: 'pem' }).toString();
   const encodings = [
     (text: string) => Buffer.from(text),
@@ -35,7 +35,7 @@ test('bundle: any order, encoding, line end and form of the key → the same cha
     assert.deepEqual([bundle.chain, bundle.key], [leaf + intermediate, key]);
     assert.deepEqual([bundle.names, bundle.notAfterMs], [['a.com', '*.b.com'], endMs]);
   });
-  fc.assert(property, { seed: 1, numRuns: 30 });
+  await fc.assert(property, { seed: 1, numRuns: 30 });
 });
 
 test('bundle: the old and the renewed certificate of one key → the renewed one', () => {

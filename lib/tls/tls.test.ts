@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash, generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { seededRandom } from '#lib/random';
 import { runs } from '#test/support/runs';
 import { certificateInfo, createRoot, crossSign, issueLeaf, type KeyPair } from './certificate.ts';
@@ -62,8 +62,8 @@ test('leaf: issued for a request → only the key comes from the request', () =>
   assert.equal(isKeyOf(generateKey(), leaf), false);
 });
 
-test('serial number: any random bytes → positive, 20 bytes', () => {
-  fc.assert(
+test('serial number: any random bytes → positive, 20 bytes', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 20, maxLength: 20 }), (bytes) => {
       const fixed = { ...random, bytes: () => bytes };
       const root = createRoot(
@@ -98,12 +98,12 @@ test('chain: a leaf as the issuer → refused', () => {
   assert.notEqual(chainProblem(forged + fakeIssuer.certPem, root.certPem), undefined);
 });
 
-test('request: any damaged byte → refused or the same key, never a different key', () => {
+test('request: any damaged byte → refused or the same key, never a different key', async () => {
   const keyPem = generateKey();
   const csr = createCsr(keyPem, { commonName: 'x' });
   const der = derOf('CERTIFICATE REQUEST', csr);
   const key = publicKeyDer(privateKeyOf(keyPem));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(der.length - 1), fc.integer({ min: 1, max: 255 }), (at, flip) => {
       const damaged = Buffer.from(der);
       damaged[at] = (damaged[at] ?? 0) ^ flip;
@@ -131,8 +131,8 @@ test('request: weak, huge or empty → invalid_argument', () => {
   assert.throws(() => publicKeyOfCsr(''), { code: 'invalid_argument' });
 });
 
-test('pem: any bytes, several blocks → decoded to the same bytes', () => {
-  fc.assert(
+test('pem: any bytes, several blocks → decoded to the same bytes', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ minLength: 1 }), { maxLength: 4 }), (blocks) => {
       const text = blocks.map((block) => `noise\n${pemOf('CERTIFICATE', block)}`).join('');
       assert.deepEqual(
@@ -150,8 +150,8 @@ test('digest: PEM text of a root → SHA-256 over exactly these bytes', () => {
   assert.equal(rootDigest(Buffer.from(root.certPem)), expected);
 });
 
-test('isEqualSecret → true only for equal texts', () => {
-  fc.assert(
+test('isEqualSecret → true only for equal texts', async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.string(), (a, b) => {
       assert.equal(isEqualSecret(a, b), Buffer.from(a).equals(Buffer.from(b)));
       assert.ok(isEqualSecret(a, a));

@@ -6,7 +6,7 @@ import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 
 export interface Question {
   readonly Kind: 'context' | 'ssh';
@@ -32,7 +32,7 @@ export class Callbacks<T> {
   /** Errors: deadline_exceeded. */
   async ask(name: string, send: (question: Question) => void, signal: AbortSignal): Promise<T> {
     const ticket = newId(this.#deps.random);
-    const { promise, resolve, reject } = deferred<T>();
+    const { promise, resolve, reject } = Promise.withResolvers<T>();
     this.#waiting.set(ticket, resolve);
     const timer = this.#deps.clock.schedule(answerWaitMs, () => {
       const message = `the client did not send the ${this.#kind} ${name} in ${answerWaitMs / 1000} s`;

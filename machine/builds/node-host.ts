@@ -1,7 +1,6 @@
 /** Gives the instructions of one Dockerfile the node's images, networks and buildah. */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { deferred } from '#lib/signal';
 import type { Standalone } from '../containers/standalone/standalone.ts';
 import type { LentNetwork, NetworkSettings } from '../containers/standalone/types.ts';
 import type { Platform } from '../images/registry-client/platform.ts';
@@ -179,8 +178,8 @@ export class NodeHost implements BuildHost {
     const known = this.#networks.get(name);
     if (known !== undefined) return known;
     const { request, standalone, workspace } = this.#deps;
-    const lent = deferred<LentNetwork>();
-    const returned = deferred<void>();
+    const lent = Promise.withResolvers<LentNetwork>();
+    const returned = Promise.withResolvers<void>();
     const holder = `build-${workspace.id}${name === 'default' ? '' : `-${name}`}`;
     const held = standalone
       .withNetwork(holder, settingsOf(name, request.network), (network) => {

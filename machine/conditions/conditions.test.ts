@@ -3,7 +3,6 @@ import { type TestContext, test } from 'node:test';
 import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
-import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createNode, createNodeCondition, createNodeDescription } from '#proto/gen/swarm';
 import { conditionsOf } from '#proto/model/node/conditions';
@@ -100,7 +99,7 @@ test('disk watch: a look that fails → the last known state stays', async (t) =
 
 test('disk watch: a disk hangs → callers go on, and it is stalled until it answers', async (t) => {
   const { disk, after } = await watched(t);
-  const answer = deferred<void>();
+  const answer = Promise.withResolvers<void>();
   disk.delay = answer.promise;
   const room = disk.watch.makeRoom();
   assert.equal(await after({ freeBytes: 0 }, 15_000), '', 'it may only be busy');
@@ -113,11 +112,11 @@ test('disk watch: a disk hangs → callers go on, and it is stalled until it ans
 
 test('disk watch: a stalled disk answers, but late each time → it stays stalled', async (t) => {
   const { after } = await watched(t);
-  let answer = deferred<void>();
+  let answer = Promise.withResolvers<void>();
   await after({ delay: answer.promise }, 30_000);
   for (let round = 0; round < 3; round++) {
     answer.resolve();
-    answer = deferred<void>();
+    answer = Promise.withResolvers<void>();
     assert.equal(await after({ delay: answer.promise }, 12_000), 'disk stalled: /data');
   }
   answer.resolve();

@@ -4,7 +4,6 @@
  */
 import { join } from 'node:path';
 import { type Clock, within } from '#lib/clock';
-import { getOrCreate } from '#lib/collections';
 import type { DiskProblem } from '#lib/disk/problem';
 import type { DiskSpace, Disks } from '#lib/disk/space';
 import { explain } from '#lib/errors';
@@ -227,7 +226,9 @@ export class DiskWatch extends ReconcileLoop {
     const { disks, clock } = this.#deps;
     const startMs = clock.monotonic();
     const problem = await disks.tryWrite(directory);
-    getOrCreate(this.#writes, directory, () => new SlowWrites()).note(clock.monotonic() - startMs);
+    this.#writes
+      .getOrInsertComputed(directory, () => new SlowWrites())
+      .note(clock.monotonic() - startMs);
     return problem;
   }
 

@@ -4,7 +4,6 @@
  */
 
 import { SetMap } from '#lib/collections';
-import { deferred } from '#lib/signal';
 import { closingOutput, type ProcessOutput, type ProcessStreams } from '../runtime/process.ts';
 import type { AttachOptions, ContainerInfo, Runtime } from '../runtime/types.ts';
 
@@ -30,7 +29,7 @@ export class AttachedClients {
   ): Promise<ProcessStreams> {
     const streams = await this.#runtime.containers.attach(id, options);
     const isWaiting = state !== 'running' && state !== 'paused';
-    const over = deferred<void>();
+    const over = Promise.withResolvers<void>();
     const client = { output: streams.output, isOver: over.promise, isWaiting };
     this.#clients.add(id, client);
     const close = (): void => {

@@ -4,7 +4,7 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { RunCommand } from '#lib/process/command';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import type { ProcessStreams } from '../runtime/process.ts';
 import type { AttachOptions, ContainerInfo, Containers, Runtime } from '../runtime/types.ts';
 import { ContainerFiles, type ContainerFilesDeps } from './container-files.ts';
@@ -106,7 +106,7 @@ export class NodeContainers {
   }
 
   async #awaitRemoval(id: string, signal: AbortSignal): Promise<number> {
-    const removed = deferred<number>();
+    const removed = Promise.withResolvers<number>();
     const unwatch = this.#deps.runtime.watch((event) => {
       if (event.kind === 'remove' && event.id === id) removed.resolve(event.info.exit?.code ?? 0);
     });

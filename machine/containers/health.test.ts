@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createHealthConfig } from '#proto/gen/swarm';
 import { durationOfMs } from '#proto/model/time';
 import type { Healthcheck } from '../images/registry-client/image-config.ts';
@@ -80,8 +80,8 @@ test('health: occasional failures of a running container → healthy until enoug
   assert.equal(state.status, 'unhealthy');
 });
 
-test('health: any results → the next probe is always later than the last', () => {
-  fc.assert(
+test('health: any results → the next probe is always later than the last', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.boolean(), { maxLength: 40 }), fc.nat(100_000), (results, period) => {
       const { at } = run({ ...check, startPeriodMs: period }, results);
       for (const [index, time] of at.entries()) {

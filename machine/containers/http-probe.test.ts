@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import type { Duplex } from 'node:stream';
 import { test } from 'node:test';
 import { Limiter } from '#lib/limiter';
-import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { httpCheck } from '#proto/model/settings/container-values';
 import { FakeRuntime } from '../runtime/testing/fake.ts';
@@ -17,7 +16,7 @@ const check = { port: 80, path: '/up?deep=1' };
 async function serve(answer: (connection: Duplex) => void) {
   const clock = new FakeClock();
   const requests: string[] = [];
-  const closed = deferred<void>();
+  const closed = Promise.withResolvers<void>();
   const accept = (connection: Duplex): void => {
     connection.on('close', closed.resolve).once('data', (data) => {
       requests.push(String(data));

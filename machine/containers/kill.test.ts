@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import type { ExitStatus, Runtime } from '../runtime/types.ts';
 import { killContainer } from './kill.ts';
 
 test('kill: SIGKILL → resolves when the container has ended; another signal → at once', async () => {
-  const ended = deferred<ExitStatus>();
+  const ended = Promise.withResolvers<ExitStatus>();
   const sent: string[] = [];
   const containers = {
     kill: async (_id: string, signal: string) => sent.push(signal),

@@ -1,5 +1,4 @@
 /** Decides under which hosts the proxy lists a route, and which paths it must refuse there. Pure. */
-import { groupBy } from '#lib/collections';
 import { isProtected } from '#proto/model/edge/options';
 import { isWildcard, wildcardOver } from '#proto/model/edge/route';
 import { isCovered } from '#proto/model/edge/waits';
@@ -33,7 +32,7 @@ function inherited(own: readonly EdgeRoute[], wildcard: readonly EdgeRoute[]): E
 }
 
 export function addressesOf(routes: readonly EdgeRoute[]): Address[] {
-  const byHost = groupBy(routes, ({ host }) => host);
+  const byHost = Map.groupBy(routes, ({ host }) => host);
   return [...byHost].flatMap(([host, own]) => {
     const wildcard = isWildcard(host) ? undefined : byHost.get(wildcardOver(host) ?? '');
     const all = [...own, ...inherited(own, wildcard ?? [])];

@@ -1,6 +1,5 @@
 /** Places routes in HAProxy. A route takes a free slot, and maps lead requests to it. */
 
-import { groupBy } from '#lib/collections';
 import { sha256Hex } from '#lib/sha256';
 import { fallbackHosts, isFallback } from '#proto/model/edge/fallback';
 import type { Accepted } from './accept.ts';
@@ -113,7 +112,7 @@ function withChosenSlots(next: Layout, served: Pick<Layout, 'pools' | 'maps'>): 
   const held = new Set([...served.pools].filter(wasHeld).map(([key]) => purposeOf(key)));
   if (held.size === 0) return next;
   const [pools, entries] = [new Map(next.pools), new Map(next.maps['node.map'])];
-  const successors = groupBy([...next.pools], ([key]) => purposeOf(key));
+  const successors = Map.groupBy([...next.pools], ([key]) => purposeOf(key));
   for (const [key, pool] of served.pools) {
     if (pools.has(key) || !held.has(purposeOf(key))) continue;
     const successor = successors.get(purposeOf(key))?.[0]?.[1];
@@ -132,7 +131,7 @@ function emptyMaps(): Record<MapFile, Map<string, string>> {
 
 /** Whether to reload now, while no new route waits for it. */
 export function isNearlyFull({ pools, slots }: Layout): boolean {
-  const used = groupBy([...pools.values()], ({ kind }) => kind);
+  const used = Map.groupBy([...pools.values()], ({ kind }) => kind);
   return slotKinds.some((kind) => (used.get(kind)?.length ?? 0) > (slots[kind].count * 7) / 8);
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { bitsOf, ipBlockHas } from '#lib/ip/ip-block';
 import { RouteOptions } from '#proto/gen/shoal';
@@ -68,7 +68,7 @@ test('accept: syntax in an option, or a login without Lua → the route is close
   assert.match(closedBy({ authHost: 'a', authPath: '/' }, false), /needs HAProxy 2.6/);
 });
 
-test('allow list: any block → its prefixes match its addresses, and no others', () => {
+test('allow list: any block → its prefixes match its addresses, and no others', async () => {
   const bits = fc.bigInt({ min: 0n, max: 2n ** 128n - 1n });
   const check = (family: 4 | 6, length: number, base: bigint, flipped: number): void => {
     const [width, prefix] = [bitsOf(family), length % (bitsOf(family) + 1)];
@@ -89,10 +89,13 @@ test('allow list: any block → its prefixes match its addresses, and no others'
     }
   };
   const family = fc.constantFrom<4 | 6>(4, 6);
-  fc.assert(fc.property(family, fc.nat(128), bits, fc.integer({ min: -2, max: 1 }), check), seeded);
+  await fc.assert(
+    fc.property(family, fc.nat(128), bits, fc.integer({ min: -2, max: 1 }), check),
+    seeded,
+  );
 });
 
-test('layout: any history → routes keep their slots and take no used or blocked one', () => {
+test('layout: any history → routes keep their slots and take no used or blocked one', async () => {
   const history = fc.array(fc.subarray(['a', 'b', 'c', 'd', 'e', 'f']), { minLength: 5 });
   const check = (steps: string[][]): void => {
     let served: Layout = {
@@ -116,7 +119,7 @@ test('layout: any history → routes keep their slots and take no used or blocke
       served = next;
     }
   };
-  fc.assert(fc.property(history, check), seeded);
+  await fc.assert(fc.property(history, check), seeded);
 });
 
 test('commands: two tasks swap their weights → one rises before the other falls', () => {
@@ -134,7 +137,7 @@ test('commands: two tasks swap their weights → one rises before the other fall
   assert.deepEqual(commandsFor({ served, next: served, ...rest }), []);
 });
 
-test('layout: the options of a held route change → the slots of waiting requests get the next task', () => {
+test('layout: the options of a held route change → the slots of waiting requests get the next task', async () => {
   const hold = { taskId: 'old', waitMs: 1_000 };
   type Change = Record<'compress' | 'mayRepeat' | 'isH2c', boolean>;
   const change = fc.record({
@@ -169,7 +172,7 @@ test('layout: the options of a held route change → the slots of waiting reques
     const { size } = freshLayout(wantedOf(last, false)).pools;
     assert.equal(nextLayout(wantedOf(last, false), released, [])?.pools.size, size);
   });
-  fc.assert(property, seeded);
+  await fc.assert(property, seeded);
 });
 
 test('bundle: CRLF and text around the blocks → the clean bundle; a wrong key → refused', () => {

@@ -1,6 +1,5 @@
 /** Reads the counters of the current worker and of the old ones that still have connections. */
 
-import { getOrCreate } from '#lib/collections';
 import { type Layout, parseServerName } from './layout.ts';
 import type { Master } from './master.ts';
 import { slotName } from './slots.ts';
@@ -39,7 +38,7 @@ export class Workers {
 
   /** Tells which routes the slots of a worker have. Other workers are not counted. */
   learn(worker: number, layout: Layout): void {
-    getOrCreate(this.#meters, worker, () => new Meter()).learn(layout);
+    this.#meters.getOrInsertComputed(worker, () => new Meter()).learn(layout);
   }
 
   forgetServer(worker: number, slot: number, server: string): void {

@@ -4,7 +4,6 @@
  */
 import { posix } from 'node:path';
 import { must } from '#lib/assert';
-import { groupBy } from '#lib/collections';
 import { ShoalError, unlessInvalid } from '#lib/errors';
 import { tryParseJson } from '#lib/objects';
 import {
@@ -197,7 +196,7 @@ export class LayoutPlanner {
 
 /** Merges entries with the same manifest: they are one image with several tags. */
 function mergeNames(images: readonly ArchivedImage[]): readonly ArchivedImage[] {
-  const groups = groupBy(images, ({ manifestDigest }) => manifestDigest);
+  const groups = Map.groupBy(images, ({ manifestDigest }) => manifestDigest);
   return [...groups.values()].map((same) => ({
     ...must(same[0], 'a group has an image'),
     names: [...new Set(same.flatMap(({ names }) => names))],

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nullLogger } from '#lib/log';
-import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import type { Info } from '#proto/gen/containerd/snapshots';
 import { never } from '../runtime/testing/runtime-suite.ts';
@@ -11,7 +10,7 @@ import { LayerSyncs, type LayerSyncsDeps, syncDelayMs } from './layer-syncs.ts';
 function twoLayers() {
   const clock = new FakeClock();
   const calls: string[] = [];
-  const synced = deferred<number[]>();
+  const synced = Promise.withResolvers<number[]>();
   const sync = (directories: string[]): Promise<number[]> => {
     calls.push(`sync ${directories}`);
     return synced.promise;

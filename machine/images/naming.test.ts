@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type NamedRecord, planNaming } from './naming.ts';
 
 const hex = (digit: string): string => `sha256:${digit.repeat(64)}`;
@@ -18,7 +18,7 @@ const naming = fc
     };
   });
 
-test('naming: any sequence → no image is lost, and only one without a name has a record by id', () => {
+test('naming: any sequence → no image is lost, and only one without a name has a record by id', async () => {
   const property = fc.property(fc.array(naming, { minLength: 12, maxLength: 30 }), (steps) => {
     const records = new Map<string, NamedRecord>();
     const ids = new Set<string>();
@@ -34,7 +34,7 @@ test('naming: any sequence → no image is lost, and only one without a name has
       }
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 test('naming: a tag moves to another image or manifest → the old digest stays', () => {

@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import { seededRandom } from '#lib/random';
-import { deferred } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import { WriteAction, type WriteContentRequest } from '#proto/gen/containerd/content';
 import { instantClock } from '../runtime/testing/defaults.ts';
@@ -152,8 +151,8 @@ test('pull: two images share a layer → downloaded once', async () => {
     transfers: new KeyedMutex(),
   } as unknown as PullDeps;
   const layer = Buffer.from('a large layer');
-  const arriving = deferred<void>();
-  const isAsked = deferred<void>();
+  const arriving = Promise.withResolvers<void>();
+  const isAsked = Promise.withResolvers<void>();
   const pull = (name: string): Promise<void> => {
     const config = Buffer.from(
       JSON.stringify({ author: name, rootfs: { diff_ids: [sha256Digest(layer)] } }),

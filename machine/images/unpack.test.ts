@@ -3,13 +3,13 @@ import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { seededRandom } from '#lib/random';
 import type { CallOptions } from '#lib/rpc/types';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import { LayerSyncs, type LayerSyncsDeps } from './layer-syncs.ts';
 import type { LeasedClients } from './lease.ts';
 import { type UnpackDeps, unpackLayers } from './unpack.ts';
 
 test('unpack: a layer that takes hours → no deadline, but ends when the caller aborts', async () => {
-  const asked = deferred<CallOptions>();
+  const asked = Promise.withResolvers<CallOptions>();
   const removed: string[] = [];
   const clients = {
     leases: { addResource: async () => ({}) },
@@ -23,7 +23,10 @@ test('unpack: a layer that takes hours → no deadline, but ends when the caller
     diff: {
       apply: (_request: unknown, options: CallOptions) => {
         asked.resolve(options);
-        return abortable(deferred<never>().promise, options.signal ?? new AbortController().signal);
+        return abortable(
+          Promise.withResolvers<never>().promise,
+          options.signal ?? new AbortController().signal,
+        );
       },
     },
   } as unknown as LeasedClients;

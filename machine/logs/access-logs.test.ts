@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdir, stat, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sum } from '#lib/collections';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { NodeCondition } from '#proto/gen/swarm';
@@ -32,7 +32,7 @@ async function bytesIn(folder: string): Promise<number> {
   return sum(await Promise.all(names.map(async (name) => (await stat(join(folder, name))).size)));
 }
 
-test('retention: any logs → within the limit, and a log below an equal share stays whole', () => {
+test('retention: any logs → within the limit, and a log below an equal share stays whole', async () => {
   const sizes = fc.array(fc.array(fc.integer({ min: 1, max: 100 })), { minLength: 1 });
   const property = fc.property(sizes, fc.nat(2_000), (all, bytesMax) => {
     const files = (own: number[]) => own.map((bytes, number) => ({ number, bytes, modifiedMs: 0 }));
@@ -44,7 +44,7 @@ test('retention: any logs → within the limit, and a log below an equal share s
       if (sum(own) <= bytesMax / all.length) assert.deepEqual(kept[id], own);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 test('access logs: lines of two services and others → each log has its own, by their time', async (t) => {

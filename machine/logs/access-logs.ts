@@ -5,7 +5,6 @@
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock, Timer } from '#lib/clock';
-import { getOrCreate } from '#lib/collections';
 import { explain, ShoalError, unlessMissing } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
@@ -92,7 +91,7 @@ export class AccessLogs {
       }
       this.#waitingBytes += frameBytes(text);
       const { timeMs, timeNs } = this.#times.next(Number(time));
-      getOrCreate(this.#waiting, id, () => []).push({ timeMs, timeNs, text });
+      this.#waiting.getOrInsertComputed(id, () => []).push({ timeMs, timeNs, text });
     }
     if (wasIdle && this.#waiting.size > 0) void this.#inTurn(() => this.#writeWaiting());
   }
@@ -110,7 +109,7 @@ export class AccessLogs {
     if (!idPattern.test(id)) {
       throw new ShoalError('invalid_argument', `${JSON.stringify(id)} is not the ID of a service`);
     }
-    const changes = getOrCreate(this.#changes, id, () => new LogChanges());
+    const changes = this.#changes.getOrInsertComputed(id, () => new LogChanges());
     return readLog(join(this.#folder, id), query, changes, signal);
   }
 

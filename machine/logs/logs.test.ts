@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { sum } from '#lib/collections';
 import { nullLogger } from '#lib/log';
@@ -81,11 +81,11 @@ describe('line splitter', () => {
     const text = Buffer.from(`${'x'.repeat(lineBytesMax)}\ny\n`);
     assert.deepEqual(pieceEnds(text, false), [lineBytesMax + 1, lineBytesMax + 3]);
   });
-  it('any bytes, read in any parts → pieces join to the input, none too long', () => {
+  it('any bytes, read in any parts → pieces join to the input, none too long', async () => {
     const bytes = fc
       .array(fc.tuple(fc.integer({ min: 0, max: 40_000 }), fc.boolean()), { maxLength: 6 })
       .map((parts) => parts.map(([n, feed]) => 'x'.repeat(n) + (feed ? '\n' : '')).join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, (text) => {
         const buffer = Buffer.from(text);
         const ends = pieceEnds(buffer, true);
@@ -100,7 +100,7 @@ describe('line splitter', () => {
   });
 });
 
-it('frame: any head → read back unchanged; truncated → undefined', () => {
+it('frame: any head → read back unchanged; truncated → undefined', async () => {
   const kinds = fc.constantFrom('stdout', 'stderr', 'stdout-mark', 'stderr-mark');
   const record = fc.record(
     {
@@ -112,7 +112,7 @@ it('frame: any head → read back unchanged; truncated → undefined', () => {
     },
     { noNullPrototype: true },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(record, (head) => {
       const buffer = Buffer.alloc(frameHeadBytes);
       writeFrameHead(buffer, 0, head);
@@ -354,10 +354,10 @@ describe('log limits of a container', () => {
     assert.equal(limitsOf(logLimits, { driver }), logLimits);
     assert.equal(limitsOf(logLimits, undefined), logLimits);
   });
-  it('any size and number of files → total never above it, except for tiny logs', () => {
+  it('any size and number of files → total never above it, except for tiny logs', async () => {
     const size = fc.integer({ min: 1, max: 2 ** 32 });
     const count = fc.integer({ min: 1, max: 9_999 });
-    fc.assert(
+    await fc.assert(
       fc.property(size, count, (fileBytesMax, filesMax) => {
         const found = limitsOf(logLimits, { driver, fileBytesMax, filesMax });
         const smallest = found.segmentsMax * 4 * (lineBytesMax + 1);

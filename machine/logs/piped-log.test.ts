@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { wholeLog } from '../runtime/log-query.ts';
@@ -33,18 +33,16 @@ async function linesOf(log: ContainerLog): Promise<readonly string[]> {
 
 test('piped output: cut anywhere → whole lines in the log, and the last one at the end', () =>
   fc.assert(
-    fc.asyncProperty(
-      fc.array(fc.constantFrom('a', 'bc', '\n', 'd\ne'), { maxLength: 30 }),
-      (parts) =>
-        withLog(async (log) => {
-          for (const part of parts) await log.append({ stream: 'stdout', data: Buffer.from(part) });
-          await log.close();
-          const expected = parts
-            .join('')
-            .split(/(?<=\n)/)
-            .filter((line) => line !== '');
-          assert.deepEqual(await linesOf(log), expected);
-        }),
+    fc.property(fc.array(fc.constantFrom('a', 'bc', '\n', 'd\ne'), { maxLength: 30 }), (parts) =>
+      withLog(async (log) => {
+        for (const part of parts) await log.append({ stream: 'stdout', data: Buffer.from(part) });
+        await log.close();
+        const expected = parts
+          .join('')
+          .split(/(?<=\n)/)
+          .filter((line) => line !== '');
+        assert.deepEqual(await linesOf(log), expected);
+      }),
     ),
     { seed: 1, numRuns: 30 },
   ));

@@ -49,7 +49,7 @@ async function scanSegment(folder: string, segment: number): Promise<Scan> {
     const positions: Partial<Record<FrameStream, number>> = {};
     const block = Buffer.alloc(Math.min(size, scanBytes));
     let end = 0;
-    for (let more = size > 0; more; ) {
+    for (let more = size > 0; more;) {
       const { bytesRead } = await handle.read(block, 0, block.length, end);
       const known = block.subarray(0, bytesRead);
       let at = 0;

@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
-import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { RepairSchedule, retry } from './repair-schedule.ts';
 
@@ -32,7 +31,7 @@ test('repairs: one keeps failing → it alone is tried again, until it succeeds'
 test('repairs: woken during a run → once more, after the others that are due', async () => {
   const { clock, schedule } = bench();
   const runs: string[] = [];
-  const gate = deferred<void>();
+  const gate = Promise.withResolvers<void>();
   const slow = schedule.add({
     run: async () => {
       runs.push('slow');
@@ -51,7 +50,7 @@ test('repairs: woken during a run → once more, after the others that are due',
 
 test('repairs: removed during a run → waits for its end, and leaves no timer', async () => {
   const { clock, schedule } = bench();
-  const gate = deferred<void>();
+  const gate = Promise.withResolvers<void>();
   const repair = schedule.add({ run: () => gate.promise, periodMs: () => 1_000 });
   let isRemoved = false;
   void repair.remove().then(() => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatIpBlock, type IpBlock, ipBlocksOverlap } from '#lib/ip/ip-block';
 import { blockOf } from './addresses/local-block.ts';
 import { firstFreeSubnet } from './subnet-pools.ts';
@@ -15,7 +15,7 @@ const block = fc
     return { family: 4, first: start + BigInt(offset - (offset % size)), prefix };
   });
 
-test('subnet pools: any taken blocks → the first subnet that overlaps with none', () => {
+test('subnet pools: any taken blocks → the first subnet that overlaps with none', async () => {
   const property = fc.property(
     fc.array(block, { maxLength: 8 }),
     fc.integer({ min: 24, max: 30 }),
@@ -28,7 +28,7 @@ test('subnet pools: any taken blocks → the first subnet that overlaps with non
       assert.deepEqual(firstFreeSubnet([{ base: '10.0.0.0/24', size }], taken), expected);
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 test('subnet pools: half of a huge pool is taken → skipped in one step', () => {

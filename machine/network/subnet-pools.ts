@@ -84,7 +84,7 @@ export function firstFreeSubnet(
   const endOf = (block: IpBlock): bigint => block.first + ipBlockSize(block);
   for (const pool of pools) {
     const base = baseOf(pool);
-    for (let first = base.first; first < endOf(base); ) {
+    for (let first = base.first; first < endOf(base);) {
       const subnet = { ...base, first, prefix: pool.size };
       const obstacle = taken.find((block) => ipBlocksOverlap(block, subnet));
       if (obstacle === undefined) return subnet;

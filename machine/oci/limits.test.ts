@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { withCode } from '../runtime/testing/runtime-suite.ts';
 import type { HostCapabilities } from './host-capabilities.ts';
 import {
@@ -84,9 +84,9 @@ describe('kernel without a controller: limit left out, with a warning', () => {
 describe('rlimits', () => {
   const ceiling = 20_000;
   const info = { ...plainHost, ulimitCeilings: { nofile: ceiling } };
-  it('any values → as requested, soft at most hard; above the node’s maximum → refused', () => {
+  it('any values → as requested, soft at most hard; above the node’s maximum → refused', async () => {
     const value = fc.integer({ min: -1, max: 40_000 });
-    fc.assert(
+    await fc.assert(
       fc.property(value, value, (soft, hard) => {
         const render = () => renderRlimits([{ name: 'nofile', soft, hard }], info);
         if (hard > ceiling) {

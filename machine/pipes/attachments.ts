@@ -3,7 +3,6 @@
  * container starts: it then gets the output of the next run, from the first byte on.
  */
 import { SetMap } from '#lib/collections';
-import { type Deferred, deferred } from '#lib/signal';
 import { OutputQueue } from './output-queue.ts';
 
 export interface Attachment {
@@ -16,8 +15,8 @@ export interface Attachment {
 
 interface Entry {
   readonly output: OutputQueue;
-  readonly start: Deferred<boolean>;
-  readonly end: Deferred<void>;
+  readonly start: PromiseWithResolvers<boolean>;
+  readonly end: PromiseWithResolvers<void>;
   /** Whether the client is attached to the current run, not to the next one. */
   isCurrent: boolean;
 }
@@ -27,8 +26,8 @@ export class Attachments {
 
   /** `isRunning`: the client joins the current run, and its process takes input. */
   add(id: string, isRunning: boolean): Attachment {
-    const start = deferred<boolean>();
-    const end = deferred<void>();
+    const start = Promise.withResolvers<boolean>();
+    const end = Promise.withResolvers<void>();
     const output = new OutputQueue(() => this.#remove(id, entry));
     const entry: Entry = { output, start, end, isCurrent: isRunning };
     if (isRunning) start.resolve(true);

@@ -1,7 +1,7 @@
 /** The life of a plugin, on a node in memory. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
@@ -218,42 +218,39 @@ function assertFollowsRecords(world: PluginWorld, plugins: Plugins): void {
 }
 
 test('any commands, with errors and crashes at any step → the node follows the records', async () => {
-  const property = fc.asyncProperty(
-    fc.array(step, { minLength: 4, maxLength: 10 }),
-    async (steps) => {
-      const world = new PluginWorld();
-      let plugins = await world.open();
-      for (const [index, { action, fault, at }] of steps.entries()) {
-        let [left, isDead] = [fault === 'none' ? -1 : at, false];
-        world.beforeStep = async () => {
-          if (left-- !== 0) return;
-          if (fault === 'error') throw new ShoalError('unavailable', 'containerd is away');
-          isDead = true;
-          await new Promise(() => {});
-        };
-        const done = perform({ world, plugins }, action, index);
-        await settle();
-        world.beforeStep = () => {};
-        if (isDead) {
-          // This ends the supervisors of the dead daemon, although its command never returns.
-          void plugins.close();
-          if (fault === 'power cut') world.disk.powerCut(world.random);
-          if (fault === 'power cut') world.processes.clear();
-          plugins = await world.open();
-        } else await done;
-        await settle();
-        await world.clock.advanceAsync(30_000);
-        assertFollowsRecords(world, plugins);
-      }
-      await plugins.close();
-      const last = await world.open();
+  const property = fc.property(fc.array(step, { minLength: 4, maxLength: 10 }), async (steps) => {
+    const world = new PluginWorld();
+    let plugins = await world.open();
+    for (const [index, { action, fault, at }] of steps.entries()) {
+      let [left, isDead] = [fault === 'none' ? -1 : at, false];
+      world.beforeStep = async () => {
+        if (left-- !== 0) return;
+        if (fault === 'error') throw new ShoalError('unavailable', 'containerd is away');
+        isDead = true;
+        await new Promise(() => {});
+      };
+      const done = perform({ world, plugins }, action, index);
       await settle();
-      const files = [...world.trees].map(([id, versions]) => [id, ...versions.keys()]);
-      assert.deepEqual(
-        files,
-        last.list().map(({ id, tree }) => [id, tree]),
-      );
-    },
-  );
+      world.beforeStep = () => {};
+      if (isDead) {
+        // This ends the supervisors of the dead daemon, although its command never returns.
+        void plugins.close();
+        if (fault === 'power cut') world.disk.powerCut(world.random);
+        if (fault === 'power cut') world.processes.clear();
+        plugins = await world.open();
+      } else await done;
+      await settle();
+      await world.clock.advanceAsync(30_000);
+      assertFollowsRecords(world, plugins);
+    }
+    await plugins.close();
+    const last = await world.open();
+    await settle();
+    const files = [...world.trees].map(([id, versions]) => [id, ...versions.keys()]);
+    assert.deepEqual(
+      files,
+      last.list().map(({ id, tree }) => [id, tree]),
+    );
+  });
   await fc.assert(property, { numRuns: runs(200), seed: 29 });
 });

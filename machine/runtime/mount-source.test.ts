@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, realpath, rm, symlink, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { followInside } from './mount-source.ts';
 
 test('followInside: any links → where the kernel gets, and never out of the directory', async (t) => {
@@ -19,7 +19,7 @@ test('followInside: any links → where the kernel gets, and never out of the di
     ways.map((way) => `${outside}/${way}`),
   );
   let followed = 0;
-  const property = fc.asyncProperty(targets, targets, async (a, b) => {
+  const property = fc.property(targets, targets, async (a, b) => {
     for (const [name, target] of Object.entries({ a, 'd/b': b })) {
       await rm(join(top, name), { force: true });
       await symlink(target, join(top, name));

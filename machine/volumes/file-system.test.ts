@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   fileSystemOf,
   fstabLine,
@@ -32,7 +32,7 @@ test('options of a volume → a line of fstab(5)', () => {
   assert.equal(fileSystemOf({ size: '1g' }), undefined);
 });
 
-test('any text in the options → stays within its field of the line', () => {
+test('any text in the options → stays within its field of the line', async () => {
   // `unit: 'binary'` is the same, but takes a second to prepare.
   const codePoint = fc.oneof(
     fc.integer({ min: 0, max: 0xd7ff }),
@@ -40,7 +40,7 @@ test('any text in the options → stays within its field of the line', () => {
   );
   const unit = codePoint.map((each) => String.fromCodePoint(each));
   const text = fc.string({ unit, minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (device, options) => {
       const made = fstabLine({ type: 'ext4', device, options }, target);
       const fields = made.slice(0, -1).split(' ');

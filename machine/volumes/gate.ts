@@ -3,7 +3,7 @@
  * volume is frozen for a backup or an edit of carried files.
  */
 import { ShoalError } from '#lib/errors';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 
 /** A move or a restore keeps the volume from being used. Tasks wait until that has ended. */
 export class FencedError extends ShoalError {
@@ -49,7 +49,7 @@ export class VolumeGate {
 
   /** Like `enter`, for the caller that has closed the gate. */
   enterAtOnce(names: readonly string[], access: VolumeAccess): () => void {
-    const end = deferred<void>();
+    const end = Promise.withResolvers<void>();
     const hold = { names, access, end: end.promise };
     this.#holds.add(hold);
     return () => {
@@ -66,7 +66,7 @@ export class VolumeGate {
   ): Promise<T> {
     for (let other = this.#freezeOf(names); other !== undefined; other = this.#freezeOf(names))
       await abortable(other, signal);
-    const end = deferred<void>();
+    const end = Promise.withResolvers<void>();
     const freeze = { names, end: end.promise };
     this.#freezes.add(freeze);
     try {
@@ -83,7 +83,7 @@ export class VolumeGate {
 
   /** Suspends the health checks of these containers until the result is called. */
   suspendProbes(containerIds: readonly string[]): () => void {
-    const end = deferred<void>();
+    const end = Promise.withResolvers<void>();
     for (const id of containerIds) this.#frozen.set(id, end.promise);
     for (const probe of this.#probes) {
       if (containerIds.includes(probe.containerId)) probe.isDisturbed = true;

@@ -14,7 +14,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { systemDisk } from '#lib/disk/system-disk';
-import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { LocalVolumes, type Volume } from './volumes.ts';
 
@@ -103,7 +102,7 @@ test('volume content: empty → filled once; existing content stays', () =>
 
 test('volume content: filled twice at once → one after the other, the first content stays', () =>
   withVolume(async (volumes, volume) => {
-    const gate = deferred<void>();
+    const gate = Promise.withResolvers<void>();
     const gathered: string[] = [];
     const slow = volumes.fill(volume, unused, async (directory) => {
       await gate.promise;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { drainWarnings } from '#manager/data/volumes/guard';
 import { started } from '#manager/data/volumes/testing/checks';
@@ -124,7 +124,7 @@ test('run: any service → no name, label or port that attracts traffic, and no 
   const types = fc.constantFrom(MountType.BIND, MountType.VOLUME);
   const nfs = { driverConfig: { name: 'local', options: { type: 'nfs' } } };
   await fc.assert(
-    fc.asyncProperty(word, fc.array(types, { maxLength: 3 }), async (name, mountTypes) => {
+    fc.property(word, fc.array(types, { maxLength: 3 }), async (name, mountTypes) => {
       const mounts = mountTypes.map((type, index) => {
         const own = type === MountType.BIND ? { source: `/${name}` } : { source: `${name}-data` };
         const volumeOptions = type === MountType.BIND ? undefined : MountVolumeOptions.create(nfs);
@@ -162,7 +162,7 @@ test('run: a command or an entrypoint → replaces that of the service as in doc
 test('run: variables → those of the service are templates, and those of the user stay text', async () => {
   const piece = fc.constantFrom('{{', '}}', '{', '"', '-', ' ', '.Task.ID');
   await fc.assert(
-    fc.asyncProperty(fc.array(piece), async (pieces) => {
+    fc.property(fc.array(piece), async (pieces) => {
       const entry = `B=${pieces.join('')}`;
       const task = await taskFor(
         { spec: specWith({ env: ['A={{.Service.ID}}'] }) },

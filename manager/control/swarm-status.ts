@@ -1,6 +1,6 @@
 /** Answers `shoal status`. */
 
-import { groupBy, sum } from '#lib/collections';
+import { sum } from '#lib/collections';
 import { adviceOf } from '#manager/health/problems/advice';
 import { stalledWrites } from '#manager/health/problems/stalled-writes';
 import type { ReadTx } from '#manager/state/store/types';
@@ -14,7 +14,7 @@ import { listStatusesInTurns } from './service/status.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 
 async function countStacks(view: ReadTx): Promise<StackCounts[]> {
-  const groups = groupBy(view.service.all(), ({ spec }) => stackOf(spec?.annotations));
+  const groups = Map.groupBy(view.service.all(), ({ spec }) => stackOf(spec?.annotations));
   const stacks: StackCounts[] = [];
   const lasting = view.service.all().flatMap(({ id, spec }) => (isJob(spec) ? [] : id));
   const { statuses } = await listStatusesInTurns(view, { services: lasting });

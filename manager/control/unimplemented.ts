@@ -20,8 +20,7 @@ const noResources = refuse('custom resources', 'keep such data in labels');
 type ReadMethods = `get${'Volume' | 'Resource' | 'Extension'}` | `list${'Volumes' | 'Resources'}`;
 
 type WriteMethods =
-  | `${'create' | 'remove'}${'Volume' | 'Resource' | 'Extension'}`
-  | `update${'Volume' | 'Resource'}`;
+  `${'create' | 'remove'}${'Volume' | 'Resource' | 'Extension'}` | `update${'Volume' | 'Resource'}`;
 
 export function unimplementedHandlers({
   store,

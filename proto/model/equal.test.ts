@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { deepEqual } from './equal.ts';
 
 const plain = fc.anything({ withNullPrototype: false, withBigInt: false, maxDepth: 3 });
 
 describe('equal', () => {
-  it('any plain data → the same result as in Node.js', () => {
-    fc.assert(
+  it('any plain data → the same result as in Node.js', async () => {
+    await fc.assert(
       fc.property(plain, plain, (a, b) => {
         // Node.js distinguishes missing properties from undefined ones; messages do not.
         const strip = (value: unknown): unknown => JSON.parse(JSON.stringify([value]));

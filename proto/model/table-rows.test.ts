@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NetworkTable, TableEndpoint } from '#proto/gen/shoal';
 import { runs } from '#test/support/runs';
 import { changeTable, diffTables, findEndpoint } from './table-rows.ts';
@@ -31,9 +31,9 @@ function assertDiff(from: Version, to: Version): void {
   );
 }
 
-test('table rows: any changes, also of old tables → rows, look-ups and diffs equal those of maps', () => {
+test('table rows: any changes, also of old tables → rows, look-ups and diffs equal those of maps', async () => {
   const steps = fc.array(step, { maxLength: 70, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.nat(), (changes, pick) => {
       const first: Version = { table: NetworkTable.create(), rows: new Map() };
       const history = [first];

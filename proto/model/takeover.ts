@@ -3,7 +3,6 @@
  * reserves its addresses and ports, and runs no task of it.
  */
 
-import { groupBy } from '#lib/collections';
 import {
   type Resource,
   type Service,
@@ -122,7 +121,7 @@ const endedTasksMax = 10_000;
 
 /** The services of Docker's state, each with its ended tasks. */
 export function withDockerFacts({ services, tasks }: StoreSnapshot): Service[] {
-  const tasksByService = groupBy(tasks, ({ serviceId }) => serviceId);
+  const tasksByService = Map.groupBy(tasks, ({ serviceId }) => serviceId);
   return services.map((given) => {
     const ended = isJob(given.spec) ? [] : (tasksByService.get(given.id) ?? []);
     const dockerTaskIds = ended

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
 import { Annotations, NodeDescription, Platform, Task } from '#proto/gen/swarm';
 import { runs } from '#test/support/runs';
@@ -164,7 +164,7 @@ describe('template of a secret or config', () => {
     assert.throws(() => expand(costly), /of one task expand to more than 16777216 bytes/);
   });
 
-  it('any template → a result, or an error that quotes nothing of it', () => {
+  it('any template → a result, or an error that quotes nothing of it', async () => {
     const parts = (
       '{{ }} {{- -}} ( ) | . $ $x := = , " ` \\ % m4rker "m4rker" .m4rker $m4rker 7 -1 1.5 nil true ' +
       '"%d%q%.3f%s" .Service .Service.Labels .Task.Slot if else end range with secret config env ' +
@@ -178,7 +178,7 @@ describe('template of a secret or config', () => {
         action,
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(template, (pieces) => {
         try {
           expand(pieces.join(''));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Timestamp } from '#proto/gen/google';
 import {
   durationOfMs,
@@ -22,8 +22,8 @@ const timestamp = fc
   .map((fields) => Timestamp.create(fields));
 
 describe('time', () => {
-  it('any timestamp → the same after printing and parsing', () => {
-    fc.assert(
+  it('any timestamp → the same after printing and parsing', async () => {
+    await fc.assert(
       fc.property(timestamp, (time) => {
         assert.deepEqual(parseRfc3339(rfc3339(time)), time);
       }),
@@ -52,8 +52,8 @@ describe('time', () => {
     }
   });
 
-  it('milliseconds and nanoseconds → the same after both conversions', () => {
-    fc.assert(
+  it('milliseconds and nanoseconds → the same after both conversions', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: -8e12, max: 8e12 }), (value) => {
         assert.equal(msOfTimestamp(timestampOfMs(value)), value);
         assert.equal(msOfDuration(durationOfMs(value)), value);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
 import { seededRandom } from '#lib/random';
 import { Cluster, EncryptionKey } from '#proto/gen/swarm';
@@ -8,11 +8,11 @@ import { newUnlockKey, parseUnlockKey, renderUnlockKey, unlockKeyOf } from './un
 
 const keys = fc.uint8Array({ minLength: 32, maxLength: 32 });
 
-test('unlock key: any 32 bytes → the same after printing and parsing, in Swarm’s form', () => {
+test('unlock key: any 32 bytes → the same after printing and parsing, in Swarm’s form', async () => {
   const zeros = `SWMKEY-1-${'A'.repeat(43)}`;
   assert.equal(renderUnlockKey(new Uint8Array(32)), zeros);
   assert.deepEqual(parseUnlockKey(zeros), new Uint8Array(32));
-  fc.assert(
+  await fc.assert(
     fc.property(keys, (key) => {
       const text = renderUnlockKey(key);
       assert.match(text, /^SWMKEY-1-[A-Za-z0-9+/]{43}$/);

@@ -8,7 +8,6 @@ import { Worker } from 'node:worker_threads';
 import { isShoalError } from '#lib/errors';
 import { type Logger, nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
-import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { ApiServer, type ApiServerOptions } from './api.ts';
 import { runtimeInfoDeadlineMs, stopGraceMs } from './limits.ts';
@@ -333,10 +332,10 @@ describe('starting and stopping the API server', () => {
   test('stop: a request never ends → its connection is closed after the grace period', async () => {
     const clock = new FakeClock();
     const harness = await Harness.start(clock);
-    const started = deferred<void>();
+    const started = Promise.withResolvers<void>();
     harness.backend.volumes = () => {
       started.resolve();
-      return deferred<never>().promise;
+      return Promise.withResolvers<never>().promise;
     };
     const hanging = assert.rejects(harness.call('GET', '/volumes'), /socket hang up|ECONNRESET/);
     await started.promise;
@@ -368,7 +367,7 @@ describe('answers that never wait', () => {
     const harness = await Harness.start(clock);
     try {
       const { runtime } = harness.backend;
-      const hang = () => deferred<never>().promise;
+      const hang = () => Promise.withResolvers<never>().promise;
       for (const call of ['versions', 'devices'] as const) t.mock.method(runtime, call, hang);
       for (const part of [runtime.images, runtime.containers]) t.mock.method(part, 'list', hang);
       for (const path of ['/info', '/version']) {
@@ -391,7 +390,7 @@ describe('answers that never wait', () => {
   test('ping, info and version: the cluster does not answer → answered anyway', async () => {
     const harness = await Harness.start();
     try {
-      const never = (): Promise<never> => deferred<never>().promise;
+      const never = (): Promise<never> => Promise.withResolvers<never>().promise;
       harness.backend.control = new Proxy(harness.backend.control, { get: () => never });
       for (const path of ['/_ping', '/info', '/version']) {
         assert.equal((await harness.call('GET', path)).status, 200);

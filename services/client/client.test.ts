@@ -5,7 +5,6 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { Client } from './client.ts';
 
@@ -15,7 +14,7 @@ test('client: an upload is refused early → the reason, and the rest is not sen
     response.writeHead(409).end('{"message":"not empty"}');
   });
   await new Promise<void>((resolve) => server.listen(join(folder, 's'), resolve));
-  const ended = deferred<void>();
+  const ended = Promise.withResolvers<void>();
   const endless = async function* (): AsyncGenerator<Uint8Array> {
     try {
       for (;;) yield Buffer.alloc(64 * 1024);

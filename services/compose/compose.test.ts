@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are variables of Compose files
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
 import { decodeText } from '#lib/text/text-file';
 import { type Loaded, loadCompose } from './load.ts';
@@ -76,8 +76,8 @@ describe('variables', () => {
     refuses('services:\n  web:\n    image: "${TAG"\n', /line 3: .*invalid interpolation format/);
   });
 
-  test('any text → is filled in or refused, and text without a dollar sign stays', () => {
-    fc.assert(
+  test('any text → is filled in or refused, and text without a dollar sign stays', async () => {
+    await fc.assert(
       fc.property(fc.string(), (text) => {
         const quoted = JSON.stringify(text.replaceAll('$', '$$$$'));
         const source = `services: {web: {image: a, hostname: ${quoted}}}`;
@@ -242,9 +242,9 @@ test('secrets and configs: file, content, environment → their data', () => {
   assert.deepEqual([...secrets, ...configs].map(dataOf), ['secret', 'x=value', 'value']);
 });
 
-test('the merged file → gives the same specs, whatever texts it contains', () => {
+test('the merged file → gives the same specs, whatever texts it contains', async () => {
   const text = fc.string();
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, fc.integer({ min: 1, max: 1e12 }), (value, word, delay) => {
       const quote = (item: string): string => JSON.stringify(item.replaceAll('$', '$$$$'));
       const original =

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { posix } from 'node:path';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 import { essential, withNormalLists } from '#services/service-spec/compare';
 import { skipWithoutClients } from '#test/support/current-clients';
@@ -69,11 +69,12 @@ function load(named: Named): Loaded {
 }
 
 /** Calls `check` for each case that Compose accepts, which must be most of them. */
-function forAll(
+async function forAll(
   generator: fc.Arbitrary<Case>,
   check: (named: Named, loaded: Loaded, expected: Service) => void,
-): void {
-  const cases = fc.sample(generator, runs(400)).map((one, at): Named => [`c${at}`, one]);
+): Promise<void> {
+  const samples = await fc.sample(generator, { numRuns: runs(400) });
+  const cases = samples.map((one, at): Named => [`c${at}`, one]);
   const expected = new Map(readings(composeConfig, cases));
   assert.ok(expected.size >= cases.length * 0.9, `Compose accepts only ${expected.size} cases`);
   const failures: string[] = [];
@@ -104,12 +105,12 @@ function checkEnvironment(named: Named, loaded: Loaded, expected: Service): void
 }
 
 /** For texts that both clients may accept. `isComparable` says which ones `docker stack` knows. */
-function checkBothReadings(
+async function checkBothReadings(
   generator: fc.Arbitrary<Case>,
   isComparable: (one: Case) => boolean,
-): void {
+): Promise<void> {
   const warned: Named[] = [];
-  forAll(generator, (named, loaded, expected) => {
+  await forAll(generator, (named, loaded, expected) => {
     if (!loaded.warnings.some((text) => text.includes('Compose'))) {
       checkEnvironment(named, loaded, expected);
       return;
@@ -149,7 +150,7 @@ function checkSpec([name]: Named, loaded: Loaded, expected: Service): void {
 }
 
 describe('generated files', { skip: skipWithoutClients }, () => {
-  test('variables in a value → as in Compose, or as in docker stack with a warning', () => {
+  test('variables in a value → as in Compose, or as in docker stack with a warning', async () => {
     const cases = template.map(
       (text): Case => ({
         options: [`environment: {X: ${JSON.stringify(text)}}`],
@@ -157,20 +158,20 @@ describe('generated files', { skip: skipWithoutClients }, () => {
     );
     // `docker stack` has no nested variables, alternatives, lone dollar signs or project name.
     const unknown = /\$\{\w+[-:?][^}]*\$\{|\$\{\w+:?[+?]|\$[ (1]|PROJECT|\$\{\w+-[^}]*:-/;
-    checkBothReadings(cases, ({ options }) => !unknown.test(options[0]));
+    await checkBothReadings(cases, ({ options }) => !unknown.test(options[0]));
   });
 
-  test('env_file as a path → as in Compose, or as in docker stack with a warning', () => {
+  test('env_file as a path → as in Compose, or as in docker stack with a warning', async () => {
     const cases = envFile.map(
       (text): Case => ({
         options: ['env_file: NAME.env'],
         files: { 'NAME.env': text },
       }),
     );
-    checkBothReadings(cases, () => true);
+    await checkBothReadings(cases, () => true);
   });
 
-  test('env_file in the long form → as in Compose', () => {
+  test('env_file in the long form → as in Compose', async () => {
     const format = fc.constantFrom('', ', required: false');
     const cases = fc.tuple(envFile, envFile, format).map(
       ([a, b, more]): Case => ({
@@ -178,10 +179,10 @@ describe('generated files', { skip: skipWithoutClients }, () => {
         files: { 'NAME.a': a, 'NAME.b': b },
       }),
     );
-    forAll(cases, checkEnvironment);
+    await forAll(cases, checkEnvironment);
   });
 
-  test('two files of variables → as in Compose', () => {
+  test('two files of variables → as in Compose', async () => {
     const cases = fc.tuple(envFile, envFile).map(
       ([a, b]): Case => ({
         options: [''],
@@ -193,27 +194,27 @@ describe('generated files', { skip: skipWithoutClients }, () => {
         },
       }),
     );
-    forAll(cases, checkEnvironment);
+    await forAll(cases, checkEnvironment);
   });
 
-  test('short and long forms in two files → the spec of what Compose makes of them', () => {
-    forAll(
+  test('short and long forms in two files → the spec of what Compose makes of them', async () => {
+    await forAll(
       optionsFor(2).map(([a = '', b = '']): Case => ({ options: [a, b] })),
       checkSpec,
     );
   });
 
-  test('extends from another directory → the spec of what Compose makes of it', () => {
+  test('extends from another directory → the spec of what Compose makes of it', async () => {
     const cases = optionsFor(2).map(
       ([base, own]): Case => ({
         options: [`extends: {file: sub/NAME.yml, service: base}, ${own}`],
         files: { 'sub/NAME.yml': `services: {base: {${base}}}` },
       }),
     );
-    forAll(cases, checkSpec);
+    await forAll(cases, checkSpec);
   });
 
-  test('a file changes what it includes → the spec of what Compose makes of it', () => {
+  test('a file changes what it includes → the spec of what Compose makes of it', async () => {
     const cases = optionsFor(2).map(
       ([base, own = '']): Case => ({
         options: [own],
@@ -221,6 +222,6 @@ describe('generated files', { skip: skipWithoutClients }, () => {
         files: { 'sub/NAME.yml': `services: {NAME: {${base}}}` },
       }),
     );
-    forAll(cases, checkSpec);
+    await forAll(cases, checkSpec);
   });
 });

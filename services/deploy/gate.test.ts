@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Finding } from '#proto/model/findings/finding';
 import { runs } from '#test/support/runs';
 import { Gate, Refusal, withKeys } from './gate.ts';
@@ -14,7 +14,7 @@ const finding = fc
 const plan = fc.uniqueArray(finding, { selector: ({ Text }) => Text, maxLength: 4 });
 
 test('gate: plans in a row → each harm passes only with consent, and is asked for once', async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(fc.tuple(plan, fc.boolean()), { minLength: 1, maxLength: 4 }),
     plan,
     fc.record({ yes: fc.boolean(), hasTerminal: fc.boolean() }),

@@ -147,9 +147,7 @@ export function forwardPackets(
 
 /** Which of the node's own packets a rule allows. The address is IPv4. */
 export type Outgoing =
-  | { readonly port: NodePort }
-  | { readonly link: string }
-  | { readonly address: string };
+  { readonly port: NodePort } | { readonly link: string } | { readonly address: string };
 
 function outgoingRules(packets: Outgoing): Record<Exclude<Manager, 'firewalld'>, string> {
   if ('link' in packets) {

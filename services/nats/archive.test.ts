@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { ContainerSpec, Task, TaskSpec, TaskState, TaskStatus } from '#proto/gen/swarm';
 import { removedLogMs } from '#proto/model/logging/removed-log';
@@ -52,7 +52,7 @@ class World {
 test('archive: lost, late and unanswered writes, outages, restarts → each line once, in order', async () => {
   const step = fc.constantFrom('down', 'up', 'up', 'restart', ...faults);
   const steps = fc.array(fc.tuple(step, fc.nat(2_000)), { minLength: 5, maxLength: 20 });
-  const property = fc.asyncProperty(steps, async (history) => {
+  const property = fc.property(steps, async (history) => {
     const world = new World({ exclude: 'stats' });
     const { server, node, clock } = world;
     let written = 'first\n';

@@ -20,9 +20,7 @@ export interface StoredMessage extends Message {
 }
 
 export type ReadStart =
-  | { readonly sequence: number }
-  | { readonly timeMs: number }
-  | 'last-of-each';
+  { readonly sequence: number } | { readonly timeMs: number } | 'last-of-each';
 
 export interface Broker {
   /** Aborts when the connection has ended. */

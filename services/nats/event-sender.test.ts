@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { EventLog, type EventLogOptions } from '#manager/state/events/event-log';
 import type { Change, ReadTx } from '#manager/state/store/types';
@@ -45,7 +45,7 @@ test('event sender: leaders change or overlap, writes fail in any way → each e
     minLength: 5,
     maxLength: 20,
   });
-  const property = fc.asyncProperty(steps, async (history) => {
+  const property = fc.property(steps, async (history) => {
     const world = new World();
     const { server, log, m1 } = world;
     const wanted = { events: '', audit: '' };

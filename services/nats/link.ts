@@ -5,7 +5,7 @@ import { type Clock, pause } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import { deferred, withEither } from '#lib/signal';
+import { withEither } from '#lib/signal';
 import type { Broker, StreamKind } from './broker.ts';
 import { lossShownMs, retry } from './limits.ts';
 
@@ -141,7 +141,7 @@ export class Link {
   /** Undefined on abort, or if the connection has ended again. */
   async #whenConnected(signal: AbortSignal): Promise<Broker | undefined> {
     if (this.isConnected) return this.#broker;
-    const changed = deferred<void>();
+    const changed = Promise.withResolvers<void>();
     const wake = (): void => changed.resolve();
     this.#waiting.add(wake);
     signal.addEventListener('abort', wake);

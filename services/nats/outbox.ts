@@ -2,7 +2,7 @@
  * Sends messages that exist only in memory, in order and each once. While NATS is away they wait up
  * to a limit; then the oldest are dropped.
  */
-import { deferred, Wakeup } from '#lib/signal';
+import { Wakeup } from '#lib/signal';
 import type { Message, StreamKind } from './broker.ts';
 import { outboxBytesMax } from './limits.ts';
 import type { Attempt, Link } from './link.ts';
@@ -16,7 +16,7 @@ export class Outbox {
   readonly #link: Link;
   readonly #queue: Message[] = [];
   readonly #added = new Wakeup();
-  #emptied = deferred<void>();
+  #emptied = Promise.withResolvers<void>();
   #bytes = 0;
   /** Sent, but not acknowledged. */
   #inFlight: Message | undefined;
@@ -65,7 +65,7 @@ export class Outbox {
       if (this.#inFlight === undefined) {
         onProgress();
         this.#emptied.resolve();
-        this.#emptied = deferred();
+        this.#emptied = Promise.withResolvers();
         await this.#added.wait(signal);
         continue;
       }

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { headStartMs, patienceMs, silentNodeWaitMs } from '#agent/images/missing-image';
 import { ShoalError } from '#lib/errors';
-import { deferred } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import type { MemoryContent } from '#machine/images/content/testing/memory-content';
 import { sha256Digest } from '#machine/images/registry-client/registry';
@@ -80,7 +79,7 @@ test('copy: the only holder is silent, as after an election → the task waits, 
 });
 
 test('copy: the source dies at any chunk → another node sends the rest', async () => {
-  const property = fc.asyncProperty(fc.nat(15), async (chunks) => {
+  const property = fc.property(fc.nat(15), async (chunks) => {
     const world = new ImageWorld();
     const first = await world.addNode('m1');
     first.seed('app:1', layer);
@@ -116,7 +115,7 @@ test('copy: the registry has the image → no copy; it is silent → a copy afte
   const root = (await world.addNode('m1')).seed('app:1', layer);
   world.registry = async () => makeImage('pulled');
   assert.equal((await world.fetch('app:1')).name, 'pulled');
-  world.registry = () => deferred<never>().promise;
+  world.registry = () => Promise.withResolvers<never>().promise;
   assert.match((await world.fetch(`app@${root}`, headStartMs)).name, /@/);
   assert.match((await world.fetch('app:1', headStartMs + patienceMs)).name, /@/);
 });

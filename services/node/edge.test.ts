@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { deferred, ignoreRejection } from '#lib/signal';
+import { ignoreRejection } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import type { EdgeDesired } from '#machine/edge/types';
 import { BackendFaultKind, EndpointState } from '#proto/gen/shoal';
@@ -45,7 +45,7 @@ test('edge: a route → the proxy gets its task and only its key, which is seale
 
 test('edge: a task drains → the table is confirmed after the proxy has it, with the busy task', async (t) => {
   const world = await servingWorld(t);
-  const [before, gate] = [world.table?.version, deferred<void>()];
+  const [before, gate] = [world.table?.version, Promise.withResolvers<void>()];
   const apply = world.proxy.apply.bind(world.proxy);
   t.mock.method(world.proxy, 'apply', (it: EdgeDesired) => gate.promise.then(() => apply(it)));
   world.proxy.busy.add('t1');

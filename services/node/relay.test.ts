@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ShoalError } from '#lib/errors';
 import type { EchoService } from '#lib/rpc/testing/echo';
 import type { Client, Handlers } from '#lib/rpc/types';
-import { deferred } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import { callsPerNodeMax } from '#manager/nodes/relay/limits';
 import { NodeStatusState } from '#proto/gen/swarm';
@@ -132,7 +131,7 @@ suite('calls to nodes', () => {
 
   test('the caller cancels, though the handler does not read → the handler’s signal aborts', () =>
     withNode(async (world) => {
-      const { promise: aborted, resolve } = deferred<void>();
+      const { promise: aborted, resolve } = Promise.withResolvers<void>();
       await world.addNode('deaf', {
         sum: (_requests, { signal }) => {
           signal.addEventListener('abort', () => resolve());
@@ -355,7 +354,7 @@ async function makeCall(client: Client<typeof EchoService>, what: number, signal
 
 test('calls to nodes: any order of calls, cancels, lost connections and leaders → nothing is left', () =>
   fc.assert(
-    fc.asyncProperty(steps, async (sequence) => {
+    fc.property(steps, async (sequence) => {
       const world = new RelayWorld();
       await world.elect('m1');
       for (const id of ['n1', 'n2', 'm1']) await world.addNode(id, handlers);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { neededImages } from '#manager/data/backups/images/plan';
 import { settleMs } from '#manager/tasks/images/spare-keeper';
 import { unusedTagsMax } from '#manager/tasks/images/tag-plan';
@@ -73,7 +73,7 @@ test('a loaded tag → all managers get its image, and it outlasts its node', as
 
 test('loads, losses and returns in any order → the tag means the image that was loaded last', async (t) => {
   const steps = fc.array(fc.tuple(fc.constantFrom('m2', 'm3'), fc.boolean()), { maxLength: 6 });
-  const property = fc.asyncProperty(steps, async (order) => {
+  const property = fc.property(steps, async (order) => {
     const world = await swarm(t, ...managers);
     await load(world, 'm2', 'first');
     let last = 'first';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { checkPeriodMs } from '#manager/tasks/images/spare-keeper';
 import { NodeSpec, NodeSpecAvailability, NodeStatus, NodeStatusState } from '#proto/gen/swarm';
 import { start } from './testing/spare-world.ts';
@@ -52,7 +52,7 @@ test('spares: copies fail → other nodes are tried, with growing pauses', async
 test('spares: nodes restart one after the other → always two copies up, and at most three', async (t) => {
   const ids = ['m1', 'm2', 'w1', 'w2', 'w3'];
   const restarts = fc.array(fc.constantFrom(...ids), { minLength: 3, maxLength: 8 });
-  const property = fc.asyncProperty(fc.constantFrom(...ids), restarts, async (builder, order) => {
+  const property = fc.property(fc.constantFrom(...ids), restarts, async (builder, order) => {
     const world = await start(t, ...ids);
     await world.deploy(builder);
     await world.after();

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ShoalError } from '#lib/errors';
 import { settings } from '#proto/model/settings/table';
 import { ImageWorld } from './testing/image-world.ts';
 
 test('tag: built on nodes in any order → the last build of the most trusted ones', async () => {
   const ids = fc.shuffledSubarray(['m1', 'm2', 'trusted', 'w1', 'w2', 'ignored', 'typo']);
-  const property = fc.asyncProperty(ids, async (order) => {
+  const property = fc.property(ids, async (order) => {
     const world = new ImageWorld();
     for (const id of order) {
       const node = await world.addNode(id, {

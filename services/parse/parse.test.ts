@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseDuration } from '#lib/text/duration';
 import { durationText, parseBytes, parseCpus, parseInteger, parseRatio } from '#lib/text/units';
 import { mergeCapabilities } from './capabilities.ts';
@@ -28,8 +28,8 @@ describe('units', () => {
   for (const text of ['', '5', 's', '5x', '-1s', '1s 2s', '1s2', '99999999999h']) {
     test(`parseDuration: "${text}" → refused`, () => assert.throws(() => parseDuration(text)));
   }
-  test('parseDuration: any text of durationText → the same number', () => {
-    fc.assert(
+  test('parseDuration: any text of durationText → the same number', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 8e15 }), (ns) => {
         assert.equal(parseDuration(durationText(ns)), ns);
       }),
@@ -112,9 +112,9 @@ describe('parsePublish', () => {
   for (const text of bad) {
     test(`"${text}" → refused`, () => assert.throws(() => parsePublish(text), Error));
   }
-  test('any short form → the same port numbers', () => {
+  test('any short form → the same port numbers', async () => {
     const port = fc.integer({ min: 1, max: 65_535 });
-    fc.assert(
+    await fc.assert(
       fc.property(port, port, fc.constantFrom('tcp', 'udp', 'sctp'), (from, to, Protocol) => {
         const expected = { Protocol, TargetPort: to, PublishedPort: from, PublishMode: 'ingress' };
         assert.deepEqual(parsePublish(`${from}:${to}/${Protocol}`), [expected]);
@@ -193,9 +193,9 @@ describe('parseMount', () => {
   for (const [text, error] of bad) {
     test(`${text} → ${error}`, () => assert.throws(() => parseMount(text), error));
   }
-  test('splitFields: any fields written as CSV → the fields', () => {
+  test('splitFields: any fields written as CSV → the fields', async () => {
     const field = fc.string({ minLength: 1 }).filter((text) => !text.startsWith('"'));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(field, { minLength: 1 }), (fields) => {
         const csv = fields.map((text) => `"${text.replaceAll('"', '""')}"`).join(',');
         assert.deepEqual(splitFields(csv), fields);
@@ -229,9 +229,9 @@ describe('other grammars', () => {
   }
   test('splitCommand: an open quote → refused', () =>
     assert.throws(() => splitCommand('a "b'), /quote/));
-  test('splitCommand: any words in single quotes → the words', () => {
+  test('splitCommand: any words in single quotes → the words', async () => {
     const word = fc.string().filter((text) => !text.includes("'"));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(word), (words) => {
         assert.deepEqual(splitCommand(words.map((text) => `'${text}'`).join(' ')), words);
       }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
 import { Annotations, EndpointSpec, PortConfig, ServiceSpec } from '#proto/gen/swarm';
 import { routePortsOf } from '#proto/model/edge/routes';
@@ -59,7 +59,7 @@ test('ports of routes: the rest of the spec moves to another port → refused', 
   assert.throws(() => updated(['a:8080,b:8080'], ['a,b:9090']), advice);
 });
 
-test('ports of routes: any update → no route moves unasked, and a repetition changes nothing', () => {
+test('ports of routes: any update → no route moves unasked, and a repetition changes nothing', async () => {
   const port = fc.constantFrom('', '', ':80', ':81');
   const specs = fc
     .tuple(fc.subarray(['a', 'b', 'c']), fc.tuple(port, port, port), fc.subarray([80, 81, 82]))
@@ -81,5 +81,5 @@ test('ports of routes: any update → no route moves unasked, and a repetition c
     }
     assert.deepEqual(updated(next, sent), next);
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });

@@ -1,6 +1,5 @@
 /** Reads the options that set the addresses and the defaults of this node's networks. Pure. */
 
-import { groupBy } from '#lib/collections';
 import {
   bitsOf,
   blockAround,
@@ -142,7 +141,7 @@ function networkOptionsOf(read: OptionReader): NetworkDefaults['networkOptions']
     else if (key === mtuOption) validateMtu(key, value, false);
     return { driver, option: [key, value] as const };
   });
-  const drivers = [...groupBy(entries, ({ driver }) => driver)];
+  const drivers = [...Map.groupBy(entries, ({ driver }) => driver)];
   return Object.fromEntries(
     drivers.map(([driver, own]) => [driver, Object.fromEntries(own.map(({ option }) => option))]),
   );

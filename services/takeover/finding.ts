@@ -3,15 +3,7 @@ import { definedFields } from '#lib/objects';
 import type { Harm, Finding as SharedFinding } from '#proto/model/findings/finding';
 
 export type ObjectKind =
-  | 'swarm'
-  | 'node'
-  | 'service'
-  | 'network'
-  | 'secret'
-  | 'config'
-  | 'volume'
-  | 'image'
-  | 'container';
+  'swarm' | 'node' | 'service' | 'network' | 'secret' | 'config' | 'volume' | 'image' | 'container';
 
 /**
  * `Name` is empty for the swarm. With `Refuses`, the object cannot move. Otherwise it moves, but

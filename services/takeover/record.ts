@@ -12,11 +12,7 @@ export interface TakeoverRecord {
 
 /** Each phase is saved before its work begins. A group without a record runs in Docker. */
 export type GroupPhase =
-  | 'leaving-docker'
-  | 'entering-shoal'
-  | 'shoal'
-  | 'leaving-shoal'
-  | 'entering-docker';
+  'leaving-docker' | 'entering-shoal' | 'shoal' | 'leaving-shoal' | 'entering-docker';
 
 /** By slot: the id of the node that has this replica, or its data. */
 export type Homes = Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { AssignedTask } from '#agent/worker/worker';
 import { sum } from '#lib/collections';
 import { MemoryDisk } from '#lib/disk/testing/memory-disk';
@@ -27,7 +27,7 @@ async function open(memory: MemoryDisk): Promise<History> {
 
 test('history: any steps, then a restart → the values of the last day, and gaps between', async () => {
   const writes = fc.array(fc.tuple(fc.nat(80), fc.constantFrom('a', 'ab', 'b'), fc.nat(99)));
-  const property = fc.asyncProperty(writes, async (all) => {
+  const property = fc.property(writes, async (all) => {
     const memory = new MemoryDisk();
     const history = await open(memory);
     const model = new Map<number, number>();

@@ -57,7 +57,7 @@ export class HttpClient {
     }
     const text = typeof body === 'string' ? body : JSON.stringify(body);
     const content = body === undefined ? {} : { headers: json, body: text };
-    const answer = await this.#way.request({ ...request, ...content, signal });
+    const answer = await this.#way.request({ ...request, ...content, signal: signal ?? null });
     return { status: answer.statusCode, body: await answer.body.text() };
   }
 

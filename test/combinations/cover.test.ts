@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Cover } from './cover.ts';
 
 type Row = Readonly<Record<string, number>>;
@@ -23,10 +23,10 @@ function triplesOf(rows: readonly Row[]): Set<string> {
   return triples;
 }
 
-test('cover: any table with refused pairs → accepted rows that have every possible triple', () => {
+test('cover: any table with refused pairs → accepted rows that have every possible triple', async () => {
   const cell = fc.tuple(fc.nat(4), fc.integer({ min: 1, max: 3 }));
   const sizes = fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 3, maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, fc.array(fc.tuple(cell, cell), { maxLength: 4 }), (lengths, refused) => {
       const accepts = (row: Row): boolean =>
         !refused.some((pair) => pair.every(([column, value]) => row[column] === value));

@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { containerRequest } from '#agent/task/executor/container-request';
 import { builtInDefaults } from '#machine/containers/defaults';
 import { BoolValue, Duration, Int64Value } from '#proto/gen/google';
@@ -91,9 +91,9 @@ function requestOf(spec: TaskSpec): unknown {
 }
 
 describe('identity of containers', () => {
-  it('two specs → same container if and only if their requests are equal', () => {
+  it('two specs → same container if and only if their requests are equal', async () => {
     const base = ContainerSpec.create({ image: `web:1@${digest}` });
-    fc.assert(
+    await fc.assert(
       fc.property(containerChange, resourcesChange, logChange, (change, resources, logDriver) => {
         const left = TaskSpec.create({ container: base });
         const right = TaskSpec.create({

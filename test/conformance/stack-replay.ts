@@ -129,7 +129,7 @@ class Replay {
   /** The tasks, once the managers have nothing left to do. */
   async #tasks(): Promise<readonly Task[]> {
     const { store } = this.#harness.backend;
-    for (let version = -1; version !== store.version; ) {
+    for (let version = -1; version !== store.version;) {
       version = store.version;
       for (let turn = 0; turn < 5; turn++) await settle();
     }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isLinearizableByTrying } from './brute-force.ts';
 import { checkLinearizable } from './check.ts';
 import type { Model, Operation } from './history.ts';
@@ -124,12 +124,12 @@ function withoutPartitions<S, I, O>(model: Model<S, I, O>): Model<ReadonlyMap<st
 }
 
 /** Compares the checker with the brute-force search. Returns how often each verdict occurred. */
-function compare<S, I, O>(
+async function compare<S, I, O>(
   model: Model<S, I, O>,
   call: fc.Arbitrary<{ input: I; output: O }>,
-): { readonly yes: number; readonly no: number } {
+): Promise<{ readonly yes: number; readonly no: number }> {
   const counts = { yes: 0, no: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(histories(call), (operations) => {
       const expected = isLinearizableByTrying(withoutPartitions(model), operations);
       if (operations.length > 1) counts[expected ? 'yes' : 'no']++;
@@ -142,18 +142,18 @@ function compare<S, I, O>(
 }
 
 describe('linearizability', () => {
-  it('register: random histories → same verdict as brute force', () => {
-    const { yes, no } = compare(registerModel, registerCall);
+  it('register: random histories → same verdict as brute force', async () => {
+    const { yes, no } = await compare(registerModel, registerCall);
     assert.ok(yes > 100 && no > 100, 'both verdicts occur');
   });
 
-  it('key-value store: random histories → same verdict as brute force', () => {
-    const { yes, no } = compare(keyValueModel, keyValueCall);
+  it('key-value store: random histories → same verdict as brute force', async () => {
+    const { yes, no } = await compare(keyValueModel, keyValueCall);
     assert.ok(yes > 100 && no > 100, 'both verdicts occur');
   });
 
-  it('versioned objects: random histories → same verdict as brute force', () => {
-    const { yes, no } = compare(versionedModel, versionedCall);
+  it('versioned objects: random histories → same verdict as brute force', async () => {
+    const { yes, no } = await compare(versionedModel, versionedCall);
     assert.ok(yes > 20 && no > 100, 'both verdicts occur');
   });
 

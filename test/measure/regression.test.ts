@@ -44,7 +44,7 @@ describe('regression', () => {
     const orders = winsOfOrders(4, 5);
     assert.equal(orders.length, 126);
     for (let wins = 0; wins <= 20; wins++) {
-      const share = orders.filter((each) => each <= wins).length / orders.length;
+      const share: number = orders.filter((each) => each <= wins).length / orders.length;
       assert.ok(Math.abs(chanceOfAtMost(wins, 4, 5) - share) < 1e-12, `${wins} wins`);
     }
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { summarize } from './summary.ts';
 
 describe('summary', () => {
@@ -21,11 +21,11 @@ describe('summary', () => {
     assert.deepEqual(summarize([10, 9]), { count: 2, min: 9, median: 9.5, max: 10 });
   });
 
-  test('random values in any order → min ≤ median ≤ max, input unchanged', () => {
+  test('random values in any order → min ≤ median ≤ max, input unchanged', async () => {
     // Adding 0 turns -0 into 0: both sort alike, but `deepEqual` tells them apart.
     const value = fc.double({ noNaN: true, min: -1e9, max: 1e9 }).map((each) => each + 0);
     const values = fc.array(value, { minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(values, (input) => {
         const before = [...input];
         const summary = summarize(input);

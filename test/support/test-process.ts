@@ -12,7 +12,7 @@ const { values } = parseArgs({
   },
 });
 if (values.seed !== undefined) {
-  const { default: fc } = await import('fast-check');
+  const fc = await import('fast-check');
   fc.configureGlobal({ seed: Number(values.seed) });
 }
 // End with `process.exit`, as shoald does, after all other listeners. Otherwise Node.js frees its

@@ -1,12 +1,10 @@
 /** A response stream that a test feeds. The caller's signal ends it, as with a real one. */
-import type { Deferred } from '#lib/signal';
-import { deferred } from '#lib/signal';
 
 type Item<T> = { readonly value: T } | { readonly error: unknown };
 
 export class FakeStream<T> implements AsyncIterable<T> {
   readonly #items: Item<T>[] = [];
-  #waiting: Deferred<void> | undefined;
+  #waiting: PromiseWithResolvers<void> | undefined;
   isEnded = false;
 
   constructor(signal: AbortSignal | undefined) {
@@ -42,7 +40,7 @@ export class FakeStream<T> implements AsyncIterable<T> {
   }
 
   async #more(): Promise<void> {
-    this.#waiting = deferred();
+    this.#waiting = Promise.withResolvers();
     await this.#waiting.promise;
   }
 }

@@ -2,8 +2,6 @@
 import assert from 'node:assert/strict';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
-import type { Deferred } from '#lib/signal';
-import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import type { AssignmentsMessage } from '#proto/gen/swarm';
 import { createNodeDescription } from '#proto/gen/swarm';
@@ -20,7 +18,7 @@ export interface Bench {
   readonly applied: AssignmentsMessage[];
   readonly last: () => FakeManager;
   /** Delays the processing of every later message until the gate opens. */
-  readonly makeBusy: () => Deferred<void>;
+  readonly makeBusy: () => PromiseWithResolvers<void>;
 }
 
 export const describe = (hostname: string) => createNodeDescription({ hostname });
@@ -34,10 +32,10 @@ export async function withSession(
   const connections: FakeManager[] = [];
   const heard: string[] = [];
   const applied: AssignmentsMessage[] = [];
-  let work = deferred<void>();
+  let work = Promise.withResolvers<void>();
   work.resolve();
-  const makeBusy = (): Deferred<void> => {
-    work = deferred();
+  const makeBusy = (): PromiseWithResolvers<void> => {
+    work = Promise.withResolvers();
     return work;
   };
   const managers: ManagerAddress[] = addresses.map((address) => ({ nodeId: address, address }));

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { deferred } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import type { ContainerNetwork } from '#machine/network/attachment/container-networking';
 import type { ContainerInfo } from '#machine/runtime/types';
@@ -70,7 +69,7 @@ test('attachment: the former one is being disconnected → the next one connects
   const bench = new Bench();
   const { executor } = bench;
   await executor.start(former);
-  const { promise, resolve } = deferred<void>();
+  const { promise, resolve } = Promise.withResolvers<void>();
   bench.held = promise;
   const leaving = executor.shutdown(former);
   const coming = executor.start(next);

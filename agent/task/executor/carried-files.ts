@@ -1,6 +1,5 @@
 /** Turns the labels and secrets with which a task carries its project's files into requests. */
 
-import { getOrCreate } from '#lib/collections';
 import { isSameTarget } from '#machine/containers/mounts';
 import type { SecretTree } from '#machine/containers/secret-files';
 import type { ImageInfo, Images } from '#machine/images/types';
@@ -48,7 +47,7 @@ export function treesOf(
 ): SecretTree[] {
   const targets = new Map<string, string[]>();
   for (const { archive, target } of carriedOf(spec.labels).mounted)
-    getOrCreate(targets, archive, () => []).push(target);
+    targets.getOrInsertComputed(archive, () => []).push(target);
   return [...targets].map(([name, all]) => ({
     entries: unpackArchive(archives.archiveOf(spec, task.id, name)),
     targets: all,

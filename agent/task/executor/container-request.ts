@@ -5,7 +5,6 @@
 
 import { posix } from 'node:path';
 import { must } from '#lib/assert';
-import { getOrCreate } from '#lib/collections';
 import {
   accessWithDefaults,
   builtInDefaults,
@@ -176,7 +175,7 @@ function resourceVariables(assigned: readonly GenericResource[]): string[] {
   for (const { namedResourceSpec: named, discreteResourceSpec: discrete } of assigned) {
     const kind = named?.kind ?? discrete?.kind;
     if (kind === undefined) continue;
-    getOrCreate(byKind, kind, () => []).push(named?.value ?? String(discrete?.value ?? 0));
+    byKind.getOrInsertComputed(kind, () => []).push(named?.value ?? String(discrete?.value ?? 0));
   }
   return [...byKind].map(
     ([kind, values]) => `DOCKER_RESOURCE_${kind.toUpperCase()}=${values.join(',')}`,

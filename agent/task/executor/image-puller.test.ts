@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
-import type { Deferred } from '#lib/signal';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import type { ImageInfo, Images, PullOptions } from '#machine/images/types';
 import { plainImageConfig } from '#machine/runtime/testing/defaults';
@@ -32,7 +31,7 @@ const present: ImageInfo = { ...info, name: 'docker.io/library/present:latest' }
 
 function bench(copier: ImagePullerDeps['copier'] = noCopies) {
   const pulls: {
-    readonly gate: Deferred<ImageInfo>;
+    readonly gate: PromiseWithResolvers<ImageInfo>;
     readonly signal: AbortSignal;
     readonly options: PullOptions;
   }[] = [];
@@ -41,7 +40,7 @@ function bench(copier: ImagePullerDeps['copier'] = noCopies) {
     list: async () => [],
     damaged: () => [],
     pull: (_reference, _auth, signal, _onProgress, options = {}) => {
-      const gate = deferred<ImageInfo>();
+      const gate = Promise.withResolvers<ImageInfo>();
       pulls.push({ gate, signal, options });
       return abortable(gate.promise, signal);
     },

@@ -3,13 +3,13 @@
  * restart of the daemon no task has a user, and so each of them ends.
  */
 import { ShoalError } from '#lib/errors';
-import { type Deferred, deferred, ignoreRejection } from '#lib/signal';
+import { ignoreRejection } from '#lib/signal';
 
 interface Seat {
   hasJoined: boolean;
-  readonly joined: Deferred<void>;
-  readonly started: Deferred<number>;
-  readonly left: Deferred<void>;
+  readonly joined: PromiseWithResolvers<void>;
+  readonly started: PromiseWithResolvers<number>;
+  readonly left: PromiseWithResolvers<void>;
 }
 
 export interface OneOffUser {
@@ -42,7 +42,7 @@ export class OneOffUsers {
   }
 
   /** Tells the user how the start has ended. Only the first result counts. */
-  start(taskId: string): Pick<Deferred<number>, 'resolve' | 'reject'> {
+  start(taskId: string): Pick<PromiseWithResolvers<number>, 'resolve' | 'reject'> {
     return this.#seat(taskId).started;
   }
 
@@ -53,9 +53,9 @@ export class OneOffUsers {
   #seat(taskId: string): Seat {
     const seat = this.#seats.get(taskId) ?? {
       hasJoined: false,
-      joined: deferred<void>(),
-      started: deferred<number>(),
-      left: deferred<void>(),
+      joined: Promise.withResolvers<void>(),
+      started: Promise.withResolvers<number>(),
+      left: Promise.withResolvers<void>(),
     };
     ignoreRejection(seat.started.promise);
     this.#seats.set(taskId, seat);

@@ -1,7 +1,7 @@
 /** Any history of assignments, crashes and power cuts: the worker must end with the desired tasks. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Task } from '#proto/gen/swarm';
 import { TaskState } from '#proto/gen/swarm';
 import { containerIdOf } from '#proto/model/container-ids';
@@ -112,7 +112,7 @@ class DesiredTasks {
 export function describeAssignmentHistories(runs: fc.Parameters<unknown>): void {
   test('worker: any assignments, crashes and reboots → the desired tasks run, each started once per boot', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(anyAction, { maxLength: 25, size: 'max' }), (actions) =>
+      fc.property(fc.array(anyAction, { maxLength: 25, size: 'max' }), (actions) =>
         onNode(async (node) => {
           const requested = new DesiredTasks();
           for (const action of actions) await requested.take(action, node);

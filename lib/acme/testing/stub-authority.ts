@@ -3,7 +3,7 @@
  * a function, and has what pebble lacks: renewal advice, profiles and rate limits.
  */
 import assert from 'node:assert/strict';
-import { createHash, createPublicKey, type JsonWebKey, verify } from 'node:crypto';
+import { createHash, createPublicKey, verify, type webcrypto } from 'node:crypto';
 import type { Clock } from '#lib/clock';
 import { seededRandom } from '#lib/random';
 import { createRoot, issueLeaf, type KeyPair, renewalIdOf } from '#lib/tls/certificate';
@@ -49,7 +49,7 @@ function digestOf(text: string): string {
 export class StubAuthority {
   readonly directory: string;
   readonly root: KeyPair;
-  readonly accounts: { readonly jwk: JsonWebKey; contact: unknown }[] = [];
+  readonly accounts: { readonly jwk: webcrypto.JsonWebKey; contact: unknown }[] = [];
   readonly orders: StubOrder[] = [];
   /** The first segment of each request's path. */
   readonly requests: string[] = [];
@@ -132,7 +132,7 @@ export class StubAuthority {
     });
   }
 
-  #account(jwk: JsonWebKey, { contact }: Json): WebResponse {
+  #account(jwk: webcrypto.JsonWebKey, { contact }: Json): WebResponse {
     const known = this.accounts.findIndex((account) => account.jwk.x === jwk.x);
     const index = known < 0 ? this.accounts.length : known;
     this.accounts[index] = { jwk, contact };
@@ -150,7 +150,11 @@ export class StubAuthority {
   }
 
   /** Validates when the client asks for the result, so a test can act in between. */
-  #authorization(order: StubOrder, id: string, { crv, kty, x, y }: JsonWebKey): WebResponse {
+  #authorization(
+    order: StubOrder,
+    id: string,
+    { crv, kty, x, y }: webcrypto.JsonWebKey,
+  ): WebResponse {
     const { host, token, answered } = order;
     if (order.status === 'pending' && answered !== undefined) {
       const text = `${token}.${digestOf(JSON.stringify({ crv, kty, x, y }))}`;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
 import { after, describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { TlsCredentials } from '../channel-tls.ts';
 import { createClient } from '../client.ts';
@@ -12,7 +12,7 @@ import { DirectCall } from './direct-call.ts';
 import { FrameKind, Frames } from './frames.ts';
 
 describe('direct call: frames', () => {
-  it('any cuts, a reader that asks late → the same frames, then the end', () => {
+  it('any cuts, a reader that asks late → the same frames, then the end', async () => {
     const bodies = fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 8 });
     const steps = fc.array(fc.tuple(fc.integer({ min: 1, max: 30 }), fc.boolean()));
     const property = fc.property(bodies, steps, (sent, cuts) => {
@@ -39,7 +39,7 @@ describe('direct call: frames', () => {
       for (const _ of sent) frames.read();
       assert.deepEqual(got, [...sent, 'end']);
     });
-    fc.assert(property, { numRuns: 50, seed: 1 });
+    await fc.assert(property, { numRuns: 50, seed: 1 });
   });
 });
 

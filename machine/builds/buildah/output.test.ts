@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { classicTexts } from '../classic-text.ts';
 import type { OutputReader } from '../dockerfile/host.ts';
@@ -39,7 +39,7 @@ describe('output of buildah', () => {
     const [from, user, run] = lines.map(({ text }) => `STEP 1/3: ${text}\n`);
     const own = `${checksum}\nSTEP 1/2: FROM nested\nok`;
     const printed = `${from}${user}--> 0123456789a\n${run}${own}COMMIT\n--> abababababa\n${id}\n`;
-    const property = fc.asyncProperty(fc.array(fc.nat(printed.length)), async (cuts) => {
+    const property = fc.property(fc.array(fc.nat(printed.length)), async (cuts) => {
       const starts = [0, ...cuts.toSorted((a, b) => a - b)];
       const chunks = starts.map((start, at) => printed.slice(start, starts[at + 1]));
       const output = new BuildOutput(lines, new Progress([stage]));

@@ -1,7 +1,7 @@
 /** Things by id that a client opens on one connection or call and may name earlier on another. */
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 
 /** A client sends all calls of a build at once, but `ssh://` may have to log in for each. */
 export const arrivalWaitMs = 60_000;
@@ -49,7 +49,7 @@ export class Arrivals<T> {
   async wait(id: string, signal: AbortSignal): Promise<T> {
     const present = this.#present.get(id);
     if (present !== undefined) return present;
-    const { promise, resolve, reject } = deferred<T>();
+    const { promise, resolve, reject } = Promise.withResolvers<T>();
     const waiter = { id, resolve };
     this.#waiting.add(waiter);
     const timer = this.#clock.schedule(arrivalWaitMs, () => {

@@ -5,7 +5,7 @@
 import type { Clock } from '#lib/clock';
 import { codeOfGrpcStatus, explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Limiter } from '#lib/limiter';
-import { abortable, deferred, ignoreRejection, withEither } from '#lib/signal';
+import { abortable, ignoreRejection, withEither } from '#lib/signal';
 import type { SolveRequest } from '#proto/gen/buildkit/control';
 import type { ReturnRequest } from '#proto/gen/buildkit/gateway';
 import type { Definition } from '#proto/gen/buildkit/llb';
@@ -59,7 +59,7 @@ export class Job {
   readonly #request: SolveRequest;
   readonly #deps: JobDeps;
   readonly #ended = new AbortController();
-  readonly #returned = deferred<ReturnRequest>();
+  readonly #returned = Promise.withResolvers<ReturnRequest>();
   /** By the name of the input. */
   readonly #parents = new Map<string, Job>();
   readonly #sessions = new Map<string, Session>();

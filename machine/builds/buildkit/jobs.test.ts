@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { describe, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import { PruneRequest, SolveRequest } from '#proto/gen/buildkit/control';
 import { AuthService } from '#proto/gen/buildkit/filesync';
@@ -28,7 +28,7 @@ function asInput({ ref }: Result): Record<string, Definition> {
 
 /** Makes builds run until they are stopped. `started` resolves with the signal of the first. */
 function hang(site: Site): Promise<AbortSignal> {
-  const started = deferred<AbortSignal>();
+  const started = Promise.withResolvers<AbortSignal>();
   site.steps = async (_request, report, signal) => {
     await report({ kind: 'step', step: { title: 'RUN sleep', number: 1, count: 1 } });
     started.resolve(signal);
@@ -228,7 +228,7 @@ describe('what a client can make the daemon hold', () => {
   test('many targets → only some build at once, and all finish', async (t) => {
     const site = await startSite(t);
     await site.client.openSession();
-    const gate = deferred<void>();
+    const gate = Promise.withResolvers<void>();
     let running = 0;
     site.steps = () => {
       running++;

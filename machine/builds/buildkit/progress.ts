@@ -2,7 +2,7 @@
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { sha256Hex } from '#lib/sha256';
-import { deferred, Wakeup } from '#lib/signal';
+import { Wakeup } from '#lib/signal';
 import {
   createVertex,
   createVertexStatus,
@@ -44,7 +44,7 @@ export class Progress {
   #logs: VertexLog[] = [];
   #warnings: VertexWarning[] = [];
   #queuedBytes = 0;
-  #taken = deferred<void>();
+  #taken = Promise.withResolvers<void>();
   #reader: 'none' | 'reading' | 'gone' = 'none';
   #isEnded = false;
   #count = 0;
@@ -216,7 +216,7 @@ export class Progress {
     this.#warnings = [];
     this.#queuedBytes = 0;
     this.#taken.resolve();
-    this.#taken = deferred();
+    this.#taken = Promise.withResolvers();
     return response;
   }
 

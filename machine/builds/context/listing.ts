@@ -8,13 +8,7 @@ import { printable } from '#lib/text/printable';
 import type { FileStat } from '../types.ts';
 
 export type EntryType =
-  | 'file'
-  | 'directory'
-  | 'symlink'
-  | 'hard-link'
-  | 'fifo'
-  | 'character-device'
-  | 'block-device';
+  'file' | 'directory' | 'symlink' | 'hard-link' | 'fifo' | 'character-device' | 'block-device';
 
 /** Paths are byte strings. A file has changed if any of these differs, as in BuildKit. */
 export type Entry = readonly [

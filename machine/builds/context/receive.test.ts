@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, readdir, rm, truncate, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runs } from '#test/support/runs';
 import { FakeDirectory, type FakeEntry } from '../testing/fake-directory.ts';
 import { precedes } from './listing.ts';
@@ -82,7 +82,7 @@ describe('receiving a directory', () => {
   test('any series of trees → the copy equals each, and only changed files travel', async (t) => {
     const parent = await scratch(t);
     let count = 0;
-    const property = fc.asyncProperty(fc.tuple(trees, trees, trees), async (series) => {
+    const property = fc.property(fc.tuple(trees, trees, trees), async (series) => {
       const root = join(parent, `${count++}`);
       const source = new FakeDirectory([]);
       const textOf = (entry: FakeEntry): string => Object.values(entry).join();

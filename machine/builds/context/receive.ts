@@ -72,7 +72,7 @@ class IncomingFile {
   write(data: Uint8Array): Promise<void> {
     this.bytes += data.length;
     if (this.entry[3] < blockBytes) return this.#then((file) => file.writeFile(data));
-    for (let at = 0; at < data.length; ) {
+    for (let at = 0; at < data.length;) {
       this.#block ??= this.#freeBlocks.pop() ?? Buffer.allocUnsafeSlow(blockBytes);
       const part = data.subarray(at, at + blockBytes - this.#filled);
       this.#block.set(part, this.#filled);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { unlimitedBudget } from '#lib/budget';
 import { expand, expandDocument, type Scope } from './expand.ts';
 
@@ -30,12 +30,13 @@ describe('expand', () => {
     assert.equal(expandDocument('"$A" \'${A}\' \\$A \\\\ `$A', scope), '"a" \'a\' $A \\ `a');
   });
 
-  test('any pattern → the same result as in bash', () => {
+  test('any pattern → the same result as in bash', async () => {
     const textOf = (...chars: string[]): fc.Arbitrary<string> =>
       fc.string({ unit: fc.constantFrom(...chars), minLength: 1, maxLength: 5 });
     const operator = fc.constantFrom('#', '##', '%', '%%', '/', '//');
     const triples = fc.tuple(textOf('a', 'b', '.'), operator, textOf('a', 'b', '.', '*', '?'));
-    const cases = fc.sample(triples, { seed: 1, numRuns: 500 }).map(([value, how, pattern]) => ({
+    const samples = await fc.sample(triples, { seed: 1, numRuns: 500 });
+    const cases = samples.map(([value, how, pattern]) => ({
       value,
       word: `\${V${how}${pattern}${how.startsWith('/') ? '/X' : ''}}`,
     }));

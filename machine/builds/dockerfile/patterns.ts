@@ -77,7 +77,7 @@ export function replaceMatches(
   const chars = charsOf(value, budget);
   let result = '';
   let lastEnd = -1;
-  for (let at = 0; at <= chars.length; ) {
+  for (let at = 0; at <= chars.length;) {
     const end = endsOf(parts, chars, at, budget).at(-1);
     if (end !== undefined && end !== lastEnd) {
       budget.chargeBytes(replacement.length);

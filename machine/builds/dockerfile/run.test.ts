@@ -4,7 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Given, linesIn, record } from './testing/plans.ts';
 
 async function textOf(steps: string, given: Given): Promise<string> {
@@ -19,7 +19,7 @@ describe('what buildah gets of a Dockerfile', () => {
       ...['COPY <<E /f\n$V\nE', 'RUN --mount=type=tmpfs,target=/t$V x'],
     );
     const values = fc.constantFrom('', '1', '2', "1'", 'a b', '$X');
-    const property = fc.asyncProperty(steps, values, values, async (step, a, b) => {
+    const property = fc.property(steps, values, values, async (step, a, b) => {
       const [first, second] = await Promise.all([a, b].map((V) => textOf(step, { args: { V } })));
       assert.equal(first === second, a === b);
     });

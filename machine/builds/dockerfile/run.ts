@@ -4,7 +4,6 @@
  */
 import { join, posix } from 'node:path';
 import { must } from '#lib/assert';
-import { getOrCreate } from '#lib/collections';
 import { explain, isShoalError } from '#lib/errors';
 import { codeOf } from '#lib/files/walk';
 import type { Platform } from '../../images/registry-client/platform.ts';
@@ -59,7 +58,7 @@ function readsOf({ action }: PlannedStep): readonly (readonly [from: string, pat
 export function contextPaths(stages: readonly PlannedStage[]): Map<string | undefined, string[]> {
   const paths = new Map<string | undefined, string[]>();
   const add = (source: Source | undefined, path: string): void => {
-    if (source?.kind === 'files') getOrCreate(paths, source.name, () => []).push(path);
+    if (source?.kind === 'files') paths.getOrInsertComputed(source.name, () => []).push(path);
   };
   for (const { base, steps } of stages) {
     add(base, '/');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { DockerfileParser } from 'dockerfile-ast';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { unlimitedBudget } from '#lib/budget';
 import { runs } from '#test/support/runs';
 import { type Instruction, Splitter } from './split.ts';
@@ -11,7 +11,7 @@ function split(text: string): Instruction[] {
 }
 
 describe('Splitter', () => {
-  test('any usual file → the same instructions as dockerfile-ast finds', () => {
+  test('any usual file → the same instructions as dockerfile-ast finds', async () => {
     const gap = fc.constantFrom(' ', '  ', '\t', ' \\\n', ' \\  \n  ', ' \\\n# why \\\n\n ');
     const word = fc.constantFrom('a', '"b"', '$c', 'd=e', 'f#', '&&', '["g"]', 'h\\i');
     const words = fc.array(fc.tuple(gap, word), { minLength: 1, maxLength: 4 });
@@ -28,7 +28,7 @@ describe('Splitter', () => {
       const found = split(text).map(({ keyword, line }) => [keyword, line]);
       assert.deepEqual(found, expected);
     });
-    fc.assert(property, { seed: 1, numRuns: runs(1_000) });
+    await fc.assert(property, { seed: 1, numRuns: runs(1_000) });
   });
 
   test('flags with quotes, and another escape character → whole flags', () => {

@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
 import { linesIn, type Recording, record } from '../dockerfile/testing/plans.ts';
 
@@ -101,7 +101,7 @@ describe('mounts of RUN', () => {
     const names = fc.constantFrom('source=', 'src=', 'target=', 'id=', 'type=', 'rw=');
     const values = fc.constantFrom('inside', 'outside', '../..', 'cache', 'true', '$V', "'", '');
     const options = fc.array(fc.tuple(names, values), { maxLength: 3 });
-    const property = fc.asyncProperty(options, options, async (written, hidden) => {
+    const property = fc.property(options, options, async (written, hidden) => {
       const [flag, value] = [written, hidden].map((all) => all.map((o) => o.join('')).join());
       const line = await lastOf(`ENV V=${value}\nRUN --mount=dst=/m,${flag} x`).catch((error) => {
         assert.ok(isShoalError(error) && error.details.line !== undefined, error);

@@ -9,7 +9,7 @@ import { sleep } from '#lib/clock';
 import { isSystemError } from '#lib/disk/problem';
 import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
-import { abortable, type Deferred, deferred, ignoreRejection } from '#lib/signal';
+import { abortable, ignoreRejection } from '#lib/signal';
 import { type Process, Status } from '#proto/gen/containerd/task-types';
 import { callOptions } from '../../containerd-client/connection.ts';
 import { isoTime } from '../../containerd-client/values.ts';
@@ -36,7 +36,7 @@ const deadShimWaitMsMax = 30_000;
 const deletionsMax = 8;
 
 interface Watched {
-  readonly ended: Deferred<ExitStatus>;
+  readonly ended: PromiseWithResolvers<ExitStatus>;
   /**
    * Whether `#run` waits for the task. False if a caller waits for a container that never started.
    */
@@ -137,7 +137,7 @@ export class ExitWatcher {
   #watch(id: string): Watched {
     const known = this.#watched.get(id);
     if (known !== undefined) return known;
-    const ended = deferred<ExitStatus>();
+    const ended = Promise.withResolvers<ExitStatus>();
     // The container may be removed while no caller waits.
     ignoreRejection(ended.promise);
     const watched = { ended, isFollowed: false, settled: Promise.resolve() };

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ShoalError } from '#lib/errors';
-import { deferred } from '#lib/signal';
 import { type Container, createContainer } from '#proto/gen/containerd/containers';
 import { Status } from '#proto/gen/containerd/task-types';
 import { runs } from '#test/support/runs';
@@ -26,7 +25,7 @@ function runningContainer() {
     },
   };
   const records = new RecordStore({ clients } as unknown as Connection);
-  const exit = deferred<void>();
+  const exit = Promise.withResolvers<void>();
   const waiting = records.untilExit('c', exit.promise);
   const status = async () => (await records.observe('c'))?.task?.status;
   return { containerd, records, exit, waiting, status };
@@ -137,7 +136,7 @@ test('record store: concurrent writes, loads and lost answers → always the rec
   );
   const losses = fc.array(fc.boolean(), { maxLength: 4 });
   return fc.assert(
-    fc.asyncProperty(fc.scheduler(), fc.array(step), losses, async (scheduler, steps, lost) => {
+    fc.property(fc.scheduler(), fc.array(step), losses, async (scheduler, steps, lost) => {
       const { stored, records, create, delay } = delayedContainerd(scheduler, [...lost]);
       const actions = {
         create,

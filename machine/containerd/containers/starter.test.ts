@@ -6,7 +6,6 @@ import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
-import { deferred } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import { createContainer } from '#proto/gen/containerd/containers';
 import { createTimestamp } from '#proto/gen/google';
@@ -193,7 +192,7 @@ test('shim died, containerd deletes its task later → killed, and the log ends'
 test('shim has just died → stop returns the exit', () =>
   withFixture(async ({ stopper, containerd, run }) => {
     const closed = new ShoalError('unknown', 'ttrpc: closed: unknown');
-    const died = deferred<void>();
+    const died = Promise.withResolvers<void>();
     containerd.running = died.promise;
     containerd.waitError = closed;
     containerd.kill = async () => {
@@ -216,7 +215,7 @@ test('exit while containerd is down, which then forgets the task → exit code f
 
 test('exit while the disk hangs → it is reported, and the task is deleted once it is saved', () =>
   withFixture(async ({ exits, containerd, run }) => {
-    const [end, thaw] = [deferred<void>(), deferred<void>()];
+    const [end, thaw] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     containerd.running = end.promise;
     await run('x\n');
     const { containers } = containerd.clients;

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { LogSettings } from '#proto/model/logging/log-driver';
 import { instantClock } from '../../runtime/testing/defaults.ts';
@@ -63,7 +62,7 @@ async function signalsOfLateExit(hasEnded: boolean): Promise<number[]> {
     task: nothing,
     hasEnded: () => hasEnded,
   };
-  const exit = deferred<ExitStatus>();
+  const exit = Promise.withResolvers<ExitStatus>();
   const stopping = new Stopper(
     {} as ContainersOptions,
     deps as unknown as ContainersDeps,

@@ -7,10 +7,8 @@ import { type FileHandle, mkdir, open, readFile } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { assert } from '#lib/assert';
 import { within } from '#lib/clock';
-import { getOrCreate } from '#lib/collections';
 import { ShoalError, unlessMissing } from '#lib/errors';
 import { fromBytes } from '#lib/files/walk';
-import { type Deferred, deferred } from '#lib/signal';
 import type { Mount } from '#proto/gen/containerd/types';
 import { callOptions } from '../../containerd-client/connection.ts';
 import { textOf } from '../../containerd-client/values.ts';
@@ -52,7 +50,7 @@ interface OpenedFiles {
 interface View {
   readonly opening: Promise<OpenedFiles>;
   /** Resolves when the last user has closed it. */
-  readonly closed: Deferred<void>;
+  readonly closed: PromiseWithResolvers<void>;
   users: number;
 }
 
@@ -67,9 +65,9 @@ export class ContainerRoots {
   /** Errors: not_found, unavailable. */
   async open(id: string, scope: Scope): Promise<ContainerRoot> {
     const key = `${id} ${scope}`;
-    const view = getOrCreate(this.#views, key, () => ({
+    const view = this.#views.getOrInsertComputed(key, () => ({
       opening: this.#mount(id, scope),
-      closed: deferred<void>(),
+      closed: Promise.withResolvers<void>(),
       users: 0,
     }));
     view.users += 1;

@@ -5,7 +5,6 @@
  */
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { deferred } from '#lib/signal';
 import { WaitRequest, WaitResponse } from '#proto/gen/containerd/shim';
 import type { Timestamp } from '#proto/gen/google';
 import type { Shim } from './find-shims.ts';
@@ -80,7 +79,7 @@ export class ShimExits {
   async #askOne({ id, socketPath, version }: Shim): Promise<void> {
     if (this.#pending.has(id)) return;
     const connection = new AbortController();
-    const sent = deferred<void>();
+    const sent = Promise.withResolvers<void>();
     const call = {
       service: `containerd.task.v${version}.Task`,
       method: 'Wait',

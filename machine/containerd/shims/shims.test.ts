@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { nullLogger } from '#lib/log';
-import { deferred } from '#lib/signal';
 import { WaitRequest, WaitResponse } from '#proto/gen/containerd/shim';
 import { Request, Response } from '#proto/gen/containerd/ttrpc';
 import { never, withCode } from '../../runtime/testing/runtime-suite.ts';
@@ -52,16 +51,16 @@ describe('exits while containerd is down', () => {
   let socketPath: string;
   /** Connections that wait for the exit of a container, with a function to answer each. */
   let questions: { readonly id: string; readonly socket: Socket }[];
-  let asked = deferred<void>();
+  let asked = Promise.withResolvers<void>();
 
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'shoal-shim-'));
     socketPath = join(folder, 's');
     questions = [];
-    asked = deferred<void>();
+    asked = Promise.withResolvers<void>();
     server = createServer((socket) => {
       socket.on('error', () => {});
-      socket.on('data', (data) => {
+      socket.on('data', (data: Buffer) => {
         const { service, method, payload } = Request.decode(data.subarray(10));
         assert.deepEqual([service, method], ['containerd.task.v2.Task', 'Wait']);
         questions.push({ id: WaitRequest.decode(payload).id, socket });

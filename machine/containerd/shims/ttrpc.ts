@@ -46,7 +46,7 @@ export function callTtrpc(
     socket.on('connect', () => {
       socket.write(renderRequest(Request.encode(Request.create(call))), onSent);
     });
-    socket.on('data', (data) => {
+    socket.on('data', (data: Buffer) => {
       received = Buffer.concat([received, data]);
       try {
         const response = parseResponse(received);

@@ -3,7 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import { pipeline } from 'node:stream/promises';
 import { must } from '#lib/assert';
 import { explain, ShoalError } from '#lib/errors';
-import { abortable, deferred, ignoreRejection } from '#lib/signal';
+import { abortable, ignoreRejection } from '#lib/signal';
 import { type ChildError, startFileProgram } from '../../runtime/file-program.ts';
 import type { ContainerInfo, ContainerRoot } from '../../runtime/types.ts';
 import type { PathStat } from './path-stat.ts';
@@ -40,7 +40,7 @@ export class ChildFiles {
   readonly #child: ChildProcess;
   readonly #files: OpenFiles;
   readonly #signal: AbortSignal;
-  readonly #reports = [deferred<FileReport>(), deferred<FileReport>()];
+  readonly #reports = [Promise.withResolvers<FileReport>(), Promise.withResolvers<FileReport>()];
   #ending: Promise<void> | undefined;
 
   constructor(files: OpenFiles, work: FileWork, signal = AbortSignal.timeout(statMs)) {
@@ -93,7 +93,7 @@ export class ChildFiles {
   }
 
   async write(archive: AsyncIterable<Uint8Array>): Promise<void> {
-    const broken = deferred<never>();
+    const broken = Promise.withResolvers<never>();
     const input = async function* (): AsyncGenerator<Uint8Array> {
       const chunks = archive[Symbol.asyncIterator]();
       const next = (): Promise<IteratorResult<Uint8Array>> =>

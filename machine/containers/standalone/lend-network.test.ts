@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { deferred } from '#lib/signal';
 import { onNetworks } from './testing/records.ts';
 import { inWorld } from './testing/world.ts';
 
@@ -14,10 +13,10 @@ describe('a lent network', () => {
 
   test('the daemon crashes → the next one discards it', () =>
     inWorld(async (world) => {
-      const started = deferred<void>();
+      const started = Promise.withResolvers<void>();
       void world.standalone.withNetwork('build', onNetworks('net'), () => {
         started.resolve();
-        return deferred<void>().promise;
+        return Promise.withResolvers<void>().promise;
       });
       await started.promise;
       assert.equal(world.standalone.presence.ids().length, 1);

@@ -1,6 +1,5 @@
 /** Lets requests wait for the node's networks while the daemon starts, or joins or leaves a swarm. */
 import { type Clock, within } from '#lib/clock';
-import { type Deferred, deferred } from '#lib/signal';
 
 /** The networks take about a second to start, and tens of seconds on an overloaded machine. */
 export const networksWaitMs = 60_000;
@@ -8,7 +7,7 @@ export const networksWaitMs = 60_000;
 export class NetworksWait {
   readonly #clock: Clock;
   /** Undefined unless the networks are on their way. */
-  #pending: Deferred<void> | undefined = deferred();
+  #pending: PromiseWithResolvers<void> | undefined = Promise.withResolvers();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -16,7 +15,7 @@ export class NetworksWait {
 
   /** The networks are gone, and are expected to return. */
   begin(): void {
-    this.#pending ??= deferred();
+    this.#pending ??= Promise.withResolvers();
   }
 
   /** The networks are there, or will not come without the operator. */

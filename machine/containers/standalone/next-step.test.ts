@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ContainerInfo } from '../../runtime/types.ts';
 import { restartCapMs, restartFirstMs } from './limits.ts';
 import {
@@ -145,8 +145,8 @@ describe('exit of a standalone container', () => {
     assert.equal(afterDaemonStart(never), never, 'it was only created');
   });
 
-  it('always: any record and exit → a start by a user resets the record', () => {
-    fc.assert(
+  it('always: any record and exit → a start by a user resets the record', async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.nat(), fc.boolean(), (restarts, pauseMs, isStoppedByHand) => {
         const record = afterStartByUser(
           up(policy('on-failure', 1), { restarts, pauseMs, isStoppedByHand }),

@@ -3,7 +3,7 @@
  * or about to be restarted. A container keeps its network attachments exactly as long as it is up.
  */
 import { SetMap } from '#lib/collections';
-import { abortable, type Deferred, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import type { NodeNetworking } from '../../network/node-networking.ts';
 import { hasUnknownAttachments } from './networking.ts';
 import type { Records } from './records.ts';
@@ -11,7 +11,7 @@ import { needsSwarm } from './types.ts';
 
 export class Presence {
   readonly #records: Pick<Records, 'get' | 'all'>;
-  readonly #waiting = new SetMap<string, Deferred<void>>();
+  readonly #waiting = new SetMap<string, PromiseWithResolvers<void>>();
 
   constructor(records: Pick<Records, 'get' | 'all'>) {
     this.#records = records;
@@ -46,7 +46,7 @@ export class Presence {
   async whenDown(id: string, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
     if (!this.isUp(id)) return;
-    const down = deferred<void>();
+    const down = Promise.withResolvers<void>();
     this.#waiting.add(id, down);
     await abortable(down.promise, signal).finally(() => this.#waiting.delete(id, down));
   }

@@ -1,12 +1,12 @@
 /** Requests that wait for the end or the removal of a standalone container. */
 import { SetMap } from '#lib/collections';
-import { abortable, type Deferred, deferred, ignoreRejection } from '#lib/signal';
+import { abortable, ignoreRejection } from '#lib/signal';
 
 export type WaitCondition = 'not-running' | 'next-exit' | 'removed';
 
 interface Waiting {
   readonly condition: WaitCondition;
-  readonly done: Deferred<number>;
+  readonly done: PromiseWithResolvers<number>;
 }
 
 export class Waits {
@@ -14,7 +14,7 @@ export class Waits {
 
   /** Waits for what happens from now on. Resolves to the exit code. */
   add(id: string, condition: WaitCondition, signal: AbortSignal): Promise<number> {
-    const waiting = { condition, done: deferred<number>() };
+    const waiting = { condition, done: Promise.withResolvers<number>() };
     this.#waiting.add(id, waiting);
     // A client that has left does not handle the rejection.
     ignoreRejection(waiting.done.promise);

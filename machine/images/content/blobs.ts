@@ -32,7 +32,7 @@ export class BlobReader {
     const file = await this.#open(digest);
     if (file === undefined) return yield* this.#stream(digest, offset, signal);
     try {
-      for (let at = offset; at < size; ) {
+      for (let at = offset; at < size;) {
         signal.throwIfAborted();
         const chunk = Buffer.allocUnsafe(Math.min(chunkBytesMax, size - at));
         const { bytesRead } = await file.read(chunk, 0, chunk.length, at);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { runs } from '#test/support/runs';
 import { instantClock } from '../../runtime/testing/defaults.ts';
@@ -134,7 +134,7 @@ test('rate limit: a deployment resolves a tag → the digest by HEAD, with a war
   await assert.rejects(closed.queries.resolve('web:1', undefined, never), isRateLimit);
 });
 
-test('rate limit: any refusals → no pause is lengthened or exceeds its limit, and calm resets it', () => {
+test('rate limit: any refusals → no pause is lengthened or exceeds its limit, and calm resets it', async () => {
   const account = { endpoint: resolveEndpoint('reg.test', []), auth: undefined };
   const refusal = fc.tuple(fc.nat(pauseMsMax), fc.oneof(fc.constant(0), fc.nat()));
   const property = fc.property(fc.array(refusal), (refusals) => {
@@ -150,5 +150,5 @@ test('rate limit: any refusals → no pause is lengthened or exceeds its limit, 
     clock.advance(2 * pauseMsMax);
     assert.equal(limits.pause(account, { answer: '', askedMs: 0 }).endsAtMs, clock.now() + 30_000);
   });
-  fc.assert(property, { seed: 1, numRuns: runs(200) });
+  await fc.assert(property, { seed: 1, numRuns: runs(200) });
 });

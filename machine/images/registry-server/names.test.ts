@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseReference, repositoryName } from '../registry-client/reference.ts';
 import { imageNameOf, repositoryPath } from './names.ts';
 
-test('names: any image → a valid repository that leads back to it', () => {
+test('names: any image → a valid repository that leads back to it', async () => {
   const hosts = fc.constantFrom(
     '',
     'localhost/',
@@ -24,5 +24,5 @@ test('names: any image → a valid repository that leads back to it', () => {
     assert.equal(parseReference(`127.0.0.1:1/${repository}`).path, repository);
     assert.equal(imageNameOf(repository), repositoryName(reference));
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });

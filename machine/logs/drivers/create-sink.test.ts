@@ -40,7 +40,7 @@ const line: SentLine = {
 async function listen(answer: (socket: Socket, data: Buffer) => void) {
   const server = createServer((socket) => {
     socket.on('error', () => {});
-    socket.on('data', (data) => answer(socket, data));
+    socket.on('data', (data: Buffer) => answer(socket, data));
   });
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -1,7 +1,6 @@
 /** Sends lines to Fluentd and, if asked to, waits until it has acknowledged them. */
 import type { ConnectionOptions } from 'node:tls';
 import type { Random } from '#lib/random';
-import { type Deferred, deferred } from '#lib/signal';
 import type { FluentdSettings } from '#proto/model/logging/fluentd-options';
 import { StreamLink, type StreamLinkDeps } from './links/stream-link.ts';
 import { acknowledgedChunks, type FluentdSource, fluentdMessage } from './protocols/fluentd.ts';
@@ -12,7 +11,7 @@ const chunkIdBytes = 16;
 
 interface Expected {
   readonly chunkId: string;
-  readonly answer: Deferred<void>;
+  readonly answer: PromiseWithResolvers<void>;
 }
 
 export class FluentdSink implements LogSink {
@@ -44,7 +43,7 @@ export class FluentdSink implements LogSink {
       return this.#link.send([fluentdMessage(lines, this.#source, undefined)]);
     }
     const chunkId = Buffer.from(this.#random.bytes(chunkIdBytes)).toString('base64');
-    const answer = deferred<void>();
+    const answer = Promise.withResolvers<void>();
     this.#expected = { chunkId, answer };
     this.#answers = Buffer.alloc(0);
     await this.#link.send([fluentdMessage(lines, this.#source, chunkId)]);

@@ -3,11 +3,10 @@ import { appendFile, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { systemDisk } from '#lib/disk/system-disk';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
-import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { instantClock } from '../../runtime/testing/defaults.ts';
 import { ContainerLog, createRawFiles } from '../container-log.ts';
@@ -205,7 +204,7 @@ test('forwarder: any order of output, failures, restarts and crashes → no line
         Array.from({ length: written }, (_, index) => String(index)),
       );
     });
-  await fc.assert(fc.asyncProperty(fc.array(steps, { maxLength: 9 }), story), { numRuns: 8 });
+  await fc.assert(fc.property(fc.array(steps, { maxLength: 9 }), story), { numRuns: 8 });
 });
 
 test('pace: containers send at once → after a burst, the event loop is free half of the time', async () => {
@@ -216,7 +215,7 @@ test('pace: containers send at once → after a burst, the event loop is free ha
     starts.push(clock.monotonic());
     clock.advance(10);
     // A slow server does not hold up the others.
-    await deferred<void>().promise;
+    await Promise.withResolvers<void>().promise;
   };
   for (let index = 0; index < 4; index++) void pace.run(send, signal);
   await clock.advanceAsync(100);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
 import { requireIpv4Block } from '#lib/ip/ip-block';
 import { seededRandom } from '#lib/random';
@@ -48,9 +48,9 @@ test('address pool: announced addresses → only their former owners get them wh
   assert.equal(pool.take(quarantineMs, '10.9.9.9').replace(/[24]$/, ''), '10.0.0.');
 });
 
-test('address pool: any sequence of takes and releases → no address has two owners or skips its rest', () => {
+test('address pool: any sequence of takes and releases → no address has two owners or skips its rest', async () => {
   const anyStep = fc.record({ isTake: fc.boolean(), passMs: fc.nat(30_000), which: fc.nat(20) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 80 }), fc.nat(), (steps, seed) => {
       const pool = poolOf('10.1.2.0/28', seed);
       const owned: string[] = [];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatIp, ipBlockHas } from '#lib/ip/ip-block';
 import { hostNetworksMax } from '#proto/model/limits';
 import { ipv4Blocks } from '#proto/model/mesh/gateway-range';
@@ -37,7 +37,7 @@ test('host networks: addresses, routes, routers and name servers → all but def
   );
 });
 
-test('host networks: any number of routes → a short list that covers the private ones', () => {
+test('host networks: any number of routes → a short list that covers the private ones', async () => {
   const values = fc.array(fc.integer({ min: 9 * 2 ** 24, max: 11 * 2 ** 24 - 1 }), {
     maxLength: 600,
     size: 'max',
@@ -50,5 +50,5 @@ test('host networks: any number of routes → a short list that covers the priva
     for (const ip of ips.filter((one) => formatIp(one).startsWith('10.')))
       assert.ok(blocks.some((block) => ipBlockHas(block, ip)));
   });
-  fc.assert(property, { seed: 1, numRuns: 20 });
+  await fc.assert(property, { seed: 1, numRuns: 20 });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { renderSteps } from '../sandbox/testing/render-steps.ts';
@@ -39,7 +39,7 @@ function recording(): { servers: HostnameServers; written: string[] } {
 
 test('any overlays → one write leads only the gateway address to that of the hostname', async () => {
   const numbers = fc.uniqueArray(fc.nat(9), { minLength: 1, maxLength: 4 });
-  const always = fc.asyncProperty(numbers, async (all) => {
+  const always = fc.property(numbers, async (all) => {
     const { servers, written } = recording();
     const task = taskOn(all.map(overlay));
     await servers.attach(task);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { Driver, type NetworkSpec } from '#proto/gen/swarm';
 import { bridgeSpec, fakeBridges, idleSandboxes, requestOf } from './testing/fake-bridges.ts';
@@ -78,7 +78,7 @@ test('join and leave: any rounds of concurrent calls → an address has one owne
     fc.nat(8).map((host) => `10.1.0.${host}`),
   );
   const anyRounds = fc.array(fc.array(step, { maxLength: 6 }));
-  const property = fc.asyncProperty(anyRounds, async (rounds) => {
+  const property = fc.property(anyRounds, async (rounds) => {
     const bridges = fakeBridges();
     const { id } = await bridges.create(bridgeSpec('n', pool));
     const owned = (): Map<string, string | undefined> =>

@@ -1,6 +1,5 @@
 /** Parses the output of `iptables-legacy -S`, the rules of table `filter`. Pure. */
 
-import { getOrCreate } from '#lib/collections';
 import type { FirewallRule, FirewallTable, Verdict } from './verdict.ts';
 
 const verdicts: ReadonlyMap<string, Verdict> = new Map([
@@ -25,7 +24,7 @@ export function parseIptables(text: string, program: string): FirewallTable {
       hooks[chain].set(chain, rest[0] === 'DROP' ? 'drop' : 'accept');
     }
     const rule = option === '-A' ? parseRule(rest, own) : undefined;
-    if (rule !== undefined) getOrCreate(chains, chain, () => []).push(rule);
+    if (rule !== undefined) chains.getOrInsertComputed(chain, () => []).push(rule);
   }
   return {
     name: program,

@@ -1,6 +1,5 @@
 /** Sends the operations of rtnetlink, and reports which of them the kernel has refused. */
 import { closeSync, openSync } from 'node:fs';
-import { getOrCreate } from '#lib/collections';
 import { isErrno, SystemError } from '#lib/linux/native';
 import { type NetlinkSocket, withNetlink } from '#lib/linux/netlink';
 import type { Thread } from '#lib/linux/threads';
@@ -62,7 +61,7 @@ async function send(
   const descriptors: number[] = [];
   const indexes = new Map<string, number>();
   const names: Names = {
-    indexOf: (device) => getOrCreate(indexes, device, () => socket.indexOf(device)),
+    indexOf: (device) => indexes.getOrInsertComputed(device, () => socket.indexOf(device)),
     descriptorOf(namespace) {
       const descriptor = openSync(`${netnsDirectory}/${namespace}`, 'r');
       descriptors.push(descriptor);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ipBlocksOverlap, requireIpv4Block } from '#lib/ip/ip-block';
 import { ipv4Blocks } from '#proto/model/mesh/gateway-range';
 import { joinedBlocks } from './node-blocks.ts';
@@ -14,7 +14,7 @@ test('routes to blocks: a thousand neighbours, one node without a block → six 
   assert.equal(joinedBlocks(nodes).length, 6);
 });
 
-test('routes to blocks: any blocks → one route for each, and none for other addresses', () => {
+test('routes to blocks: any blocks → one route for each, and none for other addresses', async () => {
   const all = [...Array(32).keys()];
   const property = fc.property(fc.shuffledSubarray(all), (positions) => {
     const routes = ipv4Blocks(joinedBlocks(nodesAt(positions)));
@@ -23,5 +23,5 @@ test('routes to blocks: any blocks → one route for each, and none for other ad
       assert.equal(found.length, positions.includes(at) ? 1 : 0);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createNetworkTable, createTableNode } from '#proto/gen/shoal';
 import {
@@ -13,9 +13,9 @@ import {
 } from './path-prober.ts';
 import { PathSearch, packetBytesMin, triesMax } from './path-search.ts';
 
-test('path search: any path → its size, to within four bytes', () => {
+test('path search: any path → its size, to within four bytes', async () => {
   const sizes = fc.integer({ min: packetBytesMin, max: 9_000 });
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, sizes, fc.array(fc.boolean()), (desired, carried, mishaps) => {
       const search = new PathSearch(desired);
       let inRow = 0;

@@ -6,7 +6,6 @@
 
 import type { Timer } from '#lib/clock';
 import { requireIpv4Block } from '#lib/ip/ip-block';
-import { type Deferred, deferred } from '#lib/signal';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { deepEqual } from '#proto/model/equal';
 import { ownAddress } from '../addresses/address-pool.ts';
@@ -71,7 +70,7 @@ export class PathProber {
   /** Functions that cancel the running searches, by node id. */
   readonly #searches = new Map<string, () => void>();
   /** Resolves when no node is due any more. */
-  #measured: Deferred<void> | undefined;
+  #measured: PromiseWithResolvers<void> | undefined;
   #timer: Timer | undefined;
   #isRunning = false;
   #allDueAtMs = 0;
@@ -98,7 +97,7 @@ export class PathProber {
   /** Resolves when every path has been measured. Running measurements count. */
   async measureAll(): Promise<void> {
     if (!this.#isRunning) return;
-    this.#measured ??= deferred();
+    this.#measured ??= Promise.withResolvers();
     const { promise } = this.#measured;
     for (const nodeId of this.#targets.keys()) {
       if (!this.#searches.has(nodeId)) this.#due.add(nodeId);

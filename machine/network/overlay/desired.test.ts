@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import type { NetworkTable } from '#proto/gen/shoal';
 import {
@@ -313,8 +313,8 @@ const anyPorts = fc.uniqueArray(fc.integer({ min: 20, max: 24 }), { maxLength: 3
 );
 const anySilent = fc.subarray(['b', 'c']).map((ids) => new Set(ids));
 
-test('overlay plan: any sequence of tables → kernel reaches each desired state, and nothing is left to do', () => {
-  fc.assert(
+test('overlay plan: any sequence of tables → kernel reaches each desired state, and nothing is left to do', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(anyTable, anyPorts, anySilent), { maxLength: 6 }), (steps) => {
       const kernel = new ModelNamespace();
       for (const [table, ports, silent] of steps) {

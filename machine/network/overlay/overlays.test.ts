@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
-import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createNetworkTable, createTableNode, type NetworkTable } from '#proto/gen/shoal';
 import { NetworkExecutor } from '../executor.ts';
@@ -33,8 +32,8 @@ async function duringTidying(
 ): Promise<void> {
   const ids = ['one', 'two'];
   const submitted: string[] = [];
-  const begun = deferred<string>();
-  const held = deferred<void>();
+  const begun = Promise.withResolvers<string>();
+  const held = Promise.withResolvers<void>();
   const executor = {
     submit: async (sandbox: string, steps: readonly NetworkStep[]) => {
       begun.resolve(sandbox);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { seededRandom } from '#lib/random';
 import {
   EndpointRole,
@@ -242,10 +242,10 @@ describe('resolve', () => {
     for (const count of firsts.values()) assert.ok(count > rounds * 0.45, `${count}`);
   });
 
-  test('known name, any type, any case → never forwarded', () => {
+  test('known name, any type, any case → never forwarded', async () => {
     const names = ['web', 'tasks.web', 'front', 'db', 'gone', 'web.1.t1', 'web.1', 'web.3.t3'];
     const types = ['A', 'AAAA', 'MX', 'TXT', 'SRV', 'PTR', 'CNAME', 'UNKNOWN_65', 'ANY'];
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(...names),
         fc.constantFrom('', '.backend'),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { seededRandom } from '#lib/random';
 import { EndpointState, type NetworkTable, TableEndpoint, TableService } from '#proto/gen/shoal';
 import { Annotations, ContainerSpec, HealthConfig } from '#proto/gen/swarm';
@@ -78,7 +78,7 @@ describe('the names of its own service', () => {
     assert.deepEqual(ask('db', { ...first, checks: ['db'] }, table), []);
   });
 
-  test('any states → a check reaches only its own task, and others only healthy ones', () => {
+  test('any states → a check reaches only its own task, and others only healthy ones', async () => {
     const { ENDPOINT_DRAINING, ENDPOINT_STANDBY } = EndpointState;
     const state = fc.constantFrom(
       ENDPOINT_STARTING,
@@ -102,7 +102,7 @@ describe('the names of its own service', () => {
         usual,
       );
     });
-    fc.assert(always, { seed: 1, numRuns: 50 });
+    await fc.assert(always, { seed: 1, numRuns: 50 });
   });
 });
 

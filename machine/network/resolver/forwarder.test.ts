@@ -5,7 +5,6 @@ import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
-import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { Exchange } from './exchange.ts';
 import { Forwarder } from './forwarder.ts';
@@ -76,7 +75,7 @@ describe('Forwarder', () => {
   });
 
   test('too many queries of one container → refused; other containers are served', async () => {
-    const gate = deferred<void>();
+    const gate = Promise.withResolvers<void>();
     const exchange: Exchange = async (message) => {
       await gate.promise;
       return renderAnswer({ ...makeQuery(), id: message.readUInt16BE(0) }, success);

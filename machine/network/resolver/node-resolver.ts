@@ -6,7 +6,6 @@ import { within } from '#lib/clock';
 import { explain, isShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import { type Deferred, deferred } from '#lib/signal';
 import type { Task } from '#proto/gen/swarm';
 import type { NetworkDefaultsDeps } from '../defaults.ts';
 import type { NetworkTablesView } from '../table-source.ts';
@@ -48,7 +47,7 @@ export class NodeResolver {
   /** Undefined after a change of the containers. */
   #clients: NodeClients | undefined;
   /** Resolves when the next round has ended. */
-  #nextRound: Deferred<void> | undefined;
+  #nextRound: PromiseWithResolvers<void> | undefined;
   #stopWatching: (() => void) | undefined;
   #hasFailed = false;
 
@@ -89,7 +88,7 @@ export class NodeResolver {
   async #containersChanged(): Promise<void> {
     this.#clients = undefined;
     if (this.#stopWatching === undefined) return;
-    this.#nextRound ??= deferred();
+    this.#nextRound ??= Promise.withResolvers();
     this.#loop.wake();
     await within(this.#deps.clock, updateWaitMs, this.#nextRound.promise);
   }

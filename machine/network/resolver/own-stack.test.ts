@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { seededRandom } from '#lib/random';
 import { EndpointState, type NetworkTable, TableEndpoint, TableService } from '#proto/gen/shoal';
 import { Annotations } from '#proto/gen/swarm';
@@ -85,7 +85,7 @@ function running(stack: string, ...networks: string[]): Api {
   return { stack, networks, hasVip: true, states: [ENDPOINT_READY] };
 }
 
-test('any copies of a stack, on any networks → each gets the answers that it would get alone', () => {
+test('any copies of a stack, on any networks → each gets the answers that it would get alone', async () => {
   const always = fc.property(allApis, fc.boolean(), (apis, isOldLeader) => {
     const together = makeTables(...tablesOf(apis, isOldLeader));
     const plain = isOldLeader ? ofServices : [...ofServices, ...ofNewLeaders];
@@ -98,10 +98,10 @@ test('any copies of a stack, on any networks → each gets the answers that it w
       }
     }
   });
-  fc.assert(always, { seed: 1, numRuns: 50 });
+  await fc.assert(always, { seed: 1, numRuns: 50 });
 });
 
-test('any tables are missing → no answer has an address of another stack', () => {
+test('any tables are missing → no answer has an address of another stack', async () => {
   const always = fc.property(allApis, fc.subarray(networkNames), (apis, known) => {
     const tables = makeTables(...tablesOf(apis).filter(({ name }) => known.includes(name)));
     for (const name of [...ofServices, ...ofNewLeaders]) {
@@ -109,10 +109,10 @@ test('any tables are missing → no answer has an address of another stack', () 
       for (const address of Array.isArray(got) ? got : []) assert.match(address, /^10\.\d\.0\./);
     }
   });
-  fc.assert(always, { seed: 1, numRuns: 50 });
+  await fc.assert(always, { seed: 1, numRuns: 50 });
 });
 
-test('any changes reach the resolver as JSON → its index answers as a new one does', () => {
+test('any changes reach the resolver as JSON → its index answers as a new one does', async () => {
   const always = fc.property(allApis, allApis, fc.boolean(), (first, second, wasOldLeader) => {
     const [before, now] = [tablesOf(first, wasOldLeader), tablesOf(second)];
     const directory = new Directory();
@@ -123,7 +123,7 @@ test('any changes reach the resolver as JSON → its index answers as a new one 
     for (const name of [...ofServices, ...ofNewLeaders])
       assert.deepEqual(ask(name, 'shop', directory), ask(name, 'shop', makeTables(...now)), name);
   });
-  fc.assert(always, { seed: 1, numRuns: 30 });
+  await fc.assert(always, { seed: 1, numRuns: 30 });
 });
 
 test('a full name, a network that the own service lacks, or no own service → the other stack', () => {

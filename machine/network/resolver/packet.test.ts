@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { decode, encode } from 'dns-packet';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { runs } from '#test/support/runs';
 import {
@@ -141,17 +141,17 @@ describe('readQuery', () => {
     assert.equal(codeOf(answer), responseCodes.malformed);
   });
 
-  test('any bytes → never throws', () => {
-    fc.assert(
+  test('any bytes → never throws', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         readQuery(Buffer.from(bytes), 'udp');
       }),
     );
   });
 
-  test('query with one changed byte or a missing end → never throws', () => {
+  test('query with one changed byte or a missing end → never throws', async () => {
     const whole = queryBytes('tasks.web.backend', 4096);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(whole.length - 1), fc.nat(255), fc.nat(whole.length), (at, value, end) => {
         const bytes = Buffer.from(whole);
         bytes[at] = value;
@@ -173,8 +173,8 @@ describe('renderAnswer', () => {
     );
   });
 
-  test('any number of records → fits the client, truncated if some are missing', () => {
-    fc.assert(
+  test('any number of records → fits the client, truncated if some are missing', async () => {
+    await fc.assert(
       fc.property(fc.nat(300), fc.constantFrom(undefined, 1232), (count, edns) => {
         const query = read(queryBytes('tasks.web', edns));
         const bytes = renderAnswer(query, 0, addresses(count));

@@ -122,7 +122,7 @@ function endOfName(bytes: Buffer, start: number): number {
 
 /** Finds the EDNS record, which says how much the client accepts. Records have 11 bytes or more. */
 function findEdns(bytes: Buffer, start: number): { readonly payloadBytes: number } | undefined {
-  for (let at = start; ; ) {
+  for (let at = start; ;) {
     const head = endOfName(bytes, at);
     if (head + recordHeadBytes > bytes.length) return undefined;
     if (bytes.readUInt16BE(head) === ednsType) {
@@ -153,7 +153,7 @@ export function renderAnswer(
   const bare = encodeRecords(query, code, records, false);
   if (bare.length <= query.answerBytesMax) return bare;
   let fitting = 0;
-  for (let tooMany = records.length; tooMany - fitting > 1; ) {
+  for (let tooMany = records.length; tooMany - fitting > 1;) {
     const count = Math.floor((fitting + tooMany) / 2);
     const bytes = encodeRecords(query, code, records.slice(0, count), false);
     if (bytes.length <= query.answerBytesMax) fitting = count;

@@ -1,5 +1,4 @@
 /** Says which endpoints of a table get connections, and which keep theirs. Pure. */
-import { groupBy } from '#lib/collections';
 import {
   EndpointRole,
   EndpointState,
@@ -23,7 +22,7 @@ export function readyByService(
   silentNodes: ReadonlySet<string>,
 ): ReadonlyMap<string, readonly TableEndpoint[]> {
   const ready = endpoints.filter((each) => isServing(each) && !silentNodes.has(each.nodeId));
-  return groupBy(ready, ({ serviceId }) => serviceId);
+  return Map.groupBy(ready, ({ serviceId }) => serviceId);
 }
 
 /**

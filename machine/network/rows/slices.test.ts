@@ -1,7 +1,7 @@
 /** Overlays and the mesh write slices; these tests hold them to the state of the whole table. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { isShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
@@ -177,7 +177,7 @@ test('slices: any changes, partial writes and drift → the kernel equals one wr
     }),
   );
   const steps = fc.array(anyStep, { minLength: 8, maxLength: 8 });
-  const property = fc.asyncProperty(steps, async (all) => {
+  const property = fc.property(steps, async (all) => {
     const bed = await open({ ...empty, services });
     const { kernel, state, forgotten, overlay, mesh } = bed;
     const containers = new Map<number, string>();

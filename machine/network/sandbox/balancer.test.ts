@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createTableRelease } from '#proto/gen/shoal';
 import type { Balancer } from '../kernel/operations.ts';
 import { type Balanced, balanceTarget } from './balancer.ts';
@@ -35,9 +35,9 @@ function canaryCount({ canary }: Balancer, first: number, count: number): number
 
 const percents = fc.integer({ min: 1, max: 99 });
 
-test('balancer: any run of connections → the canary’s part is off by less than one', () => {
+test('balancer: any run of connections → the canary’s part is off by less than one', async () => {
   const counts = fc.integer({ min: 1, max: 300 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       percents,
       counts,
@@ -62,8 +62,8 @@ test('balancer: one connection at each of many nodes → the canary gets its sha
   assert.ok(count.length > 70 && count.length < 130, `${count.length} of 1000`);
 });
 
-test('balancer: affinity, the share grows → no client leaves the canary, on any port or node', () => {
-  fc.assert(
+test('balancer: affinity, the share grows → no client leaves the canary, on any port or node', async () => {
+  await fc.assert(
     fc.property(percents, percents, (one, other) => {
       const [low, high] = [Math.min(one, other), Math.max(one, other)];
       const before = targetOf(low, { affinity: true }).balancer.canary;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { endpointParts } from '../gateway/endpoint.ts';
 import { endpoint, settings } from '../gateway/testing/gateway.ts';
 import { ModelNamespace } from '../kernel/testing/model-namespace.ts';
@@ -16,7 +16,7 @@ const [own, other] = ['1', '2'].map(
     )[0],
 );
 
-test('part: written only in part → one repair completes it and leaves other parts alone', () => {
+test('part: written only in part → one repair completes it and leaves other parts alone', async () => {
   assert.ok(own !== undefined && other !== undefined);
   const whole = new ModelNamespace();
   whole.run(planPart(other, whole.state).steps);
@@ -38,5 +38,5 @@ test('part: written only in part → one repair completes it and leaves other pa
     assert.deepEqual(planPart(own, kernel.state).steps, []);
     assert.deepEqual(describePart(own, kernel.state), []);
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { NetworkExecutor } from '../executor.ts';
 import type { Operation } from '../kernel/operations.ts';
@@ -98,7 +98,7 @@ test('reconciler: any changes, failures and damage → a verification reports on
       { kind: 'replace-route', destination: '10.9.9.9', device: 'br' },
     ),
   });
-  const property = fc.asyncProperty(fc.array(step, { minLength: 4 }), async (steps) => {
+  const property = fc.property(fc.array(step, { minLength: 4 }), async (steps) => {
     const bench = new Bench();
     const verify = async (): Promise<string> =>
       describeVerification(await bench.reconciler.verify());

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NetworkExecutor } from '../executor.ts';
 import { ModelKernel } from '../kernel/testing/model-kernel.ts';
 import { Reconciler } from './reconciler.ts';
@@ -16,7 +16,7 @@ const wanted = {
 };
 
 test('sysctls: any of a sandbox are changed → a verification names and restores just those', async () => {
-  const always = fc.asyncProperty(fc.subarray(Object.entries(wanted)), async (changed) => {
+  const always = fc.property(fc.subarray(Object.entries(wanted)), async (changed) => {
     const kernel = new ModelKernel();
     await kernel.apply(undefined, [{ kind: 'add-namespace', name: 'task' }]);
     const links = new Map([

@@ -6,7 +6,6 @@
 import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { type Deferred, deferred } from '#lib/signal';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { parseDifferences, renderDifferences } from '#proto/model/mesh/verification';
 import type { RepairSchedule, ScheduledRepair } from '../repair-schedule.ts';
@@ -61,9 +60,9 @@ export class Verifier {
   /** Undefined until the start. */
   #repair: ScheduledRepair | undefined;
   /** Shared by all requests that wait for the next check to begin. */
-  #requested: Deferred<Findings> | undefined;
+  #requested: PromiseWithResolvers<Findings> | undefined;
   /** Like `#requested`, for checks that the node itself asks for. */
-  #prompted: Deferred<boolean> | undefined;
+  #prompted: PromiseWithResolvers<boolean> | undefined;
   #findings: Findings = new Map();
   /** Whether the last check left nothing to repair. */
   #isRepaired = true;
@@ -94,7 +93,7 @@ export class Verifier {
   /** Runs a check. Resolves to false if something could not be repaired. */
   async check(): Promise<boolean> {
     if (this.#isStopped) return true;
-    this.#prompted ??= deferred();
+    this.#prompted ??= Promise.withResolvers();
     this.#repair?.wake();
     return this.#prompted.promise;
   }
@@ -106,7 +105,7 @@ export class Verifier {
 
   /** For managers: the findings of a check that begins after this call, and recent repairs. */
   async request(): Promise<Findings> {
-    this.#requested ??= deferred();
+    this.#requested ??= Promise.withResolvers();
     this.#repair?.wake();
     const findings = await this.#requested.promise;
     // The probes need the tunnel, which the check may have restored.

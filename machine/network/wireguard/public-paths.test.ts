@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { seededRandom } from '#lib/random';
 import {
@@ -97,15 +97,17 @@ function expectedPackets(own: TableNode, peer: TableNode): string[] {
   return [`4790 from ${wireguardAddress(own.number)} to ${wireguardAddress(peer.number)}`];
 }
 
-function eachPair(check: (nodes: TableNode[], own: TableNode, peer: TableNode) => void): void {
+async function eachPair(
+  check: (nodes: TableNode[], own: TableNode, peer: TableNode) => void,
+): Promise<void> {
   const property = fc.property(swarms, (nodes) => {
     for (const own of nodes) for (const peer of nodes) if (peer !== own) check(nodes, own, peer);
   });
-  fc.assert(property, { seed: 26, numRuns: 50 });
+  await fc.assert(property, { seed: 26, numRuns: 50 });
 }
 
-test('public paths: any swarm → tunnels cross public addresses only inside WireGuard, and private ones stay plain', () => {
-  eachPair((nodes, own, peer) => {
+test('public paths: any swarm → tunnels cross public addresses only inside WireGuard, and private ones stay plain', async () => {
+  await eachPair((nodes, own, peer) => {
     for (const hasEgressHook of [true, false]) {
       for (const state of Object.values(statesOf(nodes, own, hasEgressHook)))
         assert.deepEqual(packetsTo(state, peer), expectedPackets(own, peer));
@@ -113,8 +115,8 @@ test('public paths: any swarm → tunnels cross public addresses only inside Wir
   });
 });
 
-test('public paths: any swarm → the other end is a WireGuard peer, and its plain packets are dropped', () => {
-  eachPair((nodes, own, peer) => {
+test('public paths: any swarm → the other end is a WireGuard peer, and its plain packets are dropped', async () => {
+  await eachPair((nodes, own, peer) => {
     const { gateway } = tablesOf(nodes);
     const isPublicPath = isPublic(own) || isPublic(peer);
     assert.equal(tunnelSenders(gateway, own).encryptedPeers?.includes(peer.address), isPublicPath);
@@ -127,8 +129,8 @@ test('public paths: any swarm → the other end is a WireGuard peer, and its pla
   });
 });
 
-test('public paths: any swarm → the answers of a published port return by the link to their node', () => {
-  eachPair((nodes, own, peer) => {
+test('public paths: any swarm → the answers of a published port return by the link to their node', async () => {
+  await eachPair((nodes, own, peer) => {
     const { mesh } = statesOf(nodes, own, true);
     const entry = [...mesh.tunnels.values()].find(
       ({ hardware }) => hardware === tunnelHardware(peer.number),

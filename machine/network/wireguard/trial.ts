@@ -1,6 +1,5 @@
 /** Tries the paths through WireGuard, as far as the port of the peers' tunnels. */
 import type { Clock } from '#lib/clock';
-import { getOrCreate } from '#lib/collections';
 import { isPublicAddress } from '#lib/ip/public-address';
 import type { NetworkTable, TableNode } from '#proto/gen/shoal';
 import { answers } from '../mesh/probe-once.ts';
@@ -30,7 +29,7 @@ export async function silentAmong(
   const machines = new Map<string, string[]>();
   for (const node of nodes.filter((each) => machineOf(each) !== machineOf(own))) {
     const address = addresses.get(node.wireguardKey);
-    getOrCreate(machines, machineOf(node), () => []).push(...(address ? [address] : []));
+    machines.getOrInsertComputed(machineOf(node), () => []).push(...(address ? [address] : []));
   }
   const silent = new Set<string>();
   const probe = async ([machine, targets]: [string, string[]]): Promise<void> => {

@@ -3,7 +3,7 @@ import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
-import { abortable, type Deferred, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { PluginConfig } from '../config.ts';
 import { Plugins, type PullRequest } from '../plugins.ts';
@@ -13,7 +13,7 @@ import { configOf } from './configs.ts';
 
 export interface FakeProcess {
   readonly record: PluginRecord;
-  readonly exit: Deferred<number>;
+  readonly exit: PromiseWithResolvers<number>;
   readonly listens: boolean;
 }
 
@@ -99,7 +99,7 @@ export class PluginWorld {
         this.starts++;
         if (this.behaviour === 'exit') return;
         const listens = this.behaviour === 'listen';
-        this.processes.set(record.id, { record, listens, exit: deferred() });
+        this.processes.set(record.id, { record, listens, exit: Promise.withResolvers() });
         await this.beforeStep('started');
       },
       listens: async ({ id }) => this.processes.get(id)?.listens === true,

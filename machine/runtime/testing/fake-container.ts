@@ -2,7 +2,7 @@
 import type { Duplex } from 'node:stream';
 import { type Clock, type Timer, within } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
-import { deferred, ignoreRejection, Wakeup } from '#lib/signal';
+import { ignoreRejection, Wakeup } from '#lib/signal';
 import { sigkill, signalNumber } from '#proto/model/kernel/signals';
 import { Attachments } from '../../pipes/attachments.ts';
 import { refusedError, requireConnectable } from '../connection.ts';
@@ -57,7 +57,7 @@ export class FakeContainerState {
   #createdAt: string;
   #pid = pidBase;
   readonly #onExit: (exit: ExitStatus) => void;
-  #end = deferred<ExitStatus>();
+  #end = Promise.withResolvers<ExitStatus>();
   readonly #lines: (LogLine & { readonly timeMs: number })[] = [];
   readonly #changed = new Wakeup();
   #timer: Timer | undefined;
@@ -118,7 +118,7 @@ export class FakeContainerState {
     const isRepeatable = this.request.isRestartable === true || this.exit?.isUnknown === true;
     if (this.exit !== undefined && isRepeatable) {
       this.exit = undefined;
-      this.#end = deferred();
+      this.#end = Promise.withResolvers();
       ignoreRejection(this.ended);
     }
     if (this.exit !== undefined) {

@@ -1,5 +1,4 @@
 /** A process in a container of the fake runtime. A test plays the program. */
-import { deferred } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import { OutputQueue } from '../../pipes/output-queue.ts';
 import type {
@@ -36,7 +35,7 @@ export class FakeProcess implements ContainerProcess {
   readonly input: FakeInput | undefined;
   readonly sizes: TerminalSize[] = [];
   isHungUp = false;
-  readonly #exit = deferred<number>();
+  readonly #exit = Promise.withResolvers<number>();
 
   constructor(request: ProcessRequest) {
     this.request = request;

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
-import { groupBy } from '#lib/collections';
+import * as fc from 'fast-check';
 import { runs } from '#test/support/runs';
 import {
   type Copy,
@@ -51,7 +50,7 @@ test('copies: the service had a volume above the path → neither age nor a full
   assert.deepEqual(keptOf([covered], fullDisk), [covered]);
 });
 
-test('copies: any → those that stay are within all limits, and a second round removes none', () => {
+test('copies: any → those that stay are within all limits, and a second round removes none', async () => {
   const any = fc.record({
     replica: fc.nat(70).map(String),
     ...{ setAsideMs: fc.nat(99), usedMs: fc.nat(99), isExpired: fc.boolean() },
@@ -64,12 +63,12 @@ test('copies: any → those that stay are within all limits, and a second round 
       space,
     );
     assert.ok(kept.length <= copiesPerNodeMax && !kept.some(({ isExpired }) => isExpired));
-    for (const some of groupBy(kept, ({ replica }) => replica).values())
+    for (const some of Map.groupBy(kept, ({ replica }) => replica).values())
       assert.ok(some.length <= copiesPerReplicaMax);
     const sizes = kept.map(({ bytes }) => bytes).sort((a, b) => b - a);
     assert.ok(sizes.slice(isFull ? 0 : 1).reduce((a, b) => a + b, 0) <= shareBytes);
     assert.deepEqual(keptOf(kept, space), kept);
   };
   const copies = fc.array(any, { maxLength: 300, size: 'max' });
-  fc.assert(fc.property(copies, fc.boolean(), isBounded), { seed: 1, numRuns: runs(200) });
+  await fc.assert(fc.property(copies, fc.boolean(), isBounded), { seed: 1, numRuns: runs(200) });
 });

@@ -2,7 +2,6 @@
  * Decides which of the anonymous volumes that are set aside a node keeps. A crash loop or a series of
  * updates makes many copies, and none of them may displace the one with the real data. Pure.
  */
-import { groupBy } from '#lib/collections';
 import type { DiskSpace } from '#lib/disk/space';
 import { spaceProblem } from '../work/rules.ts';
 
@@ -40,7 +39,7 @@ function likeliest(copies: readonly Copy[]): Copy[] {
 /** The copies to delete. Each replica keeps its first copy before any keeps a second one. */
 export function surplusOf(copies: readonly Copy[], space: DiskSpace | undefined): Copy[] {
   const current = copies.filter(({ isExpired, isCovered }) => isCovered || !isExpired);
-  const ranked = [...groupBy(current, ({ replica }) => replica).values()]
+  const ranked = [...Map.groupBy(current, ({ replica }) => replica).values()]
     .flatMap((ofReplica) => likeliest(ofReplica).map((copy, rank) => ({ copy, rank })))
     .sort((a, b) => a.rank - b.rank || longestFirst(a.copy, b.copy));
   const kept = new Set(ranked.map(({ copy }) => copy).filter(({ isCovered }) => isCovered));

@@ -13,7 +13,7 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sha256Hex } from '#lib/sha256';
 import type { Owner } from '#proto/model/files/archive';
 import { withBench } from '../testing/archive-bench.ts';
@@ -61,7 +61,7 @@ test(
     );
     let count = 0;
     return withBench((bench) => {
-      const property = fc.asyncProperty(fc.array(steps, { maxLength: 6 }), async (all) => {
+      const property = fc.property(fc.array(steps, { maxLength: 6 }), async (all) => {
         const volume = await volumeIn(bench, `v${count++}`);
         for (const step of all) {
           if ('write' in step) await writeFile(volume.at(step.write), 'data');

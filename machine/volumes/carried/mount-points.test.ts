@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdir, stat, symlink, writeFile } from 'node:fs/promises';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { withBench } from '../testing/archive-bench.ts';
 import { asRoot, runContainer, volumeIn } from '../testing/carried-bench.ts';
 
@@ -14,7 +14,7 @@ test(
     const steps = fc.array(fc.tuple(archives, fc.subarray(names), fc.boolean()), { maxLength: 4 });
     let count = 0;
     return withBench((bench) => {
-      const property = fc.asyncProperty(steps, async (all) => {
+      const property = fc.property(steps, async (all) => {
         const volume = await volumeIn(bench, `v${count++}`);
         const inodes = new Map<string, number>();
         for (const [files, points, staysRunning] of all) {

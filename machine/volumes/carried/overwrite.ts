@@ -13,7 +13,7 @@ import { lineOf } from './content.ts';
 export type Overwrite = 'done' | 'changed' | 'unfit';
 
 function writeRange(fd: number, data: Uint8Array, start: number, end: number): void {
-  for (let at = start; at < end; ) at += writeSync(fd, data, at, end - at, at);
+  for (let at = start; at < end;) at += writeSync(fd, data, at, end - at, at);
 }
 
 /** Synchronous, so that the write follows the check at once. */

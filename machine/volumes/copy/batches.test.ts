@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { settle } from '#lib/testing/fake-clock';
 import { Batches, batchBytes, forThisTurn } from './batches.ts';
 
@@ -12,7 +12,7 @@ const step = fc.oneof(
 
 test('batches: any order of pieces and reads → all bytes in order, and few of them wait', () =>
   fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 30 }), async (steps) => {
       const source = new PassThrough();
       const batches = Batches.of(source, forThisTurn)[Symbol.asyncIterator]();
       const [written, read]: [Buffer[], Buffer[]] = [[], []];

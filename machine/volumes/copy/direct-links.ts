@@ -5,7 +5,7 @@
  * without a new buffer for each record.
  */
 import { once } from 'node:events';
-import { type AddressInfo, type ConnectOpts, isIP, type Socket } from 'node:net';
+import { type AddressInfo, isIP, type Socket, type SocketConstructorOpts } from 'node:net';
 import {
   type ConnectionOptions,
   connect,
@@ -19,7 +19,7 @@ import { newId } from '#lib/ids';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import { type Deferred, deferred, ignoreRejection } from '#lib/signal';
+import { ignoreRejection } from '#lib/signal';
 import { brokenLink } from '#proto/model/volumes/transfer';
 import { Batches, forThisTurn } from './batches.ts';
 import { writeTo } from './streams.ts';
@@ -52,7 +52,7 @@ export interface TlsLinksDeps {
 
 interface Expected {
   readonly key: Uint8Array;
-  readonly socket: Deferred<TLSSocket>;
+  readonly socket: PromiseWithResolvers<TLSSocket>;
 }
 
 export class TlsLinks implements DirectLinks {
@@ -95,7 +95,7 @@ export class TlsLinks implements DirectLinks {
     const silentAtMs = this.#silentAtMs.get(host) ?? Number.NEGATIVE_INFINITY;
     if (!isValid || clock.monotonic() - silentAtMs < silentForMs) return undefined;
     const record = new Uint8Array(recordBytes);
-    const options: ConnectionOptions & ConnectOpts = {
+    const options: ConnectionOptions & Pick<SocketConstructorOpts, 'onread'> = {
       ...tlsOptions,
       host,
       port,
@@ -184,7 +184,7 @@ class Listener {
   }
 
   expect(id: string, key: Uint8Array): AwaitedLink {
-    const socket = deferred<TLSSocket>();
+    const socket = Promise.withResolvers<TLSSocket>();
     this.#expected.set(id, { key, socket });
     const link = ignoreRejection(
       socket.promise.then((open) => linkOf(open, Batches.of(open, forThisTurn))),

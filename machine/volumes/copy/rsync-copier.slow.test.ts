@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isBrokenLink } from '#proto/model/volumes/transfer';
 import { type Route, skipWithoutRsync as skip, withCopyBench } from './testing/copy-bench.ts';
 import type { PassProgress } from './types.ts';
@@ -75,7 +75,7 @@ touch -d @7 a b d/a d/b e/a e/b`;
 
 test('passes: any changes between and during them → equal trees after the last', { skip }, () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.constantFrom<Route>('local', 'remote'),
       fc.tuple(changes, changes, changes),
       (route, [before, during, after]) =>

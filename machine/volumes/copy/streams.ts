@@ -30,7 +30,7 @@ export class ByteReader {
   }
 
   async *take(length: number): AsyncGenerator<Uint8Array> {
-    for (let left = length; left > 0; ) {
+    for (let left = length; left > 0;) {
       const chunk = await this.next();
       if (chunk === undefined) throw brokenLink('the other node ended early');
       this.#buffered = chunk.subarray(left);

@@ -7,7 +7,7 @@ import type { Disk } from '#lib/disk/disk';
 import { explain, isShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import { deferred, ignoreRejection } from '#lib/signal';
+import { ignoreRejection } from '#lib/signal';
 import { deepEqual } from '#proto/model/equal';
 import { discover, type FoundPlugin } from './discovery.ts';
 import { type DriverEndpoint, quickMs, UnsentError, VolumeDriver } from './driver.ts';
@@ -146,7 +146,7 @@ export class Drivers extends ReconcileLoop {
   }
 
   async #awaitStart(key: string): Promise<void> {
-    const started = deferred<void>();
+    const started = Promise.withResolvers<void>();
     const unwatch = this.watch(() => {
       if (this.#entries.get(key)?.state !== 'starting') started.resolve();
     });

@@ -10,7 +10,7 @@ import { ShoalError, unlessMissing } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import { deepEqual } from '#proto/model/equal';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import type { ContainerInfo, Runtime } from '../../runtime/types.ts';
@@ -388,7 +388,7 @@ export class PluginVolumes implements PluginUsage {
 
   /** Resolves with the reason once the container has a mount that has died. Rejects on abort. */
   async whenBroken(id: string, signal: AbortSignal): Promise<string> {
-    const broken = deferred<string>();
+    const broken = Promise.withResolvers<string>();
     const look = (): void => {
       const record = this.#records.all().find((each) => each.brokenContainers.includes(id));
       if (record === undefined) return;

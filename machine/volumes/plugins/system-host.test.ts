@@ -7,7 +7,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, test } from 'node:test';
-import { deferred } from '#lib/signal';
 import { systemPluginHost as host } from './system-host.ts';
 
 const { signal } = new AbortController();
@@ -53,7 +52,7 @@ describe('plugins of the machine', () => {
   });
 
   test('watch: a parent of the directory appears → the listener is called', async () => {
-    const changed = deferred<void>();
+    const changed = Promise.withResolvers<void>();
     const unwatch = host.watch([join(root, 'docker/plugins')], changed.resolve);
     await serve(() => undefined);
     await mkdir(join(root, 'docker'));

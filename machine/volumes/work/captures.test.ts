@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
-import { abortable, type Deferred, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import { probeUntilChange } from '../../containers/prober.ts';
 import type { FakeProcess } from '../../runtime/testing/fake-process.ts';
@@ -28,9 +28,9 @@ async function running(): Promise<WorkNode> {
 async function freeze(
   t: TestContext,
   node: WorkNode,
-): Promise<{ pass: Deferred<void>; done: Promise<unknown> }> {
+): Promise<{ pass: PromiseWithResolvers<void>; done: Promise<unknown> }> {
   await capture(node, 'prepare');
-  const pass = deferred<void>();
+  const pass = Promise.withResolvers<void>();
   const { copier } = node.daemon;
   const copy = copier.copy.bind(copier);
   t.mock.method(copier, 'copy', async (...args: Parameters<typeof copy>) => {
@@ -166,7 +166,7 @@ test('freeze: released on a full disk → thawed, and the copy is deleted', asyn
 
 test('freeze: a health check times out in it → the check is repeated afterwards, and does not count', async (t) => {
   const node = await running();
-  const first = deferred<{ code: number; output: string }>();
+  const first = Promise.withResolvers<{ code: number; output: string }>();
   const seen: string[] = [];
   const times = { intervalMs: 1, timeoutMs: 1, startPeriodMs: 0, startIntervalMs: 1 };
   const outcome = probeUntilChange(

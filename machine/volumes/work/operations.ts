@@ -6,7 +6,7 @@
 import { RecentMap } from '#lib/collections';
 import { ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
-import { deferred, withEither } from '#lib/signal';
+import { withEither } from '#lib/signal';
 import type { Fences } from './fences.ts';
 import type { Work } from './types.ts';
 
@@ -62,7 +62,7 @@ export class Operations {
     run: (prepared: P, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
     const { operationId } = work;
-    const end = deferred<void>();
+    const end = Promise.withResolvers<void>();
     const activity = { operationId, key, abort: new AbortController(), end: end.promise };
     try {
       const prepared = await this.step(work, async () => {

@@ -1,7 +1,7 @@
 /** The steps of a move and a restore keep their promises through faults at any moment. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
 import { runs } from '#test/support/runs';
 import { FencedError } from '../gate.ts';
@@ -29,7 +29,7 @@ function withFaults(node: WorkNode, given: readonly Fault[], check: () => Promis
   const left = [...given];
   let count = 0;
   return async (attempt: () => Promise<unknown>): Promise<void> => {
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       const [fault] = left;
       let hasStruck = false;
       node.onDisk = (_operation, path) => {
@@ -89,7 +89,7 @@ test('volume work: faults on the former owner → the fence holds, and one compl
     assert.deepEqual(node.files(name), former);
     assert.deepEqual([await node.volumes.removals(), node.work.operationIds], [[], []]);
   };
-  await fc.assert(fc.asyncProperty(faults, story), { numRuns: runs(80) });
+  await fc.assert(fc.property(faults, story), { numRuns: runs(80) });
 });
 
 test('volume work: faults on the new owner → nothing starts with a part, and other data stays', async () => {
@@ -123,7 +123,7 @@ test('volume work: faults on the new owner → nothing starts with a part, and o
   // The second crash comes after the note is removed, and before its directory is synced.
   const crashes = [93, 30].map((after): Fault => ({ after, kind: 'crash', seed: 0 }));
   await story(crashes, false);
-  await fc.assert(fc.asyncProperty(faults, fc.boolean(), story), { numRuns: runs(160) });
+  await fc.assert(fc.property(faults, fc.boolean(), story), { numRuns: runs(160) });
 });
 
 test('volume work: a power cut between passes → the copy is refused until it is written again', async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import type { MountRequest } from '../../runtime/types.ts';
 import { FencedError } from '../gate.ts';
@@ -15,7 +15,7 @@ const moved = 'db.moved-20260101-000000';
 const exclusive = { newIds: [], isExclusive: true };
 
 function untilAborted(_directory: string, signal: AbortSignal): Promise<void> {
-  return abortable(deferred<void>().promise, signal);
+  return abortable(Promise.withResolvers<void>().promise, signal);
 }
 
 async function receive(node: WorkNode, mayReplace: boolean, generation = 1): Promise<void> {

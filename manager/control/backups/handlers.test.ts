@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
-import { deferred } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import { BackupSite, specWith } from '#manager/data/backups/testing/site';
 import {
@@ -180,7 +179,7 @@ test('backup ls: many at once → one restic at a time', () =>
   BackupSite.with(async (site) => {
     await site.addTarget();
     site.calls.length = 0;
-    const answer = deferred<void>();
+    const answer = Promise.withResolvers<void>();
     site.onCall = () => answer.promise;
     const request = { target: '', volumeName: '' };
     const lists = [1, 2, 3].map(() => site.control.listBackups(request, context));

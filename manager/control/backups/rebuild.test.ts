@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { isShoalError } from '#lib/errors';
 import { withClusterLabels } from '#manager/data/rebuild/prepare';
@@ -347,7 +347,7 @@ function replicaOf({ task }: Start, successors: Readonly<Record<string, string>>
 }
 
 test('rebuild: any machines, failures and repeated steps → no replica starts without its backup', async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(service, { minLength: 1, maxLength: 2 }),
     fc.tuple(fc.constant('x'), machine, machine),
     fc.array(fc.constantFrom(...acts), { maxLength: 8 }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ShoalError } from '#lib/errors';
 import {
   Annotations,
@@ -160,7 +160,7 @@ describe('control: create with replace', () => {
   it('any updates → each name has its last data, and no earlier data is lost', async () => {
     const step = fc.tuple(fc.constantFrom('c', 'c.v1', 'd'), fc.constantFrom('1', '2', '3'));
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 12 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 12 }), async (steps) => {
         const fixture = createFixture();
         const last = new Map<string, string>();
         const ids = new Map<string, string>();

@@ -1,7 +1,7 @@
 /** Where rollbacks go after failed updates, scaling and aborts. The real orchestrator takes part. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { isShoalError } from '#lib/errors';
 import { putRevision } from '#manager/state/history/storage';
@@ -250,7 +250,7 @@ test('version 0.6.0 has stored a failed spec as the previous one → refused, wi
 test('any order of updates, scaling and rollbacks → no spec that has paused is the previous one', async () => {
   const kinds = fc.constantFrom('app', 'bad', 'bad', 'scale', 'label', 'resume', 'rollback');
   const steps = fc.array(fc.tuple(kinds, fc.constantFrom(0, 300, 1_500)), { maxLength: 8 });
-  const property = fc.asyncProperty(steps, async (all) => {
+  const property = fc.property(steps, async (all) => {
     const cluster = await running();
     const failed = new Set<string>();
     for (const [at, [kind, waitMs]] of all.entries()) {

@@ -32,11 +32,7 @@ import { recordApprovals } from './volume-approvals.ts';
 import { awaitVolumeReports } from './volume-options.ts';
 
 type ServiceMethods =
-  | 'getService'
-  | 'listServices'
-  | 'createService'
-  | 'removeService'
-  | 'listServiceStatuses';
+  'getService' | 'listServices' | 'createService' | 'removeService' | 'listServiceStatuses';
 
 export function serviceHandlers(deps: ControlDeps): Pick<ControlHandlers, ServiceMethods> {
   const { store, random } = deps;

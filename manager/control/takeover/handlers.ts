@@ -5,8 +5,7 @@ import { getTakeover, removeTakeoverGroup, saveTakeover, saveTakeoverGroup } fro
 import { sync } from './sync.ts';
 
 type TakeoverMethods =
-  | `${'get' | 'save' | 'sync' | 'compare'}Takeover`
-  | `${'save' | 'remove'}TakeoverGroup`;
+  `${'get' | 'save' | 'sync' | 'compare'}Takeover` | `${'save' | 'remove'}TakeoverGroup`;
 
 export function takeoverHandlers(deps: ControlDeps): Pick<ControlHandlers, TakeoverMethods> {
   return {

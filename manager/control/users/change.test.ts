@@ -1,7 +1,7 @@
 /** Which logins work after any history of changes to a rule. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { DashboardSession, EndedLogins, Principal, Trust, User, UserSpec } from '#proto/gen/swarm';
 import { callerBy, loginOfUri, uriOfLogin } from '#proto/model/access/callers';
@@ -73,7 +73,7 @@ const step = fc.record({
   form: fc.constantFrom('certificate', 'session'),
 });
 
-test('any changes of a rule → an ended login never works again, and all others go on', () => {
+test('any changes of a rule → an ended login never works again, and all others go on', async () => {
   const storedByRelease = fc.subarray(['A@x', '2', '3']);
   const property = fc.property(storedByRelease, fc.array(step), (excluded, steps) => {
     let trust = Trust.create({ claims: ['g=a'], excluded, generation: 'first' });
@@ -90,7 +90,7 @@ test('any changes of a rule → an ended login never works again, and all others
       for (const login of logins) check(trust, login, mayEndAll && trust.generation === generation);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: runs(2_000) });
+  await fc.assert(property, { seed: 1, numRuns: runs(2_000) });
 });
 
 test('beside an older manager: a change that it would not enforce → all logins end', () => {

@@ -1,7 +1,7 @@
 /** Which rule a token gets. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Trust, UserSpec } from '#proto/gen/swarm';
 import { isExcluded, personName } from '#proto/model/access/people';
 import { hasRole, type Role, roles } from '#proto/model/access/roles';
@@ -20,7 +20,7 @@ test('values: lists, numbers, paths and addresses → exact texts', () => {
   assert.deepEqual(valuesOf({ ...claims, email_verified: true }, 'email'), ['a@b']);
 });
 
-test('any rules in any order → the same strongest one that has all claims and no exclusion', () => {
+test('any rules in any order → the same strongest one that has all claims and no exclusion', async () => {
   const some = fc.subarray(['a', 'ab', 'B'], { minLength: 1 });
   const row = fc.record({
     needs: some,
@@ -49,7 +49,7 @@ test('any rules in any order → the same strongest one that has all claims and 
       assert.equal(chooseRule(rules.toReversed(), account, '').rule, rule);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 function ruleWith(claims: readonly string[], excluded: readonly string[] = []): Rule {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import type { ModelRepository } from '#lib/restic/testing/model';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import { context } from '#manager/control/testing/fixture';
 import { RestoreBackupRequest, TargetCheck } from '#proto/gen/swarm';
@@ -33,7 +33,7 @@ const count = (site: BackupSite, call: string): number =>
   site.calls.filter((one) => one === call).length;
 
 function hold(site: BackupSite, held: string): () => void {
-  const end = deferred<void>();
+  const end = Promise.withResolvers<void>();
   site.onCall = (call, _, signal) => (call === held ? abortable(end.promise, signal) : undefined);
   return () => end.resolve();
 }

@@ -2,7 +2,6 @@
  * Finds what is saved, and yet would keep a restore from being one command on any machine. The manual
  * lists the conditions that hold for every swarm. Pure.
  */
-import { groupBy } from '#lib/collections';
 import { memoryPerStateByte } from '#lib/restic/state-size';
 import { humanSize } from '#lib/text/human';
 import { volumesPerOperationMax } from '#manager/data/volumes/limits';
@@ -49,7 +48,7 @@ function aboutOptions(view: ReadTx, saved: readonly ServiceVolume[]): string[] {
 
 function aboutGroups(view: ReadTx, inventory: readonly ServiceVolume[]): string[] {
   const seen = new Set<string>();
-  return [...groupBy(inventory, ({ nodeId }) => nodeId).values()]
+  return [...Map.groupBy(inventory, ({ nodeId }) => nodeId).values()]
     .filter((here) => here.length > volumesPerOperationMax)
     .flatMap((here) =>
       here.flatMap(({ nodeId, name, hostname }) => {

@@ -1,5 +1,4 @@
 /** Finds the volumes that have backup settings in the mounts of services. Pure. */
-import { groupBy } from '#lib/collections';
 import type { BackupRequest } from '#manager/data/volumes/begin';
 import { type ServiceVolume, serviceVolumes } from '#manager/state/places/inventory';
 import { tasksOf } from '#manager/state/places/records';
@@ -76,7 +75,7 @@ export function configuredVolumes(view: ReadTx): ConfiguredVolume[] {
   const owned = trackedVolumes.all(view).filter(({ isRetired }) => !isRetired);
   const records = new Map(owned.map((record) => [placeKey(record), record]));
   const fallback = defaultTarget(view);
-  return [...groupBy(claims, placeKey)].flatMap(([key, ofVolume]) => {
+  return [...Map.groupBy(claims, placeKey)].flatMap(([key, ofVolume]) => {
     const [first, ...others] = [...ofVolume].sort(compareClaims);
     if (first === undefined) return [];
     const policy = backupPolicyOf(first.mount);

@@ -2,7 +2,6 @@
  * Judges how well each volume is backed up, including the volumes that never were. Status, the forecast,
  * lists, metrics and the dashboard show this verdict, and make none of their own. Pure.
  */
-import { groupBy } from '#lib/collections';
 import { type ServiceVolume, serviceVolumes } from '#manager/state/places/inventory';
 import type { ReadTx } from '#manager/state/store/types';
 import {
@@ -40,7 +39,7 @@ function dumpedServices(
 ): ReadonlySet<Service> {
   const scheduled = configured.filter(({ policy }) => policy?.times !== undefined);
   const dumped = new Set(scheduled.map(({ service }) => programOf(service)));
-  const replicated = [...groupBy(inventory, ({ service }) => service)]
+  const replicated = [...Map.groupBy(inventory, ({ service }) => service)]
     .filter(([, volumes]) => new Set(volumes.map(({ nodeId }) => nodeId)).size > 1)
     .map(([service]) => service);
   return new Set(
@@ -99,9 +98,9 @@ export function judgeCoverage(
   );
   const configured = configuredVolumes(view);
   const dumped = dumpedServices(inventory, configured);
-  const claimsByPlace = groupBy(inventory, placeKey);
+  const claimsByPlace = Map.groupBy(inventory, placeKey);
   const settingsByPlace = new Map(configured.map((one) => [placeKey(one), one]));
-  const settingsByNode = groupBy(configured, ({ nodeId }) => nodeId);
+  const settingsByNode = Map.groupBy(configured, ({ nodeId }) => nodeId);
   // A removed volume may have the name of a present one.
   const keyOf = ({ volume }: VolumeBackupStatus): string =>
     volume === undefined || volume.isRetired ? '' : placeKey(volume);

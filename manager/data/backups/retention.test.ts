@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { snapshotWith } from '#lib/restic/testing/fixtures';
 import { NodeVolume } from '#proto/gen/swarm';
 import { heldMs, type KeptSeries, type Member, surplusOf } from './retention.ts';
@@ -28,14 +28,14 @@ test('retention: two backups a day → the last of each day, and of each week fr
   assert.deepEqual(times, ['01-11T12', '01-18T12', '01-19T12', '01-20T12', '01-21T00']);
 });
 
-test('retention: any backups by hand or unfinished → no scheduled one is displaced', () => {
+test('retention: any backups by hand or unfinished → no scheduled one is displaced', async () => {
   const step = fc.tuple(
     fc.integer({ min: 1, max: 60 }),
     fc.constantFrom('scheduled', 'manual', 'unfinished'),
   );
   const count = fc.integer({ min: 1, max: 3 });
   const rules = fc.record({ last: count, daily: count, weekly: count }, { requiredKeys: [] });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), rules, (steps, keep) => {
       const members = membersOf([...steps, [1, 'manual']]);
       const stay = kept(members, keep);

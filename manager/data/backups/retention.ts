@@ -1,5 +1,4 @@
 /** Decides which backups are removed, and when a repository is pruned. Pure. */
-import { groupBy } from '#lib/collections';
 import { isAfter } from '#lib/restic/order';
 import type { Snapshot } from '#lib/restic/types';
 import { mayBeLost } from '#manager/data/volumes/guard';
@@ -78,7 +77,7 @@ const periods: Readonly<Record<RetentionRule, (snapshot: Snapshot) => string | n
 /** Each rule keeps the newest backup of each of its newest periods that have one. */
 function keptBy(keep: Keep, oldestFirst: readonly Snapshot[]): Snapshot[] {
   return retentionRules.flatMap((rule) => {
-    const groups = [...groupBy(oldestFirst.toReversed(), periods[rule]).values()];
+    const groups = [...Map.groupBy(oldestFirst.toReversed(), periods[rule]).values()];
     return groups.slice(0, keep[rule] ?? 0).flatMap(([newest]) => newest ?? []);
   });
 }

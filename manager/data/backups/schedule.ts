@@ -2,7 +2,6 @@
  * Decides which volumes are backed up now. The record of a volume has the time up to which its
  * schedule is done, so a new leader continues there, and times that were missed give one backup.
  */
-import { groupBy } from '#lib/collections';
 import { isReady } from '#manager/data/volumes/nodes';
 import type { ReadTx } from '#manager/state/store/types';
 import { aheadMsMax } from '#manager/tasks/cron/decide';
@@ -101,9 +100,9 @@ export function planBackups(
       .map(({ taskKey }) => taskKey),
   );
   const due: DueGroup[] = [];
-  for (const group of groupBy(timed, groupKey).values()) {
+  for (const group of Map.groupBy(timed, groupKey).values()) {
     // Volumes with one schedule stay together, also if only one of them has failed.
-    const volumes = [...groupBy(group, ({ policy }) => policy?.schedule).values()]
+    const volumes = [...Map.groupBy(group, ({ policy }) => policy?.schedule).values()]
       .filter((alike) => alike.some((volume) => dueMs(volume) <= nowMs))
       .filter((alike) => !alike.some((volume) => busy.has(placeKey(volume))))
       .flat();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import { context } from '#manager/control/testing/fixture';
 import { RestoreBackupRequest, VolumeOperationPhase } from '#proto/gen/swarm';
@@ -125,7 +125,7 @@ test('prune: under way → a backup waits for it, and a restore interrupts it', 
     await site.addTarget();
     await site.deploy('db', { db: { keep: 'last=1' } });
     site.onCall = (call, _, signal) =>
-      call === 'prune' ? abortable(deferred<void>().promise, signal) : undefined;
+      call === 'prune' ? abortable(Promise.withResolvers<void>().promise, signal) : undefined;
     for (const _ of [1, 2]) await site.backUp('db');
     const isFree = (): Promise<boolean> =>
       Promise.race([
@@ -217,7 +217,7 @@ test('prune: under way → a scheduled backup begins when it has ended', () =>
   BackupSite.with(async (site) => {
     await site.addTarget({ keep: 'all' });
     await site.deploy('db', { db: { schedule: '@hourly', keep: 'last=1' } });
-    const end = deferred<void>();
+    const end = Promise.withResolvers<void>();
     site.onCall = (call, _, signal) =>
       call === 'prune' ? abortable(end.promise, signal) : undefined;
     for (const _ of [1, 2]) await site.backUp('db');

@@ -162,7 +162,7 @@ export class TargetUpkeep extends ReconcileLoop {
   }
 
   async #stateIsIdle(): Promise<void> {
-    for (let turn: unknown; turn !== this.#stateTurn; ) {
+    for (let turn: unknown; turn !== this.#stateTurn;) {
       turn = this.#stateTurn;
       await turn;
     }

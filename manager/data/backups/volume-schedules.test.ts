@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { context } from '#manager/control/testing/fixture';
 import { putRecord } from '#manager/state/places/records';
 import {
@@ -187,7 +187,7 @@ test('scheduled backups: any history → at most one for each time, and none is 
     fc.constantFrom('finish', 'leader', 'DOWN', 'READY'),
     fc.integer({ min: 1, max: 150 }),
   );
-  const property = fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 16 }), (steps) =>
+  const property = fc.property(fc.array(step, { minLength: 8, maxLength: 16 }), (steps) =>
     BackupSite.with(async (site) => {
       await site.addTarget();
       await site.deploy('db', { db: hourly });

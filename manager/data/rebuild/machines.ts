@@ -1,5 +1,4 @@
 /** Decides which new machine replaces which former node, and gives it that node's place. */
-import { groupBy } from '#lib/collections';
 import { ShoalError, unlessInvalid } from '#lib/errors';
 import { printable } from '#lib/text/printable';
 import { serviceName } from '#manager/data/backups/configured';
@@ -237,7 +236,7 @@ export function replaceNodes(
   });
   const live = nodes.filter(({ wasDown }) => !wasDown).map(({ successorId }) => successorId);
   const isOneForOne = !live.includes('') && new Set(live).size === live.length;
-  for (const [node, own] of groupBy(pairs, ([, successor]) => successor)) {
+  for (const [node, own] of Map.groupBy(pairs, ([, successor]) => successor)) {
     const formers = own.map(([former]) => former);
     inherit(tx, node, formers, isOneForOne);
   }

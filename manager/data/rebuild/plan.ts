@@ -1,5 +1,4 @@
 /** Decides, before anything changes, what becomes of the data of each replica in a rebuild. */
-import { groupBy } from '#lib/collections';
 import { isShoalError } from '#lib/errors';
 import { isAfter } from '#lib/restic/order';
 import type { Repositories } from '#lib/restic/types';
@@ -142,7 +141,7 @@ function unsaved(claims: readonly ServiceVolume[], hasSettings: boolean): Partia
 
 function planVolumes(facts: Facts): DataPlan {
   const { view, inventory } = facts;
-  const claims = groupBy(inventory, placeKey);
+  const claims = Map.groupBy(inventory, placeKey);
   const configured = new Map(configuredVolumes(view).map((one) => [placeKey(one), one]));
   const planned = new Map<string, RebuildVolume>();
   const notes: string[] = [];

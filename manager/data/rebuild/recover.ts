@@ -1,5 +1,4 @@
 /** Begins the recoveries of a rebuild, and notes which volumes are back. */
-import { groupBy } from '#lib/collections';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { shortId } from '#lib/restic/problems';
 import { quote } from '#lib/text/shell-quote';
@@ -176,10 +175,12 @@ export function beginRecoveries(tx: WriteTx, stored: Rebuild, moment: Moment): R
   const rebuild = withOutcomes(tx, stored);
   refuseStrangers(tx, rebuild);
   const recoveries = new Recoveries(tx, rebuild, moment);
-  const volumes = [...groupBy(rebuild.volumes, ({ group }) => group).values()].flatMap((group) => {
-    const wanted = group.filter(({ outcome }) => !staysBehind.includes(outcome));
-    return [...recoveries.begin(wanted), ...group.filter((one) => !wanted.includes(one))];
-  });
+  const volumes = [...Map.groupBy(rebuild.volumes, ({ group }) => group).values()].flatMap(
+    (group) => {
+      const wanted = group.filter(({ outcome }) => !staysBehind.includes(outcome));
+      return [...recoveries.begin(wanted), ...group.filter((one) => !wanted.includes(one))];
+    },
+  );
   return { ...rebuild, volumes };
 }
 

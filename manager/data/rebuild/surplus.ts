@@ -1,5 +1,4 @@
 /** Finds the volumes of a rebuild for which no machine is left, before any machine has joined. Pure. */
-import { groupBy } from '#lib/collections';
 import {
   RebuildVolumeOutcome as Outcome,
   type Rebuild,
@@ -36,7 +35,7 @@ export function withSurplus(rebuild: Rebuild): Rebuild {
     return true;
   };
   const hasBegun = (group: Group): number => Number(group.some(({ toNodeId }) => toNodeId !== ''));
-  const groups = [...groupBy(rebuild.volumes, ({ group }) => group).values()]
+  const groups = [...Map.groupBy(rebuild.volumes, ({ group }) => group).values()]
     .filter((group) => group.some(needsMachine))
     .sort((a, b) => hasBegun(b) - hasBegun(a));
   const surplus = groups

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sleep } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { openOperations } from '#proto/model/volumes/operations';
@@ -59,7 +59,7 @@ function inject(cluster: StorageCluster, faults: Fault[], due: (() => Promise<un
 }
 
 test('operations: faults at any call → always one owner with every write, and nothing left over', async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(fc.tuple(request, fc.constantFrom(0, 0, 70_000)), { minLength: 1, maxLength: 3 }),
     fc.array(fault, { minLength: 10, maxLength: 40 }),
     async (requests, faults) => {

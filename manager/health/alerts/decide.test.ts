@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   AlertLedger,
   type AlertMessage,
@@ -217,8 +217,8 @@ const step = fc.record({
   seconds: fc.constantFrom(1, 7, 20, 45, 200),
 });
 
-test('alerts: any history → begins and ends alternate, and all that lasts is told', () => {
-  fc.assert(
+test('alerts: any history → begins and ends alternate, and all that lasts is told', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
       const leader = new Leader();
       let lastMs = -gapMs;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { HookRequest } from '#lib/alerts/network';
 import { AlertMessage, Problem, ProblemSeverity } from '#proto/gen/swarm';
 import { timestampOfMs } from '#proto/model/time';
@@ -72,8 +72,8 @@ function decodedHeader(value: string): string {
   return value.replace(/=\?UTF-8\?B\?([^?]*)\?= ?/g, (_, word) => `${Buffer.from(word, 'base64')}`);
 }
 
-test("formats: any text in any number of problems → stays text, within each receiver's limit", () => {
-  fc.assert(
+test("formats: any text in any number of problems → stays text, within each receiver's limit", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(text, text), { minLength: 1, maxLength: 20 }), (texts) => {
       const begun = texts.map(([name, cause], at) => ({ ...service(name, cause), id: `${at}` }));
       const message = AlertMessage.create({ id: 'id', begun });

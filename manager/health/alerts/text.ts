@@ -1,5 +1,4 @@
 /** Words a message as plain text, and fits it into a receiver's limit. Pure. */
-import { groupBy } from '#lib/collections';
 import { counted } from '#lib/text/human';
 import { humanDuration } from '#lib/text/human-duration';
 import { objectWords, problemWords } from '#lib/text/problem-text';
@@ -56,7 +55,7 @@ function groupLines(group: readonly Problem[]): string[] {
   const [root, ...followers] = group;
   if (root === undefined) return [];
   // One of each kind comes first, so that many services do not hide a route that fails.
-  const ofKinds = [...groupBy(followers, ({ kind }) => kind).values()];
+  const ofKinds = [...Map.groupBy(followers, ({ kind }) => kind).values()];
   const ranked = [...new Set([...ofKinds.flatMap((same) => same.slice(0, 1)), ...followers])];
   const named = ranked.slice(explainedMax);
   return [
@@ -89,7 +88,7 @@ export function wordingOf(message: AlertMessage, { swarmId, manager }: Sender): 
   const title = titleOf(message);
   const lines = [
     ...(isTest ? [title] : []),
-    ...[...groupBy(begun, ({ id, rootId }) => rootId || id).values()].flatMap(groupLines),
+    ...[...Map.groupBy(begun, ({ id, rootId }) => rootId || id).values()].flatMap(groupLines),
     ...lasting.flatMap((one) => [
       `STILL ${labelOf([one])} after ${age(one)}: ${problemText(one)}`,
       ...helpLines(one),
@@ -117,7 +116,7 @@ export function fitted(
   for (const line of lines) {
     let text = escaped(line);
     // The first line is shortened, never left out.
-    for (let chars = line.length; kept.length === 0 && Buffer.byteLength(text) >= leftBytes; ) {
+    for (let chars = line.length; kept.length === 0 && Buffer.byteLength(text) >= leftBytes;) {
       chars >>= 1;
       text = escaped(cut(line, chars));
     }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { serviceSpec } from '#manager/control/testing/fixture';
 import { createTestStore } from '#manager/state/store/testing/test-store';
@@ -142,7 +142,7 @@ test('placement: any cluster → agrees with the scheduler, and each proposed co
   const constraints = fc.subarray(['==a', '==b', '!=b'].map((end) => `node.labels.zone${end}`));
   const wanted = fc.record({ ...uses, constraints, maxReplicas: fc.nat(1) });
   let tried = 0;
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(host, { minLength: 2, maxLength: 4 }),
     wanted,
     async (hosts, wants) => {

@@ -1,7 +1,6 @@
 /** Explains why tasks have no node, and why nodes have no task of a global service. */
 
 import { must } from '#lib/assert';
-import { groupBy } from '#lib/collections';
 import { slices } from '#lib/slices';
 import { isRollback } from '#manager/tasks/orchestrator/update/config';
 import { hostPortsOf, NodeInfo, reservationsOf } from '#manager/tasks/scheduler/node-info';
@@ -28,7 +27,7 @@ export interface Explained {
 
 /** Like the scheduler, treats the tasks of one revision as a group. */
 export async function explainPending(scope: Scope, pending: readonly Task[]): Promise<Explained[]> {
-  const groups = groupBy(
+  const groups = Map.groupBy(
     pending,
     (task) => `${revisionOf(task)} ${awaitedVolume(task)?.reason ?? ''}`,
   );

@@ -1,5 +1,4 @@
 /** Finds published TCP ports on whose target a running task does not listen. */
-import { groupBy } from '#lib/collections';
 import { isShoalError, messageOf } from '#lib/errors';
 import type { Client } from '#lib/rpc/types';
 import type { AgentService, CheckTaskPortsResponse } from '#proto/gen/shoal';
@@ -27,7 +26,7 @@ export async function explainPorts(scope: Scope, agentOf: AgentOf): Promise<Expl
   const published = endpoint?.ports.filter(({ protocol }) => protocol === PortConfigProtocol.TCP);
   if (!published?.length || isJob(spec)) return [];
   const answers = await Promise.all(tasksToAsk(scope).map((task) => ask(task, published, agentOf)));
-  const groups = groupBy(answers.flat(), ({ diagnosis }) => diagnosis.reason);
+  const groups = Map.groupBy(answers.flat(), ({ diagnosis }) => diagnosis.reason);
   return [...groups.values()].flatMap((group) =>
     group
       .slice(0, 1)

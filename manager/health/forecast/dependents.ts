@@ -1,5 +1,4 @@
 /** Passes the verdicts on services on to the services that need them. Pure. */
-import { getOrCreate } from '#lib/collections';
 import { LossEffectOutcome, type Service } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { dependenciesOf } from '#proto/model/depends-on';
@@ -29,7 +28,7 @@ function dependentsByService({ view }: Loss): ReadonlyMap<Service, readonly Serv
   for (const service of view.service.all()) {
     for (const { service: name, isOptional } of dependenciesOf(service.spec)) {
       const [needed] = view.service.where('name', name.toLowerCase());
-      if (needed && !isOptional) getOrCreate(dependents, needed, () => []).push(service);
+      if (needed && !isOptional) dependents.getOrInsertComputed(needed, () => []).push(service);
     }
   }
   return dependents;

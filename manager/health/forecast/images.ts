@@ -1,6 +1,5 @@
 /** Asks the nodes whether the images of services would outlast the loss of one node. */
 import type { Clock } from '#lib/clock';
-import { getOrCreate } from '#lib/collections';
 import { isShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Client } from '#lib/rpc/types';
@@ -85,7 +84,7 @@ export class ImageSurvey {
   }
 
   #ask(node: Node, image: string): Promise<Answer> {
-    return getOrCreate(this.#answers, `${node.id} ${image}`, () =>
+    return this.#answers.getOrInsertComputed(`${node.id} ${image}`, () =>
       this.#questions.run(() => this.#call(node, image)),
     );
   }

@@ -1,5 +1,4 @@
 /** Judges a service by the tasks that it has after a rehearsal. Pure. */
-import { groupBy } from '#lib/collections';
 import { humanDuration } from '#lib/text/human-duration';
 import { limitText } from '#manager/data/volumes/wording';
 import type { ReadTx } from '#manager/state/store/types';
@@ -50,7 +49,7 @@ export function criticalProblems(view: ReadTx): Aftermath['critical'] {
   const critical = openProblems(view)
     .filter(({ severity }) => severity === ProblemSeverity.CRITICAL)
     .filter((one) => one.objectType !== 'volume' && !isOfKind(one, 'certificate'));
-  return groupBy(critical, ({ serviceId }) => serviceId);
+  return Map.groupBy(critical, ({ serviceId }) => serviceId);
 }
 
 /** A replica has two tasks during an update or a move. */

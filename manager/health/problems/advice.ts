@@ -1,6 +1,5 @@
 /** Finds what is not wrong yet, but would make the next failure worse. Pure. */
 
-import { groupBy } from '#lib/collections';
 import { backupCoverage } from '#manager/data/backups/coverage';
 import { tiedReplicas } from '#manager/data/volumes/folders';
 import { splitOf } from '#manager/data/volumes/split';
@@ -121,23 +120,27 @@ function lacksBackups({ state, schedule, warning }: VolumeBackupStatus): boolean
 /** Names the worst volume of each service. One that will never get a backup is worse. */
 function aboutVolumes(view: ReadTx, nowMs: number): Problem[] {
   const lacking = backupCoverage(view, nowMs).volumes.filter(lacksBackups);
-  return [...groupBy(lacking, ({ users }) => users[0]?.serviceId ?? '')].flatMap(([id, all]) => {
-    const service = view.service.get(id);
-    if (service === undefined) return [];
-    const unscheduled = all.filter(({ schedule }) => schedule === '');
-    const volumes = (unscheduled.length > 0 ? unscheduled : all).flatMap((one) => one.volume ?? []);
-    const [first = '', ...others] = new Set(volumes.map(({ name }) => name));
-    const names =
-      others.length === 0
-        ? `volume ${first} has`
-        : `volume ${first} and ${others.length} more have`;
-    if (unscheduled.length === 0) {
-      const help = hint('Make the first one now', 'backup', 'run', first, ...others);
-      return advice('no-backup', ofService(service), `${names} no backup yet`, help);
-    }
-    const help = backupHint(service, new Set(volumes.map(({ nodeId }) => nodeId)).size);
-    return advice('no-backup', ofService(service), `${names} no scheduled backup`, help);
-  });
+  return [...Map.groupBy(lacking, ({ users }) => users[0]?.serviceId ?? '')].flatMap(
+    ([id, all]) => {
+      const service = view.service.get(id);
+      if (service === undefined) return [];
+      const unscheduled = all.filter(({ schedule }) => schedule === '');
+      const volumes = (unscheduled.length > 0 ? unscheduled : all).flatMap(
+        (one) => one.volume ?? [],
+      );
+      const [first = '', ...others] = new Set(volumes.map(({ name }) => name));
+      const names =
+        others.length === 0
+          ? `volume ${first} has`
+          : `volume ${first} and ${others.length} more have`;
+      if (unscheduled.length === 0) {
+        const help = hint('Make the first one now', 'backup', 'run', first, ...others);
+        return advice('no-backup', ofService(service), `${names} no backup yet`, help);
+      }
+      const help = backupHint(service, new Set(volumes.map(({ nodeId }) => nodeId)).size);
+      return advice('no-backup', ofService(service), `${names} no scheduled backup`, help);
+    },
+  );
 }
 
 function aboutSplitData(view: ReadTx): Problem[] {
@@ -174,7 +177,7 @@ function aboutBypass(service: Service): Problem[] {
 /** Names the services that could run on other nodes, and would wait for one instead. */
 function aboutFolders(view: ReadTx): Problem[] {
   const tied = tiedReplicas(view).filter(({ mayLeave }) => !mayLeave);
-  return [...groupBy(tied, ({ service }) => service)].flatMap(([service, replicas]) => {
+  return [...Map.groupBy(tied, ({ service }) => service)].flatMap(([service, replicas]) => {
     const constraints = service.spec?.task?.placement?.constraints ?? [];
     const allowed = view.node.all().filter((node) => !unmetConstraint(constraints, node));
     if (allowed.length < 2 || staysTogether(service.spec)) return [];

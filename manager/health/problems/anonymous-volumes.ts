@@ -1,5 +1,4 @@
 /** Lists the files in anonymous volumes that no user has agreed to lose. Pure. */
-import { groupBy } from '#lib/collections';
 import { humanSize } from '#lib/text/human';
 import { timeText } from '#manager/data/backups/snapshots';
 import { hint, type Scope } from '#manager/health/explain/finding';
@@ -163,7 +162,7 @@ export function judgeDiscardedFiles(view: ReadTx, nowMs: number): Symptom[] {
     .all()
     .flatMap((node) => copiesOn(view, node, nowMs))
     .sort(likeliestFirst);
-  const groups = groupBy(all, ({ serviceName, path }) => `${serviceName}:${path}`);
+  const groups = Map.groupBy(all, ({ serviceName, path }) => `${serviceName}:${path}`);
   return [...groups.values()].flatMap((copies) => {
     const [service] = view.service.where('name', copies[0]?.serviceName.toLowerCase() ?? '');
     if (service === undefined || service.pendingDelete) return [];

@@ -1,6 +1,5 @@
 /** Judges the backups of volumes and their targets, by the warnings of `backup status`. Pure. */
 
-import { groupBy } from '#lib/collections';
 import { judgeCoverage } from '#manager/data/backups/coverage';
 import { backupStatus } from '#manager/data/backups/status';
 import { hint } from '#manager/health/explain/finding';
@@ -48,7 +47,7 @@ function ownersOf(view: ReadTx, { volume, users, serviceName }: VolumeBackupStat
     return [{ stack: fitting.sort((a, b) => b.length - a.length)[0] ?? '' }];
   }
   const withSettings = users.filter((one) => one.serviceName === serviceName);
-  return [...groupBy([...withSettings, ...users], ({ stack }) => stack)].map(
+  return [...Map.groupBy([...withSettings, ...users], ({ stack }) => stack)].map(
     ([stack, [first]]) => ({
       stack,
       serviceId: first?.serviceId ?? '',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { blame, type Path } from './blame.ts';
 
 const nodes = ['a', 'b', 'c', 'd', 'e'];
@@ -12,8 +12,8 @@ function faultyOf(paths: readonly Path[], listed: readonly string[] = []): strin
   return [...blame(paths, (id) => listed.includes(id)).keys()].sort();
 }
 
-test('blame: any reports → each failing path has an end at fault, whatever their order', () => {
-  fc.assert(
+test('blame: any reports → each failing path has an end at fault, whatever their order', async () => {
+  await fc.assert(
     fc.property(fc.shuffledSubarray(allPaths), fc.subarray(nodes), (paths, listed) => {
       const faulty = faultyOf(paths, listed);
       assert.deepEqual(faultyOf([...paths].sort(), listed), faulty);
@@ -23,8 +23,8 @@ test('blame: any reports → each failing path has an end at fault, whatever the
   );
 });
 
-test('blame: up to three of five nodes are cut off → exactly those, whichever were listed', () => {
-  fc.assert(
+test('blame: up to three of five nodes are cut off → exactly those, whichever were listed', async () => {
+  await fc.assert(
     fc.property(fc.subarray(nodes, { maxLength: 3 }), fc.subarray(nodes), (cut, listed) => {
       const paths = allPaths.filter((ends) => ends.some((end) => cut.includes(end)));
       assert.deepEqual(faultyOf(paths, listed), cut);

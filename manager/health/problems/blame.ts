@@ -1,5 +1,4 @@
 /** Decides which nodes are at fault when paths between nodes fail. Pure. */
-import { getOrCreate } from '#lib/collections';
 
 /** The ids of the node that has found the failure, and of the other end. */
 export type Path = readonly [reporterId: string, peerId: string];
@@ -8,8 +7,8 @@ export type Path = readonly [reporterId: string, peerId: string];
 function peersByNode(paths: readonly Path[]): Map<string, Set<string>> {
   const peers = new Map<string, Set<string>>();
   for (const [one, other] of paths) {
-    getOrCreate(peers, one, () => new Set()).add(other);
-    getOrCreate(peers, other, () => new Set()).add(one);
+    peers.getOrInsertComputed(one, () => new Set()).add(other);
+    peers.getOrInsertComputed(other, () => new Set()).add(one);
   }
   return peers;
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { registerNode, setDown } from '#manager/nodes/dispatcher/node-writes';
 import { startMembers } from '#manager/tasks/orchestrator/testing/primary';
 import { startReadyMembers } from '#manager/tasks/orchestrator/testing/ready';
@@ -49,33 +49,27 @@ const codes = fc.constantFrom<PathCode>('silent-tunnel', 'silent-wireguard', 'lo
 
 test('paths: one node or link fails and recovers, with reports in any order → one problem that names it, in time', async (t) => {
   const faults = fc.subarray(nodes, { minLength: 1, maxLength: 2 });
-  const property = fc.asyncProperty(
-    faults,
-    codes,
-    turns,
-    turns,
-    async (faulty, code, begin, end) => {
-      const [cluster, { list, begun }] = await three(t);
-      for (const id of begin[0]) {
-        const fails = (peer: string): boolean =>
-          peer !== id && faulty.every((one) => one === id || one === peer);
-        await report(cluster, id, nodes.filter(fails), code);
-        await pass(cluster, begin[1], 1_000);
-      }
-      // The probes need some of the two minutes, too.
-      await pass(cluster, 105 - collectMs / 1_000 - 3 * begin[1], 1_000);
-      const { objectName = '' } = openProblems(cluster.store.view)[0] ?? {};
-      assert.ok(faulty.includes(objectName), objectName);
-      const link = /^the link between (\w+) and (\w+)/.exec(causeOf(cluster))?.slice(1).sort();
-      assert.deepEqual(link ?? [objectName], faulty);
-      for (const id of end[0]) {
-        await report(cluster, id, []);
-        await pass(cluster, end[1], 1_000);
-      }
-      await pass(cluster, 15, 1_000);
-      assert.deepEqual([list(), begun.length], [[], 1]);
-    },
-  );
+  const property = fc.property(faults, codes, turns, turns, async (faulty, code, begin, end) => {
+    const [cluster, { list, begun }] = await three(t);
+    for (const id of begin[0]) {
+      const fails = (peer: string): boolean =>
+        peer !== id && faulty.every((one) => one === id || one === peer);
+      await report(cluster, id, nodes.filter(fails), code);
+      await pass(cluster, begin[1], 1_000);
+    }
+    // The probes need some of the two minutes, too.
+    await pass(cluster, 105 - collectMs / 1_000 - 3 * begin[1], 1_000);
+    const { objectName = '' } = openProblems(cluster.store.view)[0] ?? {};
+    assert.ok(faulty.includes(objectName), objectName);
+    const link = /^the link between (\w+) and (\w+)/.exec(causeOf(cluster))?.slice(1).sort();
+    assert.deepEqual(link ?? [objectName], faulty);
+    for (const id of end[0]) {
+      await report(cluster, id, []);
+      await pass(cluster, end[1], 1_000);
+    }
+    await pass(cluster, 15, 1_000);
+    assert.deepEqual([list(), begun.length], [[], 1]);
+  });
   await fc.assert(property, { numRuns: 25 });
 });
 

@@ -2,7 +2,6 @@
  * Judges what nodes report about the paths between them. Several nodes report one fault, so their
  * reports become one symptom of the node that they have in common. Pure.
  */
-import { groupBy } from '#lib/collections';
 import { hint } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
 import { listed } from '#manager/traffic/edge/publication';
@@ -176,7 +175,7 @@ export function judgePaths(facts: PathFacts, nodes: readonly Node[]): Symptom[] 
     .filter(({ ends }) => !ends.some((end) => isLongDown(end, nowMs)));
   // A report says something about the path only while both nodes are up.
   const isValid = (one: Report): boolean => one.isConfirmed && absentEnd(one) === undefined;
-  return [...groupBy(all, ({ code }) => code)].flatMap(([code, reports]) => {
+  return [...Map.groupBy(all, ({ code }) => code)].flatMap(([code, reports]) => {
     const scope = { ...facts, code };
     const unknown = reports.filter((one) => !isValid(one));
     return [

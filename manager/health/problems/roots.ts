@@ -1,5 +1,4 @@
 /** Makes the fault of a machine or a link the root of the symptoms that it can explain. Pure. */
-import { getOrCreate } from '#lib/collections';
 import type { ReadTx } from '#manager/state/store/types';
 import { type Problem, ProblemSeverity } from '#proto/gen/swarm';
 import { problemRecords } from '#proto/model/problems';
@@ -30,7 +29,7 @@ function faultsByNode(symptoms: readonly Symptom[]): Map<string, Problem[]> {
   const faults = new Map<string, Problem[]>();
   for (const { problem, impairs = [] } of symptoms) {
     if (problem === undefined) continue;
-    for (const nodeId of impairs) getOrCreate(faults, nodeId, () => []).push(problem);
+    for (const nodeId of impairs) faults.getOrInsertComputed(nodeId, () => []).push(problem);
   }
   return faults;
 }

@@ -1,5 +1,4 @@
 /** Finds what may explain an application's failing requests, such as its lost database. Pure. */
-import { getOrCreate, groupBy } from '#lib/collections';
 import type { ReadTx } from '#manager/state/store/types';
 import { hasEnded, reportedAtMs } from '#manager/tasks/orchestrator/task';
 import { isReady } from '#manager/traffic/edge/readiness';
@@ -37,8 +36,8 @@ export function stackStates(view: ReadTx, nowMs: number): (service: Service) => 
   let stacks: ReadonlyMap<string | Service, readonly Service[]> | undefined;
   const states = new Map<string | Service, StackState>();
   return (service) => {
-    stacks ??= groupBy(view.service.all(), keyOf);
+    stacks ??= Map.groupBy(view.service.all(), keyOf);
     const key = keyOf(service);
-    return getOrCreate(states, key, () => stateOf(view, nowMs, stacks?.get(key) ?? []));
+    return states.getOrInsertComputed(key, () => stateOf(view, nowMs, stacks?.get(key) ?? []));
   };
 }

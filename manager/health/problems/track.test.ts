@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ProblemSeverity } from '#proto/gen/swarm';
 import { msOfTimestamp } from '#proto/model/time';
 import { runs } from '#test/support/runs';
@@ -86,13 +86,13 @@ test('track: what follows from planned work → no problem, unless that work is 
   assert.deepEqual(overdue.see(15_000, ...both.slice(1), route), ['db', 'route<db']);
 });
 
-test('track: any excuses → a symptom with a deadline is listed then, and so is its root', () => {
+test('track: any excuses → a symptom with a deadline is listed then, and so is its root', async () => {
   const excuse = fc.record({
     patienceMs: fc.constantFrom(10_000, 900_000, Number.POSITIVE_INFINITY),
     rootId: fc.constantFrom('', 'db', 'node'),
   });
   const rounds = fc.array(fc.tuple(excuse, excuse), { minLength: 11, maxLength: 11 });
-  fc.assert(
+  await fc.assert(
     fc.property(rounds, (excuses) => {
       const leader = new Leader();
       const node = seen('node', { patienceMs: 900_000 });
@@ -143,9 +143,9 @@ test('track: a rebuild finishes under a new leader → its problem ends at once'
   assert.deepEqual(leader.see(stepMs), ['other']);
 });
 
-test('track: the result of a stack ends → exactly the followers that are gone end with it', () => {
+test('track: the result of a stack ends → exactly the followers that are gone end with it', async () => {
   const fate = fc.constantFrom('gone', 'holds', 'undecided', 'lingers');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fate), (fates) => {
       const leader = new Leader();
       const commit = seen('commit', { kind: 'commit-failed' }, shop);
@@ -167,7 +167,7 @@ test('track: the result of a stack ends → exactly the followers that are gone 
   );
 });
 
-test('track: any history → roots are open and have no root; what lasts is listed, and only that', () => {
+test('track: any history → roots are open and have no root; what lasts is listed, and only that', async () => {
   const id = fc.constantFrom('a', 'b', 'c', 'd');
   const root = fc.oneof(id, fc.constantFrom('', 'commit'));
   const one = fc.oneof(
@@ -179,7 +179,7 @@ test('track: any history → roots are open and have no root; what lasts is list
   );
   const moment = fc.uniqueArray(one, { selector: (each) => each.id });
   const step = fc.tuple(moment, fc.constantFrom(stepMs, 20_000), fc.boolean());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), moment, (steps, last) => {
       const leader = new Leader();
       for (const [symptoms, forMs, isNewLeader] of steps) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { seededRandom } from '#lib/random';
 import { NodeRole } from '#proto/gen/swarm';
 import {
@@ -18,8 +18,8 @@ const digest = fc
 const seed = fc.integer();
 const someDigest = 'ab'.repeat(32);
 
-test('token: any digest and secret → rendered and parsed without loss', () => {
-  fc.assert(
+test('token: any digest and secret → rendered and parsed without loss', async () => {
+  await fc.assert(
     fc.property(digest, seed, fc.boolean(), (rootDigest, n, isFips) => {
       const token = { rootDigest, secret: newSecret(seededRandom(n)), isFips };
       const text = renderToken(token);
@@ -36,8 +36,8 @@ test('token: smallest and largest digest → always fifty characters', () => {
   }
 });
 
-test('token: truncated anywhere → refused as malformed, and the message has no part of it', () => {
-  fc.assert(
+test('token: truncated anywhere → refused as malformed, and the message has no part of it', async () => {
+  await fc.assert(
     fc.property(digest, seed, fc.nat(84), (rootDigest, n, length) => {
       const secret = newSecret(seededRandom(n));
       const text = renderToken({ rootDigest, secret, isFips: false }).slice(0, length);

@@ -4,7 +4,6 @@
  */
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
-import { deferred } from '#lib/signal';
 import type { Store } from '#manager/state/store/types';
 import { type Certificate, IssuanceStatusState } from '#proto/gen/swarm';
 
@@ -57,7 +56,7 @@ export class StatusWait {
       const what = `${waitersMax} requests already wait for certificates; try again in a moment`;
       throw new ShoalError('resource_exhausted', what);
     }
-    const { promise, resolve } = deferred<void>();
+    const { promise, resolve } = Promise.withResolvers<void>();
     const wake = (): void => resolve();
     const timer = this.#deps.clock.schedule(waitMs, wake);
     const unwatch = this.#deps.store.watch(() => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { MemoryStore } from '#manager/state/store/store';
 import { createTestStore } from '#manager/state/store/testing/test-store';
@@ -121,7 +121,7 @@ describe('assignment set', () => {
     );
   });
 
-  test('property: applying all messages gives the assigned tasks', () => {
+  test('property: applying all messages gives the assigned tasks', async () => {
     const event = fc.record({
       id: fc.constantFrom('a', 'b', 'c'),
       state: fc.constantFrom(TaskState.PENDING, TaskState.ASSIGNED, TaskState.RUNNING),
@@ -129,7 +129,7 @@ describe('assignment set', () => {
       gone: fc.boolean(),
       flush: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 40 }), (events) => {
         const set = new AssignmentSet(nodeId);
         const agent = new Map<string, TaskState>();
@@ -197,7 +197,7 @@ describe('assignment set', () => {
       gone: fc.boolean(),
       next: fc.constantFrom('nothing', 'changes', 'complete set'),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 40 }), (events) => {
         const set = new AssignmentSet(nodeId);
         const tasks = new Map<string, Task>();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runs } from '#test/support/runs';
 import { daemonWaitMs, heartbeatPeriodMs, livenessTickMs, queuedMsMax } from './limits.ts';
 import { Liveness } from './liveness.ts';
@@ -77,8 +77,8 @@ describe('liveness', () => {
     assert.deepEqual([...run(liveness, 4_000, 6_800)], []);
   });
 
-  test('property: a node with a heartbeat in every period is never down', () => {
-    fc.assert(
+  test('property: a node with a heartbeat in every period is never down', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 900 }), { maxLength: 30 }), (jitters) => {
         const liveness = new Liveness(0);
         liveness.beat('a', periodMs, 0);
@@ -135,9 +135,9 @@ describe('liveness', () => {
     assert.deepEqual(probes, [2_000, 3_000, 4_000, 5_000]);
   });
 
-  test('property: in a quiet cluster a node dies at any time → down after 3 to 3.5 s', () => {
+  test('property: in a quiet cluster a node dies at any time → down after 3 to 3.5 s', async () => {
     const jitter = fc.array(fc.integer({ min: 0, max: 40 }), { minLength: 40, maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(jitter, fc.integer({ min: 1, max: 20 }), (lateMs, beats) => {
         const liveness = new Liveness(0);
         const beatsMs = lateMs.slice(0, beats).map((late, index) => index * periodMs + late);
@@ -160,7 +160,7 @@ describe('liveness', () => {
     );
   });
 
-  test('property: leader and node run in turns of seconds → no node is down', () => {
+  test('property: leader and node run in turns of seconds → no node is down', async () => {
     const turns = fc.array(
       fc.record({
         leaderMs: fc.integer({ min: livenessTickMs, max: 4_000 }),
@@ -168,7 +168,7 @@ describe('liveness', () => {
       }),
       { minLength: 5, maxLength: 50 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(turns, (delays) => {
         const liveness = new Liveness(0);
         liveness.beat('a', periodMs, 0);
@@ -255,8 +255,8 @@ describe('liveness of a large cluster', () => {
     return down;
   }
 
-  test('property: all lose their sessions and return one by one → only a dead node is down', () => {
-    fc.assert(
+  test('property: all lose their sessions and return one by one → only a dead node is down', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 0, max: 700 }),
         fc.integer({ min: 0, max: 15_000 }),
@@ -305,9 +305,9 @@ describe('planned ticks', () => {
     assert.equal(nowMs, 4_000 + 3_000);
   });
 
-  test('property: the leader stalls in a long pause → the node has time left to be heard', () => {
+  test('property: the leader stalls in a long pause → the node has time left to be heard', async () => {
     const periods = fc.integer({ min: 500, max: 5_000 });
-    fc.assert(
+    await fc.assert(
       fc.property(periods, fc.nat(5), fc.nat(60_000), (periodMs, ticks, stallMs) => {
         const liveness = new Liveness(0);
         liveness.beat('a', periodMs, 0);

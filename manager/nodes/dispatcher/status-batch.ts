@@ -4,7 +4,6 @@
  */
 import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
-import { type Deferred, deferred } from '#lib/signal';
 import { visible } from '#lib/text/visible';
 import type { ReadTx, Store, WriteTx } from '#manager/state/store/types';
 import { type Task, TaskStatus, type UpdateTaskStatusRequest } from '#proto/gen/swarm';
@@ -26,7 +25,7 @@ export interface StatusBatchDeps {
 
 interface Report {
   readonly statuses: ReadonlyMap<string, TaskStatus>;
-  readonly done: Deferred<void>;
+  readonly done: PromiseWithResolvers<void>;
 }
 
 /** The statuses of a node's report, by task. Throws if it is too long or names a foreign task. */
@@ -92,7 +91,7 @@ export class StatusBatch {
       const message = `${this.#count} task statuses wait to be written: report again later`;
       return Promise.reject(new ShoalError('resource_exhausted', message));
     }
-    const done = deferred<void>();
+    const done = Promise.withResolvers<void>();
     this.#waiting.push({ statuses, done });
     this.#count += statuses.size;
     if (this.#writes < writesMax) void this.#flush();

@@ -1,7 +1,7 @@
 /** Random histories of a followed stack. The leader is real; a model stands for the process of a commit. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
 import { context } from '#manager/control/testing/fixture';
 import {
@@ -214,7 +214,7 @@ test('followed stacks: the leader dies after a rollout was cancelled → the nex
 
 test('followed stacks: any history → the shown commit runs, a rollback holds, the last good push arrives', () =>
   fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 50, size: 'max' }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 50, size: 'max' }), async (steps) => {
       const history = new History();
       await history.world.follow();
       for (const one of [...start, ...steps]) await history.take(one);

@@ -4,7 +4,6 @@
  */
 import { Backoff, type BackoffOptions } from '#lib/backoff';
 import type { Clock } from '#lib/clock';
-import { getOrCreate } from '#lib/collections';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { abortable, withEither } from '#lib/signal';
@@ -108,7 +107,7 @@ export class Lookups {
 
   /** Sends the request if there is room for it. Calls `onEnd` when that request has ended. */
   ask(question: Question, stopped: AbortSignal, onEnd: () => void): void {
-    const account: Account = getOrCreate(this.#accounts, accountKey(question), () => ({
+    const account: Account = this.#accounts.getOrInsertComputed(accountKey(question), () => ({
       backoff: new Backoff(limitBackoff, this.#deps.random),
       tags: new Map(),
     }));

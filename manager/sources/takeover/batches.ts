@@ -17,7 +17,7 @@ export async function writeInBatches<Item, Result>(
 ): Promise<Result[]> {
   const results: Result[] = [];
   let size = itemsPerTransactionMax;
-  for (let next = 0; next < items.length; ) {
+  for (let next = 0; next < items.length;) {
     const batch = items.slice(next, next + size);
     try {
       results.push(await store.update((tx) => write(tx, batch)));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
@@ -136,7 +136,7 @@ describe('event log', () => {
     const outcomes = new Set<boolean>();
     const steps = fc.array(step, { minLength: 20, maxLength: 40 });
     await fc.assert(
-      fc.asyncProperty(steps, fc.constantFrom(700, 1e6), async (history, bytes) => {
+      fc.property(steps, fc.constantFrom(700, 1e6), async (history, bytes) => {
         outcomes.add(await play(history, bytes));
       }),
       { numRuns: 50, seed: 14 },

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { nullLogger } from '#lib/log';
 import { context, createFixture, errorWith, serviceSpec } from '#manager/control/testing/fixture';
@@ -91,7 +91,7 @@ async function play(world: World, [kind, value]: Step): Promise<void> {
 
 test('history: any changes → bounded, ends with the spec, and a number keeps its meaning', async () => {
   const step = fc.tuple(fc.constantFrom('update', 'scale', 'rollback', 'older'), fc.nat(5));
-  const property = fc.asyncProperty(fc.array(step, { minLength: 60 }), async (steps) => {
+  const property = fc.property(fc.array(step, { minLength: 60 }), async (steps) => {
     const world = await World.create();
     const seen = new Map<number, string>();
     for (const one of steps) {

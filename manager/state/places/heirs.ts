@@ -2,7 +2,6 @@
  * Recognizes a machine that has joined again under a new id by its volumes: by the id of one that
  * was moved or backed up, and otherwise by the moment of its creation.
  */
-import { groupBy } from '#lib/collections';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import { type Node, NodeStatusState, type NodeVolume, type VolumePlace } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
@@ -32,7 +31,7 @@ export class Heirs {
 
   /** The one other node that has the very volume of this place. */
   of(place: VolumePlace): Node | undefined {
-    this.#copies ??= groupBy(
+    this.#copies ??= Map.groupBy(
       this.#view.node
         .all()
         .filter(({ status }) => status?.state !== NodeStatusState.DOWN)

@@ -1,5 +1,4 @@
 /** Lists which volumes of which nodes have the data of replicas, and which belong together. */
-import { groupBy } from '#lib/collections';
 import type { ReadTx } from '#manager/state/store/types';
 import {
   type Mount,
@@ -103,7 +102,7 @@ export function volumeGroup(
 ): string[] {
   const node = view.node.get(nodeId);
   const here = inventory.filter((one) => one.nodeId === nodeId);
-  const ofReplicas = [...groupBy(here, ({ taskKey }) => taskKey).values()].map((volumes) =>
+  const ofReplicas = [...Map.groupBy(here, ({ taskKey }) => taskKey).values()].map((volumes) =>
     volumes.map((one) => one.name),
   );
   const group = new Set([name]);

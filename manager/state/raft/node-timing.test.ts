@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { must } from '#lib/assert';
-import { deferred } from '#lib/signal';
 import { TestCluster } from './testing/test-cluster.ts';
 
 interface Formed {
@@ -110,7 +109,7 @@ describe('raft node: timing', () => {
   it('proposals during a write → they gather; a commit without the leader releases them', async () => {
     const { cluster, leader } = await formed(3, 1);
     const { node } = cluster.get(leader);
-    const [own, others] = [deferred<void>(), deferred<void>()];
+    const [own, others] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     for (const each of cluster.up()) each.diskStall = (each.node === node ? own : others).promise;
     const before = node.status().lastIndex;
     for (let at = 0; at < 5; at++) {

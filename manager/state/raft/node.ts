@@ -6,7 +6,7 @@
 import { assert, must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { probes } from '#lib/metrics/probes';
-import { abortable, type Deferred, deferred, ignoreRejection } from '#lib/signal';
+import { abortable, ignoreRejection } from '#lib/signal';
 import type { HandoverCause } from './consensus/types.ts';
 import { Driver } from './driver/driver.ts';
 import { MemberChanges } from './driver/member-changes.ts';
@@ -51,7 +51,7 @@ interface Transfer {
   readonly transferee: number;
   readonly cause: HandoverCause | undefined;
   ticks: number;
-  readonly done: Deferred<void>;
+  readonly done: PromiseWithResolvers<void>;
 }
 
 export class RaftNode implements Raft {
@@ -251,7 +251,7 @@ export class RaftNode implements Raft {
       transferee,
       cause,
       ticks: transferTries * driver.handoverTicks,
-      done: deferred<void>(),
+      done: Promise.withResolvers<void>(),
     };
     this.#transfers.add(transfer);
     driver.core.transferTo(transferee, cause);

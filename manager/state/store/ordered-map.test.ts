@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { OrderedMap } from './ordered-map.ts';
 
 const key = fc.oneof(
@@ -14,8 +14,8 @@ function sorted(model: ReadonlyMap<string, number>): [string, number][] {
 }
 
 describe('ordered map', () => {
-  it('any changes by one owner → same content as a sorted Map', () => {
-    fc.assert(
+  it('any changes by one owner → same content as a sorted Map', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 600, size: 'max' }), key, (steps, prefix) => {
         const owner = {};
         const model = new Map<string, number>();
@@ -45,8 +45,8 @@ describe('ordered map', () => {
     );
   });
 
-  it('changes by many owners → earlier states do not change', () => {
-    fc.assert(
+  it('changes by many owners → earlier states do not change', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.array(step, { maxLength: 40 }), { maxLength: 20 }), (rounds) => {
         const model = new Map<string, number>();
         let map = OrderedMap.empty<number>();

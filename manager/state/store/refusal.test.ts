@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { isShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
-import { type Deferred, deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { Annotations, Service, ServiceSpec } from '#proto/gen/swarm';
 import { MemoryStore, type Proposer } from './store.ts';
@@ -32,12 +31,12 @@ function creating(store: MemoryStore, id: string): { told: string } {
 }
 
 /** A leading store that confirms its leadership with a quorum before it refuses. */
-function askingStore(): { store: MemoryStore; asked: Deferred<void>[] } {
-  const asked: Deferred<void>[] = [];
+function askingStore(): { store: MemoryStore; asked: PromiseWithResolvers<void>[] } {
+  const asked: PromiseWithResolvers<void>[] = [];
   const proposer: Proposer = {
     propose: () => Promise.resolve(),
     confirm: () => {
-      const question = deferred<void>();
+      const question = Promise.withResolvers<void>();
       asked.push(question);
       return question.promise;
     },

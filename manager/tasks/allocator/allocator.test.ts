@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { unreachable } from '#lib/assert';
 import { ipBlocksOverlap, parseIpBlock } from '#lib/ip/ip-block';
 import { nullLogger } from '#lib/log';
@@ -306,7 +306,7 @@ function assertDistinct(bench: Bench): void {
 
 test('gateway: any history of joins, removals and leaders → distinct blocks for all', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(event, { maxLength: 40 }), async (events) => {
+    fc.property(fc.array(event, { maxLength: 40 }), async (events) => {
       const bench = new Bench(smallPool);
       for (const [count, event] of events.entries()) {
         await applyEvent(bench, event, count);

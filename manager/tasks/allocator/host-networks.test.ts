@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ipBlocksOverlap, requireIpv4Block } from '#lib/ip/ip-block';
 import { Node, NodeDescription } from '#proto/gen/swarm';
 import { ipv4Blocks } from '#proto/model/mesh/gateway-range';
@@ -49,7 +49,7 @@ test('any networks of the first node → no block and no overlay hides one', asy
   const network = fc
     .tuple(fc.constantFrom(0, 1, 240), fc.nat(12))
     .map(([second, third]) => `10.${second}.${third}.0/24`);
-  const property = fc.asyncProperty(fc.array(network), (networks) =>
+  const property = fc.property(fc.array(network), (networks) =>
     withBench(async (bench) => {
       const taken = [await addNode(bench, 'n1', networks), await addNode(bench, 'n2', [])];
       taken.push(await addNetwork(bench, 'a'), await addNetwork(bench, 'b'));

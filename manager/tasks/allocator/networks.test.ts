@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
 import { ipBlocksOverlap, parseIpBlock } from '#lib/ip/ip-block';
 import {
@@ -199,7 +199,7 @@ describe('networks: VNIs and subnets', () => {
       size: fc.integer({ min: 22, max: 26 }),
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 30 }), async (steps) => {
         await withBench(async (bench) => {
           await bench.setPools(['10.8.0.0/21'], 24);
           for (const [index, { add, which, size }] of steps.entries()) {

@@ -7,7 +7,7 @@
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import type { CallContext, Handlers } from '#lib/rpc/types';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import type { RandomLoopDeps } from '#manager/state/loop/leader-loop';
 import {
   type AttachNetworkRequest,
@@ -107,7 +107,7 @@ export class Attachments {
     const { store, clock } = this.#deps;
     const signal = AbortSignal.any([caller, this.#abort.signal]);
     signal.throwIfAborted();
-    const { promise, resolve, reject } = deferred<void>();
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
     const settle = (verdict: Verdict): void => {
       if (verdict === 'done') resolve();
       else if (verdict !== undefined) reject(verdict);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import {
   Annotations,
@@ -169,7 +169,7 @@ function forced(service: Service, nowMs: number): Service {
   return { ...service, spec: next, jobStatus: updatedJobStatus(service, next, nowMs) };
 }
 
-test('schedule: whatever happens to clocks and leaders → never two runs for one due time', () => {
+test('schedule: whatever happens to clocks and leaders → never two runs for one due time', async () => {
   const labels = fc.record({
     'shoal.schedule': fc.constantFrom('* * * * *', '*/7 * * * *', '30 2 * * *', '0 * * * *'),
     'shoal.schedule.timezone': fc.constantFrom('UTC', 'Europe/Berlin'),
@@ -177,7 +177,7 @@ test('schedule: whatever happens to clocks and leaders → never two runs for on
     'shoal.schedule.deadline': fc.constantFrom('1m', '10m', '2h'),
   });
   const created = fc.constantFrom(start, Date.UTC(2026, 2, 29, 0), Date.UTC(2026, 9, 25, 0));
-  fc.assert(
+  await fc.assert(
     fc.property(
       labels,
       created,

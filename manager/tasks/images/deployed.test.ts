@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { putDeployment } from '#manager/state/history/records';
 import { putRevision } from '#manager/state/history/storage';
@@ -23,7 +23,7 @@ import { deployedImages, imagesAt, keptNumbers } from './deployed.ts';
 
 const { SUCCEEDED, FAILED } = DeploymentState;
 
-test('deployed images: any good and bad commits → the last good ones stay, and few others', () => {
+test('deployed images: any good and bad commits → the last good ones stay, and few others', async () => {
   const commits = fc.array(fc.boolean(), { maxLength: 14 });
   const property = fc.property(commits, fc.integer({ min: 2, max: 5 }), (areGood, count) => {
     const records: Pick<Deployment, 'number' | 'restored' | 'state'>[] = [];
@@ -42,7 +42,7 @@ test('deployed images: any good and bad commits → the last good ones stay, and
     for (const number of good.slice(-count)) assert.ok(kept.has(images[number - 1] ?? ''));
     assert.ok(kept.size <= count + 1);
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 test('deployed images: a change by hand between two deployments → it stays with the earlier one', () => {

@@ -1,5 +1,4 @@
 /** Decides which images stay for the deployments of the stacks, beyond those that run. Pure. */
-import { groupBy } from '#lib/collections';
 import { deployments, isOpenPush, isUnderWay } from '#manager/state/history/records';
 import { serviceRevisions, storedRevisions } from '#manager/state/history/storage';
 import type { ReadTx } from '#manager/state/store/types';
@@ -55,9 +54,9 @@ function versionOf(resource: Resource): Version {
 export function deployedImages(view: ReadTx, count: number, nowMs: number): string[] {
   const all = deployments.all(view);
   const coming = all.filter((one) => isUnderWay(view, one, nowMs) || isOpenPush(view, one));
-  const services = groupBy(view.service.all(), ({ spec }) => stackOf(spec?.annotations));
+  const services = Map.groupBy(view.service.all(), ({ spec }) => stackOf(spec?.annotations));
   const numbered = all.filter(({ number }) => number > 0).sort((a, b) => a.number - b.number);
-  const past = [...groupBy(count > 0 ? numbered : [], ({ stack }) => stack)].flatMap(
+  const past = [...Map.groupBy(count > 0 ? numbered : [], ({ stack }) => stack)].flatMap(
     ([stack, records]) =>
       keptNumbers(records, count).flatMap((number) => {
         const later = records.filter((record) => record.number > number);

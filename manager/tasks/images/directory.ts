@@ -7,7 +7,6 @@ import type { Clock } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Client, Handlers } from '#lib/rpc/types';
-import { deferred } from '#lib/signal';
 import type { Store } from '#manager/state/store/types';
 import {
   type AgentService,
@@ -243,7 +242,7 @@ export class ImageDirectory {
     wanted: 'first' | 'all',
   ): Promise<Survey> {
     const survey: Survey = { holders: [], silent: [] };
-    const enough = deferred<void>();
+    const enough = Promise.withResolvers<void>();
     const isEnough = (): boolean => wanted === 'first' && survey.holders.length > 0;
     const questions = nodes.filter(copiesImages).map((node) =>
       this.#questions.run(async () => {

@@ -6,7 +6,7 @@
  */
 import { backoffMs } from '#lib/backoff';
 import type { Clock } from '#lib/clock';
-import { addCount, groupBy } from '#lib/collections';
+import { addCount } from '#lib/collections';
 import { isShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
@@ -134,7 +134,7 @@ export class SpareKeeper extends ReconcileLoop {
     const dueAtMs = clock.monotonic() + (this.#scanAtMs === 0 ? firstCheckMs : settleMs);
     this.#tracked = new Map();
     this.#scanAtMs = never;
-    for (const [digest, group] of groupBy(uses, ({ reference }) => digestOf(reference))) {
+    for (const [digest, group] of Map.groupBy(uses, ({ reference }) => digestOf(reference))) {
       const services = group.flatMap(({ service }) => service ?? []);
       const isRemembered = services.length < group.length;
       const reference = group[0]?.reference ?? '';

@@ -1,5 +1,4 @@
 /** Decides which tags the swarm remembers, and when a record speaks for its node. Pure. */
-import { groupBy } from '#lib/collections';
 import { ImageTag, type Node } from '#proto/gen/swarm';
 import { tagKeyOf } from '#proto/model/images/remembered-tags';
 import { tagTrustOf } from '#proto/model/images/tag-trust';
@@ -82,13 +81,13 @@ function recordOf(
 /** Returns all records that the store should have. */
 export function planTags(facts: TagFacts): ImageTag[] {
   const stored = new Map(facts.stored.map((tag) => [tagKeyOf(tag), tag]));
-  const seen = groupBy(facts.seen, tagKeyOf);
+  const seen = Map.groupBy(facts.seen, tagKeyOf);
   const all = [...new Set([...stored.keys(), ...seen.keys()])]
     .flatMap((key) => recordOf(stored.get(key), seen.get(key) ?? [], facts) ?? [])
     .map((tag) => (facts.bases.has(tag.name) ? { ...tag, isBase: true } : tag))
     .sort(newestFirst);
   const isUsed = ({ name, isBase }: ImageTag): boolean => isBase || facts.named.has(name);
-  const repositories = groupBy(
+  const repositories = Map.groupBy(
     all.filter((tag) => !isUsed(tag)),
     ({ name }) => name.slice(0, name.lastIndexOf(':')),
   );

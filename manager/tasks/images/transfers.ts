@@ -5,7 +5,6 @@ import { addCount } from '#lib/collections';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Client } from '#lib/rpc/types';
-import { deferred } from '#lib/signal';
 import type { Store } from '#manager/state/store/types';
 import type { AgentService, FetchImageRequest, ImageChunk } from '#proto/gen/shoal';
 import { pinnedNameOf, tagsNamed } from '#proto/model/images/remembered-tags';
@@ -88,7 +87,7 @@ export class BlobTransfers {
       throw new ShoalError('resource_exhausted', message);
     }
     addCount(this.#calls, callerId, 1);
-    const admitted = deferred<() => void>();
+    const admitted = Promise.withResolvers<() => void>();
     this.#streams
       .run(() => new Promise<void>((release) => admitted.resolve(release)), signal)
       .finally(() => addCount(this.#calls, callerId, -1))

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ImageNames } from '#proto/gen/shoal';
 import { ContainerSpec, Mount, MountType, Service, ServiceSpec, TaskSpec } from '#proto/gen/swarm';
 import { unusedQueries, unusedQueryNamesMax } from '#proto/model/images/unused-query';
@@ -27,7 +27,7 @@ function specOf(reference: string, isMounted: boolean): ServiceSpec {
   return ServiceSpec.create({ task: TaskSpec.create({ container }) });
 }
 
-test('unused images: any services → exactly those that no current or previous spec names', () => {
+test('unused images: any services → exactly those that no current or previous spec names', async () => {
   const use = fc.record({
     index: fc.nat(3),
     spelling: fc.nat(9),
@@ -44,7 +44,7 @@ test('unused images: any services → exactly those that no current or previous 
       unused.map(({ id }) => id),
     );
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 test('unused images: too many for one question → refused; the node splits them', () => {

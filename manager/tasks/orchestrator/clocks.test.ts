@@ -1,7 +1,7 @@
 /** The orchestrators while the wall clock is set back and forth. All times here are monotonic. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import {
   Annotations,
@@ -98,7 +98,7 @@ function assertGaps(starts: readonly number[], lengthMs: number, slackMs = start
 }
 
 test('clocks: any jumps and any history limit → each restart delay has its length', async () => {
-  const property = fc.asyncProperty(jumps, fc.constantFrom(0, 1, 5), (steps, limit) =>
+  const property = fc.property(jumps, fc.constantFrom(0, 1, 5), (steps, limit) =>
     withCluster(async (cluster) => {
       await limitHistory(cluster, limit);
       const starts = recordStarts(cluster);
@@ -112,7 +112,7 @@ test('clocks: any jumps and any history limit → each restart delay has its len
 });
 
 test('clocks: any jumps → an update keeps its delay and its monitor period', async () => {
-  const property = fc.asyncProperty(jumps, (steps) =>
+  const property = fc.property(jumps, (steps) =>
     withCluster(async (cluster) => {
       const [delay, monitor] = [durationOfMs(delayMs), durationOfMs(4_000)];
       const update = UpdateConfig.create({ parallelism: 1, delay, monitor });

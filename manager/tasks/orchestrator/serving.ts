@@ -2,7 +2,6 @@
  * A task that fails its ready check gets connections only while its service has no ready task. So a
  * check that fails everywhere, perhaps because it is wrong, does not take the service down.
  */
-import { getOrCreate } from '#lib/collections';
 import { contentKeyOf } from '#manager/state/store/store';
 import type { ReadTx } from '#manager/state/store/types';
 import type { Service, Task } from '#proto/gen/swarm';
@@ -19,7 +18,7 @@ export function hasReadyTask(view: ReadTx, service: Service): boolean {
   const key = contentKeyOf(view);
   const results = known.get(key) ?? new Map<string, boolean>();
   known.set(key, results);
-  return getOrCreate(results, service.id, () => findsReadyTask(view, service));
+  return results.getOrInsertComputed(service.id, () => findsReadyTask(view, service));
 }
 
 function findsReadyTask(view: ReadTx, service: Service): boolean {

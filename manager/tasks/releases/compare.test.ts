@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Random } from '#lib/random';
 import { type ReleaseVerdict, ReleaseVerdictResult } from '#proto/gen/swarm';
 import { noCounts, type TrafficCounts } from '#proto/model/edge/traffic-counts';
@@ -49,7 +49,7 @@ describe('the comparison', () => {
     });
   }
 
-  test('any figures → health alone passes, and an equal or better canary never fails', () => {
+  test('any figures → health alone passes, and an equal or better canary never fails', async () => {
     const side = fc.tuple(fc.nat(1e6), fc.nat(1e6)).map(([bad, good]): Side => [bad, bad + good]);
     const property = fc.property(side, side, (canary, stable) => {
       assert.equal(verdict(canary, stable, { check: 'health' }).result, PASSING);
@@ -57,7 +57,7 @@ describe('the comparison', () => {
       if (canary[0] * stable[1] <= stable[0] * canary[1]) assert.notEqual(result, FAILED);
       if (canary[1] < defaultPolicy.requestsMin) assert.notEqual(result, PASSING);
     });
-    fc.assert(property, { seed: 1, numRuns: runs(1_000) });
+    await fc.assert(property, { seed: 1, numRuns: runs(1_000) });
   });
 });
 

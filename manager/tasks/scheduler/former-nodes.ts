@@ -2,7 +2,6 @@
  * Sends the first task of each replica that arrives from Docker to the node on which it ran there.
  * That node has its bind-mounted files, its host port, and perhaps the only copy of its image.
  */
-import { groupBy } from '#lib/collections';
 import { type ReadTx, slotKey } from '#manager/state/store/types';
 import { type TakeoverPlace, type Task, TaskState } from '#proto/gen/swarm';
 import { takeoverGroups } from '#proto/model/takeover';
@@ -17,7 +16,7 @@ export type FormerNodes = (task: Task) => string | undefined;
 export function readFormerNodes(view: ReadTx): FormerNodes {
   let byService: ReadonlyMap<string, readonly TakeoverPlace[]> | undefined;
   return ({ serviceId, slot }) => {
-    byService ??= groupBy(
+    byService ??= Map.groupBy(
       takeoverGroups.all(view).flatMap(({ places }) => places),
       (place) => place.serviceId,
     );

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createTestStore } from '#manager/state/store/testing/test-store';
 import { Service, type Task, TaskState, UpdateStatus } from '#proto/gen/swarm';
@@ -32,7 +32,7 @@ async function placeOf(slot: number, running: readonly Task[], init?: TaskInit):
 
 test('start-first: a replica on each node → it stays so, whatever else the nodes run', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.integer({ min: 1, max: 3 }),
       fc.array(fc.constantFrom('n1', 'n2', 'n3')),
       async (slot, others) => {

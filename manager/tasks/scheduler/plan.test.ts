@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   ContainerSpec,
   Driver,
@@ -377,12 +377,12 @@ describe('schedule', () => {
     assert.deepEqual(plan(tasks(4, { placement }), makeSet(nodes)), { b: 4 });
   });
 
-  test('property: equal nodes → all tasks are placed, loads differ by at most one', () => {
+  test('property: equal nodes → all tasks are placed, loads differ by at most one', async () => {
     const cases = fc.record({
       nodes: fc.integer({ min: 1, max: 12 }),
       rounds: fc.array(fc.integer({ min: 0, max: 30 }), { maxLength: 4 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ({ nodes, rounds }) => {
         const set = makeSet(Array.from({ length: nodes }, (_, i) => makeNode(`n${i}`)));
         for (const [round, count] of rounds.entries()) {
@@ -396,13 +396,13 @@ describe('schedule', () => {
     );
   });
 
-  test('property: any reservations → never more than the node has', () => {
+  test('property: any reservations → never more than the node has', async () => {
     const task = fc.record({
       nanoCpus: fc.integer({ min: 0, max: 3 }).map((n) => n * 1e9),
       memoryBytes: fc.integer({ min: 0, max: 5 }).map((n) => n * 1e9),
       serviceId: fc.constantFrom('a', 'b', 'c'),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(task, { maxLength: 40 }), (inits) => {
         const set = makeSet([makeNode('x'), makeNode('y', { nanoCpus: 2e9 })]);
         const pending = inits.map(({ serviceId, ...reserve }, i) => ({

@@ -4,7 +4,6 @@
  * assignment is counted in the node set at once, so that the next decision sees it.
  */
 
-import { groupBy } from '#lib/collections';
 import { type Homes, noHomes } from '#manager/state/places/homes';
 import type { Task } from '#proto/gen/swarm';
 import { isRouted } from '#proto/model/edge/routes';
@@ -158,7 +157,7 @@ export function planSchedule(
       else if (task.nodeId !== '') decisions.push(planPreassigned(task, nodes, homes));
       else unplaced.push(task);
     }
-    const groups = groupBy(unplaced, requirementsOf);
+    const groups = Map.groupBy(unplaced, requirementsOf);
     for (const group of groups.values()) {
       decisions.push(...planGroup(group, nodes, now, homes, formerNodes));
     }
@@ -168,7 +167,7 @@ export function planSchedule(
     const { decisions, left } = planReplacements(tasks, nodes, (task) => place([task]));
     return [...decisions, ...withoutOutgoing(left, nodes, outgoing, () => place(left))];
   };
-  const parts = groupBy([...pending], (task) => keepsRoom(task, homes));
+  const parts = Map.groupBy([...pending], (task) => keepsRoom(task, homes));
   const [interrupted = [], others = []] = [parts.get(true), parts.get(false)];
   const planOthers = (): Decision[] => {
     const heirs = plan(others.filter(inheritsRoom));

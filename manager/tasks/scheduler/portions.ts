@@ -25,7 +25,7 @@ export class Portions {
   take(pending: ReadonlyMap<string, Task>): Task[] {
     if (!this.isAmidPass) this.#left = [...pending.keys()].reverse();
     const tasks: Task[] = [];
-    for (let steps = 0; steps < roundStepsMax && this.isAmidPass; ) {
+    for (let steps = 0; steps < roundStepsMax && this.isAmidPass;) {
       const task = pending.get(this.#left.pop() ?? '');
       if (task === undefined) continue;
       tasks.push(task);

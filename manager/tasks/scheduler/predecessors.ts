@@ -3,7 +3,6 @@
  * reasons. `manager/tasks/orchestrator/update/make-room.ts` may then stop the old task.
  */
 
-import { getOrCreate, groupBy } from '#lib/collections';
 import type { Homes } from '#manager/state/places/homes';
 import { NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
 import { isActive } from '#proto/model/node/occupancy';
@@ -50,7 +49,7 @@ class Predecessors {
     this.#nodes = nodes;
     this.#homes = homes;
     const tasks = [...nodes.withService(serviceId)].flatMap((info) => [...info.tasks()]);
-    this.#slots = groupBy(
+    this.#slots = Map.groupBy(
       tasks.filter((it) => it.serviceId === serviceId && isActive(it)),
       slotOf,
     );
@@ -100,8 +99,7 @@ export function notePredecessors(
 ): Decision[] {
   const byRevision = new Map<string, Predecessors>();
   const predecessorsOf = ({ serviceId, specVersion }: Task): Predecessors =>
-    getOrCreate(
-      byRevision,
+    byRevision.getOrInsertComputed(
       `${serviceId}@${specVersion?.index}`,
       () => new Predecessors(serviceId, nodes, homes),
     );

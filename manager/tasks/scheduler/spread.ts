@@ -4,7 +4,6 @@
  * tasks of the service that still has a suitable node.
  */
 
-import { groupBy } from '#lib/collections';
 import type { PlacementPreference } from '#proto/gen/swarm';
 import { actualValue, isLabelKey } from '#proto/model/constraint';
 import { Candidates, type Group } from './candidates.ts';
@@ -42,7 +41,7 @@ class Branch {
       this.#leaf = new Candidates(group, pipeline, infos, []);
       return;
     }
-    const byValue = groupBy(infos, level);
+    const byValue = Map.groupBy(infos, level);
     this.#children = [...byValue.keys()].sort().map((value) => {
       const members = byValue.get(value) ?? [];
       const child = new Branch(group, pipeline, members, deeper);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { nullLogger } from '#lib/log';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
@@ -47,7 +47,7 @@ const machines = fc.array(
   { minLength: 1, maxLength: 5 },
 );
 
-test('public paths: any swarm → only nodes that miss a working node are refused, so never all', () => {
+test('public paths: any swarm → only nodes that miss a working node are refused, so never all', async () => {
   const always = fc.property(machines, (inits) => {
     const all = inits.map((init, at) => ({ ...init, id: `n${at}` }));
     const set = makeSet(all.map((one) => nodeAt(one.id, one.addr, one.canEncrypt, one)));
@@ -64,7 +64,7 @@ test('public paths: any swarm → only nodes that miss a working node are refuse
     );
     assert.equal(expected.length === 0, available.length === 0);
   });
-  fc.assert(always, { seed: 5, numRuns: 50 });
+  await fc.assert(always, { seed: 5, numRuns: 50 });
 });
 
 test('public paths: a node is cut off → it gets only the tasks that need no tunnel', () => {

@@ -111,7 +111,7 @@ export class CertificateKeeper implements Planner {
   fill(tx: WriteTx, changesMax: number): void {
     const nowMs = this.#deps.clock.now();
     const plan = plannerOf(tx, nowMs);
-    for (let cost = 0; cost < changesMax; ) {
+    for (let cost = 0; cost < changesMax;) {
       const host = this.#waiting.pop();
       if (host === undefined) return;
       if (hasUsers(tx, host)) ensureRouteAuthority(tx, nowMs, this.#deps.random);

@@ -1,7 +1,7 @@
 /** The check of a name behind redirects and proxies. No request leaves the process. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { unavailable, type WebResponse } from '#lib/acme/network';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { checkName, type NameCheckDeps } from './name-check.ts';
@@ -106,7 +106,7 @@ test('name check: any redirects → no link-local address, and only the token fr
     ),
     fc.constantFrom(path, `${path}?x`, `${path}/../../../admin`, '/'),
   );
-  const property = fc.asyncProperty(fc.array(location), async (locations) => {
+  const property = fc.property(fc.array(location), async (locations) => {
     const { requests } = await check(...locations.map((parts) => redirect(parts.join(''))));
     for (const request of requests.filter((one) => !one.startsWith('203.0.113.'))) {
       assert.equal(request, `10.0.0.1 http://inside.example.com${path}`);

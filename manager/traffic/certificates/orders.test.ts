@@ -1,7 +1,7 @@
 /** Orders and renewals against a stub authority. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { unavailable } from '#lib/acme/network';
 import { refusal } from '#lib/acme/testing/stub-authority';
 import { failure } from '#lib/acme/testing/stub-cloudflare';
@@ -76,7 +76,7 @@ test('order: an invalid stored directory → the default one is not asked instea
 
 test('order: the leader changes or the authority fails at any request → still one order', async () => {
   const faults = fc.array(fc.tuple(fc.nat(16), fc.boolean()), { minLength: 1, maxLength: 4 });
-  const property = fc.asyncProperty(faults, fc.boolean(), async (planned, isDns) => {
+  const property = fc.property(faults, fc.boolean(), async (planned, isDns) => {
     const world = new World();
     const { authority } = world;
     const name = isDns ? wildcard : host;
@@ -378,7 +378,7 @@ test("DNS: neither a name nor its wildcard CNAME is in the provider's zone → t
 
 test('Cloudflare: the leader changes at any request → one order each, and no record stays', async () => {
   const changes = fc.array(fc.integer({ min: 1, max: 12 }), { minLength: 1, maxLength: 4 });
-  const property = fc.asyncProperty(changes, async (planned) => {
+  const property = fc.property(changes, async (planned) => {
     const world = new World();
     const { cloudflare } = world;
     let isChanging = false;

@@ -3,10 +3,9 @@
  * which carries keys and challenges there and brings problems and traffic back.
  */
 
-import { getOrCreate } from '#lib/collections';
 import { explain, ShoalError } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import type { LeaderLoopDeps } from '#manager/state/loop/leader-loop';
 import type { Change, ReadTx } from '#manager/state/store/types';
 import type { EdgeUpdate } from '#proto/gen/shoal';
@@ -88,7 +87,7 @@ export class LeaderEdge
 
   async whenPublished(token: string, signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
-    const result = deferred<void>();
+    const result = Promise.withResolvers<void>();
     const look = (isLate = false): void => {
       const publication = this.#publicationOf(token);
       if (publication.kind === 'published') result.resolve();
@@ -205,7 +204,7 @@ export class LeaderEdge
 
   #updatesBetween(sent: EdgeState | undefined, wanted: EdgeState): readonly EdgeUpdate[] {
     if (wanted !== this.#serving) return updatesBetween(sent, wanted);
-    return getOrCreate(this.#updates, sent, () => updatesBetween(sent, wanted));
+    return this.#updates.getOrInsertComputed(sent, () => updatesBetween(sent, wanted));
   }
 
   #sweep(nowMs: number): void {

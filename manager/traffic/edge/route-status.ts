@@ -1,6 +1,5 @@
 /** Lists the routes with their backends, certificates and traffic, and names their problems. Pure. */
 
-import { getOrCreate, groupBy } from '#lib/collections';
 import { versionOf } from '#manager/state/store/store';
 import type { ReadTx } from '#manager/state/store/types';
 import { holdOf } from '#manager/tasks/orchestrator/holds/holds';
@@ -94,7 +93,7 @@ export function faultsOf(
     const task = view.task.get(fault.taskId);
     if (task !== undefined) faults.set(`${task.id} ${fault.port}`, { ...fault, task });
   }
-  return groupBy([...faults.values()], ({ task }) => task.serviceId);
+  return Map.groupBy([...faults.values()], ({ task }) => task.serviceId);
 }
 
 export function listRoutes(input: RouteListInput): ListRoutesResponse {
@@ -292,7 +291,7 @@ function byRoute(
   const problems = new Map<string, [Node, string][]>();
   for (const node of serving) {
     for (const [key, problem] of observed?.statusOf(node.id)?.routeProblems ?? []) {
-      getOrCreate(problems, key, () => []).push([node, problem]);
+      problems.getOrInsertComputed(key, () => []).push([node, problem]);
     }
   }
   return new Map([...problems].map(([key, entries]) => [key, grouped(entries)]));
@@ -301,7 +300,7 @@ function byRoute(
 /** Names each problem once, with the nodes that have it. */
 function grouped(problems: readonly (readonly [Node, string])[]): string {
   const failing = problems.filter(([, problem]) => problem !== '');
-  const texts = [...groupBy(failing, ([, problem]) => problem)].map(([problem, group]) => {
+  const texts = [...Map.groupBy(failing, ([, problem]) => problem)].map(([problem, group]) => {
     const names = group.map(([node]) => hostnameOf(node));
     return `${names.length > 1 ? 'nodes' : 'node'} ${listed(names)}: ${problem}`;
   });

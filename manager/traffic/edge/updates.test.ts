@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { noKeys, withUpdate } from '#agent/edge/keys';
 import { EdgeUpdate } from '#proto/gen/shoal';
 import {
@@ -30,7 +30,7 @@ const serving: fc.Arbitrary<EdgeState> = fc.record({
   challenges: fc.array(fc.tuple(names, names)).map((entries) => new Map(entries)),
 });
 
-test('edge updates: any sequence of states → the node has each one, from small messages', () => {
+test('edge updates: any sequence of states → the node has each one, from small messages', async () => {
   const states = fc.array(fc.oneof(serving, fc.constant(notServing)), { maxLength: 5 });
   const property = fc.property(states, (all) => {
     let keys = noKeys;
@@ -54,7 +54,7 @@ test('edge updates: any sequence of states → the node has each one, from small
       sent = wanted;
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 test('edge state: a node → leaves only by its label, or while it is drained for a reboot', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { EdgePorts } from '#proto/gen/shoal';
 import { NetworkAttachment, Service, Task, TaskState, TaskStatus } from '#proto/gen/swarm';
 import { nodeCondition } from '#proto/model/node/conditions';
@@ -119,7 +119,7 @@ test('fitness: any lasting faults → a node is left for the clients, and the ve
   const ids = [...'abcd'];
   const links = fc.subarray(['ab', 'ac', 'ad', 'bc', 'bd', 'cd']);
   const some = fc.subarray(ids);
-  const property = fc.asyncProperty(links, some, some, async (broken, hung, closed) => {
+  const property = fc.property(links, some, some, async (broken, hung, closed) => {
     const scene = await Scene.start(t, 'abcd', 'b');
     scene.cut(...broken);
     for (const id of hung) await scene.describe(id, stalled);

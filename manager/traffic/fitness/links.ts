@@ -1,5 +1,5 @@
 /** Combines the nodes' probes into the state of the links between the living nodes. Pure. */
-import { getOrCreate, SetMap } from '#lib/collections';
+import { SetMap } from '#lib/collections';
 import type { Node } from '#proto/gen/swarm';
 import type { Sights } from '../network-tables/sight.ts';
 
@@ -50,7 +50,7 @@ export class Links {
   #workingOf(nodeId: string): number {
     const count = (): number =>
       this.living.filter(({ id }) => id !== nodeId && this.#works(nodeId, id)).length;
-    return getOrCreate(this.#working, nodeId, count);
+    return this.#working.getOrInsertComputed(nodeId, count);
   }
 
   /** A probe and its answer test both directions, so one end that gets answers proves the link. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { sum } from '#lib/collections';
 import {
@@ -48,7 +48,7 @@ function applied(table: NetworkTable, changes: readonly TableChange[]): NetworkT
   }, table);
 }
 
-test('change log: any changes, from any version → merged blocks give the same table', () => {
+test('change log: any changes, from any version → merged blocks give the same table', async () => {
   const state = fc.constantFrom(undefined, ENDPOINT_STARTING, ENDPOINT_READY, ENDPOINT_DRAINING);
   const step = fc.tuple(fc.constantFrom(...'abcdefgh'), state);
   const steps = fc.array(step, { minLength: 1, maxLength: 150, size: 'max' });
@@ -60,7 +60,7 @@ test('change log: any changes, from any version → merged blocks give the same 
     assert.equal(now.version, all.length);
     assert.deepEqual(comparable(now), comparable(applied(before, changes.slice(from))));
   });
-  fc.assert(property, { seed: 1, numRuns: runs(50) });
+  await fc.assert(property, { seed: 1, numRuns: runs(50) });
 });
 
 test('change log: tasks start → a stream that lags gets each row once, in shared blocks', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { TablesMessage } from '#proto/gen/shoal';
@@ -75,7 +75,7 @@ describe('network tables of a large cluster', () => {
       fc.nat(size - 1),
       fc.nat(50),
     );
-    const property = fc.asyncProperty(fc.array(step, { minLength: 10 }), (steps) =>
+    const property = fc.property(fc.array(step, { minLength: 10 }), (steps) =>
       withLargeCluster(async (bench, agents) => {
         for (const [at, [kind, node, pauseMs]] of steps.entries()) {
           if (kind === 'join') await bench.addNode(`new${at}`, size + 1 + at);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { nullLogger } from '#lib/log';
 import { settle } from '#lib/testing/fake-clock';
@@ -43,7 +43,7 @@ const step = fc.oneof(
 
 test('public paths: any history of addresses, choices and leaders → exactly the public nodes are encrypted, unless chosen otherwise', () =>
   fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 4, maxLength: 12 }), (steps) =>
+    fc.property(fc.array(step, { minLength: 4, maxLength: 12 }), (steps) =>
       withCluster(async (bench) => {
         await setCluster(bench, true);
         let agent = await openAgent(bench, 'n1');

@@ -1,7 +1,7 @@
 /** The edges take part in a drain: a task stops when its requests have ended. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { Annotations, NodeStatusState, ServiceSpec, TaskState } from '#proto/gen/swarm';
 import { Drains } from './drains.ts';
@@ -54,9 +54,9 @@ test('drain: the node with the request goes down → drained at once', () =>
     assert.equal(first?.drained.has('r1'), true);
   }));
 
-test('drain: any times → ends when both waits are over, and a timer is due by then', () => {
+test('drain: any times → ends when both waits are over, and a timer is due by then', async () => {
   const time = fc.integer({ min: 1, max: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(time, time, time, time, (deadlineMs, requestsMs, appliedMs, idleMs) => {
       const drains = new Drains(deadlineMs);
       const terms = { requestsMs, isReplaced: false };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { applyMessage, withoutPatches } from '#agent/tables/apply';
 import { must } from '#lib/assert';
 import {
@@ -50,7 +50,7 @@ function received(before: NetworkTable, fields: Partial<TablesMessage>): object 
   return { ...comparable(table), version: table.version };
 }
 
-test('resume: any two tables → a patch gives the node what the whole table gives it', () => {
+test('resume: any two tables → a patch gives the node what the whole table gives it', async () => {
   const kinds = fc.array(fc.nat(4), { minLength: 20, maxLength: 200, size: 'max' });
   const edits = fc.array(fc.tuple(fc.nat(199), fc.nat(4)), { maxLength: 6 });
   let patched = 0;
@@ -69,7 +69,7 @@ test('resume: any two tables → a patch gives the node what the whole table giv
     patched++;
     assert.deepEqual(received(before, { patches: [patch] }), received(before, { tables: [now] }));
   });
-  fc.assert(property, { seed: 3, numRuns: runs(100) });
+  await fc.assert(property, { seed: 3, numRuns: runs(100) });
   assert.ok(patched > 10);
 });
 

@@ -3,7 +3,7 @@
  * the tables once for all of them.
  */
 
-import { getOrCreate, SetMap } from '#lib/collections';
+import { SetMap } from '#lib/collections';
 import type { Change, Commit, ReadTx, Store } from '#manager/state/store/types';
 import { usersOf } from '#manager/tasks/orchestrator/holds/holds';
 import type { Cluster, Network, Node, Service } from '#proto/gen/swarm';
@@ -363,6 +363,6 @@ export class Tables {
   }
 
   #staleOf(networkId: string): StaleRows {
-    return getOrCreate(this.#stale, networkId, () => new StaleRows());
+    return this.#stale.getOrInsertComputed(networkId, () => new StaleRows());
   }
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
-import { abortable, type Deferred, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import { type NodeVerification, VerifyNetworksResponse } from '#proto/gen/shoal';
 import { NodeStatusState } from '#proto/gen/swarm';
@@ -10,7 +10,7 @@ import { verificationsMax, verifyCallsMax, verifyDeadlineMs } from './limits.ts'
 import { withCluster } from './testing/small-cluster.ts';
 import { context, type TablesBench } from './testing/tables-bench.ts';
 
-type Calls = Map<string, Deferred<Partial<VerifyNetworksResponse>>>;
+type Calls = Map<string, PromiseWithResolvers<Partial<VerifyNetworksResponse>>>;
 
 /** Lets the nodes take calls. Returns the calls that they get, by node id. */
 function listen(bench: TablesBench, ...nodeIds: readonly string[]): Calls {
@@ -18,7 +18,7 @@ function listen(bench: TablesBench, ...nodeIds: readonly string[]): Calls {
   for (const id of nodeIds) {
     bench.agents.set(id, {
       verifyNetworks: async ({ tableVersions }, options) => {
-        const call = deferred<Partial<VerifyNetworksResponse>>();
+        const call = Promise.withResolvers<Partial<VerifyNetworksResponse>>();
         calls.set(id, call);
         const answer = await abortable(call.promise, must(options?.signal, 'calls can be ended'));
         return VerifyNetworksResponse.create({ applied: tableVersions, ...answer });

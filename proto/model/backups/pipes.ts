@@ -97,7 +97,7 @@ class Rewriter {
     let text = this.#take(/\n/y);
     if (text === undefined) return undefined;
     for (const { line: last, stripsTabs } of this.#delimiters.splice(0)) {
-      for (let line: string | undefined; line !== last; ) {
+      for (let line: string | undefined; line !== last;) {
         text += line = this.#expect(/[^\n]*\n|[^\n]+/y);
         line = line.replace(stripsTabs ? /^\t*|\n/g : '\n', '');
       }

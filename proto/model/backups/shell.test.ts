@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { withCheckedPipes } from './pipes.ts';
 import { shellFor } from './shell.ts';
 
@@ -28,12 +28,12 @@ test('shell: a pipe that cannot be checked → only a shell with pipefail runs i
   }
 });
 
-test('shell: any text → the rewriting ends, and changes nothing but pipes', () => {
+test('shell: any text → the rewriting ends, and changes nothing but pipes', async () => {
   const parts = [...' \n;&()<>\'"`\\#a{}$', '||', '$(', '<<', 'case ', ' in ', 'esac', 'if ', 'fi'];
   const texts = fc.array(fc.constantFrom(...parts)).map((words) => `${words.join('')}||`);
   const isKept = (text: string): boolean => {
     const result = withCheckedPipes(text) ?? text;
     return result === text || result.includes('echo $?');
   };
-  fc.assert(fc.property(texts, isKept), { seed: 1, numRuns: 50 });
+  await fc.assert(fc.property(texts, isKept), { seed: 1, numRuns: 50 });
 });

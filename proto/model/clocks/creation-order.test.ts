@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Meta } from '#proto/gen/swarm';
 import { timestampOfMs } from '../time.ts';
 import { compareCreation, correctedCreations } from './creation-order.ts';
@@ -16,7 +16,7 @@ test('creation order: versions decide, times only without them; unstored objects
   assert.equal(compareCreation({ meta: undefined }, { meta: undefined }), 0);
 });
 
-test('corrected creations: any times → in the order of the versions, and none in the future', () => {
+test('corrected creations: any times → in the order of the versions, and none in the future', async () => {
   const time = fc.nat(10_000);
   const property = fc.property(fc.array(time), time, (times, nowMs) => {
     const objects = times.map((ms, index) => created(index + 1, ms));
@@ -27,7 +27,7 @@ test('corrected creations: any times → in the order of the versions, and none 
       shown.toSorted((a, b) => a - b),
     );
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 test('corrected creations: a clock was ahead for a while → only its times move, at their distance', () => {

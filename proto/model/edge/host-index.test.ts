@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Annotations, Service, ServiceSpec } from '#proto/gen/swarm';
 import { HostClaims } from './host-claims.ts';
 import { hostKeysOf, rivalKeysOf } from './host-index.ts';
@@ -10,7 +10,7 @@ function specOf(host: string): ServiceSpec {
   return ServiceSpec.create({ annotations });
 }
 
-test('host keys: any two hosts → they share a key exactly if two stacks cannot have them', () => {
+test('host keys: any two hosts → they share a key exactly if two stacks cannot have them', async () => {
   const host = fc.constantFrom('a.test', 'x.a.test', 'y.a.test', '*.a.test', '*.x.a.test', 'local');
   const property = fc.property(host, host, fc.boolean(), (stored, wanted, isPrevious) => {
     const service = Service.create({ [isPrevious ? 'previousSpec' : 'spec']: specOf(stored) });
@@ -21,5 +21,5 @@ test('host keys: any two hosts → they share a key exactly if two stacks cannot
       claims.rivalOf('other', { host: wanted, path: '' }) !== undefined,
     );
   });
-  fc.assert(property, { seed: 1, numRuns: 50, examples: [['x.a.test', '*.a.test', true]] });
+  await fc.assert(property, { seed: 1, numRuns: 50, examples: [['x.a.test', '*.a.test', true]] });
 });

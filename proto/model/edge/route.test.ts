@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runs } from '#test/support/runs';
 import { parseRoute, type Route, routeKey } from './route.ts';
 
@@ -71,13 +71,13 @@ function accepted(text: string): Route | undefined {
   }
 }
 
-test('route: any character anywhere → refused, or a key of safe characters that parses to itself', () => {
+test('route: any character anywhere → refused, or a key of safe characters that parses to itself', async () => {
   const inserted = fc.oneof(
     fc.constantFrom(...' \t\r\n\0;#\\\'"$%{}<>,/:.*@?\u212a\uff0f\uff1b\u3002\u00ad\u200b'),
     fc.string({ unit: 'binary', maxLength: 2 }),
   );
   const bases = fc.constantFrom('*.shop.test/a/b:80', 'bü.test', 'x');
-  fc.assert(
+  await fc.assert(
     fc.property(bases, fc.nat(20), inserted, (base, at, piece) => {
       const route = accepted(base.slice(0, at) + piece + base.slice(at));
       if (route === undefined) return;

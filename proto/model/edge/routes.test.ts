@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   Annotations,
   ClusterSpec,
@@ -88,7 +88,7 @@ test('routes: invalid stored labels → refused when new, and otherwise left out
   assert.equal(portFor({ routePorts: {} }, 'constructor'), undefined);
 });
 
-test('routes: any stored services → each route is served once, and each host by one stack', () => {
+test('routes: any stored services → each route is served once, and each host by one stack', async () => {
   const keys = ['a.x.test', 'a.x.test/p', 'b.x.test', '*.x.test', 'c.a.x.test', 'x.test'];
   const entry = fc.record({
     stack: fc.constantFrom('', 'shop', 'bank'),
@@ -97,7 +97,7 @@ test('routes: any stored services → each route is served once, and each host b
   });
   const overlap = (a: string, b: string): boolean =>
     a === b || (a === '*.x.test' && /^[ab]\.x\.test$/.test(b));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(entry, { maxLength: 6 }), (entries) => {
       const services = entries.map(({ stack, routes, isHeld }, at) => {
         const spec = routed(routes.join(), {}, { [stackLabel]: stack });

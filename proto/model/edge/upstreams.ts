@@ -2,7 +2,6 @@
  * The services behind a route. Requests need a service if a routed service of its stack depends on it,
  * directly or through others, and if its tasks accept connections. Such a service is an *upstream*.
  */
-import { getOrCreate } from '#lib/collections';
 import type { UpstreamStatus } from '#proto/gen/swarm';
 import { stackLabel } from '../access/roles.ts';
 import { readStored } from '../settings/read.ts';
@@ -53,7 +52,8 @@ export function findUpstreams<M extends Member>(members: readonly M[]): Map<M, P
   const byName = new Map(members.map((member) => [member.name.toLowerCase(), member]));
   const found = new Map<M, M[]>();
   for (const front of members.filter(({ isRouted }) => isRouted)) {
-    for (const member of neededBy(front, byName)) getOrCreate(found, member, () => []).push(front);
+    for (const member of neededBy(front, byName))
+      found.getOrInsertComputed(member, () => []).push(front);
   }
   return new Map(
     [...found]

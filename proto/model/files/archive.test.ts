@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { posix } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
 import { runs } from '#test/support/runs';
 import { type ArchiveEntry, packArchive, unpackArchive } from './archive.ts';
@@ -34,7 +34,7 @@ test('archives: a piece is missing or added, or a mode has setuid → refused', 
   assert.throws(() => unpackArchive(packArchive([{ ...top, mode: 0o4755 }])), /mode/);
 });
 
-test('archives: any paths → refused, or each entry lies in a folder of the archive', () => {
+test('archives: any paths → refused, or each entry lies in a folder of the archive', async () => {
   const paths = fc
     .array(fc.constantFrom('a', 'b', '..', '.', ''), { maxLength: 3 })
     .map((parts) => parts.join('/'));
@@ -56,7 +56,7 @@ test('archives: any paths → refused, or each entry lies in a folder of the arc
     }
     accepted += read.length - 1;
   });
-  fc.assert(property, { seed: 1, numRuns: runs(3000) });
+  await fc.assert(property, { seed: 1, numRuns: runs(3000) });
   assert.ok(accepted > 0);
 });
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ContainerSpec } from '#proto/gen/swarm';
 import { parseGpus } from './gpus.ts';
 import { neededBy } from './policy.ts';
@@ -37,7 +37,7 @@ describe('host access', () => {
     }
   });
 
-  test('any labels → each access that they give needs its permission', () => {
+  test('any labels → each access that they give needs its permission', async () => {
     const values = {
       'shoal.privileged': fc.constantFrom('true', 'false'),
       'shoal.devices': fc.constantFrom('', ',', ' /dev/null', 'a.com/b=c'),
@@ -51,6 +51,6 @@ describe('host access', () => {
       assert.ok(needed.includes('devices') || [devices, cdiDevices, gpus].flat().length === 0);
       assert.ok(needed.includes('host-namespaces') || namespaces.length === 0);
     });
-    fc.assert(property, { seed: 1, numRuns: 50 });
+    await fc.assert(property, { seed: 1, numRuns: 50 });
   });
 });

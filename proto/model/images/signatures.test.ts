@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { plainPrefix, readRules } from './signature-label.ts';
 import { coverOf } from './signatures.ts';
 
@@ -8,7 +8,7 @@ function prefixFor(name: string, ...prefixes: readonly string[]): string | undef
   return coverOf(readRules(prefixes.map((prefix) => `${prefix}=key`).join(',')), name)?.prefix;
 }
 
-test('rules: any spelling of a prefix → covers every spelling of its repository', () => {
+test('rules: any spelling of a prefix → covers every spelling of its repository', async () => {
   const hub = ['', 'docker.io/', 'index.docker.io/', 'Registry-1.Docker.IO:443/'];
   const groups = [
     hub.flatMap((host) => [`${host}nginx`, `${host}library/nginx`]),
@@ -20,7 +20,7 @@ test('rules: any spelling of a prefix → covers every spelling of its repositor
   const property = fc.property(fc.oneof(...pairs), ends, ([prefix, name], end) => {
     assert.notEqual(prefixFor(`${name}${end}`, prefix), undefined);
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 test('rules: a prefix → ends between segments, and the longest decides', () => {

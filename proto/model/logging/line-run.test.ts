@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Merge } from '#lib/merge/merge';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { type LineRun, runAfter, runBytes, splitRun, timeOfLine } from './line-run.ts';
@@ -23,18 +23,18 @@ function linesOf(run: LineRun | undefined): readonly string[] {
 
 const anyRun = fc.tuple(fc.nat(15), fc.nat(10)).map(([ns, more]) => runAt(ns, more));
 
-test('line run: resumed after any time → exactly the later lines', () => {
+test('line run: resumed after any time → exactly the later lines', async () => {
   const property = fc.property(anyRun, fc.nat(30).map(timeAt), (run, time) => {
     const later = linesOf(run).filter((line) => line > time);
     assert.deepEqual(linesOf(runAfter(run, time)), later);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('line run: overlapping runs are merged → each line once, in the order of time', async () => {
   const limits = { pastMs: 1, liveMs: 1, bytesMax: 2_000, batchBytesMax: 1_000 };
   const traits = { timeOf: ({ time }: LineRun) => time, bytesOf: runBytes, split: splitRun };
-  const property = fc.asyncProperty(fc.array(anyRun, { maxLength: 4 }), async (runs) => {
+  const property = fc.property(fc.array(anyRun, { maxLength: 4 }), async (runs) => {
     const merge = new Merge<LineRun>(limits, traits, { clock: new FakeClock() });
     for (const run of runs) {
       merge.add(async function* () {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   ConfigReference,
   ContainerSpec,
@@ -27,7 +27,7 @@ const dns = (init: Partial<ContainerSpecDNSConfig>): Partial<ContainerSpec> => (
 });
 
 describe('identity of containers: lists', () => {
-  test('any order of the lists that clients sort or shuffle → the same container', () => {
+  test('any order of the lists that clients sort or shuffle → the same container', async () => {
     const names = ['a', 'b', 'c', 'd'];
     const specOf = (order: readonly string[]): [TaskSpec, EndpointSpec] => {
       const files = order.map((name) => ({ file: FileTarget.create({ name }) }));
@@ -55,7 +55,7 @@ describe('identity of containers: lists', () => {
       return [taskOf(container, task), EndpointSpec.create({ ports })];
     };
     const [task, endpoint] = specOf(names);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(names, { minLength: 3 }), (order) => {
         const [other, ports] = specOf(order);
         const isWhole = order.length === names.length;

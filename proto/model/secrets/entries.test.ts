@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { messageOf } from '#lib/errors';
 import { argumentBytesMax } from '../limits.ts';
 import { secretEntries } from './entries.ts';
@@ -44,9 +44,9 @@ test('data that cannot be a variable → refused with the reason', () => {
   assert.equal(secretEntries(single, longest, []).entries.length, 1);
 });
 
-test('any data → no error quotes it', () => {
+test('any data → no error quotes it', async () => {
   const piece = fc.constantFrom('hunter2', '=', '\n', '\r', ' ', '\0', '\xff', '#', 'PLAIN');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece), fc.constantFrom(single, envFile), (pieces, variable) => {
       try {
         secretEntries(variable, Buffer.from(pieces.join(''), 'latin1'), ['PLAIN=1']);

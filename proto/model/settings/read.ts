@@ -25,8 +25,7 @@ export function parseLabel<T>(name: string, parse: () => T, carrier?: Carrier): 
 }
 
 type Value<S extends Setting> =
-  | ReturnType<S['type']['parse']>
-  | (S extends { initial: string } ? never : undefined);
+  ReturnType<S['type']['parse']> | (S extends { initial: string } ? never : undefined);
 
 /** Returns the value of a setting, or its default. Throws `invalid_argument` with the label. */
 export function read<S extends Setting>(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ContainerSpec, Mount, MountVolumeOptions, ServiceSpec, TaskSpec } from '#proto/gen/swarm';
 import { parseLabels, plainLabels, withPlainSettings } from './spelling.ts';
 import { allSettings, type Labels } from './table.ts';
@@ -56,7 +56,7 @@ test('spelling: every word of every setting, in upper case → that word', () =>
   }
 });
 
-test('spelling: any valid text → the same meaning', () => {
+test('spelling: any valid text → the same meaning', async () => {
   const parts = ['1', '30', 'm', 'h', 'd', '%:', ',', ' ', '\n', 'a.test', 'daily=', 'pid', 'none'];
   const texts = fc.array(fc.constantFrom(...parts), { maxLength: 5 }).map((all) => all.join(''));
   const rows = allSettings.filter(({ name }) => !name.endsWith('schedule'));
@@ -71,7 +71,7 @@ test('spelling: any valid text → the same meaning', () => {
       assert.deepEqual(type.parse(plain(name, text) ?? ''), before, name);
     }
   };
-  fc.assert(fc.property(texts, keepsMeaning), { seed: 1, numRuns: 50 });
+  await fc.assert(fc.property(texts, keepsMeaning), { seed: 1, numRuns: 50 });
 });
 
 test('spelling: a service → all its labels; those stored with that text stay invalid', () => {

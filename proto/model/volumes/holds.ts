@@ -1,5 +1,4 @@
 /** Finds the volumes with which no task may start: those that must rest, and outdated copies. */
-import { groupBy } from '#lib/collections';
 import {
   type FormerCopy,
   type Node,
@@ -113,7 +112,7 @@ function formerCopies(view: ResourceView): ReadonlyMap<string, readonly Former[]
     .all(view)
     .flatMap((record) => record.formerCopies.map((copy) => ({ record, copy })))
     .filter(({ record, copy }) => copy.nodeId !== record.nodeId);
-  return groupBy(all, ({ record, copy }) => `${copy.nodeId}/${record.name}`);
+  return Map.groupBy(all, ({ record, copy }) => `${copy.nodeId}/${record.name}`);
 }
 
 /**

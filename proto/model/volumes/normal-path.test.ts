@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { posix } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ContainerSpec, Mount, MountType, TaskSpec } from '#proto/gen/swarm';
 import { isDataPath } from './data-mounts.ts';
 import { keepsData } from './folders.ts';
 import { dataPathsOf, mountsSource } from './local-data.ts';
 import { normalPath, normalSource } from './normal-path.ts';
 
-test('normalPath: any path → what posix.resolve gives', () => {
+test('normalPath: any path → what posix.resolve gives', async () => {
   const parts = fc.array(fc.constantFrom('', '.', '..', 'a', '.b'));
-  fc.assert(
+  await fc.assert(
     fc.property(parts, (all) => normalPath(all.join('/')) === posix.resolve('/', all.join('/'))),
     { seed: 1 },
   );

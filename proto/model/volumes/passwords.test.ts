@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isMasked, withMaskedMounts, withoutPasswords } from './passwords.ts';
 
 test('options of shares and plugins → only their passwords are hidden', () => {
@@ -28,7 +28,7 @@ test('options of shares and plugins → only their passwords are hidden', () => 
   }
 });
 
-test('JSON with mounts: any password and any other text → only the password changes', () => {
+test('JSON with mounts: any password and any other text → only the password changes', async () => {
   const texts = fc.array(fc.constantFrom('"', '\\', '{', '}', 'a', ',"DriverConfig":{'));
   const check = fc.property(texts, (parts) => {
     const text = parts.join('');
@@ -36,5 +36,5 @@ test('JSON with mounts: any password and any other text → only the password ch
       JSON.stringify([text, { DriverConfig: { Name: text, Options: { password, type: text } } }]);
     assert.equal(withMaskedMounts(jsonWith(`x${text}`)), jsonWith('***'));
   });
-  fc.assert(check, { seed: 1, numRuns: 50 });
+  await fc.assert(check, { seed: 1, numRuns: 50 });
 });

@@ -1,6 +1,5 @@
 /** Images of this node as the API shows them: one entry per image id, with all its names. */
 
-import { groupBy } from '#lib/collections';
 import { ShoalError, unlessInvalid } from '#lib/errors';
 import type { DamagedImage, ImageInfo } from '#machine/images/types';
 import {
@@ -82,7 +81,7 @@ function distinct(values: readonly (string | undefined)[]): readonly string[] {
 
 /** Groups images by id, in the order in which the ids first appear. */
 export function groupImages(images: readonly ImageInfo[]): readonly NamedImage[] {
-  const groups = groupBy(images, ({ configDigest }) => configDigest);
+  const groups = Map.groupBy(images, ({ configDigest }) => configDigest);
   // An id is a hash over the parent's id, so parents form no cycle.
   const named = (id: string): NamedImage | undefined => {
     const group = groups.get(id) ?? [];

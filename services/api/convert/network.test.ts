@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   Annotations,
   Driver,
@@ -45,8 +45,8 @@ const body = fc.record(
 );
 
 describe('networkSpec', () => {
-  test('any body: decoded, serialized and encoded again → unchanged', () => {
-    fc.assert(
+  test('any body: decoded, serialized and encoded again → unchanged', async () => {
+    await fc.assert(
       fc.property(body, (json) => {
         const spec = NetworkSpec.decode(NetworkSpec.encode(networkSpec.decode(json, '')));
         assert.deepEqual(networkSpec.encode(spec), json);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
 import { humanDuration } from '#lib/text/human-duration';
 import { plainImageConfig } from '#machine/runtime/testing/defaults';
@@ -118,7 +118,7 @@ describe('node', () => {
     });
   });
 
-  test('spec: any, encoded and decoded → unchanged; membership stays accepted', () => {
+  test('spec: any, encoded and decoded → unchanged; membership stays accepted', async () => {
     const word = fc.stringMatching(/^[a-z]{1,6}$/);
     const spec = fc.record(
       {
@@ -129,7 +129,7 @@ describe('node', () => {
       },
       { requiredKeys: ['Labels', 'Role', 'Availability'] },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(spec, (json) => {
         const stored = NodeSpec.decode(NodeSpec.encode(nodeSpec.decode(plain(json), '')));
         assert.equal(stored.membership, NodeSpecMembership.ACCEPTED);

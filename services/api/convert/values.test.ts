@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bytes, duration, float32, textMap } from './values.ts';
 
 describe('values', () => {
-  test('float32: any multiple of 0.001 → shown as it was sent', () => {
-    fc.assert(
+  test('float32: any multiple of 0.001 → shown as it was sent', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 100_000 }), (thousandths) => {
         const sent = thousandths / 1000;
         assert.equal(float32.encode(float32.decode(sent, '')), sent);
@@ -13,16 +13,16 @@ describe('values', () => {
     );
   });
 
-  test('duration: any number of nanoseconds → the same number', () => {
-    fc.assert(
+  test('duration: any number of nanoseconds → the same number', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), (ns) => {
         assert.equal(duration.encode(duration.decode(ns, '')), ns);
       }),
     );
   });
 
-  test('bytes: any bytes → base64 and back', () => {
-    fc.assert(
+  test('bytes: any bytes → base64 and back', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), (data) => {
         assert.deepEqual(bytes.decode(bytes.encode(data), ''), data);
       }),

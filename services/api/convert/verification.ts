@@ -1,6 +1,5 @@
 /** The nodes' reports on their networks, as `/shoal/v1/networks/verify` shows them. */
 
-import { groupBy } from '#lib/collections';
 import type { NodeVerification } from '#proto/gen/shoal';
 import { parseDifferences } from '#proto/model/mesh/verification';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
@@ -35,7 +34,7 @@ function nodeJson(node: NodeVerification, nameOf: NameOf) {
 
 /** Networks and their nodes, sorted by name. */
 export function verificationsJson(nodes: readonly NodeVerification[], nameOf: NameOf) {
-  const networks = groupBy(nodes, ({ networkId }) => networkId);
+  const networks = Map.groupBy(nodes, ({ networkId }) => networkId);
   const list = [...networks].map(([id, members]) => ({
     ID: id,
     Name: members[0]?.networkName ?? '',

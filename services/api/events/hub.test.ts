@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
-import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { ContainerEvent } from '#machine/runtime/types';
 import { Harness, type Loose, type Reply } from '../testing/harness.ts';
@@ -77,7 +76,7 @@ describe('events of this node', () => {
   });
 
   test('a slow look-up for one event → later events of routes wait for it', async (t) => {
-    const found = deferred<typeof info>();
+    const found = Promise.withResolvers<typeof info>();
     t.mock.method(harness.backend.runtime.containers, 'inspect', () => found.promise, { times: 1 });
     emit({ kind: 'create', id });
     await harness.call('POST', '/containers/web/resize?h=24&w=80');

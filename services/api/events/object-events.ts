@@ -10,15 +10,7 @@ type Attributes = EventDetails['attributes'];
 export type EventNetwork = LocalNetwork;
 
 export type ImageAction =
-  | 'create'
-  | 'delete'
-  | 'import'
-  | 'load'
-  | 'pull'
-  | 'push'
-  | 'save'
-  | 'tag'
-  | 'untag';
+  'create' | 'delete' | 'import' | 'load' | 'pull' | 'push' | 'save' | 'tag' | 'untag';
 
 /** As in Docker, `id` is the name for `pull` and `push`, and the labels are attributes. */
 export function imageEvent(

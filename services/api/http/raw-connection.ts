@@ -83,7 +83,7 @@ export async function upgradeSource(
 
 async function readExactly(socket: Duplex, length: number, signal: AbortSignal): Promise<Buffer> {
   const parts: Buffer[] = [];
-  for (let left = length; left > 0; ) {
+  for (let left = length; left > 0;) {
     // Take what is there: while unread bytes are buffered, `readable` fires without any wait.
     const part: Buffer | null = socket.read(Math.min(left, socket.readableLength || left));
     if (part === null) await moreInput(socket, signal);

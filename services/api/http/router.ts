@@ -2,7 +2,6 @@
  * Finds the route for a request. In a pattern, `{name}` matches one segment of the path and
  * `{name*}` matches several, for image names, which contain slashes. Earlier routes win.
  */
-import { groupBy } from '#lib/collections';
 import type { Role } from '#proto/model/access/roles';
 import { refusedAs } from '#proto/model/reasons/refusals';
 import type { Answer } from './answer.ts';
@@ -97,7 +96,7 @@ export class Router<Deps> {
   readonly #routes: ReadonlyMap<string, readonly Compiled<Deps>[]>;
 
   constructor(routes: readonly Route<Deps>[]) {
-    this.#routes = groupBy(routes.map(compile), ({ route }) => firstPart(route.pattern));
+    this.#routes = Map.groupBy(routes.map(compile), ({ route }) => firstPart(route.pattern));
   }
 
   /**

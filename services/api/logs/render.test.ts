@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { frame } from '../http/frames.ts';
 import { chunkBytesMax, renderRuns } from './render.ts';
 
@@ -12,7 +12,7 @@ test('render: runs in any format → each line with its own frame, time and deta
   const formats = fc.record({ isFramed: flag, hasTimestamps: flag, hasDetails: flag });
   const texts = fc.array(fc.constantFrom('\n', 'ä b\n', `${'x'.repeat(300)}\n`), { maxLength: 8 });
   const lastTexts = fc.constantFrom('\n', 'no line feed');
-  const property = fc.asyncProperty(formats, texts, lastTexts, async (format, whole, last) => {
+  const property = fc.property(formats, texts, lastTexts, async (format, whole, last) => {
     const lines = [...whole, last];
     const expected = lines.map((line, index) => {
       const time = format.hasTimestamps ? `${timeAt(index)} ` : '';

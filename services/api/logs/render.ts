@@ -89,7 +89,7 @@ interface Part {
 function* partsOf(whole: StreamRun, details: Uint8Array, format: LogFormat): Generator<Part> {
   const prefix = prefixBytes(whole, details, format);
   const linesMax = Math.max(1, Math.floor(chunkBytesMax / prefix));
-  for (let rest: StreamRun | undefined = whole; rest !== undefined; ) {
+  for (let rest: StreamRun | undefined = whole; rest !== undefined;) {
     const halves: readonly [StreamRun, StreamRun] | undefined =
       rest.moreLines < linesMax ? undefined : splitRun(rest, timeOfLine(rest, linesMax - 1));
     const run: StreamRun = halves?.[0] ?? rest;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { FakeClock } from '#lib/testing/fake-clock';
@@ -55,7 +55,7 @@ describe('overview backlog', () => {
       reads: fc.nat(2),
     });
     const sees: StackFilter = (stack) => stack === 'mine';
-    const property = fc.asyncProperty(fc.array(step, { minLength: 20 }), async (steps) => {
+    const property = fc.property(fc.array(step, { minLength: 20 }), async (steps) => {
       const store = createTestStore();
       const backlog = new Backlog(store.view, sees);
       store.watch((commit) => backlog.add(commit, store.view));

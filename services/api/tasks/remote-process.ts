@@ -2,7 +2,7 @@
 
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Client } from '#lib/rpc/types';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import type { ExecOrigin } from '#machine/containers/exec-record';
 import type { ContainerProcess, OutputChunk, ProcessRequest } from '#machine/runtime/process';
 import {
@@ -60,7 +60,7 @@ export async function startInTask(
   if ((await rest.next()).done === true) {
     throw new ShoalError('internal', 'the node did not start the command');
   }
-  const exit = deferred<number>();
+  const exit = Promise.withResolvers<number>();
   const left = new AbortController();
   const output = {
     close: () => {

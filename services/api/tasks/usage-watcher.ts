@@ -1,9 +1,7 @@
 /** Collects what tasks on any nodes use, for `service stats`. Follows new and moved tasks. */
 import { type Clock, sleep } from '#lib/clock';
-import { getOrCreate } from '#lib/collections';
 import { isShoalError, type ShoalError } from '#lib/errors';
 import type { Client } from '#lib/rpc/types';
-import { type Deferred, deferred } from '#lib/signal';
 import { type AgentService, createWatchTaskUsageRequest, type TaskUsage } from '#proto/gen/shoal';
 import type { PlacedTask } from './choose.ts';
 
@@ -28,7 +26,7 @@ interface NodeStream {
   readonly taskIds: string;
   readonly stop: AbortController;
   /** Resolves with the first answer or failure. */
-  readonly answered: Deferred<void>;
+  readonly answered: PromiseWithResolvers<void>;
   usages: readonly TaskUsage[];
   problem: string | undefined;
 }
@@ -94,7 +92,7 @@ function followTasks(
   deps: UsageWatcherDeps,
 ): void {
   const wanted = new Map<string, string[]>();
-  for (const { task } of tasks) getOrCreate(wanted, task.nodeId, () => []).push(task.id);
+  for (const { task } of tasks) wanted.getOrInsertComputed(task.nodeId, () => []).push(task.id);
   for (const [nodeId, { taskIds, problem, stop }] of streams) {
     if (problem === undefined && wanted.get(nodeId)?.join() === taskIds) continue;
     stop.abort();
@@ -105,7 +103,7 @@ function followTasks(
     const stream: NodeStream = {
       taskIds: taskIds.join(),
       stop: new AbortController(),
-      answered: deferred(),
+      answered: Promise.withResolvers(),
       usages: [],
       problem: undefined,
     };

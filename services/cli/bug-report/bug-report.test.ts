@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, stat, symlink, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { tracesOf } from '#services/doctor/read/traces';
@@ -112,7 +112,7 @@ test('report: a secret in every field and message that may have one → never in
   const places = ['@', '"@"', "'@'", '(@)', '--key=@', 'web:@', 'web.@', 'port @', 'no-@', '\n@\n'];
   const around = fc.array(fc.constantFrom(...places, 'nats://u:@/', 'failed:', 'web', '"', 'at'));
   await fc.assert(
-    fc.asyncProperty(secrets, around, async (secret, pieces) => {
+    fc.property(secrets, around, async (secret, pieces) => {
       const text = ['exit (3)', ...pieces, '@'].join(' ').split('@').join(secret);
       const answers = answersWith(secret, text);
       const report = await reportOf(answers);

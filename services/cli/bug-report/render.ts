@@ -1,6 +1,5 @@
 /** Turns the collected parts into the text of a bug report, which is YAML. Pure. */
 import { Document, isCollection, visit } from 'yaml';
-import { groupBy } from '#lib/collections';
 import type { Part } from './collect.ts';
 import { harmlessText, type Known } from './free-text.ts';
 import { pick, type Strings } from './shape.ts';
@@ -91,7 +90,7 @@ function renderPart(
 /** Each reason for which parts are missing, after the names of those parts. */
 export function failuresOf(parts: readonly Part[]): readonly (readonly [string, string])[] {
   const failed = parts.filter((part) => 'failure' in part);
-  const groups = [...groupBy(failed, ({ failure }) => failure)];
+  const groups = [...Map.groupBy(failed, ({ failure }) => failure)];
   return groups.map(([why, group]) => [group.map(({ name }) => name).join(', '), why]);
 }
 

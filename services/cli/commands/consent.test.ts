@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { refusedHeader } from '#proto/model/reasons/refusals';
 import { backup, on, operation } from '../testing/operations.ts';
 import { type Answers, type Seen, shoal } from '../testing/shoal.ts';
@@ -153,7 +153,7 @@ for (const { line, answers, answersToFlag = answers, isHarmful, changes } of cas
   const outcome = isHarmful ? 'goes on only with consent' : 'goes on without a question';
   test(`${line.replace(file, 'FILE')}: any user → ${outcome}`, () =>
     fc.assert(
-      fc.asyncProperty(anyUser, async ({ hasFlag, isTerminal, input }) => {
+      fc.property(anyUser, async ({ hasFlag, isTerminal, input }) => {
         const words = [...line.split(' '), ...(hasFlag ? ['--yes'] : [])];
         const options = { answers: hasFlag ? answersToFlag : answers, isTerminal, input };
         const { code, err, seen } = await shoal(words, options);

@@ -1,6 +1,5 @@
 /** The table of tasks that `service ps` and `node ps` print: newest first, failures indented. */
 
-import { groupBy } from '#lib/collections';
 import { ago, capitalize, ellipsis, shortId } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
@@ -33,7 +32,7 @@ function referenceOf({ Spec }: TaskJson): string {
 
 /** Returns a function that keeps the start of the digest if the tasks have several for one tag. */
 function distinctImages(tasks: readonly TaskJson[]): (task: TaskJson) => string {
-  const byTag = groupBy([...new Set(tasks.map(referenceOf))], imageOf);
+  const byTag = Map.groupBy([...new Set(tasks.map(referenceOf))], imageOf);
   return (task) => {
     const [tag = '', digest] = referenceOf(task).split('@sha256:');
     const isAmbiguous = digest !== undefined && (byTag.get(tag)?.length ?? 0) > 1;

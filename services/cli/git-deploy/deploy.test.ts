@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { dockerConfigOf } from '#lib/git/registry-logins';
-import { deferred } from '#lib/signal';
 import type { GitOutcome } from '#proto/model/git/order';
 import { makeImage } from '#services/api/testing/objects';
 import { digestOf, Pushes } from './testing/pushes.ts';
@@ -164,7 +163,7 @@ test('a push: cancelled in its rollout → rolled back, in one log', async (t) =
 test('a push: cancelled, and its process dies → the next one only rolls it back', async (t) => {
   const pushes = await Pushes.start(t);
   await pushes.push(compose('web: {image: "a:1"}'));
-  const died = deferred<void>();
+  const died = Promise.withResolvers<void>();
   void pushes.push(compose('web: {image: "a:2"}'), () => new Promise(() => died.resolve()));
   await died.promise;
   await pushes.run('stack cancel shop');

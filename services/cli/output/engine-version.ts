@@ -3,7 +3,6 @@
  * left.
  */
 
-import { groupBy } from '#lib/collections';
 import { compareNatural } from '#lib/text/natural';
 import { isDockerVersion } from '#proto/model/engine-version';
 import type { NodeJson } from '#services/api-types/cluster';
@@ -27,7 +26,7 @@ export function markedVersion(version: string, newest: string): string {
 /** A line for each version, newest first, with the names of its nodes. */
 export function renderVersions(nodes: readonly NodeJson[]): string {
   const newest = newestVersion(nodes);
-  return [...groupBy(nodes, (node) => versionOf(node) || 'unknown')]
+  return [...Map.groupBy(nodes, (node) => versionOf(node) || 'unknown')]
     .sort(([a], [b]) => compareNatural(b, a))
     .map(([version, own]) => {
       const marked = version === 'unknown' ? version : markedVersion(version, newest);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ago, ellipsis, humanSize, shortId } from '#lib/text/human';
 import { humanDuration } from '#lib/text/human-duration';
 import { humanMemory } from '#lib/text/memory';
@@ -67,8 +67,8 @@ describe('compareNatural', () => {
     const sorted = ['web.10', 'web.2', 'Web.1', 'web', 'web.02'].sort(compareNatural);
     assert.deepEqual(sorted, ['Web.1', 'web', 'web.2', 'web.02', 'web.10']);
   });
-  test('any two texts, swapped → the opposite order', () => {
-    fc.assert(
+  test('any two texts, swapped → the opposite order', async () => {
+    await fc.assert(
       fc.property(fc.string(), fc.string(), (a, b) => {
         assert.equal(Math.sign(compareNatural(a, b)) + Math.sign(compareNatural(b, a)), 0);
         if (a !== b) assert.notEqual(compareNatural(a, b), 0);

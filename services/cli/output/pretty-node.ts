@@ -1,5 +1,4 @@
 /** `node inspect --pretty`, with docker's fields and headings. */
-import { groupBy } from '#lib/collections';
 import { capitalize, timeText } from '#lib/text/human';
 import { humanMemory } from '#lib/text/memory';
 import type { NodeJson } from '#services/api-types/cluster';
@@ -9,7 +8,7 @@ const nanosPerCpu = 1e9;
 
 /** Plugins by type: `Volume: local`. */
 function plugins({ Description }: NodeJson): string {
-  const kinds = groupBy(Description.Engine?.Plugins ?? [], ({ Type = '' }) => Type);
+  const kinds = Map.groupBy(Description.Engine?.Plugins ?? [], ({ Type = '' }) => Type);
   const sorted = [...kinds].sort(([a], [b]) => (a < b ? -1 : 1));
   return lines(
     sorted.map(([kind, own]) => [kind, own.map(({ Name }) => Name).join(', ')]),

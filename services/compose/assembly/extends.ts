@@ -1,5 +1,4 @@
 /** `extends`: a service takes over the options of another one, from its own file or another. */
-import { getOrCreate } from '#lib/collections';
 import { chargeCopy, charging } from '../document/budget.ts';
 import { entryOf, errorAt, isMap, type Node, objectsOf, type Source } from '../document/node.ts';
 import { shape, text } from '../document/readers.ts';
@@ -21,8 +20,8 @@ interface Files {
 }
 
 function servicesIn(link: Node, file: string, { count, read }: Files): Services {
-  const known = getOrCreate(read, link.source, () => new Map());
-  return getOrCreate(known, file, () => {
+  const known = read.getOrInsertComputed(link.source, () => new Map());
+  return known.getOrInsertComputed(file, () => {
     const text = readNamedFile(link, file, count);
     const source = sourceIn(link.source, link.source.resolvePath(file));
     const contents = documentsOf(text, source).map((document) => sectionsOf(document).content);

@@ -3,7 +3,6 @@
  * joined, other values replaced by the later one. Both forms of a key can be mixed.
  */
 
-import { groupBy } from '#lib/collections';
 import { own } from '#lib/objects';
 import { warnAt } from '../document/findings.ts';
 import { entryOf, errorAt, isList, isMap, type Node, type Value } from '../document/node.ts';
@@ -115,7 +114,7 @@ const labels: Merge = (before, after) =>
 function hostsByName(node: Node): Node {
   if (!isList(node.value)) return node;
   const entries = node.value.map(hostEntry).filter((one) => one !== undefined);
-  const byName = [...groupBy(entries, ([name]) => name)].map(([name, all]): [string, Node] => [
+  const byName = [...Map.groupBy(entries, ([name]) => name)].map(([name, all]): [string, Node] => [
     name,
     { ...node, value: all.map(([, item]) => item) },
   ]);

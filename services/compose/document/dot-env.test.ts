@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are variables of .env files
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { dotEnvEntries, parseDotEnv } from './dot-env.ts';
 
 const outer = {
@@ -28,8 +28,8 @@ test('.env: quotes, comments, export, spaces, earlier variables → as Compose r
   for (const [text, expected] of cases) assert.deepEqual(parse(text), expected, text);
 });
 
-test('.env: any text in single quotes → stays as it is', () => {
-  fc.assert(
+test('.env: any text in single quotes → stays as it is', async () => {
+  await fc.assert(
     fc.property(fc.string(), (text) => {
       // A backslash before a quote escapes it.
       const plain = text.replaceAll('\r', '').replace(/\\+(?='|$)/g, '');

@@ -1,6 +1,5 @@
 /** Reads labels that can be settings. A list of Shoal may be a YAML list, or a repeated label. */
 
-import { groupBy } from '#lib/collections';
 import { joinedValues, plainLabels } from '#proto/model/settings/spelling';
 import { ignore } from '../document/findings.ts';
 import { isList, type Node } from '../document/node.ts';
@@ -18,7 +17,7 @@ export function labelNodes(node: Node): ReadonlyMap<string, Node> {
     for (const item of lost) ignore(item, 'a later entry sets the same label');
     return [name, last];
   };
-  return new Map([...groupBy(pairs, ([name]) => name)].map(merged));
+  return new Map([...Map.groupBy(pairs, ([name]) => name)].map(merged));
 }
 
 export const labels: Reader<Record<string, string>> = (node) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { secretEntries } from '#proto/model/secrets/entries';
 import { settings } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
@@ -60,7 +60,7 @@ test("the env file of an included project → its values are secret, unless they
   assert.deepEqual(variablesOf({ ...specs, services }), [['B=mine'], ['A=secret']]);
 });
 
-test('any values → the node reads exactly these, and the spec has none', () => {
+test('any values → the node reads exactly these, and the spec has none', async () => {
   const pieces = fc.constantFrom(
     'a',
     ' ',
@@ -80,7 +80,7 @@ test('any values → the node reads exactly these, and the spec has none', () =>
     const specs = specsOf('environment: [PW_A, PW_B]', {}, { PW_A, PW_B });
     assert.deepEqual(variablesOf(specs), [[], [`PW_A=${PW_A}`, `PW_B=${PW_B}`]]);
   });
-  fc.assert(check, { seed: 1, numRuns: 50 });
+  await fc.assert(check, { seed: 1, numRuns: 50 });
 });
 
 test('templates → a value stays one, and a config can still read its variable', () => {

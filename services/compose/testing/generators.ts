@@ -1,6 +1,6 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are variables of Compose files
 /** Generates parts of Compose files and env files. Compose accepts nearly all of them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 type Texts = fc.Arbitrary<string>;
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
@@ -124,29 +124,26 @@ test('auto prune: any images → only unused, pulled ones go, idle longest first
     user: fc.constantFrom<Image['user']>('none', 'none', 'none', 'task', 'service'),
     idleMs: fc.constantFrom(0, idleMsMin, 2 * idleMsMin, Number.POSITIVE_INFINITY),
   });
-  const property = fc.asyncProperty(
-    fc.array(image, { minLength: 4, maxLength: 10 }),
-    async (images) => {
-      const node = new Node(images);
-      const before = node.usedBytes;
-      await node.run();
-      const mayGo = ({ origins, user, idleMs }: Image): boolean =>
-        origins.every((origin) => origin === 'pull') && user === 'none' && idleMs >= idleMsMin;
-      const gone = images.filter((_, id) => node.removed.includes(id));
-      const spared = images.filter((each, id) => mayGo(each) && !node.removed.includes(id));
-      const excess = before > thresholdPercent ? before - thresholdPercent + marginPercent : 0;
-      assert.ok(gone.every(mayGo));
-      assert.equal(
-        gone.length,
-        Math.min(Math.ceil(excess / imageBytes), images.filter(mayGo).length),
-      );
-      assert.ok(gone.every(({ idleMs }) => spared.every((other) => other.idleMs <= idleMs)));
-      assert.deepEqual(
-        node.events,
-        node.removed.map((id) => `image ${id}`),
-      );
-    },
-  );
+  const property = fc.property(fc.array(image, { minLength: 4, maxLength: 10 }), async (images) => {
+    const node = new Node(images);
+    const before = node.usedBytes;
+    await node.run();
+    const mayGo = ({ origins, user, idleMs }: Image): boolean =>
+      origins.every((origin) => origin === 'pull') && user === 'none' && idleMs >= idleMsMin;
+    const gone = images.filter((_, id) => node.removed.includes(id));
+    const spared = images.filter((each, id) => mayGo(each) && !node.removed.includes(id));
+    const excess = before > thresholdPercent ? before - thresholdPercent + marginPercent : 0;
+    assert.ok(gone.every(mayGo));
+    assert.equal(
+      gone.length,
+      Math.min(Math.ceil(excess / imageBytes), images.filter(mayGo).length),
+    );
+    assert.ok(gone.every(({ idleMs }) => spared.every((other) => other.idleMs <= idleMs)));
+    assert.deepEqual(
+      node.events,
+      node.removed.map((id) => `image ${id}`),
+    );
+  });
   await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 

@@ -1,6 +1,5 @@
 /** Decides when a node removes unused images and build cache, and which images it may remove. Pure. */
 
-import { groupBy } from '#lib/collections';
 import type { DiskSpace } from '#lib/disk/space';
 import type { LocalImage } from '#machine/images/image-store';
 import { isTagged, repositoryOf } from '#machine/images/match';
@@ -62,7 +61,7 @@ export const sweeps = {
 
 function idsOfNewestTags(records: readonly ImageRecord[], count: number): string[] {
   const tagged = records.filter(isTagged).sort((a, b) => b.createdAt.localeCompare(a.createdAt));
-  return [...groupBy(tagged, ({ name }) => repositoryOf(name)).values()].flatMap((own) =>
+  return [...Map.groupBy(tagged, ({ name }) => repositoryOf(name)).values()].flatMap((own) =>
     own.slice(0, count).map(({ configDigest }) => configDigest),
   );
 }
@@ -77,7 +76,7 @@ export function candidatesOf(
   sweep: Sweep,
 ): readonly ImageNames[] {
   const keptIds = new Set([...usedIds, ...idsOfNewestTags(records, sweep.keptTags)]);
-  return [...groupBy(records, ({ configDigest }) => configDigest)]
+  return [...Map.groupBy(records, ({ configDigest }) => configDigest)]
     .filter(([id, own]) => !keptIds.has(id) && own.every(({ origin }) => origin === sweep.origin))
     .map(([id, own]) => ({ id, own, idle: idleMs(id), createdAt: own[0]?.createdAt ?? '' }))
     .filter(({ idle }) => idle >= sweep.idleMsMin)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runs } from '#test/support/runs';
 import { byId, nodeRow, problem, serviceRow, taskRow } from '../testing/rows.ts';
 import { Cluster } from './cluster.ts';
@@ -9,7 +9,7 @@ import { groupsOf, ProblemList } from './problems.ts';
 
 const crashLoop = problem('crash-loop', 'service web', { ServiceID: 'web', Stack: 'shop' });
 
-test('any state → amber or red only if listed, and green only if all runs and the list is known', () => {
+test('any state → amber or red only if listed, and green only if all runs and the list is known', async () => {
   const world = fc.record({
     node: fc.record({
       State: fc.constantFrom('ready', 'ready', 'down', 'unknown'),
@@ -33,7 +33,7 @@ test('any state → amber or red only if listed, and green only if all runs and 
     if (tone === 'good') assert.ok(running >= desired && listed?.length === 0);
     assert.match(nodeHealth(cluster, up).tone, node.State === 'ready' ? /good|idle/ : /idle/);
   });
-  fc.assert(property, { seed: 1, numRuns: runs(300) });
+  await fc.assert(property, { seed: 1, numRuns: runs(300) });
 });
 
 test('several problems → the badge names the worst, and a backup is no problem of its node', () => {

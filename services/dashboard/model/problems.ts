@@ -1,5 +1,4 @@
 /** The leader's list of problems, by object. Only it and backups make an object amber or red. */
-import { groupBy } from '#lib/collections';
 import type { RouteJson } from '#services/api-types/edge';
 import type { SwarmProblemJson } from '#services/api-types/status';
 import { routeName } from '#services/service-spec/route-text';
@@ -38,7 +37,7 @@ export function countHealth(problems: Problems): Health | undefined {
 
 /** Each group begins with its root. Keeps the leader's order. */
 export function groupsOf(problems: Problems): readonly Problems[] {
-  return [...groupBy(problems, ({ ID, RootID }) => RootID ?? ID).values()];
+  return [...Map.groupBy(problems, ({ ID, RootID }) => RootID ?? ID).values()];
 }
 
 export class ProblemList {
@@ -51,8 +50,8 @@ export class ProblemList {
   constructor(problems?: Problems) {
     this.all = problems ?? none;
     this.isKnown = problems?.every(({ Kind }) => Kind !== 'no-leader') === true;
-    this.#byService = groupBy(this.all, ({ ServiceID }) => ServiceID);
-    this.#byNode = groupBy(this.ofType('node'), ({ NodeID }) => NodeID);
+    this.#byService = Map.groupBy(this.all, ({ ServiceID }) => ServiceID);
+    this.#byNode = Map.groupBy(this.ofType('node'), ({ NodeID }) => NodeID);
   }
 
   /** For an object that does its work and has no problem. It is green only if the leader says so. */

@@ -1,5 +1,4 @@
 /** Joins what the API knows of each volume: its node, its services, its backups and operations. */
-import { groupBy } from '#lib/collections';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { OperationJson, VolumeBackupJson } from '#services/api-types/storage';
 import type { UserSpecJson } from '#services/api-types/users';
@@ -87,7 +86,7 @@ export function volumeUsers(cluster: Cluster): (volume: Place) => readonly Servi
     const names = new Set([service, ...tasks].flatMap(({ Volumes = [] }) => Volumes));
     return [...names].map((name) => ({ name, service }));
   });
-  const byName = groupBy(mounts, ({ name }) => name);
+  const byName = Map.groupBy(mounts, ({ name }) => name);
   return ({ Name }) => byName.get(Name)?.map(({ service }) => service) ?? [];
 }
 

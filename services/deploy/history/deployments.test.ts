@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import type { DeploymentJson } from '#services/api-types/deployments';
 import type { RevisionJson } from '#services/api-types/history';
@@ -41,7 +41,7 @@ const steps = fc.array(
   { minLength: 1, maxLength: 12 },
 );
 
-test('deployments by any client, old revisions dropped → a number restores its state, or is refused', () => {
+test('deployments by any client, old revisions dropped → a number restores its state, or is refused', async () => {
   const property = fc.property(steps, fc.integer({ min: 1, max: 12 }), (all, keptMax) => {
     const histories = historiesOf('a', 'b', 'c');
     const trimmed = (): ServiceHistory[] =>
@@ -77,7 +77,7 @@ test('deployments by any client, old revisions dropped → a number restores its
       }
     }
   });
-  fc.assert(property, { seed: 1, numRuns: runs(300) });
+  await fc.assert(property, { seed: 1, numRuns: runs(300) });
 });
 
 test("a leader's clock is behind → marks still give the order", () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { test } from 'node:test';
 import { explain } from '#lib/errors';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { leaseMs, logLimits } from '#proto/model/revision/deployment';
 import { type Answer, Api, ApiError, type CallOptions } from '#services/client/api';
@@ -93,7 +93,9 @@ test('journal: cancelled during a silent build → the command ends with that re
   const daemon = new Daemon();
   const { journal, clock } = daemon;
   await journal.open(daemon, {});
-  const building = journal.keep(() => abortable(deferred().promise, journal.cancelled));
+  const building = journal.keep(() =>
+    abortable(Promise.withResolvers().promise, journal.cancelled),
+  );
   daemon.failure = new ApiError(400, 'ann has cancelled it', undefined, 'cancelled');
   await Promise.all([assert.rejects(building, /ann has cancelled/), clock.advanceAsync(leaseMs)]);
 });

@@ -1,5 +1,4 @@
 /** Names the versions that the tasks of a stack run. */
-import { groupBy } from '#lib/collections';
 import type { TaskJson } from '#services/api-types/cluster';
 import type { Api } from '#services/client/api';
 import { versionText } from '#services/service-spec/version-text';
@@ -25,7 +24,7 @@ export async function versionLines(
 ): Promise<string[]> {
   const versions = await readVersions(client, stack);
   const tasks = await client.list<TaskJson>('/tasks', [stackFilter(stack)]);
-  const running = groupBy(
+  const running = Map.groupBy(
     tasks.filter(
       ({ Status, DesiredState }) => Status.State === 'running' && DesiredState === 'running',
     ),
@@ -37,7 +36,7 @@ export async function versionLines(
       const commit = records.find((one) => one.Number === mark.Number)?.Commit;
       return `${name}: the job of deployment ${versionText(mark.Restored ?? mark.Number, commit)}`;
     }
-    const groups = groupBy(running.get(service.ID) ?? [], ({ ID }) => versions.get(ID));
+    const groups = Map.groupBy(running.get(service.ID) ?? [], ({ ID }) => versions.get(ID));
     const counts = [...groups].map(([version, { length }]) => {
       const origin = version === undefined ? 'another update' : `deployment ${version}`;
       return `${length} ${length === 1 ? 'task' : 'tasks'} of ${origin}`;

@@ -1,5 +1,4 @@
 /** Finds the sources of bind mounts that nodes lack, before a task is rejected there. */
-import { groupBy } from '#lib/collections';
 import { messageOf } from '#lib/errors';
 import { containerFilesAdvice, isContainerFilesPath } from '#proto/model/volumes/engine-paths';
 import type { NodeJson } from '#services/api-types/cluster';
@@ -111,7 +110,7 @@ function findingOf({ loaded, carries }: SourcesInput, lacks: readonly Lack[]): F
 /** Pure. */
 export function missingSources(input: SourcesInput, answers: Answers): Finding[] {
   const lacks = bindMountsOf(input.loaded).flatMap((mount) => lackOf(input, answers, mount));
-  const bySource = groupBy(lacks, ({ mount }) => mount.source);
+  const bySource = Map.groupBy(lacks, ({ mount }) => mount.source);
   return [...bySource.values()].flatMap((all) => findingOf(input, all));
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { posix } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type ArchiveEntry, packArchive, unpackArchive } from '#proto/model/files/archive';
 import { bindMountsOf } from '#services/compose/specs/bind-mounts';
 import { loadProject } from '#services/compose/testing/compose-project';
@@ -142,7 +142,7 @@ function placesOf(services: readonly (readonly string[])[], { mounts }: Result) 
   );
 }
 
-test('layout: any mounts → all services see the same files, with the content of the project', () => {
+test('layout: any mounts → all services see the same files, with the content of the project', async () => {
   const property = fc.property(stacks, contents, (services, files) => {
     const result = layOutFor(services, files);
     const places = placesOf(services, result);
@@ -154,10 +154,10 @@ test('layout: any mounts → all services see the same files, with the content o
       assert.equal(found && Buffer.from(found.data).toString(), files[pathFrom('/app', file)]);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: runs(1000) });
+  await fc.assert(property, { seed: 1, numRuns: runs(1000) });
 });
 
-test('layout: the mounts and the checkout change → a writer finds the data where it was written', () => {
+test('layout: the mounts and the checkout change → a writer finds the data where it was written', async () => {
   const versions = fc.array(fc.tuple(stacks, contents), { minLength: 2, maxLength: 3 });
   const property = fc.property(versions, (all) => {
     const existing: string[] = [];
@@ -171,7 +171,7 @@ test('layout: the mounts and the checkout change → a writer finds the data whe
       existing.push(...result.layout.paths.map(({ home }) => home.key));
     }
   });
-  fc.assert(property, { seed: 1, numRuns: runs(1000) });
+  await fc.assert(property, { seed: 1, numRuns: runs(1000) });
 });
 
 test('keys: → as released, the same in every checkout, and different for different paths', () => {

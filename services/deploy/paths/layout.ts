@@ -4,7 +4,6 @@
  * leaves a volume that exists, so adding or removing a mount moves no data.
  */
 import { dirname, posix } from 'node:path';
-import { groupBy } from '#lib/collections';
 import { type ArchiveEntry, hasFiles } from '#proto/model/files/archive';
 import type { BindMount } from '#services/compose/specs/bind-mounts';
 import { type KeyKind, keyOf, liesAt, liesIn, pathFrom, pathOfKey, upwardsFrom } from './names.ts';
@@ -70,7 +69,7 @@ class Planner {
 
   constructor(input: LayoutInput) {
     this.#input = input;
-    const mounted = groupBy(input.mounts, ({ source }) => source);
+    const mounted = Map.groupBy(input.mounts, ({ source }) => source);
     // A folder also shows the volumes inside it that no service mounts any more.
     const former = input.volumeKeys
       .flatMap((key) => pathOfKey(input.directory, key) ?? [])
@@ -89,7 +88,7 @@ class Planner {
     for (const one of this.#sources.toReversed()) {
       if (!this.#volumes.has(one)) this.#placeReadOnly(one);
     }
-    for (const members of groupBy(this.#volumes, ([, { key }]) => key).values())
+    for (const members of Map.groupBy(this.#volumes, ([, { key }]) => key).values())
       this.#fillVolume(members);
     // Git ignores many keys and settings, so a second checkout may lack them.
     for (const one of this.#volumes.keys()) {

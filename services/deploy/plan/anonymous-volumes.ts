@@ -1,5 +1,4 @@
 /** Finds the files in anonymous volumes that a change would discard, and stores the consent to that. */
-import { groupBy } from '#lib/collections';
 import { Limiter } from '#lib/limiter';
 import { settings } from '#proto/model/settings/table';
 import { discardedKeptDays } from '#proto/model/volumes/anonymous';
@@ -139,7 +138,7 @@ function keyOf({ before, after, headers }: ServiceChange): string | undefined {
 
 function findingsOf(change: ServiceChange, found: AnonymousVolumesJson): Finding[] {
   const { before, after } = change;
-  const byPath = [...groupBy(found.Discards, ({ Path }) => Path).values()];
+  const byPath = [...Map.groupBy(found.Discards, ({ Path }) => Path).values()];
   return [
     ...byPath.flatMap(([first, ...others]) =>
       first && before ? discardFinding(change, before.Spec.Name, [first, ...others], found) : [],
@@ -168,7 +167,7 @@ export async function anonymousVolumes(
 /** Call once the changes to which the user has agreed are made. Later updates then do not ask. */
 export async function storeConsent(client: Api, findings: readonly Finding[]): Promise<void> {
   const agreed = findings.filter(({ Kind, Harm }) => Kind === 'files-discarded' && Harm !== 'none');
-  for (const [service, ofService] of groupBy(agreed, ({ Name }) => Name)) {
+  for (const [service, ofService] of Map.groupBy(agreed, ({ Name }) => Name)) {
     const body = { Paths: ofService.map(({ Detail }) => Detail), Tasks: ofService[0]?.Tasks };
     // An older leader cannot store it, and the next change asks again.
     await unlessRefused(

@@ -1,7 +1,7 @@
 /** The findings about names, fixed addresses and one-shots. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Loose } from '#services/api/testing/harness';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { loadCompose } from '#services/compose/load';
@@ -183,19 +183,19 @@ const anyStack = fc
   )
   .map((parts) => parts.flat());
 
-test('any stacks run, and one gets a new image or an idle service → no finding', () => {
+test('any stacks run, and one gets a new image or an idle service → no finding', async () => {
   const always = fc.property(anyStack, anyStack, anyStack, (shop, staging, edge) => {
     const next = [...shop.map((line) => line.replace('image: ', 'image: new')), 'x: {image: x}'];
     assert.deepEqual(texts({ shop, staging, edge }, 'shop', next), []);
   });
-  fc.assert(always, { seed: 1, numRuns: 40 });
+  await fc.assert(always, { seed: 1, numRuns: 40 });
 });
 
-test('any copies of a file whose services reach what they dial → no finding', () => {
+test('any copies of a file whose services reach what they dial → no finding', async () => {
   const clean = fc.subarray([app, traefik, nginx]).map((others) => [api, ...others]);
   const always = fc.property(clean, fc.subarray(['a', 'b', 'shop_c']), (file, names) => {
     const swarm = Object.fromEntries(names.map((name) => [name, file]));
     assert.deepEqual(texts({ ...swarm, edge: [traefik] }, 'shop', file), []);
   });
-  fc.assert(always, { seed: 1, numRuns: 20 });
+  await fc.assert(always, { seed: 1, numRuns: 20 });
 });

@@ -1,5 +1,4 @@
 /** Tells a new service of the files that tasks of a former one with its name have left. */
-import { groupBy } from '#lib/collections';
 import { humanSize } from '#lib/text/human';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import { type Api, unlessRefused } from '#services/client/api';
@@ -11,7 +10,7 @@ function adviceFor(Name: string, volumes: readonly NodeVolumeJson[]): Finding[] 
       Discarded?.Service === Name ? { Size: 0, ...Discarded, copy, Hostname } : [],
     )
     .sort((a, b) => b.Size - a.Size);
-  return [...groupBy(copies, ({ Path }) => Path).values()].flatMap(([largest, ...others]) => {
+  return [...Map.groupBy(copies, ({ Path }) => Path).values()].flatMap(([largest, ...others]) => {
     if (largest === undefined) return [];
     const { Path, Size, copy, Hostname } = largest;
     const size = Size > 0 ? ` (${humanSize(Size)})` : '';

@@ -3,7 +3,6 @@
  * its own stack first, so a clash needs a client that dials a name which its stack lacks. Pure.
  */
 import { must } from '#lib/assert';
-import { getOrCreate } from '#lib/collections';
 import { containerNameLabel, linksLabel } from '#proto/model/compose-names';
 import { dependenciesIn } from '#proto/model/depends-on';
 import { shortListMax } from '#proto/model/limits';
@@ -109,7 +108,7 @@ function ownersIn(members: readonly Member[]): Owners {
   const owners = new Map<string, Member[]>();
   for (const member of members) {
     for (const name of new Set([...member.names.values()].flat()))
-      getOrCreate(owners, name, () => []).push(member);
+      owners.getOrInsertComputed(name, () => []).push(member);
   }
   return owners;
 }

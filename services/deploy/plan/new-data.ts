@@ -2,7 +2,6 @@
  * Finds mounts whose data would be split, shared or missing. Pure. It leaves out what the stack does
  * already, so that a choice is questioned once.
  */
-import { groupBy } from '#lib/collections';
 import { nearestWord } from '#lib/text/nearest-word';
 import { shellWord } from '#lib/text/shell-quote';
 import type { Harm } from '#proto/model/findings/finding';
@@ -159,7 +158,7 @@ function sharingFinding(now: Comparison, spec: ServiceSpecJson, other: ServiceSp
 
 export function sharedData(now: Comparison): Finding[] {
   const holders = [...now.after, ...now.foreign];
-  const users = groupBy(
+  const users = Map.groupBy(
     holders.flatMap((spec) => dataMounts(spec).map(({ data }) => ({ data, spec }))),
     ({ data }) => data,
   );

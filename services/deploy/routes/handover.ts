@@ -78,7 +78,7 @@ export class Handover {
       0,
       ...givers.map(({ Labels }) => readStored(Labels, settings.routeDrain)),
     );
-    for (const endMs = context.nowMs() + drainMs; context.nowMs() < endMs; ) await pause(context);
+    for (const endMs = context.nowMs() + drainMs; context.nowMs() < endMs;) await pause(context);
     await pruneServices(context, removals);
   }
 }

@@ -1,5 +1,4 @@
 /** Says how the tasks have ended that an update has replaced. Pure. */
-import { groupBy } from '#lib/collections';
 import type { TaskJson } from '#services/api-types/cluster';
 import { slotOf } from './convergence.ts';
 import type { Observation } from './observe.ts';
@@ -33,7 +32,7 @@ export function judgeOldTasks({ service, allTasks, nodes }: Observation): OldTas
     return first ? [`old task ${Name}.${slotOf(service, first)}${more}: ${text}`] : [];
   };
   const late = old.filter((task) => codeOf(task) === 'killed');
-  const byError = groupBy(late, ({ Status }) => Status.Err ?? '');
+  const byError = Map.groupBy(late, ({ Status }) => Status.Err ?? '');
   const killed = [...byError].flatMap(([err, tasks]) => warning(err, tasks));
   const open = `still stopping; "shoal service ps ${Name}" will show a kill at the end of its grace period`;
   return { isStopping: stopping.length > 0, warnings: [...killed, ...warning(open, stopping)] };

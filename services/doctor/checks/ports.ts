@@ -1,5 +1,4 @@
 /** Checks that the firewall admits the other nodes to the swarm's ports, and nobody else. Pure. */
-import { getOrCreate } from '#lib/collections';
 import { parseIp } from '#lib/ip/ip-block';
 import { type Arrival, closingChain, isOpen, type NodePort } from '#machine/network/firewall/ports';
 import type { FirewallTable } from '#machine/network/firewall/verdict';
@@ -91,7 +90,7 @@ function keptOut(
   const byChain = new Map<string, Source[]>();
   for (const { source, arrival } of visitors) {
     const chain = closingChain(tables, port, arrival);
-    if (chain !== undefined) getOrCreate(byChain, chain, () => []).push(source);
+    if (chain !== undefined) byChain.getOrInsertComputed(chain, () => []).push(source);
   }
   return [...byChain];
 }

@@ -1,6 +1,5 @@
 /** Shows the leader's list of problems and its advice as findings. Pure. */
 
-import { groupBy } from '#lib/collections';
 import { clashKind } from '#proto/model/node/clashes';
 import { adviceOn, findingIn } from '../finding.ts';
 import type { Facts, Finding, Listed, Topic } from '../types.ts';
@@ -42,7 +41,7 @@ export function checkProblems({ listed = [], info }: Facts): Finding[] {
     return [adviceOn('Swarm', message)];
   }
   const all = listed.map((problem) => findingOf(seenFrom(info?.Swarm.NodeID, problem)));
-  const groups = groupBy(all, ({ Name, Kind }) => `${Name} ${Kind}`);
+  const groups = Map.groupBy(all, ({ Name, Kind }) => `${Name} ${Kind}`);
   return [...groups.values()].flatMap((findings) => {
     const next = findings[findingsMax];
     if (next === undefined) return findings;

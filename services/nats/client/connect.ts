@@ -1,13 +1,6 @@
 /** Connects to NATS. Loaded only with `--nats-url`, and the NATS packages with it. */
-import type { TLSSocket } from 'node:tls';
 import { jetstreamManager } from '@nats-io/jetstream';
-import {
-  type ConnectionOptions,
-  type NatsConnection,
-  NatsConnectionImpl,
-  setTransportFactory,
-} from '@nats-io/transport-node';
-import { NodeTransport } from '@nats-io/transport-node/lib/node_transport.js';
+import { type ConnectionOptions, connect, type NatsConnection } from '@nats-io/transport-node';
 import type { Clock } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import { metPlainText } from '#lib/tls/plain-text';
@@ -18,34 +11,13 @@ import type { NatsServer, NatsSettings } from '../settings.ts';
 import { credentialsOf } from './credentials.ts';
 import { JetStreamBroker, reasonOf } from './jetstream.ts';
 
-/**
- * The package's transport keeps the socket open if the server accepts it and says nothing, and waits
- * for unsent data when it closes. A frozen server would cost a file descriptor at each attempt.
- */
-class ClosingTransport extends NodeTransport {
-  override close(error?: Error): Promise<void> {
-    if (!this.connected) this.done = true;
-    const closing = super.close(error);
-    this.socket?.destroy();
-    return closing;
-  }
-
-  /** Dials first, so that `close` knows the socket during the handshake. */
-  override async tlsFirst(address: { hostname: string; port: number }): Promise<TLSSocket> {
-    this.socket = await this.dial(address);
-    if (this.done) this.socket.destroy();
-    return super.tlsFirst(address);
-  }
-}
-
 interface Candidate extends NatsServer {
   /** Whether the last connection began with the server's greeting. */
   greetsFirst: boolean;
 }
 
 function open(options: ConnectionOptions, nodeId: string): Promise<NatsConnection> {
-  setTransportFactory({ factory: () => new ClosingTransport() });
-  return NatsConnectionImpl.connect({
+  return connect({
     ...options,
     name: `shoald ${nodeId}`,
     // Lets the server's permissions keep the nodes from reading each other's answers.

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { timeOfLine } from '#proto/model/logging/line-run';
 import type { ArchivedLogQuery } from '#services/api/archive/types';
@@ -25,7 +25,7 @@ async function textOf(server: MemoryServer, query: Partial<ArchivedLogQuery>): P
   return Buffer.concat(batches.flat().map(({ data }) => data)).toString();
 }
 
-test('log message: any bytes → the same after decoding, within the size limit', () => {
+test('log message: any bytes → the same after decoding, within the size limit', async () => {
   const texts = fc.string({ unit: 'binary' }).map((text) => Buffer.from(`\uFEFF${text}`));
   const bytes = fc.oneof(fc.uint8Array(), texts, fc.constant(new Uint8Array(64 * 1024)));
   const property = fc.property(bytes, (content) => {
@@ -35,7 +35,7 @@ test('log message: any bytes → the same after decoding, within the size limit'
     assert.deepEqual(decodeBatch(message), batch);
     assert.ok(Buffer.byteLength(message.body) < messageBytesMax);
   });
-  fc.assert(property, { seed: 14, numRuns: 30 });
+  await fc.assert(property, { seed: 14, numRuns: 30 });
 });
 
 test('archived log: any query → the lines that a plain filter selects', async () => {
@@ -48,7 +48,7 @@ test('archived log: any query → the lines that a plain filter selects', async 
   const limit = fc.oneof(fc.constant(0), fc.nat(30));
   const tail = fc.option(fc.nat(40), { nil: undefined });
   const queries = fc.record({ stderr: fc.boolean(), sinceMs: limit, untilMs: limit, tail });
-  const property = fc.asyncProperty(writes, queries, fc.nat(90), async (all, query, seen) => {
+  const property = fc.property(writes, queries, fc.nat(90), async (all, query, seen) => {
     const server = new MemoryServer(new FakeClock());
     const lines = all.flatMap(([stream, moreLines, others], ms) => {
       const texts = Array.from({ length: moreLines + 1 }, (_, line) => `${ms}.${line}\n`);

@@ -14,7 +14,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, afterEach, before, beforeEach, suite, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Clock, systemClock } from '#lib/clock';
 import { systemDisk } from '#lib/disk/system-disk';
 import { ShoalError } from '#lib/errors';
@@ -494,8 +494,8 @@ suite('identity', () => {
     });
   }
 
-  test('renewal time: any lifetime → between half and four fifths of the rest', () => {
-    fc.assert(
+  test('renewal time: any lifetime → between half and four fifths of the rest', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 0, max: 1e12 }),
         fc.integer({ min: 0, max: 1e10 }),

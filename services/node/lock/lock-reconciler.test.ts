@@ -8,7 +8,6 @@ import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import { sha256Hex } from '#lib/sha256';
-import { type Deferred, deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { MemoryStore } from '#manager/state/store/store';
 import { createTestStore } from '#manager/state/store/testing/test-store';
@@ -44,7 +43,7 @@ class Fixture {
   readonly clock = new FakeClock();
   readonly store: MemoryStore = createTestStore(this.clock);
   readonly lock = new NodeLock(systemDisk, join(folder, 'lock.json'), random);
-  readonly rewrites: Deferred<void>[] = [];
+  readonly rewrites: PromiseWithResolvers<void>[] = [];
   readonly broken: unknown[] = [];
   certPem = 'certificate 1';
   renewals = 0;
@@ -74,7 +73,7 @@ class Fixture {
       },
       renewIdentity: () => this.renewals++,
       rewriteDisk: () => {
-        const rewrite = deferred<void>();
+        const rewrite = Promise.withResolvers<void>();
         this.rewrites.push(rewrite);
         return rewrite.promise;
       },

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { beforeEach, describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { sha256Hex } from '#lib/sha256';
 import { runs } from '#test/support/runs';
@@ -16,8 +16,8 @@ const textOf = (path: string): string => Buffer.from(disk.contentOf(path)).toStr
 const contents = (): string => disk.paths().map(textOf).join('\n');
 
 describe('sealing', () => {
-  test('any text and name → opens with the same key and name only', () => {
-    fc.assert(
+  test('any text and name → opens with the same key and name only', async () => {
+    await fc.assert(
       fc.property(fc.string(), fc.string(), fc.nat(), (plain, name, place) => {
         const sealed = sealText(key(1), name, plain, random);
         assert.ok(isSealed(sealed));

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
-import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { AddressWatch } from './address-watch.ts';
 
@@ -31,7 +30,7 @@ describe('address watch', () => {
   });
 
   test('stop: a move is in progress → waits for it and starts no other', async () => {
-    const moving = deferred<void>();
+    const moving = Promise.withResolvers<void>();
     let looks = 0;
     const { clock, watch } = setUp(() => {
       looks++;

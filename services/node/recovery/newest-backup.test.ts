@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { isShoalError, type ShoalError } from '#lib/errors';
 import { seededRandom } from '#lib/random';
@@ -230,7 +230,7 @@ const steps = fc.oneof(
 
 test('restore: any clocks, leaders, killed uploads and lost files → the newest whole backup, or a question', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.constantFrom('last=1', 'last=3', 'daily=2', 'hourly=2 monthly=2'),
       fc.array(steps, { minLength: 8, maxLength: 20 }),
       (keep, all) =>

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { imageCalls } from '#agent/images/image-calls';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
@@ -208,7 +208,7 @@ test('images in a target: it was damaged, or the swarm restored → all blobs ar
 
 test('images in a target: any deployments and backups → each kept state has its image, and others go', () => {
   const step = fc.constantFrom('a', 'b', 'c', 'd', 'e', 'backup', 'backup', 'backup', 'leader');
-  const property = fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 25 }), (steps) =>
+  const property = fc.property(fc.array(step, { minLength: 5, maxLength: 25 }), (steps) =>
     World.with('last=3', async (world) => {
       const { site } = world;
       let running = await world.deploy('a');

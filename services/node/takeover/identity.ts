@@ -27,8 +27,7 @@ export interface IdentityDeps extends ManagersDeps {
 
 /** `unknown`: no manager of this cluster has answered. */
 type Listener =
-  | { readonly kind: 'shoal' | 'docker' }
-  | { readonly kind: 'unknown'; readonly error: ShoalError };
+  { readonly kind: 'shoal' | 'docker' } | { readonly kind: 'unknown'; readonly error: ShoalError };
 
 /** Both systems trust the same root, so this calls a method that only Shoal has. */
 async function probe(address: string, own: Material, transport: Transport): Promise<Listener> {

@@ -2,7 +2,6 @@
  * Finds what was made in Shoal and stands in the way of a group. A move learns this when Shoal
  * refuses its writes, which `check` must not make.
  */
-import { groupBy } from '#lib/collections';
 import { messageOf } from '#lib/errors';
 import { areInConflict } from '#manager/control/service/ports';
 import { type PortConfig, PortConfigProtocol, type Service } from '#proto/gen/swarm';
@@ -68,7 +67,7 @@ export async function volumeClashes(
   inventories: readonly Inventory[],
   stepsOf: (nodeId: string) => Pick<NodeSteps, 'examine'>,
 ): Promise<Finding[]> {
-  const used = groupBy(
+  const used = Map.groupBy(
     groups.flatMap(({ volumes }) => volumes),
     ({ nodeId }) => nodeId,
   );

@@ -1,5 +1,4 @@
 /** `shoal takeover plan`: shows the groups, their order, and what the move of each takes. */
-import { groupBy } from '#lib/collections';
 import { counted, humanSize } from '#lib/text/human';
 import { hostnameOf } from '#proto/model/node/basics';
 import type { TerminalContext } from '#services/terminal/context';
@@ -64,7 +63,7 @@ function undoText(interruption: Interruption | undefined): string {
 }
 
 function volumeTexts({ volumes }: Group, hostnames: Hostnames): string[] {
-  return [...groupBy(volumes, ({ name }) => name)].map(([name, places]) => {
+  return [...Map.groupBy(volumes, ({ name }) => name)].map(([name, places]) => {
     const nodes = places.map(({ nodeId }) => hostnames.get(nodeId) ?? nodeId);
     return `${name} on ${nodes.length > 3 ? counted(nodes.length, 'node') : nodes.join(' and ')}`;
   });

@@ -1,5 +1,4 @@
 /** Texts that `check` and `plan` share. Names from Docker are escaped, because anyone may set them. */
-import { groupBy } from '#lib/collections';
 import { Exit } from '#lib/process/exit';
 import { counted } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
@@ -66,8 +65,8 @@ function renderEqual(equal: readonly [Finding, ...Finding[]]): string {
 
 /** Findings that differ only in their object become one entry. */
 export function renderFindings(findings: readonly Finding[]): string {
-  const byKind = [...groupBy(findings, ({ Kind }) => Kind).values()].flat();
-  const equal = groupBy(byKind, ({ Kind, Text, Remedy }) => [Kind, Text, Remedy].join('\n'));
+  const byKind = [...Map.groupBy(findings, ({ Kind }) => Kind).values()].flat();
+  const equal = Map.groupBy(byKind, ({ Kind, Text, Remedy }) => [Kind, Text, Remedy].join('\n'));
   return [...equal.values()]
     .flatMap(([first, ...rest]) => (first === undefined ? [] : renderEqual([first, ...rest])))
     .join('\n');
@@ -76,7 +75,7 @@ export function renderFindings(findings: readonly Finding[]): string {
 /** Empty if all nodes were examined. */
 export function renderUnexamined({ unexamined, records }: Survey): string {
   if (unexamined.length === 0) return '';
-  const reasons = [...groupBy(unexamined, ({ reason }) => reason)].map(([reason, nodes]) => {
+  const reasons = [...Map.groupBy(unexamined, ({ reason }) => reason)].map(([reason, nodes]) => {
     const names = listed(nodes.map(({ hostname }) => hostname));
     return paragraph('  ', records === undefined ? names : `${names}: ${reason}`);
   });

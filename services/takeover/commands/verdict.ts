@@ -1,5 +1,4 @@
 /** Judges each group as `move` would, from Docker's stored state, which needs no Engine. Pure. */
-import { groupBy } from '#lib/collections';
 import type { StoreSnapshot, Task } from '#proto/gen/swarm';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { nodeJson } from '#services/api/convert/node';
@@ -38,7 +37,7 @@ function briefJson(task: Task): TaskJson {
 
 /** By id, as Docker's API lists them: without the services of plugins. */
 function membersOf({ services, tasks }: StoreSnapshot): ReadonlyMap<string, Member> {
-  const byService = groupBy(tasks, ({ serviceId }) => serviceId);
+  const byService = Map.groupBy(tasks, ({ serviceId }) => serviceId);
   const listed = services.filter(({ spec }) => spec?.task?.container !== undefined);
   return new Map(
     listed.map((stored) => {

@@ -3,7 +3,6 @@
  * the same objects get the same ids, VXLAN ids and addresses in each call.
  */
 
-import { groupBy } from '#lib/collections';
 import type { NodeLookup } from '#manager/state/places/places';
 import type { ReadTx } from '#manager/state/store/types';
 import { type Resource, type Service, StoreSnapshot, type Task } from '#proto/gen/swarm';
@@ -129,7 +128,7 @@ export function convertState(docker: StoreSnapshot, inventories: readonly Invent
     dockerNodeOf: nodesWithShares(docker.nodes, inventories),
     blocked: new Set(shared.filter(isBlocking).map(({ Kind, Name }) => `${Kind} ${Name}`)),
   };
-  const tasks = groupBy(docker.tasks, ({ serviceId }) => serviceId);
+  const tasks = Map.groupBy(docker.tasks, ({ serviceId }) => serviceId);
   const services = docker.services
     .filter(({ pendingDelete }) => !pendingDelete)
     .map((service) => importService(service, tasks.get(service.id) ?? [], around));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { allocateNetwork } from '#manager/tasks/allocator/network/allocate';
 import { Releases } from '#manager/tasks/allocator/releases';
@@ -40,7 +40,7 @@ function subnets(...texts: readonly string[]): { ipam: IPAMOptions } {
   return { ipam: IPAMOptions.create({ configs }) };
 }
 
-test('VXLAN ids: any of Docker → distinct ones that Docker does not use', () => {
+test('VXLAN ids: any of Docker → distinct ones that Docker does not use', async () => {
   const vni = fc.oneof(
     fc.integer({ min: 1, max: 4_200 }),
     fc.integer({ min: 2 ** 23 - 4_200, max: 2 ** 23 + 4_200 }),
@@ -52,7 +52,7 @@ test('VXLAN ids: any of Docker → distinct ones that Docker does not use', () =
     assert.equal(new Set([...used, ...given]).size, 2 * used.length + 1);
     assert.ok(given.every((one = 0) => one >= 1 && one < 2 ** 24));
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 test('VXLAN ids: both systems create networks later → no id changes or collides', () => {

@@ -1,5 +1,4 @@
 /** Finds the services whose tag means other images on different nodes. */
-import { groupBy } from '#lib/collections';
 import { shortId } from '#lib/text/human';
 import type { Service } from '#proto/gen/swarm';
 import { normalImageName } from '#proto/model/revision/lists';
@@ -14,11 +13,11 @@ export function tagFindings(
   const all = inventories.flatMap(({ hostname, images }) =>
     images.flatMap(({ id, references }) => references.map((name) => ({ name, id, hostname }))),
   );
-  const byName = groupBy(all, ({ name }) => normalImageName(name));
+  const byName = Map.groupBy(all, ({ name }) => normalImageName(name));
   return services.flatMap((service) => {
     const image = service.spec?.task?.container?.image ?? '';
     if (image.includes('@')) return [];
-    const byId = groupBy(byName.get(normalImageName(image)) ?? [], ({ id }) => id);
+    const byId = Map.groupBy(byName.get(normalImageName(image)) ?? [], ({ id }) => id);
     if (byId.size < 2) return [];
     const places = [...byId].map(
       ([id, holders]) => `${shortId(id)} on ${holders.map(({ hostname }) => hostname).join(', ')}`,

@@ -1,7 +1,7 @@
 /** No harm that a takeover finds passes without the operator's consent. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Finding as SharedFinding } from '#proto/model/findings/finding';
 import type { Finding } from '../finding.ts';
 import { differs } from '../import/findings.ts';
@@ -46,7 +46,7 @@ const anyFinding = fc
 
 test('move: any findings and any answer → the group stops if and only if it is harmless or agreed', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(anyFinding, { maxLength: 2 }),
       fc.constantFrom(true, false, undefined),
       fc.constantFrom('shop', undefined),

@@ -1,6 +1,5 @@
 /** Asks the nodes to keep the images and the data of a group's replicas, before the group stops. */
 import { isDeepStrictEqual } from 'node:util';
-import { groupBy } from '#lib/collections';
 import { messageOf } from '#lib/errors';
 import type { Comparison, OwnVolume, ShoalTask } from '../node/steps.ts';
 import type { GroupRecord, PlacedReplica } from '../record.ts';
@@ -106,7 +105,7 @@ export async function keepInDocker(claim: Claim): Promise<void> {
 export async function unkeepInDocker(claim: Claim, members: View['members']): Promise<void> {
   const { systems, record } = claim;
   const replicas = members.flatMap((member) => unmountedReplicas(record, member));
-  await forEach([...groupBy(replicas, ({ nodeId }) => nodeId)], async ([id, own]) => {
+  await forEach([...Map.groupBy(replicas, ({ nodeId }) => nodeId)], async ([id, own]) => {
     const volumes = own.flatMap((replica) => replica.volumes);
     const unkeep = async (): Promise<void> => {
       await claim.confirm();

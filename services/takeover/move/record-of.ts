@@ -1,5 +1,4 @@
 /** Makes the record of a group that is about to leave Docker. Changes nothing. */
-import { groupBy } from '#lib/collections';
 import { isJob } from '#services/deploy/wait/convergence';
 import type { PublishedPort } from '../node/steps.ts';
 import type { Group } from '../plan/types.ts';
@@ -73,7 +72,7 @@ async function baselineOf(
 }
 
 async function savedContainers(systems: Systems, group: Group): Promise<GroupRecord['containers']> {
-  const byNode = [...groupBy(group.containers, ({ nodeId }) => nodeId)];
+  const byNode = [...Map.groupBy(group.containers, ({ nodeId }) => nodeId)];
   const entries = await forEach(byNode, async ([nodeId, own]) => {
     const containerIds = own.map(({ id }) => id);
     const { containers } = await systems.node(nodeId).describeContainers({ containerIds });

@@ -6,7 +6,7 @@
  * far, and keeps the new replicas off the earlier nodes with the limit of replicas per node. Where
  * that limit cannot tell two nodes apart, the other node is paused for a moment.
  */
-import { addCount, groupBy } from '#lib/collections';
+import { addCount } from '#lib/collections';
 import type { Homes } from '../record.ts';
 import { slotTemplate } from './homes.ts';
 import type { Pin } from './parking.ts';
@@ -26,7 +26,7 @@ export function returnOrder(homes: Homes, specJson: string): string[] {
     return Array.from({ length }, (_, index) => homes[index + 1] ?? first);
   }
   // The replicas are interchangeable. In this order no node has to be paused.
-  return [...groupBy(nodes, (nodeId) => nodeId).values()]
+  return [...Map.groupBy(nodes, (nodeId) => nodeId).values()]
     .sort((a, b) => b.length - a.length)
     .flat();
 }

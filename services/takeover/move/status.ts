@@ -1,5 +1,5 @@
 /** Finds out where each group runs, and what needs the operator's attention. Only reads. */
-import { groupBy, sum } from '#lib/collections';
+import { sum } from '#lib/collections';
 import { messageOf } from '#lib/errors';
 import { compareNatural } from '#lib/text/natural';
 import type { Group } from '../plan/types.ts';
@@ -98,7 +98,7 @@ export async function intrudersOf(
 
 /** Counts the running tasks of a group. */
 function counterOf(members: readonly Member[]): (group: Group) => number {
-  const byId = groupBy(members, ({ id }) => id);
+  const byId = Map.groupBy(members, ({ id }) => id);
   return ({ services }) =>
     sum(services.map(({ id }) => byId.get(id)?.[0]?.tasks.filter(runs).length ?? 0));
 }

@@ -1,6 +1,5 @@
 /** What the tasks of a service say about it. Pure. */
 import { isDeepStrictEqual } from 'node:util';
-import { groupBy } from '#lib/collections';
 import type { TaskJson } from '#services/api-types/cluster';
 import { hasEnded, hasFailed, isJob, slotOf } from '#services/deploy/wait/convergence';
 import { isParked, replicasOf } from './parking.ts';
@@ -46,7 +45,7 @@ export function slotsOf(member: Member): TaskJson[][] {
   const newestFirst = currentTasks(member).toSorted(
     (a, b) => Date.parse(b.CreatedAt) - Date.parse(a.CreatedAt),
   );
-  return [...groupBy(newestFirst, (task) => slotOf(member.service, task)).values()];
+  return [...Map.groupBy(newestFirst, (task) => slotOf(member.service, task)).values()];
 }
 
 function mayComplete({ service }: Member): boolean {

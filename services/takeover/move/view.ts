@@ -1,5 +1,4 @@
 /** Reads the services, tasks and nodes of a group from one of the two swarms. */
-import { groupBy } from '#lib/collections';
 import type { NodeJson, TaskJson } from '#services/api-types/cluster';
 import type { Group } from '../plan/types.ts';
 import type { Service, Swarm } from './systems.ts';
@@ -26,7 +25,7 @@ export async function readMembers(
   if (wanted.length === 0) return [];
   const services = await swarm.services(wanted.map(({ name }) => name));
   const all = services.length === 0 ? [] : await swarm.tasks(services.map(({ ID }) => ID));
-  const tasks = groupBy(all, ({ ServiceID }) => ServiceID);
+  const tasks = Map.groupBy(all, ({ ServiceID }) => ServiceID);
   const byName = new Map(services.map((service) => [service.Spec.Name, service]));
   return wanted.flatMap(({ id, name }) => {
     const service = byName.get(name);

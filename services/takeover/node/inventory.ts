@@ -1,6 +1,5 @@
 /** Reads what the Docker Engine of a node has beside the objects of the swarm. Changes nothing. */
 
-import { groupBy } from '#lib/collections';
 import { volumeOptionsProblem } from '#proto/model/validate/volume-options';
 import { isNodeLocal } from '#proto/model/volumes/data-mounts';
 import type { InfoJson } from '#services/api-types/node';
@@ -42,10 +41,10 @@ function volumeFindings({ Name: name, Driver, Options }: DockerVolume): Finding[
 
 /** An image may declare volumes, which the service's spec does not show. */
 function anonymousFindings(tasks: readonly DockerTask[]): Finding[] {
-  return [...groupBy(tasks, ({ service }) => service)].flatMap(([name, own]) => {
+  return [...Map.groupBy(tasks, ({ service }) => service)].flatMap(([name, own]) => {
     const about = { kind: 'service', name } as const;
     const volumes = own.flatMap((task) => task.volumes);
-    return [...groupBy(volumes, ({ canKeep }) => canKeep)].map(([canKeep, some]): Finding => {
+    return [...Map.groupBy(volumes, ({ canKeep }) => canKeep)].map(([canKeep, some]): Finding => {
       const paths = [...new Set(some.map(({ target }) => target))].join(', ');
       if (canKeep) {
         const problem = `Its anonymous volume at ${paths} moves under a new name, but as in Docker, a later task may start with an empty one`;

@@ -4,7 +4,6 @@ import { after, before, beforeEach, describe, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { LocalLink } from '#lib/rpc/testing/local-link';
-import { deferred } from '#lib/signal';
 import { nextTurn } from '#lib/slices';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { AgentService } from '#proto/gen/shoal';
@@ -151,7 +150,7 @@ describe('turns of steps', () => {
 
   test('a caller dies → its step keeps its turn, and one that only waited never begins', async () => {
     const done: string[] = [];
-    const resumed = deferred<void>();
+    const resumed = Promise.withResolvers<void>();
     const note = (name: string) => async (): Promise<void> => void done.push(name);
     const server = serverOf(() => ({
       resumeContainers: () => resumed.promise.then(note('resume')),

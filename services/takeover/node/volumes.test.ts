@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { systemDisk } from '#lib/disk/system-disk';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { ContainerInfo } from '#machine/runtime/types';
@@ -105,7 +105,7 @@ describe('volumes of Docker', () => {
     };
     const before = await dockerFiles();
     const histories = fc.array(fc.constantFrom(...Object.keys(actions)), { minLength: 5 });
-    const property = fc.asyncProperty(histories, async (history) => {
+    const property = fc.property(histories, async (history) => {
       await rm(inShoal(''), { recursive: true, force: true });
       restart();
       await share();

@@ -1,5 +1,5 @@
 /** What the move of each group takes: bytes of images, and time without service. Pure. */
-import { addCount, groupBy, sum } from '#lib/collections';
+import { addCount, sum } from '#lib/collections';
 import { unlessInvalid } from '#lib/errors';
 import { healthCheckOf, mergeHealthcheck } from '#machine/containers/health';
 import type { Service, StoreSnapshot, Task } from '#proto/gen/swarm';
@@ -88,7 +88,7 @@ export class Estimator {
     this.#services = new Map(docker.services.map((service) => [service.id, service]));
     this.#networkNames = new Map(docker.networks.map((one) => [one.id, networkName(one)]));
     const isLive = (task: Task): boolean => task.nodeId !== '' && isWanted(task);
-    this.#tasks = groupBy(docker.tasks.filter(isLive), ({ serviceId }) => serviceId);
+    this.#tasks = Map.groupBy(docker.tasks.filter(isLive), ({ serviceId }) => serviceId);
     const containers = inventories.flatMap((inventory) => inventory.containers);
     this.#containers = new Map(containers.map((container) => [container.id, container]));
     const named = inventories.flatMap(({ nodeId, images }) =>
@@ -96,7 +96,7 @@ export class Estimator {
         [image.id, ...image.references].map((name) => ({ key: keyOf(name), nodeId, image })),
       ),
     );
-    this.#images = groupBy(named, ({ key }) => key);
+    this.#images = Map.groupBy(named, ({ key }) => key);
   }
 
   of(group: Group): Estimate {
@@ -112,7 +112,7 @@ export class Estimator {
 
   /** By node id: the bytes of the images that these groups use there. Shared layers count twice. */
   imageBytesByNode(groups: readonly Group[]): Map<string, number> {
-    const byNode = groupBy(this.#imagesOf(groups), ({ nodeId }) => nodeId);
+    const byNode = Map.groupBy(this.#imagesOf(groups), ({ nodeId }) => nodeId);
     return new Map([...byNode].map(([id, all]) => [id, bytesOf(all.map(({ image }) => image))]));
   }
 
@@ -152,7 +152,7 @@ export class Estimator {
         .filter((network) => own.has(network))
         .map((network) => ({ network, stack: stackOf(spec?.annotations) }));
     });
-    const hubs = [...groupBy(attached, ({ network }) => network)].map(([network, users]) => ({
+    const hubs = [...Map.groupBy(attached, ({ network }) => network)].map(([network, users]) => ({
       network,
       services: users.length,
       stacks: new Set(users.map(({ stack }) => stack).filter((stack) => stack !== '')).size,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { EndpointSpec, Mount, PortConfig, type StoreSnapshot } from '#proto/gen/swarm';
 import { predefinedLabel } from '#proto/model/network';
@@ -46,7 +46,7 @@ const arbitraryMember = fc.record({
   stack: fc.constantFrom('', 'shop', 'm1', '-\u001b'),
 });
 
-test('groups: any swarm → members are together if and only if networks or volumes connect them', () => {
+test('groups: any swarm → members are together if and only if networks or volumes connect them', async () => {
   const property = fc.property(fc.array(arbitraryMember, { maxLength: 10 }), (given) => {
     // A member without a node is a service.
     const members = given.map((member, at) => ({ ...member, name: `m${at}` }));
@@ -79,7 +79,7 @@ test('groups: any swarm → members are together if and only if networks or volu
     // The other groups keep their names and their order when one has moved.
     assert.deepEqual(groupsOf(reversed, inventories, groups.slice(0, 1)), groups);
   });
-  fc.assert(property, { seed: 1, numRuns: runs(300) });
+  await fc.assert(property, { seed: 1, numRuns: runs(300) });
 });
 
 test('groups: ingress, host and bind mounts → link nothing; a host port does', () => {

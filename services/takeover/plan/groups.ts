@@ -1,5 +1,5 @@
 /** Divides services and stand-alone containers into the groups that move together. Pure. */
-import { addCount, groupBy } from '#lib/collections';
+import { addCount } from '#lib/collections';
 import { compareNatural } from '#lib/text/natural';
 import type { StoreSnapshot } from '#proto/gen/swarm';
 import type { Inventory } from '../node/steps.ts';
@@ -11,7 +11,7 @@ const nameLengthMax = 63;
 /** The sets of members that links connect. */
 function connected(members: readonly Member[]): Member[][] {
   const linked = members.flatMap((member) => member.links.map((link) => ({ link, member })));
-  const unvisited = groupBy(linked, ({ link }) => link);
+  const unvisited = Map.groupBy(linked, ({ link }) => link);
   const placed = new Set<Member>();
   const sets: Member[][] = [];
   for (const first of members) {

@@ -1,5 +1,4 @@
 /** Describes each service and stand-alone container by what it shares with others. */
-import { groupBy } from '#lib/collections';
 import {
   MountType,
   type Network,
@@ -161,12 +160,12 @@ export function membersOf(docker: StoreSnapshot, inventories: readonly Inventory
     nodes: new Map(docker.nodes.map((node) => [node.id, node])),
     networks: new Map(connecting.map((network) => [network.id, network])),
     examined: new Set(inventories.map(({ nodeId }) => nodeId)),
-    volumes: groupBy(
+    volumes: Map.groupBy(
       inventories.flatMap(({ nodeId, volumes }) => volumes.map(({ name }) => ({ nodeId, name }))),
       ({ name }) => name,
     ),
   };
-  const tasks = groupBy(docker.tasks, ({ serviceId }) => serviceId);
+  const tasks = Map.groupBy(docker.tasks, ({ serviceId }) => serviceId);
   const services = docker.services
     .filter(({ pendingDelete }) => !pendingDelete)
     .map((service) => serviceMember(service, tasks.get(service.id) ?? [], swarm));

@@ -93,7 +93,7 @@ function headOf(frame: Uint8Array, length: number): Head | undefined {
 /** Whether a frame at `offset` ends in zeros, or has a sector of them, where data should be. */
 function isPartlyWritten(frame: Uint8Array, offset: number, dataEnd: number): boolean {
   if (isZero(frame.subarray(dataEnd - unwrittenBytesMin))) return true;
-  for (let at = lengthBytes; at < frame.length; ) {
+  for (let at = lengthBytes; at < frame.length;) {
     const end = at + sectorBytes - ((offset + at) % sectorBytes);
     if (isZero(frame.subarray(at, end))) return true;
     at = end;

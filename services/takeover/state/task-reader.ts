@@ -2,7 +2,6 @@
  * Decodes tasks so that they share their equal parts. Each task repeats the spec, labels, ports and
  * networks of its service, which would be most of the memory of a state.
  */
-import { getOrCreate } from '#lib/collections';
 import type { MessageType } from '#lib/rpc/service';
 import {
   Annotations,
@@ -23,7 +22,7 @@ function sharing<T>(type: MessageType<T>): (bytes: Uint8Array | undefined) => T 
   return (bytes) => {
     if (bytes === undefined) return undefined;
     const key = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
-    return getOrCreate(known, key, () => type.decode(bytes));
+    return known.getOrInsertComputed(key, () => type.decode(bytes));
   };
 }
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { stripVTControlCharacters } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { renderTable } from '../table.ts';
 import { briefOf, toneOf } from './columns.ts';
 import { fitTable } from './fit.ts';
@@ -29,7 +29,7 @@ test('fitTable: too little room → a shorter image, and ports and the error bel
   ]);
 });
 
-test('fitTable: any cells and width → no line is too wide, and only images lose text', () => {
+test('fitTable: any cells and width → no line is too wide, and only images lose text', async () => {
   const unit = fc.constantFrom('a', 'b', ' ', '漢', '👍', 'e\u0301', '\n', '\u001b[2J');
   const cell = fc.string({ unit, maxLength: 20 });
   const row = fc.array(cell, { minLength: heads.length, maxLength: heads.length });
@@ -47,7 +47,7 @@ test('fitTable: any cells and width → no line is too wide, and only images los
       assert.equal(count(stripVTControlCharacters(coloured)), count(rows.join()));
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 test('toneOf: states and counts → their colours', () => {

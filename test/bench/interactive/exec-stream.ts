@@ -46,7 +46,7 @@ async function send(socket: Socket, input: Uint8Array): Promise<void> {
 
 function unframe(stream: Buffer): Buffer[] {
   const payloads: Buffer[] = [];
-  for (let at = 0; at < stream.length; ) {
+  for (let at = 0; at < stream.length;) {
     const start = at + frameHeadBytes;
     at = start + stream.readUInt32BE(at + 4);
     payloads.push(stream.subarray(start, at));
@@ -70,7 +70,7 @@ function talk(
       if (firstAt === 0 && data.length > 0) firstAt = performance.now();
       received.push(data);
     };
-    socket.on('data', (data) => {
+    socket.on('data', (data: Buffer) => {
       if (head === undefined) return receive(data);
       head = Buffer.concat([head, data]);
       const end = head.indexOf('\r\n\r\n');

@@ -22,7 +22,7 @@ function createCore(id: number): Consensus {
 
 /** Delivers messages until no core has work left. */
 function settle(cores: readonly Consensus[]): void {
-  for (let isQuiet = false; !isQuiet; ) {
+  for (let isQuiet = false; !isQuiet;) {
     isQuiet = true;
     for (const core of cores) if (runTurn(core, cores)) isQuiet = false;
   }

@@ -33,7 +33,7 @@ function packed(values: readonly Uint8Array[], before: number): Buffer {
 function unpacked(bytes: Uint8Array, before: number): Uint8Array[] {
   const view = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   const values: Uint8Array[] = [];
-  for (let at = before; at < view.length; ) {
+  for (let at = before; at < view.length;) {
     const start = at + lengthBytes;
     at = start + view.readUInt16LE(at);
     if (at > view.length) throw new RangeError('a value is cut off');

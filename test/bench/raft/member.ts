@@ -4,7 +4,7 @@
  */
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
+import { type ELDHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
 import { systemClock } from '#lib/clock';
 import { systemDisk } from '#lib/disk/system-disk';
 import { isShoalError } from '#lib/errors';
@@ -47,7 +47,7 @@ export class Member {
   readonly #server: RpcServer;
   readonly #channels = new Map<string, Channel>();
   readonly #value = putEntry(new Uint8Array(valueBytes).fill(1));
-  #lag: IntervalHistogram | undefined;
+  #lag: ELDHistogram | undefined;
   #isProposing = false;
 
   private constructor(config: MemberConfig, cipher: Cipher) {

@@ -102,7 +102,7 @@ export async function warmUp(group: OwnGroup): Promise<void> {
     inFlight: 64,
   };
   const end = performance.now() + warmUpMsMax;
-  for (let done = 0; done < warmUpRequests && performance.now() < end; ) {
+  for (let done = 0; done < warmUpRequests && performance.now() < end;) {
     for (const kind of ['put', 'get'] as const) {
       done += (await client.call('stream', { ...options, kind, ms: warmUpStepMs })).count;
     }

@@ -10,7 +10,6 @@ import { systemClock, within } from '#lib/clock';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import { type Deferred, deferred } from '#lib/signal';
 import { drainDeadlineMs } from '#manager/traffic/network-tables/limits';
 import { ReportTablesRequest, type TablesMessage, WatchTablesRequest } from '#proto/gen/shoal';
 import { pause } from '../until.ts';
@@ -39,7 +38,7 @@ export class SimulatedNetwork {
   readonly #applied = new Map<string, number>();
   /** These two are by task id. */
   readonly #addresses = new Map<string, string>();
-  readonly #drained = new Map<string, Deferred<void>>();
+  readonly #drained = new Map<string, PromiseWithResolvers<void>>();
   #session: AbortController | undefined;
   #reports: ReportSender | undefined;
   #block = '';
@@ -67,7 +66,7 @@ export class SimulatedNetwork {
 
   attach(taskId: string): void {
     this.#addresses.set(taskId, this.#block.replace(/0\/\d+$/, String(++this.#lastHost)));
-    this.#drained.set(taskId, deferred());
+    this.#drained.set(taskId, Promise.withResolvers());
     this.#reporting.wake();
   }
 

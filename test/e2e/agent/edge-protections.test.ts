@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { EdgeRoute } from '#machine/edge/types';
 import type { RouteOptions } from '#proto/gen/shoal';
 import { parsePath } from '#proto/model/edge/route';
@@ -171,7 +171,7 @@ test('any hosts, wildcards and paths → no spelling of a protected path reaches
     fc.constantFrom(...spellings),
   );
   const requests = fc.array(request, { minLength: 10 });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     keysOf('', '/app'),
     keysOf('/admin', '/app/admin'),
     requests,

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { it, type TestContext } from 'node:test';
-import { deferred, ignoreRejection } from '#lib/signal';
+import { ignoreRejection } from '#lib/signal';
 import { downloadType } from '#machine/images/early-unpack';
 import type { Images } from '#machine/images/types';
 import { run } from '../support/command.ts';
@@ -42,7 +42,7 @@ async function pullSlowly(
   signal = never,
 ): Promise<void> {
   for (const { name } of await scene.images.list()) await scene.images.remove(name);
-  const [former, stall] = [copies(scene), deferred<void>()];
+  const [former, stall] = [copies(scene), Promise.withResolvers<void>()];
   const fresh = (): string[] => copies(scene).filter((id) => !former.includes(id));
   const pulled = ignoreRejection(pull(t, scene, { stall: stall.promise }, signal));
   await until('the layer is being unpacked', async () => fresh().length > 0);

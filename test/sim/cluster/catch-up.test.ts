@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
-import { deferred } from '#lib/signal';
 import { nodeJson } from '#services/api/convert/node';
 import { formSwarm } from './form.ts';
 import { simulate } from './story.ts';
@@ -24,7 +23,7 @@ test("catching up: a follower's disk misses a change → the API says so until i
       return nodes.filter((node) => nodeJson(node).ManagerStatus?.CatchingUp).map(({ id }) => id);
     };
     assert.deepEqual(await catchingUp(), []);
-    const thaw = deferred<void>();
+    const thaw = Promise.withResolvers<void>();
     slow.disk.thaw = thaw.promise;
     cluster.publish('web');
     await deploy(cluster, leader.random, specOf('web', { image: 'web:1' }));

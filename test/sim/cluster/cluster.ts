@@ -4,7 +4,6 @@ import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { ModelStorage } from '#lib/restic/testing/model';
 import type { Client } from '#lib/rpc/types';
-import { deferred } from '#lib/signal';
 import type { FakeProgram } from '#machine/runtime/testing/fake-container';
 import type { ContainerRequest } from '#machine/runtime/types';
 import type { Manager } from '#manager/manager';
@@ -44,7 +43,7 @@ export class SimCluster {
   readonly #programs = new Map<string, Program>();
   /** The managers that are watched, and whether each has said that it does not lead. */
   readonly #follows = new WeakMap<Manager, boolean>();
-  readonly #calm = deferred<void>();
+  readonly #calm = Promise.withResolvers<void>();
   #isCalm = false;
   #newest: Manager['store'] | undefined;
   #version = 0;

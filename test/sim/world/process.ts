@@ -4,7 +4,6 @@
  */
 import type { Clock, Timer } from '#lib/clock';
 import type { Random } from '#lib/random';
-import { deferred } from '#lib/signal';
 import type { Scheduled, Scheduler } from './scheduler.ts';
 
 /** The longest turn of an event loop. */
@@ -27,7 +26,7 @@ export class SimProcess {
   readonly #scheduler: Scheduler;
   readonly #random: Random;
   readonly #clockError: ClockError;
-  readonly #death = deferred<void>();
+  readonly #death = Promise.withResolvers<void>();
   #isAlive = true;
   #timersFromMs = 0;
   #frozenUntilMs = 0;

@@ -7,8 +7,9 @@ import {
   createHash,
   createPrivateKey,
   createPublicKey,
-  type KeyExportOptions,
   type KeyObject,
+  type PrivateKeyExportOptions,
+  type PublicKeyExportOptions,
 } from 'node:crypto';
 import type { Random } from '#lib/random';
 
@@ -42,7 +43,7 @@ function derInteger(value: bigint): Buffer {
 }
 
 type Encodings = Partial<Record<'privateKeyEncoding' | 'publicKeyEncoding', Encoding>>;
-type Encoding = KeyExportOptions<'pem'> | KeyExportOptions<'der'>;
+type Encoding = PrivateKeyExportOptions | PublicKeyExportOptions;
 
 function encoded(key: KeyObject, encoding: Encoding | undefined): KeyObject | string | Buffer {
   if (encoding === undefined) return key;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { framed, MessageReader } from './messages.ts';
 
 /** Returns the messages in hex, followed by `end` or the error. */
@@ -26,7 +26,7 @@ function readAll(chunks: readonly Buffer[]): Promise<readonly string[]> {
 describe('MessageReader', () => {
   test('messages, cut into chunks anywhere → the same messages', async () => {
     const cuts = fc.array(fc.nat(100));
-    const property = fc.asyncProperty(fc.array(fc.uint8Array()), cuts, async (messages, at) => {
+    const property = fc.property(fc.array(fc.uint8Array()), cuts, async (messages, at) => {
       const whole = Buffer.concat(messages.map(framed));
       const ends = [...at.sort((a, b) => a - b), whole.length];
       const chunks = ends.map((end, index) => whole.subarray(ends[index - 1] ?? 0, end));

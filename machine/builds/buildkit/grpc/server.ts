@@ -164,7 +164,7 @@ export class GrpcServer {
       settings: { maxConcurrentStreams: callsMax, initialWindowSize: streamWindowBytes },
       maxSendHeaderBlockLength: trailerBytesMax,
     });
-    server.on('stream', (stream, headers) => this.#begin(stream, headers));
+    server.on('stream', (stream: ServerHttp2Stream, headers) => this.#begin(stream, headers));
     server.on('sessionError', (error) => {
       this.#deps.log.debug('the connection of a build client broke', { error: error.message });
     });

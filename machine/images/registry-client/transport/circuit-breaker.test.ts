@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { never } from '../../../runtime/testing/runtime-suite.ts';
 import {
@@ -31,7 +31,7 @@ function bench() {
   const answers = new Map<string, Promise<HttpResponse>>();
   const fetch: Fetch = ({ registry }, signal) => {
     asked.push(registry);
-    return abortable(answers.get(registry) ?? deferred<never>().promise, signal);
+    return abortable(answers.get(registry) ?? Promise.withResolvers<never>().promise, signal);
   };
   return { clock, asked, answers, breaker: new RegistryCircuitBreaker(fetch, clock) };
 }
@@ -58,7 +58,7 @@ test('breaker: host has answered → no short timeout for its later requests', a
   const fetch = breaker.createFetch();
   answers.set('a.test', Promise.resolve(response));
   await fetch(to('a.test'), never);
-  const slow = deferred<HttpResponse>();
+  const slow = Promise.withResolvers<HttpResponse>();
   answers.set('a.test', slow.promise);
   const second = fetch(to('a.test'), never);
   await clock.advanceAsync(10 * answerWaitMsMax);

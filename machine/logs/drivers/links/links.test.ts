@@ -8,7 +8,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { call, tryCall } from '#lib/linux/native';
-import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { sharedLookup } from './shared-lookup.ts';
 import { StreamLink } from './stream-link.ts';
@@ -26,7 +25,7 @@ const lookup: LookupFunction = (_name, { all }, callback) => {
 async function listen() {
   const received: string[] = [];
   const sockets: Socket[] = [];
-  let changed = deferred<void>();
+  let changed = Promise.withResolvers<void>();
   const server = createServer((socket) => {
     const index = received.push('') - 1;
     sockets.push(socket);
@@ -34,7 +33,7 @@ async function listen() {
     socket.on('data', (data) => {
       received[index] += data.toString();
       changed.resolve();
-      changed = deferred();
+      changed = Promise.withResolvers();
     });
   });
   server.listen(0, '127.0.0.1');
@@ -92,7 +91,7 @@ test('udp: datagrams arrive one by one; the port is closed → a later send fail
   server.bind(0, '127.0.0.1');
   await once(server, 'listening');
   const link = new UdpLink({ kind: 'udp', host: 'logs.test', port: server.address().port }, lookup);
-  const two = deferred<void>();
+  const two = Promise.withResolvers<void>();
   server.on('message', (data) => {
     if (received.push(data.toString()) === 2) two.resolve();
   });
@@ -148,7 +147,7 @@ test('unix datagrams: no socket, a slow reader, a closed link → an error, no l
   const sent = link.send(datagrams);
   await settle();
   const buffer = Buffer.alloc(65_536);
-  for (let index = 0; index < texts.length; ) {
+  for (let index = 0; index < texts.length;) {
     const length = tryCall('recv', reader, buffer, buffer.length, 0);
     if (length < 0) await settle();
     else assert.equal(buffer.toString('utf8', 0, length), texts[index++]);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { encode } from '@msgpack/msgpack';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseMessagePack } from '../testing/message-pack.ts';
 import type { SentLine } from '../types.ts';
 import { acknowledgedChunks, fluentdMessage } from './fluentd.ts';
@@ -23,7 +23,7 @@ const anyLine: fc.Arbitrary<SentLine> = fc.record({
 describe('fluentd messages', () => {
   const source = { tag: 'web', containerId: 'c1', containerName: 'w', attributes: { team: 'a' } };
 
-  it('any lines → another decoder reads the same bytes, times and fields', () => {
+  it('any lines → another decoder reads the same bytes, times and fields', async () => {
     const check = (lines: readonly SentLine[], hasNanoseconds: boolean): void => {
       const message = fluentdMessage(lines, { ...source, hasNanoseconds }, 'id');
       const [tag, entries, options] = parseMessagePack(message) as [string, unknown[][], unknown];
@@ -44,7 +44,7 @@ describe('fluentd messages', () => {
         assert.deepEqual(time, hasNanoseconds ? { type: 0, seconds, nanoseconds } : seconds);
       }
     };
-    fc.assert(fc.property(fc.array(anyLine, { maxLength: 20 }), fc.boolean(), check));
+    await fc.assert(fc.property(fc.array(anyLine, { maxLength: 20 }), fc.boolean(), check));
   });
 
   it('answers in parts → the ids of the complete ones', () => {
@@ -57,7 +57,7 @@ describe('fluentd messages', () => {
 /** Reads an entry as the journal does, by systemd's description of the native protocol. */
 function parseEntry(bytes: Buffer): Map<string, Buffer> {
   const fields = new Map<string, Buffer>();
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const lineEnd = bytes.indexOf(10, at);
     const equals = bytes.subarray(at, lineEnd).indexOf('=');
     if (equals >= 0) {
@@ -75,8 +75,8 @@ function parseEntry(bytes: Buffer): Map<string, Buffer> {
 }
 
 describe('journal entries', () => {
-  it('any line, any label with line feeds → the journal reads the same values', () => {
-    fc.assert(
+  it('any line, any label with line feeds → the journal reads the same values', async () => {
+    await fc.assert(
       fc.property(anyLine, fc.string({ unit: 'grapheme' }), (line, label) => {
         const fields = parseEntry(
           journalEntry(line, journalFields({ CONTAINER_NAME: 'web', TEAM: label })),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { unzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseGelfOptions } from '#proto/model/logging/gelf-options';
 import type { SyslogFormat } from '#proto/model/logging/syslog-options';
 import { runs } from '#test/support/runs';
@@ -44,8 +44,8 @@ describe('syslog messages', () => {
     assert.equal(text('rfc5424micro', lineOf('hello', 'stderr')), micro);
   });
 
-  it('any text, tag and host name → a parser of RFC 5424 reads them back', () => {
-    fc.assert(
+  it('any text, tag and host name → a parser of RFC 5424 reads them back', async () => {
+    await fc.assert(
       fc.property(lineText, fc.string(), fc.string(), (written, tag, hostname) => {
         const named = { ...source, format: 'rfc5424' as const, tag, hostname };
         const parsed = parseRfc5424(syslogMessage(lineOf(written), named).toString().slice(0, -1));
@@ -91,9 +91,9 @@ describe('gelf messages', () => {
     parseGelfOptions({ 'gelf-address': 'udp://a:1', 'gelf-compression-type': type });
   const createId = (length: number): Uint8Array => Buffer.alloc(length, 7);
 
-  it('any line, compressed or not, in chunks or not → the server reads the same fields', () => {
+  it('any line, compressed or not, in chunks or not → the server reads the same fields', async () => {
     const types = fc.constantFrom('gzip', 'zlib', 'none');
-    fc.assert(
+    await fc.assert(
       fc.property(lineText, fc.integer({ min: 1, max: 60 }), types, (text, times, type) => {
         const line = lineOf(text.repeat(times), 'stderr');
         const message = compressGelf(gelfMessage(line, 'n', { _tag: text }), settingsOf(type));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
@@ -26,7 +26,7 @@ function withTasks(table: NetworkTable, set: number[], removed: number[]): Netwo
 
 const sent = (update: DirectoryUpdate): DirectoryUpdate => JSON.parse(JSON.stringify(update));
 
-test('directory: any changes, restarts and hand-overs → it has what the agent has, and no more', () => {
+test('directory: any changes, restarts and hand-overs → it has what the agent has, and no more', async () => {
   const slots = fc.array(fc.nat(9), { maxLength: 4 });
   const networkId = fc.constantFrom('n1', 'n2');
   const step = fc.record({
@@ -64,7 +64,7 @@ test('directory: any changes, restarts and hand-overs → it has what the agent 
       }
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 test('directory: a restarted agent does not know a container or a table yet → both stay', () => {

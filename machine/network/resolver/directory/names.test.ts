@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import {
   createTableEndpoint,
@@ -32,7 +32,7 @@ function answersOf(table: NetworkTable): unknown[] {
   ];
 }
 
-test('names: any changes of a table → one index follows them, and answers like a new one', () => {
+test('names: any changes of a table → one index follows them, and answers like a new one', async () => {
   const few = <T>(item: fc.Arbitrary<T>): fc.Arbitrary<T[]> => fc.array(item, { maxLength: 2 });
   const [taskId, serviceId] = [fc.constantFrom(...taskIds), fc.constantFrom('s0', 's1')];
   const [someNames, someAddresses] = [few(fc.constantFrom(...names)), fc.subarray(addresses)];
@@ -73,5 +73,5 @@ test('names: any changes of a table → one index follows them, and answers like
       assert.deepEqual(answersOf(followed), answersOf(table));
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });

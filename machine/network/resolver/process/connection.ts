@@ -3,7 +3,6 @@ import { connect, type Socket } from 'node:net';
 import type { Clock } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { type Deferred, deferred } from '#lib/signal';
 import type { DirectoryUpdate } from '../directory/directory.ts';
 import type { ResolverCounters } from '../types.ts';
 import {
@@ -31,7 +30,7 @@ export interface ConnectionDeps {
 export class ResolverConnection {
   readonly #socket: Socket;
   readonly #deps: ConnectionDeps;
-  #answer: Deferred<ToDaemon> | undefined;
+  #answer: PromiseWithResolvers<ToDaemon> | undefined;
   #endReason = 'it has ended';
 
   constructor(path: string, deps: ConnectionDeps) {
@@ -77,7 +76,7 @@ export class ResolverConnection {
 
   async #nextAnswer<T extends ToDaemon>(): Promise<T> {
     if (!this.isOpen) throw this.#ended();
-    this.#answer = deferred();
+    this.#answer = Promise.withResolvers();
     try {
       return (await awaitAnswer(this.#deps.clock, answerSecondsMax, this.#answer.promise)) as T;
     } finally {

@@ -8,7 +8,7 @@ import { must } from '#lib/assert';
 import type { Clock } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import { sharePriority } from '#lib/process/priority';
-import { deferred, ignoreRejection } from '#lib/signal';
+import { ignoreRejection } from '#lib/signal';
 import type { NameServer } from '../directory/name-server.ts';
 import { errorLine } from '../sockets/open.ts';
 import {
@@ -25,7 +25,10 @@ export class Successor {
   readonly #program: ResolverProgram;
   readonly #clock: Clock;
   readonly #child: ChildProcess;
-  readonly #answers = { loaded: deferred<FromSuccessor>(), serving: deferred<FromSuccessor>() };
+  readonly #answers = {
+    loaded: Promise.withResolvers<FromSuccessor>(),
+    serving: Promise.withResolvers<FromSuccessor>(),
+  };
 
   /** Resolves when the process is ready for `takeOver`. Throws `unavailable`. */
   static async start(program: ResolverProgram, clock: Clock): Promise<Successor> {

@@ -2,7 +2,7 @@
 import { dirname } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import type { PathState, PluginAddress, PluginHost, PluginPaths, PluginReply } from '../host.ts';
 
 /** One mounted file system. Its bind mounts share this object. */
@@ -58,7 +58,7 @@ export class ModelPlugin {
 
   hang(): void {
     this.resume();
-    ({ promise: this.awake, resolve: this.resume } = deferred<void>());
+    ({ promise: this.awake, resolve: this.resume } = Promise.withResolvers<void>());
   }
 
   kill(): void {

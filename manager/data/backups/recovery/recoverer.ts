@@ -5,7 +5,6 @@
  */
 
 import { backoffMs } from '#lib/backoff';
-import { getOrCreate } from '#lib/collections';
 import { explain, isShoalError } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { withoutStorageDetail } from '#lib/restic/problems';
@@ -122,7 +121,7 @@ export class Recoverer extends ReconcileLoop {
     const stored = nodeOutages.get(store.view, node.id);
     if (groups.length === 0 && stored === undefined) return;
     const atMs = clock.monotonic();
-    const watch: Watch = getOrCreate(this.#watches, node.id, () => ({
+    const watch: Watch = this.#watches.getOrInsertComputed(node.id, () => ({
       waitsSinceMs: atMs,
       agreedMs: atMs,
       attempts: new Map(),

@@ -1,5 +1,4 @@
 /** Reads what a target has and what it has lost, before a restore chooses among its backups. */
-import { groupBy } from '#lib/collections';
 import { byOrder, isAfter } from '#lib/restic/order';
 import { imagesSeries } from '#lib/restic/tags';
 import type { Repositories, Snapshot } from '#lib/restic/types';
@@ -33,7 +32,7 @@ export function foundIn(
   const found = snapshots
     .filter(({ volumeId }) => volumeId !== imagesSeries)
     .map((snapshot) => ({ ...snapshot, target }));
-  const series = groupBy(found, ({ volumeId }) => volumeId);
+  const series = Map.groupBy(found, ({ volumeId }) => volumeId);
   const missing = records.flatMap(({ lastBackup: last, isRetired }): Found[] => {
     if (last?.target !== target || isRetired) return [];
     const { id, volumeId, volumeName, hostname, operationId, sizeBytes } = last;
@@ -72,10 +71,10 @@ export async function withDamage(
   signal: AbortSignal,
 ): Promise<readonly Found[]> {
   const verified = new Set<string>();
-  for (let found = listed; ; ) {
+  for (let found = listed; ;) {
     const due = choose(found).filter(({ id }) => !verified.has(id));
     if (due.length === 0) return found;
-    for (const [target, backups] of groupBy(due, (one) => one.target)) {
+    for (const [target, backups] of Map.groupBy(due, (one) => one.target)) {
       const [access, ids] = [accessOf(view, target), backups.map(({ id }) => id)];
       for (const id of ids) verified.add(id);
       const suspects = await repositories.incomplete(access, ids, signal);

@@ -2,7 +2,6 @@
  * Tells which snapshots in the repositories belong to a volume. The store may be older than they
  * are, or have no record of the volume at all. Pure.
  */
-import { groupBy } from '#lib/collections';
 import { ShoalError } from '#lib/errors';
 import { byOrder, isAfter } from '#lib/restic/order';
 import { shortId } from '#lib/restic/problems';
@@ -37,7 +36,7 @@ export interface Listing {
 
 export function seriesNamed({ view, found }: Listing, name: string): Series[] {
   const named = found.filter(({ volumeName }) => volumeName === name).sort(byOrder);
-  return [...groupBy(named, ({ volumeId }) => volumeId)].flatMap(([volumeId, all]) => {
+  return [...Map.groupBy(named, ({ volumeId }) => volumeId)].flatMap(([volumeId, all]) => {
     const passedOver = doubtsAbout(view, all);
     const doubted = new Set(passedOver.map(({ backup }) => backup));
     const backups = all.filter((backup) => !doubted.has(backup));

@@ -4,7 +4,6 @@
  * after the other node's report, they are two machines. The owner's state proves nothing: a node that
  * has left counts as ready for a while. Pure.
  */
-import { groupBy } from '#lib/collections';
 import { allRecords } from '#manager/state/places/records';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import type { Node, NodeVolume } from '#proto/gen/swarm';
@@ -41,7 +40,7 @@ function lookAlikes(view: ReadTx): (readonly Copy[])[] {
     .all()
     .flatMap((node) => (node.description?.volumes ?? []).map((volume) => ({ node, volume })))
     .filter(({ volume }) => volume.nodeBound && volume.setAside === '');
-  return [...groupBy(copies, likenessOf).values()].filter(({ length }) => length > 1);
+  return [...Map.groupBy(copies, likenessOf).values()].filter(({ length }) => length > 1);
 }
 
 export function planTwins(view: ReadTx): NoteTwin[] {
@@ -71,7 +70,7 @@ export function planTwins(view: ReadTx): NoteTwin[] {
           .map(({ node }) => ({ nodeId, twinId: node.id, name }));
       }),
   );
-  return [...groupBy(pairs, ({ nodeId, twinId }) => `${nodeId}/${twinId}`).values()].flatMap(
+  return [...Map.groupBy(pairs, ({ nodeId, twinId }) => `${nodeId}/${twinId}`).values()].flatMap(
     (same) => {
       const names = same.map(({ name }) => name);
       return same

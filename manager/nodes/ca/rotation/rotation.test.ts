@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
@@ -162,8 +162,8 @@ describe('root rotation: plan', () => {
     awayMs,
   });
 
-  test('any nodes → each is finished, waited for or absent; a ready node is never dropped', () => {
-    fc.assert(
+  test('any nodes → each is finished, waited for or absent; a ready node is never dropped', async () => {
+    await fc.assert(
       fc.property(fc.array(node, { maxLength: 2 * renewalsPerRound }), (picked) => {
         const nodes = picked.map(({ base, isReady, awayMs: ms }, index) => {
           const updatedAt = { seconds: (nowMs - ms) / 1_000, nanos: 0 };

@@ -3,7 +3,7 @@
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import { context, createFixture } from '#manager/control/testing/fixture';
 import { judgeFollowedStacks } from '#manager/health/problems/git';
 import { allDeployments } from '#manager/state/history/records';
@@ -48,12 +48,12 @@ export class World {
       log: nullLogger,
       gitRunner: {
         look: async (_remote, ref, signal) => {
-          if (ref === 'silent') return abortable(deferred<string>().promise, signal);
+          if (ref === 'silent') return abortable(Promise.withResolvers<string>().promise, signal);
           if (this.head === '') throw new ShoalError('unavailable', 'down');
           return this.head;
         },
         deploy: (run, signal) => {
-          const { promise, resolve } = deferred<GitOutcome>();
+          const { promise, resolve } = Promise.withResolvers<GitOutcome>();
           this.runs.push({ ...run, signal, end: resolve });
           return abortable(promise, signal);
         },

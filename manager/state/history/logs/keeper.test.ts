@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { nullLogger } from '#lib/log';
-import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createTestStore } from '#manager/state/store/testing/test-store';
 import { Node, NodeRole } from '#proto/gen/swarm';
@@ -24,7 +23,7 @@ async function startWorld(t: TestContext) {
   const pass = async (): Promise<void> => {
     for (let turn = 0; turn < 6; turn++) await clock.advanceAsync(1_000);
   };
-  const never = (): Promise<never> => deferred<never>().promise;
+  const never = (): Promise<never> => Promise.withResolvers<never>().promise;
   let [term, logs]: [number, DeploymentLogs | undefined] = [0, undefined];
   t.after(() => logs?.stop());
   const elect = async (...hung: readonly string[]): Promise<DeploymentLogs> => {

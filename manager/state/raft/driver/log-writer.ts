@@ -4,7 +4,6 @@ import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { probes } from '#lib/metrics/probes';
-import { type Deferred, deferred } from '#lib/signal';
 import type { Snapshot, Write } from '../consensus/types.ts';
 import type { SegmentStart, Wal } from '../wal/wal.ts';
 import type { WalRecord } from '../wal/wal-state.ts';
@@ -33,7 +32,7 @@ export class LogWriter {
   /** The core asks for one write at a time. It may have to wait for a new segment. */
   #waiting: Write | undefined;
   /** A pending request to start a new segment. */
-  #segmentRequest: Deferred<SegmentStart> | undefined;
+  #segmentRequest: PromiseWithResolvers<SegmentStart> | undefined;
   #running: Promise<void> | undefined;
   #isStopped = false;
   #lastSlowLogMs = Number.NEGATIVE_INFINITY;
@@ -52,7 +51,7 @@ export class LogWriter {
    * stops first.
    */
   startSegment(): Promise<SegmentStart> {
-    this.#segmentRequest ??= deferred<SegmentStart>();
+    this.#segmentRequest ??= Promise.withResolvers<SegmentStart>();
     const { promise } = this.#segmentRequest;
     if (!this.#isStopped) this.#running ??= this.#run();
     return promise;
@@ -94,7 +93,7 @@ export class LogWriter {
     }
   }
 
-  async #startSegment(wanted: Deferred<SegmentStart>): Promise<void> {
+  async #startSegment(wanted: PromiseWithResolvers<SegmentStart>): Promise<void> {
     this.#segmentRequest = undefined;
     wanted.resolve(await this.#deps.wal.startSegment());
   }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { Ticker } from './ticker.ts';
@@ -25,7 +25,7 @@ function watched(seed: number): Watched {
 }
 
 describe('ticker', () => {
-  it('any plans and turns → one tick per period, and a wake only for a due tick', () => {
+  it('any plans and turns → one tick per period, and a wake only for a due tick', async () => {
     const turns = fc.array(fc.tuple(fc.integer({ min: 1, max: 10 }), fc.nat(1_000)));
     const property = fc.property(fc.nat(), turns, (seed, steps) => {
       const { clock, ticker, wakes, late } = watched(seed);
@@ -41,7 +41,7 @@ describe('ticker', () => {
       assert.ok(Math.abs(ticks - clock.monotonic() / 100) <= 1);
       assert.deepEqual(late, []);
     });
-    fc.assert(property, { numRuns: 50, seed: 1 });
+    await fc.assert(property, { numRuns: 50, seed: 1 });
   });
 
   it('long stall → one tick beyond the planned one counts, and the stall is reported', () => {

@@ -22,7 +22,7 @@ export async function* rechunk(
   let filled = 0;
   let sliceStart = pacing.clock.monotonic();
   for await (const piece of pieces) {
-    for (let at = 0; at < piece.length; ) {
+    for (let at = 0; at < piece.length;) {
       const count = Math.min(piece.length - at, sizeBytes - filled);
       chunk.set(piece.subarray(at, at + count), filled);
       at += count;

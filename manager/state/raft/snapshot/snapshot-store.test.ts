@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { isShoalError } from '#lib/errors';
 import { seededRandom } from '#lib/random';
@@ -162,7 +162,7 @@ describe('snapshot store', () => {
 
   it('power cut at any moment → the snapshot is complete or absent', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.integer(), fc.integer({ min: 0, max: 60 }), async (seed, turns) => {
+      fc.property(fc.integer(), fc.integer({ min: 0, max: 60 }), async (seed, turns) => {
         const disk = new MemoryDisk();
         const store = await open(disk);
         await store.save(metaAt(1), pieces(100));

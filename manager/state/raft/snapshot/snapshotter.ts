@@ -5,7 +5,6 @@
  */
 import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
-import { type Deferred, deferred } from '#lib/signal';
 import { createSnapshotMeta } from '#proto/gen/shoal';
 import type { Consensus } from '../consensus/consensus.ts';
 import type { Configuration } from '../consensus/types.ts';
@@ -66,7 +65,7 @@ interface Rewrite {
   segment: number;
   /** The new snapshot must cover at least this index. */
   index: number;
-  readonly done: Deferred<void>;
+  readonly done: PromiseWithResolvers<void>;
 }
 
 export class Snapshotter {
@@ -109,7 +108,11 @@ export class Snapshotter {
    */
   rewrite({ number, highestBefore }: SegmentStart): Promise<void> {
     this.#deps.snapshots.markAllOutdated();
-    this.#rewrite ??= { segment: number, index: highestBefore, done: deferred<void>() };
+    this.#rewrite ??= {
+      segment: number,
+      index: highestBefore,
+      done: Promise.withResolvers<void>(),
+    };
     this.#rewrite.segment = number;
     this.#rewrite.index = Math.max(this.#rewrite.index, highestBefore);
     return this.#rewrite.done.promise;

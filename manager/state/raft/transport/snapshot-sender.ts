@@ -89,7 +89,7 @@ export class SnapshotSender {
     const { clock, random, log } = this.#deps;
     const backoff = new Backoff(retry, random);
     let furthest = 0;
-    for (let failures = 0; failures < failuresMax; ) {
+    for (let failures = 0; failures < failuresMax;) {
       const call = new AbortController();
       const onAbort = (): void => call.abort(signal.reason);
       signal.addEventListener('abort', onAbort, { once: true });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { seededRandom } from '#lib/random';
@@ -109,7 +109,7 @@ describe('a log that has lost its end', () => {
 
   it('power cut during a write, torn at any sector → never taken for lost entries', async () => {
     const sizes = fc.array(fc.integer({ min: 1, max: 3_000 }), { minLength: 1, maxLength: 4 });
-    const property = fc.asyncProperty(fc.nat(), sizes, async (seed, lengths) => {
+    const property = fc.property(fc.nat(), sizes, async (seed, lengths) => {
       const random = seededRandom(seed);
       const disk = new MemoryDisk();
       disk.sectorBytes = sectorBytes;

@@ -77,7 +77,7 @@ export function wasComplete(bytes: Uint8Array, scan: SegmentScan, sectorBytes: n
   if (!hasBatchMagic(bytes, start)) return false;
   const end = start + batchHeadBytes + (decodeBatchHead(bytes, start, scan.head)?.bodyBytes ?? 0);
   if (end > bytes.length) return bytes.length % sectorBytes !== 0;
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     const next = Math.min(end, at - (at % sectorBytes) + sectorBytes);
     if (isZero(bytes.subarray(at, next), 0)) return false;
     at = next;

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Disk } from '#lib/disk/disk';
 import { systemDisk } from '#lib/disk/system-disk';
 import { MemoryDisk } from '#lib/disk/testing/memory-disk';
@@ -259,7 +259,7 @@ describe('wal: crash points', () => {
       },
     );
     await fc.assert(
-      fc.asyncProperty(shape, fc.integer(), async (batches, seed) => {
+      fc.property(shape, fc.integer(), async (batches, seed) => {
         const random = seededRandom(seed);
         const disk = new MemoryDisk();
         const { wal } = await open(disk, { segmentBytes: 600, random });

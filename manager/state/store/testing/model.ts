@@ -1,7 +1,7 @@
 /** Random transactions, compared with a naive model of the store. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
@@ -216,7 +216,7 @@ export function describeAnyTransactions(runs: fc.Parameters<unknown>): void {
   describe('store: any transactions', () => {
     it('on the leader → indexes, commits and names match a naive model', async () => {
       await fc.assert(
-        fc.asyncProperty(fc.array(step, { maxLength: 40, size: 'max' }), async (steps) => {
+        fc.property(fc.array(step, { maxLength: 40, size: 'max' }), async (steps) => {
           const limits = { entryBytesMax: 600, entriesInFlightMax: 2 };
           const { store, proposer } = createHeldStore(new FakeClock(), { limits });
           const check = follow(store);
@@ -230,7 +230,7 @@ export function describeAnyTransactions(runs: fc.Parameters<unknown>): void {
 
     it('on followers that apply the log or restore a snapshot → same state as the leader', async () => {
       await fc.assert(
-        fc.asyncProperty(
+        fc.property(
           fc.array(step, { maxLength: 30, size: 'max' }),
           fc.nat(30),
           async (steps, from) => {

@@ -4,7 +4,6 @@
  */
 import type { Clock } from '#lib/clock';
 import { type Logger, nullLogger } from '#lib/log';
-import { type Deferred, deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { MemoryStore, type Proposer, type StoreOptions } from '../store.ts';
 import type { Journal } from '../types.ts';
@@ -34,7 +33,7 @@ export function createTestStore(
   return store;
 }
 
-interface Held extends Deferred<void> {
+interface Held extends PromiseWithResolvers<void> {
   readonly data: Uint8Array;
 }
 
@@ -46,7 +45,7 @@ export class HeldProposer implements Proposer {
   store: MemoryStore | undefined;
 
   propose(data: Uint8Array): Promise<void> {
-    const entry = { data, ...deferred<void>() };
+    const entry = { data, ...Promise.withResolvers<void>() };
     this.held.push(entry);
     return entry.promise;
   }

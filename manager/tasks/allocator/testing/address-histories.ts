@@ -1,7 +1,7 @@
 /** Any history of services, tasks, leaders and restarts: what must hold for the addresses of a network. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { IPAMConfig, TaskState } from '#proto/gen/swarm';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { addressQuarantineMs } from '../limits.ts';
@@ -112,7 +112,7 @@ export function describeAddressHistories(runs: fc.Parameters<unknown>): void {
     describe(`addresses: any history on ${place}`, () => {
       it('with new leaders and restarts → no address has two owners or skips quarantine', async () => {
         await fc.assert(
-          fc.asyncProperty(
+          fc.property(
             fc.array(step, { minLength: 25, maxLength: 60, size: 'max' }),
             async (steps) => {
               await withBench(async (bench) => {

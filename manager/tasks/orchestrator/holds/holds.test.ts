@@ -1,9 +1,8 @@
 /** Which work makes requests wait. The real orchestrators stop and start the tasks. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
-import { getOrCreate } from '#lib/collections';
 import {
   Annotations,
   Cluster,
@@ -118,7 +117,7 @@ test('holds: any history → requests wait through all of a planned stop, and ne
   const names = fc.constantFrom(...(Object.keys(work) as (keyof typeof work)[]));
   const steps = fc.array(fc.tuple(names, fc.nat(8)), { minLength: 1, maxLength: 4 });
   return fc.assert(
-    fc.asyncProperty(steps, fc.constantFrom(0, 1, 5), async (history, limit) => {
+    fc.property(steps, fc.constantFrom(0, 1, 5), async (history, limit) => {
       const site = await Site.with({ web: specOf(route) }, limit);
       for (const [at, [name, electionStep]] of history.entries()) {
         site.held.clear();
@@ -224,7 +223,7 @@ async function slowSite(kind: 'slow' | 'unready', limit: number, slow = 'web') {
   site.behave = (one) => {
     if (one.serviceId !== slow || one.spec?.container?.image === 'good') return 'healthy';
     if (observedState(one) < TaskState.STARTING) return kind;
-    const ageMs = site.clock.now() - getOrCreate(starts, one.id, () => site.clock.now());
+    const ageMs = site.clock.now() - starts.getOrInsertComputed(one.id, () => site.clock.now());
     if (one.spec?.container?.image === 'hangs' || ageMs < 4_000) return kind;
     return 'healthy';
   };
@@ -248,7 +247,7 @@ test('holds: updates come faster than a task starts → each hold ends with a ta
     fc.constantFrom('web', 'db'),
   );
   return fc.assert(
-    fc.asyncProperty(gaps, scene, async (history, [kind, limit, slow]) => {
+    fc.property(gaps, scene, async (history, [kind, limit, slow]) => {
       const { site, spans, images } = await slowSite(kind, limit, slow);
       for (const [at, gap] of history.entries()) {
         await site.updateService(slow, { image: `v${at}` });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   Cluster,
   ClusterSpec,
@@ -95,8 +95,8 @@ const taskFacts: fc.Arbitrary<TaskFacts> = fc.record({
   node: fc.constantFrom('a', 'gone'),
 });
 
-test('history: any slot → keeps the newest and all running tasks, deletes the oldest first', () => {
-  fc.assert(
+test('history: any slot → keeps the newest and all running tasks, deletes the oldest first', async () => {
+  await fc.assert(
     fc.property(fc.array(taskFacts, { maxLength: 12 }), fc.nat(8), (list, limit) => {
       const tasks = list.map((info, index) => makeTask({ ...info, id: `t${index}` }));
       const removed = planHistory(tasks, limit, nodeOf);

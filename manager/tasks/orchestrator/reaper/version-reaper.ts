@@ -2,7 +2,6 @@
  * Deletes replaced versions of secrets and configs that nothing uses any more. One that has just
  * become unused is kept for a while, because a client that removes a stack deletes it itself.
  */
-import { groupBy } from '#lib/collections';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { serviceRevisions } from '#manager/state/history/storage';
 import type { RandomLoopDeps } from '#manager/state/loop/leader-loop';
@@ -31,7 +30,7 @@ function keptCarriedVersions(view: ReadTx): string[] {
   const carried = view.secret
     .all()
     .filter(({ spec }) => spec?.annotations?.labels[carriedPathLabel] !== undefined);
-  return [...groupBy(carried, replacedName)]
+  return [...Map.groupBy(carried, replacedName)]
     .filter(([name]) => name !== undefined && view.secret.where('name', name).length > 0)
     .flatMap(([, all]) =>
       all.toSorted((a, b) => numberOf(b) - numberOf(a)).slice(0, carriedVersionsKept),

@@ -1,7 +1,7 @@
 /** What always holds for releases, under random histories of users, crashes and lost nodes. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
 import {
   NodeStatusState,
@@ -122,7 +122,7 @@ async function settle(cluster: ReleaseCluster): Promise<void> {
 }
 
 test('release: any history → both sides are whole, and in the end one spec runs', async () => {
-  const property = fc.asyncProperty(fc.constantFrom(...allSteps), history, async (steps, list) => {
+  const property = fc.property(fc.constantFrom(...allSteps), history, async (steps, list) => {
     const cluster = await ReleaseCluster.start({ replicas: 3, steps });
     const problems: string[] = [];
     watchStable(cluster, problems);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TaskState } from '#proto/gen/swarm';
 import { makeSlot, type TaskFacts } from '../testing/tasks.ts';
 import { chooseSlotsToKeep, freeNumbers } from './scale.ts';
@@ -76,8 +76,8 @@ const slotList = fc
     slots.map((tasks, index) => makeSlot(...tasks.map((info) => ({ ...info, slot: index + 1 })))),
   );
 
-test('scale down: any slots in any order → the requested number stays, always the same ones', () => {
-  fc.assert(
+test('scale down: any slots in any order → the requested number stays, always the same ones', async () => {
+  await fc.assert(
     fc.property(slotList, fc.nat(20), (slots, count) => {
       const kept = chooseSlotsToKeep(slots, count);
       assert.equal(kept.length, Math.min(count, slots.length));

@@ -1,5 +1,4 @@
 /** The scaling part of a plan: chooses the slots to keep, and the numbers of new ones. */
-import { groupBy } from '#lib/collections';
 import { type Task, TaskState } from '#proto/gen/swarm';
 import { primaryIdOf } from '#proto/model/primary';
 import { runsReady } from '#proto/model/ready';
@@ -81,7 +80,7 @@ function isPresent(slot: Slot): boolean {
 export function chooseSlotsToKeep(slots: readonly Slot[], count: number): Slot[] {
   // The nodes take turns: in each round, every node keeps the best slot that it has left.
   const rounds: Slot[][] = [];
-  const byNode = groupBy(slots, soleNodeOf);
+  const byNode = Map.groupBy(slots, soleNodeOf);
   const unsettled = byNode.get('') ?? [];
   byNode.delete('');
   for (const ofNode of byNode.values()) {

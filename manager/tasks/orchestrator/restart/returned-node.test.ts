@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { setShutDown } from '#manager/nodes/dispatcher/node-writes';
 import {
@@ -255,7 +255,7 @@ describe('a node returns', () => {
       { replicas: 2, task: pinned },
       {},
     );
-    const property = fc.asyncProperty(
+    const property = fc.property(
       service,
       fc.array(event, { maxLength: 30 }),
       async (change, events) => {

@@ -1,7 +1,7 @@
 /** Services through any history of faults and changes: the orchestrators must get them right in the end. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { unreachable } from '#lib/assert';
 import { Duration } from '#proto/gen/google';
 import {
@@ -296,7 +296,7 @@ export function describeConvergence(runs: { seed?: number; numRuns: number }): v
   test('replicated: any faults, then a quiet time → the desired number of tasks, all with the current spec', async (t) => {
     const plans = comparePlans(t);
     await fc.assert(
-      fc.asyncProperty(story, fc.nat(6), async (story, replicas) => {
+      fc.property(story, fc.nat(6), async (story, replicas) => {
         const cluster = await play(story, replicas, plans);
         assertConverged(cluster, cluster.service('web').spec?.replicated?.replicas ?? 0);
       }),
@@ -307,7 +307,7 @@ export function describeConvergence(runs: { seed?: number; numRuns: number }): v
   test('global: any faults, then a quiet time → one task with the current spec on every node', async (t) => {
     const plans = comparePlans(t);
     await fc.assert(
-      fc.asyncProperty(story, async (story) => {
+      fc.property(story, async (story) => {
         const cluster = await play(story, undefined, plans);
         const fits = placementCheck(cluster.service('web').spec?.task?.placement);
         const allowed = cluster.store.view.node.all().filter(fits);
@@ -321,7 +321,7 @@ export function describeConvergence(runs: { seed?: number; numRuns: number }): v
 
   test('service removed in any state → all its tasks are deleted', async () => {
     await fc.assert(
-      fc.asyncProperty(story, fc.nat(6), async (story, replicas) => {
+      fc.property(story, fc.nat(6), async (story, replicas) => {
         const cluster = new TestCluster(story.seed);
         await cluster.addNodes(...nodeIds);
         await cluster.createService('web', {

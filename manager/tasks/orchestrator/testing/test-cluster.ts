@@ -46,13 +46,7 @@ import { checkCommit } from './invariants.ts';
  * not healthy yet. An `unready` one fails its ready check, if it has one.
  */
 export type Behaviour =
-  | 'healthy'
-  | 'slow'
-  | 'unready'
-  | 'fails'
-  | 'rejects'
-  | 'completes'
-  | 'stuck';
+  'healthy' | 'slow' | 'unready' | 'fails' | 'rejects' | 'completes' | 'stuck';
 
 export interface ServiceChange {
   readonly replicas?: number;

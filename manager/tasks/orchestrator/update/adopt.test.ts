@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { Duration } from '#proto/gen/google';
 import {
@@ -151,7 +151,7 @@ describe('adoption of a new spec', () => {
   it('any changes that keep the containers → no task is replaced', async () => {
     const histories = fc.array(fc.constantFrom(...names), { minLength: 1, maxLength: 6 });
     await fc.assert(
-      fc.asyncProperty(histories, fc.constantFrom(2, undefined), async (history, replicas) => {
+      fc.property(histories, fc.constantFrom(2, undefined), async (history, replicas) => {
         await withCluster(replicas, async (cluster, ids) => {
           const before = ids();
           for (const name of history) {

@@ -1,7 +1,7 @@
 /** Planned work behind a route. The real orchestrators stop and start the tasks. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import {
   Annotations,
@@ -153,7 +153,7 @@ test('upstreams: any updates and elections → each service starts first, holds 
     maxLength: 4,
   });
   return fc.assert(
-    fc.asyncProperty(steps, async (history) => {
+    fc.property(steps, async (history) => {
       const stack = await Stack.deployed();
       for (const [at, [name, electionStep]] of history.entries()) {
         stack.seen.clear();

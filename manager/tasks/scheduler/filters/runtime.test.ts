@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ContainerSpec, NodeDescription, NodeRuntime, Placement, TaskSpec } from '#proto/gen/swarm';
 import { sentenceOf } from '#proto/model/reasons/sentences';
 import { chooseRuntime } from '#proto/model/runtimes';
@@ -51,7 +51,7 @@ test('runtime filter: a name, the platforms of an image → fits, or says what t
   }
 });
 
-test('runtime choice: any node → one that works, and never away from a default other than runc', () => {
+test('runtime choice: any node → one that works, and never away from a default other than runc', async () => {
   const state = fc.record({ problem: fc.constantFrom('', 'broken'), runsWasm: fc.boolean() });
   const names = ['runc', 'crun', 'runsc'];
   const node = fc.tuple(fc.tuple(state, state, state), fc.constantFrom(...names));
@@ -71,5 +71,5 @@ test('runtime choice: any node → one that works, and never away from a default
       assert.ok(mayDiffer || chosen.name === (wanted || defaultName));
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });

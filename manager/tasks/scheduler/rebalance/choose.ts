@@ -3,7 +3,6 @@
  * per node, then all tasks per node. A move makes one of these more even and none before it less so.
  * Hence no series of moves goes in a circle, not even one of several services.
  */
-import { groupBy } from '#lib/collections';
 import { type Service, type Task, TaskMove, TaskState } from '#proto/gen/swarm';
 import { observedState } from '#proto/model/task-state';
 import { awaitedFoldersOf } from '#proto/model/volumes/folders';
@@ -123,7 +122,7 @@ function placesOf(
   accepts: (info: NodeInfo) => boolean,
 ): Place[] {
   const levels = spreadLevels(service.spec?.task?.placement?.preferences ?? []);
-  const onNode = groupBy(movable, ({ nodeId }) => nodeId);
+  const onNode = Map.groupBy(movable, ({ nodeId }) => nodeId);
   const known = new Map<string, { tasks: number }>();
   return [...nodes.all()].map((info) => {
     const labels = levels.map((level) => level(info));
@@ -158,7 +157,7 @@ function findPair(places: readonly Place[], depth: number): readonly [Place, Pla
   if (from === undefined || to === undefined) return undefined;
   if (from.path[depth] !== to.path[depth] && improves(from, to, depth)) return [from, to];
   if (depth + 1 === from.path.length) return undefined;
-  for (const branch of groupBy(places, ({ path }) => path[depth]).values()) {
+  for (const branch of Map.groupBy(places, ({ path }) => path[depth]).values()) {
     const pair = findPair(branch, depth + 1);
     if (pair !== undefined) return pair;
   }

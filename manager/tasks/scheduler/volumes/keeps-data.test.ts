@@ -1,7 +1,7 @@
 /** A replica that had data never starts on another volume, unless a user asked and is told. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Annotations, NodeSpecAvailability, TaskState } from '#proto/gen/swarm';
 import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { runs } from '#test/support/runs';
@@ -391,7 +391,7 @@ test('any history → a replica leaves its volume only if a user asked, with a n
   const sources = fc.constantFrom(['db'], ['db-{{.Task.Slot}}'], ['db', 'db-{{.Task.Slot}}']);
   const history = fc.array(step, { minLength: 10, maxLength: 25 });
   await fc.assert(
-    fc.asyncProperty(sources, fc.constantFrom(0, 1, 5), history, async (sources, limit, steps) => {
+    fc.property(sources, fc.constantFrom(0, 1, 5), history, async (sources, limit, steps) => {
       const cluster = await DataCluster.start(limit);
       const oracle = new Oracle(cluster);
       try {

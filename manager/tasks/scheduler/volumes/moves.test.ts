@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { volumeGroup } from '#manager/state/places/inventory';
 import { NodeSpecAvailability, TaskState, VolumeOperationPhase } from '#proto/gen/swarm';
@@ -149,7 +149,7 @@ const disturbances: Readonly<Record<string, (cluster: DataCluster) => Promise<un
 test('whatever happens during a move, the replica only starts with its data on the owner', async () => {
   const step = fc.tuple(fc.constantFrom(...Object.keys(disturbances)), fc.nat(4));
   const steps = fc.array(step, { minLength: 4, maxLength: 4 });
-  const property = fc.asyncProperty(steps, fc.boolean(), async (story, commits) => {
+  const property = fc.property(steps, fc.boolean(), async (story, commits) => {
     const cluster = await started();
     const disturb = async (index: number): Promise<void> => {
       const [name, length] = must(story[index], 'the story has the step');

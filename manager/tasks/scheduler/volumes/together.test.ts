@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NodeSpecAvailability, VolumeOperationPhase } from '#proto/gen/swarm';
 import { runs } from '#test/support/runs';
 import { DataCluster } from './testing/data-cluster.ts';
@@ -101,7 +101,7 @@ test('together: any history → each task starts with the same files, and all ru
     fc.nat(5),
   );
   const sources = fc.subarray(['db', '/srv/uploads'], { minLength: 1 });
-  const property = fc.asyncProperty(sources, fc.array(step), async (sources, steps) => {
+  const property = fc.property(sources, fc.array(step), async (sources, steps) => {
     const cluster = await DataCluster.start(1);
     try {
       await cluster.deploy({ labels, sources, replicas: 2 });

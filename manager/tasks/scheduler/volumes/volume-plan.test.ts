@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { nullLogger } from '#lib/log';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { type Homes, noHomes } from '#manager/state/places/homes';
@@ -262,14 +262,14 @@ describe('volumes: a replica that had a container', () => {
     assert.deepEqual(plan(pending, [node, free], { 2: 'a' }, crowd), { t1: 'b', t2: 'a' });
   });
 
-  test('any load, state, resources and reports → at home, or waiting for home', () => {
+  test('any load, state, resources and reports → at home, or waiting for home', async () => {
     const node = fc.record({
       hasVolume: fc.boolean(),
       state: fc.constantFrom(NodeStatusState.READY, NodeStatusState.DOWN),
       memoryBytes: fc.integer({ min: 1, max: 4 }),
     });
     const cluster = fc.array(node, { minLength: 1, maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(cluster, fc.array(fc.nat(3), { maxLength: 6 }), (inits, homes) => {
         const nodes = inits.map(({ hasVolume, ...init }, index) =>
           makeNode(`n${index}`, { ...init, volumes: hasVolume ? ['db'] : [] }),

@@ -129,7 +129,7 @@ export class World {
 
   /** Lets the loops run, also through the turns of the event loop that they yield. */
   async run(durationMs = 1_000): Promise<void> {
-    for (let version = -1; version !== this.store.version; ) {
+    for (let version = -1; version !== this.store.version;) {
       version = this.store.version;
       await this.clock.advanceAsync(0);
     }

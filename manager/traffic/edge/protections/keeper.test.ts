@@ -1,7 +1,7 @@
 /** The keeper with the real tables, against a model of the requests that each service refuses. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
@@ -152,36 +152,33 @@ const step = fc.record({
 });
 
 test('protections: any changes, confirmations and elections → exactly the nodes that missed a narrowing lag', async () => {
-  const property = fc.asyncProperty(
-    fc.array(step, { minLength: 20, maxLength: 40 }),
-    async (steps) => {
-      const swarm = await Swarm.start();
-      await swarm.elect(1);
-      const [narrowedAt, confirmedAt] = [new Map<string, number>(), new Map<string, number>()];
-      for (const [at, { change, leader, confirming, isLate }] of steps.entries()) {
-        const before = new Map(serviceIds.map((id) => [id, swarm.refusedBy(id)]));
-        const earlier = swarm.version;
-        if (leader === 'crashes') await swarm.stop();
-        if ('users' in change) await swarm.setUsers(change.users.split(' '));
-        else await swarm.set(change.id, change.to.option, change.to.value);
-        // Terms also fall, as after a restore.
-        if (leader !== 'stays') await swarm.elect(at % 2 === 0 ? 100 + at : 100 - at);
-        for (const id of confirming) {
-          await swarm.confirm(id, isLate ? earlier : swarm.version);
-          if (!isLate || leader === 'stays') confirmedAt.set(id, isLate ? at - 1 : at);
-        }
-        for (const id of serviceIds) {
-          const refused = swarm.refusedBy(id);
-          if (refused.some((request) => !before.get(id)?.includes(request))) narrowedAt.set(id, at);
-          if (refused.length === 0) narrowedAt.delete(id);
-          const lags = (node: string): boolean =>
-            (confirmedAt.get(node) ?? -1) < (narrowedAt.get(id) ?? -1);
-          assert.deepEqual(swarm.lagging(id), nodeIds.filter(lags), `${id} in step ${at}`);
-        }
+  const property = fc.property(fc.array(step, { minLength: 20, maxLength: 40 }), async (steps) => {
+    const swarm = await Swarm.start();
+    await swarm.elect(1);
+    const [narrowedAt, confirmedAt] = [new Map<string, number>(), new Map<string, number>()];
+    for (const [at, { change, leader, confirming, isLate }] of steps.entries()) {
+      const before = new Map(serviceIds.map((id) => [id, swarm.refusedBy(id)]));
+      const earlier = swarm.version;
+      if (leader === 'crashes') await swarm.stop();
+      if ('users' in change) await swarm.setUsers(change.users.split(' '));
+      else await swarm.set(change.id, change.to.option, change.to.value);
+      // Terms also fall, as after a restore.
+      if (leader !== 'stays') await swarm.elect(at % 2 === 0 ? 100 + at : 100 - at);
+      for (const id of confirming) {
+        await swarm.confirm(id, isLate ? earlier : swarm.version);
+        if (!isLate || leader === 'stays') confirmedAt.set(id, isLate ? at - 1 : at);
       }
-      await swarm.stop();
-    },
-  );
+      for (const id of serviceIds) {
+        const refused = swarm.refusedBy(id);
+        if (refused.some((request) => !before.get(id)?.includes(request))) narrowedAt.set(id, at);
+        if (refused.length === 0) narrowedAt.delete(id);
+        const lags = (node: string): boolean =>
+          (confirmedAt.get(node) ?? -1) < (narrowedAt.get(id) ?? -1);
+        assert.deepEqual(swarm.lagging(id), nodeIds.filter(lags), `${id} in step ${at}`);
+      }
+    }
+    await swarm.stop();
+  });
   await fc.assert(property, { seed: 1, numRuns: runs(200) });
 });
 

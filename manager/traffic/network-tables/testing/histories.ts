@@ -1,6 +1,6 @@
 /** The property that holds for network tables after any history of a cluster. */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { settle } from '#lib/testing/fake-clock';
 import { NodeStatusState, TaskState } from '#proto/gen/swarm';
@@ -62,33 +62,30 @@ async function applyEvent(
 /** Any history: the tables that nodes build from changes equal tables built from the objects. */
 export async function checkHistories(runs: fc.Parameters<unknown>): Promise<void> {
   await fc.assert(
-    fc.asyncProperty(
-      fc.array(event, { minLength: 10, maxLength: 40, size: 'max' }),
-      async (history) => {
-        await withCluster(async (bench) => {
-          const agents = ['n1', 'n2', 'n3'].map((id) => new FakeAgent(bench, id));
-          const reports = new NodeReports();
-          for (const { nodeId } of agents) {
-            const request = {
-              wireguardKey: '',
-              underlayMtu: 1500,
-              lacks: [],
-              known: [],
-              digests: {},
-            };
-            reports.connect(nodeId, request);
-          }
-          for (const each of agents) await each.open({ underlayMtu: 1500 });
-          for (const [index, each] of history.entries()) {
-            await applyEvent(bench, agents, each, index);
-            // In a burst, the changes of several events arrive in one message.
-            if (index % 2 === 0 && index < history.length - 1) continue;
-            await bench.clock.advanceAsync(messagePace.pauseMsMax);
-            assertSame(bench, agents, reports);
-          }
-        });
-      },
-    ),
+    fc.property(fc.array(event, { minLength: 10, maxLength: 40, size: 'max' }), async (history) => {
+      await withCluster(async (bench) => {
+        const agents = ['n1', 'n2', 'n3'].map((id) => new FakeAgent(bench, id));
+        const reports = new NodeReports();
+        for (const { nodeId } of agents) {
+          const request = {
+            wireguardKey: '',
+            underlayMtu: 1500,
+            lacks: [],
+            known: [],
+            digests: {},
+          };
+          reports.connect(nodeId, request);
+        }
+        for (const each of agents) await each.open({ underlayMtu: 1500 });
+        for (const [index, each] of history.entries()) {
+          await applyEvent(bench, agents, each, index);
+          // In a burst, the changes of several events arrive in one message.
+          if (index % 2 === 0 && index < history.length - 1) continue;
+          await bench.clock.advanceAsync(messagePace.pauseMsMax);
+          assertSame(bench, agents, reports);
+        }
+      });
+    }),
     runs,
   );
 }

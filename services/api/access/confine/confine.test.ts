@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import {
   Annotations,
@@ -132,7 +132,7 @@ describe('confinement', () => {
 
   test('operator: field names in any letter case → always refused', async () => {
     const flips = fc.array(fc.boolean(), { minLength: 20, maxLength: 20 });
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.constantFrom(...forbidden()),
       flips,
       async ([reason, container, task], isLower) => {

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
@@ -175,7 +175,7 @@ test('sign in: another origin or host, or a changed token → refused, also as a
     fc.string({ maxLength: 2 }),
     isRefused,
   );
-  fc.assert(edits, { seed: 1, numRuns: 50 });
+  await fc.assert(edits, { seed: 1, numRuns: 50 });
 });
 
 test('sign in: an older manager leads → sessions last, and a login is refused with the reason', async (t) => {

@@ -29,7 +29,7 @@ test("a person: the rule's rights, in the audit log by name → until the login 
   const ana = await at.person('ana');
   await ana.ok('POST /services/create', serviceOf('shop', 'app'));
   for (const expected of [/"login".*"subject":"ana"/, /"service".*shop_app/]) {
-    const { value } = await lines.next();
+    const { value = '' } = await lines.next();
     assert.match(value, expected);
     assert.match(value, /user:staff\/ana@example.com/);
   }

@@ -1,7 +1,7 @@
 /** Tools such as Ansible compare `inspect` with their request; others create containers from it. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { containerRequestOf, recordOf } from '#machine/containers/standalone/creation';
 import type { StandaloneRequest } from '#machine/containers/standalone/types';
 import { renderSpec } from '#machine/oci/spec';
@@ -123,7 +123,7 @@ function outcomeOf(request: StandaloneRequest): unknown {
   ];
 }
 
-test('inspect: any options → each is shown as it was sent', () => {
+test('inspect: any options → each is shown as it was sent', async () => {
   const echoes = fc.property(configs, hostConfigs, (sent, HostConfig) => {
     const { shown } = requestOf({ ...sent, HostConfig });
     assert.deepEqual(shown, {
@@ -131,16 +131,16 @@ test('inspect: any options → each is shown as it was sent', () => {
       hostConfig: { ...shown?.hostConfig, ...HostConfig },
     });
   });
-  fc.assert(echoes, settings);
+  await fc.assert(echoes, settings);
 });
 
-test('inspect: any answer is sent to create → the same container', () => {
+test('inspect: any answer is sent to create → the same container', async () => {
   const repeats = fc.property(configs, hostConfigs, (sent, HostConfig) => {
     const first = requestOf({ ...sent, HostConfig });
     const again = requestOf({ ...first.shown?.config, HostConfig: first.shown?.hostConfig });
     assert.deepEqual(outcomeOf(again), outcomeOf(first));
   });
-  fc.assert(repeats, settings);
+  await fc.assert(repeats, settings);
 });
 
 test('other containers: named → shown by id; their volumes are lent, their secrets are not', () => {

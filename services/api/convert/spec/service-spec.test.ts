@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
 import { ServiceSpec } from '#proto/gen/swarm';
 import { runs } from '#test/support/runs';
@@ -253,8 +253,8 @@ function refusal(json: unknown): string {
 const container = (fields: unknown): unknown => ({ TaskTemplate: { ContainerSpec: fields } });
 
 describe('service spec', () => {
-  test('any spec: encoded and decoded → unchanged', () => {
-    fc.assert(
+  test('any spec: encoded and decoded → unchanged', async () => {
+    await fc.assert(
       fc.property(canonicalSpec, (spec) => {
         const plain = JSON.parse(JSON.stringify(spec));
         assert.deepEqual(roundTrip(plain), plain);
@@ -263,8 +263,8 @@ describe('service spec', () => {
     );
   });
 
-  test('keys: in another case → the same spec', () => {
-    fc.assert(
+  test('keys: in another case → the same spec', async () => {
+    await fc.assert(
       fc.property(canonicalSpec, (spec) => {
         const plain = JSON.parse(JSON.stringify(spec));
         assert.deepEqual(roundTrip(asSloppyClient(plain)), plain);

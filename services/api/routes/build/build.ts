@@ -4,7 +4,7 @@
  */
 import { PassThrough } from 'node:stream';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import { shortIdLength } from '#machine/builds/buildah/output';
 import { classicTexts } from '#machine/builds/classic-text';
 import type { BuildEvent, Report } from '#machine/builds/types';
@@ -63,7 +63,7 @@ async function build(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const lines = new PassThrough({ objectMode: true });
   // A client that goes away destroys the stream, and the signal ends the build.
   lines.on('error', () => undefined);
-  const started = deferred<void>();
+  const started = Promise.withResolvers<void>();
   const isQuiet = request.flag('q');
   let held = '';
   const ended = new AbortController();

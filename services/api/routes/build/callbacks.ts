@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { ShoalError } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/collector';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import { Callbacks, type Question } from '#machine/builds/callbacks';
 import type { BuildClient, NamedContext } from '#machine/builds/types';
 import { type Answer, empty } from '../../http/answer.ts';
@@ -52,7 +52,7 @@ export function agentsOf(ids: readonly string[], asking: Asking): BuildClient['a
 
 function takeContext({ callbacks }: RouteDeps, request: ApiRequest): Promise<Answer> {
   return withUpload(request, async (chunks) => {
-    const read = deferred<void>();
+    const read = Promise.withResolvers<void>();
     callbacks.contexts.answer(request.param('ticket'), { chunks, done: () => read.resolve() });
     await abortable(read.promise, request.signal);
     return empty(204);

@@ -7,7 +7,6 @@ import { afterEach, beforeEach, describe, test } from 'node:test';
 import { TaskNode } from '#agent/calls/testing/task-node';
 import { must } from '#lib/assert';
 import { seededRandom } from '#lib/random';
-import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { TaskState } from '#proto/gen/swarm';
 import { parseForward } from '#services/cli/commands/service/port-forward';
@@ -69,7 +68,7 @@ describe('port-forward', () => {
   });
 
   test('the server ends its direction first → it still reads all that the client sends', async () => {
-    const heard = deferred<string>();
+    const heard = Promise.withResolvers<string>();
     worker.ports[80] = (server) => void text(server.end('bye')).then(heard.resolve);
     await forward(async (local) => {
       await once(local.resume(), 'end');
@@ -97,7 +96,7 @@ describe('port-forward', () => {
   });
 
   test('the client dies, and the server ignores the end of its input → the call to the node ends', async () => {
-    const opened = deferred<Duplex>();
+    const opened = Promise.withResolvers<Duplex>();
     worker.ports[80] = opened.resolve;
     const client = new Client(`unix://${harness.socketPath}`);
     const talk = await client.talk('/shoal/v1/services/web/connect', { query: { port: '80' } });

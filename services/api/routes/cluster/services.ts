@@ -4,7 +4,6 @@
  */
 
 import { must } from '#lib/assert';
-import { groupBy } from '#lib/collections';
 import { ShoalError } from '#lib/errors';
 import {
   CreateServiceRequest,
@@ -101,7 +100,7 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   const statuses = await statusesOf(control, request, services);
   const view = localView(backend.swarm);
   const ofServices = (view ? openProblems(view) : []).filter((one) => one.objectType === 'service');
-  const problems = groupBy(ofServices, ({ serviceId }) => serviceId);
+  const problems = Map.groupBy(ofServices, ({ serviceId }) => serviceId);
   return jsonList(services, (service) =>
     serviceJson(service, statuses.get(service.id), problems.get(service.id)?.[0]),
   );

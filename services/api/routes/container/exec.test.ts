@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { connect, type Socket } from 'node:net';
 import { after, beforeEach, describe, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
-import { deferred } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import { type FakeProcess, writeUntilFull } from '#machine/runtime/testing/fake-process';
 import { Harness, type Loose } from '../../testing/harness.ts';
@@ -175,7 +174,7 @@ describe('commands in containers', async () => {
     const id = await create();
     const path = `/exec/${id}/start`;
     // The second request learns sooner than the first who has sent it.
-    const requester = deferred<object>();
+    const requester = Promise.withResolvers<object>();
     t.mock.method(harness.backend, 'requesterOf', () => requester.promise, { times: 1 });
     const first = new RawClient(harness.socketPath, path, '{}', upgrade);
     while (first.text === '') await settle();

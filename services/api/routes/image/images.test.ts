@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, type TestContext, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
-import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { parseImageConfig } from '#machine/images/registry-client/image-config';
 import type { Images, Registries } from '#machine/images/types';
@@ -421,7 +420,7 @@ describe('distribution', () => {
   });
 
   test('registry never answers → error after the deadline', async () => {
-    registriesThat(() => deferred<never>().promise);
+    registriesThat(() => Promise.withResolvers<never>().promise);
     const pending = clock.pendingCount;
     const reply = harness.call('GET', '/distribution/alpine/json');
     while (clock.pendingCount === pending) await runPending();
@@ -437,7 +436,7 @@ describe('login', () => {
   const body = { username: 'ann', password: 'pw', serveraddress: 'reg:5000' };
   test('credentials: valid, invalid, registry down → 200, 401, 503', async () => {
     assert.equal((await harness.call('POST', '/auth', { body })).status, 503);
-    const resolve = () => deferred<never>().promise;
+    const resolve = () => Promise.withResolvers<never>().promise;
     harness.backend.registries = { resolve, login: async () => 'token' };
     assert.deepEqual((await harness.call('POST', '/auth', { body })).value, {
       Status: 'Login Succeeded',

@@ -1,6 +1,6 @@
 /** Runs the library of deployments for a request. */
 import { pause } from '#lib/clock';
-import { deferred, withEither } from '#lib/signal';
+import { withEither } from '#lib/signal';
 import { ApiError } from '#services/client/api';
 import type { DeployContext } from '#services/deploy/context';
 import { errorText } from '#services/deploy/history/run';
@@ -24,7 +24,7 @@ export function answerWith(
   work: (context: DeployContext) => Promise<object>,
 ): Promise<Answer> {
   const { clock, log, stopping } = deps;
-  const answer = deferred<Answer>();
+  const answer = Promise.withResolvers<Answer>();
   const cutOff = new AbortController();
   const stop = (): void => cutOff.abort(new HttpError(503, 'the daemon no longer waits for it'));
   const timer = clock.schedule(runMsMax, stop);

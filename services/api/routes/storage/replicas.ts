@@ -1,5 +1,4 @@
 /** Finds the replicas that use the volumes of an operation, so that a client can wait for them. */
-import { groupBy } from '#lib/collections';
 import {
   ListServicesRequestFilters,
   type ReplicaVolumes,
@@ -74,7 +73,7 @@ function replicasOf(
 ): ReturnType<typeof replicaJson>[] {
   const sinceMs = msOfTimestamp(operation.createdAt);
   const name = service.spec?.annotations?.name ?? '';
-  const byReplica = groupBy(tasks, ({ slot, nodeId }) => (slot === 0 ? nodeId : String(slot)));
+  const byReplica = Map.groupBy(tasks, ({ slot, nodeId }) => (slot === 0 ? nodeId : String(slot)));
   return records
     .filter(({ serviceName }) => serviceName === name.toLowerCase())
     .flatMap(({ replica }) => {
@@ -105,7 +104,7 @@ export async function readReplicas(
   const lasting = services.filter(({ spec }) => !spec?.replicatedJob && !spec?.globalJob);
   if (lasting.length === 0) return [];
   const tasks = await listTasks(control, request, { serviceIds: lasting.map(({ id }) => id) });
-  const byService = groupBy(tasks, ({ serviceId }) => serviceId);
+  const byService = Map.groupBy(tasks, ({ serviceId }) => serviceId);
   return lasting.flatMap((service) =>
     replicasOf(service, records, byService.get(service.id) ?? [], operation),
   );

@@ -1,5 +1,4 @@
 /** Follows the replicas that leave a drained node, until their replacements run. */
-import { groupBy } from '#lib/collections';
 import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
@@ -85,7 +84,7 @@ export class LeavingTasks {
     const left = [...this.#seen.values()].filter(
       ({ Name, Folder }) => !(Folder || this.#stays(Name)),
     );
-    const byService = groupBy(left, ({ ServiceID }) => ServiceID);
+    const byService = Map.groupBy(left, ({ ServiceID }) => ServiceID);
     const subject = (name: string): string => `task ${name} has left, but its replacement`;
     return follower.awaitReplicas(subject, async () => {
       const replicas: ReplicaJson[] = [];

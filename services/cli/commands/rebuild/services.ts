@@ -82,7 +82,7 @@ export async function awaitSteady(
   const known = new Set((await failed()).map(({ ID }) => ID));
   if (known.size === 0) return;
   context.note(`A task has failed, so the services are watched for ${watchMs / 1_000}s more.\n`);
-  for (const endMs = context.nowMs() + watchMs; context.nowMs() < endMs; ) {
+  for (const endMs = context.nowMs() + watchMs; context.nowMs() < endMs;) {
     await context.sleep(pollMs, new AbortController().signal);
     const errors = (await failed())
       .filter(({ ID }) => !known.has(ID))

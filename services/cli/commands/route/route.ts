@@ -1,7 +1,6 @@
 /** `shoal route`: shows the routes of the services, and the swarm's authority for them. */
 
 import type { Command } from 'commander';
-import { groupBy } from '#lib/collections';
 import { ellipsis } from '#lib/text/human';
 import { humanDuration } from '#lib/text/human-duration';
 import { visible } from '#lib/text/visible';
@@ -82,7 +81,7 @@ function columnsAt(
 /** The errors that the table has cut off, each once. The cause is often at the end of one. */
 function cutErrors(routes: readonly RouteJson[]): string[] {
   const cut = routes.filter(({ Error: error = '' }) => error.length > errorCharsMax);
-  return [...groupBy(cut, (route) => route.Error)].map(([error, own]) => {
+  return [...Map.groupBy(cut, (route) => route.Error)].map(([error, own]) => {
     const [first, ...others] = own.map(routeName);
     return `${first}${others.length === 0 ? '' : ` and ${others.length} more`}: ${error}`;
   });

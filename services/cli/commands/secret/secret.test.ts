@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { shoal } from '../../testing/shoal.ts';
 
 const kinds = ['secret', 'config'] as const;
@@ -36,7 +36,7 @@ describe('create', () => {
   for (const kind of kinds) {
     test(`${kind}: any bytes from standard input → sent unchanged`, async () => {
       await fc.assert(
-        fc.asyncProperty(fc.uint8Array({ minLength: 1 }), async (input) => {
+        fc.property(fc.uint8Array({ minLength: 1 }), async (input) => {
           const run = await shoal([kind, 'create', 'a', '-'], { answers, input });
           assert.deepEqual([run.code, run.out, run.err], [0, 'new-id\n', '']);
           const Data = Buffer.from(input).toString('base64');

@@ -1,6 +1,5 @@
 /** `service digests`: the images that the tasks of the swarm run, for a scanner. */
 
-import { groupBy } from '#lib/collections';
 import { unlessInvalid } from '#lib/errors';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
@@ -65,7 +64,7 @@ export function runningImages(tasks: readonly TaskJson[], services: readonly Ser
         tasks: 0,
       })),
     );
-  return [...groupBy([...uses, ...idle], ({ image }) => image)]
+  return [...Map.groupBy([...uses, ...idle], ({ image }) => image)]
     .map(([image, own]) => {
       const users = [...new Set(own.map(({ service }) => service))].sort();
       return { image, services: users, tasks: own.reduce((sum, one) => sum + one.tasks, 0) };

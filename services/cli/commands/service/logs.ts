@@ -1,6 +1,5 @@
 /** `shoal service logs`: the output of all tasks of a service, or of one task. */
 
-import { getOrCreate } from '#lib/collections';
 import { shortId } from '#lib/text/human';
 import { visible } from '#lib/text/visible';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
@@ -37,7 +36,7 @@ class TaskNames {
   }
 
   nameOf(details: string): Promise<string> {
-    return getOrCreate(this.#names, details, () =>
+    return this.#names.getOrInsertComputed(details, () =>
       this.#look(new Map(new URLSearchParams(details.replaceAll(',', '&')))),
     );
   }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NodeDescription, NodeVolume } from '#proto/gen/swarm';
 import { leaseMs } from '#proto/model/revision/deployment';
 import type { Loose } from '#services/api/testing/harness';
@@ -175,7 +175,7 @@ const consents = fc.constantFrom<Consent>('none', 'none', 'typed no', 'typed yes
 
 for (const [name, path] of Object.entries(paths)) {
   test(`consent: ${name} → goes on if it is harmless or the user agrees, and else changes nothing`, async (t) => {
-    const property = fc.asyncProperty(versions, versions, consents, async (one, other, consent) => {
+    const property = fc.property(versions, versions, consents, async (one, other, consent) => {
       const [to, from] = [
         { ...one, tag: 1 },
         { ...other, tag: 2 },

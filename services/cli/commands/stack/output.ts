@@ -48,7 +48,7 @@ export function pollLeader<T>(
   look: () => Promise<T | undefined>,
 ): Promise<T | undefined> {
   return withInterrupt(context, async (interrupted) => {
-    for (let answeredMs = context.nowMs(); !interrupted.aborted; ) {
+    for (let answeredMs = context.nowMs(); !interrupted.aborted;) {
       try {
         const result = await look();
         if (result !== undefined) return result;

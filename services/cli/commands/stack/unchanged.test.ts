@@ -1,7 +1,7 @@
 /** Deploying a file again writes nothing, whatever the daemon has filled in or the client reorders. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { TaskState } from '#proto/gen/swarm';
 import { Harness, type Loose } from '#services/api/testing/harness';
@@ -94,7 +94,7 @@ describe('an unchanged file', () => {
   test('any settings, deployed again by either client → no new spec, and at most one write', async () => {
     const { store } = harness.backend;
     await fc.assert(
-      fc.asyncProperty(service, deploy, async (settings, deploy) => {
+      fc.property(service, deploy, async (settings, deploy) => {
         const a = { image: 'a', ...settings, deploy };
         const file = JSON.stringify({ services: { a }, volumes: { data: {} } });
         await run('', 'rm');

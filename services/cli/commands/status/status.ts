@@ -37,7 +37,7 @@ async function watch(
 ): Promise<void> {
   const isLive = context.printStyled !== undefined && flags.format !== 'json';
   let shown = '';
-  for (let found: StatusJson | string = await read(); !interrupted.aborted; ) {
+  for (let found: StatusJson | string = await read(); !interrupted.aborted;) {
     const text = JSON.stringify(found);
     if (isLive) context.print(clearScreen);
     else if (text !== shown && shown !== '' && flags.format !== 'json') context.print('\n');

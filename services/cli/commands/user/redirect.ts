@@ -6,7 +6,6 @@ import { systemClock } from '#lib/clock';
 import { explain } from '#lib/errors';
 import { authorizationUrl, codeOf, isHttpsUrl, newSecret } from '#lib/oidc/code-flow';
 import { systemRandom } from '#lib/random';
-import { deferred } from '#lib/signal';
 import type { LoginPageJson } from '#services/api-types/users';
 import type { Context } from '../../context.ts';
 import { browserOf, openInBrowser } from '../dashboard/browser.ts';
@@ -27,7 +26,7 @@ export async function codeFromBrowser(
 ): Promise<Record<'Code' | 'Verifier' | 'RedirectURI', string>> {
   if (!isHttpsUrl(page.URL)) throw new Error('the manager names a login page without HTTPS');
   const [state, verifier] = [newSecret(systemRandom), newSecret(systemRandom)];
-  const { promise: arrived, resolve, reject } = deferred<URLSearchParams>();
+  const { promise: arrived, resolve, reject } = Promise.withResolvers<URLSearchParams>();
   const server = createServer(({ url = '' }, response) => {
     const query = new URLSearchParams(url.slice(url.indexOf('?') + 1));
     const isOwn = query.get('state') === state;

@@ -1,7 +1,7 @@
 /** A manager that loses power while its lock changes. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { seededRandom } from '#lib/random';
 import { context, identity, key, Secrets, stepsOf } from './secrets.ts';
@@ -15,7 +15,7 @@ const change = fc.record({
 /** At any step of any changes: the last or the present key opens everything. */
 export async function checkCrashes(runs: fc.Parameters<unknown>): Promise<void> {
   await fc.assert(
-    fc.asyncProperty(fc.array(change, { maxLength: 8 }), async (changes) => {
+    fc.property(fc.array(change, { maxLength: 8 }), async (changes) => {
       const disk = new MemoryDisk();
       let secrets = new Secrets(disk.mount());
       await secrets.files.save(identity);

@@ -1,5 +1,4 @@
 /** Decides which containers wait for which, and runs work in that order and otherwise in parallel. */
-import { getOrCreate } from '#lib/collections';
 import { type Container, composeLabels } from './docker-json.ts';
 import { attachmentsOf, isLocal } from './networks.ts';
 import { findPeer, needsOf, type Source } from './translate.ts';
@@ -102,7 +101,7 @@ export async function inOrder(order: Order, work: (id: string) => Promise<void>)
   const runs = new Map<string, Promise<void>>();
   const failures: unknown[] = [];
   const run = (id: string): Promise<void> =>
-    getOrCreate(runs, id, () =>
+    runs.getOrInsertComputed(id, () =>
       Promise.all([...(order.get(id) ?? [])].map(run))
         .then(() => work(id))
         .catch((error: unknown) => void failures.push(error)),

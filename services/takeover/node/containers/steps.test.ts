@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { type Container, composeLabels, nameOf } from './docker-json.ts';
 import { containerSteps } from './steps.ts';
@@ -41,7 +41,7 @@ function another(name: string, Name: string, labels: Record<string, string> = {}
 
 test('container steps: each is interrupted and repeated → never in both systems, and back as before', async () => {
   const cuts = fc.array(fc.nat(50), { minLength: 4, maxLength: 4 });
-  const property = fc.asyncProperty(cuts, async (changesBeforeCut) => {
+  const property = fc.property(cuts, async (changesBeforeCut) => {
     const { engine, shoal, steps, describe } = node();
     const saved = await describe();
     let left = 0;

@@ -366,7 +366,7 @@ describe('breakages', () => {
     browser = await launchBrowser();
     page = await browser.newPage({ reducedMotion: 'reduce' });
     page.setDefaultTimeout(deadlineMs);
-    await page.goto(link.value);
+    await page.goto(link.value ?? '');
   });
   after(async () => {
     posts.stop();

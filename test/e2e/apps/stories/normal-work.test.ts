@@ -61,7 +61,7 @@ describe('normal work', () => {
     const polls = new Load(Array(6).fill({ ...client, path: '/?ms=90000', patienceMs: 200_000 }));
     const stream = await openWebSocket(client);
     try {
-      for (const endMs = performance.now() + lengthMs; performance.now() < endMs; ) {
+      for (const endMs = performance.now() + lengthMs; performance.now() < endMs;) {
         assert.deepEqual(await problems(), []);
         await ping(stream);
         await sleep(lookMs);

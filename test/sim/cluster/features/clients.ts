@@ -105,7 +105,7 @@ class Story {
   async #respond(random: Random, what: string): Promise<void> {
     const cluster = this.#cluster;
     cluster.tell(`the cafe has ${what}`);
-    for (let calmMs = 0; calmMs < lastingMs && !this.#onCall.hasRequired; ) {
+    for (let calmMs = 0; calmMs < lastingMs && !this.#onCall.hasRequired;) {
       await cluster.sleep(1_000);
       if (cluster.isCalm) calmMs += 1_000;
     }

@@ -1,7 +1,6 @@
 /** Containers of all features that crash, turn unhealthy or hang, and a runtime that lets them down. */
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
-import { deferred } from '#lib/signal';
 import type { FakeContainerState } from '#machine/runtime/testing/fake-container';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
@@ -48,7 +47,7 @@ function runtimeFault<Part extends keyof RuntimeTrouble>(
     const host = pick(random, cluster.hosts);
     const trouble = troubleOf(host.runtime);
     if (trouble[part] !== undefined) return;
-    const over = deferred<void>();
+    const over = Promise.withResolvers<void>();
     trouble[part] = begin(random, host, over.promise);
     await cluster.fault(kind, [host], pick(random, durationsMs));
     delete trouble[part];

@@ -206,7 +206,7 @@ function start(cluster: SimCluster): Behaviour {
     // A creation with an unknown result may take effect later, and nobody would then repair it.
     while ((await deployAiling(cluster, random, 1)).error) await cluster.sleep(lookPeriodMs);
     // Other faults excuse the leader for a while, so the loop may have to outlast them.
-    for (let calmMs = 0; calmMs < lastingMs && !watch.hasRequired(name); ) {
+    for (let calmMs = 0; calmMs < lastingMs && !watch.hasRequired(name);) {
       await cluster.sleep(lookPeriodMs);
       if (cluster.isCalm) calmMs += lookPeriodMs;
       if (findService(cluster, name) === undefined) return;

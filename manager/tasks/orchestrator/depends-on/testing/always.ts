@@ -1,7 +1,7 @@
 /** Services with any dependencies without cycles, through any history of faults. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { unreachable } from '#lib/assert';
 import type { Commit } from '#manager/state/store/types';
 import {
@@ -234,7 +234,7 @@ export function describeStartOrder(runs: fc.Parameters<unknown>): void {
   test('depends on: any services and faults → none starts too early, and in the end all have run', async () => {
     const events = fc.array(event, { maxLength: 60 });
     await fc.assert(
-      fc.asyncProperty(graph, events, fc.nat(), async (plans, events, seed) => {
+      fc.property(graph, events, fc.nat(), async (plans, events, seed) => {
         const history = new History(plans, seed);
         await history.cluster.addNodes(...nodeIds);
         for (const event of events) await history.happen(event);

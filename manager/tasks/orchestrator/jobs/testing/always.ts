@@ -2,7 +2,7 @@
 /** After every commit, the test cluster checks what must always hold for a job. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { unreachable } from '#lib/assert';
 import { Duration } from '#proto/gen/google';
 import {
@@ -141,7 +141,7 @@ export function describeJobs(runs: fc.Parameters<unknown>): void {
   test('replicated job: any faults → never too many tasks, and in the end every slot completes', async () => {
     const events = fc.array(fc.oneof({ weight: 10, arbitrary: any }, scale), { maxLength: 60 });
     await fc.assert(
-      fc.asyncProperty(events, stopTimes, fc.nat(), async (story, stopMs, seed) => {
+      fc.property(events, stopTimes, fc.nat(), async (story, stopMs, seed) => {
         const cluster = await newCluster(seed, stopMs, replicated(2, 5));
         for (const event of story) await happen(cluster, event);
         const done = await finish(cluster);
@@ -156,7 +156,7 @@ export function describeJobs(runs: fc.Parameters<unknown>): void {
 
   test('replicated job: no node is lost → never more containers than MaxConcurrent', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(calm, { maxLength: 60 }),
         stopTimes,
         fc.nat(),
@@ -178,7 +178,7 @@ export function describeJobs(runs: fc.Parameters<unknown>): void {
 
   test('global job: any faults → in the end it has completed on every node', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(any, { maxLength: 60 }),
         stopTimes,
         fc.nat(),

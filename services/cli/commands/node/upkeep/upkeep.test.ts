@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { messageOf } from '#lib/errors';
 import { runs } from '#test/support/runs';
 import { doneMsMax } from './plan.ts';
@@ -62,7 +62,7 @@ function modelOf(swarm: typeof swarms extends fc.Arbitrary<infer T> ? T : never)
 }
 
 test('node reboot: killed at any steps, and repeated → all ends as it began, without harm', async () => {
-  const property = fc.asyncProperty(swarms, fc.boolean(), async (swarm, ifRequired) => {
+  const property = fc.property(swarms, fc.boolean(), async (swarm, ifRequired) => {
     const model = modelOf(swarm);
     const specs = model.hosts.map(({ spec }) => spec);
     const due = model.hosts.map(({ needsReboot }) => Number(needsReboot || !ifRequired));
@@ -93,7 +93,7 @@ test('node reboot: killed once, at each step in turn → no node reboots twice',
 });
 
 test('node upgrade: killed at any steps, and repeated → all nodes run it, one away at a time', async () => {
-  const property = fc.asyncProperty(swarms, async (swarm) => {
+  const property = fc.property(swarms, async (swarm) => {
     const model = modelOf(swarm);
     for (const steps of swarm.kills) await upgrade(model, steps % 30);
     assert.deepEqual([await upgrade(model), model.violations], ['', []]);

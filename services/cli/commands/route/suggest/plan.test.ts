@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { read } from '#proto/model/settings/read';
 import { type Labels, settings } from '#proto/model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
@@ -275,7 +275,7 @@ const anyRouter = fc.record({
   unknown: fc.constantFrom<(keyof typeof guards)[]>([], [], [], [], ['plugin'], ['gone@file']),
 });
 
-test('suggest: any routers, and any one proposal → no request loses a protection', () => {
+test('suggest: any routers, and any one proposal → no request loses a protection', async () => {
   let checked = 0;
   const property = fc.property(fc.array(anyRouter, { minLength: 1, maxLength: 4 }), (given) => {
     const routers = given.map((one) => {
@@ -321,6 +321,6 @@ test('suggest: any routers, and any one proposal → no request loses a protecti
       }
     }
   });
-  fc.assert(property, { seed: 1, numRuns: runs(2_000) });
+  await fc.assert(property, { seed: 1, numRuns: runs(2_000) });
   assert.ok(checked > 200, `only ${checked} protections were checked`);
 });

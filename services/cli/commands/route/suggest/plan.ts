@@ -225,7 +225,7 @@ export function suggestRoutes(
   const refusals = new Map<string, string>();
   const proposals = new Map<string, ReturnType<typeof propose>>();
   // A refusal takes away routes that other proposals may rely on.
-  for (let known = -1; known < refusals.size; ) {
+  for (let known = -1; known < refusals.size;) {
     known = refusals.size;
     proposals.clear();
     for (const draft of drafts.filter((one) => !one.isRouted && !refusals.has(one.name))) {
