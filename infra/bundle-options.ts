@@ -4,7 +4,7 @@ import type { BuildOptions, Metafile } from 'esbuild';
 export const bundleOptions = {
   bundle: true,
   platform: 'node',
-  target: 'node20.19',
+  target: 'node26',
   format: 'esm',
   conditions: ['source'],
   // Without indentation the daemon needs 7 MB less memory. Short lines keep the positions in stack

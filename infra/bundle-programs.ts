@@ -1,6 +1,6 @@
 /**
  * Bundles the programs. A small one is an ES module, main.js. A large one is program.js, which holds
- * functions: Node.js 20 can cache the compiled code of a script, but not that of a module. Its
+ * functions: `node:vm` caches the compiled code of a script, but needs a flag for modules. Its
  * main.js is bundle-loader.ts.
  */
 import { basename, join } from 'node:path';

@@ -5,10 +5,10 @@
 
 # A release with long-term support. It comes from the npm package node-linux-ARCH, which contains
 # the program itself and downloads nothing when it is installed.
-BUNDLED_NODE=24.24.0
+BUNDLED_NODE=26.15.1
 # Of bin/node in that package, by the architecture of the Debian package.
-BUNDLED_NODE_SHA256_amd64=33a44002e9325102d5c6b62ded489d780fa5de598991538bc3c83187718ce48f
-BUNDLED_NODE_SHA256_arm64=b8f5804352b9aa4f85b08680b5f0f9d98b3fa1f8962ba6666b81bc9d4e1bc04d
+BUNDLED_NODE_SHA256_amd64=6ed25b3b5f44fc7cc4802bd4e71535b0a55a0b693f4d60c7f134b0ee06042a33
+BUNDLED_NODE_SHA256_arm64=62ef2e996f2243b00e542354359321a1fad6325906847ae49f6df1db3c2b5f5b
 
 # The npm for machines without one, and the checksum of its archive. It has to run on the oldest
 # supported Node.js, and trusted publishing needs 11.5.1 or newer.

@@ -25,7 +25,7 @@ fetch_from_npm() {
 }
 
 if (($# < 2)) || [[ ! $1 =~ ^(bundled|[0-9]+(\.[0-9]+){0,2})$ ]]; then
-  printf 'usage: %s RELEASE|bundled COMMAND ...    for example: 24 npm test\n' "${0##*/}" >&2
+  printf 'usage: %s RELEASE|bundled COMMAND ...    for example: 26.0 npm test\n' "${0##*/}" >&2
   exit 2
 fi
 release=$1

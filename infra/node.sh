@@ -1,9 +1,7 @@
 # shellcheck shell=bash
 # Provides a Node.js that is new enough and an npm, and installs the packages of package-lock.json.
 
-# The first 20.x release with require() of ES modules, which the sources need.
-NODE_MAJOR_MIN=20
-NODE_MINOR_MIN=19
+NODE_MAJOR_MIN=26
 # How long a command waits while another one installs the packages.
 NPM_WAIT_SECONDS=900
 
@@ -16,10 +14,10 @@ source "$ROOT/infra/owner.sh"
 
 # node_is_new_enough [WRAPPER]
 node_is_new_enough() {
-  local version major minor
+  local version major
   version=$("$@" node --version 2>/dev/null) || return 1
-  IFS=. read -r major minor _ <<<"${version#v}"
-  ((major > NODE_MAJOR_MIN || (major == NODE_MAJOR_MIN && minor >= NODE_MINOR_MIN)))
+  IFS=. read -r major _ <<<"${version#v}"
+  ((major >= NODE_MAJOR_MIN))
 }
 
 # Puts the pinned npm first on the PATH. The npm of a distribution runs only on its own Node.js.
@@ -34,9 +32,14 @@ use_pinned_npm() {
 }
 
 use_pinned_node() {
-  local folder
+  local folder atomic
   npm_export_settings
   folder=$(as_owner "$ROOT/infra/fetch.sh" node) || exit
+  # A minimal system lacks this library of Node.js, and only root could install it.
+  if ! "$folder/bin/node" --version >/dev/null 2>&1; then
+    atomic=$(as_owner "$ROOT/infra/fetch.sh" package libatomic1) || exit
+    export LD_LIBRARY_PATH=$atomic/usr/lib/$HOSTTYPE-linux-gnu${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}
+  fi
   use_pinned_npm
   PATH=$folder/bin:$PATH
 }
@@ -58,9 +61,9 @@ require_node() {
     found="$(command -v node) is $(node --version)"
   fi
   cat >&2 <<EOF
-Shoal needs Node.js $NODE_MAJOR_MIN.$NODE_MINOR_MIN or newer; $found.
-Get it from https://nodejs.org/en/download (any LTS release), with your version manager
-(nvm install --lts), or from your distribution. Under sudo, root's PATH may lack it:
+Shoal needs Node.js $NODE_MAJOR_MIN or newer; $found.
+Get it from https://nodejs.org/en/download, or with your version manager
+(nvm install $NODE_MAJOR_MIN). Under sudo, root's PATH may lack it:
   sudo env "PATH=\$PATH" COMMAND
 EOF
   exit 1

@@ -26,7 +26,7 @@ Builds shoal_VERSION_ARCH.deb for Debian 12 and Ubuntu 22.04 or newer. Prints it
 
 Options:
   --node bundled|system   Include Node.js $BUNDLED_NODE, or depend on the nodejs package of the
-                          distribution, which must be 20.19 or newer (default "bundled")
+                          distribution, which must be $NODE_MAJOR_MIN or newer (default "bundled")
   --arch amd64|arm64      Architecture of the bundled Node.js (default: that of this machine)
   --output DIR            Where to put the package (default "dist")
 EOF
@@ -108,7 +108,7 @@ fill_doc() {
 # fill_share DIR: man pages and completion, written from the definitions of the commands.
 fill_share() {
   node "$ROOT/dist/services/daemon/main.js" --help | (cd "$ROOT" &&
-    node --conditions=source --import tsx services/cli/reference/main.ts "$1")
+    node --conditions=source services/cli/reference/main.ts "$1")
   find "$1/man" -type f -exec gzip --best --no-name {} +
 }
 
@@ -151,10 +151,10 @@ build_package() {
   if [[ $node == bundled ]]; then
     fetch_node "$arch" "$WORK/node"
     install -D -m 755 "$WORK/node/bin/node" "$tree/usr/lib/shoal/bin/node"
-    depends='libc6 (>= 2.28), libstdc++6, '
+    depends='libc6 (>= 2.28), libstdc++6, libatomic1, '
   else
     arch=all
-    depends="nodejs (>= $NODE_MAJOR_MIN.$NODE_MINOR_MIN), "
+    depends="nodejs (>= $NODE_MAJOR_MIN), "
   fi
   fill_lib "$tree/usr/lib/shoal"
   fill_doc "$tree/usr/share/doc/shoal" "$version" "$WORK/node/LICENSE"

@@ -33,6 +33,8 @@ packages_needed() {
   packages_node
   printf '%s\n' busybox:busybox-static docker-registry:docker-registry curl:curl \
     perl:perl-base wireguard-go:wireguard-go update-ca-certificates:ca-certificates
+  # For the pinned Node.js.
+  [[ $(PATH=$PATH:/usr/sbin:/sbin ldconfig -p) == *libatomic.so.1* ]] || echo libatomic:libatomic1
 }
 
 # Only for builds: buildx starts its container with --init. A node works without them.

@@ -20,4 +20,4 @@ fi
   unset npm_config_global npm_config_location npm_config_prefix npm_config_local_prefix
   npm ci --include=dev --ignore-scripts --no-audit --no-fund
 )
-node --import tsx infra/bundle.ts --all-architectures
+node infra/bundle.ts --all-architectures

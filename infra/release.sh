@@ -55,7 +55,7 @@ build() (
   git checkout --quiet --detach "$(git -C "$ROOT" rev-parse HEAD)"
   step 'installing the packages of package-lock.json'
   npm ci --include=dev --ignore-scripts --prefer-offline --no-audit --no-fund --loglevel=error >&2
-  node --import tsx infra/release/main.ts notes "$VERSION" "$1" >"$OUT/NOTES.md"
+  node infra/release/main.ts notes "$VERSION" "$1" >"$OUT/NOTES.md"
   step 'bundling'
   npm run --silent build -- --all-architectures
   touch dist/.built
@@ -63,7 +63,7 @@ build() (
     step "packing for $arch"
     package=$(infra/package.sh --arch "$arch" --output "$OUT")
   done
-  node --import tsx infra/release/main.ts materials "$(dpkg-deb --field "$package" Version)" \
+  node infra/release/main.ts materials "$(dpkg-deb --field "$package" Version)" \
     >"$OUT/shoal-$VERSION.cdx.json"
   step 'packing for npm'
   # `private` keeps a checkout from being published. The others are of use only in a checkout.

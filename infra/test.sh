@@ -49,19 +49,16 @@ done
 wants() { [[ ${#WANTED[@]} -eq 0 || -n ${WANTED[$1]:-} ]]; }
 
 # The seeds are fixed, so that a faster machine runs the same ones. With --cover, the cluster gets
-# more, until each required situation has occurred. The short run uses the Node.js of the Debian
-# package, which is faster, and the full run that of the machine.
+# more, until each required situation has occurred.
 if [[ -z $IS_FULL ]]; then
   UNIT=() E2E=(--short) RUNTIME=runtime/features TRANSCRIPTS=(services stacks updates)
   CONSENSUS=(--seeds 20) CLUSTER=(--seeds 10) COMBINATIONS=(--seeds 10)
-  NPM=(preferring_node bundled npm)
 else
   UNIT=(--all) E2E=() RUNTIME=runtime TRANSCRIPTS=()
   CONSENSUS=(--seeds 100) CLUSTER=(--seeds 10 --cover) COMBINATIONS=()
-  NPM=(npm)
 fi
-# The oldest and the newest supported release of Node.js.
-NODE_RELEASES=("$NODE_MAJOR_MIN.$NODE_MINOR_MIN" 26)
+# The oldest supported release of Node.js, and that of the Debian package.
+NODE_RELEASES=("$NODE_MAJOR_MIN.0" bundled)
 
 check_sources() {
   step 'generated code matches the .proto files'
@@ -70,21 +67,9 @@ check_sources() {
   npm run --silent check
 }
 
-# preferring_node RELEASE COMMAND...: runs the command with that release of Node.js, or with the
-# machine's if the release cannot be fetched.
-preferring_node() {
-  if infra/node-release.sh "$1" true; then
-    infra/node-release.sh "$@"
-  else
-    say "skipped: Node.js $1 could not be fetched, so this part runs with $(node --version)"
-    "${@:2}"
-  fi
-}
-
 # The simulator uses no real time, so it runs at a low priority beside all other tests, and takes
-# the processor time that they leave. Each release of Node.js gives the same runs, and the newest is
-# the fastest.
-simulate() { preferring_node "${NODE_RELEASES[-1]}" nice -n 10 npm run --silent sim -- "$@"; }
+# the processor time that they leave.
+simulate() { nice -n 10 npm run --silent sim -- "$@"; }
 
 fetch_node_releases() {
   local release
@@ -105,7 +90,7 @@ with_crun() {
 checks_and_unit_tests() {
   local checks='generated code, types, lint, format and style' unit='unit tests' failed=0
   if wants checks; then start_part "$checks" check_sources; fi
-  if wants unit; then start_part "$unit" "${NPM[@]}" test --silent -- "${UNIT[@]}"; fi
+  if wants unit; then start_part "$unit" npm test --silent -- "${UNIT[@]}"; fi
   if wants checks; then follow_part "$checks" || failed=1; fi
   if wants unit; then follow_part "$unit" || failed=1; fi
   return "$failed"
@@ -115,7 +100,7 @@ end_to_end_tests() {
   local all='end-to-end tests' fetch='download of other releases of Node.js' failed=0
   if wants compatibility; then start_part "$fetch" fetch_node_releases; fi
   if wants e2e; then
-    start_part "$all" "${NPM[@]}" run --silent e2e -- "${E2E[@]}" "${SHARD[@]}"
+    start_part "$all" npm run --silent e2e -- "${E2E[@]}" "${SHARD[@]}"
     follow_part "$all" || failed=1
   fi
   if wants compatibility; then
@@ -130,7 +115,7 @@ compatibility_tests() {
   local conformance='conformance with Docker Swarm'
   local e2e=(npm run --silent e2e --)
   start_part "$crun" with_crun "${e2e[@]}" "${E2E[@]}" apps/stories/wasm
-  start_part "$conformance" "${NPM[@]}" run --silent conformance -- "${TRANSCRIPTS[@]}"
+  start_part "$conformance" npm run --silent conformance -- "${TRANSCRIPTS[@]}"
   start_part "$v2" test/e2e/support/on-cgroup2.sh "${e2e[@]}" "$RUNTIME"
   # One after the other, because the runs of a test file share the folder for its logs.
   for release in "${NODE_RELEASES[@]}"; do

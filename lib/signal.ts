@@ -53,8 +53,8 @@ export function ignoreRejection<T>(promise: Promise<T>): Promise<T> {
 
 /**
  * Runs `work` with a signal that aborts as soon as one of `sources` does. Use this instead of
- * `AbortSignal.any` when a source lives long and the work is frequent: Node.js 20 leaks memory on
- * the source at each such call, about 1 KiB if a listener remains.
+ * `AbortSignal.any` when a source lives long and the work is frequent: that keeps about 1 KiB on
+ * the source for each call whose listener remains.
  */
 export async function withEither<T>(
   sources: readonly AbortSignal[],

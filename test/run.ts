@@ -93,9 +93,6 @@ async function run({ isSlow }: Group, folder: string): Promise<boolean> {
     '--conditions=source',
     `--test-reporter=${join(folder, bundled.reporter)}`,
   ];
-  // Most fast tests end before optimized code pays: compiling it took a fifth of the processor
-  // time. Later releases of Node.js have no such flag, and a faster compiler.
-  if (!isSlow && process.version.startsWith('v20.')) flags.push('--interrupt-budget=2000000');
   const options = [`--tests=${join(folder, bundled.tests)}`, `--seed=${values.seed}`];
   if (wanted.length > 0) options.push('--track');
   const child = spawn(process.execPath, [...flags, join(folder, bundled.start), ...options], {

@@ -37,7 +37,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 20
+          node-version: 26
           package-manager-cache: false
       - run: infra/release.sh --repository "$URL" --source-url "$URL/blob/$GITHUB_REF_NAME" "$RUNNER_TEMP/release"
         env:

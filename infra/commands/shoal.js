@@ -2,15 +2,14 @@
 // The command line as npm installs it, which needs only Node.js. The Debian package and
 // infra/install.sh use the script `shoal` instead, because they choose which Node.js runs.
 const program = new URL('../../dist/services/cli/main.js', import.meta.url);
-const [major, minor] = process.versions.node.split('.').map(Number);
 
 function fail(message) {
   process.stderr.write(`${message}\n`);
   process.exit(1);
 }
 
-if (major < 20 || (major === 20 && minor < 19)) {
-  fail(`shoal needs Node.js 20.19 or newer, but ${process.execPath} is ${process.version}.`);
+if (Number.parseInt(process.versions.node, 10) < 26) {
+  fail(`shoal needs Node.js 26 or newer, but ${process.execPath} is ${process.version}.`);
 }
 if (!process.getBuiltinModule('node:fs').existsSync(program)) {
   fail(

@@ -32,7 +32,7 @@ daemon_choose_program() {
       die "dist/services/daemon/main.js is missing: run 'npm run build', or set SHOAL_DIST=0"
     DAEMON_PROGRAM=(node "$NODE_MEMORY_FLAG" "$ROOT/dist/services/daemon/main.js")
   else
-    DAEMON_PROGRAM=(node "$NODE_MEMORY_FLAG" --conditions=source --import tsx "$ROOT/services/daemon/main.ts")
+    DAEMON_PROGRAM=(node "$NODE_MEMORY_FLAG" --conditions=source "$ROOT/services/daemon/main.ts")
   fi
 }
 
@@ -101,7 +101,6 @@ daemon_start() {
   [[ -e $dir/disk.img ]] || DAEMON_ENVIRONMENT+=(SHOAL_DISK_FILLING=ignore)
   sockets_hold "$1"
   [[ ${SHOALD:-} != *dockerd* ]] || engine_hide_directory "$1"
-  # node looks for the loader `tsx` in its working directory.
   host_launch "$1" "$dir/shoald.proc" "$dir/shoald.log" env -i -C "$ROOT" \
     "${DAEMON_ENVIRONMENT[@]}" "$LAB_DIR/sockets.pl" pass "$HELD_SOCKETS" \
     "${DAEMON_PROGRAM[@]}" "${DAEMON_FLAGS[@]}"

@@ -69,7 +69,7 @@ function checkForm(text: string): void {
 /** Remembers valid names, because a `DateTimeFormat` is slow and holds memory outside the heap. */
 const checkTimezone: (name: string) => string = /* @__PURE__ */ memoize(timezonesMax, (name) => {
   try {
-    // Offsets such as +01:00 are known to newer releases of Node.js only.
+    // Intl also takes offsets such as +01:00, which a manager of the previous release may refuse.
     if (/^[A-Z]/i.test(name)) {
       new Intl.DateTimeFormat('en', { timeZone: name });
       return name;

@@ -1,4 +1,4 @@
-/** Replaces the program of this process, which Node.js 20 cannot do. */
+/** Replaces the program of this process, and passes descriptors on, which `process.execve` cannot. */
 import { call } from './native.ts';
 
 const command = { setFlags: 2, duplicateClosedOnExec: 1030 } as const;

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 function inOwnProcess(text: string, descriptorsMax = 1_024) {
   const script = `const commands = await import('${new URL('./command.ts', import.meta.url)}');
     ${text}`;
-  const node = [process.execPath, '--conditions=source', '--import', 'tsx', '--input-type=module'];
+  const node = [process.execPath, '--conditions=source', '--input-type=module'];
   const shell = ['-c', `ulimit -n ${descriptorsMax}; exec "$@"`, 'sh', ...node, '-e', script];
   return spawnSync('sh', shell, { encoding: 'utf8' });
 }

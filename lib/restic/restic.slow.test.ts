@@ -388,7 +388,7 @@ test('child: the daemon dies → the program is interrupted', async (context) =>
     import { runChild } from '${join(process.cwd(), 'lib/restic/child.ts')}';
     const clock = { monotonic: () => 0, schedule: () => ({ cancel() {} }) };
     runChild(${JSON.stringify(options)}, clock, new AbortController().signal);`;
-  const args = ['--conditions=source', '--import=tsx', '--input-type=module', '--eval', daemon];
+  const args = ['--conditions=source', '--input-type=module', '--eval', daemon];
   const parent = spawn(process.execPath, args, { stdio: 'inherit' });
   await until(() => existsSync(join(directory, 'started'))).finally(() => parent.kill('SIGKILL'));
   assert.ok(await until(() => existsSync(join(directory, 'interrupted'))));

@@ -436,7 +436,7 @@ suite('rpc', () => {
     assert.deepEqual(Buffer.concat(received), sent);
   });
 
-  test('stop: grpc-js reports every session as closed, as on Node.js 24 → calls still finish', async (t) => {
+  test('stop: grpc-js reports every session as closed → calls still finish', async (t) => {
     const original = grpc.Server.prototype.tryShutdown;
     t.mock.method(
       grpc.Server.prototype,

@@ -19,10 +19,10 @@ export function startFileProgram(root: FileHandle): ChildProcess {
   });
 }
 
-/** The program is beside the daemon's bundle. The sources need the daemon's loader. */
+/** The program is beside the daemon's bundle. The sources need the daemon's condition. */
 export function helperArguments(name: 'files' | 'output'): string[] {
   const { url } = import.meta;
   if (!url.endsWith('.ts')) return [fileURLToPath(new URL(`../${name}/main.js`, url))];
   const main = fileURLToPath(new URL(`../../services/helpers/${name}.ts`, url));
-  return ['--conditions=source', '--import', import.meta.resolve('tsx'), main];
+  return ['--conditions=source', main];
 }

@@ -19,13 +19,13 @@ function installedProgram(execRoot: string): ResolverProgram {
     import.meta.url,
   );
   const path = fileURLToPath(main);
-  const loader = isSource ? ['--conditions=source', `--import=${import.meta.resolve('tsx')}`] : [];
+  const conditions = isSource ? ['--conditions=source'] : [];
   const stamps = [process.execPath, path].map((file) => {
     const { size, mtimeMs } = statSync(file);
     return `${file} ${size} ${mtimeMs}`;
   });
   return {
-    command: [process.execPath, ...memoryFlags, ...loader, path, execRoot],
+    command: [process.execPath, ...memoryFlags, ...conditions, path, execRoot],
     build: stamps.join(', '),
   };
 }

@@ -13,12 +13,7 @@ const stalledShim = 'exec 3< <(head -c 1000000 /dev/zero; echo last); echo; read
 test('shoal-output: the daemon dies within a line → the other stream is copied to its end', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'shoal-output-'));
   const shim = spawn('bash', ['-c', stalledShim]);
-  const program = [
-    '--conditions=source',
-    '--import',
-    'tsx',
-    join(import.meta.dirname, 'output.ts'),
-  ];
+  const program = ['--conditions=source', join(import.meta.dirname, 'output.ts')];
   const copier = spawn(process.execPath, program, { timeout: 60_000 });
   t.after(() => {
     for (const child of [shim, copier]) child.kill('SIGKILL');

@@ -3,7 +3,7 @@
 # package. With --path-node, they run on the Node.js of the PATH.
 set -euo pipefail
 cd "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/../.."
-command=(node --conditions=source --import tsx test/bench/main.ts "$@")
+command=(node --conditions=source test/bench/main.ts "$@")
 for argument in "$@"; do
   [[ $argument != --path-node ]] || exec "${command[@]}"
 done

@@ -42,7 +42,7 @@ function commandsOf(args: readonly string[], status = 0): Promise<string[]> {
 }
 
 async function filesOf(flags: readonly string[]): Promise<string[]> {
-  const node = [process.execPath, '--conditions=source', '--import=tsx'];
+  const node = [process.execPath, '--conditions=source'];
   return linesOf(await run([...node, 'test/e2e/main.ts', '--list', ...flags]));
 }
 
@@ -50,7 +50,7 @@ async function filesOf(flags: readonly string[]): Promise<string[]> {
 async function workOf(args: readonly string[]): Promise<string[]> {
   const work: string[] = [];
   for (const command of await commandsOf(args)) {
-    const [, flags] = /^preferring_node .* e2e -- (.*)/.exec(command) ?? [];
+    const [, flags] = /^npm run --silent e2e -- (.*)/.exec(command) ?? [];
     work.push(...(flags === undefined ? [command] : await filesOf(flags.split(' '))));
   }
   return work;

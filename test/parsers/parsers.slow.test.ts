@@ -11,7 +11,7 @@ const growthMax = 15;
 
 async function measureAll(): Promise<ReadonlyMap<string, Measured>> {
   const program = join(import.meta.dirname, 'measure.ts');
-  const args = ['--conditions=source', '--import', 'tsx', program];
+  const args = ['--conditions=source', program];
   const { stdout } = await promisify(execFile)(process.execPath, args);
   const results = JSON.parse(stdout) as readonly Measured[];
   return new Map(results.map((measured) => [measured.name, measured]));

@@ -23,8 +23,6 @@ const flags = [
   '--initial-old-space-size=300',
   '--no-flush-bytecode',
   '--max-inlined-bytecode-size-cumulative=200',
-  // Later releases of Node.js have no such flag, and a faster compiler.
-  ...(process.version.startsWith('v20.') ? ['--interrupt-budget=600000'] : []),
 ];
 
 export interface Request {

@@ -49,7 +49,7 @@ function optionsOf(root: string): BuildOptions {
     bundle: true,
     platform: 'node',
     format: 'esm',
-    target: 'node20.19',
+    target: 'node26',
     packages: 'external',
     conditions: ['source'],
     logLevel: 'warning',

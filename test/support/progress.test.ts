@@ -20,7 +20,7 @@ test('progress: many files → a line at the start, every few seconds, and at th
 });
 
 test('progress: a real run → counts each file, and the same tests as without markers', async () => {
-  const node = [process.execPath, '--conditions=source', '--import=tsx'];
+  const node = [process.execPath, '--conditions=source'];
   const files = ['test/support/output-queue.test.ts', 'test/support/test-groups.test.ts'];
   const output = await run([...node, 'test/run.ts', ...files]);
   assert.match(output, /^2 of 2 files done /m);

@@ -16,7 +16,7 @@ if (values.seed !== undefined) {
   fc.configureGlobal({ seed: Number(values.seed) });
 }
 // End with `process.exit`, as shoald does, after all other listeners. Otherwise Node.js frees its
-// native objects, and Node.js 20 has aborted there because one was left (`base_object_count_`).
+// native objects, and has aborted there because one was left (`base_object_count_`).
 process.once('beforeExit', () => process.once('exit', () => process.exit()));
 const endTracking = prepareTracking();
 await import(values.tests);

@@ -13,4 +13,4 @@ ensure_node
 ensure_node_modules
 use_test_programs
 trap return_checkout EXIT
-node --conditions=source --import tsx --test-reporter=spec test/vm/main.ts "$@"
+node --conditions=source --test-reporter=spec test/vm/main.ts "$@"

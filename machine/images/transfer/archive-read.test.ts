@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { gzipSync } from 'node:zlib';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { type Header, pack } from 'tar-stream';
 import type { BlobWrite, OpenSource } from '../content-store.ts';
 import { readArchive } from './archive-read.ts';
@@ -44,8 +44,7 @@ describe('archive: reading', () => {
   it('layers: gzip, zstd, uncompressed → detected from the first bytes', async () => {
     const contents = {
       gzip: gzipSync('layer'),
-      // Node.js 20 cannot compress with zstd.
-      zstd: Buffer.from('28b52ffd0400', 'hex'),
+      zstd: zstdCompressSync('layer'),
       none: 'layer',
     };
     const entries = Object.entries(contents).map(([name, content]) => ({ name, content }));

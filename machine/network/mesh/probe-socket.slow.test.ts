@@ -33,7 +33,7 @@ const withoutDescriptors = `
 `;
 
 test('probe socket: no free file descriptor for a while → later probes are answered', () => {
-  const flags = ['--conditions=source', '--import', 'tsx', '--input-type=module'];
+  const flags = ['--conditions=source', '--input-type=module'];
   const { stdout, stderr } = spawnSync(process.execPath, [...flags, '-e', withoutDescriptors], {
     encoding: 'utf8',
   });

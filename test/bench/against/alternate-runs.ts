@@ -26,7 +26,7 @@ function startRound(
   records: string,
 ): ChildProcess {
   const args = [
-    ...['--conditions=source', '--import', 'tsx', '--import', recorder],
+    ...['--conditions=source', '--import', recorder],
     ...['test/bench/main.ts', suite, '--rounds=1'],
     ...(quick ? ['--quick'] : []),
     ...(alone ? ['--alone'] : []),

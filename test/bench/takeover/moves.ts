@@ -80,7 +80,7 @@ export interface Timed {
 export async function timeCommand(lab: DockerLab, verb: string, stack: Stack): Promise<Timed> {
   const stopFile = join(lab.directory, 'stop');
   rmSync(stopFile, { force: true });
-  const program = ['node', '--import', 'tsx', join(import.meta.dirname, 'probe.ts'), stopFile];
+  const program = ['node', join(import.meta.dirname, 'probe.ts'), stopFile];
   const urls = [stack, bystander].map(({ port }) => urlOf(lab, port));
   const probe = spawn(labScript, ['exec', 'switch', '--', ...program, ...urls], {
     env: { ...process.env, ...lab.environment },

@@ -23,6 +23,6 @@ for recipe in test/e2e/apps/images/*/; do
 done
 stories=("${@:-}")
 run=(npm run --silent e2e -- --jobs 2 "${stories[@]/#/apps/stories/}")
-[[ ${1:-} != --soak ]] || run=(node --conditions=source --import tsx test/soak/main.ts "${@:2}")
+[[ ${1:-} != --soak ]] || run=(node --conditions=source test/soak/main.ts "${@:2}")
 [[ ${SHOAL_LAB_RUNTIME:-} != crun ]] || run=(test/e2e/support/with-crun.sh "${run[@]}")
 "${run[@]}"

@@ -32,7 +32,7 @@ async function imageOfPulled(): Promise<string> {
 
 async function updateAtRateLimit(t: TestContext): Promise<void> {
   const program = join(import.meta.dirname, 'limited-registry.ts');
-  const node = ['env', '-C', root, 'node', '--conditions=source', '--import', 'tsx'];
+  const node = ['env', '-C', root, 'node', '--conditions=source'];
   const pid = await lab.spawn(
     'm1',
     'limited',

@@ -42,8 +42,6 @@ function startResolver(): Promise<ChildProcess> {
       `--net=${netnsDirectory}/${node}`,
       process.execPath,
       '--conditions=source',
-      '--import',
-      'tsx',
       script,
       address,
       String(taskCount),

@@ -10,7 +10,7 @@ infra/lab/lab up --managers 1 --workers 0 --bare
 failed=0
 for file; do
   printf '==> %s\n' "$file"
-  infra/lab/lab exec m1 -- node --conditions=source --import tsx \
+  infra/lab/lab exec m1 -- node --conditions=source \
     --test-reporter=./test/support/summary-reporter.ts "$file" || failed=1
 done
 exit "$failed"

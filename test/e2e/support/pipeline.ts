@@ -10,7 +10,7 @@ const shoal = `${process.execPath} ${root}/dist/services/cli/main.js`;
 
 /** The command that runs a TypeScript file below test/e2e. */
 export function programLine(path: string): string {
-  return `env -C ${root} ${process.execPath} --conditions=source --import tsx test/e2e/${path}`;
+  return `env -C ${root} ${process.execPath} --conditions=source test/e2e/${path}`;
 }
 
 /** Runs a script on the switch, which has no daemon. */

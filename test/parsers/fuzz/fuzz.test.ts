@@ -10,7 +10,7 @@ const inputsPerParser = process.env[allRuns] === undefined ? 20 : 100;
 
 test('parsers: seeded inputs that expand → bounded work and memory, or a clean refusal', async (t) => {
   const program = join(import.meta.dirname, 'main.ts');
-  const flags = ['--max-old-space-size=256', '--conditions=source', '--import', 'tsx'];
+  const flags = ['--max-old-space-size=256', '--conditions=source'];
   const args = [...flags, program, String(inputsPerParser)];
   const { stdout } = await promisify(execFile)(process.execPath, args);
   for (const { name, accepted, refused, mostWork, faults } of JSON.parse(stdout) as Report[]) {
