@@ -1,11 +1,11 @@
 /** Recognizes compressed data by their first bytes, and decompresses them. */
 import { PassThrough, pipeline, Readable } from 'node:stream';
-import { createGunzip } from 'node:zlib';
+import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { smallJob, startProgram } from '../process/start.ts';
 
-/** Node.js has only gzip. The other formats are unpacked by the program of the same name. */
-type ProgramFormat = 'zstd' | 'xz' | 'bzip2';
-type Compression = 'gzip' | ProgramFormat;
+/** Node.js lacks these formats, so they are unpacked by the program of the same name. */
+type ProgramFormat = 'xz' | 'bzip2';
+type Compression = 'gzip' | 'zstd' | ProgramFormat;
 
 const magics: readonly (readonly [name: Compression, start: readonly number[]])[] = [
   ['gzip', [0x1f, 0x8b]],
@@ -76,8 +76,8 @@ export async function decompress(data: AsyncIterable<Uint8Array>): Promise<Reada
   );
   const format = compressionOf(start);
   if (format === 'none') return whole;
-  if (format !== 'gzip') return decompressWith(format, whole);
-  const gunzip = createGunzip();
-  whole.on('error', (error) => gunzip.destroy(error));
-  return whole.pipe(gunzip);
+  if (format === 'xz' || format === 'bzip2') return decompressWith(format, whole);
+  const output = format === 'gzip' ? createGunzip() : createZstdDecompress();
+  whole.on('error', (error) => output.destroy(error));
+  return whole.pipe(output);
 }

@@ -51,7 +51,6 @@ export const programs = {
   ctr: optional('containerd', 'thaw containers if the daemon fails'),
   bzip2: optional('bzip2', 'unpack archives'),
   xz: optional('xz-utils', 'unpack archives'),
-  zstd: optional('zstd', 'unpack archives'),
   // Also stands for the other credential helpers, which the node's settings name.
   'docker-credential-ecr-login': optional('amazon-ecr-credential-helper', 'log in to Amazon ECR'),
   'dpkg-statoverride': optional('dpkg', "protect volumes from a purge of Docker's package"),
