@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { JoinRequest, Node, NodeDescription, NodeRole, VolumeSupport } from '#proto/gen/swarm';
 import { requireOfManagers } from './managers.ts';
-import { isDockerEngine, lacks, predates, supports } from './nodes.ts';
+import { isDockerEngine, isTooOld, lacks, predates, supports } from './nodes.ts';
 import { type Feature, levelOfVersion, ownLevel } from './table.ts';
 import { levelOfDescription, levelOfJoin, ownJoinRequest, ownLevelFields } from './wire.ts';
 
@@ -62,6 +62,7 @@ describe('levels', () => {
     assert.deepEqual(idsOf(lacks), ['m0', 'm3']);
     assert.deepEqual(idsOf(predates), ['m3']);
     assert.deepEqual(idsOf(isDockerEngine), ['m0']);
+    assert.deepEqual(idsOf(isTooOld), ['m3', 'm4']);
   });
 
   test('a manager that is still Docker’s → it blocks alerts, but not routes', () => {

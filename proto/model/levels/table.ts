@@ -19,6 +19,8 @@ const releases = {
 type Level = keyof typeof releases;
 
 export const engineLevel = 0;
+/** The level of the previous release. Managers refuse a shoald below it. */
+export const oldestLevel: Level = 6;
 export const ownLevel: Level = 7;
 
 const levels = {
