@@ -146,11 +146,11 @@ describe('a session', () => {
 
   test('a client that stops answering → closed after the time for a ping', async () => {
     const clock = new FakeClock();
-    // @ts-expect-error: Node.js takes a pair of its own streams, which its types omit.
+    // Node.js takes a pair of its own streams, which its types omit.
     const silent = Duplex.from({
       readable: new PassThrough(),
       writable: new PassThrough().resume(),
-    });
+    } as never);
     const grpc = new GrpcClient(
       'the client',
       silent.on('error', () => {}),

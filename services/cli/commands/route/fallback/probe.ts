@@ -59,8 +59,8 @@ export async function ask(client: Client, taskId: string, probe: Probe): Promise
     );
     addAbortSignal(signal, output).on('error', () => undefined);
     const readable = Readable.from(dataOf(output), { objectMode: false });
-    // @ts-expect-error: Node.js takes a pair of its own streams, which its types omit.
-    const raw = Duplex.from({ readable, writable: input }).on('error', () => undefined);
+    // Node.js takes a pair of its own streams, which its types omit.
+    const raw = Duplex.from({ readable, writable: input } as never).on('error', () => undefined);
     const late = once(signal, 'abort').then(() => undefined);
     return await Promise.race([exchange(raw, probe), late]);
   } catch (error) {
