@@ -15,20 +15,9 @@ import { openOutput } from '#services/terminal/open';
 import { runWith } from '#services/terminal/run-with';
 import type { Output } from '#services/terminal/streams';
 
-/** A commit that the swarm deploys. Its author may not read the other files of this machine. */
-export interface Checkout {
-  readonly directory: string;
-  /** Their paths from `directory`. They are empty folders. */
-  readonly submodules?: readonly string[];
-  readonly ageKey?: string | undefined;
-}
-
 export interface Context
   extends TerminalContext,
     Pick<DeployContext, 'journal' | 'printJson' | 'onLeftOver'> {
-  readonly checkout?: Checkout;
-  /** The logins of a push, which its files cannot read as a variable. */
-  readonly dockerConfig?: string;
   /** Reads this machine, and connects to addresses that the user named or configured. */
   machine(): Promise<MachineReader>;
 }

@@ -1,8 +1,9 @@
 /** Connects to the shoald of this machine, where DOCKER_HOST may still name Docker's socket. */
+
 import { ShoalError } from '#lib/errors';
 import { Client } from '#services/client/client';
 import { defaultHost } from '#services/client/endpoint';
-import type { TerminalContext } from '#services/terminal/context';
+import type { TakeoverContext } from './context.ts';
 
 async function isShoal(client: Client): Promise<boolean> {
   const version = await client.get<{ Platform?: { Name?: string } } | undefined>('/version');
@@ -10,7 +11,7 @@ async function isShoal(client: Client): Promise<boolean> {
 }
 
 /** Returns the command's own client, or one for Shoal's default socket if that leads to Docker. */
-export async function connectShoal(context: TerminalContext): Promise<Client> {
+export async function connectShoal(context: TakeoverContext): Promise<Client> {
   const chosen = context.client();
   if (await isShoal(chosen)) return chosen;
   if (chosen.host === context.variable('DOCKER_HOST') && chosen.host.startsWith('unix://')) {

@@ -10,3 +10,4 @@ export { plan } from './commands/plan.ts';
 export { backupFromDocker } from './commands/restore.ts';
 export { start } from './commands/start.ts';
 export { status, verify } from './commands/status.ts';
+export type { TakeoverContext } from './context.ts';

@@ -1,6 +1,8 @@
 /** Connects the gate for findings with the user's terminal. */
+
 import type { Finding } from '#proto/model/findings/finding';
 import { type ConsentFlags, type GateContext, passGate } from '#services/deploy/gate';
+import type { UserContext } from '#services/workflows/context/context';
 import { confirms } from './ask.ts';
 import type { TerminalContext } from './context.ts';
 
@@ -8,6 +10,11 @@ import type { TerminalContext } from './context.ts';
 export function askerOf(context: TerminalContext): GateContext['confirm'] {
   const { hasKeyboard, showsErrors } = context.console();
   return hasKeyboard && showsErrors ? (question) => confirms(context, question) : undefined;
+}
+
+/** Lets a workflow ask its questions at this terminal. */
+export function withQuestions(context: TerminalContext): UserContext {
+  return { ...context, confirm: askerOf(context) };
 }
 
 /** Prints the findings. Throws if one does harm, unless the user agrees or has given `--yes`. */

@@ -1,18 +1,9 @@
 /** Runs a program of the user, such as ssh, which prints to the user's terminal. */
+
 import { spawn } from 'node:child_process';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-
-/**
- * Resolves with the exit code. Rejects if the program is not installed. With `onOutput`, its output
- * and its errors go there instead of to the terminal.
- */
-export type RunWith = (
-  program: string,
-  args: readonly string[],
-  input: AsyncIterable<Uint8Array>,
-  onOutput?: (text: string) => void,
-) => Promise<number>;
+import type { RunWith } from '#services/workflows/context/context';
 
 export const runWith: RunWith = (program, args, input, onOutput) =>
   new Promise((resolve, reject) => {

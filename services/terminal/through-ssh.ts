@@ -2,10 +2,13 @@
  * Runs `shoal` on another machine through the user's ssh client, and installs it there first if
  * asked. One connection does everything, so that ssh asks for a password at most once.
  */
+
 import { createReadStream } from 'node:fs';
 import { access } from 'node:fs/promises';
 import { type Script, sh } from '#lib/process/script';
-import type { TerminalContext } from './context.ts';
+import type { NodeJson } from '#services/api-types/cluster';
+import type { Api } from '#services/client/api';
+import type { UserContext } from '#services/workflows/context/context';
 
 export interface SshFlags {
   readonly package?: string;
@@ -72,7 +75,7 @@ async function* inputOf(lines: readonly string[], path: string | undefined) {
 
 /** Returns the exit code. The command finds the package in `$folder/shoal.$kind`. */
 export async function runScript(
-  context: TerminalContext,
+  context: Pick<UserContext, 'runWith'>,
   target: string,
   command: RemoteCommand,
   flags: SshFlags,
@@ -86,7 +89,7 @@ export async function runScript(
 
 /** Returns whether the command has succeeded. Without `onOutput`, it prints to the user's terminal. */
 export async function runThroughSsh(
-  context: TerminalContext,
+  context: Pick<UserContext, 'runWith'>,
   target: string,
   { values, line }: RemoteCommand,
   flags: SshFlags,
@@ -94,4 +97,14 @@ export async function runThroughSsh(
 ): Promise<boolean> {
   const command = { values, line: sh`${setUp}\n${line}` };
   return (await runScript(context, target, command, flags, onOutput)) === 0;
+}
+
+/** The addresses of the managers that a machine can join, with spaces between them. */
+export async function readManagers(client: Api): Promise<string> {
+  const nodes = await client.get<readonly NodeJson[]>('/nodes');
+  const managers = nodes.flatMap(({ ManagerStatus }) => ManagerStatus ?? []);
+  return managers
+    .filter(({ Reachability }) => Reachability === 'reachable')
+    .map(({ Addr }) => Addr)
+    .join(' ');
 }

@@ -7,7 +7,7 @@ import type { OperationJson, ReplicaJson } from '#services/api-types/storage';
 import { ApiError, hasStatus, path } from '#services/client/api';
 import type { Client } from '#services/client/client';
 import { stalledMsMax } from '#services/deploy/wait/wait';
-import type { Context } from '../context.ts';
+import type { WorkflowContext } from '#services/workflows/context/context';
 import {
   failureText,
   isEnded,
@@ -30,17 +30,22 @@ export interface FollowFlags {
   readonly quiet?: boolean;
 }
 
+export interface MovePlaces {
+  readonly to?: string;
+  readonly from?: string;
+}
+
 function isOutage(error: unknown): boolean {
   return !(error instanceof ApiError) || hasStatus(error, 500, 502, 503, 504);
 }
 
 export class Follower {
   readonly display: StepDisplay;
-  readonly #context: Context;
+  readonly #context: WorkflowContext;
   readonly #interrupted: AbortSignal;
   readonly #killed = new Set<string>();
 
-  constructor(context: Context, flags: FollowFlags, interrupted: AbortSignal) {
+  constructor(context: WorkflowContext, flags: FollowFlags, interrupted: AbortSignal) {
     this.display = new StepDisplay(context, flags.quiet === true);
     this.#context = context;
     this.#interrupted = interrupted;
@@ -143,6 +148,15 @@ export function operationPath(id: string): string {
   return `${operationsPath}${path`/${id}`}`;
 }
 
+export function beginMove(
+  context: WorkflowContext,
+  name: string,
+  { to, from }: MovePlaces,
+): Promise<OperationJson> {
+  const body = { From: from, To: to };
+  return context.client().post<OperationJson>(path`/shoal/v1/volumes/${name}/move`, { body });
+}
+
 function replicaStep({ Name, State, Problem }: ReplicaJson): Step {
   return { key: Name, text: `task ${Name}: ${State}${Problem ? ` (${Problem})` : ''}` };
 }
@@ -185,7 +199,7 @@ class ReplicaWatch {
 
 /** Runs `work` until Ctrl-C, which prints `goesOn` and leaves the operations alone. */
 export function following<T>(
-  context: Context,
+  context: WorkflowContext,
   flags: FollowFlags,
   goesOn: string,
   work: (follower: Follower) => Promise<T>,
@@ -207,7 +221,7 @@ export function throwAll(failures: readonly unknown[]): void {
 
 /** Returns what has failed. With `--detach` it only prints the ids of the operations. */
 export async function followOperations(
-  context: Context,
+  context: WorkflowContext,
   begun: readonly OperationJson[],
   flags: FollowFlags,
 ): Promise<readonly Error[]> {

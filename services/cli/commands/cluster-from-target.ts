@@ -3,20 +3,17 @@
 import { createReadStream } from 'node:fs';
 import { readAtMost } from '#lib/read-at-most';
 import { shortId } from '#lib/restic/problems';
-import { humanDuration } from '#lib/text/human-duration';
-import { visible } from '#lib/text/visible';
 import { warningText } from '#lib/text/warning';
-import type { TargetRestoredJson, TargetRestoreJson } from '#services/api-types/target-restore';
+import type { TargetRestoreJson } from '#services/api-types/target-restore';
 import type { Context } from '../context.ts';
 import { parseAt } from './backup/at.ts';
+import { type AddressFlags, ageOf, noteSteps, postRestore } from './rebuild/restore.ts';
 
-export interface TargetFlags {
+export interface TargetFlags extends AddressFlags {
   readonly passwordFile?: string;
   readonly secretFile?: string;
   readonly at?: string;
   readonly id?: string;
-  readonly advertiseAddr?: string;
-  readonly listenAddr?: string;
 }
 
 /** The files were the data of secrets, which have this limit. */
@@ -57,24 +54,6 @@ export async function targetRequestOf(
     Credentials: secretFile === undefined ? undefined : await base64Of(context, secretFile),
     Passphrase: passphrase,
   };
-}
-
-export function postRestore(
-  context: Context,
-  body: TargetRestoreJson,
-  { advertiseAddr, listenAddr }: TargetFlags,
-): Promise<TargetRestoredJson> {
-  const query = { from: 'target', advertiseAddr, listenAddr };
-  return context.client().post<TargetRestoredJson>('/shoal/v1/cluster/restore', { query, body });
-}
-
-export function ageOf(time: string, nowMs: number): string {
-  return humanDuration(Math.max(0, nowMs - Date.parse(time))).toLowerCase();
-}
-
-export function noteSteps(context: Context, heading: string, steps: readonly string[]): void {
-  const lines = steps.map((step, index) => `  ${index + 1}. ${visible(step)}\n`);
-  if (lines.length > 0) context.note(`${heading}\n${lines.join('')}`);
 }
 
 export async function restoreFromTarget(

@@ -1,4 +1,5 @@
 /** `shoal cluster`: backs up the cluster to one encrypted file, and restores it. */
+
 import { createReadStream } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { type Command, Option } from 'commander';
@@ -7,26 +8,30 @@ import { unlessMissing } from '#lib/errors';
 import { decodeLoosely } from '#lib/text/text-file';
 import { hasStatus } from '#services/client/api';
 import { saveFile } from '#services/client/save-file';
+import { withQuestions } from '#services/terminal/consent';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
-import { restoreFromTarget, targetRequestOf } from './cluster-from-target.ts';
+import { restoreFromTarget, type TargetFlags, targetRequestOf } from './cluster-from-target.ts';
 import {
   newPassphrase,
   type PassphraseFlags,
   passphraseSpellings,
   passphraseVariable,
 } from './cluster-passphrase.ts';
-import { addRebuildOptions, isRebuild, type RebuildFlags } from './rebuild/flags.ts';
+import { attachExec } from './container/exec.ts';
+import type { RebuildFlags } from './rebuild/flags.ts';
+import type { RebuildContext } from './rebuild/load.ts';
+import { addRebuildOptions, isRebuild } from './rebuild/options.ts';
 import { rebuild } from './rebuild/rebuild.ts';
 import { unlockKeyOption } from './takeover/flags.ts';
-import { loadTakeover } from './takeover/load.ts';
+import { loadTakeover, takeoverContext } from './takeover/load.ts';
 import { noteEndedAccess } from './user/restored.ts';
 
 interface BackupFlags extends PassphraseFlags {
   readonly force?: boolean;
 }
 
-interface RestoreFlags extends PassphraseFlags, RebuildFlags {
+interface RestoreFlags extends PassphraseFlags, TargetFlags, RebuildFlags {
   readonly fromTarget?: string;
   readonly fromDocker?: string;
   readonly unlockKeyFile?: string;
@@ -81,12 +86,23 @@ async function restoreFile(context: Context, file: string, flags: RestoreFlags):
 
 async function restoreDocker(context: Context, folder: string, flags: RestoreFlags): Promise<void> {
   const { backupFromDocker } = await loadTakeover();
-  const { content, passphrase, advice } = await backupFromDocker(context, folder, flags);
+  const { content, passphrase, advice } = await backupFromDocker(
+    takeoverContext(context),
+    folder,
+    flags,
+  );
   await sendBackup(context, content, passphrase, flags).catch((error: unknown) => {
     if (!hasStatus(error, 404)) throw error;
     throw new Error(`${context.client().host} is not a shoald: give Shoal's socket with -H`);
   });
   context.note(advice);
+}
+
+function rebuildContext(context: Context): RebuildContext {
+  return {
+    ...withQuestions(context),
+    runExec: (id) => attachExec(context, id, { hasTerminal: false, hasInput: false }),
+  };
 }
 
 async function restore(
@@ -117,7 +133,8 @@ async function restore(
     const former = passphraseFile === undefined ? undefined : await readFile(passphraseFile);
     const passphrase = former && decodeLoosely(former).trim();
     const request = await targetRequestOf(context, source, flags, passphrase);
-    await (isRebuild(flags) ? rebuild : restoreFromTarget)(context, request, flags);
+    if (isRebuild(flags)) await rebuild(rebuildContext(context), request, flags);
+    else await restoreFromTarget(context, request, flags);
   }
   await noteEndedAccess(context);
 }

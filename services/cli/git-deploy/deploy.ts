@@ -1,5 +1,6 @@
 /** Fetches a commit and runs `stack deploy` on it, under the record that the leader has opened. */
 
+import { Readable } from 'node:stream';
 import { systemClock } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
 import { passwordsIn } from '#lib/git/registry-logins';
@@ -11,18 +12,23 @@ import type { GitOrder, GitOutcome } from '#proto/model/git/order';
 import { imageWaitMsOf, secretNamesOf } from '#proto/model/git/spec';
 import { hasStatus } from '#services/client/api';
 import { registryHeaders } from '#services/client/registry-auth';
+import type { DeployContext } from '#services/deploy/context';
 import { Refusal } from '#services/deploy/gate';
 import { Journal } from '#services/deploy/history/journal';
 import { errorText } from '#services/deploy/history/run';
+import { deployStack } from '#services/deploy/stack/deploy';
+import { checkStackName } from '#services/deploy/stack/objects';
+import type { DeployFlags } from '#services/deploy/stack/service-deployer';
 import { undoCancelledPush } from '#services/deploy/stack/undo';
 import { isConnectionLoss } from '#services/deploy/wait/lost-daemon';
 import { shortCommit } from '#services/service-spec/version-text';
-import { type DeployCommandFlags, deploy } from '../commands/stack/deploy.ts';
-import { deployContext } from '../commands/stack/progress.ts';
-import type { Context } from '../context.ts';
+import type { WorkflowContext } from '#services/workflows/context/context';
+import type { ComposeFlags } from '../commands/stack/compose-files.ts';
+import type { FilesContext } from '../commands/stack/files/context.ts';
+import { sourceOf } from '../commands/stack/source.ts';
 import type { Checkout } from './checkout.ts';
 
-function flagsOf(order: GitOrder, message: string): DeployCommandFlags {
+function flagsOf(order: GitOrder, message: string): DeployFlags & ComposeFlags {
   const { spec, commit, accepted, ageKey, dockerConfig } = order;
   return {
     ...{ commit, message, accepted },
@@ -58,7 +64,7 @@ function missingImages(error: unknown): string[] {
 }
 
 async function deployCheckout(
-  plain: Context,
+  plain: WorkflowContext,
   journal: Journal,
   order: GitOrder,
   found: Checkout,
@@ -70,7 +76,7 @@ async function deployCheckout(
   const variables = { SHOAL_COMMIT: commit, SHOAL_COMMIT_SHORT: shortCommit(commit) };
   // The alert must say this, because few read the log.
   const leftOvers: string[] = [];
-  const context: Context = {
+  const context: FilesContext & DeployContext = {
     ...plain,
     journal,
     print,
@@ -78,10 +84,14 @@ async function deployCheckout(
     onLeftOver: (text) => void leftOvers.push(text),
     checkout: { ...found, ...(ageKey && { ageKey }) },
     variable: (name) => own(variables, name),
+    input: () => Readable.from([]),
     dockerConfig,
   };
+  const flags = flagsOf(order, found.subject);
   try {
-    return { result: 'deployed', ...(await deploy(context, stack, flagsOf(order, found.subject))) };
+    checkStackName(stack);
+    const source = await sourceOf(context, stack, flags);
+    return { result: 'deployed', ...(await deployStack(context, stack, source, flags)) };
   } catch (cause) {
     if (cause instanceof Refusal) {
       const some = cause.findings.slice(0, gitLimits.warnings);
@@ -102,12 +112,16 @@ async function deployCheckout(
   }
 }
 
-async function undo(plain: Context, journal: Journal, order: GitOrder): Promise<GitOutcome> {
+async function undo(
+  plain: WorkflowContext,
+  journal: Journal,
+  order: GitOrder,
+): Promise<GitOutcome> {
   const print = (text: string): void => journal.write(text);
   const context = { ...plain, journal, print, note: print, dockerConfig: order.dockerConfig };
   const flags = flagsOf(order, '');
   try {
-    await undoCancelledPush(deployContext(context, flags), order.stack, flags, (image) =>
+    await undoCancelledPush(context, order.stack, flags, (image) =>
       registryHeaders(context, image),
     );
     return { result: 'failed' };
@@ -118,7 +132,7 @@ async function undo(plain: Context, journal: Journal, order: GitOrder): Promise<
 }
 
 export function deployCommit(
-  plain: Context,
+  plain: WorkflowContext,
   order: GitOrder,
   checkOut: (order: GitOrder) => Promise<Checkout | GitOutcome>,
 ): Promise<GitOutcome> {

@@ -3,12 +3,12 @@
  * It starts as root, because other users may be unable to read Shoal's files, and gives that up
  * before it reads any input.
  */
+
 import { json } from 'node:stream/consumers';
-import { Command } from 'commander';
 import { assert } from '#lib/assert';
 import { type GitOrder, sandbox } from '#proto/model/git/order';
-import { makeContext } from '../context.ts';
 import { checkOut } from './checkout.ts';
+import { unattendedContext } from './context.ts';
 import { deployCommit } from './deploy.ts';
 
 async function main(): Promise<void> {
@@ -18,7 +18,7 @@ async function main(): Promise<void> {
   assert(process.getuid?.() === sandbox.userId, 'a commit is not deployed as root');
 
   const order = (await json(process.stdin)) as GitOrder;
-  const context = await makeContext(new Command(), { SHOAL_HOST: `unix://${sandbox.socket}` });
+  const context = unattendedContext(sandbox.socket);
   const outcome = await deployCommit(context, order, checkOut);
   process.stdout.write(JSON.stringify(outcome), () => process.exit(0));
 }

@@ -4,8 +4,7 @@ import { humanSize } from '#lib/text/human';
 import { humanDuration } from '#lib/text/human-duration';
 import type { BackupJson, OperationJson } from '#services/api-types/storage';
 import { Display, pipePeriodMs } from '#services/deploy/wait/display';
-import type { Context } from '../context.ts';
-import type { Column } from './list.ts';
+import type { WorkflowContext } from '#services/workflows/context/context';
 
 export function isEnded({ Phase }: OperationJson): boolean {
   return Phase === 'succeeded' || Phase === 'failed';
@@ -74,13 +73,6 @@ export function bytesText({ DoneBytes = 0, TotalBytes = 0 }: OperationJson): str
   return TotalBytes < DoneBytes ? done : `${done} of ${humanSize(TotalBytes)}`;
 }
 
-export const nodeColumn: Column<Record<'Hostname' | 'NodeState', string>> = {
-  name: 'Node',
-  cell: ({ Hostname }) => Hostname,
-  shown: ({ Hostname, NodeState }) =>
-    NodeState === 'ready' ? Hostname : `${Hostname} (${NodeState})`,
-};
-
 export interface Step {
   readonly key: string;
   readonly text: string;
@@ -99,12 +91,12 @@ function lineOf({ text, amount = '' }: Step): string {
 
 /** A terminal gets a live line for each step, and a pipe a line for each change of one. */
 export class StepDisplay {
-  readonly #context: Context;
+  readonly #context: WorkflowContext;
   readonly #display: Display;
-  readonly #live: Context['live'];
+  readonly #live: WorkflowContext['live'];
   readonly #printed = new Map<string, { readonly text: string; readonly atMs: number }>();
 
-  constructor(context: Context, isQuiet: boolean) {
+  constructor(context: WorkflowContext, isQuiet: boolean) {
     this.#context = context;
     this.#display = new Display(context, isQuiet);
     this.#live = isQuiet ? undefined : context.live;

@@ -6,7 +6,7 @@ import { FakeClock } from '#lib/testing/fake-clock';
 import { Driver, HealthConfig, type StoreSnapshot } from '#proto/gen/swarm';
 import { durationOfMs } from '#proto/model/time';
 import { type Answers, shoal } from '#services/cli/testing/shoal';
-import type { TerminalContext } from '#services/terminal/context';
+import type { TakeoverContext } from '../context.ts';
 import {
   container,
   inventory,
@@ -130,7 +130,7 @@ test('check and plan: shoald is locked, fails or breaks off → an error instead
 test('check: shoald accepts the connection and is silent → an error after the deadline', async () => {
   const clock = new FakeClock();
   const client = { get: () => new Promise(() => undefined), close: () => undefined };
-  const asked = survey({ client: () => client } as unknown as TerminalContext, {}, clock);
+  const asked = survey({ client: () => client } as unknown as TakeoverContext, {}, clock);
   clock.advance(10_000);
   await assert.rejects(asked, /whether a takeover has started: it did not answer within 10 s/);
 });

@@ -1,11 +1,12 @@
 /** `shoal takeover check`: lists what a takeover would find, what would differ and what blocks. */
+
 import { sum } from '#lib/collections';
 import { counted } from '#lib/text/human';
 import { NodeRole } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { isPredefined } from '#proto/model/network';
 import { isJob } from '#proto/model/revision/iteration';
-import type { TerminalContext } from '#services/terminal/context';
+import type { TakeoverContext } from '../context.ts';
 import { type Finding, findingJson, isBlocking } from '../finding.ts';
 import type { ReportFlags } from '../flags.ts';
 import { isIngress } from '../import/networks.ts';
@@ -113,6 +114,6 @@ export function renderCheck(found: Survey, format: ReportFlags['format']): Repor
   return { isBlocked, text };
 }
 
-export async function check(context: TerminalContext, flags: ReportFlags): Promise<void> {
+export async function check(context: TakeoverContext, flags: ReportFlags): Promise<void> {
   printReport(context, renderCheck(await survey(context, flags), flags.format));
 }

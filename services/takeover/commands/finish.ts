@@ -1,7 +1,7 @@
 /** `shoal takeover finish`: connects the procedure with the operator, shoald and the Engine. */
 
-import type { TerminalContext } from '#services/terminal/context';
 import { connectShoal } from '../connect-shoal.ts';
+import type { TakeoverContext } from '../context.ts';
 import { type FinishNode, finishTakeover, requireNothing } from '../finish.ts';
 import type { DockerFlags } from '../flags.ts';
 import { agreeToFinish, answeringNodes } from '../move/finish-harms.ts';
@@ -15,7 +15,7 @@ import { withSystems } from './systems.ts';
 const defaultPort = 2377;
 
 export async function finish(
-  context: TerminalContext,
+  context: TakeoverContext,
   flags: DockerFlags & { readonly yes?: boolean },
 ): Promise<void> {
   const client = await connectShoal(context);

@@ -1,12 +1,13 @@
 /** `shoal takeover join`: brings one node of Docker's swarm into Shoal, with the same node id. */
+
 import { join as joinPath, resolve } from 'node:path';
 import { taskIdLabel } from '#proto/model/task-name';
 import { parseUnlockKey } from '#proto/model/unlock-key';
 import type { ContainerSummaryJson, InfoJson } from '#services/api-types/node';
 import type { Client } from '#services/client/client';
 import { formatHostPort, parseHostPort } from '#services/node/address';
-import type { TerminalContext } from '#services/terminal/context';
 import { connectShoal } from '../connect-shoal.ts';
+import type { TakeoverContext } from '../context.ts';
 import { answerOf } from '../engine.ts';
 import { type DockerFlags, defaultDockerHost, defaultTakeoverPort } from '../flags.ts';
 import {
@@ -40,7 +41,7 @@ function requireMember({ Swarm: { LocalNodeState: state } }: InfoJson, host: str
 }
 
 async function readLocalEngine(
-  context: TerminalContext,
+  context: TakeoverContext,
   { engine, info }: { readonly engine: Client; readonly info: InfoJson },
   flags: DockerFlags,
   deps: MemberDeps,
@@ -66,7 +67,7 @@ async function readLocalEngine(
 }
 
 export async function join(
-  context: TerminalContext,
+  context: TakeoverContext,
   address: string,
   flags: DockerFlags,
   deps: MemberDeps = memberDeps,

@@ -1,8 +1,9 @@
 /** `shoal takeover move` and `undo`. */
+
 import { closeSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { Exit, interruptedCode } from '#lib/process/exit';
-import type { TerminalContext } from '#services/terminal/context';
+import type { TakeoverContext } from '../context.ts';
 import type { MoveFlags, UndoFlags } from '../flags.ts';
 import { FailedMove, moveGroups } from '../move/move.ts';
 import { undoGroups } from '../move/undo.ts';
@@ -29,7 +30,7 @@ function summary(names: readonly string[], where: string): string {
 }
 
 export async function move(
-  context: TerminalContext,
+  context: TakeoverContext,
   name: string | undefined,
   flags: MoveFlags,
 ): Promise<void> {
@@ -50,7 +51,7 @@ export async function move(
 }
 
 export async function undo(
-  context: TerminalContext,
+  context: TakeoverContext,
   name: string | undefined,
   flags: UndoFlags,
 ): Promise<void> {

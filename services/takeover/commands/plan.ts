@@ -1,7 +1,8 @@
 /** `shoal takeover plan`: shows the groups, their order, and what the move of each takes. */
+
 import { counted, humanSize } from '#lib/text/human';
 import { hostnameOf } from '#proto/model/node/basics';
-import type { TerminalContext } from '#services/terminal/context';
+import type { TakeoverContext } from '../context.ts';
 import { type Finding, findingJson } from '../finding.ts';
 import type { ReportFlags } from '../flags.ts';
 import type { PublishedPort } from '../node/steps.ts';
@@ -158,6 +159,6 @@ export function renderPlan(found: Survey, format: ReportFlags['format']): Report
   return { isBlocked, text };
 }
 
-export async function plan(context: TerminalContext, flags: ReportFlags): Promise<void> {
+export async function plan(context: TakeoverContext, flags: ReportFlags): Promise<void> {
   printReport(context, renderPlan(await survey(context, flags), flags.format));
 }

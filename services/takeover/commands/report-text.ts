@@ -1,9 +1,10 @@
 /** Texts that `check` and `plan` share. Names from Docker are escaped, because anyone may set them. */
+
 import { Exit } from '#lib/process/exit';
 import { counted } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
 import { visible } from '#lib/text/visible';
-import type { TerminalContext } from '#services/terminal/context';
+import type { TakeoverContext } from '../context.ts';
 import type { Finding } from '../finding.ts';
 import type { Survey } from './survey.ts';
 
@@ -13,7 +14,7 @@ export interface Report {
 }
 
 /** Ends the command with exit code 1 if anything blocks. */
-export function printReport(context: TerminalContext, { text, isBlocked }: Report): void {
+export function printReport(context: TakeoverContext, { text, isBlocked }: Report): void {
   context.print(text);
   if (isBlocked) throw new Exit(1);
 }

@@ -6,7 +6,7 @@ import { Driver, StoreSnapshot } from '#proto/gen/swarm';
 import { renderUnlockKey } from '#proto/model/unlock-key';
 import { shoal } from '#services/cli/testing/shoal';
 import { openBackup } from '#services/node/recovery/backup-file';
-import type { TerminalContext } from '#services/terminal/context';
+import type { TakeoverContext } from '../context.ts';
 import { readDockerState } from '../state/read-state.ts';
 import { withSample } from '../state/testing/samples.ts';
 import { LogWriter, memberFiles, writeFolder } from '../state/testing/writer.ts';
@@ -20,8 +20,8 @@ describe('cluster restore --from-docker', () => {
     withSample('locked', async ({ dockerRoot, unlockKey = new Uint8Array(0) }) => {
       const unlockKeyFile = join(dockerRoot, 'key');
       await writeFile(unlockKeyFile, renderUnlockKey(unlockKey));
-      const context: Partial<TerminalContext> = { nowMs: () => 0, note: () => undefined };
-      const backup = await backupFromDocker(context as TerminalContext, dockerRoot, {
+      const context: Partial<TakeoverContext> = { nowMs: () => 0, note: () => undefined };
+      const backup = await backupFromDocker(context as TakeoverContext, dockerRoot, {
         unlockKeyFile,
       });
       const { state } = await openBackup(backup.content, backup.passphrase);

@@ -13,9 +13,9 @@ import { StoreSnapshot } from '#proto/gen/swarm';
 import type { Finding as SharedFinding } from '#proto/model/findings/finding';
 import { hostnameOf } from '#proto/model/node/basics';
 import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
+import { passGate } from '#services/deploy/gate';
 import { sealBackup } from '#services/node/recovery/backup-file';
-import { requireConsent } from '#services/terminal/consent';
-import type { TerminalContext } from '#services/terminal/context';
+import type { TakeoverContext } from '../context.ts';
 import { type Finding, isBlocking } from '../finding.ts';
 import { convertState } from '../import/convert.ts';
 import { Folder } from '../state/folder.ts';
@@ -49,7 +49,7 @@ async function swarmDirIn(directory: string): Promise<string> {
 }
 
 /** Prints the findings. Throws if one blocks, unless the operator accepts that. */
-function review(context: TerminalContext, all: readonly Finding[], isForced: boolean): void {
+function review(context: TakeoverContext, all: readonly Finding[], isForced: boolean): void {
   // The former nodes do not take part in the restored swarm.
   const findings = all.filter(({ Kind }) => Kind !== 'node');
   const blockers = findings.filter(isBlocking);
@@ -103,7 +103,7 @@ function adviceFor(store: StoreSnapshot): string {
 
 /** Reads and converts the folder, and shows what differs. It changes nothing. */
 export async function backupFromDocker(
-  context: TerminalContext,
+  context: TakeoverContext,
   directory: string,
   flags: DockerRestoreFlags,
 ): Promise<DockerBackup> {
@@ -113,7 +113,7 @@ export async function backupFromDocker(
   const { store, findings } = convertState(docker.store, []);
   review(context, findings, flags.force === true);
   const yes = flags.yes === true || flags.force === true;
-  if (docker.isCut) await requireConsent(context, { yes }, [cutLog(docker.store.version)]);
+  if (docker.isCut) await passGate(context, { yes }, [cutLog(docker.store.version)]);
   const head = {
     clusterId: docker.member.clusterId,
     createdAt: new Date(context.nowMs()).toISOString(),

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Readable } from 'node:stream';
 import { describe, test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { renderUnlockKey } from '#proto/model/unlock-key';
-import type { TerminalContext } from '#services/terminal/context';
+import type { TakeoverContext } from '../context.ts';
 import { connectEngine } from '../engine.ts';
 import { type SampleEngine, withEngine } from '../state/testing/sample-engine.ts';
 import { type Sample, type SampleName, withSample } from '../state/testing/samples.ts';
@@ -18,14 +17,13 @@ interface Listed {
 }
 
 /** `typed` comes from a terminal. */
-function contextOf(notes: string[] = [], typed?: string): TerminalContext {
-  const input = Object.assign(Readable.from([typed ?? '']), { isTTY: typed !== undefined });
-  const context: Partial<TerminalContext> = {
+function contextOf(notes: string[] = [], typed?: string): TakeoverContext {
+  const context: Partial<TakeoverContext> = {
     note: (text) => notes.push(String(text)),
     sleep: async () => undefined,
-    input: () => input,
+    readSecret: typed === undefined ? undefined : async () => typed,
   };
-  return context as TerminalContext;
+  return context as TakeoverContext;
 }
 
 function using(
@@ -144,7 +142,7 @@ describe('the source of a takeover', () => {
       await assert.rejects(readSource(contextOf(), { dockerHost }), /is locked/);
       const sources = [
         await readSource(contextOf(), flags),
-        await readSource(contextOf([], `${key}\n`), { dockerHost }),
+        await readSource(contextOf([], key), { dockerHost }),
         await readSource(contextOf(), { dockerHost }, { isStarted: true }),
       ];
       for (const source of sources) assert.deepEqual(source.unlockKey, unlockKey);

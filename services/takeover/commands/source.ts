@@ -1,10 +1,11 @@
 /** Finds Docker's Engine, folder and unlock key, and reads a state that the Engine's API confirms. */
+
 import { join, resolve } from 'node:path';
 import { isShoalError, refusal, unlessCode } from '#lib/errors';
 import { parseUnlockKey } from '#proto/model/unlock-key';
 import type { InfoJson } from '#services/api-types/node';
 import type { Client } from '#services/client/client';
-import type { TerminalContext } from '#services/terminal/context';
+import type { TakeoverContext } from '../context.ts';
 import { answerOf, connectEngine } from '../engine.ts';
 import { type DockerFlags, defaultDockerHost } from '../flags.ts';
 import { differences, type Listed, type Listing } from '../state/differences.ts';
@@ -105,7 +106,7 @@ async function listingOf(engine: Client): Promise<Listing> {
 
 /** Reads the folder again until it agrees with the API. */
 async function confirmedState(
-  context: TerminalContext,
+  context: TakeoverContext,
   engine: Client,
   nodeId: string,
   swarmDir: string,
@@ -141,7 +142,7 @@ async function keyOfEngine(engine: Client): Promise<Uint8Array | undefined> {
 }
 
 async function readWithoutEngine(
-  context: TerminalContext,
+  context: TakeoverContext,
   flags: DockerFlags,
   dockerHost: string,
   why: string,
@@ -178,7 +179,7 @@ async function strangerAt(host: string, dockerRoot: string): Promise<string | un
 
 /** Changes nothing. Throws if this is not Docker's leader, or if the folder cannot be used. */
 export async function readSource(
-  context: TerminalContext,
+  context: TakeoverContext,
   flags: DockerFlags,
   { isStarted = false, mayBeCopy = false, defaultHost = defaultDockerHost }: SourceOptions = {},
 ): Promise<Source> {

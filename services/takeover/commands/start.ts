@@ -13,9 +13,9 @@ import { renderUnlockKey } from '#proto/model/unlock-key';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { Client } from '#services/client/client';
 import { parseHostPort } from '#services/node/address';
-import type { TerminalContext } from '#services/terminal/context';
 import { packageKind, runThroughSsh } from '#services/terminal/through-ssh';
 import { connectShoal } from '../connect-shoal.ts';
+import type { TakeoverContext } from '../context.ts';
 import { answerOf } from '../engine.ts';
 import { isBlocking } from '../finding.ts';
 import { defaultTakeoverPort, type StartFlags } from '../flags.ts';
@@ -165,7 +165,7 @@ function nextSteps(all: number, waiting: readonly DockerNode[], address: string)
 }
 
 export async function start(
-  context: TerminalContext,
+  context: TakeoverContext,
   flags: StartFlags,
   deps: MemberDeps = memberDeps,
 ): Promise<void> {

@@ -2,8 +2,7 @@
 
 import { Exit } from '#lib/process/exit';
 import { warningText } from '#lib/text/warning';
-import type { TerminalContext } from '#services/terminal/context';
-import { printTable } from '#services/terminal/table';
+import type { TakeoverContext } from '../context.ts';
 import type { DockerFlags, FormatFlags } from '../flags.ts';
 import {
   type GroupStatus,
@@ -35,9 +34,8 @@ function nextStep(status: Status): string {
   return isDone ? 'Everything runs in Shoal. "shoal takeover finish" disables Docker.\n' : '';
 }
 
-function printStatus(context: TerminalContext, status: Status): void {
-  printTable(
-    context,
+function printStatus(context: TakeoverContext, status: Status): void {
+  context.printTable(
     ['GROUP', 'RUNS IN', 'SERVICES', 'CONTAINERS', 'TASKS IN DOCKER', 'TASKS IN SHOAL'],
     status.groups.map(({ name, phase, services, containers, tasks }) => [
       name,
@@ -47,8 +45,7 @@ function printStatus(context: TerminalContext, status: Status): void {
   );
   const hasDocker = status.nodes.some(({ docker }) => docker !== 'absent');
   context.print('\n');
-  printTable(
-    context,
+  context.printTable(
     ['NODE', 'DOCKER', 'SHOAL'],
     status.nodes.map(({ hostname, docker, shoal }) => [hostname, hasDocker ? docker : '-', shoal]),
   );
@@ -62,7 +59,7 @@ function printStatus(context: TerminalContext, status: Status): void {
 
 /** Exits with 1 if something runs in both systems, or if that cannot be ruled out. */
 export async function status(
-  context: TerminalContext,
+  context: TakeoverContext,
   flags: DockerFlags & FormatFlags,
 ): Promise<void> {
   const found = await withSystems(context, flags, readStatus);
@@ -72,7 +69,7 @@ export async function status(
 }
 
 export async function verify(
-  context: TerminalContext,
+  context: TakeoverContext,
   name: string | undefined,
   flags: DockerFlags & FormatFlags,
 ): Promise<void> {
@@ -85,7 +82,7 @@ export async function verify(
       subject,
       problem || 'ok',
     ]);
-    printTable(context, ['GROUP', 'SUBJECT', 'RESULT'], rows);
+    context.printTable(['GROUP', 'SUBJECT', 'RESULT'], rows);
   }
   if (failed > 0) throw new Error(`${failed} of ${results.length} comparisons show a difference`);
 }

@@ -1,4 +1,5 @@
 /** Collects what `check` and `plan` report on: Docker's state, and what its nodes have. Only reads. */
+
 import { type Clock, systemClock } from '#lib/clock';
 import { hasCode, isShoalError, messageOf } from '#lib/errors';
 import { compareNatural } from '#lib/text/natural';
@@ -8,8 +9,8 @@ import { hostnameOf } from '#proto/model/node/basics';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
 import type { InfoJson } from '#services/api-types/node';
 import type { Client } from '#services/client/client';
-import type { TerminalContext } from '#services/terminal/context';
 import { connectShoal } from '../connect-shoal.ts';
+import type { TakeoverContext } from '../context.ts';
 import type { Finding } from '../finding.ts';
 import type { DiscardFlags, DockerFlags } from '../flags.ts';
 import { nameOf } from '../import/findings.ts';
@@ -79,7 +80,7 @@ async function readTakeover(shoal: Client): Promise<Asked> {
 }
 
 /** Throws if there is a shoald that cannot tell. */
-async function findTakeover(context: TerminalContext, clock: Clock): Promise<Asked> {
+async function findTakeover(context: TakeoverContext, clock: Clock): Promise<Asked> {
   let shoal: Client | undefined;
   try {
     shoal = await inTime('it', shoalAnswerMs, connectShoal(context), clock);
@@ -95,7 +96,7 @@ async function findTakeover(context: TerminalContext, clock: Clock): Promise<Ask
 }
 
 /** A report would advise to restore a parked service, which may run in Shoal. */
-function noteAbsence(context: TerminalContext, absence: string, { services }: StoreSnapshot): void {
+function noteAbsence(context: TakeoverContext, absence: string, { services }: StoreSnapshot): void {
   const parked = services.find(({ spec }) =>
     spec?.task?.placement?.constraints.includes(parkedConstraint),
   );
@@ -109,7 +110,7 @@ function noteAbsence(context: TerminalContext, absence: string, { services }: St
 
 /** Once a takeover has started, the Engine gives the unlock key and need not lead. */
 async function readDocker(
-  context: TerminalContext,
+  context: TakeoverContext,
   flags: DockerFlags,
   isStarted: boolean,
 ): Promise<Source> {
@@ -162,7 +163,7 @@ async function surveyNodes(docker: StoreSnapshot, started: Started): Promise<Sur
 }
 
 export async function survey(
-  context: TerminalContext,
+  context: TakeoverContext,
   flags: DockerFlags & DiscardFlags,
   clock: Clock = systemClock,
 ): Promise<Survey> {

@@ -8,9 +8,8 @@ import { visible } from '#lib/text/visible';
 import { NodeStatusState, type StoreSnapshot, TaskState } from '#proto/gen/swarm';
 import type { Client } from '#services/client/client';
 import { Gate } from '#services/deploy/gate';
-import { askerOf } from '#services/terminal/consent';
-import type { TerminalContext } from '#services/terminal/context';
 import { connectShoal } from '../connect-shoal.ts';
+import type { TakeoverContext } from '../context.ts';
 import { connectEngine } from '../engine.ts';
 import { type DockerFlags, defaultDockerHost, type MoveFlags } from '../flags.ts';
 import { convertState } from '../import/convert.ts';
@@ -93,7 +92,7 @@ export function attachedNodesOf(docker: StoreSnapshot, group: Group): string[] {
 type SystemsFlags = DockerFlags & Pick<MoveFlags, 'discardAnonymousVolumes' | 'yes'>;
 
 async function readSurvey(
-  context: TerminalContext,
+  context: TakeoverContext,
   flags: SystemsFlags,
   shoal: Client,
   fixed: readonly Group[],
@@ -134,7 +133,7 @@ async function connectTwin(host: string, shoal: Client): Promise<Client> {
 
 /** Runs `work`. The Engine is connected at its first use, because it is gone after `finish`. */
 export async function withSystems<T>(
-  context: TerminalContext,
+  context: TakeoverContext,
   flags: SystemsFlags,
   work: (systems: Systems) => Promise<T>,
 ): Promise<T> {
@@ -145,7 +144,7 @@ export async function withSystems<T>(
     engine ??= await connectTwin(flags.dockerHost ?? defaultDockerHost, shoal);
     return engine;
   };
-  const gate = new Gate({ note: context.note, confirm: askerOf(context) }, { yes: flags.yes });
+  const gate = new Gate(context, { yes: flags.yes });
   const systems: Systems = {
     docker: swarmOf('the Docker Engine', connectDocker),
     shoal: swarmOf('shoald', async () => shoal),

@@ -1,10 +1,10 @@
 /** Takes the unlock key of Docker's swarm from the operator. */
+
 import { isSystemError } from '#lib/disk/problem';
 import { messageOf } from '#lib/errors';
 import { readTextFile } from '#lib/files/read-text';
 import { parseUnlockKey, unlockKeyIn } from '#proto/model/unlock-key';
-import { isTyped, readSecret } from '#services/terminal/ask';
-import type { TerminalContext } from '#services/terminal/context';
+import type { TakeoverContext } from '../context.ts';
 import { isLocked } from '../state/read-member.ts';
 
 /** The file may also hold all that `docker swarm unlock-key` prints. */
@@ -25,12 +25,12 @@ async function keyIn(file: string): Promise<Uint8Array> {
  * locked, or if there is neither; the reader of the folder then says what to do.
  */
 export async function askUnlockKey(
-  context: TerminalContext,
+  context: TakeoverContext,
   swarmDir: string,
   file: string | undefined,
 ): Promise<Uint8Array | undefined> {
   if (!(await isLocked(swarmDir))) return undefined;
   if (file !== undefined) return keyIn(file);
-  if (!isTyped(context)) return undefined;
-  return parseUnlockKey(await readSecret(context, "Unlock key of Docker's swarm: "));
+  if (context.readSecret === undefined) return undefined;
+  return parseUnlockKey(await context.readSecret("Unlock key of Docker's swarm: "));
 }

@@ -8,9 +8,9 @@ import { ContainerSpec, Service, ServiceSpec, StoreSnapshot, TaskSpec } from '#p
 import { renderUnlockKey } from '#proto/model/unlock-key';
 import type { CallOptions } from '#services/client/api';
 import type { Client } from '#services/client/client';
-import type { TerminalContext } from '#services/terminal/context';
 import { join } from '../commands/join.ts';
 import { start } from '../commands/start.ts';
+import type { TakeoverContext } from '../context.ts';
 import type { Finding } from '../finding.ts';
 import type { StartFlags } from '../flags.ts';
 import { blocks } from '../import/findings.ts';
@@ -93,11 +93,11 @@ class Machine {
     return { host: this.shoalHost, get, post, close: () => {} } as unknown as Client;
   }
 
-  #context(): TerminalContext {
+  #context(): TakeoverContext {
     const print = (text: string): void => {
       this.out += text;
     };
-    const runWith: TerminalContext['runWith'] = async (_program, args, input) => {
+    const runWith: TakeoverContext['runWith'] = async (_program, args, input) => {
       let text = '';
       for await (const chunk of input) text += chunk.toString();
       assert.doesNotMatch(args.join(' '), /SWMKEY/);
@@ -112,7 +112,7 @@ class Machine {
       print,
       note: print,
       runWith,
-    } as unknown as TerminalContext;
+    } as unknown as TakeoverContext;
   }
 
   #deps(): MemberDeps {

@@ -3,9 +3,9 @@
 import { type Clock, systemClock } from '#lib/clock';
 import { visible } from '#lib/text/visible';
 import { warningLine } from '#lib/text/warning';
-import type { TerminalContext } from '#services/terminal/context';
 import { renderFindings } from '../commands/report-text.ts';
 import { readSource } from '../commands/source.ts';
+import type { TakeoverContext } from '../context.ts';
 import { connectEngine } from '../engine.ts';
 import type { Finding } from '../finding.ts';
 import { convertState } from '../import/convert.ts';
@@ -24,12 +24,12 @@ export const memberDeps = {
 export type MemberDeps = typeof memberDeps;
 
 /** Several nodes report at once, so each line names its node. */
-export function progressOf(context: TerminalContext, hostname: string): Progress {
+export function progressOf(context: TakeoverContext, hostname: string): Progress {
   return (text) => context.note(`${visible(`${hostname}: ${text}`)}\n`);
 }
 
 export function noteFindings(
-  context: TerminalContext,
+  context: TakeoverContext,
   title: string,
   findings: readonly Finding[],
 ): void {

@@ -1,9 +1,10 @@
 /** Brings Docker's state into Shoal: all of it at the first `start`, and its changes at later ones. */
+
 import { warningText } from '#lib/text/warning';
 import { withHolds } from '#manager/sources/takeover/with-holds';
 import type { Client } from '#services/client/client';
 import { formatHostPort } from '#services/node/address';
-import type { TerminalContext } from '#services/terminal/context';
+import type { TakeoverContext } from '../context.ts';
 import type { Finding } from '../finding.ts';
 import { isBlocking } from '../finding.ts';
 import type { Inventory, Progress } from '../node/steps.ts';
@@ -15,7 +16,7 @@ import type { DockerNode } from './nodes.ts';
 
 /** What `start` has found on this machine. */
 export interface Start {
-  readonly context: TerminalContext;
+  readonly context: TakeoverContext;
   readonly deps: MemberDeps;
   readonly shoal: Client;
   readonly engine: Client;
@@ -25,7 +26,7 @@ export interface Start {
   readonly progress: Progress;
 }
 
-function refuseBlocked(context: TerminalContext, blockers: readonly Finding[]): void {
+function refuseBlocked(context: TakeoverContext, blockers: readonly Finding[]): void {
   if (blockers.length === 0) return;
   noteFindings(context, 'These block the takeover:', blockers);
   throw new Error('nothing was changed: apply the remedies above, then repeat this command');

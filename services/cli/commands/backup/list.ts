@@ -15,7 +15,8 @@ import type {
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
-import { backupId, backupTime, nodeColumn } from '../../output/operations.ts';
+import { nodeColumn } from '../../output/node-column.ts';
+import { backupId, backupTime } from '../../output/operations.ts';
 import { notEmpty } from '../not-empty.ts';
 import { addChoiceOptions, type ChoiceFlags } from './choice.ts';
 import { listFiles } from './files.ts';

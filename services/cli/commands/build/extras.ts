@@ -1,15 +1,16 @@
 /** The named contexts and ssh agents of a build. The daemon asks for each when it needs it. */
+
 import { stat } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import { ignoreRejection } from '#lib/signal';
 import type { QuestionJson } from '#services/api-types/node';
 import { path } from '#services/client/api';
-import type { Context } from '../../context.ts';
+import type { SenderContext } from './context.ts';
 import { isRemote, packContext, requireDirectory } from './sources.ts';
 
 /** Reads `ID[=SOCKET]`. Returns the id and the path of the socket. */
-async function agentOf(context: Context, text: string): Promise<readonly [string, string]> {
+async function agentOf(context: SenderContext, text: string): Promise<readonly [string, string]> {
   const [, id = '', given] = /^([\w.-]+)(?:=(.*))?$/s.exec(text) ?? [];
   if (id === '') throw new Error(`invalid --ssh "${text}": want "default" or ID=SOCKET`);
   const socket = given || context.variable('SSH_AUTH_SOCK');
@@ -20,19 +21,19 @@ async function agentOf(context: Context, text: string): Promise<readonly [string
 }
 
 export class Extras {
-  readonly #context: Context;
+  readonly #context: SenderContext;
   /** What the daemon is told about each context. It does not learn the paths of directories. */
   readonly #contexts = new Map<string, string>();
   readonly #directories = new Map<string, string>();
   readonly #agents = new Map<string, string>();
   readonly #ended = new AbortController();
 
-  private constructor(context: Context) {
+  private constructor(context: SenderContext) {
     this.#context = context;
   }
 
   static async read(
-    context: Context,
+    context: SenderContext,
     contexts: Readonly<Record<string, string>>,
     ssh: readonly string[],
   ): Promise<Extras> {

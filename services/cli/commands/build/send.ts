@@ -5,7 +5,7 @@ import type { ProgressJson, QuestionJson } from '#services/api-types/node';
 import { isUnknownPath, linesOf } from '#services/client/api';
 import { allRegistryHeaders } from '#services/client/registry-auth';
 import type { BuildSettings } from '#services/compose/build/settings';
-import type { Context } from '../../context.ts';
+import type { SenderContext } from './context.ts';
 import { Extras } from './extras.ts';
 import { type BuildSource, buildSource } from './sources.ts';
 
@@ -51,7 +51,7 @@ function queryOf(source: BuildSource, order: BuildOrder): URLSearchParams {
 
 /** Prints the output and returns the id of the image. */
 async function follow(
-  context: Context,
+  context: SenderContext,
   answer: IncomingMessage,
   extras: Extras,
   quiet: boolean,
@@ -75,7 +75,7 @@ async function follow(
 }
 
 /** Returns the id of the image. */
-export async function sendBuild(context: Context, order: BuildOrder): Promise<string> {
+export async function sendBuild(context: SenderContext, order: BuildOrder): Promise<string> {
   const source = await buildSource(context, order.path, order.file, order.instructions);
   const { contexts, ssh, uncachedStages } = order;
   const extras = await Extras.read(context, contexts, ssh);

@@ -12,7 +12,7 @@ import { readTextFile } from '#lib/files/read-text';
 import { codeOf } from '#lib/files/walk';
 import { decodeText } from '#lib/text/text-file';
 import { parsePairs } from '#lib/text/units';
-import type { Context } from '../../context.ts';
+import type { SenderContext } from './context.ts';
 
 export interface BuildSource {
   readonly archive: AsyncIterable<Uint8Array> | readonly Uint8Array[];
@@ -51,7 +51,7 @@ export function isRemote(path: string): boolean {
 }
 
 async function fromDirectory(
-  context: Context,
+  context: SenderContext,
   path: string,
   file: string | undefined,
   text: string | undefined,
@@ -84,7 +84,7 @@ async function fromInput(input: Readable, dockerfile?: string): Promise<BuildSou
 
 /** `instructions` is the text of a Dockerfile that replaces the one in the context. */
 export async function buildSource(
-  context: Context,
+  context: SenderContext,
   path: string,
   file: string | undefined,
   instructions?: string,
@@ -97,7 +97,7 @@ export async function buildSource(
 }
 
 /** Reads `id=NAME[,src=FILE|,env=VARIABLE]`. Returns the id and the value in base64. */
-export async function readSecret(context: Context, text: string): Promise<[string, string]> {
+export async function readSecret(context: SenderContext, text: string): Promise<[string, string]> {
   const { id, type = '', src, source = src, env, ...unknown } = parsePairs(text.split(','));
   if (!id || Object.keys(unknown).length > 0 || !['', 'file', 'env'].includes(type)) {
     throw new Error(`invalid --secret "${text}": want id=NAME,src=FILE or id=NAME,env=VARIABLE`);

@@ -3,9 +3,8 @@
 import type { Command } from 'commander';
 import { Exit } from '#lib/process/exit';
 import { sh } from '#lib/process/script';
-import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
-import type { Client } from '#services/client/client';
-import { runThroughSsh, type SshFlags } from '#services/terminal/through-ssh';
+import type { SwarmJson } from '#services/api-types/cluster';
+import { readManagers, runThroughSsh, type SshFlags } from '#services/terminal/through-ssh';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { availabilityOption } from '../swarm.ts';
@@ -16,15 +15,6 @@ const line = sh`$sudo shoal swarm join --token "$token" --availability "$availab
 interface AddFlags extends SshFlags {
   readonly manager?: boolean;
   readonly availability: string;
-}
-
-export async function readManagers(client: Client): Promise<string> {
-  const nodes = await client.get<readonly NodeJson[]>('/nodes');
-  const managers = nodes.flatMap(({ ManagerStatus }) => ManagerStatus ?? []);
-  return managers
-    .filter(({ Reachability }) => Reachability === 'reachable')
-    .map(({ Addr }) => Addr)
-    .join(' ');
 }
 
 async function add(context: Context, target: string, flags: AddFlags): Promise<void> {

@@ -1,25 +1,22 @@
-/** `shoal node drain`: moves the tasks and volumes off a node, and waits until they run elsewhere. */
+/** Moves the tasks and volumes off a node, and waits until they run elsewhere. */
 
-import { Option } from 'commander';
 import { warningText } from '#lib/text/warning';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { DrainedVolumeJson, DrainJson, OperationJson } from '#services/api-types/storage';
 import { ApiError, filtersParameter, path } from '#services/client/api';
+import { passGate } from '#services/deploy/gate';
 import { codeOf } from '#services/deploy/wait/reasons';
-import { requireConsent } from '#services/terminal/consent';
-import type { ShoalCommand } from '../../command.ts';
-import type { Context } from '../../context.ts';
+import type { UserContext } from '#services/workflows/context/context';
 import { failureText, isEnded, type Step, stepOf, successText } from '../../output/operations.ts';
 import {
+  beginMove,
   type Follower,
   type FollowFlags,
   following,
   operationsPath,
   throwAll,
 } from '../await-operations.ts';
-import { beginMove } from '../volume/move.ts';
-import { resolveNode } from './find.ts';
 import { LeavingTasks } from './leaving-tasks.ts';
 import { leftFiles } from './left-files.ts';
 import { saveSpec } from './save-spec.ts';
@@ -54,7 +51,7 @@ function isBlocked({ Needed, Refusal }: DrainedVolumeJson): boolean {
 }
 
 /** The leader does not repeat a move that has failed in this drain. */
-async function retryMoves(context: Context, drain: DrainJson): Promise<void> {
+async function retryMoves(context: UserContext, drain: DrainJson): Promise<void> {
   const begun = new Set<string>();
   for (const { Name, Refusal } of drain.Volumes.filter(hasFailed)) {
     if (begun.has(Name) || Refusal !== undefined) continue;
@@ -128,7 +125,7 @@ async function awaitDrain(
 }
 
 /** Notes the volumes that may stay, and returns an error for each that may not. */
-function judgeRest(context: Context, { Volumes, Hostname, NodeState }: DrainJson): Error[] {
+function judgeRest(context: UserContext, { Volumes, Hostname, NodeState }: DrainJson): Error[] {
   const messages = Volumes.flatMap((volume) => {
     const { Name, Needed, Move, Refusal } = volume;
     if (Move?.Phase === 'failed') return [failureText(Move)];
@@ -174,7 +171,11 @@ function drainedText({ Hostname, NodeState, TasksKept = 0 }: DrainJson): string 
 }
 
 /** Goes on as a plain drain, which stops tasks without a replacement, and waits for that. */
-async function stopRest(context: Context, follower: Follower, nodeId: string): Promise<DrainJson> {
+async function stopRest(
+  context: UserContext,
+  follower: Follower,
+  nodeId: string,
+): Promise<DrainJson> {
   const node = await follower.read<NodeJson>(path`/nodes/${nodeId}`);
   const Labels = { ...node.Spec.Labels, [settings.volumesDrain.name]: 'wait' };
   await saveSpec(context.client(), node, { ...node.Spec, Labels });
@@ -202,10 +203,14 @@ function notEmptyText(hostname: string, { keepVolumes }: DrainFlags, hasData: bo
 }
 
 /** Throws if a task or a needed volume cannot leave. The node then stays drained. */
-export async function drainNode(context: Context, name: string, flags: DrainFlags): Promise<void> {
+export async function drainNode(
+  context: UserContext,
+  name: string,
+  flags: DrainFlags,
+): Promise<void> {
   const client = context.client();
   const left = await leftFiles(client, name, flags.keepVolumes === true ? 'keep' : 'move');
-  await requireConsent(context, flags, left);
+  await passGate(context, flags, left);
   const before = await client.get<OperationJson[]>(operationsPath);
   const earlier = new Set(before.filter(isEnded).map(({ ID }) => ID));
   const begun = await client.post<DrainJson>(
@@ -241,26 +246,4 @@ export async function drainNode(context: Context, name: string, flags: DrainFlag
     throwAll([...staying, ...notRunning, ...notReplaced]);
     follower.print(drainedText(last));
   });
-}
-
-export function addDrain(node: ShoalCommand, context: Context): void {
-  node
-    .command('drain')
-    .summary('Move the tasks and volumes off a node')
-    .description(
-      'Move the tasks and the volumes of services off a node, and wait until they run elsewhere. ' +
-        'A task runs until its replacement is ready or its volumes are copied. One that cannot ' +
-        'leave keeps running, and the command fails. Run it again to repeat moves that have failed. ' +
-        'If files in folders or anonymous volumes would stay behind, it asks first.',
-    )
-    .argument('<node>', 'ID or hostname, or "self" for this node')
-    .option('-d, --detach', 'Do not wait for the node to become empty')
-    .option('--keep-volumes', 'Move no volumes, and let the tasks that use them run on')
-    .option('-q, --quiet', 'Do not show progress')
-    .addOption(new Option('--stop-tasks', 'Stop the tasks that do not leave').conflicts('detach'))
-    .option('-y, --yes', 'Go on although tasks leave files behind')
-    .examples('shoal node drain worker1')
-    .action(async (name: string, flags: DrainFlags) =>
-      drainNode(context, await resolveNode(context.client(), name), flags),
-    );
 }

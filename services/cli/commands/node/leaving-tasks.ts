@@ -1,4 +1,5 @@
 /** Follows the replicas that leave a drained node, until their replacements run. */
+
 import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
@@ -6,7 +7,7 @@ import type { DrainJson, LeavingTaskJson, ReplicaJson } from '#services/api-type
 import { filtersParameter, path, unlessRefused } from '#services/client/api';
 import { hasFailed } from '#services/deploy/wait/convergence';
 import { stalledMsMax } from '#services/deploy/wait/wait';
-import type { Context } from '../../context.ts';
+import type { WorkflowContext } from '#services/workflows/context/context';
 import type { Step } from '../../output/operations.ts';
 import type { Follower } from '../await-operations.ts';
 
@@ -14,7 +15,7 @@ import type { Follower } from '../await-operations.ts';
 const stuckMsMin = 2_000;
 
 export class LeavingTasks {
-  readonly #context: Context;
+  readonly #context: WorkflowContext;
   /** All that were seen on the node, by name. */
   readonly #seen = new Map<string, LeavingTaskJson>();
   readonly #problemSinceMs = new Map<string, number>();
@@ -23,7 +24,7 @@ export class LeavingTasks {
   readonly #givenUp = new Map<string, string>();
   #present: readonly LeavingTaskJson[] = [];
 
-  constructor(context: Context) {
+  constructor(context: WorkflowContext) {
     this.#context = context;
   }
 

@@ -21,7 +21,7 @@ import { addInspect } from '../inspect.ts';
 import { availabilityOption } from '../swarm.ts';
 import { addPs, printTasksOf, type TaskFlags } from '../tasks.ts';
 import { addCommand } from './add.ts';
-import { addDrain } from './drain.ts';
+import { addDrain } from './drain-command.ts';
 import { findNode } from './find.ts';
 import { leftFiles } from './left-files.ts';
 import { warnOfWaits } from './plain-drain.ts';

@@ -6,14 +6,13 @@ import { warningText } from '#lib/text/warning';
 import type { Finding } from '#proto/model/findings/finding';
 import type { RebuildJson, TargetRestoreJson } from '#services/api-types/target-restore';
 import { hasStatus } from '#services/client/api';
-import { findingText } from '#services/deploy/gate';
+import { findingText, passGate } from '#services/deploy/gate';
 import { patient } from '#services/deploy/wait/elections';
-import { requireConsent } from '#services/terminal/consent';
-import type { Context } from '../../context.ts';
+import type { UserContext } from '#services/workflows/context/context';
 import { throwAll } from '../await-operations.ts';
-import { noteSteps, postRestore } from '../cluster-from-target.ts';
 import { machinesOf, type RebuildFlags } from './flags.ts';
 import { gapTexts, planText } from './plan-text.ts';
+import { noteSteps, postRestore } from './restore.ts';
 
 export const rebuildPath = '/shoal/v1/cluster/rebuild';
 export const endRehearsal =
@@ -64,15 +63,15 @@ export function rehearsalFailures(plan: RebuildJson): Error[] {
 }
 
 /** Throws unless the user agrees to the data that is lost. Returns whether volumes start empty. */
-async function agreesToLoss(context: Context, plan: RebuildJson, flags: RebuildFlags) {
+async function agreesToLoss(context: UserContext, plan: RebuildJson, flags: RebuildFlags) {
   if (plan.Phase !== 'restoring') return false;
-  if (startsEmpty(plan)) await requireConsent(context, { yes: allowsLoss(flags) }, [emptyVolumes]);
-  if (takesOlder(plan)) await requireConsent(context, flags, [olderBackups]);
+  if (startsEmpty(plan)) await passGate(context, { yes: allowsLoss(flags) }, [emptyVolumes]);
+  if (takesOlder(plan)) await passGate(context, flags, [olderBackups]);
   return startsEmpty(plan);
 }
 
 /** Throws what the real run would, without a terminal. */
-function endDryRun(context: Context, plan: RebuildJson, flags: RebuildFlags): undefined {
+function endDryRun(context: UserContext, plan: RebuildJson, flags: RebuildFlags): undefined {
   const isOpen = plan.Phase === 'restoring';
   const unagreed = [
     ...(isOpen && startsEmpty(plan) && !allowsLoss(flags) ? [emptyVolumes] : []),
@@ -91,7 +90,7 @@ function endDryRun(context: Context, plan: RebuildJson, flags: RebuildFlags): un
 }
 
 async function restoreState(
-  context: Context,
+  context: UserContext,
   request: TargetRestoreJson,
   flags: RebuildFlags,
 ): Promise<Begun | undefined> {
@@ -157,7 +156,7 @@ const inSwarm =
   'this node is already part of a swarm: run the command on a machine that is in none';
 
 async function resume(
-  context: Context,
+  context: UserContext,
   request: TargetRestoreJson,
   flags: RebuildFlags,
   ownId: string,
@@ -185,7 +184,7 @@ interface Membership {
 const pendingMsMax = 5 * 60_000;
 const pollMs = 250;
 
-async function settledMembership(context: Context): Promise<Membership> {
+async function settledMembership(context: UserContext): Promise<Membership> {
   const startMs = context.nowMs();
   for (let asked = 0; ; asked++) {
     const { Swarm } = await context.client().get<{ Swarm: Membership }>('/info');
@@ -201,7 +200,7 @@ async function settledMembership(context: Context): Promise<Membership> {
 
 /** Returns undefined after a dry run. */
 export async function begin(
-  context: Context,
+  context: UserContext,
   request: TargetRestoreJson,
   flags: RebuildFlags,
 ): Promise<Begun | undefined> {

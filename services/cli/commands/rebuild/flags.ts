@@ -1,12 +1,10 @@
-/** The options of `shoal cluster restore` that make it a rebuild or a rehearsal. */
+/** What the user can set in a rebuild or a rehearsal. */
+
 import { ownMachine } from '#proto/model/rebuild';
 import type { SshFlags } from '#services/terminal/through-ssh';
-import type { ShoalCommand } from '../../command.ts';
-import type { TargetFlags } from '../cluster-from-target.ts';
-import { withSshOptions } from '../node/ssh-options.ts';
-import { waitTimeoutOption } from '../wait-option.ts';
+import type { AddressFlags } from './restore.ts';
 
-export interface RebuildFlags extends TargetFlags, SshFlags {
+export interface RebuildFlags extends AddressFlags, SshFlags {
   readonly replace: readonly string[];
   readonly rehearse?: boolean;
   readonly dryRun?: boolean;
@@ -15,22 +13,6 @@ export interface RebuildFlags extends TargetFlags, SshFlags {
   readonly skipVolume: readonly string[];
   /** In milliseconds. */
   readonly waitTimeout?: number;
-}
-
-/** Throws if a flag that only a rebuild has would be ignored. */
-export function isRebuild(flags: RebuildFlags): boolean {
-  if (flags.replace.length > 0 || flags.rehearse === true || flags.dryRun === true) return true;
-  const others = [
-    flags.allowEmpty,
-    flags.package,
-    flags.waitTimeout,
-    ...flags.skipVolume,
-    ...flags.sshOption,
-  ];
-  if (others.every((flag) => flag === undefined)) return false;
-  throw new Error(
-    '--allow-empty, --skip-volume, --wait-timeout, --package and --ssh-option need --replace or --rehearse',
-  );
 }
 
 /** The machines, by the name of the former node. */
@@ -46,18 +28,4 @@ export function machinesOf({ replace }: RebuildFlags): Record<string, string> {
     machines.set(name, machine);
   }
   return Object.fromEntries(machines);
-}
-
-export function addRebuildOptions(command: ShoalCommand): ShoalCommand {
-  command
-    .listOption(
-      '--replace <list>',
-      `Rebuild the swarm, with this machine for a former node (NODE=ssh://USER@HOST, NODE=${ownMachine})`,
-    )
-    .option('--rehearse', 'Rebuild a copy of the swarm that changes nothing outside itself')
-    .option('--dry-run', 'Only show the plan of a rebuild')
-    .option('--allow-empty', 'In a rebuild, start volumes empty if they have no backup')
-    .listOption('--skip-volume <list>', 'In a rebuild, neither restore nor load this volume')
-    .addOption(waitTimeoutOption());
-  return withSshOptions(command);
 }

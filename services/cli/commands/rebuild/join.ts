@@ -1,11 +1,11 @@
 /** Joins the new machines of a rebuild, and finds out their ids. */
+
 import { sh } from '#lib/process/script';
 import { ownMachine } from '#proto/model/rebuild';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
 import type { RebuildJson } from '#services/api-types/target-restore';
-import { runThroughSsh, type SshFlags } from '#services/terminal/through-ssh';
-import type { Context } from '../../context.ts';
-import { readManagers } from '../node/add.ts';
+import { readManagers, runThroughSsh, type SshFlags } from '#services/terminal/through-ssh';
+import type { UserContext } from '#services/workflows/context/context';
 
 const idMark = 'shoal-node-id:';
 
@@ -15,7 +15,7 @@ const line = sh`id=$($sudo shoal info --format "{{.Swarm.NodeID}}" </dev/null)
 echo "${idMark}$($sudo shoal info --format "{{.Swarm.NodeID}}" </dev/null)"`;
 
 async function joinThroughSsh(
-  context: Context,
+  context: UserContext,
   url: string,
   isManager: boolean,
   flags: SshFlags,
@@ -35,7 +35,7 @@ async function joinThroughSsh(
   throw new Error(`${url} has not joined: see above`);
 }
 
-async function findJoined(context: Context, name: string): Promise<string> {
+async function findJoined(context: UserContext, name: string): Promise<string> {
   const [first, second] = (await context.client().get<readonly NodeJson[]>('/nodes'))
     .filter(({ Status }) => Status.State !== 'down')
     .filter(({ ID, Description }) => ID === name || Description.Hostname === name);
@@ -50,7 +50,7 @@ async function findJoined(context: Context, name: string): Promise<string> {
  * ssh may ask for passwords.
  */
 export async function joinMachines(
-  context: Context,
+  context: UserContext,
   rebuild: RebuildJson,
   ownId: string,
   flags: SshFlags,

@@ -1,12 +1,17 @@
 /** Runs the load command of a dump once. It goes on in its task if the client dies. */
+
 import { visible } from '#lib/text/visible';
 import { shellFor } from '#proto/model/backups/shell';
 import type { Item } from '#services/api-types/derive';
 import type { RebuildJson } from '#services/api-types/target-restore';
 import type { ExecJson } from '#services/api-types/tasks';
 import { hasStatus, path } from '#services/client/api';
-import type { Context } from '../../context.ts';
-import { attachExec } from '../container/exec.ts';
+import type { UserContext } from '#services/workflows/context/context';
+
+export interface RebuildContext extends UserContext {
+  /** Starts an exec, and shows its output. Returns its exit code, or null if it still runs. */
+  runExec(id: string): Promise<number | null>;
+}
 
 type LoadJson = Item<RebuildJson['Loads']>;
 /** Stores the exec in place of the one that the load had. */
@@ -19,7 +24,7 @@ const pollMs = 500;
 const startMsMax = 5_000;
 
 /** Waits for an exec of another command. Returns null if the daemon cannot tell how it has ended. */
-async function exitCodeOf(context: Context, id: string): Promise<number | null> {
+async function exitCodeOf(context: RebuildContext, id: string): Promise<number | null> {
   const startMs = context.nowMs();
   for (;;) {
     const exec = await context
@@ -33,17 +38,17 @@ async function exitCodeOf(context: Context, id: string): Promise<number | null> 
   }
 }
 
-async function run(context: Context, { Task, Command }: LoadJson, note: Note) {
+async function run(context: RebuildContext, { Task, Command }: LoadJson, note: Note) {
   const body = { Cmd: shellFor(Command), AttachStdout: true, AttachStderr: true };
   const url = path`/shoal/v1/services/${Task}/exec`;
   const { Id } = await context.client().post<ExecJson>(url, { body });
   await note(Id, '');
-  const code = await attachExec(context, Id, { hasTerminal: false, hasInput: false });
+  const code = await context.runExec(Id);
   return { id: Id, code: code ?? (await exitCodeOf(context, Id)) };
 }
 
 /** Throws unless the load has succeeded. Only a command that is repeated after that runs it again. */
-export async function load(context: Context, wanted: LoadJson, note: Note): Promise<void> {
+export async function load(context: RebuildContext, wanted: LoadJson, note: Note): Promise<void> {
   const [volume, task, { ExecID }] = [visible(wanted.Volume), visible(wanted.Task), wanted];
   context.note(`${ExecID === '' ? 'Loading' : 'Waiting for the load of'} ${volume} in ${task}\n`);
   const { id, code } =

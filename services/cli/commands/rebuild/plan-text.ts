@@ -1,11 +1,12 @@
 /** Describes the plan of a rebuild, and its result. */
+
 import { shortId } from '#lib/restic/problems';
 import { humanSize } from '#lib/text/human';
 import { visible } from '#lib/text/visible';
 import type { Item } from '#services/api-types/derive';
 import type { RebuildJson } from '#services/api-types/target-restore';
 import { backupTime } from '../../output/operations.ts';
-import { ageOf } from '../cluster-from-target.ts';
+import { ageOf } from './restore.ts';
 
 type NodeJson = Item<RebuildJson['Nodes']>;
 type VolumeJson = Item<RebuildJson['Volumes']>;

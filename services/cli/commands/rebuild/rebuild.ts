@@ -10,25 +10,24 @@ import type { RebuildJson, TargetRestoreJson } from '#services/api-types/target-
 import { ApiError } from '#services/client/api';
 import { patient, writeOnce } from '#services/deploy/wait/elections';
 import { packageKind } from '#services/terminal/through-ssh';
-import type { Context } from '../../context.ts';
 import { failureText } from '../../output/operations.ts';
 import { following, throwAll } from '../await-operations.ts';
-import { noteSteps } from '../cluster-from-target.ts';
 import { type Begun, begin, endRehearsal, rebuildPath, rehearsalFailures } from './begin.ts';
 import type { RebuildFlags } from './flags.ts';
 import { joinMachines } from './join.ts';
-import { load } from './load.ts';
+import { load, type RebuildContext } from './load.ts';
 import { dataAgeText, imageName, volumeLine } from './plan-text.ts';
+import { noteSteps } from './restore.ts';
 import { awaitServices, awaitSteady } from './services.ts';
 
 const nsPerSecond = 1e9;
 
 class Run {
-  readonly #context: Context;
+  readonly #context: RebuildContext;
   readonly #flags: RebuildFlags;
   #rebuild: RebuildJson;
 
-  constructor(context: Context, flags: RebuildFlags, rebuild: RebuildJson) {
+  constructor(context: RebuildContext, flags: RebuildFlags, rebuild: RebuildJson) {
     this.#context = context;
     this.#flags = flags;
     this.#rebuild = rebuild;
@@ -136,7 +135,7 @@ async function carryOut(run: Run, begun: Begun): Promise<readonly unknown[]> {
 }
 
 export async function rebuild(
-  context: Context,
+  context: RebuildContext,
   request: TargetRestoreJson,
   flags: RebuildFlags,
 ): Promise<void> {

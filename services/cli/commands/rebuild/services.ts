@@ -1,28 +1,29 @@
 /** Waits until the services of a rebuild run. */
+
 import { visible } from '#lib/text/visible';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { RebuildJson } from '#services/api-types/target-restore';
 import { patient } from '#services/deploy/wait/elections';
 import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
-import type { Context } from '../../context.ts';
+import type { WorkflowContext } from '#services/workflows/context/context';
 
 /** A task that has failed at its start may have waited for its database, or may fail again. */
 const watchMs = 30_000;
 const pollMs = 1_000;
 
 /** Jobs have either completed before the backup, or wait for their schedules. */
-async function lastingServices(context: Context): Promise<ServiceJson[]> {
+async function lastingServices(context: WorkflowContext): Promise<ServiceJson[]> {
   const services = await patient(context, {}).client().get<readonly ServiceJson[]>('/services');
   return services.filter(({ JobStatus }) => JobStatus === undefined);
 }
 
-function tasksOf(context: Context): Promise<readonly TaskJson[]> {
+function tasksOf(context: WorkflowContext): Promise<readonly TaskJson[]> {
   return patient(context, {}).client().get<readonly TaskJson[]>('/tasks');
 }
 
 /** Throws an `AggregateError` with an error for each of the chosen services that does not run. */
 export async function awaitServices(
-  context: Context,
+  context: WorkflowContext,
   flags: WaitFlags,
   isChosen: (name: string) => boolean,
 ): Promise<void> {
@@ -37,7 +38,7 @@ export async function awaitServices(
  * because only the user can help that.
  */
 async function awaitAll(
-  context: Context,
+  context: WorkflowContext,
   flags: WaitFlags,
   { Volumes }: RebuildJson,
 ): Promise<void> {
@@ -66,7 +67,7 @@ async function awaitAll(
 
 /** Like `awaitAll`, but also throws if a service that has failed in the rebuild fails again. */
 export async function awaitSteady(
-  context: Context,
+  context: WorkflowContext,
   flags: WaitFlags,
   rebuild: RebuildJson,
 ): Promise<void> {

@@ -18,7 +18,7 @@ import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { formatOption } from '../../output/format-option.ts';
 import { type Column, type FilterFlags, printList } from '../../output/list.ts';
-import { addFallbackCommand } from './fallback/fallback.ts';
+import { addFallbackCommand } from './fallback/command.ts';
 import { addRouteLogsCommand } from './logs.ts';
 import { addMoveCommand } from './move.ts';
 import type { SuggestFlags } from './suggest/command.ts';

@@ -24,11 +24,11 @@ import {
 import { sendService, showWarnings, type Warnings } from '#services/deploy/service/send';
 import { isJob } from '#services/deploy/wait/convergence';
 import { repeatable } from '#services/deploy/wait/lost-daemon';
+import { targetOf } from '#services/deploy/wait/target';
 import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
 import { editedLabel, stackLabel } from '#services/service-spec/stack-labels';
 import type { ReferenceKind } from '../../../parse/reference.ts';
 import type { Context } from '../../context.ts';
-import { targetOf } from '../service/change.ts';
 import { readData } from './read-data.ts';
 
 /**

@@ -23,13 +23,9 @@ import { needsNoImageYet, pinImage } from '#services/deploy/service/pin-image';
 import { requirePolicy } from '#services/deploy/service/policy';
 import { withReferenceIds } from '#services/deploy/service/reference-ids';
 import { renewLogin } from '#services/deploy/service/renew-login';
-import {
-  continuesRollback,
-  createService,
-  sendService,
-  showWarnings,
-} from '#services/deploy/service/send';
+import { createService, sendService, showWarnings } from '#services/deploy/service/send';
 import { checkJob, isJob, rolloutOf } from '#services/deploy/wait/convergence';
+import { targetOf } from '#services/deploy/wait/target';
 import { type Target, type WaitFlags, waitFor } from '#services/deploy/wait/wait';
 import { isSameService } from '#services/service-spec/compare';
 import { ShoalCommand } from '../../command.ts';
@@ -46,19 +42,6 @@ import { missingRemovals } from './lists.ts';
 import { withReplicas } from './mode.ts';
 import { addServiceOptions } from './options.ts';
 import { applyServiceFlags, emptyServiceSpec } from './spec.ts';
-
-/** What to wait for after an update of `service` to `body`. */
-export function targetOf(service: ServiceJson, body: ServiceSpecJson): Target {
-  const { ID: id, Spec, ReleaseStatus: release } = service;
-  const isBeside = release?.State === 'holding' && !isSameService(Spec, body);
-  return {
-    id,
-    name: Spec.Name,
-    // Scaling lets a rollback go on.
-    isRollback: continuesRollback(service, { ...body, ...(Spec.Mode && { Mode: Spec.Mode }) }),
-    ...(isBeside ? { earlierRelease: release.Revision } : {}),
-  };
-}
 
 /** Fills in the values that `--env NAME` and `--env-file` take from the user's machine. */
 async function withEnvironment(context: Context, flags: ServiceFlags): Promise<ServiceFlags> {

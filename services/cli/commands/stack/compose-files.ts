@@ -13,8 +13,8 @@ import { type Findings, noFindings, warningsOf } from '#services/compose/documen
 import { type ComposeFile, type Loaded, loadCompose } from '#services/compose/load';
 import type { VariableOrigin } from '#services/deploy/plan/types';
 import type { Lookup } from '#services/parse/env-file';
-import type { Context } from '../../context.ts';
 import { defaultFiles } from './default-files.ts';
+import type { FilesContext } from './files/context.ts';
 import { findPart } from './files/parts.ts';
 import { type FileReader, StackReader } from './files/reader.ts';
 
@@ -35,7 +35,7 @@ const dotEnvReaders = 'Shoal and docker stack do not read the file; Compose does
 
 /** Reads the `.env` that Compose reads unasked. The deployment does not use it, and has no doubts. */
 function readDotEnv(
-  context: Context,
+  context: FilesContext,
   decrypt: boolean,
   path: string,
   { warnings }: Findings,
@@ -65,7 +65,7 @@ function variableWarnings(
 }
 
 async function readFiles(
-  context: Context,
+  context: FilesContext,
   read: FileReader,
   paths: readonly string[],
 ): Promise<ComposeFile[]> {
@@ -100,7 +100,7 @@ function maskOfVariables(
 
 /** Prints the warnings and the unset variables, also before an error, which they often explain. */
 async function load(
-  context: Context,
+  context: FilesContext,
   reader: StackReader,
   { composeFile, profile, envFile, decrypt = false }: ComposeFlags,
   stack?: string,
@@ -174,7 +174,7 @@ async function load(
 
 /** Neither its warnings nor its errors quote a decrypted value, or a password from a variable. */
 export function readStack(
-  context: Context,
+  context: FilesContext,
   flags: ComposeFlags,
   stack?: string,
 ): Promise<ReadStack> {

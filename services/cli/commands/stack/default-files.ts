@@ -1,7 +1,8 @@
 /** Finds the Compose files of a command without `-c`. */
+
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import type { Context } from '../../context.ts';
+import type { FilesContext } from './files/context.ts';
 
 /** In the order in which Compose prefers them. */
 const usualNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
@@ -11,7 +12,7 @@ const usualNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker
  * settings of a developer's machine, and no file of a parent directory.
  */
 export function defaultFiles(
-  { variable, note }: Pick<Context, 'variable' | 'note'>,
+  { variable, note }: Pick<FilesContext, 'variable' | 'note'>,
   directory = '.',
 ): readonly string[] {
   const separator = variable('COMPOSE_PATH_SEPARATOR') || delimiter;

@@ -26,7 +26,7 @@ export async function deploy(
   if (!['always', 'changed', 'never'].includes(flags.resolveImage)) {
     throw new Error(`Invalid option ${flags.resolveImage} for flag --resolve-image`);
   }
-  const [followed] = context.checkout ? [] : await readFollowed(patient(context, flags), stack);
+  const [followed] = await readFollowed(patient(context, flags), stack);
   if (followed !== undefined) {
     context.note(
       `Stack ${stack} follows a repository, whose next commit replaces what you deploy.\n`,

@@ -12,13 +12,13 @@ import type { Finding } from '#services/deploy/plan/types';
 import { attemptBuild } from '#services/deploy/stack/own-images';
 import type { DeployFlags } from '#services/deploy/stack/service-deployer';
 import type { StackSource } from '#services/deploy/stack/source';
-import type { Checkout, Context } from '../../context.ts';
 import { sendBuild } from '../build/send.ts';
 import { buildSource } from '../build/sources.ts';
 import { type ComposeFlags, type ReadStack, readStack } from './compose-files.ts';
 import { checkCopies, checkTriggers } from './files/build-doubts.ts';
 import { buildSourcesOf } from './files/build-sources.ts';
 import { confineBuild } from './files/confine.ts';
+import type { Checkout, FilesContext } from './files/context.ts';
 import { projectFiles } from './files/project-files.ts';
 
 function secretsOf({ secrets }: Project): string[] {
@@ -69,7 +69,7 @@ async function checkBuilds(
 }
 
 export async function sourceOf(
-  context: Context,
+  context: FilesContext,
   stack: string,
   flags: ComposeFlags & Partial<DeployFlags>,
 ): Promise<StackSource> {

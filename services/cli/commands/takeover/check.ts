@@ -1,9 +1,10 @@
 /** `takeover check` and `takeover plan`, which change nothing. */
+
 import type { Command } from 'commander';
 import type { ReportFlags } from '#services/takeover/flags';
 import type { Context } from '../../context.ts';
 import { dockerCommand, formatOption, unlockKeyOption } from './flags.ts';
-import { loadTakeover } from './load.ts';
+import { loadTakeover, takeoverContext } from './load.ts';
 
 const discardText = 'Judge as for a move with this option';
 
@@ -14,7 +15,9 @@ export function checkCommand(context: Context): Command {
     .addOption(unlockKeyOption())
     .addOption(formatOption())
     .examples('shoal takeover check', 'shoal takeover check --unlock-key-file key --format json')
-    .action(async (flags: ReportFlags) => (await loadTakeover()).check(context, flags));
+    .action(async (flags: ReportFlags) =>
+      (await loadTakeover()).check(takeoverContext(context), flags),
+    );
 }
 
 export function planCommand(context: Context): Command {
@@ -24,5 +27,7 @@ export function planCommand(context: Context): Command {
     .addOption(unlockKeyOption())
     .addOption(formatOption())
     .examples('shoal takeover plan')
-    .action(async (flags: ReportFlags) => (await loadTakeover()).plan(context, flags));
+    .action(async (flags: ReportFlags) =>
+      (await loadTakeover()).plan(takeoverContext(context), flags),
+    );
 }

@@ -1,9 +1,10 @@
 /** `shoal takeover finish` */
+
 import type { Command } from 'commander';
 import type { DockerFlags } from '#services/takeover/flags';
 import type { Context } from '../../context.ts';
 import { dockerCommand } from './flags.ts';
-import { loadTakeover } from './load.ts';
+import { loadTakeover, takeoverContext } from './load.ts';
 
 export function finishCommand(context: Context): Command {
   return dockerCommand('finish')
@@ -11,6 +12,6 @@ export function finishCommand(context: Context): Command {
     .option('-y, --yes', 'Go ahead without asking')
     .examples('shoal takeover finish')
     .action(async (flags: DockerFlags & { readonly yes?: boolean }) =>
-      (await loadTakeover()).finish(context, flags),
+      (await loadTakeover()).finish(takeoverContext(context), flags),
     );
 }

@@ -1,10 +1,11 @@
 /** `takeover start` and `takeover join`: bring Shoal up beside Docker on each node. */
+
 import { type Command, Option } from 'commander';
 import { type DockerFlags, defaultTakeoverPort, type StartFlags } from '#services/takeover/flags';
 import type { Context } from '../../context.ts';
 import { withSshOptions } from '../node/ssh-options.ts';
 import { dockerCommand, unlockKeyOption } from './flags.ts';
-import { loadTakeover } from './load.ts';
+import { loadTakeover, takeoverContext } from './load.ts';
 
 export function startCommand(context: Context): Command {
   const port = new Option('--port <number>', "Port of Shoal's managers until `finish`");
@@ -17,7 +18,9 @@ export function startCommand(context: Context): Command {
     .option('--ssh <user>', 'Log in to the other nodes as root, or as a user with sudo');
   return withSshOptions(command)
     .examples('shoal takeover start', 'shoal takeover start --ssh admin --package shoal.deb')
-    .action(async (flags: StartFlags) => (await loadTakeover()).start(context, flags));
+    .action(async (flags: StartFlags) =>
+      (await loadTakeover()).start(takeoverContext(context), flags),
+    );
 }
 
 export function joinCommand(context: Context): Command {
@@ -27,6 +30,6 @@ export function joinCommand(context: Context): Command {
     .addOption(unlockKeyOption())
     .examples('shoal takeover join 192.168.1.11:2378')
     .action(async (address: string, flags: DockerFlags) =>
-      (await loadTakeover()).join(context, address, flags),
+      (await loadTakeover()).join(takeoverContext(context), address, flags),
     );
 }

@@ -1,9 +1,10 @@
 /** The commands that move groups between Docker and Shoal, and show where they run. */
+
 import type { Command } from 'commander';
 import type { DockerFlags, FormatFlags, MoveFlags, UndoFlags } from '#services/takeover/flags';
 import type { Context } from '../../context.ts';
 import { dockerCommand, formatOption } from './flags.ts';
-import { loadTakeover } from './load.ts';
+import { loadTakeover, takeoverContext } from './load.ts';
 import { timeoutOption } from './move-flags.ts';
 
 const groupText = 'A group, or one of its stacks, services or containers';
@@ -18,7 +19,7 @@ export function moveCommand(context: Context): Command {
     .addOption(timeoutOption('Wait this long for running jobs, and for a group to run in Shoal'))
     .option('-y, --yes', 'Go on without asking if the move has warnings')
     .action(async (name: string | undefined, flags: MoveFlags) =>
-      (await loadTakeover()).move(context, name, flags),
+      (await loadTakeover()).move(takeoverContext(context), name, flags),
     );
 }
 
@@ -28,7 +29,7 @@ export function statusCommand(context: Context): Command {
     .examples('shoal takeover status')
     .addOption(formatOption())
     .action(async (flags: DockerFlags & FormatFlags) =>
-      (await loadTakeover()).status(context, flags),
+      (await loadTakeover()).status(takeoverContext(context), flags),
     );
 }
 
@@ -39,7 +40,7 @@ export function verifyCommand(context: Context): Command {
     .argument('[group]', groupText)
     .addOption(formatOption())
     .action(async (name: string | undefined, flags: DockerFlags & FormatFlags) =>
-      (await loadTakeover()).verify(context, name, flags),
+      (await loadTakeover()).verify(takeoverContext(context), name, flags),
     );
 }
 
@@ -55,6 +56,6 @@ export function undoCommand(context: Context): Command {
     .addOption(timeoutOption('Wait this long for a group to run in Docker'))
     .option('-y, --yes', 'Go on without asking if changes or data stay behind in Shoal')
     .action(async (name: string | undefined, flags: UndoFlags) =>
-      (await loadTakeover()).undo(context, name, flags),
+      (await loadTakeover()).undo(takeoverContext(context), name, flags),
     );
 }

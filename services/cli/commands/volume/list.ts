@@ -7,7 +7,7 @@ import type { InfoJson, NodeVolumeJson, VolumeJson } from '#services/api-types/n
 import { filtersParameter } from '#services/client/api';
 import type { Context } from '../../context.ts';
 import { type Column, type FilterFlags, isTable, printList } from '../../output/list.ts';
-import { nodeColumn } from '../../output/operations.ts';
+import { nodeColumn } from '../../output/node-column.ts';
 
 interface VolumesJson<T> {
   readonly Volumes?: T[] | null;

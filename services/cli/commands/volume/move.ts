@@ -2,15 +2,16 @@
 
 import { ago, shortId } from '#lib/text/human';
 import type { OperationJson } from '#services/api-types/storage';
-import { path } from '#services/client/api';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { bytesText, isEnded, namesText, operationText, stepOf } from '../../output/operations.ts';
 import {
+  beginMove,
   type FollowFlags,
   following,
   followOperations,
+  type MovePlaces,
   operationPath,
   operationsPath,
   throwAll,
@@ -18,19 +19,7 @@ import {
 import { changeEach } from '../each.ts';
 import { notEmpty } from '../not-empty.ts';
 
-interface MoveFlags extends FollowFlags {
-  readonly to?: string;
-  readonly from?: string;
-}
-
-export function beginMove(
-  context: Context,
-  name: string,
-  { to, from }: MoveFlags,
-): Promise<OperationJson> {
-  const body = { From: from, To: to };
-  return context.client().post<OperationJson>(path`/shoal/v1/volumes/${name}/move`, { body });
-}
+type MoveFlags = FollowFlags & MovePlaces;
 
 async function move(context: Context, name: string, flags: MoveFlags): Promise<void> {
   throwAll(await followOperations(context, [await beginMove(context, name, flags)], flags));

@@ -1,9 +1,9 @@
 /** Pushes against the real API and leader. Builds, the registry and the tasks are fakes. */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { Command } from 'commander';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { sha256Hex } from '#lib/sha256';
@@ -16,8 +16,8 @@ import { timestampOfMs } from '#proto/model/time';
 import { Site } from '#services/api/access/testing/site';
 import type { Loose } from '#services/api/testing/harness';
 import { makeImage, workerId } from '#services/api/testing/objects';
-import { makeContext } from '../../context.ts';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
+import { unattendedContext } from '../context.ts';
 import { deployCommit } from '../deploy.ts';
 
 export const digestOf = (text: string): string => `sha256:${sha256Hex(text)}`;
@@ -173,7 +173,7 @@ export class Pushes {
       (request: Loose) => call(request, { actor }),
     ]);
     const context = {
-      ...(await makeContext(new Command(), { SHOAL_HOST: `unix://${socketPath}` })),
+      ...unattendedContext(socketPath),
       nowMs: () => site.clock.now(),
       sleep: async () => {
         await site.clock.advanceAsync(5_000);

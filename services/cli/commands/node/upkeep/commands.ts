@@ -9,7 +9,7 @@ import { unlockKeyIn } from '#proto/model/unlock-key';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
 import { Display } from '#services/deploy/wait/display';
 import { readSecret } from '#services/terminal/ask';
-import { requireConsent } from '#services/terminal/consent';
+import { requireConsent, withQuestions } from '#services/terminal/consent';
 import { printTable } from '#services/terminal/table';
 import { packageKind } from '#services/terminal/through-ssh';
 import type { ShoalCommand } from '../../../command.ts';
@@ -100,7 +100,7 @@ function upkeepOf(context: Context, flags: Flags): Upkeep {
     return true;
   };
   return {
-    swarm: swarmThroughApi(context),
+    swarm: swarmThroughApi(withQuestions(context)),
     machines: machinesThroughSsh(context, flags, () => unlockKey),
     timeoutMs: flags.waitTimeout,
     nowMs: () => context.nowMs(),

@@ -9,7 +9,7 @@ import {
   runScript,
   type SshFlags,
 } from '#services/terminal/through-ssh';
-import type { Context } from '../../../context.ts';
+import type { UserContext } from '#services/workflows/context/context';
 import type { Facts, Machines, Package } from './types.ts';
 
 export interface LoginFlags extends SshFlags {
@@ -118,7 +118,7 @@ function targetOf({ Description, Status }: NodeJson, { sshUser, sshByName }: Log
 }
 
 export function machinesThroughSsh(
-  context: Context,
+  context: Pick<UserContext, 'runWith'>,
   flags: LoginFlags,
   unlockKey: () => string,
 ): Machines {

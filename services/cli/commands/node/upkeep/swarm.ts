@@ -1,10 +1,11 @@
 /** `Swarm` through the API of the client's manager, which restarts in its turn like any other. */
+
 import { systemClock, within } from '#lib/clock';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { StatusJson } from '#services/api-types/status';
 import type { OperationJson } from '#services/api-types/storage';
 import { ApiError, path } from '#services/client/api';
-import type { Context } from '../../../context.ts';
+import type { UserContext } from '#services/workflows/context/context';
 import { isEnded, operationText } from '../../../output/operations.ts';
 import { operationsPath } from '../../await-operations.ts';
 import { drainNode } from '../drain.ts';
@@ -24,7 +25,7 @@ function isTemporary(error: unknown): boolean {
   return error.status === conflictStatus || error.status >= serverErrorStatus;
 }
 
-export function swarmThroughApi(context: Context): Swarm {
+export function swarmThroughApi(context: UserContext): Swarm {
   const client = context.client();
   const persist = async <T>(call: () => Promise<T>): Promise<T> => {
     const startMs = context.nowMs();

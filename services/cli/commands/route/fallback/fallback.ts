@@ -1,4 +1,4 @@
-/** `shoal route fallback`: puts a running proxy behind the edge, or leaves it as it was. */
+/** Puts a running proxy behind the edge, or leaves it as it was. */
 
 import { messageOf } from '#lib/errors';
 import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
@@ -11,6 +11,7 @@ import type { ContainerSpecJson, ServiceSpecJson } from '#services/api-types/spe
 import { path } from '#services/client/api';
 import type { DeployContext } from '#services/deploy/context';
 import type { ConsentFlags } from '#services/deploy/gate';
+import { passGate } from '#services/deploy/gate';
 import {
   fallbackLabel,
   isFallbackSpec,
@@ -18,11 +19,9 @@ import {
 } from '#services/deploy/routes/fallback-file';
 import { sendService } from '#services/deploy/service/send';
 import { DryRunClient } from '#services/deploy/stack/dry-run';
+import { targetOf } from '#services/deploy/wait/target';
 import { waitFor } from '#services/deploy/wait/wait';
-import { requireConsent } from '#services/terminal/consent';
-import type { ShoalCommand } from '../../../command.ts';
-import type { Context } from '../../../context.ts';
-import { targetOf } from '../../service/change.ts';
+import type { UserContext } from '#services/workflows/context/context';
 import * as checks from './checks.ts';
 import {
   hasHostPorts,
@@ -68,7 +67,7 @@ function ownWorkText({ http, https }: Ports, addresses: readonly string[], file?
 
 /** The container that accepts the edge. Throws if only the user can make it so, and has not. */
 async function acceptingContainer(
-  context: Context,
+  context: UserContext,
   { service, ports, sites }: Omit<Job, 'steps'>,
   task: TaskJson,
 ): Promise<ContainerSpecJson> {
@@ -99,7 +98,7 @@ async function send(
 }
 
 /** Throws what the daemon would refuse. */
-async function rehearse(context: Context, id: string, steps: readonly Step[]): Promise<void> {
+async function rehearse(context: UserContext, id: string, steps: readonly Step[]): Promise<void> {
   const client = await DryRunClient.start(context.client());
   if (client === undefined) throw new Error('only admins can do that, with Shoal 0.4.0 or newer');
   try {
@@ -109,7 +108,7 @@ async function rehearse(context: Context, id: string, steps: readonly Step[]): P
   }
 }
 
-async function prepare(context: Context, service: ServiceJson): Promise<Job> {
+async function prepare(context: UserContext, service: ServiceJson): Promise<Job> {
   const client = context.client();
   const { ID, Spec, UpdateStatus } = service;
   const ports = portsBehind(Spec);
@@ -135,7 +134,7 @@ async function prepare(context: Context, service: ServiceJson): Promise<Job> {
 
 /** Throws the problem that `look` keeps finding. */
 function untilSound(
-  context: Context,
+  context: UserContext,
   look: () => Promise<string | undefined>,
   { soundMs, patienceMs }: Patience,
 ): Promise<void> {
@@ -153,7 +152,7 @@ function untilSound(
 }
 
 async function update(
-  context: Context,
+  context: UserContext,
   id: string,
   { spec, replacesTasks }: Omit<Step, 'isSwitch'>,
 ): Promise<void> {
@@ -167,7 +166,10 @@ async function update(
   await send(context, id, spec);
 }
 
-async function carryOut(context: Context, { service, ports, sites, steps }: Job): Promise<void> {
+async function carryOut(
+  context: UserContext,
+  { service, ports, sites, steps }: Job,
+): Promise<void> {
   const client = context.client();
   const { ID, Spec } = service;
   for (const step of steps) {
@@ -195,7 +197,7 @@ function bypassFindings({ Name, EndpointSpec }: ServiceSpecJson): Finding[] {
   return [{ Kind: 'http3', Name, Text, Remedy, Harm: 'access' }];
 }
 
-async function putBehindEdge(context: Context, service: ServiceJson): Promise<void> {
+async function putBehindEdge(context: UserContext, service: ServiceJson): Promise<void> {
   const client = context.client();
   const { ID, Spec } = service;
   const refusal = `${Spec.Name} cannot become the fallback`;
@@ -216,7 +218,11 @@ async function putBehindEdge(context: Context, service: ServiceJson): Promise<vo
   }
 }
 
-async function run(context: Context, name: string, flags: ConsentFlags): Promise<void> {
+export async function makeFallback(
+  context: UserContext,
+  name: string,
+  flags: ConsentFlags,
+): Promise<void> {
   const client = context.client();
   const read = (): Promise<ServiceJson> => client.get<ServiceJson>(path`/services/${name}`);
   const service = await read();
@@ -224,7 +230,7 @@ async function run(context: Context, name: string, flags: ConsentFlags): Promise
     ? fallbackPorts.parse(service.Spec.Labels?.[fallbackLabel] ?? '')
     : undefined;
   if (ports === undefined) {
-    await requireConsent(context, flags, bypassFindings(service.Spec));
+    await passGate(context, flags, bypassFindings(service.Spec));
     await putBehindEdge(context, service);
   } else {
     const problem =
@@ -235,19 +241,4 @@ async function run(context: Context, name: string, flags: ConsentFlags): Promise
   const { Spec } = await read();
   context.print(`${Spec.Name} is behind the edge, and gets all hosts that have no route.\n`);
   context.print(`${stackFileAdvice(Spec).split('\n').map(visible).join('\n')}\n`);
-}
-
-export function addFallbackCommand(route: ShoalCommand, context: Context): void {
-  route
-    .command('fallback')
-    .summary('Put a running Traefik behind the edge')
-    .description(
-      'Put a running Traefik, or another proxy, behind the edge. Routes take its ports 80 and ' +
-        '443, and it gets all hosts that have no route, with the PROXY protocol. Its tasks restart ' +
-        'at most once. If its sites do not come back, the service is restored.',
-    )
-    .argument('<service>')
-    .option('-y, --yes', 'Go on without asking if HTTP/3 would bypass the edge')
-    .examples('shoal route fallback proxy_traefik')
-    .action((name: string, flags: ConsentFlags) => run(context, name, flags));
 }

@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { readBuild } from '#services/compose/build/settings';
 import { bindMountsOf } from '#services/compose/specs/bind-mounts';
-import type { Context } from '../../../context.ts';
 import { sourceOf } from '../source.ts';
+import type { FilesContext } from './context.ts';
 import { partsDirectory } from './parts.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'shoal-confine-'));
@@ -37,7 +37,7 @@ async function load(keys: string, top = ''): Promise<void> {
   writeFileSync(file, `services: {web: {image: a, ${keys}}}\n${top}`);
   const context = { checkout: { directory }, variable: () => undefined, note: () => undefined };
   const flags = { composeFile: [file], envFile: [], profile: [], resolveImage: 'never' };
-  const source = await sourceOf(context as unknown as Context, 'shop', flags);
+  const source = await sourceOf(context as unknown as FilesContext, 'shop', flags);
   const { project } = source.loaded;
   project.secrets.key?.data?.();
   for (const { source: path } of bindMountsOf(source.loaded)) source.files.kindOf(path);

@@ -1,10 +1,11 @@
 /** Keeps a deployment from Git to the files of its checkout, and to Shoal's parts. */
+
 import { existsSync, realpathSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { ShoalError } from '#lib/errors';
 import { ignoreFileName } from '#lib/files/dockerignore';
 import type { BuildSettings } from '#services/compose/build/settings';
-import type { Checkout } from '../../../context.ts';
+import type { Checkout } from './context.ts';
 import { partsDirectory } from './parts.ts';
 
 export function isInside(directory: string, path: string): boolean {

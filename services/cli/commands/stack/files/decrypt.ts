@@ -1,14 +1,15 @@
 /** Decrypts files with the programs sops and age. The plain text passes only through pipes. */
+
 import { type SpawnSyncOptions, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { devNull, homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { codeOf } from '#lib/files/walk';
 import { decodeText, textFileBytesMax } from '#lib/text/text-file';
-import type { Context } from '../../../context.ts';
+import type { FilesContext } from './context.ts';
 import { hasOnlyAgeKeys, plainLineOf, type SopsFile } from './sops-file.ts';
 
-type KeySource = Pick<Context, 'checkout' | 'variable'>;
+type KeySource = Pick<FilesContext, 'checkout' | 'variable'>;
 
 /** A hardware key may wait for a touch. */
 const decryptMsMax = 60_000;

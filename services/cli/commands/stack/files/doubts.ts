@@ -3,8 +3,8 @@
 import { join, relative } from 'node:path';
 import { warningText } from '#lib/text/warning';
 import type { Finding } from '#services/deploy/plan/types';
-import type { Context } from '../../../context.ts';
 import { isInside } from './confine.ts';
+import type { FilesContext } from './context.ts';
 
 const kinds = {
   'lfs-pointer': [
@@ -24,10 +24,10 @@ type Kind = keyof typeof kinds;
 const namedFilesMax = 3;
 
 export class Doubts {
-  readonly #context: Pick<Context, 'checkout' | 'note'>;
+  readonly #context: Pick<FilesContext, 'checkout' | 'note'>;
   readonly #found = new Map<string, Finding>();
 
-  constructor(context: Pick<Context, 'checkout' | 'note'>) {
+  constructor(context: Pick<FilesContext, 'checkout' | 'note'>) {
     this.#context = context;
   }
 

@@ -25,8 +25,8 @@ import {
 } from '#proto/model/files/archive';
 import { liesIn, pathFrom } from '#services/deploy/paths/names';
 import type { PathKind, ProjectFiles, Reading } from '#services/deploy/paths/types';
-import type { Checkout } from '../../../context.ts';
 import { confine, realDirectoryOf } from './confine.ts';
+import type { Checkout } from './context.ts';
 import { fingerprintOf } from './fingerprint.ts';
 import type { FileReader, StackReader } from './reader.ts';
 

@@ -6,15 +6,15 @@ import { messageOf, ShoalError } from '#lib/errors';
 import { Mask } from '#lib/text/mask';
 import { decodeLoosely } from '#lib/text/text-file';
 import type { ArchiveEntry } from '#proto/model/files/archive';
-import type { Context } from '../../../context.ts';
 import { confine } from './confine.ts';
 import { cipherOf, isPointer, valuesIn } from './content.ts';
+import type { FilesContext } from './context.ts';
 import { decryptAge, decryptSops } from './decrypt.ts';
 import { Doubts } from './doubts.ts';
 import { sopsFileOf } from './sops-file.ts';
 
 export type FileReader = (path: string) => Buffer;
-type ReaderContext = Pick<Context, 'checkout' | 'variable' | 'note'>;
+type ReaderContext = Pick<FilesContext, 'checkout' | 'variable' | 'note'>;
 
 export class StackReader {
   readonly doubts: Doubts;

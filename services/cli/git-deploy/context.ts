@@ -1,0 +1,17 @@
+/** The context of a deployment that nobody watches or interrupts. Its output goes to its journal. */
+import { pause, systemClock } from '#lib/clock';
+import { Client } from '#services/client/client';
+import type { WorkflowContext } from '#services/workflows/context/context';
+
+export function unattendedContext(socketPath: string): WorkflowContext {
+  const client = new Client(`unix://${socketPath}`);
+  return {
+    client: () => client,
+    print: () => undefined,
+    note: () => undefined,
+    variable: () => undefined,
+    nowMs: () => systemClock.now(),
+    sleep: (ms, signal) => pause(systemClock, ms, signal),
+    onInterrupt: () => () => undefined,
+  };
+}
