@@ -26,7 +26,7 @@ const entryOf = (name: string): Entry => [name, `services/${name}/main.ts`];
 const helperOf = (name: string): Entry => [name, `services/helpers/${name}.ts`];
 
 /** One chunk, because it can read no more chunks once it has given up root. */
-const gitDeploy: Entry = ['git-deploy', 'services/cli/git-deploy/main.ts'];
+const gitDeploy: Entry = ['git-deploy', 'services/workflows/git-deploy/main.ts'];
 
 const separateTakeover: Plugin = {
   name: 'separate-takeover',

@@ -1,5 +1,5 @@
 /** What the user can set in the commands of a takeover. */
-import type { SshFlags } from '#services/terminal/through-ssh';
+import type { SshFlags } from '#services/workflows/context/through-ssh';
 
 export const defaultDockerHost = 'unix:///var/run/docker.sock';
 

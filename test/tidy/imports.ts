@@ -91,7 +91,6 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   'services/terminal': [
     'lib',
     'proto/model',
-    'services/api-types',
     'services/client',
     'services/deploy',
     'services/workflows',
@@ -222,7 +221,6 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'services/node',
     'services/service-spec',
     'services/settings',
-    'services/terminal',
     'services/workflows',
     'node',
     'npm',
@@ -372,12 +370,13 @@ function checkTypesOnly({ path, lines, isTest }: Source): Finding[] {
   return line === 0 ? [] : [{ path, line, message: 'services/api-types has only types' }];
 }
 
-/** The command line starts the user's programs. The other two files need an IPC channel. */
+/** A client starts the user's programs. The two files of the machine need an IPC channel. */
 const startsProcesses: readonly string[] = [
   'lib/process/start.ts',
   'services/cli/',
   'services/client/',
   'services/terminal/',
+  'services/workflows/stack-files/decrypt.ts',
   'machine/runtime/file-program.ts',
   'machine/network/resolver/process/successor.ts',
 ];

@@ -5,9 +5,14 @@ import { readAtMost } from '#lib/read-at-most';
 import { shortId } from '#lib/restic/problems';
 import { warningText } from '#lib/text/warning';
 import type { TargetRestoreJson } from '#services/api-types/target-restore';
+import {
+  type AddressFlags,
+  ageOf,
+  noteSteps,
+  postRestore,
+} from '#services/workflows/rebuild/restore';
 import type { Context } from '../context.ts';
 import { parseAt } from './backup/at.ts';
-import { type AddressFlags, ageOf, noteSteps, postRestore } from './rebuild/restore.ts';
 
 export interface TargetFlags extends AddressFlags {
   readonly passwordFile?: string;

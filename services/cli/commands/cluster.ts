@@ -9,6 +9,9 @@ import { decodeLoosely } from '#lib/text/text-file';
 import { hasStatus } from '#services/client/api';
 import { saveFile } from '#services/client/save-file';
 import { withQuestions } from '#services/terminal/consent';
+import type { RebuildFlags } from '#services/workflows/rebuild/flags';
+import type { RebuildContext } from '#services/workflows/rebuild/load';
+import { rebuild } from '#services/workflows/rebuild/rebuild';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { restoreFromTarget, type TargetFlags, targetRequestOf } from './cluster-from-target.ts';
@@ -18,11 +21,8 @@ import {
   passphraseSpellings,
   passphraseVariable,
 } from './cluster-passphrase.ts';
+import { addRebuildOptions, isRebuild } from './cluster-rebuild.ts';
 import { attachExec } from './container/exec.ts';
-import type { RebuildFlags } from './rebuild/flags.ts';
-import type { RebuildContext } from './rebuild/load.ts';
-import { addRebuildOptions, isRebuild } from './rebuild/options.ts';
-import { rebuild } from './rebuild/rebuild.ts';
 import { unlockKeyOption } from './takeover/flags.ts';
 import { loadTakeover, takeoverContext } from './takeover/load.ts';
 import { noteEndedAccess } from './user/restored.ts';

@@ -9,9 +9,9 @@ import type { NodeJson } from '#services/api-types/cluster';
 import type { InfoJson, VersionJson } from '#services/api-types/node';
 import { unlessRefused } from '#services/client/api';
 import { type Client, staleHeader } from '#services/client/client';
+import { renderVersions } from '#services/service-spec/engine-version';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
-import { renderVersions } from '../output/engine-version.ts';
 import { printObject } from '../output/inspect.ts';
 import { eventsCommand } from './events/events.ts';
 

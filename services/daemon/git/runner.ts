@@ -36,7 +36,7 @@ const outOfMemoryCodes = [128 + constants.signals.SIGABRT, 128 + constants.signa
 function deployProgram(): string[] {
   const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
   if (!import.meta.url.endsWith('.ts')) return [pathOf('../git-deploy/main.js')];
-  return ['--conditions=source', pathOf('../../cli/git-deploy/main.ts')];
+  return ['--conditions=source', pathOf('../../workflows/git-deploy/main.ts')];
 }
 
 /** A server may quote the token in its refusal. */

@@ -13,7 +13,7 @@ import { renderUnlockKey } from '#proto/model/unlock-key';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { Client } from '#services/client/client';
 import { parseHostPort } from '#services/node/address';
-import { packageKind, runThroughSsh } from '#services/terminal/through-ssh';
+import { packageKind, runThroughSsh } from '#services/workflows/context/through-ssh';
 import { connectShoal } from '../connect-shoal.ts';
 import type { TakeoverContext } from '../context.ts';
 import { answerOf } from '../engine.ts';

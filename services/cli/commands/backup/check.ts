@@ -3,10 +3,10 @@
 import { visible } from '#lib/text/visible';
 import type { BackupsJson, BackupTargetJson } from '#services/api-types/storage';
 import { requireConsent } from '#services/terminal/consent';
+import { type Follower, following, throwAll } from '#services/workflows/volume-operations/follow';
+import { backupId, backupTime } from '#services/workflows/volume-operations/text';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { backupId, backupTime } from '../../output/operations.ts';
-import { type Follower, following, throwAll } from '../await-operations.ts';
 import { routeOf, targetsPath } from './target.ts';
 
 interface CheckFlags {

@@ -12,11 +12,11 @@ import type {
   BackupsJson,
   VolumeBackupJson,
 } from '#services/api-types/storage';
+import { backupId, backupTime } from '#services/workflows/volume-operations/text';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { nodeColumn } from '../../output/node-column.ts';
-import { backupId, backupTime } from '../../output/operations.ts';
 import { notEmpty } from '../not-empty.ts';
 import { addChoiceOptions, type ChoiceFlags } from './choice.ts';
 import { listFiles } from './files.ts';

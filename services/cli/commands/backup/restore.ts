@@ -6,10 +6,14 @@ import type { Finding } from '#proto/model/findings/finding';
 import type { OperationJson } from '#services/api-types/storage';
 import { path } from '#services/client/api';
 import { requireConsent } from '#services/terminal/consent';
+import {
+  type FollowFlags,
+  followOperations,
+  throwAll,
+} from '#services/workflows/volume-operations/follow';
+import { chosenText, operationText } from '#services/workflows/volume-operations/text';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { chosenText, operationText } from '../../output/operations.ts';
-import { type FollowFlags, followOperations, throwAll } from '../await-operations.ts';
 import { notEmpty } from '../not-empty.ts';
 import { parseAt } from './at.ts';
 import { addChoiceOptions, type ChoiceFlags } from './choice.ts';

@@ -3,10 +3,14 @@ import { Option } from 'commander';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { BackupRunJson, BackupStatusJson, OperationJson } from '#services/api-types/storage';
 import { hasStatus } from '#services/client/api';
+import {
+  type FollowFlags,
+  followOperations,
+  throwAll,
+} from '#services/workflows/volume-operations/follow';
+import { backupId } from '#services/workflows/volume-operations/text';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { backupId } from '../../output/operations.ts';
-import { type FollowFlags, followOperations, throwAll } from '../await-operations.ts';
 import { notEmpty } from '../not-empty.ts';
 
 interface RunFlags extends FollowFlags {

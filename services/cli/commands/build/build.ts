@@ -6,10 +6,10 @@ import { parseBytes, parsePairs } from '#lib/text/units';
 import { filtersParameter } from '#services/client/api';
 import { envEntry } from '#services/parse/env-file';
 import { confirms } from '#services/terminal/ask';
+import { sendBuild } from '#services/workflows/build/send';
+import { readSecret } from '#services/workflows/build/sources';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { sendBuild } from './send.ts';
-import { readSecret } from './sources.ts';
 
 interface BuildFlags {
   readonly tag: readonly string[];

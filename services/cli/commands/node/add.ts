@@ -4,7 +4,11 @@ import type { Command } from 'commander';
 import { Exit } from '#lib/process/exit';
 import { sh } from '#lib/process/script';
 import type { SwarmJson } from '#services/api-types/cluster';
-import { readManagers, runThroughSsh, type SshFlags } from '#services/terminal/through-ssh';
+import {
+  readManagers,
+  runThroughSsh,
+  type SshFlags,
+} from '#services/workflows/context/through-ssh';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { availabilityOption } from '../swarm.ts';

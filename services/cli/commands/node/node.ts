@@ -10,10 +10,13 @@ import type { NodeJson, TaskJson } from '#services/api-types/cluster';
 import type { InfoJson } from '#services/api-types/node';
 import { path } from '#services/client/api';
 import type { ConsentFlags } from '#services/deploy/gate';
+import { markedVersion, newestVersion, versionOf } from '#services/service-spec/engine-version';
 import { requireConsent } from '#services/terminal/consent';
+import { leftFiles } from '#services/workflows/drain/left-files';
+import { saveSpec } from '#services/workflows/drain/save-spec';
+import { healthLabelWarning } from '#services/workflows/upkeep/plan';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { markedVersion, newestVersion, versionOf } from '../../output/engine-version.ts';
 import { type Column, type FilterFlags, printList } from '../../output/list.ts';
 import { renderNode } from '../../output/pretty-node.ts';
 import { changeEach, forEachName } from '../each.ts';
@@ -21,14 +24,11 @@ import { addInspect } from '../inspect.ts';
 import { availabilityOption } from '../swarm.ts';
 import { addPs, printTasksOf, type TaskFlags } from '../tasks.ts';
 import { addCommand } from './add.ts';
-import { addDrain } from './drain-command.ts';
+import { addDrain } from './drain.ts';
 import { findNode } from './find.ts';
-import { leftFiles } from './left-files.ts';
 import { warnOfWaits } from './plain-drain.ts';
 import { roleFindings } from './role-change.ts';
-import { saveSpec } from './save-spec.ts';
-import { addReboot, addUpgrade } from './upkeep/commands.ts';
-import { healthLabelWarning } from './upkeep/plan.ts';
+import { addReboot, addUpgrade } from './upkeep.ts';
 
 function managerStatus({ ManagerStatus, Spec, Status }: NodeJson): string {
   // A manager that has left keeps its role, but is down.

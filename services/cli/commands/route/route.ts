@@ -18,10 +18,10 @@ import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { formatOption } from '../../output/format-option.ts';
 import { type Column, type FilterFlags, printList } from '../../output/list.ts';
-import { addFallbackCommand } from './fallback/command.ts';
+import { addFallbackCommand } from './fallback.ts';
 import { addRouteLogsCommand } from './logs.ts';
 import { addMoveCommand } from './move.ts';
-import type { SuggestFlags } from './suggest/command.ts';
+import type { SuggestFlags } from './suggest.ts';
 
 /** Keeps a row on one line of a wide terminal. */
 const errorCharsMax = 50;
@@ -162,7 +162,7 @@ export function routeCommand(context: Context): Command {
     .addOption(formatOption('Print as text, or as one line of JSON for each service'))
     .examples('shoal route suggest shop', 'shoal route suggest --traefik-config traefik.yml')
     .action(async (stack: string | undefined, flags: SuggestFlags) =>
-      (await import('./suggest/command.ts')).suggest(context, stack, flags),
+      (await import('./suggest.ts')).suggest(context, stack, flags),
     );
   addFallbackCommand(route, context);
   return route;

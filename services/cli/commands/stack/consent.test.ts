@@ -7,8 +7,8 @@ import { NodeDescription, NodeVolume } from '#proto/gen/swarm';
 import { leaseMs } from '#proto/model/revision/deployment';
 import type { Loose } from '#services/api/testing/harness';
 import { NeedsConsent, requireAgreed } from '#services/dashboard/model/consent';
+import { Pushes } from '#services/workflows/git-deploy/testing/pushes';
 import { runs } from '#test/support/runs';
-import { Pushes } from '../../git-deploy/testing/pushes.ts';
 import { type Outcome, type RunOptions, shoal } from '../../testing/shoal.ts';
 
 interface Version {

@@ -4,13 +4,13 @@ import { type DeployResult, deployStack } from '#services/deploy/stack/deploy';
 import { checkStackName } from '#services/deploy/stack/objects';
 import type { DeployFlags } from '#services/deploy/stack/service-deployer';
 import { patient } from '#services/deploy/wait/elections';
+import type { ComposeFlags } from '#services/workflows/stack-files/compose-files';
+import { sourceOf } from '#services/workflows/stack-files/source';
 import type { Context } from '../../context.ts';
 import type { FormatFlags } from '../../output/format-option.ts';
-import type { ComposeFlags } from './compose-files.ts';
 import { readFollowed } from './followed.ts';
 import { commitOf } from './git-commit.ts';
 import { deployContext } from './progress.ts';
-import { sourceOf } from './source.ts';
 
 export type DeployCommandFlags = DeployFlags & ComposeFlags & FormatFlags;
 

@@ -9,9 +9,9 @@ import type { ConsentFlags } from '#services/deploy/gate';
 import { checkGit } from '#services/doctor/checks/git';
 import { shortCommit } from '#services/service-spec/version-text';
 import { requireConsent } from '#services/terminal/consent';
+import type { ComposeFlags } from '#services/workflows/stack-files/compose-files';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import type { ComposeFlags } from './compose-files.ts';
 import { followCommand, listPath, readFollowed } from './followed.ts';
 import { LogReader, pollLeader } from './output.ts';
 

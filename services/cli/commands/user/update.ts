@@ -3,10 +3,10 @@
 import { roles } from '#proto/model/access/roles';
 import type { UpdatedUserJson, UserJson } from '#services/api-types/users';
 import { type Json, path } from '#services/client/api';
+import { retryingConflicts } from '#services/client/conflicts';
 import type { ConsentFlags } from '#services/deploy/gate';
 import { requireConsent } from '#services/terminal/consent';
 import type { Context } from '../../context.ts';
-import { retryingConflicts } from '../conflicts.ts';
 import { exclusionsIn, noteEndedLogins, noteExclusions, storedSpellings } from './exclusions.ts';
 import { onlyScopesOf, type ProviderFlags, providerJson } from './trust.ts';
 import { gapFindings, ruleWarnings } from './warnings.ts';

@@ -2,10 +2,6 @@
 
 import { ago, shortId } from '#lib/text/human';
 import type { OperationJson } from '#services/api-types/storage';
-import type { ShoalCommand } from '../../command.ts';
-import type { Context } from '../../context.ts';
-import { type Column, type ListOptions, printList } from '../../output/list.ts';
-import { bytesText, isEnded, namesText, operationText, stepOf } from '../../output/operations.ts';
 import {
   beginMove,
   type FollowFlags,
@@ -15,7 +11,17 @@ import {
   operationPath,
   operationsPath,
   throwAll,
-} from '../await-operations.ts';
+} from '#services/workflows/volume-operations/follow';
+import {
+  bytesText,
+  isEnded,
+  namesText,
+  operationText,
+  stepOf,
+} from '#services/workflows/volume-operations/text';
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { changeEach } from '../each.ts';
 import { notEmpty } from '../not-empty.ts';
 

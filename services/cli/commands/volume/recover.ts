@@ -5,9 +5,9 @@ import { warningText } from '#lib/text/warning';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { BackupStatusJson, VolumeBackupJson } from '#services/api-types/storage';
 import { ApiError, path } from '#services/client/api';
+import { following, throwAll } from '#services/workflows/volume-operations/follow';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { following, throwAll } from '../await-operations.ts';
 import {
   addRestoreOptions,
   carryOut,
