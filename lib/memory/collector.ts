@@ -37,7 +37,12 @@ const tightGrowthPercent = 40;
 
 /** A small buffer keeps its whole pool alive, and each connection and log entry has some. */
 const tightPoolBytes = 512;
-const defaultPoolBytes = Buffer.poolSize;
+const defaultPoolBytes = 8 * 1024;
+
+/** For a process that keeps small buffers for long. Node.js takes them from pools of 64 KiB. */
+export function useSmallPools(): void {
+  Buffer.poolSize = defaultPoolBytes;
+}
 
 /**
  * Defaults of V8 that lengthen the pauses of a process with a large heap. List only flags that are

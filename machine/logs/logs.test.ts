@@ -271,7 +271,8 @@ describe('container log', () => {
       assert.deepEqual(await read(folder, { sinceMs: instantClock.now() + 1 }), []);
       for await (const [line] of readLog(folder, wholeLog, undefined, never)) {
         const { byteLength } = must(line, 'batches are never empty').data.buffer;
-        assert.ok(byteLength <= Buffer.poolSize, 'lines that wait take little memory');
+        const pool = Buffer.from('a').buffer;
+        assert.ok(byteLength <= pool.byteLength, 'lines that wait take little memory');
       }
       assert.deepEqual(await read(folder, { untilMs: 1 }), []);
     }));

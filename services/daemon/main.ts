@@ -11,6 +11,7 @@ import { systemDisk } from '#lib/disk/system-disk';
 import { explain, isShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { stderrLogger } from '#lib/log';
+import { useSmallPools } from '#lib/memory/collector';
 import { raiseOwnPriority } from '#lib/process/priority';
 import { systemRandom } from '#lib/random';
 import { readVersion } from '#lib/version';
@@ -117,6 +118,7 @@ async function run(commandLine: Values, { flags, path, values, notes }: Settings
 async function main(): Promise<void> {
   // This code stays if the process runs out of work before the daemon is up.
   process.exitCode = exitFailed;
+  useSmallPools();
   const given = parseCommandLine(process.argv.slice(2));
   if (given.help) process.stdout.write(usage);
   else if (given.version) process.stdout.write(`shoald version ${readVersion()}\n`);
