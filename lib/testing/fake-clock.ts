@@ -2,6 +2,7 @@
  * The clock of tests and of the simulator: it moves only when told to. Timers run in order of due
  * time, then of creation, so that a run is repeatable.
  */
+import { createHook } from 'node:async_hooks';
 import { assert } from '../assert.ts';
 import type { Clock, Timer } from '../clock.ts';
 
@@ -107,9 +108,15 @@ export class FakeClock implements Clock {
 /** Only a request that blocks, such as the read of an idle pipe, takes this long. */
 const fileRequestMsMax = 60_000;
 
-function hasFileRequest(): boolean {
-  return process.getActiveResourcesInfo().some((type) => /^(FSReq|CloseReq)/.test(type));
-}
+/** `process.getActiveResourcesInfo` omits the requests of `readFile` and `writeFile`. */
+const fileRequests = new Set<number>();
+createHook({
+  trackPromises: false,
+  init: (id, type) => {
+    if (type.startsWith('FSREQ') || type === 'FILEHANDLECLOSEREQ') fileRequests.add(id);
+  },
+  after: (id) => fileRequests.delete(id),
+}).enable();
 
 /**
  * Resolves after every promise has settled that needs no timer, socket, thread or child process. It
@@ -120,5 +127,5 @@ export async function settle(): Promise<void> {
   do {
     assert(performance.now() < endMs, 'a request for a real file ends');
     await new Promise((resolve) => setImmediate(resolve));
-  } while (hasFileRequest());
+  } while (fileRequests.size > 0);
 }
