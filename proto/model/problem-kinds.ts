@@ -104,8 +104,8 @@ export const problemKinds = {
     "a service mounts a directory above its image's `VOLUME`, and so writes its files to an " +
     '[anonymous volume](volumes.md#anonymous-volumes)',
   rebuild:
-    'a [rebuild](rebuild.md) has not finished, or the swarm is a rehearsal. It makes no ' +
-    'backups, and sends no alerts',
+    'a [rebuild](backups.md#rebuilds-and-rehearsals) has not finished, or the swarm is a ' +
+    'rehearsal. It makes no backups, and sends no alerts',
   'alerts-failing': '[alerts or heartbeats](alerts.md#if-messages-do-not-arrive) do not arrive',
   'not-judged':
     "a bug keeps the leader from checking an object. That object's earlier problems stay listed",
@@ -116,7 +116,7 @@ export const adviceKinds = {
     'a [rule for pipelines](access.md#rules-for-pipelines) names no repository or owner, or ' +
     'admits forks or tags. Only admins see this',
   'few-managers': 'the swarm has fewer than three managers',
-  'node-needed': 'something would stop [without one of the nodes](lost-node.md)',
+  'node-needed': 'something would stop [without one of the nodes](#what-a-lost-node-would-cost)',
   'no-alerts': 'the swarm has no [receiver of alerts](alerts.md)',
   'no-backup': 'a volume of a service needs backups, and has none or no schedule',
   'data-in-folder':

@@ -171,10 +171,7 @@ test('daemon.json: a comma after the last key → refused with its line', () => 
 });
 
 test('daemon.json: every key → named in the manual', async () => {
-  const page = await readFile(
-    join(import.meta.dirname, '../../docs/reference/daemon-json.md'),
-    'utf8',
-  );
+  const page = await readFile(join(import.meta.dirname, '../../docs/reference/shoald.md'), 'utf8');
   const missing = knownKeys.filter(
     (key) => !key.startsWith('nats-') && !page.includes(`\`${key}\``),
   );
