@@ -57,7 +57,7 @@ describe('a move to the part', () => {
   test('the steps of the page → the new stack has all orders, and takes more', async () => {
     await run(
       `cp ${root}/examples/postgres-ha/compose.yml .`,
-      ...stepsOf('Move from the example of 0.5.0'),
+      ...stepsOf('Move from PostgreSQL 15'),
     );
     await lab.customers.awaitService();
     lab.customers.stop();
