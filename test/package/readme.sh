@@ -56,8 +56,7 @@ check_owner() {
   check "$1" '! find ~ ! -user ann | head | grep .'
 }
 
-# The README builds the package last, when the other commands have installed much. Here it comes
-# first, and cannot use sudo.
+# The package must also build for a user who cannot use sudo.
 build_package_alone() {
   start_desk alone
   mv "$WORK/alone/etc/sudoers.d/ann" "$WORK/sudoers"
@@ -117,10 +116,9 @@ follow_readme() {
       say "skipped: $line"
     elif [[ $line =~ ^(first|second)\$\ +(.*) ]]; then
       on_node "${BASH_REMATCH[1]}" "${BASH_REMATCH[2]}"
-    elif [[ $line == npm* ]]; then
-      check desk "cd shoal && infra/node-release.sh bundled sh -c '$line'"
     else
       check desk "cd shoal && $line"
+      [[ $line != *demo.sh ]] || check desk 'cd shoal && sudo infra/lab/lab down'
       check_owner desk
     fi
   done
