@@ -8,8 +8,8 @@ const times = [
 ];
 /** An id matches any id of its length. The guide's own needs a digit, to differ from a word. */
 const id = /\b(?=[a-z]*\d)[a-z\d]{8,}\b/;
-/** A stack's service, task or volume, such as `shop_web`. The scheduler chooses its node. */
-const placed = /[a-z]_[a-z]/;
+/** A service, task or volume, such as `shop_web` or `hello.1`. The scheduler chooses its node. */
+const placed = /[a-z]_[a-z]|[a-z]\.\d/;
 const tokens = new RegExp([...times, id, / ?… ?|\w+|./].map(({ source }) => source).join('|'), 'g');
 
 function linesOf(text: string): string[] {

@@ -35,14 +35,14 @@ test('steps: a file without a name, or a command without a prompt → an error',
 test('steps: the stack file of the guide to stacks, with its backups → the example shop', () => {
   const read = (path: string): string =>
     readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
-  const [file = '', backups = ''] = ['stacks', 'backups'].map(
-    (guide) =>
-      stepsOf(read(`docs/guides/${guide}.md`))
-        .filter((step) => step.kind === 'file')
-        .find(({ name }) => name === 'compose.yml')?.text,
-  );
+  const filesOf = (page: string): string[] =>
+    stepsOf(page).flatMap((step) =>
+      step.kind === 'file' && step.name === 'compose.yml' ? step.text : [],
+    );
+  const [firstSteps = ''] = read('docs/guides/stacks.md').split('## Change it');
+  const [backups = ''] = filesOf(read('docs/guides/backups.md'));
   assert.deepEqual(
-    parse(withAddition(file, backups)),
+    parse([...filesOf(firstSteps), backups].reduce(withAddition)),
     parse(read('examples/shop/compose.yml'), { merge: true }),
   );
 });

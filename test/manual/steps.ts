@@ -59,5 +59,5 @@ function merge(base: unknown, addition: unknown): unknown {
 
 /** Edits a YAML file as a reader would: mappings gain keys, and other values are replaced. */
 export function withAddition(file: string, addition: string): string {
-  return stringify(merge(parse(file, { merge: true }), parse(addition)));
+  return stringify(merge(parse(file, { merge: true }), parse(addition, { merge: true })));
 }

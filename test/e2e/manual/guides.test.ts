@@ -37,6 +37,10 @@ async function provideLetsEncrypt(): Promise<void> {
   reader.values.set('--acme-email ops@example.com', pebble.flags);
 }
 
+function stopOrders(): Promise<string> {
+  return lab.cli('swarm update --acme-email=');
+}
+
 async function provideS3(): Promise<void> {
   const ports = Array.from({ length: s3PortCount }, (_, index) => 9000 + index);
   const url = `http://${switchAddress}:${ports[0]}`;
@@ -77,11 +81,13 @@ guide('docs/getting-started.md', {
   'Switch `w2` off': () => lab.powerOff('w2'),
   'Switch `w2` on again': () => lab.powerOn('w2'),
 });
-guide('docs/guides/stacks.md', {
-  "without Let's Encrypt": () => lab.cli('swarm update --acme-email='),
+guide('docs/guides/stacks.md', { "without Let's Encrypt": stopOrders });
+guide('docs/guides/services.md', {
+  'replicas of nginx': () => lab.changeImage('nginx:1.28', 'nginx'),
+  '*rolling update*': () => lab.changeImage('nginx:1.29', 'nginx'),
 });
-guide('docs/guides/services.md');
-guide('docs/guides/https.md');
+// Unlike Let's Encrypt, a CA of your own is asked for private names, too.
+guide('docs/guides/https.md', { 'signs no private names': stopOrders });
 guide('docs/guides/maintenance.md', {
   'the database runs on `w1`': () => placeDatabaseOn('w1'),
   '`w2` has a new kernel': () => lab.mustExec('w2', 'touch', '/run/reboot-required'),
