@@ -5,13 +5,11 @@ import { durationOfMs, msOfDuration } from './time.ts';
 
 /** With this setting the leader chooses the period, and lengthens it as the cluster grows. */
 export const defaultHeartbeatMs = 1_000;
-/** Versions up to 0.2.0 stored Swarm's default and did not obey it. */
-const formerDefaultMs = 5_000;
 
 export function heartbeatSettingMs(spec: ClusterSpec | undefined): number {
-  const { heartbeatPeriod, isObeyed = false } = spec?.dispatcher ?? {};
+  const heartbeatPeriod = spec?.dispatcher?.heartbeatPeriod;
   const ms = heartbeatPeriod === undefined ? 0 : msOfDuration(heartbeatPeriod);
-  return ms === 0 || (ms === formerDefaultMs && !isObeyed) ? defaultHeartbeatMs : ms;
+  return ms === 0 ? defaultHeartbeatMs : ms;
 }
 
 /** The longer period of an earlier setting that nodes may still use; 0 if there is none. */

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { after, before, describe, test } from 'node:test';
 import { SavedDependencies } from '#agent/secrets/saved-dependencies';
 import { replay } from '#agent/tables/apply';
@@ -25,6 +26,7 @@ import { MemoryStore } from '#manager/state/store/store';
 import type { ReadTx } from '#manager/state/store/types';
 import { StoreSnapshot } from '#proto/gen/swarm';
 import { userOf, users } from '#proto/model/access/users';
+import { defaultHeartbeatMs, heartbeatSettingMs } from '#proto/model/heartbeat';
 import { parseUnlockKey } from '#proto/model/unlock-key';
 import { IdentityFiles } from '#services/node/identity/files';
 import { nodeSealing } from '#services/node/identity/node-sealing';
@@ -197,8 +199,11 @@ for (const { name, manager } of archives) {
     after(() => saved.remove());
 
     test('encrypted Raft snapshot and log → all objects as before', async () => {
-      const { view } = await startedStore(saved, manager);
-      assertStoreKept(tablesOf(view), saved.objects.store);
+      const store = await startedStore(saved, manager);
+      // The nodes are too old, so a snapshot still has the cluster as it was stored.
+      const { clusters } = await readSnapshot([await buffer(store.snapshot())]);
+      assertStoreKept({ ...tablesOf(store.view), cluster: clusters }, saved.objects.store);
+      assert.equal(heartbeatSettingMs(store.view.cluster.all()[0]?.spec), defaultHeartbeatMs);
     });
 
     test('backup → all objects as before, can be restored', async () => {

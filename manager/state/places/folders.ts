@@ -55,12 +55,7 @@ function placesOf(view: ReadTx, task: Task, nodeId = task.nodeId): VolumePlace[]
   });
 }
 
-/** A leader of version 0.6.0 stores a path as the spec spells it. */
-function normalPlaces(places: readonly VolumePlace[]): VolumePlace[] {
-  return places.map((place) => ({ ...place, name: normalSource(place.name) }));
-}
-
-/** A leader of version 0.6.0 stores no kinds, so the paths decide about its records. */
+/** The paths decide about a place whose kind is not known. */
 function kindsOf(places: readonly VolumePlace[]): FolderKinds {
   return Object.fromEntries(places.map(({ name, folderKind }) => [name, folderKind]));
 }
@@ -91,7 +86,7 @@ function currentPlaces(view: ReadTx, task: Task, key: ReplicaKey): readonly Volu
   const started = matesOf(view, task).filter(hasSurelyRun);
   const witness = started.find(isActive) ?? (stored ? undefined : started.at(-1));
   const places = witness ? placesOf(view, witness) : [];
-  return places.length > 0 ? places : normalPlaces(stored?.places ?? []);
+  return places.length > 0 ? places : (stored?.places ?? []);
 }
 
 /** The node of a first task may have failed before it could report the start. */
@@ -110,7 +105,7 @@ function relatedRecords(view: ReadTx, task: Task, key: ReplicaKey): ReplicaVolum
   return newestFirst(replicaFolders.resources(view))
     .map((resource) => replicaFolders.of(resource))
     .filter(({ replica }) => replica === key.replica)
-    .filter(({ places }) => places.some(({ name }) => paths.includes(normalSource(name))));
+    .filter(({ places }) => places.some(({ name }) => paths.includes(name)));
 }
 
 /** The related records of removed services. */
@@ -138,7 +133,7 @@ function formerPlaces(view: ReadTx, task: Task, key: ReplicaKey): readonly Volum
   };
   const related = [...companionRecords(view, task, key), ...formerRecords(view, task, key)];
   const record = related.find(({ places }) => places.some(isAllowed));
-  return record ? normalPlaces(record.places) : doubtfulPlaces(view, task);
+  return record ? record.places : doubtfulPlaces(view, task);
 }
 
 /** The node on which a replica has its folders. `name` is one of them, with templates expanded. */

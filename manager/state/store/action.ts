@@ -20,8 +20,8 @@ import {
   Task,
   Volume,
 } from '#proto/gen/swarm';
-import { deepFreeze } from './freeze.ts';
 import { defaultLimits } from './limits.ts';
+import { loaded } from './migration.ts';
 import { tableNames } from './schema.ts';
 import type { Tables, UntypedChange } from './state.ts';
 import type { StoredObject } from './table.ts';
@@ -103,13 +103,13 @@ export function changeOf(
     }
     const kind = previous === undefined ? 'create' : 'update';
     const kept = object === action.task ? withSharedParts(action.task, tables) : object;
-    return { table, kind, object: withVersion(kept, version), previous };
+    return { table, kind, object: loaded(table, withVersion(kept, version)), previous };
   }
   throw new ShoalError('data_loss', 'a log entry has an action without an object of a known kind');
 }
 
 function withVersion(object: StoredObject, version: number): StoredObject {
-  if (object.meta?.version?.index === version) return deepFreeze(object);
+  if (object.meta?.version?.index === version) return object;
   const meta = Meta.create({ ...object.meta, version: { index: version } });
-  return deepFreeze({ ...object, meta });
+  return { ...object, meta };
 }

@@ -15,8 +15,8 @@ import {
   StoreSnapshot,
   writeStoreSnapshot,
 } from '#proto/gen/swarm';
-import { deepFreeze } from './freeze.ts';
 import { snapshotChunkBytes, snapshotObjectBytesMax } from './limits.ts';
+import { loaded, savedFormIn } from './migration.ts';
 import type { Owner } from './ordered-map.ts';
 import { tableNames } from './schema.ts';
 import { emptyState, type State, type Tables, versionOf } from './state.ts';
@@ -43,8 +43,11 @@ export interface Decoded extends State {
 
 function* partsOf(state: State, backlog: Backlog | undefined): Generator<Partial<StoreSnapshot>> {
   yield { version: state.version, eventFloors: backlog?.eventFloors ?? [] };
+  const savedForm = savedFormIn(state.tables);
   for (const table of tableNames) {
-    for (const object of state.tables[table].objects.values()) yield { [fields[table]]: [object] };
+    for (const object of state.tables[table].objects.values()) {
+      yield { [fields[table]]: [savedForm(object)] };
+    }
   }
   for (const event of backlog?.events ?? []) yield { events: [event] };
 }
@@ -190,7 +193,7 @@ class Loader {
     this.#newestObject = Math.max(this.#newestObject, versionOf(object));
     const known = this.#current.tables[table].objects.get(object.id);
     const isKnown = known !== undefined && versionOf(known) === versionOf(object);
-    const kept = isKnown ? known : deepFreeze(object);
+    const kept = isKnown ? known : loaded(table, object);
     this.#tables[table] = withObject(table, this.#tables[table], kept, this.#owner);
   }
 

@@ -10,6 +10,7 @@ import { Meta, StoreRecord } from '#proto/gen/swarm';
 import { refusedAs } from '#proto/model/reasons/refusals';
 import { timestampOfMs } from '#proto/model/time';
 import { deepFreeze } from './freeze.ts';
+import { migrated } from './migration.ts';
 import type { Owner } from './ordered-map.ts';
 import {
   asChange,
@@ -76,7 +77,7 @@ export class Transaction implements WriteTx {
       throw new ShoalError('already_exists', `${table} ${object.id} already exists`);
     }
     this.#refuseTakenName(table, object);
-    const stamped = this.#stamped(object, undefined);
+    const stamped = this.#stamped(migrated(table, object), undefined);
     this.#write({ table, kind: 'create', object: stamped, previous: undefined });
     return stamped;
   }
@@ -95,7 +96,7 @@ export class Transaction implements WriteTx {
       });
     }
     this.#refuseTakenName(table, object);
-    const stamped = this.#stamped(object, stored);
+    const stamped = this.#stamped(migrated(table, object), stored);
     this.#write({ table, kind: 'update', object: stamped, previous: stored });
     return stamped;
   }

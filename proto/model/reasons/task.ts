@@ -1,12 +1,11 @@
 /**
  * Why a task waits or has failed, as a code with fields. Programs decide by these. The error of the
- * status is the sentence for people, and `statusFor` always writes both. Versions up to 0.4.0 drop
- * fields that they do not know, so a code may be missing, but is never older than its sentence.
+ * status is the sentence for people, and `statusFor` always writes both. The store adds the code to
+ * the sentence of a Docker Engine.
  */
 import { type ErrorCode, ShoalError, type ShoalErrorOptions } from '#lib/errors';
 import { visible } from '#lib/text/visible';
-import type { Task, TaskStatus, UpdateReason, UpdateStatus } from '#proto/gen/swarm';
-import { legacyTaskReason, legacyUpdateReason } from './legacy.ts';
+import { type Task, type TaskStatus, UpdateReason, type UpdateStatus } from '#proto/gen/swarm';
 import { type Reason, type ReasonCode, sentenceOf } from './sentences.ts';
 
 /** The fields of a status for a reason, or for none. */
@@ -22,12 +21,11 @@ export function statusFor(reason: Reason | undefined): Pick<TaskStatus, 'err' | 
 
 /** Undefined if the task has no error. A later version may have written a code that is new. */
 export function reasonOf({ status }: Pick<Task, 'status'>): Reason | undefined {
-  if (status === undefined || status.err === '') return undefined;
-  return (status.reason as Reason | undefined) ?? legacyTaskReason(status.err);
+  return status?.err ? (status.reason as Reason | undefined) : undefined;
 }
 
 export function updateReasonOf(status: UpdateStatus | undefined): UpdateReason {
-  return status?.reason ?? legacyUpdateReason(status?.message ?? '');
+  return status?.reason ?? UpdateReason.create({ summary: status?.message ?? '' });
 }
 
 /** Whether the task's node does not start it because of a condition, such as a full disk. */

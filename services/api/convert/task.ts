@@ -41,6 +41,8 @@ function statusJson(task: Task) {
   const container = status?.container;
   const ports = status?.portStatus?.ports ?? [];
   const err = errorWithVolumeNote(task);
+  // A leader of version 0.6.0 adds no code to the error of a Docker Engine.
+  const reason = status?.err ? reasonOf(task) : ({ code: 'without-data' } as const);
   const ranFor = status?.state === TaskState.COMPLETE ? status.ranFor : undefined;
   return {
     Timestamp: rfc3339(status?.timestamp),
@@ -49,7 +51,7 @@ function statusJson(task: Task) {
     ...ifSet('Err', err),
     // Docker's API does not have these two fields.
     ...ifSet('RanForMs', ranFor && msOfDuration(ranFor)),
-    ...ifSet('Reason', err ? reasonJson(reasonOf(task) ?? { code: 'without-data' }) : undefined),
+    ...ifSet('Reason', err && reason ? reasonJson(reason) : undefined),
     ...(container && {
       ContainerStatus: {
         ContainerID: container.containerId,

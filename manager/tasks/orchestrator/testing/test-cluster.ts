@@ -341,7 +341,7 @@ export class TestCluster {
     const now = timestampOfMs(this.clock.now());
     const old = task.status ?? TaskStatus.create();
     if (old.state === state && old.err === err) return;
-    const status = { ...old, state, err, timestamp: now, appliedAt: now };
+    const status = { ...old, state, err, reason: undefined, timestamp: now, appliedAt: now };
     tx.update('task', { ...task, status });
   }
 
