@@ -141,21 +141,16 @@ test('pushes: another user → cannot add builds to the record', async () => {
   );
 });
 
-for (const state of [State.DEPLOYED, State.DEPLOYING, State.FAILED]) {
+for (const state of [State.DEPLOYED, State.FAILED]) {
   test(`pushes: a leader of 0.5.0 has left the state ${state} → nothing is deployed again`, async () => {
     const world = await following();
     await world.end('failed');
     await world.record(git, { number: 1, commit: first }, SUCCEEDED);
-    const status = GitStatus.create({
-      state,
-      commit: first,
-      deployment: state === State.DEPLOYING ? 0 : 1,
-    });
+    const status = GitStatus.create({ state, commit: first, deployment: 1 });
     await world.fixture.store.update((tx) => changeFollowed(tx, 'shop', { status }));
     await world.elect();
     await world.pass();
-    const result = state === State.FAILED ? state : State.DEPLOYED;
-    assert.deepEqual([world.runs.length, (await world.shown()).status?.state], [1, result]);
+    assert.deepEqual([world.runs.length, (await world.shown()).status?.state], [1, state]);
   });
 }
 

@@ -15,7 +15,7 @@ import {
   DeploymentPhase as Phase,
   Push,
 } from '#proto/gen/swarm';
-import { gitActor, isGitActor } from '#proto/model/events/actor';
+import { gitActor } from '#proto/model/events/actor';
 import { followedStacks } from '#proto/model/git/followed';
 import type { GitOutcome } from '#proto/model/git/order';
 import { imageWaitMsOf } from '#proto/model/git/spec';
@@ -60,20 +60,6 @@ export function reopen(tx: WriteTx, stack: string, accept = ''): void {
   const push = deploymentWithId(tx, stack, status.deploymentId)?.push;
   const last = storedDeployments(tx, stack).at(-1)?.number ?? 0;
   changeFollowed(tx, stack, { status: synced(status, push, last, accept) });
-}
-
-/** Takes over the rollout that a leader of 0.5.0 has left without a result. */
-function adoptRollout(tx: WriteTx, { stack, newId }: Sighting): void {
-  const { status, openId } = followedOf(tx, stack);
-  if (openId !== '' || status === undefined || !isOpen(status)) return;
-  const own = storedDeployments(tx, stack).find(
-    ({ number, commit, actor }) =>
-      number > status.deployment && commit === status.commit && isGitActor(actor),
-  );
-  if (own === undefined) return;
-  const id = own.id || newId();
-  changeFollowed(tx, stack, { openId: id });
-  putDeployment(tx, { ...own, id, push: own.push ?? Push.create() });
 }
 
 /**
@@ -125,7 +111,6 @@ function openCommit(tx: WriteTx, sighting: Sighting, superseded: number): void {
 /** Any other commit than the last one counts as new, also an older one. */
 export function followHead(tx: WriteTx, sighting: Sighting): void {
   const { stack, commit, nowMs } = sighting;
-  adoptRollout(tx, sighting);
   finishLostRollout(tx, sighting);
   const open = openPush(tx, stack);
   const { status = GitStatus.create(), obstacle, asked } = followedOf(tx, stack);
