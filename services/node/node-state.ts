@@ -53,7 +53,7 @@ export function renderNodeState(state: NodeState): string {
   return `${JSON.stringify({ version: formatVersion, ...state }, null, 2)}\n`;
 }
 
-/** A file of a version that could not follow address changes has no origin: keep its address. */
+/** A later version may have written another origin. The node then keeps its address. */
 function originOf(value: unknown): AdvertiseOrigin {
   return value === 'automatic' || value === 'local' || value === 'observed' ? value : 'foreign';
 }

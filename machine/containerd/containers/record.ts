@@ -20,7 +20,7 @@ export interface ImageMount {
 export const recordExtension = 'shoal.record';
 /** The start time, set while the task is created. It prevents a second start unless restartable. */
 export const startedLabel = 'shoal/started';
-/** The current name. Versions before 0.4.0 set it only when the name changed. */
+/** The current name. Without this label, it is that of the request. */
 export const nameLabel = 'shoal/name';
 /** The digest of the image's configuration. */
 export const imageLabel = 'shoal/image';

@@ -1,8 +1,8 @@
 /**
  * The history of a service. The transaction that changes a spec also records the revision, so
  * the two cannot disagree after a crash. The first revision is the service itself, and is stored only
- * when a change replaces it. Leaders of version 0.1.0 record nothing; what the service still tells
- * about their changes is filled in.
+ * when a change replaces it. A service may have changes without a record, such as those from before a
+ * takeover. What it still tells about them is filled in.
  */
 
 import { must } from '#lib/assert';

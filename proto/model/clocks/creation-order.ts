@@ -13,8 +13,8 @@ interface Created {
 const distanceMsMin = 1;
 
 /**
- * Orders the oldest first. An object that is not stored yet is the newest. Managers of version 0.2.0
- * do not record the version, so the times decide for their objects.
+ * Orders the oldest first. An object that is not stored yet is the newest. The times decide where the
+ * version of the creation is not known, as for the objects that a takeover begins with.
  */
 export function compareCreation({ meta: left }: Created, { meta: right }: Created): number {
   if (left === undefined || right === undefined) {

@@ -124,8 +124,8 @@ export function isBetweenRuns(service: Service): boolean {
 }
 
 /**
- * All due times up to this one are decided. Managers of older releases do not keep the schedule's
- * status; the last run is then the best that is known.
+ * All due times up to this one are decided. A job that comes from Docker has no status of its
+ * schedule at first; the last run is then the best that is known.
  */
 export function decidedUntilMs({ jobStatus, meta }: Service): number {
   const { schedule, lastExecution } = jobStatus ?? {};

@@ -49,7 +49,7 @@ export function restartAfterUpdates(draft: Draft, keys: readonly SlotKey[]): voi
 /** The end of an update, on the leader's clock and as a version of the store. */
 interface UpdateEnd {
   readonly atMs: number;
-  /** 0 if a manager of version 0.2.0 completed the update. */
+  /** 0 if it is not known, as after a takeover. */
   readonly version: number;
 }
 
