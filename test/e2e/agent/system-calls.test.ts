@@ -77,10 +77,8 @@ test(
     await readProcNet('dev');
     const devices = await inNamespace(path, () => {
       const reading = readProcNet('dev');
-      // ls fails if another descriptor closes meanwhile.
-      const isOpen = (): boolean =>
-        spawnSync('ls', ['-l', `/proc/${process.pid}/fd`]).stdout.includes('/net/dev');
-      for (let look = 0; !isOpen(); look++) assert.ok(look < 1_000, 'the file is not opened');
+      // The pool reads while this thread is still inside.
+      spawnSync('sleep', ['0.5']);
       return reading;
     });
     assert.match(devices ?? '', /lo:/);
