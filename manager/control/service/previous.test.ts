@@ -175,7 +175,7 @@ test('an autoscaled service is asked to scale → its update stays paused; a pla
   assert.deepEqual([stateOf(cluster), previousImage(cluster)], [UPDATING, 'app:1']);
 });
 
-test('a second rollback after a failed update or an abort → refused, with the revision to name', async () => {
+test('a second rollback after a failed update or an abort → refused, with the way to name a revision', async () => {
   const failed = await paused();
   const aborted = await running({ steps: '50%:manual' });
   await aborted.update({ image: 'app:2' });
@@ -185,7 +185,7 @@ test('a second rollback after a failed update or an abort → refused, with the 
   ] as const) {
     await cluster.rollBack();
     await rolledBack(cluster);
-    const message = `revision 2 ${text}. "shoal service rollback --to 2 web" deploys`;
+    const message = `revision 2 ${text}. "shoal service history web" lists its revisions`;
     await assert.rejects(cluster.rollBack(), errorWith('failed_precondition', message));
   }
 });
@@ -198,7 +198,7 @@ test('a second rollback, and older revisions have worked, too → the advice nam
   await cluster.run(3_000);
   await cluster.rollBack();
   assert.equal(await rolledBack(cluster), '2 app:2');
-  const message = 'revision 3 has failed. "shoal service rollback --to 3 web" deploys';
+  const message = 'revision 3 has failed. "shoal service history web" lists its revisions';
   await assert.rejects(cluster.rollBack(), errorWith('failed_precondition', message));
 });
 

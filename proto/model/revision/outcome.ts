@@ -148,13 +148,10 @@ function whyNoRollback(service: Service, revisions: readonly ServiceRevision[]):
   // Docker's text has the id.
   if (!skipped) return `service ${service.id} does not have a previous spec: it was never updated`;
   const good = lastWorkingRevision(revisions);
-  const command = ({ number }: ServiceRevision): string =>
-    `"shoal service rollback --to ${number} ${name}"`;
+  const command = (to: number | string): string => `"shoal service rollback --to ${to} ${name}"`;
   const bad = revisions.findLast((one) => one.number <= skipped.number && !hasWorked(one));
-  const ways = [
-    good && `${command(good)} returns to the last one that has worked`,
-    bad && `${command(bad)} deploys revision ${bad.number} anyway`,
-  ].filter((way) => way !== undefined);
-  const advice = ways.join(', and ') || `"shoal service history ${name}" shows its revisions`;
-  return bad ? `${what} that has worked: ${outcomeText(bad)}. ${advice}` : `${what}: ${advice}`;
+  const advice = good
+    ? `${command(good.number)} returns to the last one that has worked`
+    : `"shoal service history ${name}" lists its revisions, and ${command('REVISION')} deploys one`;
+  return `${what}: ${bad ? `${outcomeText(bad)}. ` : ''}${advice}`;
 }
