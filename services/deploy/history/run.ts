@@ -34,7 +34,7 @@ export async function awaitTurn(
     if (last?.State !== 'running') return;
     const other = `deployment ${last.Number} of stack ${stack}, by ${visible(last.Actor)}`;
     if (context.nowMs() >= endMs) throw new Error(`nothing was changed: ${other}, still runs`);
-    const advice = `"shoal stack cancel ${stack}" ends both`;
+    const advice = `If it hangs, "shoal stack rollback ${stack}" ends it`;
     if (named !== last.Number) context.note(`Waiting for the end of ${other}. ${advice}.\n`);
     named = last.Number;
     await context.sleep(turnPollMs, new AbortController().signal);
