@@ -240,6 +240,15 @@ function planReturns(
   return { returning, lost, stableNotes: flags.skipRemoved === true ? [] : stableNotes };
 }
 
+/** Without `--to`, the target is only what remains once the right one has left the history. */
+function droppedText(name: string, { number }: PastDeployment, { to }: PlanFlags): string {
+  return to === undefined
+    ? `service ${name} no longer keeps the revision to which it would return. Deploy the earlier ` +
+        `files, or restore its previous spec with "shoal service rollback ${name}"`
+    : `service ${name} no longer keeps its revision of deployment ${number}. ` +
+        'Choose a later deployment with --to, or deploy the earlier files';
+}
+
 export async function planRollback(
   client: Api,
   past: Past,
@@ -267,12 +276,7 @@ export async function planRollback(
       notes.push(
         `service ${name} was added later and stays: "shoal service rm ${name}" removes it`,
       );
-    } else {
-      refusals.push(
-        `service ${name} no longer keeps its revision of deployment ${target.number}. ` +
-          'Choose a later deployment with --to, or deploy the earlier files',
-      );
-    }
+    } else refusals.push(droppedText(name, target, flags));
   }
   refusals.push(...all.flatMap((planned) => unmigrated(past, planned)));
   const runsOnce = runsOnceAmong(all);

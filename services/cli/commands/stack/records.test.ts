@@ -9,7 +9,9 @@ import { leaseMs } from '#proto/model/revision/deployment';
 import { Site } from '#services/api/access/testing/site';
 import { Harness, type Loose } from '#services/api/testing/harness';
 import { Client } from '#services/client/client';
+import { readPast } from '#services/deploy/history/past';
 import { rollback } from '#services/deploy/history/rollback';
+import { findTarget, planRollback } from '#services/deploy/history/rollback-plan';
 import { type Outcome, type RunOptions, shoal } from '../../testing/shoal.ts';
 
 const records = '/shoal/v1/stacks/s/deployments';
@@ -127,6 +129,17 @@ describe('deployments', () => {
     await run('service update -d --env-add POOL=5 s_a');
     assert.match((await deploy(file(3), '--strict', 1)).err, /loses a change by .*Env\.POOL/);
     await deploy(file(3, 'environment: {POOL: 6}'), '-d --strict');
+  });
+
+  test('rollback: its revision has left the history → refused, with the other ways back', async () => {
+    for (let tag = 0; tag <= deploymentsMax; tag++) await deploy(`${idle('a', tag)}, ${idle('b')}`);
+    const { err } = await run('stack rollback -d --to 1 s', {}, 1);
+    assert.match(err, /s_a no longer keeps its revision of deployment 1\. Choose a later/);
+    // Without --to, this is the target if all later deployments have failed.
+    const client = new Client(`unix://${harness.socketPath}`);
+    const past = await readPast(client, 's');
+    const { refusals } = await planRollback(client, past, findTarget('s', past, '1'), {});
+    assert.match(refusals.join(), /to which it would return\. .*"shoal service rollback s_a"/);
   });
 
   test('another one runs → waits; its client is dead → goes on, and ends it', async () => {
