@@ -3,6 +3,7 @@
 import type { VersionName } from '#proto/model/revision/deployment';
 import type { DeploymentJson } from '#services/api-types/deployments';
 import type { Api } from '#services/client/api';
+import type { Time } from '#services/client/wait';
 import type { FieldChangeJson } from '#services/service-spec/changes';
 import type { GateContext } from './gate.ts';
 
@@ -52,7 +53,7 @@ export interface DeployJournal {
   flush(): Promise<void>;
 }
 
-export interface DeployContext extends GateContext {
+export interface DeployContext extends GateContext, Time {
   client(): Api;
   /** Receives results. */
   print(text: string): void;
@@ -72,9 +73,6 @@ export interface DeployContext extends GateContext {
   readonly journal?: DeployJournal | undefined;
   /** Receives the number of a deployment before its first change. */
   readonly onBegin?: ((number: number) => void) | undefined;
-  nowMs(): number;
-  /** Resolves early, without an error, if the signal aborts. */
-  sleep(ms: number, signal: AbortSignal): Promise<void>;
   /** Calls back when the user stops waiting. Returns a function that removes the callback. */
   onInterrupt(callback: () => void): () => void;
 }

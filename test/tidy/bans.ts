@@ -11,6 +11,9 @@ interface Ban {
 }
 
 const lib = /^(lib|test\/tidy)\//;
+/** The steps of a takeover that stop containers and the Engine run in the daemon. */
+const outsideClients =
+  /^(?!services\/(cli|deploy|takeover|workflows)\/)|\/(containers\/daemon|stop-engine|\w+\.test)\.ts$|\/testing\//;
 const nowhere = /^$/;
 
 const bans: readonly Ban[] = [
@@ -20,6 +23,17 @@ const bans: readonly Ban[] = [
     pattern: /\b(setTimeout|setInterval)\(/,
     instead: 'use Clock.schedule or sleep from lib/clock',
     except: lib,
+  },
+  {
+    pattern: /\.sleep\(/,
+    instead: 'use until, retrying or delay from the wait.ts of the client',
+    except: /^(?!services\/)|\/client\/wait\.ts$|\.test\.ts$|\/testing\//,
+  },
+  {
+    // A context may still define its `sleep`.
+    pattern: /(?<!sleep: .*|\.)\b(sleep|pause|poll)\([\w.#]+[,)]|\b\w*[pP]ollMs =/,
+    instead: 'use until and a pace from the wait.ts of the client',
+    except: outsideClients,
   },
   { pattern: /\bMath\.random\(/, instead: 'use an injected Random', except: nowhere },
   {

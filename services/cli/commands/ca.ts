@@ -5,11 +5,10 @@ import { readTextFile } from '#lib/files/read-text';
 import { withInterrupt } from '#lib/process/exit';
 import { parseDuration } from '#lib/text/duration';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
+import { untilClear } from '#services/client/wait';
 import { Display } from '#services/deploy/wait/display';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
-
-const pollMs = 200;
 
 interface CaFlags {
   readonly rotate?: boolean;
@@ -70,17 +69,18 @@ async function readProgress(
 
 async function follow(context: Context, quiet: boolean, interrupted: AbortSignal): Promise<void> {
   const display = new Display(context, quiet);
-  try {
-    while (!interrupted.aborted) {
-      const { line, isOver } = await readProgress(context);
-      if (isOver) return display.end(line);
-      display.show(line);
-      await context.sleep(pollMs, interrupted);
-    }
-  } finally {
+  const goesOn = 'The nodes go on renewing their certificates in the background.\n';
+  const atInterrupt = (): void => {
     display.leave();
-  }
-  context.note('The nodes go on renewing their certificates in the background.\n');
+    context.note(goesOn);
+  };
+  const onWait = (line: string): void => display.show(line);
+  const wait = { limitMs: Infinity, pace: 'quick', interrupted, atInterrupt, onWait } as const;
+  await untilClear(context, wait, async () => {
+    const { line, isOver } = await readProgress(context);
+    if (isOver) display.end(line);
+    return isOver ? undefined : line;
+  }).finally(() => display.leave());
 }
 
 async function ca(context: Context, flags: CaFlags): Promise<void> {

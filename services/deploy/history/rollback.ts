@@ -9,6 +9,7 @@ import { visible } from '#lib/text/visible';
 import { checkVersionName } from '#proto/model/revision/deployment';
 import type { ServiceJson } from '#services/api-types/cluster';
 import { path } from '#services/client/api';
+import { delay } from '#services/client/wait';
 import { shortCommit, versionText } from '#services/service-spec/version-text';
 import type { DeployContext } from '../context.ts';
 import { Gate } from '../gate.ts';
@@ -190,7 +191,7 @@ async function applyAfresh(
   flags: RollbackFlags,
   gate: Gate,
 ): Promise<Confirmation> {
-  await context.sleep(2 * changeRenewalMs, new AbortController().signal);
+  await delay(context, 2 * changeRenewalMs);
   const past = await requirePast(context, stack);
   const planned = await planRollback(
     context.client(),

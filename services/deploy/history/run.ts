@@ -8,6 +8,7 @@ import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { deploymentLimits, leaseMs, type VersionName } from '#proto/model/revision/deployment';
 import type { DeploymentJson } from '#services/api-types/deployments';
 import { type Answer, Api, type CallOptions, path } from '#services/client/api';
+import { untilClear, type Wait } from '#services/client/wait';
 import { type DeploymentMark, markHeader, markText } from '#services/service-spec/deployment-mark';
 import type { DeployContext } from '../context.ts';
 import { writeOnce } from '../wait/elections.ts';
@@ -15,7 +16,6 @@ import type { WaitFlags } from '../wait/wait.ts';
 import { nextNumber } from './deployments.ts';
 import { type Past, readRecords } from './past.ts';
 
-const turnPollMs = 500;
 /** Several reports in a row may fail, as they do during an election. */
 const renewalMs = leaseMs / 5;
 /** A change needs a fresher lease than a read, because a rollback may have taken over. */
@@ -27,18 +27,24 @@ export async function awaitTurn(
   stack: string,
   { waitTimeout = Infinity }: WaitFlags,
 ): Promise<void> {
-  const endMs = context.nowMs() + waitTimeout;
-  let named = 0;
-  for (;;) {
+  let named = '';
+  const wait: Wait<void> = {
+    limitMs: waitTimeout,
+    pace: 'steady',
+    onWait: (other) => {
+      const advice = `If it hangs, "shoal stack rollback ${stack}" ends it`;
+      if (named !== other) context.note(`Waiting for the end of ${other}. ${advice}.\n`);
+      named = other;
+    },
+    atLimit: (other) => {
+      throw new Error(`nothing was changed: ${other}, still runs`);
+    },
+  };
+  await untilClear(context, wait, async () => {
     const last = (await readRecords(context.client(), stack))?.Deployments.at(-1);
-    if (last?.State !== 'running') return;
-    const other = `deployment ${last.Number} of stack ${stack}, by ${visible(last.Actor)}`;
-    if (context.nowMs() >= endMs) throw new Error(`nothing was changed: ${other}, still runs`);
-    const advice = `If it hangs, "shoal stack rollback ${stack}" ends it`;
-    if (named !== last.Number) context.note(`Waiting for the end of ${other}. ${advice}.\n`);
-    named = last.Number;
-    await context.sleep(turnPollMs, new AbortController().signal);
-  }
+    if (last?.State !== 'running') return undefined;
+    return `deployment ${last.Number} of stack ${stack}, by ${visible(last.Actor)}`;
+  });
 }
 
 export interface Intent extends VersionName, Omit<DeploymentMark, 'number'> {

@@ -1,16 +1,17 @@
 /** Asks the nodes which bind sources they lack, and what their carried volumes hold. */
+
 import { isDockerVersion } from '#proto/model/engine-version';
 import { levelFor, levelOfVersion } from '#proto/model/levels/table';
 import { inspectedMountsMax } from '#proto/model/limits';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { NodeMountsJson, NodeVolumeJson } from '#services/api-types/node';
 import { type Api, unlessDenied, unlessUnsupported } from '#services/client/api';
+import { untilClear } from '#services/client/wait';
 import type { DeployContext } from '../context.ts';
 
 export const inspectPath = '/shoal/v1/mounts/inspect';
 /** A node reports a new volume within about two seconds, unless its report is cut off. */
 const reportMsMax = 5_000;
-const reportPauseMs = 250;
 
 /** A volume on one node. `state` is undefined if the node has not answered. */
 export interface Copy {
@@ -107,9 +108,12 @@ export async function surveyVolumes(
 /** The scheduler knows only the reports, and would start a task away from an unlisted volume. */
 export async function awaitReports(context: DeployContext, { unlisted }: Survey): Promise<void> {
   if (unlisted.length === 0) return;
-  for (let waitedMs = 0; waitedMs < reportMsMax; waitedMs += reportPauseMs) {
-    const listed = await listVolumes(context.client());
-    if (unlisted.every((one) => isAmong(listed, one))) return;
-    await context.sleep(reportPauseMs, new AbortController().signal);
-  }
+  await untilClear(
+    context,
+    { limitMs: reportMsMax, pace: 'quick', atLimit: () => {} },
+    async () => {
+      const listed = await listVolumes(context.client());
+      return unlisted.every((one) => isAmong(listed, one)) ? undefined : 'a volume is not reported';
+    },
+  );
 }

@@ -3,12 +3,14 @@
  * successor starts without routes, takes them in one transaction once it runs, and only then does
  * the old service go.
  */
-import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
+
+import { withInterrupt } from '#lib/process/exit';
 import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { hasStatus, path } from '#services/client/api';
+import { retrying, untilClear } from '#services/client/wait';
 import { withoutRoutes } from '#services/service-spec/route-labels';
 import type { DeployContext } from '../context.ts';
 import type { Passage } from '../plan/routes.ts';
@@ -17,8 +19,6 @@ import { silenced } from '../stack/announce.ts';
 import { DryRunClient } from '../stack/dry-run.ts';
 import { pruneServices } from '../stack/prune.ts';
 import { stalledMsMax } from '../wait/wait.ts';
-
-const pollMs = 1_000;
 
 export class Handover {
   readonly #passages: readonly Passage[];
@@ -78,18 +78,20 @@ export class Handover {
       0,
       ...givers.map(({ Labels }) => readStored(Labels, settings.routeDrain)),
     );
-    for (const endMs = context.nowMs() + drainMs; context.nowMs() < endMs;) await pause(context);
+    if (drainMs > 0) await awaitDrain(context, drainMs);
     await pruneServices(context, removals);
   }
 }
 
-/** The call renews the deployment's lease. */
-async function pause(context: DeployContext): Promise<void> {
-  await withInterrupt(context, async (interrupted) => {
-    await context.sleep(pollMs, interrupted);
-    if (interrupted.aborted) throw new Exit(interruptedCode);
-  });
-  await context.client().get('/version');
+function awaitDrain(context: DeployContext, limitMs: number): Promise<void> {
+  const wait = { limitMs, pace: 'slow', pausesFirst: true, atLimit: () => {} } as const;
+  return withInterrupt(context, (interrupted) =>
+    untilClear(context, { ...wait, interrupted }, async () => {
+      // The call renews the deployment's lease.
+      await context.client().get('/version');
+      return 'the former services may still have requests';
+    }),
+  );
 }
 
 async function setRoutes(
@@ -102,14 +104,11 @@ async function setRoutes(
 }
 
 /** The daemon refuses while a task does not listen yet. */
-async function takeRoutes(context: DeployContext, spec: ServiceSpecJson): Promise<void> {
-  const endMs = context.nowMs() + stalledMsMax;
-  for (;;) {
-    try {
-      return await setRoutes(context, spec, { takeRoutes: '1' });
-    } catch (error) {
-      if (!hasStatus(error, 400) || context.nowMs() >= endMs) throw error;
-    }
-    await pause(context);
-  }
+function takeRoutes(context: DeployContext, spec: ServiceSpecJson): Promise<void> {
+  const isTemporary = (error: unknown): boolean => hasStatus(error, 400);
+  return withInterrupt(context, (interrupted) =>
+    retrying(context, { limitMs: stalledMsMax, pace: 'slow', interrupted, isTemporary }, () =>
+      setRoutes(context, spec, { takeRoutes: '1' }),
+    ),
+  );
 }

@@ -1,6 +1,7 @@
 /** Waits until the nodes enforce the protections of routes, and names those that do not. */
 
 import { messageOf } from '#lib/errors';
+import { withInterrupt } from '#lib/process/exit';
 import { warningText } from '#lib/text/warning';
 import { lagText } from '#proto/model/edge/lag-text';
 import { isProtectionLabel } from '#proto/model/edge/lost-protections';
@@ -9,6 +10,7 @@ import type { ServiceJson } from '#services/api-types/cluster';
 import type { RouteJson, RoutesJson } from '#services/api-types/edge';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { ApiError, filtersParameter, hasStatus } from '#services/client/api';
+import { paces, untilClear } from '#services/client/wait';
 import { routeName } from '#services/service-spec/route-text';
 import type { DeployContext } from '../context.ts';
 import { isConnectionLoss } from '../wait/lost-daemon.ts';
@@ -17,7 +19,7 @@ import type { WaitFlags } from '../wait/wait.ts';
 /** Enough for the reload of a proxy, or the restart of a daemon. */
 const waitMsMax = 10_000;
 /** Most nodes confirm at once, and a long list of routes is costly. */
-const poll = { firstMs: 100, capMs: 1_000 };
+const pace = (waitedMs: number): number => Math.min(paces.urgent + waitedMs, paces.slow);
 
 /** The routes after a wait for the nodes. Undefined if they could not be read. */
 export type Confirmation = readonly RouteJson[] | undefined;
@@ -49,18 +51,19 @@ export async function confirmedRoutes(
 ): Promise<RouteJson[]> {
   const filters = filtersParameter(services.length === 1 ? [`service=${services[0]}`] : []);
   const wanted = new Set(services);
-  const endMs = context.nowMs() + Math.min(waitTimeout, waitMsMax);
-  for (let pauseMs = poll.firstMs; ; pauseMs = Math.min(2 * pauseMs, poll.capMs)) {
+  const limitMs = detach === true ? 0 : Math.min(waitTimeout, waitMsMax);
+  let routes: RouteJson[] = [];
+  const look = async (): Promise<string | undefined> => {
     const { Routes } = await context.client().get<RoutesJson>('/shoal/v1/routes', { filters });
-    const routes = Routes.filter((it) => wanted.has(it.ServiceID) || wanted.has(it.ServiceName));
+    routes = Routes.filter((it) => wanted.has(it.ServiceID) || wanted.has(it.ServiceName));
     const isPending = routes.some(({ LaggingNodes }) => LaggingNodes?.some(({ Down }) => !Down));
-    const leftMs = endMs - context.nowMs();
-    if (!isPending || detach === true || leftMs <= 0) return routes;
-    const interrupted = new AbortController();
-    const forget = context.onInterrupt(() => interrupted.abort());
-    await context.sleep(Math.min(pauseMs, leftMs), interrupted.signal).finally(forget);
-    if (interrupted.signal.aborted) return routes;
-  }
+    return isPending ? 'a node has not confirmed them' : undefined;
+  };
+  const wait = { limitMs, pace, atLimit: () => {}, atInterrupt: () => {} };
+  await withInterrupt(context, (interrupted) =>
+    untilClear(context, { ...wait, interrupted }, look),
+  );
+  return routes;
 }
 
 function lagWarning(routes: readonly RouteJson[]): string | undefined {

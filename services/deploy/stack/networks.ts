@@ -4,6 +4,7 @@ import { isRefusedAs } from '#proto/model/reasons/refusals';
 import type { NetworkJson } from '#services/api-types/node';
 import type { NetworkSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import { path } from '#services/client/api';
+import { untilClear } from '#services/client/wait';
 import { nodeNetworks } from '#services/compose/specs/references';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import type { DeployContext } from '../context.ts';
@@ -13,7 +14,6 @@ import { announce } from './announce.ts';
 import { otherStackOf } from './objects.ts';
 import { attemptOn, type Refuse } from './refusals.ts';
 
-const removalPollMs = 200;
 /** Far longer than most tasks take to stop. After it, the deployment fails with the reason. */
 const removalWaitMs = 120_000;
 
@@ -31,13 +31,18 @@ export async function awaitRemovals(
   context: DeployContext,
   { networks }: StackSpecs,
 ): Promise<void> {
-  const endMs = context.nowMs() + removalWaitMs;
-  const { signal } = new AbortController();
+  const wait = {
+    limitMs: removalWaitMs,
+    pace: 'quick',
+    pausesFirst: true,
+    atLimit: () => {},
+  } as const;
   const waits = networks.map(async ({ Name }) => {
     if (!(await isBeingRemoved(context, Name))) return;
     context.note(`Waiting for the removal of network ${Name}: its last tasks are stopping\n`);
-    do await context.sleep(removalPollMs, signal);
-    while (context.nowMs() < endMs && (await isBeingRemoved(context, Name)));
+    await untilClear(context, wait, async () =>
+      (await isBeingRemoved(context, Name)) ? 'its last tasks are stopping' : undefined,
+    );
   });
   await Promise.all(waits);
 }

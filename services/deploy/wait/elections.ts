@@ -1,13 +1,14 @@
 /** Carries a deployment through a change of the leader, without making any change twice. */
+
 import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { type Answer, Api, ApiError, type CallOptions, hasStatus } from '#services/client/api';
+import { NotYet, until } from '#services/client/wait';
 import type { DeployContext } from '../context.ts';
 
 /** Overloaded managers may need several elections. After this time, the majority is gone. */
 const leaderlessMsMax = 60_000;
-const pauseMs = 500;
 /** Each attempt takes another lost leader. */
 const attemptsMax = 5;
 
@@ -34,22 +35,19 @@ class PatientClient extends Api {
   override async open(method: string, target: string, options?: CallOptions): Promise<Answer> {
     const context = this.#context;
     const first = await this.#try(method, target, options);
-    if (first !== undefined) return first;
-    return withInterrupt(context, async (interrupted) => {
-      for (;;) {
-        await context.sleep(pauseMs, interrupted);
-        if (interrupted.aborted) {
-          this.#isInterrupted = true;
-          throw new Exit(interruptedCode);
-        }
-        const answer = await this.#try(method, target, options);
-        if (answer !== undefined) return answer;
-      }
-    });
+    if (!(first instanceof NotYet)) return first;
+    const atInterrupt = (): never => {
+      this.#isInterrupted = true;
+      throw new Exit(interruptedCode);
+    };
+    // `#try` has the limit, which all calls share.
+    const wait = { limitMs: Infinity, pace: 'steady', pausesFirst: true, atInterrupt } as const;
+    return withInterrupt(context, (interrupted) =>
+      until(context, { ...wait, interrupted }, () => this.#try(method, target, options)),
+    );
   }
 
-  /** Returns undefined if the call should be repeated. */
-  async #try(method: string, target: string, options?: CallOptions): Promise<Answer | undefined> {
+  async #try(method: string, target: string, options?: CallOptions): Promise<Answer | NotYet> {
     const context = this.#context;
     try {
       const answer = await context.client().open(method, target, options);
@@ -63,7 +61,8 @@ class PatientClient extends Api {
         this.#leaderlessSinceMs = context.nowMs();
         context.note(`Waiting for a leader: ${visible(error.message)}\n`);
       }
-      if (context.nowMs() - this.#leaderlessSinceMs < this.#limitMs) return undefined;
+      if (context.nowMs() - this.#leaderlessSinceMs < this.#limitMs)
+        return new NotYet(error.message);
       // This error has no reason, so that no caller repeats the call.
       throw new ApiError(error.status, error.message);
     }

@@ -11,6 +11,7 @@ import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import { durationText } from '#lib/text/units';
 import { visible } from '#lib/text/visible';
 import { warningLine } from '#lib/text/warning';
+import { NotYet, until, untilClear } from '#services/client/wait';
 import type { DeployContext } from '../context.ts';
 import { Dependencies } from './dependencies.ts';
 import { patient } from './elections.ts';
@@ -23,7 +24,6 @@ import type { Problem } from './standing.ts';
 import type { Goal, Verdict } from './verdict.ts';
 import { Watch } from './watch.ts';
 
-const pollMs = 200;
 const nsPerMs = 1e6;
 /** For short requests, and as many for the output of jobs. sshd refuses more than ten new logins. */
 const connectionsMax = 4;
@@ -111,25 +111,31 @@ class Wait {
     const startMs = this.#context.nowMs();
     let movedMs = startMs;
     interrupted.addEventListener('abort', () => this.#over.abort());
+    const look = async (): Promise<boolean | NotYet> => {
+      await this.#look();
+      const verdicts = this.#watched.map(({ verdict }) => verdict);
+      if (verdicts.every(({ kind }) => kind === 'done')) return true;
+      const nowMs = this.#context.nowMs();
+      if (verdicts.some(({ moves }) => moves)) movedMs = nowMs;
+      await this.#refuse(({ kind, problem }) => (kind === 'failed' ? problem : undefined));
+      if (!this.#isPatient && nowMs - movedMs >= stalledMsMax) await this.#refuse(stalled);
+      return new NotYet('not all services run');
+    };
+    const wait = {
+      limitMs: this.#timeoutMs,
+      pace: 'quick',
+      interrupted,
+      // This throws, because a service is not done.
+      atLimit: () => this.#refuse(late(this.#timeoutMs)).then(() => false),
+      atInterrupt: () => false,
+    } as const;
     try {
-      while (!interrupted.aborted) {
-        await this.#look();
-        const verdicts = this.#watched.map(({ verdict }) => verdict);
-        if (verdicts.every(({ kind }) => kind === 'done')) {
-          await this.#finishInquiries();
-          this.#warn();
-          await this.#warnOfOldTasks(startMs + this.#timeoutMs, interrupted);
-          this.#adviseBelow();
-          return true;
-        }
-        const nowMs = this.#context.nowMs();
-        if (verdicts.some(({ moves }) => moves)) movedMs = nowMs;
-        await this.#refuse(({ kind, problem }) => (kind === 'failed' ? problem : undefined));
-        if (!this.#isPatient && nowMs - movedMs >= stalledMsMax) await this.#refuse(stalled);
-        if (nowMs - startMs >= this.#timeoutMs) await this.#refuse(late(this.#timeoutMs));
-        await this.#context.sleep(pollMs, interrupted);
-      }
-      return false;
+      if (!(await until(this.#context, wait, look))) return false;
+      await this.#finishInquiries();
+      this.#warn();
+      await this.#warnOfOldTasks(startMs + this.#timeoutMs, interrupted);
+      this.#adviseBelow();
+      return true;
     } finally {
       this.#over.abort();
       this.#live?.keep();
@@ -205,20 +211,28 @@ class Wait {
     const untilMs = Math.min(deadlineMs, context.nowMs() + oldTasksMsMax);
     for (const watched of this.#watched.filter((it) => it.hasReplaced)) {
       const { target, printer } = watched;
-      const look = async (): Promise<OldTasks> =>
-        judgeOldTasks(await new Observer(context.client()).observe(target.id, true));
-      let old = await look();
-      while (old.isStopping && context.nowMs() < untilMs && !interrupted.aborted) {
-        printer.result('waiting for the old tasks to stop');
-        watched.isStoppingOld = true;
-        this.#draw();
-        await context.sleep(pollMs, interrupted);
-        old = await look();
-      }
+      let warnings: OldTasks['warnings'] = [];
+      const wait = {
+        limitMs: untilMs - context.nowMs(),
+        pace: 'quick',
+        interrupted,
+        atLimit: () => {},
+        atInterrupt: () => {},
+        onWait: (reason: string) => {
+          printer.result(reason);
+          watched.isStoppingOld = true;
+          this.#draw();
+        },
+      } as const;
+      await untilClear(context, wait, async () => {
+        const old = judgeOldTasks(await new Observer(context.client()).observe(target.id, true));
+        warnings = old.warnings;
+        return old.isStopping ? 'waiting for the old tasks to stop' : undefined;
+      });
       watched.isStoppingOld = false;
       this.#draw();
       printer.leave();
-      for (const warning of old.warnings) printer.note(warningLine(warning));
+      for (const warning of warnings) printer.note(warningLine(warning));
     }
   }
 

@@ -20,6 +20,7 @@ interface Listed {
 function contextOf(notes: string[] = [], typed?: string): TakeoverContext {
   const context: Partial<TakeoverContext> = {
     note: (text) => notes.push(String(text)),
+    nowMs: () => 0,
     sleep: async () => undefined,
     readSecret: typed === undefined ? undefined : async () => typed,
   };

@@ -5,6 +5,7 @@ import { isShoalError, refusal, unlessCode } from '#lib/errors';
 import { parseUnlockKey } from '#proto/model/unlock-key';
 import type { InfoJson } from '#services/api-types/node';
 import type { Client } from '#services/client/client';
+import { NotYet, until } from '#services/client/wait';
 import type { TakeoverContext } from '../context.ts';
 import { answerOf, connectEngine } from '../engine.ts';
 import { type DockerFlags, defaultDockerHost } from '../flags.ts';
@@ -17,7 +18,6 @@ import { askUnlockKey } from './unlock-key.ts';
 export const defaultDockerRoot = '/var/lib/docker';
 /** A follower's folder is usually a few milliseconds behind the API. */
 const readsMax = 5;
-const pauseMs = 300;
 const differencesMax = 3;
 
 export interface Source {
@@ -105,7 +105,7 @@ async function listingOf(engine: Client): Promise<Listing> {
 }
 
 /** Reads the folder again until it agrees with the API. */
-async function confirmedState(
+function confirmedState(
   context: TakeoverContext,
   engine: Client,
   nodeId: string,
@@ -113,7 +113,9 @@ async function confirmedState(
   unlockKey: Uint8Array | undefined,
 ): Promise<DockerState> {
   let before: Listing | undefined;
-  for (let read = 1; ; read++) {
+  let reads = 0;
+  // One read of a large state may take long, so this counts reads instead of time.
+  return until(context, { limitMs: Infinity, pace: 'steady' }, async () => {
     const state = await readDockerState(swarmDir, unlockKey);
     if (state.member.nodeId !== nodeId) {
       const what = `${swarmDir} belongs to the node ${state.member.nodeId}`;
@@ -123,14 +125,14 @@ async function confirmedState(
     const after = await answerOf(engine, listingOf(engine));
     const found = differences(state.store, before ?? after, after);
     if (found.length === 0) return state;
-    if (read === readsMax) {
+    if (++reads === readsMax) {
       const what = `${swarmDir} does not agree with the Engine's API`;
       const remedy = "check that it is the Engine's own folder and not a copy, then try again";
       throw refusal(`${what} (${found.slice(0, differencesMax).join(', ')}): ${remedy}`);
     }
     before = after;
-    await context.sleep(pauseMs, new AbortController().signal);
-  }
+    return new NotYet('the folder differs from the API');
+  });
 }
 
 async function keyOfEngine(engine: Client): Promise<Uint8Array | undefined> {

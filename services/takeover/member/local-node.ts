@@ -1,15 +1,16 @@
 /** Makes the shoald of this machine the node that its Docker Engine is. */
-import { type Clock, sleep } from '#lib/clock';
+
+import type { Clock } from '#lib/clock';
 import { StoreSnapshot } from '#proto/gen/swarm';
 import type { InfoJson } from '#services/api-types/node';
 import type { Client } from '#services/client/client';
+import { NotYet, timeOf, until } from '#services/client/wait';
 import { formatHostPort } from '#services/node/address';
 import type { Progress } from '../node/steps.ts';
 import type { DockerMember } from '../state/types.ts';
 
 /** A command that was killed leaves the daemon at work, with up to three waits of 20 s. */
 const busyDeadlineMs = 90_000;
-const pollMs = 100;
 
 /** The Engine beside this shoald. */
 export interface LocalEngine {
@@ -32,21 +33,18 @@ export async function shoalNodeId(
   if (!shoal.host.startsWith('unix://')) {
     throw new Error(`${shoal.host} is not a local socket: run this on the node itself, without -H`);
   }
-  const endMs = clock.monotonic() + busyDeadlineMs;
-  for (let round = 0; ; round++) {
+  let round = 0;
+  return until(timeOf(clock), { limitMs: busyDeadlineMs, pace: 'urgent' }, async () => {
     const { NodeID, LocalNodeState, Error: problem } = (await shoal.get<InfoJson>('/info')).Swarm;
     if (LocalNodeState === 'locked') {
       throw new Error('shoald is a locked manager: run "shoal swarm unlock", then repeat this');
     }
     if (LocalNodeState === 'error' && NodeID === '') throw new Error(`shoald reports: ${problem}`);
     if (LocalNodeState !== 'pending') return NodeID;
-    if (clock.monotonic() >= endMs) {
-      const waited = `shoald is still entering or leaving a swarm after ${busyDeadlineMs / 1000} s`;
-      throw new Error(`${waited}: see "shoal info" and its log`);
-    }
-    if (round === 0) progress('waiting for shoald, which is starting or entering a swarm');
-    await sleep(clock, pollMs);
-  }
+    if (round++ === 0) progress('waiting for shoald, which is starting or entering a swarm');
+    const waited = `shoald is still entering or leaving a swarm after ${busyDeadlineMs / 1000} s`;
+    return new NotYet(`${waited}: see "shoal info" and its log`);
+  });
 }
 
 /** `nodeId` is that of `shoalNodeId`. */

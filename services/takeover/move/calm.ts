@@ -5,7 +5,7 @@ import { doubtsOf } from './steady.ts';
 import type { Systems } from './systems.ts';
 import { isStarting } from './tasks.ts';
 import { type Member, readMembers } from './view.ts';
-import { until } from './waiting.ts';
+import { awaitGroup } from './waiting.ts';
 
 export class Calm {
   readonly #systems: Systems;
@@ -21,7 +21,7 @@ export class Calm {
   async wait(group: Group): Promise<void> {
     const [systems, limitMs] = [this.#systems, this.#limitMs];
     const endMs = systems.monotonicMs() + limitMs / 2;
-    await until(systems, { limitMs, subject: group.name }, async () => {
+    await awaitGroup(systems, { limitMs, subject: group.name }, async () => {
       const members = await readMembers(systems.docker, group.services);
       const work = workInProgress(members);
       if (work !== undefined || systems.monotonicMs() >= endMs) return work;

@@ -2,10 +2,11 @@
  * A command's hold on the record of one group. The command that wrote the record last owns the
  * group; every other command stops at its next write.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import type { GroupRecord, Versioned } from '../record.ts';
 import type { Service, Systems } from './systems.ts';
-import { forEach, Halt, interruption, retried, until } from './waiting.ts';
+import { awaitGroup, forEach, Halt, interruption, retried } from './waiting.ts';
 
 /** How soon a command that only waits notices another one. */
 const confirmEveryMs = 2_000;
@@ -87,14 +88,14 @@ export class Claim {
     await forEach(writes, ({ service, specJson }) => this.systems.docker.update(service, specJson));
   }
 
-  /** See `until`. Also ends when `interrupted` aborts, or another command takes the group. */
+  /** See `awaitGroup`. Also ends when `interrupted` aborts, or another command takes the group. */
   until(
     limitMs: number,
     look: () => Promise<string | undefined>,
     interrupted?: AbortSignal,
   ): Promise<void> {
     let confirmedMs = this.systems.monotonicMs();
-    return until(this.systems, { limitMs, subject: this.name }, async () => {
+    return awaitGroup(this.systems, { limitMs, subject: this.name }, async () => {
       if (interrupted?.aborted) throw interruption();
       if (this.systems.monotonicMs() - confirmedMs >= confirmEveryMs) {
         await this.confirm();

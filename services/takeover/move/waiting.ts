@@ -1,15 +1,17 @@
 /** Waits with a deadline, and the errors that end a wait early. */
+
 import { messageOf } from '#lib/errors';
 import { settleAll } from '#lib/signal';
 import { durationText } from '#lib/text/units';
 import { hasStatus } from '#services/client/api';
+import { NotYet, paces, retrying, type Time, until, type Wait } from '#services/client/wait';
 import type { Systems } from './systems.ts';
 
-/** A group is unreachable while a move waits, so it looks often. */
-const pollMs = 100;
-/** A wait that is still on after this long is reported, and looks less often. */
+/**
+ * A group is unreachable while a move waits, so it looks often. A wait that is still on after this
+ * long is reported, and looks less often.
+ */
 const patienceMs = 3_000;
-const slowPollMs = 250;
 /** Outlasts the election of a leader, or a node that is away for a few seconds. */
 const retryMs = 10_000;
 const nsPerMs = 1e6;
@@ -41,7 +43,7 @@ export function isHalt(error: unknown, kind: Halt['kind']): boolean {
   return error instanceof Halt && error.kind === kind;
 }
 
-export interface Wait {
+export interface Goal {
   readonly limitMs: number;
   /** Begins each line of progress. */
   readonly subject: string;
@@ -56,29 +58,36 @@ async function outcomeOf(look: () => Promise<string | undefined>): Promise<strin
   }
 }
 
+function timeOf({ monotonicMs, sleep }: Systems): Time {
+  return { nowMs: monotonicMs, sleep };
+}
+
 /** Calls `look` until it returns undefined instead of what it is waiting for. */
-export async function until(
+export function awaitGroup(
   systems: Systems,
-  { limitMs, subject }: Wait,
+  { limitMs, subject }: Goal,
   look: () => Promise<string | undefined>,
 ): Promise<void> {
-  const startMs = systems.monotonicMs();
   let said = { awaited: '', atMs: 0 };
-  for (;;) {
-    const awaited = await outcomeOf(look);
-    if (awaited === undefined) return;
-    const waitedMs = systems.monotonicMs() - startMs;
-    // A group that has started in time may still prove that it keeps running.
-    if (waitedMs >= limitMs + (awaited === unsteadyText ? 2 * steadyMs : 0)) {
-      throw new Halt('failed', `${awaited} (waited ${durationText(limitMs * nsPerMs)})`);
-    }
-    const isNews = awaited !== said.awaited && awaited !== unsteadyText;
-    if (isNews && waitedMs - said.atMs >= patienceMs) {
+  const wait: Wait<void> = {
+    limitMs,
+    pace: (waitedMs) => (waitedMs < patienceMs ? paces.urgent : paces.quick),
+    onWait: (awaited, waitedMs) => {
+      const isNews = awaited !== said.awaited && awaited !== unsteadyText;
+      if (!isNews || waitedMs - said.atMs < patienceMs) return;
       systems.say(`${subject}: waiting: ${awaited}`);
       said = { awaited, atMs: waitedMs };
-    }
-    await systems.sleep(waitedMs < patienceMs ? pollMs : slowPollMs);
-  }
+    },
+    atLimit: (awaited) => {
+      throw new Halt('failed', `${awaited} (waited ${durationText(limitMs * nsPerMs)})`);
+    },
+  };
+  return until<void>(timeOf(systems), wait, async () => {
+    const awaited = await outcomeOf(look);
+    if (awaited === undefined) return undefined;
+    // A group that has started in time may still prove that it keeps running.
+    return new NotYet(awaited, awaited === unsteadyText ? 2 * steadyMs : 0);
+  });
 }
 
 /** Whether a daemon would refuse the same request again. */
@@ -88,16 +97,13 @@ export function isRefusal(error: unknown): error is Error {
 
 /** Repeats a call that fails, for a few seconds from its first failure. */
 export async function retried<T>(systems: Systems, call: () => Promise<T>): Promise<T> {
-  let endMs: number | undefined;
-  for (;;) {
-    try {
-      return await call();
-    } catch (error) {
-      endMs ??= systems.monotonicMs() + retryMs;
-      const isFinal = error instanceof Halt || isRefusal(error);
-      if (isFinal || systems.monotonicMs() >= endMs) throw error;
-    }
-    await systems.sleep(slowPollMs);
+  const isTemporary = (error: unknown): boolean => !(error instanceof Halt || isRefusal(error));
+  try {
+    return await call();
+  } catch (error) {
+    if (!isTemporary(error)) throw error;
+    const retry = { limitMs: retryMs, pace: 'quick', pausesFirst: true, isTemporary } as const;
+    return retrying(timeOf(systems), retry, call);
   }
 }
 

@@ -1,6 +1,8 @@
 /** What a workflow gets from the program that runs it. That program may have no terminal. */
+
 import type { Client } from '#services/client/client';
-import type { DeployContext, LiveProgress } from '#services/deploy/context';
+import type { Time } from '#services/client/wait';
+import type { LiveProgress } from '#services/deploy/context';
 import type { GateContext } from '#services/deploy/gate';
 
 /**
@@ -14,7 +16,7 @@ export type RunWith = (
   onOutput?: (text: string) => void,
 ) => Promise<number>;
 
-export interface WorkflowContext extends Pick<DeployContext, 'nowMs' | 'sleep'> {
+export interface WorkflowContext extends Time {
   client(): Client;
   /** Receives results. */
   print(text: string): void;

@@ -97,14 +97,14 @@ interface Drained {
 }
 
 /** `earlier` has the operations that had ended before the command. */
-async function awaitDrain(
+function awaitDrain(
   follower: Follower,
   nodeId: string,
   earlier: ReadonlySet<string>,
   leaving: LeavingTasks,
 ): Promise<Drained> {
   const moved = new Map<string, OperationJson>();
-  for (;;) {
+  return follower.until(async () => {
     // In this order, a volume that has just left the node is seen with its open move.
     const drain = await follower.read<DrainJson>(routeOf(nodeId));
     const moves = (await follower.read<OperationJson[]>(operationsPath)).filter(
@@ -125,9 +125,8 @@ async function awaitDrain(
     const isAtRest = !mayMove && !leaving.isUnderWay;
     const isOver = NodeState === 'down' || (isAtRest && (TasksLeft === TasksKept || isStuck));
     if (open.length === 0 && isOver) return { drain, moved: [...moved.values()] };
-    follower.display.show(stepsOf(drain, open, leaving));
-    await follower.pause();
-  }
+    return follower.waitingFor(stepsOf(drain, open, leaving));
+  });
 }
 
 /** Notes the volumes that may stay, and returns an error for each that may not. */
@@ -185,17 +184,15 @@ async function stopRest(
   const node = await follower.read<NodeJson>(path`/nodes/${nodeId}`);
   const Labels = { ...node.Spec.Labels, [settings.volumesDrain.name]: 'wait' };
   await saveSpec(context.client(), node, { ...node.Spec, Labels });
-  const endMs = context.nowMs() + stopWaitMsMax;
-  for (;;) {
+  return follower.until(async () => {
     const drain = await follower.read<DrainJson>(routeOf(nodeId));
     if (drain.TasksLeft === 0 || drain.NodeState === 'down') return drain;
     const left = `${tasksText(drain.TasksLeft)} on ${drain.Hostname}`;
-    if (context.nowMs() >= endMs) {
-      throw new Error(`${left} did not stop: see "shoal node ps ${drain.Hostname}"`);
-    }
-    follower.display.show([{ key: '', text: `stopping ${left}` }]);
-    await follower.pause();
-  }
+    return follower.waitingFor(
+      [{ key: '', text: `stopping ${left}` }],
+      `${left} did not stop: see "shoal node ps ${drain.Hostname}"`,
+    );
+  }, stopWaitMsMax);
 }
 
 function notEmptyText(hostname: string, { keepVolumes }: DrainFlags, hasData: boolean): string {

@@ -6,6 +6,7 @@ import { warningText } from '#lib/text/warning';
 import type { Finding } from '#proto/model/findings/finding';
 import type { RebuildJson, TargetRestoreJson } from '#services/api-types/target-restore';
 import { hasStatus } from '#services/client/api';
+import { NotYet, until } from '#services/client/wait';
 import { findingText, passGate } from '#services/deploy/gate';
 import { patient } from '#services/deploy/wait/elections';
 import type { UserContext } from '#services/workflows/context/context';
@@ -182,20 +183,17 @@ interface Membership {
 
 /** A manager reads its whole state at its start, and an earlier command may still restore it. */
 const pendingMsMax = 5 * 60_000;
-const pollMs = 250;
 
-async function settledMembership(context: UserContext): Promise<Membership> {
-  const startMs = context.nowMs();
-  for (let asked = 0; ; asked++) {
+function settledMembership(context: UserContext): Promise<Membership> {
+  let asked = 0;
+  return until(context, { limitMs: pendingMsMax, pace: 'quick' }, async () => {
     const { Swarm } = await context.client().get<{ Swarm: Membership }>('/info');
     if (Swarm.LocalNodeState !== 'pending') return Swarm;
-    if (context.nowMs() - startMs >= pendingMsMax)
-      throw new Error(
-        'this node has been starting for 5 minutes: see "shoal info" and the log of shoald',
-      );
-    if (asked === 0) context.note('Waiting for this node to start\n');
-    await context.sleep(pollMs, new AbortController().signal);
-  }
+    if (asked++ === 0) context.note('Waiting for this node to start\n');
+    return new NotYet(
+      'this node has been starting for 5 minutes: see "shoal info" and the log of shoald',
+    );
+  });
 }
 
 /** Returns undefined after a dry run. */

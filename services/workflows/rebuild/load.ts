@@ -6,6 +6,7 @@ import type { Item } from '#services/api-types/derive';
 import type { RebuildJson } from '#services/api-types/target-restore';
 import type { ExecJson } from '#services/api-types/tasks';
 import { hasStatus, path } from '#services/client/api';
+import { NotYet, until } from '#services/client/wait';
 import type { UserContext } from '#services/workflows/context/context';
 
 export interface RebuildContext extends UserContext {
@@ -19,23 +20,21 @@ type Note = (execId: string, formerId: string) => Promise<void>;
 
 /** The daemon also gives this code to a process on another node that has lost its client, and runs on. */
 const killedCode = 137;
-const pollMs = 500;
 /** Another command notes its exec just before it starts it. */
 const startMsMax = 5_000;
 
 /** Waits for an exec of another command. Returns null if the daemon cannot tell how it has ended. */
-async function exitCodeOf(context: RebuildContext, id: string): Promise<number | null> {
+function exitCodeOf(context: RebuildContext, id: string): Promise<number | null> {
   const startMs = context.nowMs();
-  for (;;) {
+  return until(context, { limitMs: Infinity, pace: 'steady' }, async () => {
     const exec = await context
       .client()
       .get<{ Running: boolean; ExitCode: number | null }>(path`/exec/${id}/json`)
       .catch((error: unknown) => (hasStatus(error, 404) ? undefined : Promise.reject(error)));
     if (exec === undefined) return null;
     const isOver = exec.ExitCode !== null || context.nowMs() - startMs >= startMsMax;
-    if (!exec.Running && isOver) return exec.ExitCode;
-    await context.sleep(pollMs, new AbortController().signal);
-  }
+    return !exec.Running && isOver ? exec.ExitCode : new NotYet('the load runs');
+  });
 }
 
 async function run(context: RebuildContext, { Task, Command }: LoadJson, note: Note) {

@@ -3,13 +3,13 @@
 import { visible } from '#lib/text/visible';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { RebuildJson } from '#services/api-types/target-restore';
+import { NotYet, until } from '#services/client/wait';
 import { patient } from '#services/deploy/wait/elections';
 import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
 import type { WorkflowContext } from '#services/workflows/context/context';
 
 /** A task that has failed at its start may have waited for its database, or may fail again. */
 const watchMs = 30_000;
-const pollMs = 1_000;
 
 /** Jobs have either completed before the backup, or wait for their schedules. */
 async function lastingServices(context: WorkflowContext): Promise<ServiceJson[]> {
@@ -83,8 +83,8 @@ export async function awaitSteady(
   const known = new Set((await failed()).map(({ ID }) => ID));
   if (known.size === 0) return;
   context.note(`A task has failed, so the services are watched for ${watchMs / 1_000}s more.\n`);
-  for (const endMs = context.nowMs() + watchMs; context.nowMs() < endMs;) {
-    await context.sleep(pollMs, new AbortController().signal);
+  const wait = { limitMs: watchMs, pace: 'slow', pausesFirst: true, atLimit: () => {} } as const;
+  await until<void>(context, wait, async () => {
     const errors = (await failed())
       .filter(({ ID }) => !known.has(ID))
       .map(
@@ -94,5 +94,6 @@ export async function awaitSteady(
           ),
       );
     if (errors.length > 0) throw new AggregateError(errors, 'not all services run');
-  }
+    return new NotYet('a task may fail again');
+  });
 }

@@ -7,7 +7,7 @@ import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
 import { versionOf } from '#services/service-spec/engine-version';
 import { isManager, nameOf, readyCount } from './plan.ts';
-import { until } from './steps.ts';
+import { awaitStep } from './steps.ts';
 import type { Upkeep } from './types.ts';
 
 /** The reboot goes on after this time, because some programs never elect a primary by themselves. */
@@ -32,7 +32,7 @@ export async function handOverPrimaries(upkeep: Upkeep, node: NodeJson): Promise
   const lacksPrimary = ({ ID, PrimaryStatus }: ServiceJson): boolean =>
     leaving.some((one) => one.ID === ID) && (PrimaryStatus?.NodeID ?? node.ID) === node.ID;
   const endMs = upkeep.nowMs() + Math.min(electionMsMax, upkeep.timeoutMs / 2);
-  await until(upkeep, node, 'a new primary', async () => {
+  await awaitStep(upkeep, node, 'a new primary', async () => {
     const lacking = (await swarm.services()).filter(lacksPrimary);
     const names = lacking.map(({ Spec }) => Spec.Name).join(', ');
     if (names === '') return undefined;

@@ -2,6 +2,7 @@
  * Drains and reboots one node after the other. A label of the node holds its former availability
  * and boot id, so a repeated command finds out what is left to do.
  */
+
 import { messageOf } from '#lib/errors';
 import { Exit } from '#lib/process/exit';
 import { routeLabel } from '#proto/model/edge/route';
@@ -9,6 +10,7 @@ import { isHarmful } from '#proto/model/findings/finding';
 import { type RebootMark, withRebootMark } from '#proto/model/node/reboot';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
+import { delay } from '#services/client/wait';
 import { mayLeaveData } from './folders.ts';
 import { handOverPrimaries } from './hand-over.ts';
 import {
@@ -32,11 +34,11 @@ import {
 import {
   awaitReturn,
   awaitServices,
+  awaitStep,
   inTurn,
   refuse,
   requireMajority,
   survey,
-  until,
 } from './steps.ts';
 import {
   canSpareReplica,
@@ -82,7 +84,7 @@ class Reboot {
     const { swarm, machines } = upkeep;
     refuse([olderManagerProblem(await swarm.nodes()) ?? []].flat());
     for (const node of selected.filter(isOpen)) {
-      await until(upkeep, node, 'the machine', () => machines.read(node).then(() => undefined));
+      await awaitStep(upkeep, node, 'the machine', () => machines.read(node).then(() => undefined));
     }
     const members = await survey(upkeep, selected);
     const nodes = await swarm.nodes();
@@ -181,7 +183,7 @@ class Reboot {
   async #awaitOtherReplicas(node: NodeJson): Promise<void> {
     if (this.#options.stopsTasks) return;
     const { swarm } = this.#upkeep;
-    await until(this.#upkeep, node, 'the replicas on other nodes', async () => {
+    await awaitStep(this.#upkeep, node, 'the replicas on other nodes', async () => {
       const lacks = indispensable(await swarm.tasksOn(node), await swarm.services()).join(', ');
       return lacks === '' ? undefined : `${lacks}; --stop-tasks does not wait`;
     });
@@ -220,10 +222,10 @@ class Reboot {
     const isEmpty = node.Spec.Availability === 'drain' && (await running()) === 0;
     if (!isEmpty) await this.#drain(node, before);
     await this.#letBalancersSee(node, 'leaves', startMs);
-    await until(upkeep, node, 'the floating address to move', async () =>
+    await awaitStep(upkeep, node, 'the floating address to move', async () =>
       (await swarm.mustHandOver(node)) ? 'it is still here: see "shoal status"' : undefined,
     );
-    await until(upkeep, node, 'the work on its volumes', work);
+    await awaitStep(upkeep, node, 'the work on its volumes', work);
     await this.#awaitOtherReplicas(node);
     await requireMajority(upkeep, node);
     if (isEmpty && mark.availability === 'drain') return;
@@ -233,7 +235,7 @@ class Reboot {
       const { [settings.volumesDrain.name]: _ended, ...Labels } = spec.Labels ?? {};
       return { ...spec, Labels, Availability: 'drain' };
     });
-    await until(upkeep, node, 'its tasks to stop', async () => {
+    await awaitStep(upkeep, node, 'its tasks to stop', async () => {
       const count = await running();
       return count === 0 ? work() : `${count} left`;
     });
@@ -272,7 +274,7 @@ class Reboot {
     if (leftMs <= 0) return;
     const seconds = Math.ceil(leftMs / 1000);
     this.#upkeep.show(node, `waiting ${seconds}s, so that balancers see that it ${what}`);
-    await this.#upkeep.sleep(leftMs);
+    await delay(this.#upkeep, leftMs);
   }
 
   /** The node has not rebooted, so what ran before runs on. */

@@ -1,8 +1,10 @@
 /** The steps that upgrades and reboots share: asking the machines, and waiting for results. */
+
 import { messageOf } from '#lib/errors';
 import { Exit } from '#lib/process/exit';
 import { durationText } from '#lib/text/units';
 import type { NodeJson } from '#services/api-types/cluster';
+import { untilClear, type Wait } from '#services/client/wait';
 import { versionOf } from '#services/service-spec/engine-version';
 import {
   type Counts,
@@ -16,7 +18,6 @@ import {
 } from './plan.ts';
 import type { Member, Upkeep } from './types.ts';
 
-const pollMs = 1_000;
 const nsPerMs = 1e6;
 /**
  * A daemon that cannot work mostly ends within seconds. Under a leader that does not tell whether a
@@ -46,38 +47,36 @@ export async function survey(upkeep: Upkeep, nodes: readonly NodeJson[]): Promis
 }
 
 /** Repeats `look` until it has returned no obstacle for `holdMs`. An error is an obstacle. */
-export async function until(
+export function awaitStep(
   upkeep: Upkeep,
   node: NodeJson,
   what: string,
   look: () => Promise<string | undefined>,
   holdMs = 0,
 ): Promise<void> {
-  const startMs = upkeep.nowMs();
-  let goodSinceMs: number | undefined;
-  for (;;) {
-    const obstacle = await look().catch((error: unknown) => {
+  const wait: Wait<void> = {
+    limitMs: upkeep.timeoutMs,
+    pace: 'slow',
+    holdMs,
+    onWait: (obstacle) => upkeep.show(node, `waiting for ${what}: ${obstacle}`),
+    atLimit: (obstacle) => {
+      throw new Error(
+        `waited ${durationText(upkeep.timeoutMs * nsPerMs)} for ${what}: ${obstacle}`,
+      );
+    },
+  };
+  return untilClear(upkeep, wait, () =>
+    look().catch((error: unknown) => {
       if (error instanceof Exit) throw error;
       return messageOf(error);
-    });
-    const nowMs = upkeep.nowMs();
-    goodSinceMs = obstacle === undefined ? (goodSinceMs ?? nowMs) : undefined;
-    if (goodSinceMs !== undefined && nowMs - goodSinceMs >= holdMs) return;
-    if (obstacle !== undefined) {
-      if (nowMs - startMs >= upkeep.timeoutMs) {
-        const time = durationText(upkeep.timeoutMs * nsPerMs);
-        throw new Error(`waited ${time} for ${what}: ${obstacle}`);
-      }
-      upkeep.show(node, `waiting for ${what}: ${obstacle}`);
-    }
-    await upkeep.sleep(pollMs);
-  }
+    }),
+  );
 }
 
 /** Without this manager, commits could wait for one that is behind. So that one catches up first. */
 export async function requireMajority(upkeep: Upkeep, node: NodeJson): Promise<void> {
   let nodes: readonly NodeJson[] = [];
-  await until(upkeep, node, 'the other managers', async () => {
+  await awaitStep(upkeep, node, 'the other managers', async () => {
     nodes = await upkeep.swarm.nodes();
     const behind = nodes.find((one) => isManager(node) && one.ID !== node.ID && isCatchingUp(one));
     return behind && `${nameOf(behind)} has not caught up with the leader`;
@@ -105,13 +104,13 @@ export function awaitReturn(
     if (goal.version === undefined || versionOf(now) === goal.version) return undefined;
     return `it runs ${versionOf(now)}, not ${goal.version}`;
   };
-  return until(upkeep, node, 'the node', look, steadyMs);
+  return awaitStep(upkeep, node, 'the node', look, steadyMs);
 }
 
 export function awaitServices(upkeep: Upkeep, node: NodeJson, before: Counts): Promise<void> {
   const look = async (): Promise<string | undefined> =>
     shortages(await upkeep.swarm.services(), before).join(', ') || undefined;
-  return until(upkeep, node, 'the services', look);
+  return awaitStep(upkeep, node, 'the services', look);
 }
 
 /** Adds to a failure where the command has stopped, and how it goes on. */

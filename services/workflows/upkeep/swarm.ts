@@ -5,6 +5,7 @@ import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluste
 import type { StatusJson } from '#services/api-types/status';
 import type { OperationJson } from '#services/api-types/storage';
 import { ApiError, path } from '#services/client/api';
+import { retrying } from '#services/client/wait';
 import type { UserContext } from '#services/workflows/context/context';
 import { drainNode } from '#services/workflows/drain/drain';
 import { leftFiles } from '#services/workflows/drain/left-files';
@@ -12,7 +13,6 @@ import { operationsPath } from '#services/workflows/volume-operations/follow';
 import { isEnded, operationText } from '#services/workflows/volume-operations/text';
 import type { Swarm } from './types.ts';
 
-const retryMs = 500;
 /** Enough for an election, and for managers to find each other after a restart. */
 const outageMsMax = 60_000;
 /** A machine that has rebooted does not close its former connections. */
@@ -27,21 +27,14 @@ function isTemporary(error: unknown): boolean {
 
 export function swarmThroughApi(context: UserContext): Swarm {
   const client = context.client();
-  const persist = async <T>(call: () => Promise<T>): Promise<T> => {
-    const startMs = context.nowMs();
-    for (;;) {
-      try {
-        const answer = call().then((value) => ({ value }));
-        const result = await within(systemClock, answerMsMax, answer);
-        if (result !== undefined) return result.value;
-        client.close();
-        throw new Error(`${client.host} does not answer`);
-      } catch (error) {
-        if (!isTemporary(error) || context.nowMs() - startMs >= outageMsMax) throw error;
-      }
-      await context.sleep(retryMs, new AbortController().signal);
-    }
-  };
+  const persist = <T>(call: () => Promise<T>): Promise<T> =>
+    retrying(context, { limitMs: outageMsMax, pace: 'steady', isTemporary }, async () => {
+      const answer = call().then((value) => ({ value }));
+      const result = await within(systemClock, answerMsMax, answer);
+      if (result !== undefined) return result.value;
+      client.close();
+      throw new Error(`${client.host} does not answer`);
+    });
   return {
     nodes: () => persist(() => client.get<NodeJson[]>('/nodes')),
     services: () => persist(() => client.get<ServiceJson[]>('/services', { status: true })),

@@ -1,6 +1,8 @@
 /** What a rolling upgrade or reboot needs of the swarm, of its machines and of the user. */
+
 import type { Finding } from '#proto/model/findings/finding';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
+import type { Time } from '#services/client/wait';
 
 /** What a machine says about itself. */
 export interface Facts {
@@ -62,13 +64,11 @@ export interface Swarm {
   drain(node: NodeJson, keepVolumes: boolean): Promise<void>;
 }
 
-export interface Upkeep {
+export interface Upkeep extends Time {
   readonly swarm: Swarm;
   readonly machines: Machines;
   /** How long to wait for a node, and then for the services. */
   readonly timeoutMs: number;
-  nowMs(): number;
-  sleep(ms: number): Promise<void>;
   /** Shows progress. */
   show(node: NodeJson, text: string): void;
   print(line: string): void;

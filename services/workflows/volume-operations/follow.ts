@@ -1,16 +1,16 @@
 /** Waits for moves, backups and restores of volumes, and then for the tasks that use them. */
 
 import { messageOf } from '#lib/errors';
-import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
+import { withInterrupt } from '#lib/process/exit';
 import { warningText } from '#lib/text/warning';
 import type { OperationJson, ReplicaJson } from '#services/api-types/storage';
 import { ApiError, hasStatus, path } from '#services/client/api';
 import type { Client } from '#services/client/client';
+import { NotYet, type Retry, retrying, until } from '#services/client/wait';
 import { stalledMsMax } from '#services/deploy/wait/wait';
 import type { WorkflowContext } from '#services/workflows/context/context';
 import { failureText, isEnded, type Step, StepDisplay, stepOf, successText } from './text.ts';
 
-const pollMs = 250;
 /** Enough for an election, and for a restart of the daemon that this client talks to. */
 const outageMsMax = 120_000;
 /** A program that cannot use its data mostly exits at once. */
@@ -44,28 +44,33 @@ export class Follower {
     this.#interrupted = interrupted;
   }
 
-  /** Throws at Ctrl-C. */
-  async pause(): Promise<void> {
-    await this.#context.sleep(pollMs, this.#interrupted);
-    if (this.#interrupted.aborted) throw new Exit(interruptedCode);
+  /**
+   * Repeats `look` until it has a result, and throws at Ctrl-C. It needs no limit where the
+   * managers end the work in any case.
+   */
+  until<T>(look: () => Promise<T | NotYet>, limitMs = Infinity): Promise<T> {
+    return until(this.#context, { limitMs, pace: 'quick', interrupted: this.#interrupted }, look);
+  }
+
+  /** Shows the steps, and returns the answer with which a look goes on waiting. */
+  waitingFor(steps: readonly Step[], reason = steps.map(({ text }) => text).join('; ')): NotYet {
+    this.display.show(steps);
+    return new NotYet(reason);
   }
 
   /** The operations outlive a leader, so this tries again while there is none. */
-  async read<T>(route: string, query?: Parameters<Client['get']>[1]): Promise<T> {
-    const startMs = this.#context.nowMs();
-    for (;;) {
-      try {
-        return await this.#context.client().get<T>(route, query);
-      } catch (error) {
-        if (!isOutage(error)) throw error;
-        if (this.#context.nowMs() - startMs >= outageMsMax) {
-          const message = `the outcome is not known, "shoal volume operations --all" shows it later`;
-          throw new Error(`${message}: ${messageOf(error)}`, { cause: error });
-        }
-        this.display.show([{ key: 'outage', text: 'waiting for the managers to answer' }]);
-        await this.pause();
-      }
-    }
+  read<T>(route: string, query?: Parameters<Client['get']>[1]): Promise<T> {
+    const unknown = 'the outcome is not known, "shoal volume operations --all" shows it later';
+    const retry: Retry = {
+      limitMs: outageMsMax,
+      pace: 'quick',
+      interrupted: this.#interrupted,
+      isTemporary: isOutage,
+      onWait: () =>
+        this.display.show([{ key: 'outage', text: 'waiting for the managers to answer' }]),
+      lastError: (cause) => new Error(`${unknown}: ${messageOf(cause)}`, { cause }),
+    };
+    return retrying(this.#context, retry, () => this.#context.client().get<T>(route, query));
   }
 
   print(line: string): void {
@@ -88,21 +93,18 @@ export class Follower {
   /** Returns the operations as they have ended, and prints each success. */
   async awaitEnds(begun: readonly OperationJson[]): Promise<readonly OperationJson[]> {
     const ended: OperationJson[] = [];
-    let seen = begun;
-    for (;;) {
+    let open: readonly OperationJson[] | undefined;
+    return this.until(async () => {
+      const seen = open === undefined ? [...begun] : [];
+      for (const { ID } of open ?? []) seen.push(await this.read(operationPath(ID)));
       for (const operation of seen.filter(isEnded)) {
         if (operation.Phase === 'succeeded') this.print(successText(operation));
         for (const note of operation.Notes ?? []) this.#warn(note);
         ended.push(operation);
       }
-      const open = seen.filter((operation) => !isEnded(operation));
-      if (open.length === 0) return ended;
-      this.display.show(open.map(stepOf));
-      await this.pause();
-      const next: OperationJson[] = [];
-      for (const { ID } of open) next.push(await this.read(operationPath(ID)));
-      seen = next;
-    }
+      open = seen.filter((operation) => !isEnded(operation));
+      return open.length === 0 ? ended : this.waitingFor(open.map(stepOf));
+    });
   }
 
   /** Waits until the tasks run that the operations have stopped. Returns an error for each other. */
@@ -128,12 +130,11 @@ export class Follower {
     read: () => Promise<readonly ReplicaJson[]>,
   ): Promise<readonly Error[]> {
     const watch = new ReplicaWatch();
-    for (;;) {
+    return this.until(async () => {
       const { awaited, hopeless } = watch.judge(await read(), this.#context.nowMs());
       if (awaited.length === 0) return hopeless.map((one) => notRunning(subject(one.Name), one));
-      this.display.show(awaited.map(replicaStep));
-      await this.pause();
-    }
+      return this.waitingFor(awaited.map(replicaStep));
+    });
   }
 }
 

@@ -18,14 +18,13 @@ interface CheckFlags {
 
 const goesOn = 'The leader goes on in the background: "shoal backup target ls" shows the result.';
 
-async function awaitEnd(follower: Follower, name: string): Promise<BackupTargetJson> {
-  for (;;) {
+function awaitEnd(follower: Follower, name: string): Promise<BackupTargetJson> {
+  return follower.until(async () => {
     const target = await follower.read<BackupTargetJson>(routeOf(name));
     if (target.Pending === undefined) return target;
     const verb = target.Pending === 'repair' ? 'repairing' : 'checking';
-    follower.display.show([{ key: name, text: `${verb} target ${name}` }]);
-    await follower.pause();
-  }
+    return follower.waitingFor([{ key: name, text: `${verb} target ${name}` }]);
+  });
 }
 
 /** Returns the targets as they are afterwards. */

@@ -6,6 +6,7 @@ import { shortId } from '#lib/text/human';
 import type { ContainerStatsJson } from '#services/api-types/node';
 import type { UsageJson } from '#services/api-types/tasks';
 import { path } from '#services/client/api';
+import { delay } from '#services/client/wait';
 import { printTable } from '#services/terminal/table';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -70,7 +71,7 @@ async function stats(context: Context, names: readonly string[], flags: StatsFla
     );
     if (isLive) context.print(clearScreen);
     printTable(context, ['CONTAINER ID', 'NAME', ...usageHeads], rows, flags);
-    if (ids.length === 0) await context.sleep(msPerSecond, new AbortController().signal);
+    if (ids.length === 0) await delay(context, msPerSecond);
   } while (flags.stream);
 }
 

@@ -6,6 +6,7 @@ import { Exit } from '#lib/process/exit';
 import type { OneOffEventJson } from '#services/api-types/tasks';
 import { linesOf, path } from '#services/client/api';
 import { registryHeaders } from '#services/client/registry-auth';
+import { delay } from '#services/client/wait';
 import { withTag } from '#services/service-spec/pinned-image';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -60,7 +61,7 @@ async function untilPrepared(context: Context, events: Events): Promise<string> 
     context.note(`on ${node}: ${status}\n`);
     shown = status;
   };
-  void context.sleep(quietMs, done.signal).then(() => {
+  void delay(context, quietMs, done.signal).then(() => {
     isLate = true;
     show();
   });
@@ -123,7 +124,7 @@ async function runOneOff(
     });
     if (code === null) throw brokenError('it was closed before the command ended');
     if (code === 0) return;
-    const waiting = (): Promise<string> => context.sleep(endWaitMs, done.signal).then(() => '');
+    const waiting = (): Promise<string> => delay(context, endWaitMs, done.signal).then(() => '');
     const reason = code > signalledCode ? await Promise.race([end, waiting()]) : '';
     const isPlain = reason === '' || reason === `task: non-zero exit (${code})`;
     throw new Exit(

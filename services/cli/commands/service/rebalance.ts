@@ -7,13 +7,12 @@ import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
 import type { RebalancePlanJson, TaskMoveJson } from '#services/api-types/scaling';
 import { path } from '#services/client/api';
 import type { Client } from '#services/client/client';
+import { untilClear } from '#services/client/wait';
 import { Display } from '#services/deploy/wait/display';
 import { printTable } from '#services/terminal/table';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { changeEach, forEachName } from '../each.ts';
-
-const pollMs = 200;
 
 interface RebalanceFlags {
   readonly parallelism?: string;
@@ -99,13 +98,18 @@ async function start(
     );
   }
   const display = new Display(context, flags.quiet === true);
-  const wait = async (name: string, signal: AbortSignal): Promise<void> => {
+  const wait = async (name: string, interrupted: AbortSignal): Promise<void> => {
     if (refusals.has(name)) throw refusals.get(name);
-    while (flags.detach !== true && !signal.aborted) {
-      const service = await client.get<ServiceJson>(path`/services/${name}`);
-      if (showProgress(service, display, describe)) return;
-      await context.sleep(pollMs, signal);
-    }
+    if (flags.detach === true || interrupted.aborted) return;
+    const atInterrupt = (): void => undefined;
+    await untilClear(
+      context,
+      { limitMs: Infinity, pace: 'quick', interrupted, atInterrupt },
+      async () => {
+        const service = await client.get<ServiceJson>(path`/services/${name}`);
+        return showProgress(service, display, describe) ? undefined : 'tasks are moving';
+      },
+    );
   };
   const isInterrupted = await withInterrupt(context, async (signal) => {
     await forEachName(names, (name) => wait(name, signal).finally(() => display.leave()));

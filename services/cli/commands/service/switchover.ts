@@ -3,6 +3,7 @@
 import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { path } from '#services/client/api';
+import { NotYet, until } from '#services/client/wait';
 import { slotOf } from '#services/deploy/wait/convergence';
 import { Display } from '#services/deploy/wait/display';
 import { patient, writeOnce } from '#services/deploy/wait/elections';
@@ -11,7 +12,6 @@ import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { waitTimeoutOption } from '../wait-option.ts';
 
-const pollMs = 200;
 /** Enough for the stop of a database and an election. Some programs never elect by themselves. */
 const electionMsMax = 120_000;
 
@@ -23,21 +23,21 @@ async function awaitPrimary(
   flags: WaitFlags,
 ): Promise<TaskJson> {
   const client = patient(context, flags).client();
-  const endMs = context.nowMs() + (flags.waitTimeout ?? electionMsMax);
-  return withInterrupt(context, async (signal) => {
-    while (!signal.aborted) {
-      const { PrimaryStatus } = await client.get<ServiceJson>(path`/services/${ID}`);
-      const id = PrimaryStatus?.TaskID ?? former.ID;
-      if (id !== former.ID) return client.get<TaskJson>(path`/tasks/${id}`);
-      if (context.nowMs() >= endMs) {
-        const advice = `"shoal service logs ${Spec.Name}" may say why`;
-        throw new Error(`service ${Spec.Name} has not elected another primary yet: ${advice}`);
-      }
-      await context.sleep(pollMs, signal);
-    }
+  const limitMs = flags.waitTimeout ?? electionMsMax;
+  const look = async (): Promise<TaskJson | NotYet> => {
+    const { PrimaryStatus } = await client.get<ServiceJson>(path`/services/${ID}`);
+    const id = PrimaryStatus?.TaskID ?? former.ID;
+    if (id !== former.ID) return client.get<TaskJson>(path`/tasks/${id}`);
+    const advice = `"shoal service logs ${Spec.Name}" may say why`;
+    return new NotYet(`service ${Spec.Name} has not elected another primary yet: ${advice}`);
+  };
+  const atInterrupt = (): never => {
     context.note(`The switchover goes on: "shoal service ps ${Spec.Name}" shows how far.\n`);
     throw new Exit(interruptedCode);
-  });
+  };
+  return withInterrupt(context, (interrupted) =>
+    until(context, { limitMs, pace: 'quick', interrupted, atInterrupt }, look),
+  );
 }
 
 async function switchOver(context: Context, name: string, flags: WaitFlags): Promise<void> {

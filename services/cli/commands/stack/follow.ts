@@ -1,10 +1,11 @@
 /** `shoal stack follow`, `sync` and `unfollow`. The leader does the work, and these wait for it. */
 
-import { Exit, interruptedCode } from '#lib/process/exit';
+import { Exit } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
 import { warningText } from '#lib/text/warning';
 import type { FollowedStackJson, FollowedStacksJson } from '#services/api-types/git';
 import { path, unlessRefused } from '#services/client/api';
+import { NotYet } from '#services/client/wait';
 import type { ConsentFlags } from '#services/deploy/gate';
 import { checkGit } from '#services/doctor/checks/git';
 import { shortCommit } from '#services/service-spec/version-text';
@@ -46,7 +47,7 @@ async function awaitResult(
     said.add(text);
   };
   let reader: LogReader | undefined;
-  const result = await pollLeader(context, async () => {
+  return pollLeader(context, async () => {
     const [followed] = await readFollowed(context, stack);
     if (followed === undefined) throw new Error(`stack ${stack} no longer follows a repository`);
     const { State, Commit, DeploymentID, NextCommit, Syncing, Obstacle } = followed;
@@ -60,13 +61,14 @@ async function awaitResult(
       const advice = `"shoal stack cancel ${stack}" ends that one`;
       sayOnce(`Commit ${shortCommit(NextCommit)} waits for ${shortCommit(Commit)}: ${advice}.\n`);
     }
-    return !Syncing && (State !== 'deploying' || Obstacle) ? followed : undefined;
+    return !Syncing && (State !== 'deploying' || Obstacle)
+      ? followed
+      : new NotYet('the leader deploys');
+  }).catch((error: unknown) => {
+    const goesOn = `The leader goes on in the background: "shoal stack output ${stack}" shows how far.`;
+    if (error instanceof Exit) context.note(`${goesOn}\n`);
+    throw error;
   });
-  if (result !== undefined) return result;
-  context.note(
-    `The leader goes on in the background: "shoal stack output ${stack}" shows how far.\n`,
-  );
-  throw new Exit(interruptedCode);
 }
 
 /** Throws unless the branch's commit runs. `before` is the status from before the request. */

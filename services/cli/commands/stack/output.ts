@@ -1,5 +1,6 @@
 /** `shoal stack output`: the log of a deployment. */
-import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
+
+import { withInterrupt } from '#lib/process/exit';
 import { visible, visibleLines } from '#lib/text/visible';
 import type {
   DeploymentJson,
@@ -7,12 +8,12 @@ import type {
   DeploymentsJson,
 } from '#services/api-types/deployments';
 import { hasStatus, path } from '#services/client/api';
+import { NotYet, retrying, until } from '#services/client/wait';
 import { hasCommit } from '#services/deploy/history/deployments';
 import { resultText, shortCommit, versionText } from '#services/service-spec/version-text';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 
-const pollMs = 250;
 /** A wait outlasts the election of a leader. */
 const leaderlessMsMax = 60_000;
 
@@ -42,24 +43,13 @@ export class LogReader {
   }
 }
 
-/** Repeats `look` until it has a result, also through a change of leader. Undefined after Ctrl-C. */
-export function pollLeader<T>(
-  context: Context,
-  look: () => Promise<T | undefined>,
-): Promise<T | undefined> {
-  return withInterrupt(context, async (interrupted) => {
-    for (let answeredMs = context.nowMs(); !interrupted.aborted;) {
-      try {
-        const result = await look();
-        if (result !== undefined) return result;
-        answeredMs = context.nowMs();
-      } catch (error) {
-        if (!hasStatus(error, 500, 503) || context.nowMs() - answeredMs > leaderlessMsMax)
-          throw error;
-      }
-      await context.sleep(pollMs, interrupted);
-    }
-    return undefined;
+/** Repeats `look` until it has a result, also through a change of leader. Throws at Ctrl-C. */
+export function pollLeader<T>(context: Context, look: () => Promise<T | NotYet>): Promise<T> {
+  const isTemporary = (error: unknown): boolean => hasStatus(error, 500, 503);
+  return withInterrupt(context, (interrupted) => {
+    const wait = { limitMs: Infinity, pace: 'quick', interrupted } as const;
+    const retry = { ...wait, limitMs: leaderlessMsMax, isTemporary };
+    return until(context, wait, () => retrying(context, retry, look));
   });
 }
 
@@ -107,10 +97,9 @@ async function output(
     );
   }
   const reader = new LogReader(context, stack, record.ID);
-  const isOver = await pollLeader(context, async () =>
-    (await reader.show(context.print)) && follow ? undefined : true,
+  await pollLeader(context, async () =>
+    (await reader.show(context.print)) && follow ? new NotYet('the deployment runs') : undefined,
   );
-  if (!isOver) throw new Exit(interruptedCode);
   context.note(
     `${summaryOf(await findRecord(context, stack, String(record.Number || record.ID)))}\n`,
   );

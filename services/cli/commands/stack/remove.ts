@@ -1,8 +1,10 @@
 /** `shoal stack rm`. */
+
 import { messageOf } from '#lib/errors';
-import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
+import { withInterrupt } from '#lib/process/exit';
 import type { TaskJson } from '#services/api-types/cluster';
 import { path } from '#services/client/api';
+import { NotYet, until } from '#services/client/wait';
 import {
   checkStackName,
   findStack,
@@ -13,20 +15,22 @@ import type { Context } from '../../context.ts';
 import { unfollow } from './follow.ts';
 import { readFollowed } from './followed.ts';
 
-const pollMs = 200;
+/** Beyond their grace period. Tasks on a node that is down may never be reported as ended. */
+const stopMsMax = 15 * 60_000;
+const nsPerMs = 1e6;
 const endedStates = new Set(['complete', 'shutdown', 'failed', 'rejected', 'remove', 'orphaned']);
 
-async function waitForTasks(
-  context: Context,
-  stack: string,
-  interrupted: AbortSignal,
-): Promise<void> {
-  while (!interrupted.aborted) {
-    const tasks = await context.client().list<TaskJson>('/tasks', [stackFilter(stack)]);
-    if (tasks.every(({ Status }) => endedStates.has(Status.State))) return;
-    await context.sleep(pollMs, interrupted);
-  }
-  throw new Exit(interruptedCode);
+async function tasksEnded(context: Context, stack: string): Promise<undefined | NotYet> {
+  const tasks = await context.client().list<TaskJson>('/tasks', [stackFilter(stack)]);
+  const left = tasks.filter(({ Status }) => !endedStates.has(Status.State));
+  if (left.length === 0) return undefined;
+  const graceNs = Math.max(...left.map(({ Spec }) => Spec?.ContainerSpec?.StopGracePeriod ?? 0));
+  const what = left.length === 1 ? '1 task has' : `${left.length} tasks have`;
+  const advice = '"shoal node ls" shows whether a node is down';
+  return new NotYet(
+    `stack ${stack} is removed, but ${what} not stopped: ${advice}`,
+    graceNs / nsPerMs,
+  );
 }
 
 /** Returns whether everything could be removed. */
@@ -58,7 +62,11 @@ export async function removeStacks(
   for (const stack of stacks) {
     if (!(await removeStack(context, stack))) failed.push(stack);
     else if (detach === false) {
-      await withInterrupt(context, (signal) => waitForTasks(context, stack, signal));
+      await withInterrupt(context, (interrupted) =>
+        until(context, { limitMs: stopMsMax, pace: 'quick', interrupted }, () =>
+          tasksEnded(context, stack),
+        ),
+      );
     }
   }
   if (failed.length === 0) return;

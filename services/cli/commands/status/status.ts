@@ -5,6 +5,7 @@ import { messageOf } from '#lib/errors';
 import { Exit, withInterrupt } from '#lib/process/exit';
 import type { ForecastJson, StatusJson } from '#services/api-types/status';
 import { ApiError, path } from '#services/client/api';
+import { delay } from '#services/client/wait';
 import { printStyled } from '#services/terminal/streams';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -44,7 +45,7 @@ async function watch(
     if (typeof found !== 'string' && (isLive || text !== shown)) show(context, found, flags);
     if (typeof found === 'string' && (isLive || text !== shown)) context.note(`Error: ${found}\n`);
     shown = text;
-    await context.sleep(watchMs, interrupted);
+    await delay(context, watchMs, interrupted);
     if (interrupted.aborted) return;
     found = await read().catch((error: unknown) => {
       if (error instanceof ApiError && error.status < 500) throw error;

@@ -85,19 +85,19 @@ async function cancel(
   await changeEach(context, names, async (name) => {
     const { ID } = openOperation(all, name);
     if (cancelled.has(ID)) return;
-    let seen = await context.client().post<OperationJson>(`${operationPath(ID)}/cancel`);
+    const first = await context.client().post<OperationJson>(`${operationPath(ID)}/cancel`);
     cancelled.add(ID);
     if (flags.detach === true) return;
     const goesOn = 'The operation is cancelled, and the managers end it in the background.';
-    await following(context, flags, goesOn, async (follower) => {
-      while (!isEnded(seen)) {
-        follower.display.show([stepOf(seen)]);
-        await follower.pause();
-        seen = await follower.read(operationPath(ID));
-      }
+    const ended = await following(context, flags, goesOn, (follower) => {
+      let looks = 0;
+      return follower.until(async () => {
+        const seen = looks++ === 0 ? first : await follower.read<OperationJson>(operationPath(ID));
+        return isEnded(seen) ? seen : follower.waitingFor([stepOf(seen)]);
+      });
     });
-    if (seen.Phase === 'succeeded') {
-      throw new Error(`the ${operationText(seen)} has succeeded before it could be cancelled`);
+    if (ended.Phase === 'succeeded') {
+      throw new Error(`the ${operationText(ended)} has succeeded before it could be cancelled`);
     }
   });
 }

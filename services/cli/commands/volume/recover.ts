@@ -41,21 +41,19 @@ function isOn(node: string | undefined, { NodeID, Hostname }: Place): boolean {
 
 /** The volumes with backups, once each of their nodes is known to be ready or lost. */
 function backedUpVolumes(context: Context, flags: RecoverFlags): Promise<readonly Place[]> {
-  return following(context, flags, 'Nothing was changed.', async (follower) => {
-    const startMs = context.nowMs();
-    for (;;) {
+  return following(context, flags, 'Nothing was changed.', (follower) =>
+    follower.until(async () => {
       const { Volumes } = await context.client().get<BackupStatusJson>('/shoal/v1/backups/status');
       const volumes = Volumes.filter((volume) => !volume.Retired && isOn(flags.from, volume));
       const undecided = volumes.find((volume) => !isLost(volume) && volume.NodeState !== 'ready');
       if (undecided === undefined) return volumes;
       const { Hostname } = undecided;
-      if (context.nowMs() - startMs >= undecidedMsMax) {
-        throw new Error(`node ${Hostname} is neither ready nor down: try again, or name volumes`);
-      }
-      follower.display.show([{ key: Hostname, text: `waiting to see if ${Hostname} is down` }]);
-      await follower.pause();
-    }
-  });
+      return follower.waitingFor(
+        [{ key: Hostname, text: `waiting to see if ${Hostname} is down` }],
+        `node ${Hostname} is neither ready nor down: try again, or name volumes`,
+      );
+    }, undecidedMsMax),
+  );
 }
 
 /** The local volumes of lost nodes that have no backup. */

@@ -1,9 +1,11 @@
 /** Gives the shoald of this machine the settings of the Docker Engine beside it. */
-import { type Clock, sleep, within } from '#lib/clock';
+
+import { type Clock, within } from '#lib/clock';
 import { messageOf, ShoalError } from '#lib/errors';
 import type { AdoptedSettings, DockerSettings } from '#services/api/backend';
 import { ApiError } from '#services/client/api';
 import type { Client } from '#services/client/client';
+import { NotYet, timeOf, until } from '#services/client/wait';
 import { problemsOf } from '#services/settings/load';
 import type { Finding } from '../../finding.ts';
 import type { Progress } from '../steps.ts';
@@ -12,7 +14,6 @@ import { leftFinding, translateSettings } from './translate.ts';
 
 /** shoald stops within 20 s, and starts within a few seconds even on a busy machine. */
 const restartDeadlineMs = 90_000;
-const pollMs = 100;
 
 /** Returns when the daemon runs with the settings. It restarts itself if it must. */
 export async function applySettings(
@@ -28,8 +29,15 @@ export async function applySettings(
   progress('restarting shoald with the settings of Docker; containers keep running');
   const deadline = clock.monotonic() + restartDeadlineMs;
   let reason = 'it does not answer';
-  while (clock.monotonic() < deadline) {
-    await sleep(clock, pollMs);
+  const atLimit = (): never => {
+    throw new ShoalError(
+      'deadline_exceeded',
+      `shoald has not restarted with ${first.path} after ${restartDeadlineMs / 1000} s: ${reason}: ` +
+        'read its log, start it, and repeat this command',
+    );
+  };
+  const wait = { limitMs: restartDeadlineMs, pace: 'urgent', pausesFirst: true, atLimit } as const;
+  return until(timeOf(clock), wait, async () => {
     try {
       const answer = await within(clock, deadline - clock.monotonic(), send());
       if (answer?.isInEffect) return answer;
@@ -38,12 +46,8 @@ export async function applySettings(
       if (error instanceof ApiError && error.status < 500) throw error;
       reason = messageOf(error);
     }
-  }
-  throw new ShoalError(
-    'deadline_exceeded',
-    `shoald has not restarted with ${first.path} after ${restartDeadlineMs / 1000} s: ${reason}: ` +
-      'read its log, start it, and repeat this command',
-  );
+    return new NotYet(reason);
+  });
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Puts a running proxy behind the edge, or leaves it as it was. */
 
 import { messageOf } from '#lib/errors';
-import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
+import { Exit, withInterrupt } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
 import { fallbackPorts } from '#proto/model/edge/option-values';
 import type { Finding } from '#proto/model/findings/finding';
@@ -9,6 +9,7 @@ import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { RevisionJson } from '#services/api-types/history';
 import type { ContainerSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import { path } from '#services/client/api';
+import { untilClear } from '#services/client/wait';
 import type { DeployContext } from '#services/deploy/context';
 import type { ConsentFlags } from '#services/deploy/gate';
 import { passGate } from '#services/deploy/gate';
@@ -33,15 +34,13 @@ import {
   withShortStop,
 } from './plan.ts';
 
-const pollMs = 250;
-
-/** A check has to pass for `soundMs` on end, and may fail during the first `patienceMs`. */
-type Patience = Readonly<Record<'soundMs' | 'patienceMs', number>>;
+/** A check has to pass for `holdMs` on end, and may fail during the first `limitMs`. */
+type Patience = Readonly<Record<'holdMs' | 'limitMs', number>>;
 
 /** Traefik reads the services every 15 s. */
-const forProxy: Patience = { soundMs: 0, patienceMs: 20_000 };
+const forProxy: Patience = { holdMs: 0, limitMs: 20_000 };
 /** A node needs a moment to report that HAProxy has not started, and tries again after 3 s. */
-const forEdge: Patience = { soundMs: 2_000, patienceMs: 6_000 };
+const forEdge: Patience = { holdMs: 2_000, limitMs: 6_000 };
 
 interface Job {
   readonly service: ServiceJson;
@@ -136,19 +135,11 @@ async function prepare(context: UserContext, service: ServiceJson): Promise<Job>
 function untilSound(
   context: UserContext,
   look: () => Promise<string | undefined>,
-  { soundMs, patienceMs }: Patience,
+  patience: Patience,
 ): Promise<void> {
-  return withInterrupt(context, async (interrupted) => {
-    const startMs = context.nowMs();
-    for (let badAtMs = startMs; !interrupted.aborted; await context.sleep(pollMs, interrupted)) {
-      const problem = await look();
-      if (problem === undefined && context.nowMs() - badAtMs >= soundMs) return;
-      if (problem === undefined) continue;
-      badAtMs = context.nowMs();
-      if (badAtMs - startMs >= patienceMs) throw new Error(problem);
-    }
-    throw new Exit(interruptedCode);
-  });
+  return withInterrupt(context, (interrupted) =>
+    untilClear(context, { ...patience, pace: 'quick', interrupted }, look),
+  );
 }
 
 async function update(
