@@ -5,6 +5,7 @@
 
 import type { AcmeNetwork } from '#lib/acme/network';
 import type { AlertNetwork } from '#lib/alerts/network';
+import { directFetch } from '#lib/http/client';
 import { missingRestic } from '#lib/restic/problems';
 import type { BackUpState, Repositories } from '#lib/restic/types';
 import { createClient } from '#lib/rpc/client';
@@ -289,8 +290,13 @@ export class Leader {
       }),
       deploymentLogs: this.deploymentLogs,
       schedules: new JobSchedules(as('cron')),
-      autoscaler: new Autoscaler({ ...as('autoscaler'), agentOf, fetch, traffic: edge }),
-      releaseJudge: new Judge({ ...as('judge'), fetch, traffic: edge }),
+      autoscaler: new Autoscaler({
+        ...as('autoscaler'),
+        agentOf,
+        fetch: directFetch,
+        traffic: edge,
+      }),
+      releaseJudge: new Judge({ ...as('judge'), fetch: directFetch, traffic: edge }),
       followedTags: followerOf(deps),
       addressJob: new LeaderLoop(new AddressMover({ ...deps, planOneOffTask }), as('address')),
       acmeOrders: new Orders({

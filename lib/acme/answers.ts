@@ -1,8 +1,9 @@
 /** Reads the answers of an ACME authority (RFC 8555), which may have any shape. */
+
 import { ShoalError } from '#lib/errors';
+import { unavailable, type WebResponse } from '#lib/http/web';
 import { tryParseJson } from '#lib/objects';
 import { printable } from '#lib/text/printable';
-import { unavailable, type WebResponse } from './network.ts';
 
 export type Json = Readonly<Record<string, unknown>>;
 

@@ -2,9 +2,17 @@
  * A client for ACME (RFC 8555) with renewal advice (RFC 9773) and profiles. It keeps nothing that
  * a successor needs: the caller stores the URLs and keys, and can go on with another client.
  */
+
 import type { KeyObject } from 'node:crypto';
 import { type Clock, sleep } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
+import {
+  unavailable,
+  type Web,
+  type WebRequest,
+  type WebResponse,
+  withDeadline,
+} from '#lib/http/web';
 import { printable } from '#lib/text/printable';
 import { renewalIdOf } from '#lib/tls/certificate';
 import { createHostCsr } from '#lib/tls/csr';
@@ -20,13 +28,6 @@ import {
   textOf,
 } from './answers.ts';
 import { jwkOf, signedRequest } from './jws.ts';
-import {
-  type AcmeNetwork,
-  unavailable,
-  type WebRequest,
-  type WebResponse,
-  withDeadline,
-} from './network.ts';
 
 const requestMsMax = 30_000;
 const directoryKeptMs = 3_600_000;
@@ -64,7 +65,7 @@ export interface AcmeClientOptions {
 }
 
 export interface AcmeClientDeps {
-  readonly network: Pick<AcmeNetwork, 'fetch'>;
+  readonly network: Web;
   readonly clock: Clock;
 }
 

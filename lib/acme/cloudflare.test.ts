@@ -1,12 +1,13 @@
 /** Records of DNS challenges at a stand-in for Cloudflare's API, and the files of its tokens. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import type { WebRequest, WebResponse } from '#lib/http/web';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { cloudflarePublisher } from './cloudflare.ts';
 import { parseCloudflareTokens } from './cloudflare-token.ts';
-import type { WebRequest, WebResponse } from './network.ts';
 import { failure, StubCloudflare, type StubToken } from './testing/stub-cloudflare.ts';
 
 const token = 'Test-token_0123456789abcdefghijklmnopqrs';

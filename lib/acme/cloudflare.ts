@@ -2,12 +2,13 @@
  * Adds and removes the TXT records of DNS challenges through Cloudflare's API. It keeps no ids of
  * zones or records, so one leader can remove what another has added.
  */
+
 import { ShoalError } from '#lib/errors';
+import { unavailable, type WebRequest, withDeadline } from '#lib/http/web';
 import { printable } from '#lib/text/printable';
 import { type Json, listOf, objectOf, parseJson, textOf } from './answers.ts';
 import type { CloudflareTokens } from './cloudflare-token.ts';
 import type { DnsPublisher, PublisherDeps, TextRecord } from './dns-publishers.ts';
-import { unavailable, type WebRequest, withDeadline } from './network.ts';
 
 export const cloudflareApi = 'https://api.cloudflare.com/client/v4';
 

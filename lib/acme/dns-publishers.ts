@@ -1,9 +1,11 @@
 /** Adds and removes the TXT records of DNS challenges: by RFC 2136, or through an HTTP hook. */
+
 import type { Clock } from '#lib/clock';
+import { unavailable, withDeadline } from '#lib/http/web';
 import type { Random } from '#lib/random';
 import { printable } from '#lib/text/printable';
 import * as dns from './dns-message.ts';
-import { type AcmeNetwork, type DnsServer, unavailable, withDeadline } from './network.ts';
+import type { AcmeNetwork, DnsServer } from './network.ts';
 import { type Signature, signatureOf, signMessage, type TsigKey } from './tsig.ts';
 
 export interface TextRecord {

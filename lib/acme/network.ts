@@ -2,36 +2,14 @@
  * What ordering a certificate needs of the network. Each method rejects with `unavailable` and a
  * message that names the peer, or with the reason of its signal.
  */
-import type { Clock } from '#lib/clock';
-import { ShoalError } from '#lib/errors';
-import { abortable, withEither } from '#lib/signal';
-
-export interface WebRequest {
-  readonly url: string;
-  readonly method: 'GET' | 'HEAD' | 'POST' | 'DELETE';
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: string;
-  /** Roots to trust beside the system's, PEM. */
-  readonly ca: string;
-  /** The flag that sets `ca`, if not `--acme-ca`. */
-  readonly caFlag?: string;
-}
-
-export interface WebResponse {
-  readonly status: number;
-  /** The names are in lower case. */
-  readonly headers: Readonly<Record<string, string | undefined>>;
-  readonly body: string;
-}
+import type { Web, WebResponse } from '#lib/http/web';
 
 export interface DnsServer {
   readonly host: string;
   readonly port: number;
 }
 
-export interface AcmeNetwork {
-  /** Uses the daemon's proxies, and follows no redirect. */
-  fetch(request: WebRequest, signal: AbortSignal): Promise<WebResponse>;
+export interface AcmeNetwork extends Web {
   /** Empty if the name does not exist or has no address. */
   addressesOf(host: string, signal: AbortSignal): Promise<readonly string[]>;
   /** Gets `url` from `address` as an authority does: without a proxy, with any certificate. */
@@ -42,26 +20,4 @@ export interface AcmeNetwork {
   aliasOf(name: string, signal: AbortSignal): Promise<string | undefined>;
   /** The name's TXT records at each authoritative server of its zone that answers. */
   textsOf(name: string, signal: AbortSignal): Promise<readonly (readonly string[])[]>;
-}
-
-export function unavailable(message: string): ShoalError {
-  return new ShoalError('unavailable', message);
-}
-
-/** Aborts `work` after `limitMs`, and then rejects with a message that names `peer`. */
-export async function withDeadline<T>(
-  { clock, limitMs, peer }: { clock: Clock; limitMs: number; peer: string },
-  signal: AbortSignal,
-  work: (signal: AbortSignal) => Promise<T>,
-): Promise<T> {
-  signal.throwIfAborted();
-  const deadline = new AbortController();
-  const timer = clock.schedule(limitMs, () =>
-    deadline.abort(unavailable(`${peer} did not answer within ${limitMs / 1000} s`)),
-  );
-  try {
-    return await withEither([signal, deadline.signal], (either) => abortable(work(either), either));
-  } finally {
-    timer.cancel();
-  }
 }

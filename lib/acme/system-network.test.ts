@@ -1,4 +1,5 @@
 /** The real network code, against servers on loopback. */
+
 import assert from 'node:assert/strict';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
@@ -8,9 +9,9 @@ import { type AddressInfo, createServer as createTcpServer, type Server } from '
 import { type TestContext, test } from 'node:test';
 import type { TLSSocket } from 'node:tls';
 import { type Answer, decode, encode } from 'dns-packet';
+import { withDeadline } from '#lib/http/web';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { serverCertificate } from '#lib/tls/testing/server-certificate';
-import { withDeadline } from './network.ts';
 import { SystemNetwork } from './system-network.ts';
 
 const { signal } = new AbortController();

@@ -1,114 +1,27 @@
 /** The real network for ACME. It opens nothing before its first use and keeps no connection. */
-import { Resolver } from 'node:dns/promises';
-import { connect, type LookupFunction } from 'node:net';
-import { createSecureContext, type SecureContext } from 'node:tls';
-import type { Dispatcher } from 'undici';
-import { hasCode, isShoalError, messageOf } from '#lib/errors';
-import { readAtMost } from '#lib/read-at-most';
-import { printable } from '#lib/text/printable';
-import { metPlainText } from '#lib/tls/plain-text';
-import { uint16 } from './dns-message.ts';
-import type { WebRequest, WebResponse } from './network.ts';
-import { type AcmeNetwork, type DnsServer, unavailable } from './network.ts';
 
-/** The largest answer is a chain of certificates, with about 5 KiB. */
-const answerBytesMax = 256 * 1024;
+import { Resolver } from 'node:dns/promises';
+import { connect } from 'node:net';
+import { hasCode } from '#lib/errors';
+import { failureOf, fetchOnce, SystemWeb, type SystemWebOptions } from '#lib/http/system-web';
+import { unavailable, type WebResponse } from '#lib/http/web';
+import { uint16 } from './dns-message.ts';
+import type { AcmeNetwork, DnsServer } from './network.ts';
+
 const queryMsMax = 2_000;
 const nameServersMax = 8;
-const unknownAuthority = /SELF_SIGNED|UNABLE_TO_GET_ISSUER|UNABLE_TO_VERIFY_LEAF/;
 
-export interface SystemNetworkOptions {
-  /** Returns the URL of the proxy, or an empty string. */
-  readonly proxyFor: (url: URL) => string;
-  /** The roots that the node trusts, PEM. */
-  readonly roots: () => Promise<readonly string[]>;
-  readonly lookup: LookupFunction;
+export interface SystemNetworkOptions extends SystemWebOptions {
   /** The servers for other DNS queries, if not the system's. */
   readonly resolvers?: readonly string[];
 }
 
-function failureOf(
-  error: unknown,
-  peer: string,
-  signal: AbortSignal,
-  caFlag = '--acme-ca',
-): unknown {
-  if (signal.aborted) return signal.reason;
-  if (isShoalError(error)) return error;
-  const inner: unknown = error instanceof AggregateError ? error.errors[0] : error;
-  const code = String((inner as NodeJS.ErrnoException | undefined)?.code ?? '');
-  if (unknownAuthority.test(code)) {
-    return unavailable(
-      `the certificate of ${peer} is signed by an unknown authority: give its root with ${caFlag}`,
-    );
-  }
-  if (metPlainText(messageOf(inner))) return unavailable(`${peer} does not speak TLS`);
-  const reason = code === 'ECONNREFUSED' ? 'connection refused' : messageOf(inner) || code;
-  return unavailable(`cannot reach ${peer}: ${printable(reason, 300)}`);
-}
-
-/** Destroys the dispatcher afterwards. */
-async function send(
-  dispatcher: Dispatcher,
-  url: URL,
-  { method, headers, body }: Omit<WebRequest, 'ca' | 'url'>,
-  signal: AbortSignal,
-): Promise<WebResponse> {
-  try {
-    const response = await dispatcher.request({
-      origin: url.origin,
-      path: url.pathname + url.search,
-      method,
-      headers: { 'user-agent': 'shoal', ...headers },
-      body: body ?? null,
-      signal,
-    });
-    const bytes = await readAtMost(response.body, answerBytesMax);
-    if (bytes === undefined) {
-      throw unavailable(`the answer of ${url.host} has over ${answerBytesMax} bytes`);
-    }
-    const fields = Object.entries(response.headers).map(([name, value]) => [name, String(value)]);
-    return { status: response.statusCode, headers: Object.fromEntries(fields), body: `${bytes}` };
-  } finally {
-    await dispatcher.destroy();
-  }
-}
-
-export class SystemNetwork implements AcmeNetwork {
+export class SystemNetwork extends SystemWeb implements AcmeNetwork {
   readonly #options: SystemNetworkOptions;
-  /** Parsing the system's roots takes tens of milliseconds. */
-  #trust: { readonly roots: string; readonly context: SecureContext } | undefined;
 
   constructor(options: SystemNetworkOptions) {
+    super(options);
     this.#options = options;
-  }
-
-  async fetch(request: WebRequest, signal: AbortSignal): Promise<WebResponse> {
-    const url = new URL(request.url);
-    let proxy = '';
-    try {
-      proxy = this.#options.proxyFor(url);
-      const dispatcher = await this.dispatcher(proxy, request.ca);
-      return await send(dispatcher, url, request, signal);
-    } catch (error) {
-      const peer = `${url.host}${proxy === '' ? '' : ' through the proxy'}`;
-      throw failureOf(error, peer, signal, request.caFlag);
-    }
-  }
-
-  /** For one request. The caller destroys it. */
-  async dispatcher(proxy: string, ca: string): Promise<Dispatcher> {
-    // Loaded with the first request, to save memory in swarms that make none.
-    const { default: undici } = await import('undici');
-    const tls = { lookup: this.#options.lookup, secureContext: await this.trust(ca) };
-    return proxy === ''
-      ? new undici.Agent({ connect: tls })
-      : new undici.ProxyAgent({
-          uri: proxy,
-          proxyTunnel: false,
-          requestTls: tls,
-          proxyTls: tls,
-        });
   }
 
   addressesOf(host: string): Promise<readonly string[]> {
@@ -130,9 +43,7 @@ export class SystemNetwork implements AcmeNetwork {
       // The setter would ignore an address with a scope, and the request would go to the name.
       if (!URL.canParse(`http://${hostname}`)) throw unavailable(`cannot use ${address}`);
       target.hostname = hostname;
-      const { default: undici } = await import('undici');
-      const dispatcher = new undici.Agent({ connect: { rejectUnauthorized: false } });
-      return await send(dispatcher, target, { method: 'GET', headers }, signal);
+      return await fetchOnce({ insecure: true }, target, { method: 'GET', headers }, signal);
     } catch (error) {
       throw failureOf(error, address, signal);
     }
@@ -203,14 +114,5 @@ export class SystemNetwork implements AcmeNetwork {
     const resolver = new Resolver({ timeout: queryMsMax, tries: 1 });
     if (servers !== undefined) resolver.setServers(servers);
     return resolver;
-  }
-
-  /** The roots of the node, and those in `ca`. */
-  async trust(ca: string): Promise<SecureContext> {
-    const roots = [...(await this.#options.roots()), ca].join('\n');
-    if (this.#trust?.roots !== roots) {
-      this.#trust = { roots, context: createSecureContext({ ca: roots }) };
-    }
-    return this.#trust.context;
   }
 }

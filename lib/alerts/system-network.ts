@@ -1,10 +1,12 @@
 /** The real network for alerts. It loads its libraries on first use and keeps no connection. */
+
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { NodemailerError } from 'nodemailer/lib/errors';
-import { unavailable } from '#lib/acme/network';
-import { SystemNetwork, type SystemNetworkOptions } from '#lib/acme/system-network';
 import { messageOf } from '#lib/errors';
+import { HttpClient } from '#lib/http/client';
+import { SystemWeb, type SystemWebOptions } from '#lib/http/system-web';
+import { unavailable } from '#lib/http/web';
 import { abortable } from '#lib/signal';
 import { metPlainText } from '#lib/tls/plain-text';
 import type { AlertNetwork, HookAnswer, HookRequest, Mail, Mailbox } from './network.ts';
@@ -63,30 +65,23 @@ async function compose({ from, to }: Mailbox, mail: Mail): Promise<Buffer> {
 }
 
 export class SystemAlertNetwork implements AlertNetwork {
-  readonly #options: SystemNetworkOptions;
-  readonly #web: SystemNetwork;
+  readonly #options: SystemWebOptions;
+  readonly #web: SystemWeb;
 
-  constructor(options: SystemNetworkOptions) {
+  constructor(options: SystemWebOptions) {
     this.#options = options;
-    this.#web = new SystemNetwork(options);
+    this.#web = new SystemWeb(options);
   }
 
   /** Reads no body: it may never end, or repeat the URL. */
   async call(request: HookRequest, signal: AbortSignal): Promise<HookAnswer> {
-    const { method, headers, body = null } = request;
     const url = new URL(request.url);
     try {
-      const dispatcher = await this.#web.dispatcher(this.#options.proxyFor(url), '');
-      try {
-        const answer = await dispatcher.request({
-          ...{ origin: url.origin, path: url.pathname + url.search, method, body, signal },
-          headers: { 'user-agent': 'shoal', ...headers },
-        });
-        answer.body.on('error', () => undefined);
-        return { status: answer.statusCode, retryAfter: answer.headers['retry-after']?.toString() };
-      } finally {
-        await dispatcher.destroy();
-      }
+      const { status, headers } = await HttpClient.once(
+        await this.#web.connectionTo(url, ''),
+        (client) => client.send(url, request, signal),
+      );
+      return { status, retryAfter: headers['retry-after'] };
     } catch (error) {
       throw failureOf(error, signal);
     }

@@ -1,8 +1,9 @@
 /** Answers that oidc-provider never gives. The tests of the login routes use that library. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
-import type { WebRequest, WebResponse } from '#lib/acme/network';
+import type { WebRequest, WebResponse } from '#lib/http/web';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { answerMsMax, Issuers, requestsMax } from './issuers.ts';
 import type { Claims } from './tokens.ts';

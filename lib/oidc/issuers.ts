@@ -2,9 +2,10 @@
  * Asks issuers of OpenID Connect for their endpoints, keys and tokens. Strangers can cause these
  * requests, so each issuer has its own limits, and one that hangs delays no other.
  */
-import { type AcmeNetwork, unavailable, type WebRequest, withDeadline } from '#lib/acme/network';
+
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
+import { unavailable, type Web, type WebRequest, withDeadline } from '#lib/http/web';
 import { memoize } from '#lib/memoize';
 import { type Fields, isObject, tryParseJson } from '#lib/objects';
 import { printable } from '#lib/text/printable';
@@ -36,7 +37,7 @@ export interface Redeemed {
 
 export interface IssuersDeps {
   readonly clock: Clock;
-  readonly web?: Pick<AcmeNetwork, 'fetch'> | undefined;
+  readonly web?: Web | undefined;
 }
 
 interface Published {

@@ -3,8 +3,8 @@
  * allocator are passed in as functions.
  */
 
-import type { AcmeNetwork } from '#lib/acme/network';
 import type { Clock } from '#lib/clock';
+import type { Web } from '#lib/http/web';
 import type { Random } from '#lib/random';
 import type { Client, Handlers } from '#lib/rpc/types';
 import type { BackupKeeper } from '#manager/data/backups/keeper';
@@ -97,7 +97,7 @@ export interface ControlDeps {
   /** Without it, no image that needs a signature is admitted. */
   readonly verifier?: Verifier<string> | undefined;
   /** Reaches the issuers of logins. */
-  readonly web?: Pick<AcmeNetwork, 'fetch'> | undefined;
+  readonly web?: Web | undefined;
   /** Creates a key that locks the managers' disks. */
   readonly newUnlockKey: () => EncryptionKey;
 }

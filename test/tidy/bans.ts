@@ -35,6 +35,11 @@ const bans: readonly Ban[] = [
     instead: 'use until and a pace from the wait.ts of the client',
     except: outsideClients,
   },
+  {
+    pattern: /['"]undici['"]/,
+    instead: 'use the HttpClient of lib/http',
+    except: /^(lib\/http\/client\.ts$|test\/)/,
+  },
   { pattern: /\bMath\.random\(/, instead: 'use an injected Random', except: nowhere },
   {
     pattern: /\brandom(Bytes|Int|UUID)\(/,

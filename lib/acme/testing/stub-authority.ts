@@ -2,16 +2,17 @@
  * An ACME authority without sockets. It checks signatures and nonces, validates challenges through
  * a function, and has what pebble lacks: renewal advice, profiles and rate limits.
  */
+
 import assert from 'node:assert/strict';
 import { createHash, createPublicKey, verify, type webcrypto } from 'node:crypto';
 import type { Clock } from '#lib/clock';
+import type { WebRequest, WebResponse } from '#lib/http/web';
 import { seededRandom } from '#lib/random';
 import { createRoot, issueLeaf, type KeyPair, renewalIdOf } from '#lib/tls/certificate';
 import { publicKeyOfCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
 import { pemOf } from '#lib/tls/pem';
 import { type Json, listOf, objectOf, parseJson, textOf } from '../answers.ts';
-import type { WebRequest, WebResponse } from '../network.ts';
 
 const dayMs = 86_400_000;
 const profileDays: Readonly<Record<string, number>> = { classic: 90, shortlived: 6 };

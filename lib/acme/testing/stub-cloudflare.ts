@@ -2,8 +2,8 @@
  * A stand-in for Cloudflare's API, without sockets. Paths, parameters, limits and the envelope follow
  * its API reference. That lists no error codes, so these are the ones that its users report.
  */
+import type { WebRequest, WebResponse } from '#lib/http/web';
 import { type Json, parseJson, textOf } from '../answers.ts';
-import type { WebRequest, WebResponse } from '../network.ts';
 
 export interface StubZone {
   readonly id: string;

@@ -5,13 +5,14 @@
  */
 
 import { ShoalError } from '#lib/errors';
+import type { HttpResponse } from '#lib/http/client';
 import { refusedAs } from '#proto/model/reasons/refusals';
 import { type Challenge, parseChallenges } from './challenge.ts';
 import { hasCredentials, type RegistryAuth } from './credentials.ts';
 import { parseJson } from './manifest.ts';
 import { readMessage } from './message.ts';
 import { accessDenied } from './transport/failure.ts';
-import { type Fetch, type HttpRequest, type HttpResponse, readAll } from './transport/http.ts';
+import { type Fetch, type HttpRequest, readAll } from './transport/http.ts';
 
 /** Generous, because some registries list all permissions of the user in the token. */
 const tokenBytesMax = 1024 * 1024;

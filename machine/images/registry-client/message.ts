@@ -1,9 +1,10 @@
 /** Reads the reason that a registry, its token server or a proxy gives for a refusal. */
 
+import type { HttpResponse } from '#lib/http/client';
 import { tryParseJson } from '#lib/objects';
 import { printable } from '#lib/text/printable';
 import { HttpFailure } from './transport/failure.ts';
-import { type HttpResponse, readAll } from './transport/http.ts';
+import { readAll } from './transport/http.ts';
 
 /** Enough for any such reason. */
 const messageBytesMax = 64 * 1024;

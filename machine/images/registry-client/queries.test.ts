@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { LookupFunction } from 'node:net';
 import { describe, it } from 'node:test';
+import type { HttpResponse } from '#lib/http/client';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { instantClock } from '../../runtime/testing/defaults.ts';
 import { never, withCode } from '../../runtime/testing/runtime-suite.ts';
@@ -10,7 +11,7 @@ import { RateLimits } from './rate-limits.ts';
 import { sha256Digest } from './registry.ts';
 import { RegistryCircuitBreaker } from './transport/circuit-breaker.ts';
 import { HttpFailure } from './transport/failure.ts';
-import type { Fetch, HttpRequest, HttpResponse } from './transport/http.ts';
+import type { Fetch, HttpRequest } from './transport/http.ts';
 import { LookupLimiter } from './transport/lookup.ts';
 
 function answer(

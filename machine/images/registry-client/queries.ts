@@ -2,8 +2,10 @@
  * Registry requests that do not pull an image: resolves a tag to its digest, and checks
  * credentials.
  */
+
 import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
+import type { HttpResponse } from '#lib/http/client';
 import type { Registries, RemoteImage, TagDigests } from '../types.ts';
 import { type Authorization, accessDeniedError, authorize } from './authorization.ts';
 import { decodeCredentials, type RegistryAuth } from './credentials.ts';
@@ -20,7 +22,7 @@ import type { ImageSource, TaggedSource } from './registry.ts';
 import type { RegistrySettings } from './settings.ts';
 import type { RegistryCircuitBreaker } from './transport/circuit-breaker.ts';
 import { HttpFailure } from './transport/failure.ts';
-import type { Fetch, HttpRequest, HttpResponse } from './transport/http.ts';
+import type { Fetch, HttpRequest } from './transport/http.ts';
 import { withRetries } from './transport/retry.ts';
 
 /** Hosts that clients use for Docker Hub. */

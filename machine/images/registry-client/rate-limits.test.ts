@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import type { HttpResponse } from '#lib/http/client';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { runs } from '#test/support/runs';
 import { instantClock } from '../../runtime/testing/defaults.ts';
@@ -13,7 +14,7 @@ import { RegistryQueries } from './queries.ts';
 import { isRateLimit, pauseMsMax, RateLimits } from './rate-limits.ts';
 import { parseReference } from './reference.ts';
 import { RegistryCircuitBreaker } from './transport/circuit-breaker.ts';
-import type { Fetch, HttpRequest, HttpResponse } from './transport/http.ts';
+import type { Fetch, HttpRequest } from './transport/http.ts';
 
 type Answer = Pick<HttpResponse, 'status' | 'headers'>;
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import type { HttpResponse } from '#lib/http/client';
 import { never, withCode } from '../../runtime/testing/runtime-suite.ts';
 import { tokenRequest } from './authorization.ts';
 import { parseChallenges } from './challenge.ts';
@@ -12,7 +13,7 @@ import { Repository, sha256Digest } from './registry.ts';
 import { searchRegistry } from './search.ts';
 import { RepositorySession } from './session.ts';
 import { HttpFailure } from './transport/failure.ts';
-import { type Fetch, type HttpRequest, type HttpResponse, redirected } from './transport/http.ts';
+import { type Fetch, type HttpRequest, redirected } from './transport/http.ts';
 import { uploadBlob } from './upload.ts';
 
 function answer(

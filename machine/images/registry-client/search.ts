@@ -1,12 +1,14 @@
 /** Searches a registry for repositories. Only version 1 of the registry API has a search. */
+
 import { ShoalError } from '#lib/errors';
+import type { HttpResponse } from '#lib/http/client';
 import { basicHeader } from './authorization.ts';
 import type { RegistryAuth } from './credentials.ts';
 import { hubDomain, resolveEndpoint } from './endpoint.ts';
 import { asCount, asList, asObject, asText, documentBytesMax, parseJson } from './manifest.ts';
 import { registryDomain } from './queries.ts';
 import { HttpFailure } from './transport/failure.ts';
-import { type Fetch, type HttpResponse, readAll } from './transport/http.ts';
+import { type Fetch, readAll } from './transport/http.ts';
 
 const hubIndexHost = 'index.docker.io';
 

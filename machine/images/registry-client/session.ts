@@ -2,7 +2,9 @@
  * Sends requests to one repository of a registry (distribution API v2) and authenticates when the
  * registry asks for it. Errors have the image's name in the message.
  */
+
 import { isShoalError, ShoalError } from '#lib/errors';
+import type { HttpResponse } from '#lib/http/client';
 import { accessDeniedError, authorize, registryTokenHeader } from './authorization.ts';
 import type { RegistryAuth } from './credentials.ts';
 import type { RegistryEndpoint, Scheme } from './endpoint.ts';
@@ -11,13 +13,7 @@ import { readMessage } from './message.ts';
 import { type Account, type RateLimits, rateLimitError } from './rate-limits.ts';
 import { familiarName, type ImageReference, referenceName } from './reference.ts';
 import { HttpFailure } from './transport/failure.ts';
-import {
-  type Fetch,
-  type HttpRequest,
-  type HttpResponse,
-  readAll,
-  redirected,
-} from './transport/http.ts';
+import { type Fetch, type HttpRequest, readAll, redirected } from './transport/http.ts';
 import { askedPauseMs } from './transport/retry.ts';
 
 export interface RepositoryRequest extends Pick<HttpRequest, 'headers' | 'method' | 'body'> {

@@ -1,9 +1,10 @@
 /** Uploads blobs and manifests to one repository of a registry. */
+
 import { isShoalError, ShoalError } from '#lib/errors';
+import type { HttpResponse } from '#lib/http/client';
 import type { BlobDescriptor } from './manifest.ts';
 import type { FetchedManifest } from './registry.ts';
 import type { RepositorySession } from './session.ts';
-import type { HttpResponse } from './transport/http.ts';
 
 const uploadsPath = 'blobs/uploads/';
 

@@ -1,10 +1,12 @@
 /** Finding a plugin in a registry that gives out tokens, as Docker Hub does. */
+
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { test } from 'node:test';
+import type { HttpResponse } from '#lib/http/client';
 import { mediaTypes } from '../../images/registry-client/manifest.ts';
 import { sha256Digest } from '../../images/registry-client/registry.ts';
-import type { Fetch, HttpResponse } from '../../images/registry-client/transport/http.ts';
+import type { Fetch } from '../../images/registry-client/transport/http.ts';
 import { sampleJson } from '../testing/configs.ts';
 import { configMediaType, type FoundPlugin, findRemote } from './registry.ts';
 

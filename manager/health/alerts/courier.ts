@@ -1,7 +1,8 @@
 /** Makes one attempt to deliver a message or a heartbeat, and records whether such attempts fail. */
-import { withDeadline } from '#lib/acme/network';
+
 import type { AlertNetwork, HookAnswer } from '#lib/alerts/network';
 import { isShoalError } from '#lib/errors';
+import { withDeadline } from '#lib/http/web';
 import type { LeaderLoopDeps } from '#manager/state/loop/leader-loop';
 import type { AlertMessage } from '#proto/gen/swarm';
 import { alertFailures, type Destination, swarmLabels } from '#proto/model/alerts/records';

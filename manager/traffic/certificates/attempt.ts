@@ -2,12 +2,13 @@
  * One attempt to get a host's certificate from the authority. Each step is stored before the
  * authority can act on it, so that a new leader resumes the same order.
  */
+
 import * as acme from '#lib/acme/answers';
 import type { Account } from '#lib/acme/client';
 import type { DnsPublisher, TextRecord } from '#lib/acme/dns-publishers';
 import { dnsAnswer, jwkOf, keyAuthorization } from '#lib/acme/jws';
-import { unavailable } from '#lib/acme/network';
 import { isShoalError, ShoalError } from '#lib/errors';
+import { unavailable } from '#lib/http/web';
 import { newId } from '#lib/ids';
 import { printable } from '#lib/text/printable';
 import { type Bundle, coversHost, readBundle } from '#lib/tls/bundle';

@@ -1,8 +1,9 @@
 /** The check of a name behind redirects and proxies. No request leaves the process. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { unavailable, type WebResponse } from '#lib/acme/network';
+import { unavailable, type WebResponse } from '#lib/http/web';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { checkName, type NameCheckDeps } from './name-check.ts';
 import type { NameProblem } from './name-problems.ts';

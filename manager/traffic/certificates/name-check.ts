@@ -2,9 +2,11 @@
  * Fetches a token by the host's name, as the authority would. Authorities limit failed
  * validations, so a name that leads elsewhere must cause no order.
  */
-import { type AcmeNetwork, type WebResponse, withDeadline } from '#lib/acme/network';
+
+import type { AcmeNetwork } from '#lib/acme/network';
 import type { Clock } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
+import { type WebResponse, withDeadline } from '#lib/http/web';
 import { isIpAddress, parseSubnet } from '#lib/ip/ip-address';
 import { isPublicAddress } from '#lib/ip/public-address';
 import { settleAll } from '#lib/signal';

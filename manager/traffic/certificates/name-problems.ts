@@ -1,5 +1,5 @@
 /** Explains why a host's name does not lead to the swarm, also behind Cloudflare's proxy. */
-import type { WebResponse } from '#lib/acme/network';
+import type { WebResponse } from '#lib/http/web';
 
 export interface NameProblem {
   readonly message: string;

@@ -1,10 +1,11 @@
 /** Orders and renewals against a stub authority. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { unavailable } from '#lib/acme/network';
 import { refusal } from '#lib/acme/testing/stub-authority';
 import { failure } from '#lib/acme/testing/stub-cloudflare';
+import { unavailable } from '#lib/http/web';
 import { renewalIdOf } from '#lib/tls/certificate';
 import { chainProblem, isKeyOf } from '#lib/tls/verify';
 import { HostCertificateIssuer } from '#proto/gen/swarm';

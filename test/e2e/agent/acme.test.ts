@@ -3,6 +3,7 @@
  * stands in for the edge. A hook, and a stand-in for Cloudflare's API, pass DNS records to pebble's
  * test server.
  */
+
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { Resolver } from 'node:dns/promises';
@@ -16,10 +17,11 @@ import { join } from 'node:path';
 import { json, text } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import { cloudflareApi } from '#lib/acme/cloudflare';
-import type { AcmeNetwork, WebRequest } from '#lib/acme/network';
+import type { AcmeNetwork } from '#lib/acme/network';
 import { SystemNetwork } from '#lib/acme/system-network';
 import { StubCloudflare } from '#lib/acme/testing/stub-cloudflare';
 import { systemClock } from '#lib/clock';
+import type { WebRequest } from '#lib/http/web';
 import { tryConnection } from '#lib/ip/reach';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { HttpResponse } from '#lib/http/client';
 import { abortable } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { never } from '../../../runtime/testing/runtime-suite.ts';
@@ -10,7 +11,7 @@ import {
   RegistryCircuitBreaker,
 } from './circuit-breaker.ts';
 import { HttpFailure } from './failure.ts';
-import type { Fetch, HttpRequest, HttpResponse } from './http.ts';
+import type { Fetch, HttpRequest } from './http.ts';
 
 const response: HttpResponse = {
   status: 200,

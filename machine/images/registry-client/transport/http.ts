@@ -1,10 +1,10 @@
 /**
- * The HTTP client for registries, with proxies, the operator's certificates, timeouts, and
+ * Sends requests to registries, with proxies, the operator's certificates, timeouts, and
  * redirects that do not send credentials to other hosts.
  */
-import { Readable } from 'node:stream';
+
 import type { SecureContext } from 'node:tls';
-import type { Agent, Dispatcher, ProxyAgent } from 'undici';
+import { HttpClient, type HttpResponse } from '#lib/http/client';
 import { readAtMost } from '#lib/read-at-most';
 import { ignoreRejection } from '#lib/signal';
 import type { RegistrySettings } from '../settings.ts';
@@ -24,8 +24,6 @@ const bodyPauseMsMax = 30_000;
 /** Requests of a pull follow each other quickly, so connections are kept only for this long. */
 const keptIdleMs = 10_000;
 const redirectsMax = 5;
-/** Up to this size, the rest of an unneeded response is read, to reuse the connection. */
-const unreadBytesMax = 64 * 1024;
 /**
  * A lookup blocks one of the four threads of Node.js's pool until the name server answers. File
  * access needs these threads, too, so a silent name server must not take them all.
@@ -44,31 +42,15 @@ export interface HttpRequest {
   readonly registry: string;
 }
 
-export interface HttpResponse {
-  readonly status: number;
-  readonly headers: Readonly<Record<string, string | undefined>>;
-  /** Must be read to the end or cancelled, or the connection stays open. */
-  readonly body: AsyncIterable<Uint8Array>;
-  cancel(): void;
-}
-
 export type Fetch = (request: HttpRequest, signal: AbortSignal) => Promise<HttpResponse>;
 
-function singleHeaders(headers: Dispatcher.ResponseData['headers']) {
-  const entries = Object.entries(headers).map(([name, value]) => [
-    name,
-    Array.isArray(value) ? value.join(', ') : value,
-  ]);
-  return Object.fromEntries(entries) as Record<string, string | undefined>;
-}
-
 async function* readBody(
-  body: Dispatcher.ResponseData['body'],
+  body: HttpResponse['body'],
   host: string,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
   try {
-    for await (const chunk of body) yield chunk as Uint8Array;
+    yield* body;
   } catch (cause) {
     signal.throwIfAborted();
     throw failureOf(cause, host, 'the connection broke in the middle of the answer');
@@ -78,7 +60,7 @@ async function* readBody(
 /** The connections with the same registry, proxy and certificates. */
 interface Connections {
   readonly trust: SecureContext;
-  readonly dispatcher: Agent | ProxyAgent;
+  readonly client: HttpClient;
 }
 
 export class RegistryClient {
@@ -111,7 +93,7 @@ export class RegistryClient {
   async close(): Promise<void> {
     const all = [...this.#connections.values()];
     this.#connections.clear();
-    await Promise.all(all.map(({ dispatcher }) => dispatcher.destroy()));
+    await Promise.all(all.map(({ client }) => client.destroy()));
   }
 
   async #exchange(request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {
@@ -120,63 +102,40 @@ export class RegistryClient {
     let proxy = '';
     try {
       proxy = proxyFor(url, this.#settings.proxies);
-      // Loaded with the first request, to save memory on nodes that never pull.
-      const { default: undici } = await import('undici');
-      const dispatcher = await this.#dispatcher(undici, request, proxy);
-      const { statusCode, headers, body } = await undici.request(url, {
-        dispatcher,
-        method: request.method ?? 'GET',
-        headers: { 'user-agent': 'shoal', ...request.headers },
-        body:
-          typeof request.body === 'function'
-            ? Readable.from(request.body(), { objectMode: false })
-            : (request.body ?? null),
-        signal,
-        headersTimeout: request.method === 'PUT' ? uploadWaitMsMax : answerWaitMsMax,
-        bodyTimeout: bodyPauseMsMax,
-      });
-      return {
-        status: statusCode,
-        headers: singleHeaders(headers),
-        body: readBody(body, url.host, signal),
-        cancel: () => void ignoreRejection(body.dump({ limit: unreadBytesMax })),
+      const client = await this.#client(request, proxy);
+      const { method = 'GET', headers, body } = request;
+      const call = {
+        method,
+        headers,
+        body: typeof body === 'function' ? body() : body,
+        answerMsMax: method === 'PUT' ? uploadWaitMsMax : answerWaitMsMax,
+        pauseMsMax: bodyPauseMsMax,
       };
+      const response = await client.send(url, call, signal);
+      return { ...response, body: readBody(response.body, url.host, signal) };
     } catch (cause) {
       signal.throwIfAborted();
       throw failureOf(cause, url.host, '', proxy);
     }
   }
 
-  async #dispatcher(
-    undici: typeof import('undici').default,
-    { registry, insecure }: HttpRequest,
-    proxy: string,
-  ): Promise<Dispatcher> {
+  async #client({ registry, insecure }: HttpRequest, proxy: string): Promise<HttpClient> {
     const trust = await this.#certificates.load(registry);
     const key = JSON.stringify([registry, insecure, proxy]);
     const known = this.#connections.get(key);
-    if (known?.trust === trust) return known.dispatcher;
+    if (known?.trust === trust) return known.client;
     // Connections with the old certificates close once their responses have been read.
-    if (known !== undefined) ignoreRejection(known.dispatcher.close());
-    const connectOptions = {
-      timeout: connectWaitMsMax,
+    if (known !== undefined) ignoreRejection(known.client.close());
+    const client = new HttpClient({
+      proxy,
+      trust,
+      insecure,
+      keptIdleMs,
+      connectMsMax: connectWaitMsMax,
       lookup: this.#lookups.lookup(() => AbortSignal.timeout(connectWaitMsMax)),
-    };
-    const tls = { ...connectOptions, secureContext: trust, rejectUnauthorized: !insecure };
-    const options = { keepAliveTimeout: keptIdleMs };
-    const dispatcher =
-      proxy === ''
-        ? new undici.Agent({ ...options, connect: tls })
-        : new undici.ProxyAgent({
-            ...options,
-            uri: proxy,
-            // Most proxies allow tunnels only for HTTPS.
-            proxyTunnel: false,
-            requestTls: tls,
-            proxyTls: { ...connectOptions, secureContext: trust },
-          });
-    this.#connections.set(key, { trust, dispatcher });
-    return dispatcher;
+    });
+    this.#connections.set(key, { trust, client });
+    return client;
   }
 }
 

@@ -1,6 +1,8 @@
 /** Repeats requests that a registry or its token server refuses for the moment. */
+
 import { type Clock, sleep } from '#lib/clock';
-import type { Fetch, HttpRequest, HttpResponse } from './http.ts';
+import type { HttpResponse } from '#lib/http/client';
+import type { Fetch, HttpRequest } from './http.ts';
 
 const passingStatuses: readonly number[] = [408, 429, 500, 502, 503, 504];
 const pausesMs: readonly number[] = [200, 600, 1_800];

@@ -1,10 +1,12 @@
 /** A store with the leader's two loops for certificates, and a model of the internet around it. */
+
 import { parseJson, textOf } from '#lib/acme/answers';
 import { cloudflareApi } from '#lib/acme/cloudflare';
-import { type AcmeNetwork, unavailable, type WebRequest } from '#lib/acme/network';
+import type { AcmeNetwork } from '#lib/acme/network';
 import { StubAuthority } from '#lib/acme/testing/stub-authority';
 import { StubCloudflare } from '#lib/acme/testing/stub-cloudflare';
 import { must } from '#lib/assert';
+import { unavailable, type WebRequest } from '#lib/http/web';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';

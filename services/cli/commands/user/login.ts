@@ -2,8 +2,8 @@
 
 import { verify } from 'node:crypto';
 import { access, constants, mkdir } from 'node:fs/promises';
-import { withDeadline } from '#lib/acme/network';
 import { systemClock } from '#lib/clock';
+import { withDeadline } from '#lib/http/web';
 import { nonceOfKey } from '#lib/oidc/code-flow';
 import { warningText } from '#lib/text/warning';
 import { createCsr, publicKeyOfCsr } from '#lib/tls/csr';
