@@ -1,11 +1,12 @@
 /** `shoal backup`: backs up volumes and the cluster's state to restic repositories. */
+
 import type { Command } from 'commander';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { addChecks } from './check.ts';
 import { addCopy } from './files.ts';
 import { addLists } from './list.ts';
-import { addRestore } from './restore.ts';
+import { addRestore } from './restore-command.ts';
 import { addRun } from './run.ts';
 import { targetCommand } from './target.ts';
 

@@ -2,13 +2,6 @@
 import type { ShoalCommand } from '../../command.ts';
 import { notEmpty } from '../not-empty.ts';
 
-export interface ChoiceFlags {
-  readonly at?: string | undefined;
-  readonly id?: string | undefined;
-  readonly from?: string | undefined;
-  readonly target?: string | undefined;
-}
-
 export function addChoiceOptions(command: ShoalCommand): ShoalCommand {
   return command
     .option('--at <time>', 'Use the newest backup up to this date, time or age (2h, 3d)', notEmpty)

@@ -14,7 +14,8 @@ import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { localTarget } from '../container/copy-local.ts';
 import { planCopy, remotePath, sourceName, standardStream } from '../container/copy-plan.ts';
 import { parseAt } from './at.ts';
-import { addChoiceOptions, type ChoiceFlags } from './choice.ts';
+import { addChoiceOptions } from './choice.ts';
+import type { ChoiceFlags } from './restore.ts';
 
 interface Opened {
   readonly answer: Answer;

@@ -18,8 +18,9 @@ import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { nodeColumn } from '../../output/node-column.ts';
 import { notEmpty } from '../not-empty.ts';
-import { addChoiceOptions, type ChoiceFlags } from './choice.ts';
+import { addChoiceOptions } from './choice.ts';
 import { listFiles } from './files.ts';
+import type { ChoiceFlags } from './restore.ts';
 
 interface ListFlags extends ListOptions, ChoiceFlags {
   readonly files?: boolean;

@@ -1,22 +1,21 @@
 /** Restores and recovers volumes: says what would be lost, asks, and then restores what it said. */
 
-import { Option } from 'commander';
 import { capitalize } from '#lib/text/human';
 import type { Finding } from '#proto/model/findings/finding';
 import type { OperationJson } from '#services/api-types/storage';
 import { path } from '#services/client/api';
-import { requireConsent } from '#services/terminal/consent';
-import {
-  type FollowFlags,
-  followOperations,
-  throwAll,
-} from '#services/workflows/volume-operations/follow';
+import { passGate } from '#services/deploy/gate';
+import type { UserContext } from '#services/workflows/context/context';
+import { type FollowFlags, followOperations } from '#services/workflows/volume-operations/follow';
 import { chosenText, operationText } from '#services/workflows/volume-operations/text';
-import type { ShoalCommand } from '../../command.ts';
-import type { Context } from '../../context.ts';
-import { notEmpty } from '../not-empty.ts';
 import { parseAt } from './at.ts';
-import { addChoiceOptions, type ChoiceFlags } from './choice.ts';
+
+export interface ChoiceFlags {
+  readonly at?: string | undefined;
+  readonly id?: string | undefined;
+  readonly from?: string | undefined;
+  readonly target?: string | undefined;
+}
 
 export interface RestoreFlags extends FollowFlags, ChoiceFlags {
   readonly node?: string;
@@ -40,12 +39,17 @@ export interface Plan {
   readonly unwritten?: readonly string[];
 }
 
-function post(context: Context, kind: Kind, name: string, body: object): Promise<OperationJson> {
+function post(
+  context: UserContext,
+  kind: Kind,
+  name: string,
+  body: object,
+): Promise<OperationJson> {
   return context.client().post<OperationJson>(path`/shoal/v1/volumes/${name}/${kind}`, { body });
 }
 
 export async function planRestore(
-  context: Context,
+  context: UserContext,
   kind: Kind,
   name: string,
   flags: RestoreFlags,
@@ -91,7 +95,7 @@ const consequences: Readonly<Record<Kind, Pick<Finding, 'Text' | 'Remedy'>>> = {
 
 /** Names the backup by its id, so that a newer one cannot take the place of the one that was shown. */
 function begin(
-  context: Context,
+  context: UserContext,
   { kind, name, at, operation }: Plan,
   flags: RestoreFlags,
   isAlone: boolean,
@@ -115,7 +119,7 @@ function begin(
 
 /** Returns what has failed. */
 export async function carryOut(
-  context: Context,
+  context: UserContext,
   plans: readonly Plan[],
   flags: RestoreFlags,
 ): Promise<readonly unknown[]> {
@@ -136,7 +140,7 @@ export async function carryOut(
     ...{ Kind: kind, Name: into ?? name, ...consequences[kind], Harm: 'data' },
     ...(into !== undefined && { Text: `the tasks of ${into} restart with the data of ${name}` }),
   };
-  await requireConsent(context, flags, flags.to === undefined ? [loss] : []);
+  await passGate(context, flags, flags.to === undefined ? [loss] : []);
   const begun: OperationJson[] = [];
   const refusals: unknown[] = [];
   for (const plan of plans) {
@@ -147,49 +151,4 @@ export async function carryOut(
     );
   }
   return [...refusals, ...(await followOperations(context, begun, flags))];
-}
-
-/** Adds the options that `backup restore` and `volume recover` share. */
-export function addRestoreOptions(command: ShoalCommand): ShoalCommand {
-  return addChoiceOptions(command)
-    .option('--dry-run', 'Only show which backups would be used')
-    .option('-y, --yes', 'Go ahead without asking')
-    .option('-d, --detach', 'Do not wait; print the ID of the operation')
-    .option('-q, --quiet', 'Do not show progress');
-}
-
-export function addRestore(backup: ShoalCommand, context: Context): void {
-  const command = backup
-    .command('restore')
-    .summary("Replace the data of a volume with its own or another volume's backup")
-    .description(
-      'Replace the data of a volume with a backup, by default the newest. The task runs during ' +
-        'the download, and then restarts. The present data is set aside under another name. For ' +
-        'a volume of a lost node, use "shoal volume recover". With --to, a new volume gets the ' +
-        'backup, and no task is touched. With --into, another existing volume gets it.',
-    )
-    .argument('<volume>')
-    .addOption(
-      new Option('--to <name>', 'Restore into a new volume with this name')
-        .conflicts('together')
-        .argParser(notEmpty),
-    )
-    .addOption(
-      new Option('--into <volume>', "Replace the data of this other volume, such as staging's")
-        .conflicts(['to', 'together'])
-        .argParser(notEmpty),
-    )
-    .option('--node <node>', "Restore on this node; the volume's own task moves there", notEmpty)
-    .option('--together', "Also restore the task's other volumes from the same moment");
-  addRestoreOptions(command)
-    .examples(
-      'shoal backup restore db',
-      'shoal backup restore db --at 2026-12-01 --node worker3',
-      'shoal backup restore db --to db-test',
-      'shoal backup restore shop_db --into staging_db',
-    )
-    .action(async (name: string, flags: RestoreFlags) => {
-      const plan = await planRestore(context, 'restore', name, flags);
-      throwAll(await carryOut(context, [plan], flags));
-    });
 }

@@ -1,26 +1,18 @@
-/** `shoal volume recover`: restores the volumes of a lost node on other nodes. */
+/** Restores the volumes of a lost node on other nodes. */
 
 import { messageOf } from '#lib/errors';
 import { warningText } from '#lib/text/warning';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { BackupStatusJson, VolumeBackupJson } from '#services/api-types/storage';
 import { ApiError, path } from '#services/client/api';
+import type { UserContext } from '#services/workflows/context/context';
 import { following, throwAll } from '#services/workflows/volume-operations/follow';
-import type { ShoalCommand } from '../../command.ts';
-import type { Context } from '../../context.ts';
-import {
-  addRestoreOptions,
-  carryOut,
-  type Plan,
-  planRestore,
-  type RestoreFlags,
-} from '../backup/restore.ts';
-import { notEmpty } from '../not-empty.ts';
+import { carryOut, type Plan, planRestore, type RestoreFlags } from '../backup/restore.ts';
 
 /** A new leader, also that of a restored cluster, needs some time to find a node down. */
 const undecidedMsMax = 90_000;
 
-interface RecoverFlags extends RestoreFlags {
+export interface RecoverFlags extends RestoreFlags {
   readonly all?: boolean;
 }
 
@@ -40,7 +32,7 @@ function isOn(node: string | undefined, { NodeID, Hostname }: Place): boolean {
 }
 
 /** The volumes with backups, once each of their nodes is known to be ready or lost. */
-function backedUpVolumes(context: Context, flags: RecoverFlags): Promise<readonly Place[]> {
+function backedUpVolumes(context: UserContext, flags: RecoverFlags): Promise<readonly Place[]> {
   return following(context, flags, 'Nothing was changed.', (follower) =>
     follower.until(async () => {
       const { Volumes } = await context.client().get<BackupStatusJson>('/shoal/v1/backups/status');
@@ -57,7 +49,10 @@ function backedUpVolumes(context: Context, flags: RecoverFlags): Promise<readonl
 }
 
 /** The local volumes of lost nodes that have no backup. */
-async function unsavedVolumes(context: Context, flags: RecoverFlags): Promise<NodeVolumeJson[]> {
+async function unsavedVolumes(
+  context: UserContext,
+  flags: RecoverFlags,
+): Promise<NodeVolumeJson[]> {
   const { Volumes } = await context
     .client()
     .get<{ Volumes: NodeVolumeJson[] }>('/shoal/v1/volumes');
@@ -67,14 +62,14 @@ async function unsavedVolumes(context: Context, flags: RecoverFlags): Promise<No
   );
 }
 
-async function lostVolumes(context: Context, flags: RecoverFlags): Promise<readonly Wanted[]> {
+async function lostVolumes(context: UserContext, flags: RecoverFlags): Promise<readonly Wanted[]> {
   const lost = (await backedUpVolumes(context, flags)).filter(isLost);
   if (lost.length === 0) context.note('No volume with backups is on a lost node.\n');
   return lost.map(({ Name, NodeID }) => ({ name: Name, from: NodeID }));
 }
 
 /** Lets the replicas start whose volumes all have just the files that their tasks carry. */
-async function refill(context: Context, unwritten: readonly NodeVolumeJson[]): Promise<void> {
+async function refill(context: UserContext, unwritten: readonly NodeVolumeJson[]): Promise<void> {
   for (const { Name, Hostname } of unwritten) {
     const body = { From: Hostname, OnlyUnwritten: true };
     const { Replicas } = await context
@@ -90,8 +85,8 @@ function covers({ operation: { From, Volumes } }: Plan, { name, from }: Wanted):
   return isFrom && Volumes.some(({ Name }) => Name === name);
 }
 
-async function recover(
-  context: Context,
+export async function recover(
+  context: UserContext,
   names: readonly string[],
   flags: RecoverFlags,
 ): Promise<void> {
@@ -129,22 +124,4 @@ async function recover(
   const failures = await carryOut(context, plans, flags);
   if (flags.all === true && flags.dryRun !== true) await refill(context, unwritten);
   throwAll([...refusals, ...failures]);
-}
-
-export function addRecover(volume: ShoalCommand, context: Context): void {
-  const command = volume
-    .command('recover')
-    .summary('Restore the volumes of a lost node from their backups')
-    .description(
-      'When a node is down or removed, restore its volumes on other nodes, and start their ' +
-        'tasks there. It first says how old the backups are. If the node returns, it sets its ' +
-        'copies aside.',
-    )
-    .argument('[volume...]')
-    .option('-a, --all', 'Recover all volumes of lost nodes that have backups')
-    .option('--node <node>', 'Node to restore on (default: the scheduler chooses)', notEmpty)
-    .option('--allow-empty', "Start a task's other volumes empty if they have no backup");
-  addRestoreOptions(command)
-    .examples('shoal volume recover db', 'shoal volume recover --all --from worker2')
-    .action((names: string[], flags: RecoverFlags) => recover(context, names, flags));
 }

@@ -1,0 +1,28 @@
+/** `shoal volume recover`. */
+
+import { withQuestions } from '#services/terminal/consent';
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { addRestoreOptions } from '../backup/restore-command.ts';
+import { notEmpty } from '../not-empty.ts';
+import { type RecoverFlags, recover } from './recover.ts';
+
+export function addRecover(volume: ShoalCommand, context: Context): void {
+  const command = volume
+    .command('recover')
+    .summary('Restore the volumes of a lost node from their backups')
+    .description(
+      'When a node is down or removed, restore its volumes on other nodes, and start their ' +
+        'tasks there. It first says how old the backups are. If the node returns, it sets its ' +
+        'copies aside.',
+    )
+    .argument('[volume...]')
+    .option('-a, --all', 'Recover all volumes of lost nodes that have backups')
+    .option('--node <node>', 'Node to restore on (default: the scheduler chooses)', notEmpty)
+    .option('--allow-empty', "Start a task's other volumes empty if they have no backup");
+  addRestoreOptions(command)
+    .examples('shoal volume recover db', 'shoal volume recover --all --from worker2')
+    .action((names: string[], flags: RecoverFlags) =>
+      recover(withQuestions(context), names, flags),
+    );
+}
