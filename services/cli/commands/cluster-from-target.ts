@@ -5,6 +5,7 @@ import { readAtMost } from '#lib/read-at-most';
 import { shortId } from '#lib/restic/problems';
 import { warningText } from '#lib/text/warning';
 import type { TargetRestoreJson } from '#services/api-types/target-restore';
+import { parseAt } from '#services/parse/backup-time';
 import {
   type AddressFlags,
   ageOf,
@@ -12,7 +13,6 @@ import {
   postRestore,
 } from '#services/workflows/rebuild/restore';
 import type { Context } from '../context.ts';
-import { parseAt } from './backup/at.ts';
 
 export interface TargetFlags extends AddressFlags {
   readonly passwordFile?: string;

@@ -6,7 +6,7 @@ import type { Context } from '../../context.ts';
 import { addChecks } from './check.ts';
 import { addCopy } from './files.ts';
 import { addLists } from './list.ts';
-import { addRestore } from './restore-command.ts';
+import { addRestore } from './restore.ts';
 import { addRun } from './run.ts';
 import { targetCommand } from './target.ts';
 

@@ -7,15 +7,15 @@ import { visible } from '#lib/text/visible';
 import { warningText } from '#lib/text/warning';
 import type { ChosenBackupJson, StoredFileJson } from '#services/api-types/storage';
 import { type Answer, linesOf, path } from '#services/client/api';
+import { parseAt } from '#services/parse/backup-time';
+import type { ChoiceFlags } from '#services/workflows/volume-operations/restore';
 import { chosenText } from '#services/workflows/volume-operations/text';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { localTarget } from '../container/copy-local.ts';
 import { planCopy, remotePath, sourceName, standardStream } from '../container/copy-plan.ts';
-import { parseAt } from './at.ts';
 import { addChoiceOptions } from './choice.ts';
-import type { ChoiceFlags } from './restore.ts';
 
 interface Opened {
   readonly answer: Answer;

@@ -12,6 +12,7 @@ import type {
   BackupsJson,
   VolumeBackupJson,
 } from '#services/api-types/storage';
+import type { ChoiceFlags } from '#services/workflows/volume-operations/restore';
 import { backupId, backupTime } from '#services/workflows/volume-operations/text';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -20,7 +21,6 @@ import { nodeColumn } from '../../output/node-column.ts';
 import { notEmpty } from '../not-empty.ts';
 import { addChoiceOptions } from './choice.ts';
 import { listFiles } from './files.ts';
-import type { ChoiceFlags } from './restore.ts';
 
 interface ListFlags extends ListOptions, ChoiceFlags {
   readonly files?: boolean;

@@ -14,7 +14,7 @@ import { callOnVolume, inspectVolume } from './find.ts';
 import { type ListFlags, listVolumes } from './list.ts';
 import { addMoves } from './move.ts';
 import { addPlaces } from './places.ts';
-import { addRecover } from './recover-command.ts';
+import { addRecover } from './recover.ts';
 
 interface CreateFlags {
   readonly driver: string;

@@ -1,6 +1,6 @@
 /** Parses `--at`, which selects the newest backup up to a time. */
 import { parseDurationMs } from '#lib/text/duration';
-import { parseTimestamp } from '#services/parse/timestamp';
+import { parseTimestamp } from './timestamp.ts';
 
 const hourMs = 3_600_000;
 const longUnitsMs: Readonly<Record<string, number>> = { d: 24 * hourMs, w: 7 * 24 * hourMs };

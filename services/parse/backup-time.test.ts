@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseAt } from './at.ts';
+import { parseAt } from './backup-time.ts';
 
 const nowMs = Date.UTC(2026, 5, 15);
 
