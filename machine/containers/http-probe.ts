@@ -2,6 +2,7 @@
  * One health check by HTTP. Its output has nothing of the answer but the status code: viewers see
  * it, and a page may show the program's secrets.
  */
+
 import { request, STATUS_CODES } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { type Clock, within } from '#lib/clock';
@@ -9,6 +10,7 @@ import { isShoalError } from '#lib/errors';
 import { abortable } from '#lib/signal';
 import { shortened } from '#lib/text/printable';
 import { durationText } from '#lib/text/units';
+import { nsPerMs } from '#lib/time-units';
 import type { HttpCheck } from '#proto/model/settings/container-values';
 import type { ExecResult } from '../runtime/types.ts';
 
@@ -16,7 +18,6 @@ import type { ExecResult } from '../runtime/types.ts';
 const bodyBytesMax = 64 * 1024;
 /** A task's status has the start of the output, which must include the cause. */
 const shownPathLengthMax = 80;
-const nsPerMs = 1e6;
 
 export interface HttpProbeDeps {
   readonly clock: Clock;

@@ -10,6 +10,7 @@ import { explain, unlessMissing } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { mustRun } from '#lib/process/run';
 import { smallJob } from '#lib/process/start';
+import { nsPerMs, usPerMs } from '#lib/time-units';
 import { type FrameStream, frameHeadBytes, writeFrameHead } from './frame.ts';
 import { backlogBytesMax, type LogLimits } from './limits.ts';
 import { lineBytesMax, lineFeed, pieceEnds } from './line-splitter.ts';
@@ -18,7 +19,6 @@ import type { SegmentWriter } from './segments.ts';
 /** File systems free only whole blocks. */
 const blockBytes = 4096;
 const punchJob = { ...smallJob, deadlineMs: 10_000 };
-const nsPerMs = 1_000_000;
 
 export interface RawCopierDeps {
   readonly clock: Clock;
@@ -38,7 +38,6 @@ export function createBlock(limits: LogLimits): Buffer {
  * would have to interleave line by line.
  */
 export function batchTimeMs(clock: Clock): number {
-  const usPerMs = 1_000;
   return Math.floor(clock.now()) + (Math.floor(clock.monotonic() * usPerMs) % usPerMs) / usPerMs;
 }
 

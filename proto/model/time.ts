@@ -2,11 +2,8 @@
  * Converts times and durations of protobuf messages to milliseconds or nanoseconds, and times to
  * RFC 3339 text with nanoseconds, as in the HTTP API.
  */
+import { msPerSecond, nsPerMs, nsPerSecond } from '#lib/time-units';
 import { Duration, Timestamp } from '#proto/gen/google';
-
-const msPerSecond = 1000;
-const nsPerMs = 1_000_000;
-const nsPerSecond = 1_000_000_000;
 
 /** `ms` may have a fraction, which is kept to the nanosecond as far as a number can hold it. */
 export function timestampOfMs(ms: number): Timestamp {

@@ -4,9 +4,6 @@
  */
 import { Counter, Gauge, Registry } from 'prom-client';
 
-export const msPerSecond = 1_000;
-export const nsPerSecond = 1e9;
-
 export type Labels = Readonly<Record<string, string>>;
 /** A sample without a value is left out. */
 export type Value = number | boolean | undefined;

@@ -1,9 +1,11 @@
 /** The histograms. Unlike the other metrics, they are recorded as things happen. */
+
 import { Histogram, Registry } from 'prom-client';
 import type { Clock } from '#lib/clock';
 import { watchLoopLag } from '#lib/metrics/loop-lag';
 import { type Probe, probes } from '#lib/metrics/probes';
-import { type Labels, msPerSecond } from './family.ts';
+import { msPerSecond } from '#lib/time-units';
+import type { Labels } from './family.ts';
 import type { OnProgress } from './task-changes.ts';
 
 /** Gives 600 samples per minute, which is enough for a 99th percentile. */

@@ -1,12 +1,13 @@
 /** The messages of the streams `events`, `audit` and `local`: one event each, as `/events` has it. */
+
 import { isObject } from '#lib/objects';
+import { nsPerMs } from '#lib/time-units';
 import type { TimeRange } from '#services/api/archive/types';
 import type { ApiEvent } from '#services/api/events/event';
 import type { Broker, Message, StreamKind } from './broker.ts';
 import { messageBytesMax } from './limits.ts';
 import { fieldsOf, isRecordOf, isWithin, startAt, token } from './messages.ts';
 
-const nsPerMs = 1_000_000;
 const shortCharsMax = 1_024;
 
 /** A message that the server refuses for its size would block all later ones. */

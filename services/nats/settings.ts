@@ -1,7 +1,9 @@
 /** The `--nats-*` options of shoald. Errors never quote a URL, which may hold a password. */
+
 import { explain, ShoalError } from '#lib/errors';
 import { parseDuration } from '#lib/text/duration';
 import { parseBytes } from '#lib/text/units';
+import { nsPerMs } from '#lib/time-units';
 import { type StreamKind, streamKinds } from './broker.ts';
 
 export const natsOptions = {
@@ -69,7 +71,6 @@ export interface NatsSettings {
 }
 
 const defaultPort = '4222';
-const nsPerMs = 1_000_000;
 const secondMs = 1_000;
 const dayMs = 86_400_000;
 const mebibyte = 1024 * 1024;

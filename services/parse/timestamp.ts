@@ -2,13 +2,14 @@
  * Parses `--since` and `--until`: a duration before now, a date, or Unix seconds. Returns Unix
  * seconds.
  */
+
 import { parseDurationMs } from '#lib/text/duration';
+import { msPerSecond } from '#lib/time-units';
 
 const epochPattern = /^\d+(\.\d+)?$/;
 const durationPattern = /^\d[\d.]*(ns|us|µs|ms|s|m|h)/;
 /** A date with optional time; without a zone it is local time. */
 const datePattern = /^\d{4}-\d\d-\d\d([T ]\d\d(:\d\d(:\d\d(\.\d+)?)?)?)?(Z|[+-]\d\d:\d\d)?$/;
-const msPerSecond = 1000;
 
 function seconds(ms: number): string {
   return String(ms / msPerSecond);

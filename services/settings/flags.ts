@@ -2,6 +2,7 @@
 
 import type { LogLevel } from '#lib/log';
 import { parseDuration } from '#lib/text/duration';
+import { msPerSecond, nsPerMs } from '#lib/time-units';
 import type { NodeDefaults } from '#machine/containers/defaults';
 import { type RegistrySettings, registrySettings } from '#machine/images/registry-client/settings';
 import { proxyUrl } from '#machine/images/registry-client/transport/proxy';
@@ -16,8 +17,6 @@ import { isTcpHost, networkOptionsOf } from './network-flags.ts';
 import { type ReadFile, readNodeDefaults } from './node-defaults.ts';
 import { type OptionReader, unusable, withCode } from './option-reader.ts';
 
-const nsPerMs = 1_000_000;
-const msPerSecond = 1_000;
 const restartDefaultMs = 120_000;
 const shutdownDefaultMs = 90_000;
 const pruneDefaultPercent = 85;

@@ -1,9 +1,11 @@
 /** Samples this node and its tasks each minute, and answers managers from the history. */
+
 import type { AssignedTask } from '#agent/worker/worker';
 import { within } from '#lib/clock';
 import { explain } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { abortable } from '#lib/signal';
+import { msPerSecond, nsPerMs } from '#lib/time-units';
 import type { DiskWatch } from '#machine/conditions/disk-watch';
 import { readNodeTotals, readTotals, type Totals } from '#machine/containers/stats/read-totals';
 import type { UsageDeps } from '#machine/containers/stats/watch-usage';
@@ -23,8 +25,6 @@ const sampleOffsetMs = 1_000;
 const patienceMs = 5_000;
 /** The kernel may take memory from a container that does nothing. */
 const stepsPerFullRead = 3;
-const nsPerMs = 1_000_000;
-const msPerSecond = 1_000;
 const nodeKey = 'node';
 const nothing: Totals = { cpuNs: 0, memoryBytes: 0, readBytes: 0, writtenBytes: 0 };
 

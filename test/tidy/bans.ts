@@ -40,6 +40,11 @@ const bans: readonly Ban[] = [
     instead: 'use the HttpClient of lib/http',
     except: /^(lib\/http\/client\.ts$|test\/)/,
   },
+  {
+    pattern: /\bconst (ns|us|ms|(nano|micro|milli)[a-z]*)Per(Us|Ms|Second|Cpu) =/,
+    instead: 'import it from lib/time-units',
+    except: /^lib\/time-units\.ts$/,
+  },
   { pattern: /\bMath\.random\(/, instead: 'use an injected Random', except: nowhere },
   {
     pattern: /\brandom(Bytes|Int|UUID)\(/,

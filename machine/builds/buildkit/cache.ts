@@ -1,5 +1,7 @@
 /** The build cache in `docker buildx du` and `docker builder prune`. */
+
 import type { Clock } from '#lib/clock';
+import { nsPerMs } from '#lib/time-units';
 import type {
   DiskUsageRequest,
   DiskUsageResponse,
@@ -20,8 +22,6 @@ export interface CacheDeps {
   makeRoom(): Promise<void>;
   onPruned(freedBytes: number): void;
 }
-
-const nsPerMs = 1e6;
 
 function usageOf({ id, type, description, bytes, isInUse, usedAtMs }: CacheRecord): UsageRecord {
   const usedAt = timestampOfMs(usedAtMs);

@@ -1,5 +1,7 @@
 /** Reads only the counters that the history of use keeps: one to four files for a container. */
+
 import { sum } from '#lib/collections';
+import { nsPerUs } from '#lib/time-units';
 import type { ContainerCgroup } from '../../runtime/types.ts';
 import {
   parseBlkio,
@@ -23,7 +25,6 @@ export interface Totals {
 
 /** In less processor time, a container changes its memory and its files only a little. */
 const quietNs = 10_000_000;
-const nsPerUs = 1_000;
 const bytesPerKib = 1024;
 
 function numberIn(text: string, pattern: RegExp): number {

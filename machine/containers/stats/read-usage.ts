@@ -2,7 +2,9 @@
  * Reads what a container uses from its cgroup and from /proc. These files are in memory, so they
  * are read without waiting, and no program is started.
  */
+
 import { join } from 'node:path';
+import { nsPerUs } from '#lib/time-units';
 import type { ContainerCgroup } from '../../runtime/types.ts';
 import type { ContainerUsage, CpuUsage, MemoryUsage } from '../usage.ts';
 import {
@@ -18,8 +20,6 @@ import {
 
 /** Returns the text of a file, or an empty text if it does not exist. */
 export type ReadKernelFile = (path: string) => string;
-
-const nsPerUs = 1_000;
 
 /** Reads a file of the cgroup by its controller and name. */
 type ReadCounter = (controller: string, file: string) => string;

@@ -1,10 +1,9 @@
 /** Sums up two samples of a container in the numbers that people read. */
+
 import { sum } from '#lib/collections';
+import { msPerSecond, nsPerUs } from '#lib/time-units';
 import { createTaskUsage, type TaskUsage } from '#proto/gen/shoal';
 import type { ContainerUsage, DeviceCount, MemoryUsage, TrafficCounters } from '../usage.ts';
-
-const msPerSecond = 1_000;
-const nsPerUs = 1_000;
 
 /** As Docker's client: without files that the kernel can drop at once. */
 export function usedBytes({ bytes, details }: MemoryUsage): number {

@@ -1,7 +1,9 @@
 /** Asks nodes how much processor time their tasks use, with one call per node. */
+
 import { isShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Client } from '#lib/rpc/types';
+import { msPerSecond } from '#lib/time-units';
 import { type AgentService, createWatchTaskUsageRequest, type TaskUsage } from '#proto/gen/shoal';
 import type { Task } from '#proto/gen/swarm';
 
@@ -9,7 +11,6 @@ import type { Task } from '#proto/gen/swarm';
 const answerDeadlineMs = 4_000;
 /** A quarter of the calls that a manager can make, so that logs and terminals still work. */
 const callsMax = 256;
-const msPerSecond = 1_000;
 
 export interface CpuMeterDeps {
   /** Undefined if the node takes no calls, such as a Docker Engine. */

@@ -1,5 +1,6 @@
 /** Measures how many requests per second the routes of a service get. */
 
+import { msPerSecond } from '#lib/time-units';
 import type { TrafficSource } from '#proto/model/edge/traffic';
 import { endedOf, sumOf } from '#proto/model/edge/traffic-counts';
 import { growthOf, readingOf, type TrafficReading } from '#proto/model/edge/traffic-growth';
@@ -11,7 +12,6 @@ import { growthOf, readingOf, type TrafficReading } from '#proto/model/edge/traf
 export const windowMs = 20_000;
 /** Timers are late by different amounts. */
 const slackMs = 1_000;
-const msPerSecond = 1_000;
 
 interface Count {
   readonly atMs: number;

@@ -9,6 +9,7 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Client } from '#lib/rpc/types';
 import { withEither } from '#lib/signal';
+import { msPerSecond } from '#lib/time-units';
 import type { Store } from '#manager/state/store/types';
 import {
   type AgentService,
@@ -22,7 +23,6 @@ import { type NodeReports, truncated } from './node-reports.ts';
 import type { Table } from './table.ts';
 import type { Tables } from './tables.ts';
 
-const msPerSecond = 1_000;
 const withinDeadline = `within ${verifyDeadlineMs / msPerSecond} s`;
 const takesNoCalls = 'the node is not connected to the leader, or runs an older shoald';
 

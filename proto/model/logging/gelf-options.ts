@@ -1,5 +1,7 @@
 /** The options of log driver `gelf`. */
+
 import { ShoalError } from '#lib/errors';
+import { msPerSecond } from '#lib/time-units';
 import { parseLogTarget, type TargetOf } from './log-target.ts';
 import { integerOf, invalidOption, type LogOptions } from './option-values.ts';
 
@@ -22,7 +24,6 @@ export interface GelfSettings {
 }
 
 const integerMax = 2 ** 31 - 1;
-const msPerSecond = 1_000;
 
 export function parseGelfOptions(options: LogOptions): GelfSettings {
   const address = options['gelf-address'] ?? '';

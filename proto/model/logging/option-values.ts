@@ -1,6 +1,8 @@
 /** Parses the values of log options. The messages are those of Docker, after the option's name. */
+
 import { ShoalError } from '#lib/errors';
 import { parseDuration } from '#lib/text/duration';
+import { nsPerMs } from '#lib/time-units';
 
 export type LogOptions = Readonly<Record<string, string>>;
 
@@ -52,8 +54,6 @@ export function integerOf(
   if (value >= min && value <= max) return value;
   throw invalidOption(option, `"${text}" is not a number from ${min} to ${max}`);
 }
-
-const nsPerMs = 1e6;
 
 /** Returns undefined for an option that was not given. */
 export function durationMsOf(option: string, options: LogOptions): number | undefined {

@@ -2,6 +2,7 @@
 
 import { parseDuration, plainDuration } from '#lib/text/duration';
 import { nearestWord } from '#lib/text/nearest-word';
+import { nsPerMs } from '#lib/time-units';
 import { plainList } from '../settings/values.ts';
 
 export interface ReleaseStep {
@@ -18,7 +19,6 @@ export const stepsMax = 20;
 /** A longer step is better promoted by hand. */
 const holdMax = '168h';
 const holdMin = '1s';
-const nsPerMs = 1e6;
 
 /** Returns no steps for `none` and the empty text. Throws an error that says what is wrong. */
 export function parseSteps(text: string): readonly ReleaseStep[] {

@@ -1,4 +1,5 @@
 /** Reads and validates the autoscaling settings of a service. */
+import { nanosPerCpu } from '#lib/time-units';
 import type { ServiceSpec } from '#proto/gen/swarm';
 import { forStoredWith, invalidLabel, read } from '../settings/read.ts';
 import { type Labels, settings, topicOf } from '../settings/table.ts';
@@ -32,7 +33,6 @@ export interface ScalePolicy {
   readonly downDelayMs: number;
 }
 
-const nanosPerCpu = 1e9;
 /** A task cannot exceed its limit, so a higher target would leave no room to notice more load. */
 const percentOfLimitMax = 90;
 const { scaleMin, scaleMax, scaleCpu, scaleRequests, scaleQuery, scaleTarget } = settings;

@@ -1,5 +1,7 @@
 /** The types of the values of settings: how each is written and parsed. */
+
 import { parseDuration, plainDuration } from '#lib/text/duration';
+import { nsPerMs } from '#lib/time-units';
 import { nameLengthMax, shortListMax } from '../limits.ts';
 
 export interface ValueType<T> {
@@ -17,7 +19,6 @@ export interface ValueType<T> {
   readonly plain?: (text: string) => string;
 }
 
-const nsPerMs = 1e6;
 const decimal = /^\d{1,15}(\.\d{1,9})?$/;
 const queryLengthMax = 4_096;
 const commandLengthMax = 4_096;

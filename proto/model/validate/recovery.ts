@@ -1,6 +1,8 @@
 /** Refuses `shoal.volumes.away=recover` on a service whose data could never be recovered. */
+
 import { longestGapMs } from '#lib/cron/cron-expression';
 import { durationText } from '#lib/text/units';
+import { nsPerMs } from '#lib/time-units';
 import { type Mount, MountType, type ServiceSpec } from '#proto/gen/swarm';
 import { mountsWithBackups } from '../backups/labels.ts';
 import { backupPolicyOf } from '../backups/policy.ts';
@@ -12,7 +14,6 @@ import { isLocalData } from '../volumes/local-data.ts';
 import { driverOptionsOf } from '../volumes/mounts.ts';
 
 const { volumesAway, volumesShared, lossMax, backupSchedule } = settings;
-const nsPerMs = 1_000_000;
 /** Finding the longest gap of one takes up to 20 ms. */
 const schedulesMax = 4;
 

@@ -1,4 +1,5 @@
 /** Validates a task spec: resources, placement and restart policy. */
+import { nanosPerCpu } from '#lib/time-units';
 import type { Placement, ResourceRequirements, Resources, TaskSpec } from '#proto/gen/swarm';
 import { RestartPolicyRestartCondition } from '#proto/gen/swarm';
 import { parseConstraint } from '../constraint.ts';
@@ -55,8 +56,6 @@ function validateRequirements(path: string, requirements: ResourceRequirements):
     throw invalid(`${path}.MemorySwappiness`, 'memory swappiness must be within -1 and 100');
   }
 }
-
-const nanosPerCpu = 1_000_000_000;
 
 function validateResources(path: string, { nanoCpus, memoryBytes }: Resources): void {
   if (nanoCpus !== 0 && nanoCpus < nanoCpusMin) {

@@ -1,4 +1,5 @@
 /** The release of a service as the API shows it. Docker's API has none of these fields. */
+import { nsPerMs } from '#lib/time-units';
 import {
   type ReleaseFigures,
   type ReleaseVerdict,
@@ -18,8 +19,6 @@ import {
 } from '#proto/model/release/release';
 import { rfc3339 } from '#proto/model/time';
 import { ifSet } from './meta.ts';
-
-const nsPerMs = 1e6;
 
 export const releaseStateTexts = {
   [State.HOLDING]: 'holding',

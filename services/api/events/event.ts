@@ -1,5 +1,7 @@
 /** An event as `docker events` shows it, and the filters that select events. */
+
 import { hasPrefixOf } from '#lib/text/text-lists';
+import { nsPerMs } from '#lib/time-units';
 import { cursorOf } from '#manager/state/events/cursor';
 import type { StoreEvent } from '#proto/gen/swarm';
 import { stackLabel } from '#proto/model/access/roles';
@@ -36,8 +38,6 @@ export interface EventDetails {
   readonly attributes: Readonly<Record<string, string>>;
   readonly scope: 'local' | 'swarm';
 }
-
-const nsPerMs = 1_000_000;
 
 export function stamp(details: EventDetails, nowMs: number): ApiEvent {
   const { type, action, id, attributes, scope } = details;

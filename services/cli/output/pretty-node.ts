@@ -1,10 +1,10 @@
 /** `node inspect --pretty`, with docker's fields and headings. */
+
 import { capitalize, timeText } from '#lib/text/human';
 import { humanMemory } from '#lib/text/memory';
+import { nanosPerCpu } from '#lib/time-units';
 import type { NodeJson } from '#services/api-types/cluster';
 import { block, labelLines, lines, section } from './pretty.ts';
-
-const nanosPerCpu = 1e9;
 
 /** Plugins by type: `Volume: local`. */
 function plugins({ Description }: NodeJson): string {

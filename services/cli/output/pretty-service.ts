@@ -3,6 +3,7 @@
 import { ago } from '#lib/text/human';
 import { humanMemory } from '#lib/text/memory';
 import { durationText } from '#lib/text/units';
+import { nanosPerCpu } from '#lib/time-units';
 import { settings } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
 import { zeroTimeText } from '#proto/model/time';
@@ -11,8 +12,6 @@ import type { ContainerSpecJson, ResourcesJson, UpdateConfigJson } from '#servic
 import { shmPath } from '../../parse/mount.ts';
 import { block, labelLines, lines, section } from './pretty.ts';
 import { prettyFollowing, prettyRelease, prettyRoutes } from './pretty-release.ts';
-
-const nanosPerCpu = 1e9;
 
 function duration(ns: number | undefined): string | undefined {
   return ns === undefined || ns === 0 ? undefined : durationText(ns);

@@ -1,15 +1,15 @@
 /** Connects the trimming of memory to this process. */
+
 import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
 import { tryCall } from '#lib/linux/native';
 import type { Logger } from '#lib/log';
 import { trimAfterWork } from '#lib/memory/trim';
-
-const microsPerMs = 1_000;
+import { usPerMs } from '#lib/time-units';
 
 function cpuMs(): number {
   const { user, system } = process.cpuUsage();
-  return (user + system) / microsPerMs;
+  return (user + system) / usPerMs;
 }
 
 /** Runs until the process exits. */

@@ -1,4 +1,5 @@
 /** Judges a service while its release holds at a step. Pure. */
+import { nsPerMs } from '#lib/time-units';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ReleaseJson } from '#services/api-types/edge';
@@ -13,8 +14,6 @@ import { hasEnded } from './convergence.ts';
 import type { Observation } from './observe.ts';
 import { type Problem, problemIn, standingOf } from './standing.ts';
 import type { Goal, Verdict } from './verdict.ts';
-
-const nsPerMs = 1e6;
 
 function stepKey({ Revision, Step }: Pick<ReleaseJson, 'Revision' | 'Step'>): string {
   return `${Revision}/${Step}`;

@@ -11,6 +11,7 @@ import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import { durationText } from '#lib/text/units';
 import { visible } from '#lib/text/visible';
 import { warningLine } from '#lib/text/warning';
+import { nsPerMs } from '#lib/time-units';
 import { NotYet, until, untilClear } from '#services/client/wait';
 import type { DeployContext } from '../context.ts';
 import { Dependencies } from './dependencies.ts';
@@ -24,7 +25,6 @@ import type { Problem } from './standing.ts';
 import type { Goal, Verdict } from './verdict.ts';
 import { Watch } from './watch.ts';
 
-const nsPerMs = 1e6;
 /** For short requests, and as many for the output of jobs. sshd refuses more than ten new logins. */
 const connectionsMax = 4;
 /** In a longer error about a task, the task's own error gets a line of its own. */

@@ -1,6 +1,7 @@
 /** Judges one service over time: whether it has arrived, cannot arrive, or needs longer. Pure. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { nsPerMs } from '#lib/time-units';
 import { stoppedFirstNote } from '#proto/model/reasons/sentences';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { hasEnded, hasFailed, isJob, mayComplete, rolloutOf } from './convergence.ts';
@@ -21,7 +22,6 @@ import { UnreadyWatch } from './unready.ts';
 import type { Goal, Verdict } from './verdict.ts';
 
 const monitorDefaultMs = 5_000;
-const nsPerMs = 1e6;
 /** The managers may not have acted on a request yet when its tasks are first read. */
 export const deadEndMs = 2_000;
 

@@ -1,11 +1,12 @@
 /** Metrics of every member of a swarm: its session, certificate, tasks and networks. */
 
 import type { AssignedTask } from '#agent/worker/worker';
+import { msPerSecond } from '#lib/time-units';
 import type { ResolverCounters } from '#machine/network/resolver/types';
 import type { NetworkReport } from '#machine/network/table-source';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { taskStates, taskStateText } from '#proto/model/task-state';
-import { type Family, family, msPerSecond, type Value } from '../family.ts';
+import { type Family, family, type Value } from '../family.ts';
 
 export interface AgentState {
   readonly nodeId: string;

@@ -1,7 +1,9 @@
 /** Metrics of the whole cluster. Only the leader serves them, because a follower may be behind. */
+
 import { must } from '#lib/assert';
 import { addCount, sum } from '#lib/collections';
 import { slices } from '#lib/slices';
+import { nsPerSecond } from '#lib/time-units';
 import { listStatusesInTurns } from '#manager/control/service/status';
 import type { ReadTx } from '#manager/state/store/types';
 import {
@@ -20,15 +22,7 @@ import { followStatusOf } from '#proto/model/images/follow';
 import { openRelease } from '#proto/model/release/release';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { isWanted, observedState, taskStates, taskStateText } from '#proto/model/task-state';
-import {
-  enumLabel,
-  type Family,
-  family,
-  type Labels,
-  nsPerSecond,
-  type Sample,
-  type Value,
-} from '../family.ts';
+import { enumLabel, type Family, family, type Labels, type Sample, type Value } from '../family.ts';
 import { serviceLabels } from './labels.ts';
 
 /** Each part takes about a millisecond. */

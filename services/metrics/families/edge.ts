@@ -1,6 +1,8 @@
 /** Metrics of a node that serves routes. Only routes label them, never what a client has sent. */
+
 import type { EdgeFigures, NodeTrafficTotal } from '#agent/edge/types';
-import { type Family, family, msPerSecond, perItem } from '../family.ts';
+import { msPerSecond } from '#lib/time-units';
+import { type Family, family, perItem } from '../family.ts';
 
 /** One reading of the figures, so that the series of a scrape fit together. */
 export interface EdgeState {

@@ -1,8 +1,9 @@
 /** The open problems of the swarm, as `shoal status` lists them. Only the leader has these. */
+import { msPerSecond } from '#lib/time-units';
 import { type Problem, ProblemSeverity } from '#proto/gen/swarm';
 import { severityText, viewerCause } from '#proto/model/problems';
 import { msOfTimestamp } from '#proto/model/time';
-import { type Family, family, msPerSecond } from '../family.ts';
+import { type Family, family } from '../family.ts';
 
 export const problemFamilies: readonly Family<readonly Problem[]>[] = [
   family('shoal_problems', 'The number of open problems.', (problems) =>

@@ -1,8 +1,8 @@
 /** Metrics of the daemon's process, with the names that all Prometheus clients use. */
-import { readdir } from 'node:fs/promises';
-import { type Family, family, msPerSecond } from '../family.ts';
 
-const usPerSecond = 1e6;
+import { readdir } from 'node:fs/promises';
+import { msPerSecond, usPerSecond } from '#lib/time-units';
+import { type Family, family } from '../family.ts';
 
 export interface ProcessState {
   readonly version: string;

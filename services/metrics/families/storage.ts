@@ -1,4 +1,5 @@
 /** Metrics of backups and of the operations on volumes. Only the leader serves them. */
+import { msPerSecond } from '#lib/time-units';
 import { backupCoverage } from '#manager/data/backups/coverage';
 import type { ReadTx } from '#manager/state/store/types';
 import {
@@ -12,7 +13,7 @@ import {
 } from '#proto/gen/swarm';
 import { msOfTimestamp } from '#proto/model/time';
 import { isOpen, volumeOperations } from '#proto/model/volumes/operations';
-import { enumLabel, type Family, family, msPerSecond, perItem, type Sample } from '../family.ts';
+import { enumLabel, type Family, family, perItem, type Sample } from '../family.ts';
 
 export interface StorageState extends Omit<BackupStatus, 'omissions' | 'conditions'> {
   readonly operations: readonly VolumeOperation[];

@@ -1,9 +1,11 @@
 /** What each running task of this node uses, as the kernel counts it. */
+
 import { sum } from '#lib/collections';
+import { nsPerSecond } from '#lib/time-units';
 import { usedBytes } from '#machine/containers/stats/usage-rate';
 import type { ContainerUsage, InterfaceCounters } from '#machine/containers/usage';
 import type { Task } from '#proto/gen/swarm';
-import { type Family, family, nsPerSecond, type Value } from '../family.ts';
+import { type Family, family, type Value } from '../family.ts';
 import type { Measured } from '../task-meter.ts';
 import { serviceLabels } from './labels.ts';
 

@@ -1,10 +1,11 @@
 /** The names and limits of a cluster's streams. */
+
 import type { StreamConfig } from '@nats-io/jetstream';
+import { nsPerMs } from '#lib/time-units';
 import type { StreamKind } from '../broker.ts';
 import { token } from '../messages.ts';
 import { ageMsMaxOf, bytesMaxOf, type NatsSettings } from '../settings.ts';
 
-const nsPerMs = 1_000_000;
 /** How long the server remembers message ids. Its default; it must not exceed the age limit. */
 const duplicateWindowMs = 120_000;
 const unlimitedBytes = -1;

@@ -1,6 +1,8 @@
 /** Stops a group in Docker, and keeps it stopped there. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { settleAll } from '#lib/signal';
+import { nsPerMs } from '#lib/time-units';
 import type { GroupRecord } from '../record.ts';
 import type { Claim } from './claim.ts';
 import { savedSpec, withRunningTasks } from './homes.ts';
@@ -13,7 +15,6 @@ import { hostnameIn, type Member, readMembers } from './view.ts';
 import { forEach, Halt, interruption, retried } from './waiting.ts';
 
 const defaultStopMs = 10_000;
-const nsPerMs = 1e6;
 
 /** The time to wait for a group to stop: its containers may use their whole grace period. */
 export function stopLimitMs(record: GroupRecord, timeoutMs: number): number {

@@ -3,6 +3,7 @@
 import { messageOf } from '#lib/errors';
 import { settleAll } from '#lib/signal';
 import { durationText } from '#lib/text/units';
+import { nsPerMs } from '#lib/time-units';
 import { hasStatus } from '#services/client/api';
 import { NotYet, paces, retrying, type Time, until, type Wait } from '#services/client/wait';
 import type { Systems } from './systems.ts';
@@ -14,7 +15,6 @@ import type { Systems } from './systems.ts';
 const patienceMs = 3_000;
 /** Outlasts the election of a leader, or a node that is away for a few seconds. */
 const retryMs = 10_000;
-const nsPerMs = 1e6;
 
 /** A program that misses its configuration or its database usually ends within this time. */
 export const steadyMs = 3_000;

@@ -6,6 +6,7 @@
 import { durationText } from '#lib/text/units';
 import { visible } from '#lib/text/visible';
 import { warningText } from '#lib/text/warning';
+import { nsPerSecond } from '#lib/time-units';
 import type { RebuildJson, TargetRestoreJson } from '#services/api-types/target-restore';
 import { ApiError } from '#services/client/api';
 import { patient, writeOnce } from '#services/deploy/wait/elections';
@@ -19,8 +20,6 @@ import { load, type RebuildContext } from './load.ts';
 import { dataAgeText, imageName, volumeLine } from './plan-text.ts';
 import { noteSteps } from './restore.ts';
 import { awaitServices, awaitSteady } from './services.ts';
-
-const nsPerSecond = 1e9;
 
 class Run {
   readonly #context: RebuildContext;

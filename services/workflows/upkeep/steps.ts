@@ -3,6 +3,7 @@
 import { messageOf } from '#lib/errors';
 import { Exit } from '#lib/process/exit';
 import { durationText } from '#lib/text/units';
+import { nsPerMs } from '#lib/time-units';
 import type { NodeJson } from '#services/api-types/cluster';
 import { untilClear, type Wait } from '#services/client/wait';
 import { versionOf } from '#services/service-spec/engine-version';
@@ -18,7 +19,6 @@ import {
 } from './plan.ts';
 import type { Member, Upkeep } from './types.ts';
 
-const nsPerMs = 1e6;
 /**
  * A daemon that cannot work mostly ends within seconds. Under a leader that does not tell whether a
  * manager has caught up, this is also its time for that.

@@ -1,13 +1,13 @@
 /** CPU time and memory of the processes on a lab's hosts. */
+
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseStartTicks } from '#lib/process-identity';
+import { nsPerMs, usPerMs } from '#lib/time-units';
 import type { MemoryField } from '../processes/process-usage.ts';
 
 const cgroupRoot = '/sys/fs/cgroup';
-const nsPerMs = 1e6;
 const msPerTick = 10;
-const usPerMs = 1e3;
 const bytesPerKib = 1024;
 
 /** The cgroup of a process in the hierarchy that counts CPU time (v1 or v2). */

@@ -1,4 +1,5 @@
 /** The requests to the Docker API that the measurements need. */
+import { nsPerSecond } from '#lib/time-units';
 import type { NodeJson, TaskJson } from '#services/api-types/cluster';
 import { HttpClient, removersMax } from '../http.ts';
 import { until } from '../until.ts';
@@ -14,7 +15,6 @@ export interface ServiceInit {
 }
 
 export const settleMs = 120_000;
-const nsPerSecond = 1e9;
 const updateParallelism = 5;
 
 /**

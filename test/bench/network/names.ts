@@ -1,7 +1,9 @@
 /** Measures the resolver of a node and, if installed, dnsmasq with the same names. */
+
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { usPerMs } from '#lib/time-units';
 import { resolverPort } from '#machine/network/names';
 import { containerNameserver, resolverAddress } from '#machine/network/resolver/render-dns';
 import type { Children } from '../processes/children.ts';
@@ -14,7 +16,6 @@ import type { Target } from './methods.ts';
 import type { TestBed } from './test-bed.ts';
 
 const inFlight = 32;
-const microsecondsPerMs = 1000;
 const dnsPort = 53;
 const peerPort = resolverPort + 1;
 const peerStartMs = 10_000;
@@ -37,7 +38,7 @@ async function ask(id: string, run: Run, target: Target, pid: number): Promise<V
     [id]: load.perSecond,
     [`${id}P50`]: load.p50Ms,
     [`${id}P99`]: load.p99Ms,
-    [`${id}Cpu`]: ((cpuMs([pid]) - before) * microsecondsPerMs) / load.count,
+    [`${id}Cpu`]: ((cpuMs([pid]) - before) * usPerMs) / load.count,
   };
 }
 

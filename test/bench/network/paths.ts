@@ -1,4 +1,5 @@
 /** Measures paths through the network, each against a baseline without the measured feature. */
+import { usPerMs } from '#lib/time-units';
 import type { Load as LoadResult } from '../processes/load.ts';
 import { far, near } from './cluster-tables.ts';
 import type { Measurement, Run, Values } from './measurement.ts';
@@ -8,7 +9,6 @@ import { edgeAddress, nodeAddresses } from './topology.ts';
 
 /** Enough to keep both ends busy. */
 const connectionsInFlight = 8;
-const microsecondsPerMs = 1000;
 
 /** A path: client, server, and the address that the client uses. */
 interface Way {
@@ -67,8 +67,8 @@ async function connections(id: string, { bed, meter, ms }: Run, wayOf: WayOf): P
   );
   return {
     [id]: result.perSecond,
-    [`${id}Cpu`]: (cpu.totalMs * microsecondsPerMs) / result.count,
-    [`${id}Kernel`]: (cpu.kernelMs * microsecondsPerMs) / result.count,
+    [`${id}Cpu`]: (cpu.totalMs * usPerMs) / result.count,
+    [`${id}Kernel`]: (cpu.kernelMs * usPerMs) / result.count,
   };
 }
 

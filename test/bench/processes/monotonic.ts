@@ -1,9 +1,8 @@
 /**
  * The monotonic clock of the machine. Unlike `performance.now`, it is the same in all processes.
  */
-
-const nanosecondsPerMs = 1e6;
+import { nsPerMs } from '#lib/time-units';
 
 export function monotonicMs(): number {
-  return Number(process.hrtime.bigint()) / nanosecondsPerMs;
+  return Number(process.hrtime.bigint()) / nsPerMs;
 }

@@ -3,6 +3,7 @@
  * of messages. The result is an upper bound for a leader, in entries per second of CPU time
  * including garbage collection.
  */
+import { usPerSecond } from '#lib/time-units';
 import { Consensus } from '#manager/state/raft/consensus/consensus';
 import { noBytes } from '#manager/state/raft/consensus/types';
 import { settingsOf } from '#manager/state/raft/driver/settings';
@@ -12,7 +13,6 @@ import type { LoadOptions } from './methods.ts';
 const voters = [1, 2, 3];
 /** Entries that stay in the log after compaction. */
 const keptEntries = 10_000;
-const microsecondsPerSecond = 1e6;
 
 function createCore(id: number): Consensus {
   const snapshot = { index: 1, term: 1, configuration: { voters, learners: [] }, data: noBytes };
@@ -63,5 +63,5 @@ export function coreEntriesPerCpuSecond({ inFlight, ms }: LoadOptions): number {
   for (const { log } of cores) {
     if (log.applied < leader.log.applied) throw new Error('a core lags behind in a quiet cluster');
   }
-  return (leader.log.applied - first) / ((user + system) / microsecondsPerSecond);
+  return (leader.log.applied - first) / ((user + system) / usPerSecond);
 }

@@ -2,14 +2,15 @@
  * Creates load on etcd with h2load (nghttp2): gRPC over HTTP/2 with a prepared request body, so
  * that the client needs little CPU time and does not limit the result.
  */
+
 import { spawn } from 'node:child_process';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { usPerMs } from '#lib/time-units';
 import type { Children } from '../processes/children.ts';
 import { type Load, loadOf } from '../processes/load.ts';
 
 const graceMs = 30_000;
-const microsecondsPerMs = 1_000;
 
 export interface H2Load {
   /** The URL of the gRPC method. */
@@ -35,7 +36,7 @@ export function latenciesOf(log: string): readonly number[] {
     .map((line) => {
       const [, status, microseconds] = line.split('\t');
       if (status !== '200') throw new Error(`h2load was answered with status ${status}`);
-      return Number(microseconds) / microsecondsPerMs;
+      return Number(microseconds) / usPerMs;
     });
 }
 

@@ -1,5 +1,6 @@
 /** Measures the time without a leader, after a crash and during a transfer of leadership. */
 
+import { msPerSecond } from '#lib/time-units';
 import { monotonicMs } from '../processes/monotonic.ts';
 import { pause } from '../until.ts';
 import type { EtcdGroup, EtcdMember } from './etcd-group.ts';
@@ -9,7 +10,6 @@ import type { MemberProcess, OwnGroup } from './own-group.ts';
 /** More frequent attempts would slow the survivors down. */
 const etcdRetryMs = 20;
 const acceptMs = 60_000;
-const millisecondsPerSecond = 1_000;
 /** Number of transfers per round, of which the median and the maximum are reported. */
 const handoverTries = 5;
 
@@ -60,7 +60,7 @@ export const failover: Measurement = {
     await leader.worker.kill();
     const accepted = await firstAccepted(others(group, leader));
     await group.restart(leader);
-    return { failover: (accepted - began) / millisecondsPerSecond };
+    return { failover: (accepted - began) / msPerSecond };
   },
   peer: async (group) => {
     const leader = await group.settled();
@@ -69,7 +69,7 @@ export const failover: Measurement = {
     await group.kill(leader);
     const accepted = await etcdAccepted(group, survivors);
     group.restart(leader);
-    return { failover: (accepted - began) / millisecondsPerSecond };
+    return { failover: (accepted - began) / msPerSecond };
   },
 };
 

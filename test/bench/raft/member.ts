@@ -2,6 +2,7 @@
  * A Raft member in a child process: the production node with encrypted log, store and mTLS on the
  * real disk, and the operations that the suite calls.
  */
+
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type ELDHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
@@ -14,6 +15,7 @@ import { type Channel, openChannel } from '#lib/rpc/channel';
 import { createClient } from '#lib/rpc/client';
 import { RpcServer } from '#lib/rpc/server';
 import type { Client } from '#lib/rpc/types';
+import { nsPerMs } from '#lib/time-units';
 import { RaftNode } from '#manager/state/raft/node';
 import type { Cipher, StartMode } from '#manager/state/raft/types';
 import { MemoryStore } from '#manager/state/store/store';
@@ -36,7 +38,6 @@ import { fillWithTasks, serviceWriters } from './store-load.ts';
 
 const retryMs = 5;
 const readMs = 10_000;
-const nanosecondsPerMs = 1e6;
 /** The sampling period, which the histogram counts as part of each delay. */
 const lagPeriodMs = 1;
 
@@ -176,7 +177,7 @@ export class Member {
     const histogram = this.#lag;
     if (histogram === undefined) throw new Error('watchLag was not called');
     histogram.disable();
-    const beyond = (ns: number): number => Math.max(0, ns / nanosecondsPerMs - lagPeriodMs);
+    const beyond = (ns: number): number => Math.max(0, ns / nsPerMs - lagPeriodMs);
     return { p99Ms: beyond(histogram.percentile(99)), maxMs: beyond(histogram.max) };
   }
 }

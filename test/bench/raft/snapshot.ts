@@ -1,5 +1,6 @@
 /** Measures memory and event-loop lag of a leader that sends a large snapshot to a new member. */
 
+import { msPerSecond } from '#lib/time-units';
 import { largestMB } from '../processes/process-usage.ts';
 import { pause, until } from '../until.ts';
 import type { Measurement, Values } from './measurement.ts';
@@ -13,7 +14,6 @@ const inFlight = 256;
 const calmMs = 1_000;
 const deadlineMs = 60_000;
 const pollMs = 20;
-const millisecondsPerSecond = 1_000;
 
 /** Fills the store and waits until the leader has a snapshot and a compacted log. */
 async function prepare(group: OwnGroup): Promise<void> {
@@ -47,7 +47,7 @@ async function withNewMember(group: OwnGroup): Promise<Values> {
     await until({ what: 'the new member has caught up', deadlineMs, periodMs: pollMs }, async () =>
       (await member.worker.call('status')).applied >= applied ? true : undefined,
     );
-    const seconds = (performance.now() - began) / millisecondsPerSecond;
+    const seconds = (performance.now() - began) / msPerSecond;
     const busy = await worker.call('lag');
     await worker.call('removeMember', raftId);
     return {

@@ -1,9 +1,11 @@
 /** The clients that watch the cluster while it is measured, and how long they wait. */
+
 import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
 import { createInterface } from 'node:readline';
 import { finished } from 'node:stream/promises';
 import { sleep, systemClock } from '#lib/clock';
+import { nsPerMs } from '#lib/time-units';
 import type { OverviewMessage } from '#services/dashboard/overview';
 import { SampleCollector } from '../../measure/sample-collector.ts';
 import type { LargeCluster } from './large-cluster.ts';
@@ -11,7 +13,6 @@ import type { LargeCluster } from './large-cluster.ts';
 /** The usual period of Prometheus and of Traefik. */
 const listPeriodMs = 15_000;
 const inspectPeriodMs = 100;
-const nsPerMs = 1e6;
 
 export class Observers {
   readonly #cluster: LargeCluster;

@@ -3,8 +3,10 @@
  * decisions alone and for the scheduler with a store: from committed tasks to committed
  * assignments, including the encoding of log entries.
  */
+
 import { systemClock } from '#lib/clock';
 import { nullLogger } from '#lib/log';
+import { usPerSecond } from '#lib/time-units';
 import type { MemoryStore } from '#manager/state/store/store';
 import { createTestStore } from '#manager/state/store/testing/test-store';
 import { NodeSet } from '#manager/tasks/scheduler/node-set';
@@ -51,7 +53,6 @@ interface Load {
 
 /** Objects per transaction when filling the store. */
 const fillBatch = 500;
-const microsecondsPerSecond = 1e6;
 
 function makeLoad(nodes: number, tasks: number, makeTask: (index: number) => Task): Load {
   return {
@@ -62,7 +63,7 @@ function makeLoad(nodes: number, tasks: number, makeTask: (index: number) => Tas
 
 function cpuSecondsSince(before: NodeJS.CpuUsage): number {
   const { user, system } = process.cpuUsage(before);
-  return (user + system) / microsecondsPerSecond;
+  return (user + system) / usPerSecond;
 }
 
 function planOnly({ nodes, tasks }: Load): number {

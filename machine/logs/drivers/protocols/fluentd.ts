@@ -2,8 +2,10 @@
  * Fluentd's forward protocol, version 1, in MessagePack. A batch of lines is one message in "forward
  * mode", which the server can acknowledge.
  */
+
 import { isUtf8 } from 'node:buffer';
 import { decodeMulti, ExtData, encode } from '@msgpack/msgpack';
+import { msPerSecond, nsPerMs } from '#lib/time-units';
 import type { PartialLine, SentLine } from '../types.ts';
 
 export interface FluentdSource {
@@ -15,8 +17,6 @@ export interface FluentdSource {
   readonly hasNanoseconds: boolean;
 }
 
-const msPerSecond = 1_000;
-const nsPerMs = 1_000_000;
 /** The extension type of a time with nanoseconds. */
 const eventTimeType = 0;
 const eventTimeBytes = 8;

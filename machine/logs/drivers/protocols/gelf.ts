@@ -1,5 +1,7 @@
 /** Messages in the Graylog Extended Log Format, version 1.1. */
+
 import { deflateSync, gzipSync } from 'node:zlib';
+import { msPerSecond } from '#lib/time-units';
 import type { GelfSettings } from '#proto/model/logging/gelf-options';
 import type { SentLine } from '../types.ts';
 
@@ -8,7 +10,6 @@ export type GelfFields = Readonly<Record<string, string>>;
 
 /** The levels of syslog. */
 const levels = { stdout: 6, stderr: 3 } as const;
-const msPerSecond = 1_000;
 
 export function gelfMessage(line: SentLine, host: string, fields: GelfFields): Buffer {
   const message = {

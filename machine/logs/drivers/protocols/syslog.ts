@@ -2,6 +2,7 @@
  * Messages for syslog servers, in the formats of Docker: that of local messages, RFC 3164, and RFC
  * 5424 with the tag as application name and message id.
  */
+import { nsPerUs } from '#lib/time-units';
 import type { LogTarget } from '#proto/model/logging/log-target';
 import type { SyslogFormat } from '#proto/model/logging/syslog-options';
 import type { SentLine } from '../types.ts';
@@ -17,7 +18,6 @@ export interface SyslogSource {
 
 const severities = { stdout: 6, stderr: 3 } as const;
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
-const nsPerUs = 1_000;
 
 /** `Jan  2 15:04:05` in the node's time zone. */
 function localTime(timeMs: number): string {

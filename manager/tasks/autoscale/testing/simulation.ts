@@ -3,15 +3,16 @@
  * start, burn processor time while they boot, share the load unevenly and cannot exceed one processor.
  * Load that finds no capacity is lost.
  */
+
 import { must } from '#lib/assert';
 import { type Random, seededRandom } from '#lib/random';
+import { nanosPerCpu } from '#lib/time-units';
 import { Annotations, ServiceSpec } from '#proto/gen/swarm';
 import { parseScalePolicy, type ScalePolicy } from '#proto/model/scaling/scale-policy';
 import { settings } from '#proto/model/settings/table';
 import { type Damping, decide, defaultDamping, newTrend, periodMs } from '../damping.ts';
 import { type CpuSample, cpuDemand } from '../demand.ts';
 
-const nanosPerCpu = 1e9;
 const durationS = 3_600;
 const periodS = periodMs / 1_000;
 const target = { percent: 70, baseNanoCpus: nanosPerCpu, limitNanoCpus: nanosPerCpu };

@@ -2,8 +2,10 @@
  * The plan of a service while a canary runs beside its stable tasks: keeps both sides filled, gives
  * the canary the share of the step once its tasks are ready, and passes the step when that is due.
  */
+
 import { must } from '#lib/assert';
 import { durationText } from '#lib/text/units';
+import { nsPerMs } from '#lib/time-units';
 import {
   type ReleaseStatus,
   ReleaseStatusState,
@@ -22,8 +24,6 @@ import type { Draft } from '../draft.ts';
 import { progressDeadlineMs } from '../update/progress.ts';
 import { waitFor, waitingPatch } from '../update/status.ts';
 import { canarySide, keepCanaries, keepStable, removeLeftovers, stableSide } from './sides.ts';
-
-const nsPerMs = 1e6;
 
 export function holdRelease(draft: Draft): void {
   const { service, info } = draft;

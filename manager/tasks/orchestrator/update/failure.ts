@@ -4,6 +4,7 @@
  */
 
 import { durationText } from '#lib/text/units';
+import { nsPerMs } from '#lib/time-units';
 import { type Task, TaskState } from '#proto/gen/swarm';
 import { isUnready, readyTimeoutMsOf, runsReady } from '#proto/model/ready';
 import type { EffectiveUpdateConfig } from '#proto/model/spec-defaults';
@@ -15,8 +16,6 @@ import { createdAtMs, hasEnded, isActive, reportedAtMs } from '../task.ts';
 import { isDirty } from './dirty.ts';
 import { attemptsOf, progressDeadlineMs } from './progress.ts';
 import type { Failure } from './status.ts';
-
-const nsPerMs = 1e6;
 
 export interface Assessment {
   /** One failure for each failed slot. */

@@ -1,10 +1,10 @@
 /** The node must have enough unreserved resources for the task. */
+import { nanosPerCpu } from '#lib/time-units';
 import type { Resources, Task } from '#proto/gen/swarm';
 import { missingNamed } from '../generic-resources.ts';
 import { genericAmounts, type NodeInfo, reservationsOf } from '../node-info.ts';
 import { countNodes, type Filter } from './filter.ts';
 
-const nanosPerCpu = 1_000_000_000;
 const bytesPerMiB = 1024 * 1024;
 
 /** An amount of one resource that the task reserves. */

@@ -1,6 +1,7 @@
 /** Converts the body of `POST /containers/create` to a request to the agent. */
 
 import { ShoalError } from '#lib/errors';
+import { msPerSecond } from '#lib/time-units';
 import {
   builtInDefaults,
   defaultSeccompProfile,
@@ -33,7 +34,6 @@ import { securityOf } from './security.ts';
 import { refuseUnsupported } from './unsupported.ts';
 
 const texts = list(text);
-const msPerSecond = 1_000;
 
 /** A command: a list of words, or a single word. */
 const command: Codec<readonly string[]> = {

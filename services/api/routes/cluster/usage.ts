@@ -1,7 +1,9 @@
 /** The last day of a node or a service, from the histories that nodes keep. */
+
 import { sum } from '#lib/collections';
 import { isShoalError } from '#lib/errors';
 import { mapInBatches } from '#lib/slices';
+import { msPerSecond } from '#lib/time-units';
 import type { ReadUsageHistoryRequest, ReadUsageHistoryResponse } from '#proto/gen/shoal';
 import { type Node, NodeStatusState } from '#proto/gen/swarm';
 import { stepMs, stepOf, stepsPerDay } from '#proto/model/usage-history';
@@ -20,7 +22,6 @@ import { resolveNode, resolveService } from './resolve.ts';
 
 /** A node answers from memory, and a page waits for the slowest one. */
 const answerDeadlineMs = 3_000;
-const msPerSecond = 1_000;
 /** Nodes keep floats, whose further digits mean nothing. */
 const digits = 6;
 

@@ -3,6 +3,7 @@
 import type { Command } from 'commander';
 import { sum } from '#lib/collections';
 import { shortId } from '#lib/text/human';
+import { msPerSecond } from '#lib/time-units';
 import type { ContainerStatsJson } from '#services/api-types/node';
 import type { UsageJson } from '#services/api-types/tasks';
 import { path } from '#services/client/api';
@@ -14,8 +15,6 @@ import { forEachName } from '../each.ts';
 import { addHostFlags, changeableFlags, hostFieldsOf } from './host-flags.ts';
 import { parseRestart } from './request.ts';
 import { clearScreen, usageHeads, usageRow } from './usage-table.ts';
-
-const msPerSecond = 1_000;
 
 /** Undefined while the container does not run. */
 function usageOf(stats: ContainerStatsJson): UsageJson | undefined {

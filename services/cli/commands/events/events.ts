@@ -5,6 +5,7 @@ import { formatFunctions, show } from '#lib/template/functions';
 import { parseTemplate } from '#lib/template/parse';
 import { renderTemplate } from '#lib/template/template';
 import { visible } from '#lib/text/visible';
+import { nsPerMs, nsPerSecond } from '#lib/time-units';
 import type { EventJson } from '#services/api-types/cluster';
 import { filtersParameter } from '#services/client/api';
 import { parseTimestamp } from '../../../parse/timestamp.ts';
@@ -13,9 +14,6 @@ import type { Context } from '../../context.ts';
 import { archivedEvents } from './archived.ts';
 import { followEvents } from './follow.ts';
 
-const nsPerMs = 1_000_000n;
-const nsPerSecond = 1_000_000_000n;
-
 /** Reads the nanoseconds from the text: a JavaScript number would lose the last digits. */
 function nanosOf(line: string): bigint {
   return BigInt(/"timeNano"\s*:\s*(\d+)/.exec(line)?.[1] ?? '0');
@@ -23,9 +21,9 @@ function nanosOf(line: string): bigint {
 
 /** `offsetMinutes` is the offset of the user's time zone from UTC. */
 export function timeText(nanos: bigint, offsetMinutes: number): string {
-  const localMs = Number(nanos / nsPerMs) + offsetMinutes * 60_000;
+  const localMs = Number(nanos / BigInt(nsPerMs)) + offsetMinutes * 60_000;
   const seconds = new Date(localMs).toISOString().slice(0, 19);
-  const fraction = String(nanos % nsPerSecond).padStart(9, '0');
+  const fraction = String(nanos % BigInt(nsPerSecond)).padStart(9, '0');
   if (offsetMinutes === 0) return `${seconds}.${fraction}Z`;
   const total = Math.abs(offsetMinutes);
   const two = (value: number): string => String(value).padStart(2, '0');

@@ -2,6 +2,7 @@
 
 import { messageOf } from '#lib/errors';
 import { withInterrupt } from '#lib/process/exit';
+import { nsPerMs } from '#lib/time-units';
 import type { TaskJson } from '#services/api-types/cluster';
 import { path } from '#services/client/api';
 import { NotYet, until } from '#services/client/wait';
@@ -17,7 +18,6 @@ import { readFollowed } from './followed.ts';
 
 /** Beyond their grace period. Tasks on a node that is down may never be reported as ended. */
 const stopMsMax = 15 * 60_000;
-const nsPerMs = 1e6;
 const endedStates = new Set(['complete', 'shutdown', 'failed', 'rejected', 'remove', 'orphaned']);
 
 async function tasksEnded(context: Context, stack: string): Promise<undefined | NotYet> {
