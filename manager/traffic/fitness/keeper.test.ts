@@ -2,7 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { EdgePorts } from '#proto/gen/shoal';
-import { NetworkAttachment, Service, Task, TaskState, TaskStatus } from '#proto/gen/swarm';
+import {
+  NetworkAttachment,
+  NodeStatusState,
+  Service,
+  Task,
+  TaskState,
+  TaskStatus,
+} from '#proto/gen/swarm';
 import { nodeCondition } from '#proto/model/node/conditions';
 import { Scene } from './testing/scene.ts';
 
@@ -159,11 +166,20 @@ test("fitness: the leader's disk is slow → it hands over only to managers that
 
 test('lead: Raft reaches the managers, but no node has a session → handed to the next one, not at once', async (t) => {
   const scene = await Scene.start(t);
-  await scene.setDown('b');
-  await scene.after(60);
-  await scene.setDown('c');
+  for (const id of 'bc') await scene.endSession(id, NodeStatusState.UNKNOWN);
   await scene.after(7);
   assert.deepEqual(scene.successors, []);
   await scene.after(10);
   assert.deepEqual(scene.successors, ['b']);
+});
+
+test('lead: Raft reaches one manager that has no session → handed to that one, later', async (t) => {
+  const scene = await Scene.start(t);
+  await scene.setDown('c');
+  await scene.after(70);
+  scene.reachByRaft('c');
+  await scene.after(27);
+  assert.deepEqual(scene.successors, []);
+  await scene.after(10);
+  assert.deepEqual(scene.successors, ['c']);
 });

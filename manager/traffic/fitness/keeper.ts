@@ -18,13 +18,22 @@ import { deepEqual } from '#proto/model/equal';
 import type { Sights } from '../network-tables/sight.ts';
 import { judgeFitness } from './judge.ts';
 import { lookMs, type Streaks } from './streaks.ts';
-import { type Handover, handoverOf, heirOfUndialled, leadsWithSlowDisk } from './successor.ts';
+import {
+  type Handover,
+  handoverOf,
+  hasOnlyOwnSession,
+  heirOfUndialled,
+  lacksManager,
+  leadsWithSlowDisk,
+} from './successor.ts';
 
 /** The swarm takes no writes during a handover, so one that has failed is not repeated at once. */
 const handoverPauseMs = 30_000;
 
 /** Longer than nodes need to find a new leader, and shorter than it waits for those whose machines are up. */
 const undialledMs = 10_000;
+/** While other nodes have sessions, the manager without one may just be starting. */
+const partlyUndialledMs = 30_000;
 
 const fit = NodeFitness.create();
 
@@ -63,7 +72,7 @@ export class FitnessKeeper extends ReconcileLoop {
     } finally {
       await pause(clock, lookMs, signal);
     }
-    const isWatching = this.#streaks.size > 0 || this.#undialledSinceMs !== undefined;
+    const isWatching = this.#streaks.size > 0 || lacksManager(store.view, raft.status());
     if (isWatching || leadsWithSlowDisk(store.view, raft.status())) this.wake();
     return clock.now() + fullReconcilePeriodMs;
   }
@@ -101,8 +110,8 @@ export class FitnessKeeper extends ReconcileLoop {
     const to = heirOfUndialled(store.view, sights, raft.status());
     const sinceMs = this.#undialledSinceMs ?? clock.monotonic();
     this.#undialledSinceMs = to && sinceMs;
-    return to && clock.monotonic() - sinceMs >= undialledMs
-      ? { to, cause: 'broken-link' }
-      : undefined;
+    if (to === undefined) return undefined;
+    const waitMs = hasOnlyOwnSession(store.view, raft.status()) ? undialledMs : partlyUndialledMs;
+    return clock.monotonic() - sinceMs >= waitMs ? { to, cause: 'broken-link' } : undefined;
   }
 }

@@ -23,9 +23,9 @@ export function leadsWithSlowDisk(view: ReadTx, status: Status): boolean {
 }
 
 /**
- * The manager to try next if no other node gets a session with this leader, although Raft reaches that
- * manager. Raft needs only one end of a link to dial, but the nodes must dial the leader. Nothing tells
- * which manager they can dial, so the managers take turns.
+ * The manager to try next if Raft reaches it, but it gets no session with this leader. Raft needs only
+ * one end of a link to dial, but the nodes must dial the leader. Nothing tells which manager they can
+ * dial, so the managers take turns.
  */
 export function heirOfUndialled(
   view: ReadTx,
@@ -33,11 +33,22 @@ export function heirOfUndialled(
   status: Status,
 ): MemberStatus | undefined {
   const ownId = ownIdOf(status);
-  const voters = status.members.filter(({ learner, reachable }) => reachable && !learner);
-  const others = voters.filter(({ nodeId }) => nodeId !== ownId);
-  const heir = others.find(({ raftId }) => raftId > status.raftId) ?? others[0];
-  if (!heir || isReady(view.node.get(heir.nodeId)) || !sights.sightOf(ownId)) return undefined;
-  return view.node.all().every((node) => node.id === ownId || !isReady(node)) ? heir : undefined;
+  if (!sights.sightOf(ownId)) return undefined;
+  const heirs = status.members.filter(
+    ({ nodeId, learner, reachable }) =>
+      reachable && !learner && nodeId !== ownId && !isReady(view.node.get(nodeId)),
+  );
+  return heirs.find(({ raftId }) => raftId > status.raftId) ?? heirs[0];
+}
+
+/** Nothing announces that Raft reaches such a manager again. */
+export function lacksManager(view: ReadTx, { members }: Status): boolean {
+  return members.some(({ nodeId }) => !isReady(view.node.get(nodeId)));
+}
+
+export function hasOnlyOwnSession(view: ReadTx, status: Status): boolean {
+  const ownId = ownIdOf(status);
+  return view.node.all().every((node) => node.id === ownId || !isReady(node));
 }
 
 /**

@@ -35,6 +35,7 @@ export class Scene implements Sights {
   readonly successors: string[] = [];
   /** Whether the other managers store entries much faster than the leader. */
   isOutrun = false;
+  readonly #unreachable = new Set<string>();
   readonly #ids: readonly string[];
   readonly #reports = new Map<string, Partial<ReportTablesRequest>>();
   #keeper: FitnessKeeper | undefined;
@@ -73,12 +74,11 @@ export class Scene implements Sights {
       raftId,
       address: '',
       learner: false,
-      reachable: true,
     }));
     const raft = {
       status: (): RaftStatus => ({
         ...statusBeforeStart('running', undefined),
-        members,
+        members: members.map((one) => ({ ...one, reachable: !this.#unreachable.has(one.nodeId) })),
         isOutrun: this.isOutrun,
       }),
       transferLeadership: async (to = 0): Promise<void> => {
@@ -129,7 +129,18 @@ export class Scene implements Sights {
   }
 
   setDown(id: string): Promise<unknown> {
-    const status = NodeStatus.create({ state: NodeStatusState.DOWN });
+    this.#unreachable.add(id);
+    return this.endSession(id, NodeStatusState.DOWN);
+  }
+
+  /** The node's daemon is back, but gets no session. */
+  reachByRaft(id: string): void {
+    this.#unreachable.delete(id);
+  }
+
+  /** Raft still reaches the node. */
+  endSession(id: string, state: NodeStatusState): Promise<unknown> {
+    const status = NodeStatus.create({ state });
     return this.store.update((tx) => tx.update('node', { ...this.#node(id), status }));
   }
 
