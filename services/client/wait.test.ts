@@ -70,3 +70,12 @@ test('retrying: errors → only temporary ones are repeated, and the last one is
   assert.equal(await outcomeOf(['a', 'final']), 'final');
   assert.equal(await outcomeOf([exit]), exit);
 });
+
+test('retrying: the call is the look of a longer wait → its limit counts only errors', async () => {
+  const time = fakeTime();
+  const retry = { limitMs: 2_000, pace: 'slow', isTemporary: () => true } as const;
+  const look = async (): Promise<string | NotYet> =>
+    time.nowMs() < 9_000 ? new NotYet('busy') : 'done';
+  const wait = { limitMs: Infinity, pace: 'slow' } as const;
+  assert.equal(await until(time, wait, () => retrying(time, retry, look)), 'done');
+});

@@ -122,18 +122,20 @@ export interface Retry extends Omit<Wait<never>, 'atLimit' | 'holdMs'> {
 }
 
 /** Repeats a call while it fails for a temporary reason. At the limit, it throws the last error. */
-export function retrying<T>(time: Time, retry: Retry, call: () => Promise<T>): Promise<T> {
+export async function retrying<T>(time: Time, retry: Retry, call: () => Promise<T>): Promise<T> {
   let last: unknown;
   const atLimit = (): never => {
     throw retry.lastError?.(last) ?? last;
   };
-  return until<T>(time, { ...retry, atLimit }, async () => {
+  const { result } = await until<{ result: T }>(time, { ...retry, atLimit }, async () => {
     try {
-      return await call();
+      // The call may be a look, whose `NotYet` is for another wait.
+      return { result: await call() };
     } catch (error) {
       if (error instanceof Exit || !retry.isTemporary(error)) throw error;
       last = error;
       return new NotYet(messageOf(error));
     }
   });
+  return result;
 }
