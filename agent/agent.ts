@@ -439,7 +439,6 @@ export class Agent {
         ...this.edge.confirm(this.#parts?.networks.report()),
         hearsVrrp: this.#floating.hearsVrrp,
       }),
-      verify: async () => this.networks?.verifyForManager(),
     });
   }
 

@@ -38,6 +38,7 @@ import {
   TaskSpec,
   TaskState,
 } from '#proto/gen/swarm';
+import { ownLevel } from '#proto/model/levels/table';
 import { newUnlockKey } from '#proto/model/unlock-key';
 import { createControl } from './control/control.ts';
 import { createTestStore } from './state/store/testing/test-store.ts';
@@ -108,7 +109,7 @@ describe('cluster networks', () => {
     const { clock, store, control, handlers, stop } = setUp();
     const me = contextOf('m1');
     const status = NodeStatus.create({ state: NodeStatusState.READY, addr: '10.77.0.11' });
-    const description = NodeDescription.create({ networkTables: true });
+    const description = NodeDescription.create({ level: ownLevel });
     await store.update((tx) => tx.create('node', Node.create({ id: 'm1', status, description })));
     await clock.advanceAsync(0);
     const messages: TablesMessage[] = [];

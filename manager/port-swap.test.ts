@@ -20,6 +20,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { ownLevel } from '#proto/model/levels/table';
 import { observedState } from '#proto/model/task-state';
 import { createTestStore } from './state/store/testing/test-store.ts';
 import type { WriteTx } from './state/store/types.ts';
@@ -76,7 +77,7 @@ test('stop-first: two services exchange their host ports → both updates comple
   };
   const before = await change((tx) => {
     const status = NodeStatus.create({ state: NodeStatusState.READY });
-    const description = NodeDescription.create({ networkTables: true });
+    const description = NodeDescription.create({ level: ownLevel });
     tx.create('node', Node.create({ id: 'n', status, description }));
     publish(tx, 'a', 8001);
     publish(tx, 'b', 8002);

@@ -20,6 +20,7 @@ import {
   ServiceSpec,
   TaskState,
 } from '#proto/gen/swarm';
+import { ownLevel } from '#proto/model/levels/table';
 import { createHeldStore } from './state/store/testing/test-store.ts';
 import type { Store } from './state/store/types.ts';
 import { Allocator } from './tasks/allocator/allocator.ts';
@@ -40,7 +41,7 @@ async function setUp(t: TestContext) {
     while (proposer.commit() > 0);
   };
   const status = NodeStatus.create({ state: NodeStatusState.READY });
-  const description = NodeDescription.create({ networkTables: true });
+  const description = NodeDescription.create({ level: ownLevel });
   void store.update((tx) => tx.create('node', Node.create({ id: 'n', status, description })));
   for (const loop of loops) loop.start();
   await commitAll();

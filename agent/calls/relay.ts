@@ -79,8 +79,6 @@ export class Relay<S extends Service> extends ReconcileLoop {
       throw new ShoalError('unavailable', 'the manager ended the stream of calls');
     } catch (error) {
       if (signal.aborted) return clock.now();
-      // An older manager, which makes no calls. The next leader may be newer.
-      if (isShoalError(error, 'unimplemented')) return clock.now() + idlePeriodMs;
       throw error;
     }
   }

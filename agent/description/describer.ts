@@ -95,7 +95,7 @@ export class Describer extends ReconcileLoop {
     const drivers = this.#deps.pluginVolumes?.driverNames() ?? [];
     const description = withVolumePlugins(this.#deps.describe(), drivers);
     const conditions = this.#deps.conditions?.all ?? [];
-    // A manager of version 0.2.0 drops `conditions`, but shows `lacks`.
+    // The API shows the conditions in `Lacks` and in the node's message, too.
     const lacks = [...conditions.map(({ message }) => message), ...description.lacks];
     const { operationIds } = this.#volumes;
     const volumeSupport = createVolumeSupport({ ...this.#deps.volumeWork.versions, operationIds });

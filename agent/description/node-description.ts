@@ -17,11 +17,11 @@ import {
   createResources,
   NodeDescription as NodeDescriptionType,
 } from '#proto/gen/swarm';
-import { ownLevelFields } from '#proto/model/levels/wire';
+import { ownLevel } from '#proto/model/levels/table';
 import { logDrivers } from '#proto/model/logging/log-driver';
 import { macvlanPlugin } from '#proto/model/network';
-import { findingOf } from '#proto/model/node/conditions';
-import { type Lack, messagesOf } from '#proto/model/reasons/lacks';
+import { describeLacks } from '#proto/model/node/conditions';
+import type { Lack } from '#proto/model/reasons/lacks';
 import { encryptionPlugin } from '#proto/model/wireguard';
 
 export interface MachineResources {
@@ -91,9 +91,9 @@ export function describeNode(
   ];
   return createNodeDescription({
     ...network,
-    lacks: messagesOf(network.lacks),
-    lackCodes: network.lacks.map(findingOf),
-    ...ownLevelFields,
+    ...describeLacks(network.lacks),
+    level: ownLevel,
+    networkTables: true,
     hostname: machine.hostname,
     platform: createPlatform({ architecture: machine.machine, os: machine.os }),
     resources: createResources({

@@ -46,7 +46,7 @@ export class ImageCopier {
   }
 
   /**
-   * Undefined if no node has the image, or if the leader is too old or does not answer. Asks again
+   * Undefined if no node has the image, or if the leader does not answer. Asks again
    * for up to `waitMs` while a node is silent but not down.
    */
   async locate(

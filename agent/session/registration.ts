@@ -105,7 +105,7 @@ export class Registration {
       const startedIds = runningIds === undefined ? (this.#deps.startedTasks?.() ?? []) : [];
       const opened = await this.#openSession({
         running: runningIds && { ids: runningIds },
-        startingTaskIds: [...startingIds, ...startedIds],
+        startingTaskIds: startingIds,
         startedTaskIds: startedIds,
       });
       onRegistered();

@@ -47,7 +47,7 @@ test('session: a task is starting → the registration names it', () =>
 
 test('session: the runtime does not list its containers → the registration also names started tasks', () =>
   withSession(['m1'], async ({ last }) => {
-    assert.deepEqual(last().startingTaskIds, ['t1', 't2']);
+    assert.deepEqual(last().startingTaskIds, ['t1']);
     assert.deepEqual(last().startedTaskIds, ['t2']);
   }));
 

@@ -7,29 +7,25 @@ import { ReportSender } from './report-sender.ts';
 
 const report = ReportTablesRequest.create;
 
-async function requestsFor(
-  acceptsVersionsOnly: boolean,
-  ...reports: ReportTablesRequest[]
-): Promise<ReportTablesRequest[]> {
+async function requestsFor(...reports: ReportTablesRequest[]): Promise<ReportTablesRequest[]> {
   const requests: ReportTablesRequest[] = [];
   const sender = new ReportSender({
     report: async (request) => {
       requests.push(request);
-      return { acceptsVersionsOnly };
+      return {};
     },
   });
   for (const each of reports) await sender.send(each, {});
   return requests;
 }
 
-test('report sender: a new version → only that is sent, unless the leader is older', async () => {
+test('report sender: a new version → only that is sent', async () => {
   const first = report({ applied: { a: 1, b: 1 }, silentNodes: ['n3'] });
   const second = { ...first, applied: { a: 1, b: 2 } };
-  assert.deepEqual(await requestsFor(true, first, first, second), [
+  assert.deepEqual(await requestsFor(first, first, second), [
     first,
     report({ applied: { b: 2 }, versionsOnly: true }),
   ]);
-  assert.deepEqual(await requestsFor(false, first, second), [first, second]);
 });
 
 test('report sender: any reports, lost requests and answers → after a success the leader has it all', async () => {
@@ -46,7 +42,7 @@ test('report sender: any reports, lost requests and answers → after a success 
         const merged = { ...known, applied: { ...known.applied, ...request.applied } };
         if (lost !== 'request') known = request.versionsOnly ? merged : request;
         if (lost !== 'nothing') throw new Error('lost');
-        return { acceptsVersionsOnly: true };
+        return {};
       },
     });
     for (const { applied, silentNodes, ...rest } of steps) {

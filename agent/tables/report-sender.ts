@@ -23,7 +23,6 @@ export class ReportSender {
   readonly #client: Reporting;
   /** What the leader has. Unknown after a failure, because the report may have arrived. */
   #confirmed: ReportTablesRequest | undefined;
-  #mayShorten = false;
 
   constructor(client: Reporting) {
     this.#client = client;
@@ -34,8 +33,7 @@ export class ReportSender {
     const before = this.#confirmed;
     if (deepEqual(before, report)) return;
     this.#confirmed = undefined;
-    const request = before !== undefined && this.#mayShorten ? shortened(before, report) : report;
-    this.#mayShorten = (await this.#client.report(request, options)).acceptsVersionsOnly;
+    await this.#client.report(before === undefined ? report : shortened(before, report), options);
     this.#confirmed = report;
   }
 }

@@ -29,7 +29,6 @@ class Bench {
   readonly disk = new MemoryDisk({ delay: () => this.diskDelay });
   leader: string | undefined = 'm1:2377';
   version = 0;
-  readonly check = Promise.withResolvers<void>();
   readonly tables: NodeTables;
 
   constructor() {
@@ -56,7 +55,6 @@ class Bench {
           silentNodes: [],
           verifications: new Map(),
         }),
-        verify: () => this.check.promise,
       },
     );
   }
@@ -169,21 +167,6 @@ test('node tables: many changes at once → one report; no difference → none',
     bench.tables.reportChanged();
     await bench.clock.advanceAsync(1_000);
     assert.equal(bench.manager.reports.length, 2);
-  }));
-
-test('node tables: an older leader requests a verification → reported once the check is done', () =>
-  withBench(async (bench) => {
-    const { manager, tables } = bench;
-    await bench.until('opened', () => manager.streams.length === 1);
-    manager.pushTables(table);
-    await bench.until('reported', () => manager.reports.length === 1);
-    manager.push({ verify: 5 });
-    manager.pushTables({ ...table, version: 2 });
-    await bench.until('the next table', () => tables.table('n1')?.version === 2);
-    await bench.clock.advanceAsync(1_000);
-    assert.equal(manager.reports.at(-1)?.verified, 0);
-    bench.check.resolve();
-    await bench.until('answered', () => manager.reports.at(-1)?.verified === 5);
   }));
 
 test('node tables: a report is refused → sent again', () =>

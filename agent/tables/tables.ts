@@ -66,8 +66,6 @@ export interface NodeTablesDeps {
   describe(): Omit<WatchTablesRequest, 'known' | 'digests'>;
   /** What the kernel has applied; called for each report. */
   report(): NetworkReport;
-  /** Compares the kernel with the tables now; `report` has the result afterwards. */
-  verify(): Promise<unknown>;
 }
 
 function hasProtections({ tables, changes }: TablesMessage): boolean {
@@ -100,8 +98,6 @@ export class NodeTables implements TableSource {
   #endStream = new AbortController();
   /** When the last stream with a message ended, on the monotonic clock. */
   #disconnectedAtMs = Number.NEGATIVE_INFINITY;
-  /** The last `TablesMessage.verify` that was carried out. */
-  #verified = 0;
   /** Initially equal to `#tables`: a stop before the start must not save empty tables. */
   #saved: Tables | undefined = this.#tables;
   /**
@@ -318,7 +314,6 @@ export class NodeTables implements TableSource {
     if (message.tables.length + message.gone.length > 0) this.#requireSave();
     if (result.changed.length > 0) this.#saving.wake();
     if (result.changed.length > 0 || message.drained.length > 0) this.#notify(result.changed);
-    if (message.verify > 0) void this.#verifyForOlderLeader(message.verify);
   }
 
   /** The tasks of a node drain while it is down. If they serve again, they must drain again. */
@@ -330,17 +325,6 @@ export class NodeTables implements TableSource {
     ];
     for (const { taskId, state } of rows.flat()) {
       if (state !== EndpointState.ENDPOINT_DRAINING) this.#drained.delete(taskId);
-    }
-  }
-
-  /** Leaders of version 0.1.0 have no relay: they ask on the stream and wait for a report. */
-  async #verifyForOlderLeader(request: number): Promise<void> {
-    try {
-      await this.#deps.verify();
-      this.#verified = request;
-      this.reportChanged();
-    } catch (error) {
-      this.#deps.log.warn('the networks were not verified', { err: explain(error) });
     }
   }
 
@@ -358,7 +342,6 @@ export class NodeTables implements TableSource {
       applied: Object.fromEntries([...applied].map(([id, at]) => [id, this.#confirmed(id, at)])),
       gatewayAddresses: Object.fromEntries(gatewayAddresses),
       verifications: Object.fromEntries(verifications),
-      verified: this.#verified,
       unhealthyTasks: this.#unhealthy.ids,
       primaryChecks: Object.fromEntries(this.#primaryChecks),
       timedOutTasks: [...this.#timedOut],

@@ -245,8 +245,7 @@ export class Worker {
     const ids = (values: readonly ({ readonly id: string } | undefined)[]): Set<string> =>
       new Set(values.flatMap((value) => (value === undefined ? [] : [value.id])));
     const tasks = ids(listed.map((assignment) => assignment?.task));
-    // Large secrets and configs may follow in later messages, and a leader of an older version never
-    // sends any: keep those of tasks that may still start.
+    // Large secrets and configs may follow in later messages: keep those of tasks that may still start.
     const needed = listed.flatMap((assignment) => neededIds(assignment?.task));
     this.#deps.dependencies.retain(
       new Set([...needed, ...ids(listed.map((assignment) => assignment?.secret))]),

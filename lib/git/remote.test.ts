@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { adviceFor, isNewUrlForm, remoteOf, transportOf } from './remote.ts';
+import { adviceFor, remoteOf, transportOf } from './remote.ts';
 
 test('remoteOf: a token and a certificate, with any line end or none between them → both', () => {
   const pem = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----';
@@ -14,13 +14,15 @@ const key = '-----BEGIN RSA PRIVATE KEY-----\nAAAA\n-----END RSA PRIVATE KEY----
 const hosts = 'git.test ssh-ed25519 AAAAC3Nz';
 
 test('URLs: as forges offer them → accepted; with a token → refused', () => {
-  const added = [
+  const urls = [
     'https://org@git.test/org/A%20(b)/_git/c',
     'https://git.test/@a',
     'git@git.test:a@b',
+    'https://git.test/a%20b',
+    'git@git.test:v3/a%20b/c',
+    'ssh://git@[::1]:22/a',
   ];
-  const old = ['https://git.test/a%20b', 'git@git.test:v3/a%20b/c', 'ssh://git@[::1]:22/a'];
-  assert.deepEqual([...added, ...old].filter(transportOf).filter(isNewUrlForm), added);
+  assert.deepEqual(urls.filter(transportOf), urls);
   for (const user of ['a:b', 'a%0Ab', `glpat-${'a'.repeat(20)}`, 'f'.repeat(40)]) {
     assert.throws(() => transportOf(`https://${user}@git.test/a`), /with --git-secret/);
   }

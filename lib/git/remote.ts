@@ -36,12 +36,6 @@ export function transportOf(url: string): 'https' | 'ssh' {
   );
 }
 
-/** Whether Shoal 0.5.0 refuses this valid URL. */
-export function isNewUrlForm(url: string): boolean {
-  const start = `https://${host}${port}/|ssh://${user}${host}${port}/|${user}${host}:`;
-  return !new RegExp(String.raw`^(${start})[\w~/.][\w~/.%+-]*$`, 'i').test(url);
-}
-
 /** The name to send with a token that comes without one. */
 function userFor({ hostname, username }: URL, token: string): string {
   // GitHub wants this name beside the token of an app.

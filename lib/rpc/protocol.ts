@@ -12,7 +12,7 @@ export interface ProtocolRange {
 
 export const ownProtocol: ProtocolRange = { oldest: 1, newest: 1 };
 
-/** Version 0.1.0 and Docker Engines send no range: they support version 1. */
+/** Docker Engines send no range: they support version 1. */
 const unnamed: ProtocolRange = { oldest: 1, newest: 1 };
 
 export const protocolHeader = 'shoal-protocol';
@@ -38,6 +38,11 @@ export function isProtocolRefusal(error: unknown): boolean {
   return isShoalError(error) && error.details.protocol === details.protocol;
 }
 
+/** Refuses a caller because of its version. */
+export function versionRefusal(message: string): ShoalError {
+  return new ShoalError('failed_precondition', message, { details });
+}
+
 /** The error for a caller with this header; undefined if both sides understand each other. */
 export function protocolRefusal(
   header: string | undefined,
@@ -45,19 +50,15 @@ export function protocolRefusal(
 ): ShoalError | undefined {
   const caller = parseProtocol(header);
   if (caller.newest < own.oldest) {
-    return new ShoalError(
-      'failed_precondition',
+    return versionRefusal(
       `shoald is too old for the node that it called: it supports protocol ${caller.newest}, and ` +
         `the other node needs ${own.oldest} or newer. Upgrade shoald`,
-      { details },
     );
   }
   if (caller.oldest > own.newest) {
-    return new ShoalError(
-      'failed_precondition',
+    return versionRefusal(
       'shoald is too new for the node that it called, which supports protocols up to ' +
         `${own.newest}. Upgrade the other node first, managers before workers`,
-      { details },
     );
   }
   return undefined;

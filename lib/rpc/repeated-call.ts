@@ -3,7 +3,7 @@
  * call of its own costs the server several times as much as a message.
  */
 import { type Clock, within } from '#lib/clock';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError } from '#lib/errors';
 import { abortable } from '#lib/signal';
 import type { AnnouncingIterator, CallOptions, Sender } from './types.ts';
 
@@ -13,8 +13,6 @@ export interface RepeatedCallOptions<Req, Res> {
   /** Names a request in errors: "a heartbeat". */
   readonly what: string;
   readonly stream: (options: CallOptions) => Duplex<Req, Res>;
-  /** For older servers, which lack the stream. */
-  readonly unary: (request: Req, options: CallOptions) => Promise<Res>;
   /** The same as the server gives to `answerEach`. */
   readonly callsPerStream?: number;
 }
@@ -30,7 +28,6 @@ export class RepeatedCall<Req, Res> {
   readonly #options: RepeatedCallOptions<Req, Res>;
   readonly #clock: Clock;
   #stream: OpenStream<Req, Res> | undefined;
-  #isOlderServer = false;
 
   constructor(options: RepeatedCallOptions<Req, Res>, clock: Clock) {
     this.#options = options;
@@ -39,15 +36,12 @@ export class RepeatedCall<Req, Res> {
 
   /** Behaves as the unary method does. Calls must not overlap. */
   async call(request: Req, options: CallOptions = {}): Promise<Res> {
-    if (this.#isOlderServer) return this.#options.unary(request, options);
     try {
       return await this.#exchange(request, options);
     } catch (error) {
       // A late answer must not pass for that of the next request.
       this.close();
-      if (!isShoalError(error, 'unimplemented')) throw error;
-      this.#isOlderServer = true;
-      return this.#options.unary(request, options);
+      throw error;
     }
   }
 

@@ -8,7 +8,7 @@ import { letters } from './option-entries.ts';
 
 export const showRoutes = 'show map routes.map';
 
-/** No slot has this name, so a worker with the rules of Shoal 0.3 answers 503, too. */
+/** No slot has this name, so any worker answers 503. */
 const closed = `closed:http:${letters.closed}::`;
 
 /**

@@ -101,11 +101,10 @@ export function parseRequestCount(csv: string): number {
   return tableOf(csv).reduce((sum, field) => sum + Number(field('req_tot')), 0);
 }
 
-/** The answers under way, by `SLOT/SERVER`. Undefined for a worker that Shoal 0.3 has started. */
-export type Streams = ReadonlyMap<string, number> | undefined;
+/** The answers under way, by `SLOT/SERVER`. */
+export type Streams = ReadonlyMap<string, number>;
 
 export function parseStreams(text: string, counted: 'all' | 'endless' = 'all'): Streams {
-  if (!text.startsWith('# table:')) return undefined;
   const streams = new Map<string, number>();
   const entries = text.matchAll(/ key=([^/]+)(\/[a-z]+)?\/r(\d+).* conn_cur=(\d+)/g);
   for (const [, server, mark, slot, count] of entries) {
@@ -161,7 +160,7 @@ export class Meter {
       if (read.started + read.requests === 0) continue;
       const key = `${slot}/${server}`;
       const last = before.get(key);
-      const row = readingOf(read, last, streams ? (streams.get(key) ?? 0) : read.inFlight);
+      const row = readingOf(read, last, streams.get(key) ?? 0);
       this.#last.set(key, row);
       const growth = (counter: Exclude<keyof Reading, 'server'>): number =>
         Math.max(0, row[counter] - (last?.[counter] ?? 0));

@@ -25,7 +25,7 @@ import { refuseBadDnsSettings } from './data/dns-secret-checks.ts';
 import { refuseBadPrometheusSettings } from './data/prometheus-checks.ts';
 import { matchesAnnotations } from './filters.ts';
 import { refuseBadFloatingSettings } from './floating.ts';
-import { refuseUnenforceablePolicy, withStoredPolicy } from './policy.ts';
+import { withStoredPolicy } from './policy.ts';
 import { refuseCutPaths } from './public-traffic.ts';
 import { redactCluster } from './redact.ts';
 import { requireId, requireStored, requireVersion } from './request.ts';
@@ -75,7 +75,6 @@ async function updateCluster(deps: ControlDeps, request: UpdateClusterRequest): 
   return deps.store.update((tx) => {
     const cluster = requireStored(tx, 'cluster', id);
     refuseRename(cluster, spec);
-    refuseUnenforceablePolicy(tx, spec);
     refuseUnenforceableRules(tx, spec);
     const stored = cluster.spec?.caConfig ?? CAConfig.create();
     const requested = spec.caConfig ?? stored;

@@ -7,8 +7,6 @@ import {
   CreateSecretRequest,
   CreateServiceRequest,
   EndpointSpec,
-  NodeDescription,
-  NodeRole,
   PortConfig,
   RemoveSecretRequest,
   SecretSpec,
@@ -16,8 +14,7 @@ import {
   UpdateClusterRequest,
 } from '#proto/gen/swarm';
 import { dashboardIn } from '#proto/model/dashboard/site';
-import { obstacleFor } from '#proto/model/levels/obstacles';
-import { addCluster, addNode, context, createFixture, serviceSpec } from './testing/fixture.ts';
+import { addCluster, context, createFixture, serviceSpec } from './testing/fixture.ts';
 
 const host = 'shoal.example.com';
 const dayMs = 86_400_000;
@@ -70,18 +67,6 @@ test('dashboard: an address → only a name with a port of its own; siblings sta
   await set(fixture, 'host', 'Shoal.Example.com:8443');
   assert.deepEqual(dashboardIn(fixture.store.view), { host, port: 8443, secret: undefined });
   await create(fixture, routed('shop.example.com'));
-});
-
-test('dashboard: a manager of an older version → not together with the setting', async () => {
-  const fixture = createFixture();
-  await set(fixture, 'host', host);
-  assert.match(obstacleFor(fixture.store.view, () => true) ?? '', /host for its dashboard/);
-  await addNode(fixture, 'old', NodeRole.MANAGER);
-  await fixture.store.update((tx) => {
-    for (const node of tx.node.all())
-      tx.update('node', { ...node, description: NodeDescription.create() });
-  });
-  await assert.rejects(set(fixture, 'host', 'other.example.com'), /before 0\.5\.0/);
 });
 
 test("dashboard: a certificate's secret → must fit the name, and cannot be removed", async () => {

@@ -11,7 +11,6 @@ import { wildcardOver } from '#proto/model/edge/route';
 import { routesOf } from '#proto/model/edge/routes';
 import { secretCertificate } from '#proto/model/edge/secret-certificate';
 import { deepEqual } from '#proto/model/equal';
-import { requireOfManagers } from '#proto/model/levels/managers';
 import { invalidLabel } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 import { validityProblem } from './data/certificate-checks.ts';
@@ -47,7 +46,6 @@ export function refuseBadDashboardSettings(view: ReadTx, spec: ClusterSpec, nowM
   if (site === undefined || deepEqual(site, dashboardIn(view))) return;
   const { host, port, secret } = site;
   const what = `the dashboard cannot be at ${host}:${port}`;
-  requireOfManagers(view, 'dashboardHost', what);
   for (const service of view.service.all()) {
     const clash = clashOf(service.spec, site) ?? clashOf(restorableSpecOf(service), site);
     if (clash === undefined) continue;

@@ -25,7 +25,7 @@ import {
   UpdateClusterRequest,
 } from '#proto/gen/swarm';
 import { floatingOf, floatingRowOf } from '#proto/model/edge/floating';
-import { obstacleFor } from '#proto/model/levels/obstacles';
+import { ownLevel } from '#proto/model/levels/table';
 import { floatingStatusOf } from './floating.ts';
 import { planOneOffTask } from './one-off.ts';
 import { addCluster, addNode, context, createFixture, serviceSpec } from './testing/fixture.ts';
@@ -66,7 +66,7 @@ class Swarm {
     await this.fixture.control.updateCluster(UpdateClusterRequest.create(request), context);
   }
 
-  /** Without `fields`, the node has an older version. */
+  /** Without `fields`, the node has not applied the setting. */
   async report(
     id: string,
     fields?: Partial<FloatingReport>,
@@ -75,7 +75,7 @@ class Swarm {
     const description = NodeDescription.create({
       hostname: `m${id}`,
       edge: { haproxyVersion: '2.6' },
-      level: fields === undefined ? 4 : 5,
+      level: ownLevel,
       floating: fields && FloatingReport.create({ addresses: [address], canHold: true, ...fields }),
     });
     const status = NodeStatus.create({ state, addr: `192.0.2.${id}` });
@@ -120,7 +120,7 @@ class Swarm {
   }
 }
 
-test('floating address: bad settings, or an older manager → refused with the reason', async () => {
+test('floating address: bad settings → refused with the reason', async () => {
   const swarm = await Swarm.with();
   const nine = Array.from({ length: 9 }, (_, at) => `192.0.2.1${at}`).join();
   const cases = [
@@ -133,10 +133,6 @@ test('floating address: bad settings, or an older manager → refused with the r
     ['address-job', 'other', /create it first/],
   ] as const;
   for (const [name, value, reason] of cases) await assert.rejects(swarm.set(name, value), reason);
-  assert.match(obstacleFor(swarm.store.view, () => true) ?? '', /has a floating address/);
-  await swarm.report('3');
-  await swarm.set('address', '');
-  await assert.rejects(swarm.set('address', address), /before 0.5.0: upgrade or demote m3/);
 });
 
 test('floating address: a node reports a source that is no address → its peers do not get it', async () => {

@@ -13,9 +13,6 @@ import {
 import { servesRoutes } from '#proto/model/edge/edge-settings';
 import { exclusionOf, floatingOf, floatingPolicyOf } from '#proto/model/edge/floating';
 import { deepEqual } from '#proto/model/equal';
-import { requireOfManagers } from '#proto/model/levels/managers';
-import { lacks } from '#proto/model/levels/nodes';
-import { releaseOf } from '#proto/model/levels/table';
 import { gatewayRangeOf } from '#proto/model/mesh/gateway-range';
 import { addressesOfNode } from '#proto/model/node/addresses';
 import { hostnameOf } from '#proto/model/node/basics';
@@ -42,14 +39,10 @@ function refuseUsedAddress(view: ReadTx, address: string): void {
 export function refuseBadFloatingSettings(view: ReadTx, stored: Cluster, spec: ClusterSpec): void {
   const [before, policy] = [stored, { ...stored, spec }].map(floatingPolicyOf);
   if (policy === undefined || deepEqual(policy, before)) return;
-  requireOfManagers(view, 'floatingAddress', what);
   for (const address of policy.addresses) refuseUsedAddress(view, address);
-  const isAble = (node: Node): boolean =>
-    servesRoutes(node, { spec }) && !lacks(node, 'floatingAddress');
-  if (!view.node.all().some(isAble)) {
-    const why = `no node of version ${releaseOf('floatingAddress')} or newer serves routes`;
-    const advice = 'upgrade one, or change --edge-constraint';
-    throw new ShoalError('failed_precondition', `${what}: ${why}; ${advice}`);
+  if (!view.node.all().some((node) => servesRoutes(node, { spec }))) {
+    const why = 'no node serves routes; change --edge-constraint';
+    throw new ShoalError('failed_precondition', `${what}: ${why}`);
   }
   if (policy.job !== '' && view.service.where('name', policy.job).length === 0) {
     const message = `--edge-address-job names service ${policy.job}, which does not exist: create it first`;

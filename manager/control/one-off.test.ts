@@ -332,18 +332,18 @@ test('run: it has an anonymous volume → a drain of its node warns of no lost f
   assert.deepEqual(drainWarnings(view, must(view.node.get(task.nodeId), 'it is a member')), []);
 });
 
-test('run: only older nodes, and the manager of the user is gone → it says why, and is deleted', async (t) => {
+test('run: only Docker Engines, and the manager of the user is gone → it says why, and is deleted', async (t) => {
   const cluster = await deployed(t, { replicas: 0, sources: [] });
   await cluster.store.update((tx) => {
     for (const { description, ...node } of tx.node.all()) {
       tx.update('node', {
         ...node,
-        description: description && { ...description, level: 3 },
+        description: description && { ...description, level: 0 },
       });
     }
   });
   const task = await runIn(cluster);
-  assert.match(task()?.status?.err ?? '', /run and debug need a newer shoald on 3 nodes/);
+  assert.match(task()?.status?.err ?? '', /run and debug need shoald on 3 nodes/);
   await cluster.clock.advanceAsync(2 * unplacedOneOffMsMax);
   await cluster.run(2);
   assert.equal(task(), undefined);

@@ -6,12 +6,9 @@ import {
   ClusterSpec,
   ContainerSpec,
   CreateServiceRequest,
-  NodeRole,
-  NodeSpec,
   type ServiceSpec,
   TaskSpec,
   UpdateClusterRequest,
-  UpdateNodeRequest,
   UpdateServiceRequest,
   UpdateServiceRequestRollback,
 } from '#proto/gen/swarm';
@@ -19,7 +16,6 @@ import { allowedIn } from '#proto/model/host-access/policy';
 import type { Labels } from '#proto/model/settings/table';
 import {
   addCluster,
-  addNode,
   context,
   createFixture,
   errorWith,
@@ -88,32 +84,5 @@ describe('control: policy', () => {
     await setLabels(fixture, {});
     await assert.rejects(allow(fixture, 'root'), errorWith('invalid_argument', '"root"'));
     assert.deepEqual(allowedIn(fixture.store.view), ['devices']);
-  });
-
-  test('an older manager → nothing more is allowed, but permissions can be withdrawn', async () => {
-    const fixture = createFixture();
-    await allow(fixture, 'devices');
-    await addNode(fixture, 'old', NodeRole.MANAGER);
-    await assert.rejects(allow(fixture, 'privileged'), /upgrade or demote host-old$/);
-    await allow(fixture, '');
-  });
-
-  test('an older worker → not promoted while host access is allowed or used', async () => {
-    const fixture = createFixture();
-    const node = await addNode(fixture, 'old');
-    const spec = NodeSpec.create({ ...node.spec, desiredRole: NodeRole.MANAGER });
-    const request = UpdateNodeRequest.create({
-      nodeId: 'old',
-      nodeVersion: node.meta?.version,
-      spec,
-    });
-    const promote = async (): Promise<unknown> => fixture.control.updateNode(request, context);
-    await allow(fixture, 'privileged');
-    await assert.rejects(promote, /upgrade it first/);
-    await create(fixture, web(privileged));
-    await allow(fixture, '');
-    await assert.rejects(promote, /upgrade it first/);
-    await update(fixture, { spec: web({}) });
-    await promote();
   });
 });

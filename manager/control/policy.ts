@@ -1,9 +1,8 @@
-/** Holds services to the cluster's policy for host access, and checks changes of that policy. */
+/** Holds services to the cluster's policy for host access. */
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
 import type { ClusterSpec, ServiceSpec } from '#proto/gen/swarm';
-import { allowedBy, allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
-import { requireOfManagers } from '#proto/model/levels/managers';
+import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { settingsOn } from '#proto/model/settings/table';
 
@@ -33,12 +32,4 @@ export function withStoredPolicy(spec: ClusterSpec, stored: ClusterSpec | undefi
     if (labels[label] === '') delete labels[label];
   }
   return { ...spec, annotations: { ...spec.annotations, labels } };
-}
-
-/** Refuses new permissions while a manager that does not know them could become the leader. */
-export function refuseUnenforceablePolicy(view: ReadTx, spec: ClusterSpec): void {
-  const before = allowedIn(view);
-  const added = allowedBy(spec.annotations?.labels).filter((one) => !before.includes(one));
-  if (added.length === 0) return;
-  requireOfManagers(view, 'hostAccess', `the swarm cannot allow ${added.join(', ')}`);
 }

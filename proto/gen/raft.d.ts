@@ -68,7 +68,7 @@ export declare function createSnapshot(init?: Partial<Snapshot>): Snapshot;
 export declare function readSnapshot(reader: Reader, end: number): Snapshot;
 export declare function writeSnapshot(message: Snapshot, writer: Writer): Writer;
 
-/** A single message for all purposes; the type determines which fields are used. Do not use the numbers 13 and 14: versions up to 0.3.0 know them. */
+/** A single message for all purposes; the type determines which fields are used. */
 export interface Message {
   readonly type: MessageType;
   readonly to: number;

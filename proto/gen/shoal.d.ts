@@ -186,7 +186,7 @@ export interface LogSelection {
   /** Milliseconds since 1970; 0 for no limit. */
   readonly sinceMs: number;
   readonly untilMs: number;
-  /** Whether the caller understands `TaskLogLine.more_lines`. Older nodes ignore it. */
+  /** Whether the caller understands `TaskLogLine.more_lines`. */
   readonly acceptsRuns: boolean;
   /** Only for `ReadRouteLogs`: the host of the requests, which may begin with `*.`; empty for all. */
   readonly host: string;
@@ -384,7 +384,7 @@ export interface CheckTaskPortsResponse {
   readonly advice: string;
   /** Where it listens instead, such as `on 8080` or `only on 127.0.0.1:80`; may be empty. */
   readonly instead: string;
-  /** None of the ports has a listener, except on loopback. Nodes up to version 0.4.0 never set it. */
+  /** None of the ports has a listener, except on loopback. */
   readonly areAllClosed: boolean;
 }
 export declare const CheckTaskPortsResponse: MessageType<CheckTaskPortsResponse>;
@@ -484,7 +484,7 @@ export interface TaskFile {
   readonly modifiedMs: number;
   /** The path that a symbolic link leads to. */
   readonly linkTarget: string;
-  /** The node obeys `keeps_newer`. False before version 0.5.0. */
+  /** Always set. Without it, a manager of 0.6.0 does not offer `keeps_newer` to its clients. */
   readonly canKeepNewer: boolean;
 }
 export declare const TaskFile: MessageType<TaskFile>;
@@ -799,7 +799,7 @@ export interface EdgeTraffic {
   readonly errors: number;
   /** The sum of the requests' latencies. */
   readonly latencyMs: number;
-  /** Equals `requests`. Shoal 0.3 sends neither this nor the following fields, so the sum of this field is the base of their rates. */
+  /** Equals `requests`. Only a leader of 0.6.0 reads it. */
   readonly classified: number;
   /** Answers with status 3xx. */
   readonly redirects: number;
@@ -1418,7 +1418,7 @@ export interface WatchTablesRequest {
   readonly lacks: readonly string[];
   /** Networks whose tables the caller has already. Those that it no longer needs are sent as `gone`. */
   readonly known: readonly string[];
-  /** Digests of known tables, by network id; see `proto/model/table-digests.ts`. The leader may answer each with a patch instead of the whole table. Leaders up to version 0.2.0 ignore them. */
+  /** Digests of known tables, by network id; see `proto/model/table-digests.ts`. The leader may answer each with a patch instead of the whole table. */
   readonly digests: Readonly<Record<string, Uint8Array>>;
 }
 export declare const WatchTablesRequest: MessageType<WatchTablesRequest>;
@@ -1436,8 +1436,6 @@ export interface TablesMessage {
   readonly gone: readonly string[];
   /** Tasks of the caller's node to which no other node sends new connections any more. */
   readonly drained: readonly string[];
-  /** If not 0: compare kernel and tables now, and report this number afterwards. Only leaders of version 0.1.0 send this; newer ones call `Agent.VerifyNetworks`. */
-  readonly verify: number;
   /** Only for tables whose digests the caller has sent, and before anything else about them. */
   readonly patches: readonly TablePatch[];
 }
@@ -1607,7 +1605,7 @@ export interface TableService {
   readonly routeOptions: RouteOptions | undefined;
   /** On the gateway network, while a promoted release replaces the stable tasks: the share that the canary had in its last step. */
   readonly promotedPercent: number;
-  /** Absent if the service has neither a stack nor such names. Older managers set this only for a service with a container name or links, or never. */
+  /** Absent if the service has neither a stack nor such names. */
   readonly compose: TableComposeNames | undefined;
   /** On the gateway network: set while the requests of the service's routes should wait. */
   readonly hold: TableHold | undefined;
@@ -1704,7 +1702,7 @@ export interface TableRoute {
   readonly isH2c: boolean;
   /** Requests without TLS are served instead of redirected. */
   readonly allowsHttp: boolean;
-  /** Safe requests may run twice. A leader before version 0.5.0 never allows that. */
+  /** Safe requests may run twice. */
   readonly mayRepeat: boolean;
 }
 export declare const TableRoute: MessageType<TableRoute>;
@@ -1745,8 +1743,6 @@ export interface ReportTablesRequest {
   readonly silentNodes: readonly string[];
   /** Result of the last comparison of kernel and table, by network id; empty text if they agree. */
   readonly verifications: Readonly<Record<string, string>>;
-  /** The highest number of `TablesMessage.verify` that these verifications answer. */
-  readonly verified: number;
   /** Tasks whose managers know them as RUNNING, but whose containers started again after a reboot of the node and are not healthy yet. They get no new connections. */
   readonly unhealthyTasks: readonly string[];
   /** If set, `applied` lists only changed versions, and all other fields keep their previous values. */
@@ -1786,8 +1782,6 @@ export declare function readEdgePorts(reader: Reader, end: number): EdgePorts;
 export declare function writeEdgePorts(message: EdgePorts, writer: Writer): Writer;
 
 export interface ReportTablesResponse {
-  /** The next report may set `versions_only`. Leaders of version 0.1.0 do not know that field. */
-  readonly acceptsVersionsOnly: boolean;
 }
 export declare const ReportTablesResponse: MessageType<ReportTablesResponse>;
 export declare function createReportTablesResponse(init?: Partial<ReportTablesResponse>): ReportTablesResponse;
@@ -1825,7 +1819,7 @@ export interface NodeVerification {
   readonly silentNodes: readonly string[];
   /** Whether the node has made the comparison for this request. Otherwise this is an earlier result. */
   readonly current: boolean;
-  /** Why the result is not current. Leaders of version 0.1.0 leave it empty. */
+  /** Why the result is not current. */
   readonly error: string;
 }
 export declare const NodeVerification: MessageType<NodeVerification>;
@@ -1939,7 +1933,7 @@ export interface PeerBatch {
   readonly address: string;
   /** In the order in which they were created. */
   readonly messages: readonly Message[];
-  /** The boot of the sender's machine; set in the first batch of a stream, from version 0.4.0. */
+  /** The boot of the sender's machine; set in the first batch of a stream. */
   readonly bootId: string;
 }
 export declare const PeerBatch: MessageType<PeerBatch>;

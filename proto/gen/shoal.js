@@ -4218,14 +4218,13 @@ export function readWatchTablesRequest(r, end) {
 export const WatchTablesRequest = messageType('shoal.v1.WatchTablesRequest', createWatchTablesRequest, writeWatchTablesRequest, readWatchTablesRequest);
 
 export function createTablesMessage(init) {
-  return { tables: emptyList, changes: emptyList, gone: emptyList, drained: emptyList, verify: 0, patches: emptyList, ...init };
+  return { tables: emptyList, changes: emptyList, gone: emptyList, drained: emptyList, patches: emptyList, ...init };
 }
 export function writeTablesMessage(m, w) {
   if (m.tables !== emptyList) for (const v of m.tables) writeNetworkTable(v, w.uint32(10).fork()).ldelim();
   if (m.changes !== emptyList) for (const v of m.changes) writeTableChange(v, w.uint32(18).fork()).ldelim();
   if (m.gone !== emptyList) for (const v of m.gone) w.uint32(26).string(v);
   if (m.drained !== emptyList) for (const v of m.drained) w.uint32(34).string(v);
-  if (m.verify !== 0) writeUint64(w.uint32(40), m.verify);
   if (m.patches !== emptyList) for (const v of m.patches) writeTablePatch(v, w.uint32(50).fork()).ldelim();
   return w;
 }
@@ -4248,10 +4247,6 @@ export function readTablesMessage(r, end) {
       }
       case 4: {
         m.drained = withElement(m.drained, r.string());
-        break;
-      }
-      case 5: {
-        m.verify = readUint64(r);
         break;
       }
       case 6: {
@@ -5130,7 +5125,7 @@ export function readTablePort(r, end) {
 export const TablePort = messageType('shoal.v1.TablePort', createTablePort, writeTablePort, readTablePort);
 
 export function createReportTablesRequest(init) {
-  return { applied: emptyMap, gatewayAddresses: emptyMap, silentNodes: emptyList, verifications: emptyMap, verified: 0, unhealthyTasks: emptyList, versionsOnly: false, busyTasks: emptyList, primaryChecks: emptyMap, answeringNodes: emptyList, edgePorts: undefined, isEdgeUnfit: false, hearsVrrp: false, timedOutTasks: emptyList, ...init };
+  return { applied: emptyMap, gatewayAddresses: emptyMap, silentNodes: emptyList, verifications: emptyMap, unhealthyTasks: emptyList, versionsOnly: false, busyTasks: emptyList, primaryChecks: emptyMap, answeringNodes: emptyList, edgePorts: undefined, isEdgeUnfit: false, hearsVrrp: false, timedOutTasks: emptyList, ...init };
 }
 export function writeReportTablesRequest(m, w) {
   if (m.applied !== emptyMap) for (const k of globalThis.Object.keys(m.applied)) {
@@ -5149,7 +5144,6 @@ export function writeReportTablesRequest(m, w) {
     w.uint32(18).string(m.verifications[k]);
     w.ldelim();
   }
-  if (m.verified !== 0) writeUint64(w.uint32(40), m.verified);
   if (m.unhealthyTasks !== emptyList) for (const v of m.unhealthyTasks) w.uint32(50).string(v);
   if (m.versionsOnly !== false) w.uint32(56).bool(m.versionsOnly);
   if (m.busyTasks !== emptyList) for (const v of m.busyTasks) w.uint32(66).string(v);
@@ -5211,10 +5205,6 @@ export function readReportTablesRequest(r, end) {
           else r.skipType(entryTag & 7);
         }
         m.verifications = withEntry(m.verifications, key, value);
-        break;
-      }
-      case 5: {
-        m.verified = readUint64(r);
         break;
       }
       case 6: {
@@ -5319,10 +5309,9 @@ export function readEdgePorts(r, end) {
 export const EdgePorts = messageType('shoal.v1.EdgePorts', createEdgePorts, writeEdgePorts, readEdgePorts);
 
 export function createReportTablesResponse(init) {
-  return { acceptsVersionsOnly: false, ...init };
+  return { ...init };
 }
 export function writeReportTablesResponse(m, w) {
-  if (m.acceptsVersionsOnly !== false) w.uint32(8).bool(m.acceptsVersionsOnly);
   return w;
 }
 export function readReportTablesResponse(r, end) {
@@ -5330,10 +5319,6 @@ export function readReportTablesResponse(r, end) {
   while (r.pos < end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
-      case 1: {
-        m.acceptsVersionsOnly = r.bool();
-        break;
-      }
       default:
         r.skipType(tag & 7);
     }

@@ -439,7 +439,6 @@ export declare const EndedLogins: {
   readonly ONLY_EXCLUDED: 1;
   readonly WITHOUT_ADDRESS: 2;
   readonly ALL_FOR_CLAIM: 3;
-  readonly ALL_FOR_OLDER_MANAGER: 4;
   readonly ALL_FOR_LIMIT: 5;
 };
 export type EndedLogins = (typeof EndedLogins)[keyof typeof EndedLogins];
@@ -1520,7 +1519,7 @@ export interface IssueNodeCertificateRequest {
   readonly availability: NodeSpecAvailability;
   /** Shoal only, for joining. As `host_networks` of the node's description. */
   readonly hostNetworks: readonly string[];
-  /** Shoal only, for joining. What the caller would send to join the Raft group, without an address. Absent before version 0.5.0. */
+  /** Shoal only, for joining. What the caller would send to join the Raft group, without an address. */
   readonly abilities: JoinRequest | undefined;
   /** Shoal only, for joining. The HOST:PORT that the caller has dialled. The leader redirects the caller to its advertised address, which all later connections use. Absent before version 0.7.0. */
   readonly dialedAddr: string;
@@ -1617,11 +1616,6 @@ export declare function writeResolveAddressResponse(message: ResolveAddressRespo
 export interface JoinRequest {
   /** host:port at which other members reach the caller. An unspecified IP address (0.0.0.0, ::) is replaced by the one that the connection comes from. */
   readonly addr: string;
-  /** Versions up to 0.5.0 send and read these flags instead of `level`. */
-  readonly hostAccess: boolean;
-  readonly knowsHolds: boolean;
-  readonly knowsSecretEnv: boolean;
-  readonly knowsGatewayRange: boolean;
   /** Shoal only. As `level` of the node's description. */
   readonly level: number;
 }
@@ -1818,48 +1812,39 @@ export interface NodeDescription {
   readonly dataPathAddress: string;
   /** Whether its containers also have IPv6 addresses on the gateway network. */
   readonly gatewayIpv6: boolean;
-  /** Versions up to 0.5.0 send and read these flags instead of `level`. */
+  /** Set by every shoald, also by those that are too old to state a level. */
   readonly networkTables: boolean;
-  readonly imageMounts: boolean;
   /** The node's named volumes, oldest first. Very many are cut off, see `reportedVolumesBytesMax`. */
   readonly volumes: readonly NodeVolume[];
-  readonly copiesImages: boolean;
-  readonly hostAccess: boolean;
   /** The named volumes that users have removed most recently. `created_at` is the time of removal. */
   readonly removedVolumes: readonly NodeVolume[];
   /** Whether `volumes` is cut off, or could not be read. */
   readonly hasUnlistedVolumes: boolean;
-  /** What is wrong on the node now. `lacks` repeats the messages for managers of version 0.2.0. */
+  /** What is wrong on the node now. `lacks` repeats the messages, for the API. */
   readonly conditions: readonly NodeCondition[];
-  /** One for each of `lacks` that repeats no condition, in the same order. Nodes up to version 0.4.0 send none, and their managers drop them. */
+  /** One for each of `lacks` that repeats no condition, in the same order. */
   readonly lackCodes: readonly NodeFinding[];
   /** The conditions and lacks that the node cannot rule out, because it has not checked them yet. The leader does not store them. */
   readonly unchecked: readonly NodeFinding[];
   /** Set by the leader: the findings of listed problems that the node has not checked again. */
   readonly unconfirmed: readonly NodeFinding[];
-  /** The program that installs packages, such as `dnf`, for advice. Empty if it is not known, as for nodes before version 0.6.0. */
+  /** The program that installs packages, such as `dnf`, for advice. Empty if it is not known. */
   readonly packageManager: string;
-  /** 1 or 2; only version 1 has a swappiness for each container. Zero for Docker Engines, and for nodes before version 0.3.0, which never set the swappiness of a task. */
+  /** 1 or 2; only version 1 has a swappiness for each container. Zero for Docker Engines. */
   readonly cgroupVersion: number;
-  /** Absent for Docker Engines and for nodes before version 0.3.0, which know no routes. */
+  /** Absent for Docker Engines. */
   readonly edge: EdgeSupport | undefined;
-  /** Absent for Docker Engines and for nodes before version 0.3.0, which cannot move volumes. */
+  /** Absent for Docker Engines. */
   readonly volumeSupport: VolumeSupport | undefined;
-  /** Lasts until the machine reboots, and tells it from its clones. Empty for Docker Engines and for nodes before version 0.4.0. */
+  /** Lasts until the machine reboots, and tells it from its clones. Empty for Docker Engines. */
   readonly bootId: string;
-  readonly secretEnv: boolean;
-  readonly httpChecks: boolean;
-  readonly oneOffTasks: boolean;
-  /** Empty for Docker Engines and for nodes before version 0.4.0, which ignore `shoal.runtime`. */
+  /** Empty for Docker Engines. */
   readonly runtimes: readonly NodeRuntime[];
-  /** Whether cosign is missing. Only 0.4.0 needs it to verify signed images. */
-  readonly lacksCosign: boolean;
   /** The IPv4 networks (CIDR) of the machine's addresses, routes and name servers, apart from those of the swarm. See `hostNetworksMax`. */
   readonly hostNetworks: readonly string[];
-  readonly knowsGatewayRange: boolean;
   /** Absent unless the node's row in the gateway table has floating addresses. */
   readonly floating: FloatingReport | undefined;
-  /** What the node's version can do, see `proto/model/levels/table.ts`. Zero for Docker Engines and for versions up to 0.5.0. */
+  /** What the node's version can do, see `proto/model/levels/table.ts`. Zero for Docker Engines. */
   readonly level: number;
 }
 export declare const NodeDescription: MessageType<NodeDescription>;
@@ -1939,7 +1924,7 @@ export interface NodeVolume {
   readonly createdAt: Timestamp | undefined;
   /** Whether it has driver options, which can name any directory or device of the node. */
   readonly hasOptions: boolean;
-  /** A short hash of these options; empty from older nodes. */
+  /** A short hash of these options. */
   readonly optionsDigest: string;
   /** The node cannot read the volume's record, so its options are not known. */
   readonly isDamaged: boolean;
@@ -2122,7 +2107,7 @@ export interface TaskStatus {
   readonly appliedBy: string;
   /** When it stored the status, by its own clock. */
   readonly appliedAt: Timestamp | undefined;
-  /** Shoal only. For a task with a monitor period: how long it had been RUNNING at this report, or when it ended, measured on its node. Since 0.5.0 also for any task that is COMPLETE. Absent if the node does not measure it. */
+  /** Shoal only. For a task with a monitor period: how long it had been RUNNING at this report, or when it ended, measured on its node. Also for any task that is COMPLETE. Absent if the node does not measure it. */
   readonly ranFor: Duration | undefined;
   /** Shoal only. For a NEW task: the network in which it waits for an address because all are in use. */
   readonly fullNetworkId: string;
@@ -4754,7 +4739,7 @@ export interface Task {
   readonly localVolumes: TaskVolumes | undefined;
   /** Shoal only. Set if an update monitors the task: its node reports once more when the task has run for this long. */
   readonly monitor: Duration | undefined;
-  /** Shoal only. A task with or behind routes, and without a health check, is STARTING for this long after it has begun to listen. Nodes before version 0.5.0 ignore it. */
+  /** Shoal only. A task with or behind routes, and without a health check, is STARTING for this long after it has begun to listen. */
   readonly probation: Duration | undefined;
   /** Shoal only. Why the task must leave its node, which no longer meets its constraints or reservations. The API shows such a task as rejected once it has been shut down. */
   readonly eviction: string;
@@ -4994,6 +4979,8 @@ export interface NodeStatus {
   readonly returnWithin: Duration | undefined;
   /** Set if the node is down because its machine shuts down. From then on, its containers have their grace period to stop. */
   readonly shutdownAt: Timestamp | undefined;
+  /** Set if the leader has refused the node because its version is too old. Its containers still run, so it stays DISCONNECTED until it registers or is removed. */
+  readonly isRefused: boolean;
 }
 export declare const NodeStatus: MessageType<NodeStatus>;
 export declare function createNodeStatus(init?: Partial<NodeStatus>): NodeStatus;
@@ -5470,9 +5457,6 @@ export interface ReplicaVolumes {
   readonly replica: string;
   /** Oldest first. */
   readonly places: readonly VolumePlace[];
-  /** The constraints and the limit per node with which the replica last ran. Only leaders of version 0.3.0 decide by them. */
-  readonly constraints: readonly string[];
-  readonly maxReplicas: number;
   /** Tasks on nodes that the replica has left. Their late reports do not move it back. */
   readonly formerTaskIds: readonly string[];
   /** The last time that a task was started without the replica's data. */
@@ -5909,7 +5893,7 @@ export declare function createGitSpec(init?: Partial<GitSpec>): GitSpec;
 export declare function readGitSpec(reader: Reader, end: number): GitSpec;
 export declare function writeGitSpec(message: GitSpec, writer: Writer): Writer;
 
-/** What has become of the last commit. It is derived from the commit's Deployment, and stored because leaders of 0.5.0 read it. */
+/** What has become of the last commit. It is derived from the commit's Deployment. */
 export interface GitStatus {
   readonly state: GitStatusState;
   readonly commit: string;
@@ -5921,7 +5905,7 @@ export interface GitStatus {
   readonly warnings: readonly string[];
   /** The keys of the warnings that a user has accepted for this commit. */
   readonly accepted: readonly string[];
-  /** The end of the log. Only 0.5.0 has stored it. */
+  /** The end of the log. The leader adds it to an answer. */
   readonly output: string;
   /** Empty if 0.5.0 has written the status. */
   readonly deploymentId: string;
@@ -6866,7 +6850,7 @@ export interface SessionRequest {
   readonly sessionId: string;
   /** Shoal only. Lets the leader resume tasks that it retired while the node was down. Absent if the node does not know; the leader then assumes that they still run. */
   readonly running: RunningTasks | undefined;
-  /** Shoal only. The tasks whose containers may start before the node gets its assignments. Without `running`, also the started ones, because a leader of 0.5.0 does not read the next field. */
+  /** Shoal only. The tasks whose containers may start before the node gets its assignments. */
   readonly startingTaskIds: readonly string[];
   /** Shoal only, and only without `running`. The tasks whose containers ran when they were last seen. */
   readonly startedTaskIds: readonly string[];
@@ -6896,9 +6880,8 @@ export interface SessionMessage {
   readonly networkBootstrapKeys: readonly EncryptionKey[];
   /** The root certificates to trust, in PEM; two during a root rotation. */
   readonly rootCa: Uint8Array;
-  /** A worker checks the plugins that are installed on it against this. Older managers leave it out. */
+  /** A worker checks the plugins that are installed on it against this. */
   readonly policy: HostAccessPolicy | undefined;
-  /** Versions before 0.4.0 leave it out. A node then keeps the rules that it has. */
   readonly signatures: SignaturePolicy | undefined;
 }
 export declare const SessionMessage: MessageType<SessionMessage>;
@@ -6928,7 +6911,7 @@ export interface HeartbeatRequest {
   readonly sessionId: string;
   /** Set in the last heartbeat of a daemon that stops on purpose. Managers that do not support it count the node as down after three missed heartbeats. */
   readonly stop: PlannedStop | undefined;
-  /** Shoal only. The caller knows that it is a clone of the node. It has no session and asks for none, which an older leader would grant. The leader shows a condition of the node while these arrive. */
+  /** Shoal only. The caller knows that it is a clone of the node. It has no session and asks for none. The leader shows a condition of the node while these arrive. */
   readonly isClone: boolean;
 }
 export declare const HeartbeatRequest: MessageType<HeartbeatRequest>;

@@ -384,7 +384,6 @@ export const EndedLogins = globalThis.Object.freeze({
   ONLY_EXCLUDED: 1,
   WITHOUT_ADDRESS: 2,
   ALL_FOR_CLAIM: 3,
-  ALL_FOR_OLDER_MANAGER: 4,
   ALL_FOR_LIMIT: 5,
 });
 
@@ -3655,14 +3654,10 @@ export function readResolveAddressResponse(r, end) {
 export const ResolveAddressResponse = messageType('docker.swarmkit.v1.ResolveAddressResponse', createResolveAddressResponse, writeResolveAddressResponse, readResolveAddressResponse);
 
 export function createJoinRequest(init) {
-  return { addr: '', hostAccess: false, knowsHolds: false, knowsSecretEnv: false, knowsGatewayRange: false, level: 0, ...init };
+  return { addr: '', level: 0, ...init };
 }
 export function writeJoinRequest(m, w) {
   if (m.addr !== '') w.uint32(10).string(m.addr);
-  if (m.hostAccess !== false) w.uint32(8000).bool(m.hostAccess);
-  if (m.knowsHolds !== false) w.uint32(8008).bool(m.knowsHolds);
-  if (m.knowsSecretEnv !== false) w.uint32(8016).bool(m.knowsSecretEnv);
-  if (m.knowsGatewayRange !== false) w.uint32(8024).bool(m.knowsGatewayRange);
   if (m.level !== 0) w.uint32(8032).uint32(m.level);
   return w;
 }
@@ -3673,22 +3668,6 @@ export function readJoinRequest(r, end) {
     switch (tag >>> 3) {
       case 1: {
         m.addr = r.string();
-        break;
-      }
-      case 1000: {
-        m.hostAccess = r.bool();
-        break;
-      }
-      case 1001: {
-        m.knowsHolds = r.bool();
-        break;
-      }
-      case 1002: {
-        m.knowsSecretEnv = r.bool();
-        break;
-      }
-      case 1003: {
-        m.knowsGatewayRange = r.bool();
         break;
       }
       case 1004: {
@@ -4216,7 +4195,7 @@ export function readEngineDescription(r, end) {
 export const EngineDescription = messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
 
 export function createNodeDescription(init) {
-  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: emptyList, copiesImages: false, hostAccess: false, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, lackCodes: emptyList, unchecked: emptyList, unconfirmed: emptyList, packageManager: '', cgroupVersion: 0, edge: undefined, volumeSupport: undefined, bootId: '', secretEnv: false, httpChecks: false, oneOffTasks: false, runtimes: emptyList, lacksCosign: false, hostNetworks: emptyList, knowsGatewayRange: false, floating: undefined, level: 0, ...init };
+  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, volumes: emptyList, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, lackCodes: emptyList, unchecked: emptyList, unconfirmed: emptyList, packageManager: '', cgroupVersion: 0, edge: undefined, volumeSupport: undefined, bootId: '', runtimes: emptyList, hostNetworks: emptyList, floating: undefined, level: 0, ...init };
 }
 export function writeNodeDescription(m, w) {
   if (m.hostname !== '') w.uint32(10).string(m.hostname);
@@ -4230,10 +4209,7 @@ export function writeNodeDescription(m, w) {
   if (m.dataPathAddress !== '') w.uint32(8010).string(m.dataPathAddress);
   if (m.gatewayIpv6 !== false) w.uint32(8016).bool(m.gatewayIpv6);
   if (m.networkTables !== false) w.uint32(8024).bool(m.networkTables);
-  if (m.imageMounts !== false) w.uint32(8032).bool(m.imageMounts);
   if (m.volumes !== emptyList) for (const v of m.volumes) writeNodeVolume(v, w.uint32(8042).fork()).ldelim();
-  if (m.copiesImages !== false) w.uint32(8048).bool(m.copiesImages);
-  if (m.hostAccess !== false) w.uint32(8080).bool(m.hostAccess);
   if (m.removedVolumes !== emptyList) for (const v of m.removedVolumes) writeNodeVolume(v, w.uint32(8162).fork()).ldelim();
   if (m.hasUnlistedVolumes !== false) w.uint32(8168).bool(m.hasUnlistedVolumes);
   if (m.conditions !== emptyList) for (const v of m.conditions) writeNodeCondition(v, w.uint32(8242).fork()).ldelim();
@@ -4245,13 +4221,8 @@ export function writeNodeDescription(m, w) {
   if (m.edge !== undefined) writeEdgeSupport(m.edge, w.uint32(8882).fork()).ldelim();
   if (m.volumeSupport !== undefined) writeVolumeSupport(m.volumeSupport, w.uint32(8962).fork()).ldelim();
   if (m.bootId !== '') w.uint32(9122).string(m.bootId);
-  if (m.secretEnv !== false) w.uint32(9200).bool(m.secretEnv);
-  if (m.httpChecks !== false) w.uint32(9208).bool(m.httpChecks);
-  if (m.oneOffTasks !== false) w.uint32(9280).bool(m.oneOffTasks);
   if (m.runtimes !== emptyList) for (const v of m.runtimes) writeNodeRuntime(v, w.uint32(12162).fork()).ldelim();
-  if (m.lacksCosign !== false) w.uint32(12168).bool(m.lacksCosign);
   if (m.hostNetworks !== emptyList) for (const v of m.hostNetworks) w.uint32(12802).string(v);
-  if (m.knowsGatewayRange !== false) w.uint32(12808).bool(m.knowsGatewayRange);
   if (m.floating !== undefined) writeFloatingReport(m.floating, w.uint32(13202).fork()).ldelim();
   if (m.level !== 0) w.uint32(13600).uint32(m.level);
   return w;
@@ -4305,20 +4276,8 @@ export function readNodeDescription(r, end) {
         m.networkTables = r.bool();
         break;
       }
-      case 1004: {
-        m.imageMounts = r.bool();
-        break;
-      }
       case 1005: {
         m.volumes = withElement(m.volumes, readNodeVolume(r, readEnd(r)));
-        break;
-      }
-      case 1006: {
-        m.copiesImages = r.bool();
-        break;
-      }
-      case 1010: {
-        m.hostAccess = r.bool();
         break;
       }
       case 1020: {
@@ -4365,32 +4324,12 @@ export function readNodeDescription(r, end) {
         m.bootId = r.string();
         break;
       }
-      case 1150: {
-        m.secretEnv = r.bool();
-        break;
-      }
-      case 1151: {
-        m.httpChecks = r.bool();
-        break;
-      }
-      case 1160: {
-        m.oneOffTasks = r.bool();
-        break;
-      }
       case 1520: {
         m.runtimes = withElement(m.runtimes, readNodeRuntime(r, readEnd(r)));
         break;
       }
-      case 1521: {
-        m.lacksCosign = r.bool();
-        break;
-      }
       case 1600: {
         m.hostNetworks = withElement(m.hostNetworks, r.string());
-        break;
-      }
-      case 1601: {
-        m.knowsGatewayRange = r.bool();
         break;
       }
       case 1650: {
@@ -13795,7 +13734,7 @@ export function readAssignmentChange(r, end) {
 export const AssignmentChange = messageType('docker.swarmkit.v1.AssignmentChange', createAssignmentChange, writeAssignmentChange, readAssignmentChange);
 
 export function createNodeStatus(init) {
-  return { state: 0, message: '', addr: '', returnWithin: undefined, shutdownAt: undefined, ...init };
+  return { state: 0, message: '', addr: '', returnWithin: undefined, shutdownAt: undefined, isRefused: false, ...init };
 }
 export function writeNodeStatus(m, w) {
   if (m.state !== 0) w.uint32(8).int32(m.state);
@@ -13803,6 +13742,7 @@ export function writeNodeStatus(m, w) {
   if (m.addr !== '') w.uint32(26).string(m.addr);
   if (m.returnWithin !== undefined) writeDuration(m.returnWithin, w.uint32(8002).fork()).ldelim();
   if (m.shutdownAt !== undefined) writeTimestamp(m.shutdownAt, w.uint32(8010).fork()).ldelim();
+  if (m.isRefused !== false) w.uint32(8016).bool(m.isRefused);
   return w;
 }
 export function readNodeStatus(r, end) {
@@ -13828,6 +13768,10 @@ export function readNodeStatus(r, end) {
       }
       case 1001: {
         m.shutdownAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 1002: {
+        m.isRefused = r.bool();
         break;
       }
       default:
@@ -15206,14 +15150,12 @@ export function readGetRebalancePlanResponse(r, end) {
 export const GetRebalancePlanResponse = messageType('docker.swarmkit.v1.GetRebalancePlanResponse', createGetRebalancePlanResponse, writeGetRebalancePlanResponse, readGetRebalancePlanResponse);
 
 export function createReplicaVolumes(init) {
-  return { serviceName: '', replica: '', places: emptyList, constraints: emptyList, maxReplicas: 0, formerTaskIds: emptyList, lastReset: undefined, ...init };
+  return { serviceName: '', replica: '', places: emptyList, formerTaskIds: emptyList, lastReset: undefined, ...init };
 }
 export function writeReplicaVolumes(m, w) {
   if (m.serviceName !== '') w.uint32(10).string(m.serviceName);
   if (m.replica !== '') w.uint32(18).string(m.replica);
   if (m.places !== emptyList) for (const v of m.places) writeVolumePlace(v, w.uint32(26).fork()).ldelim();
-  if (m.constraints !== emptyList) for (const v of m.constraints) w.uint32(34).string(v);
-  if (m.maxReplicas !== 0) writeUint64(w.uint32(40), m.maxReplicas);
   if (m.formerTaskIds !== emptyList) for (const v of m.formerTaskIds) w.uint32(50).string(v);
   if (m.lastReset !== undefined) writeVolumeReset(m.lastReset, w.uint32(58).fork()).ldelim();
   return w;
@@ -15233,14 +15175,6 @@ export function readReplicaVolumes(r, end) {
       }
       case 3: {
         m.places = withElement(m.places, readVolumePlace(r, readEnd(r)));
-        break;
-      }
-      case 4: {
-        m.constraints = withElement(m.constraints, r.string());
-        break;
-      }
-      case 5: {
-        m.maxReplicas = readUint64(r);
         break;
       }
       case 6: {

@@ -1,7 +1,6 @@
 /**
  * The names of `container_name` and `links` in a Compose file. They are labels of the service,
- * because a new alias would replace its tasks, and could not be private to one client or stack. They
- * are not `shoal.*` settings, because an older leader refuses those that it does not know.
+ * because a new alias would replace its tasks, and could not be private to one client or stack.
  */
 import type { TableComposeNames } from '#proto/gen/shoal';
 import type { Annotations } from '#proto/gen/swarm';

@@ -2,8 +2,7 @@
  * One-off tasks: the containers of `service run` and `service debug`. Such a task has no service, so
  * nothing replaces it or sends it traffic, and its node runs it only while its user is connected.
  *
- * The task's own labels mark it, because an older leader would drop a new field. Users cannot set
- * them.
+ * The task's own labels mark it. Users cannot set them.
  */
 import type { Service, ServiceSpec, Task } from '#proto/gen/swarm';
 import { stableSpecOf } from './release/release.ts';

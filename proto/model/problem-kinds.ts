@@ -22,6 +22,8 @@ export const problemKinds = {
   'drain-stuck':
     'for a minute, a task or a volume has been unable to leave a drained node. The task keeps ' +
     'running. A move that waits for a release is not listed: promote or abort the release',
+  'node-too-old':
+    'the managers refuse a node because of [its version](upgrades.md#nodes-that-are-too-old)',
   'promotion-waits':
     'a node was promoted to manager, but its version is too old, or it is still not a voting ' +
     'member after 2 minutes',
@@ -68,8 +70,7 @@ export const problemKinds = {
     'replicas, this is a warning for as long as requests arrive',
   'route-closed':
     'a route returns status 503 because a protection cannot be applied: a label or the secret ' +
-    'with its users is invalid, its login service has no usable route or no ready task, or a ' +
-    'node runs Shoal 0.3.0',
+    'with its users is invalid, or its login service has no usable route or no ready task',
   'route-waits':
     'a hostname has not moved from the fallback to its route, because of a fault or after 15 ' +
     'minutes of waiting. The fallback still serves it',
@@ -140,9 +141,6 @@ export const adviceKinds = {
   'result-unknown': 'a job has ended, but its runtime has lost the exit code',
   'not-signed':
     "a signature rule applies to a service's image, but the image has no verified signature",
-  'no-cosign':
-    'the swarm requires signatures, and cosign is not installed on a manager that runs Shoal ' +
-    '0.4.0',
 } as const;
 
 export type ProblemKind = keyof typeof problemKinds | ConditionType;

@@ -43,7 +43,7 @@ export function chooseRuntime<R extends NodeRuntime>(
   isModule: boolean,
   packageManager?: string,
 ): R | string {
-  if (offered.length === 0) return 'upgrade to a newer shoald';
+  if (offered.length === 0) return 'only shoald offers runtimes';
   const found = offered.find((one) => (name === '' ? one.isDefault : one.name === name));
   if (found === undefined) {
     const known = offered.map((one) => one.name).join(' or ');

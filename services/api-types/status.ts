@@ -71,7 +71,7 @@ export interface LossEffectJson {
   readonly Object: { readonly Type: string; readonly Name: string };
   /** What `pauses` returns without a command. */
   readonly Outcome: 'continues' | 'pauses' | 'stops';
-  /** It is not known whether it stops. `Outcome` is then `stops`, which older clients understand. */
+  /** It is not known whether it stops. `Outcome` is then `stops`. */
   readonly Unknown?: true;
   readonly Detail: string;
   readonly ServiceID?: string;

@@ -6,7 +6,7 @@ export type UsageSeriesJson = readonly (number | null)[];
 export interface MissingUsageJson {
   readonly NodeID: string;
   readonly Hostname: string;
-  /** Why the node gave no history, for example because it is down or too old. */
+  /** Why the node gave no history, for example because it is down. */
   readonly Reason: string;
 }
 

@@ -95,11 +95,12 @@ test('doctor: a worker, or a manager without the list → does not call the swar
 
 test('swarm join: the machine has a problem → a warning with its command, and it joins', async () => {
   const Warnings = ['Without veth links (module veth), no container starts: no'];
+  const ShoalWarnings = [{ Code: 'no-veth', Subject: '', Message: Warnings[0] }];
   const joined = { 'POST /swarm/join': {} };
   const join = (Name: string) =>
     shoal(['swarm', 'join', '--token', 'T', '192.0.2.9:2377'], {
       machine: healthyMachine,
-      answers: { ...joined, 'GET /info': { body: { ...idleInfo, Name, Warnings } } },
+      answers: { ...joined, 'GET /info': { body: { ...idleInfo, Name, Warnings, ShoalWarnings } } },
     });
   const run = await join(idleInfo.Name);
   assert.deepEqual([run.code, run.out], [0, 'This node joined a swarm as a worker.\n']);

@@ -1,5 +1,4 @@
 #!/usr/bin/env node
-import { resolve } from 'node:path';
 import { systemClock } from '#lib/clock';
 import { limitWrites } from '#lib/disk/limit-writes';
 import { systemDisks } from '#lib/disk/space';
@@ -15,7 +14,7 @@ import { useSmallPools } from '#lib/memory/collector';
 import { raiseOwnPriority } from '#lib/process/priority';
 import { systemRandom } from '#lib/random';
 import { readVersion } from '#lib/version';
-import { recordDaemon, resolverFiles } from '#machine/network/resolver/process/files';
+import { removeDaemonRecord, resolverFiles } from '#machine/network/resolver/process/files';
 import { loadSettings, type Settings } from '#services/settings/load';
 import { parseCommandLine, type Values } from '#services/settings/options';
 import { usage } from '#services/settings/usage';
@@ -73,8 +72,7 @@ async function run(commandLine: Values, { flags, path, values, notes }: Settings
   process.on('unhandledRejection', onBroken);
   const sockets = takeSockets(process.env, process.pid);
   const manager = new ServiceManager(process.env, askSystemd);
-  const known = { pid: process.pid, pidfile: resolve(flags.pidfile) };
-  await recordDaemon(resolverFiles(flags.execRoot), known).catch((error: unknown) => {
+  await removeDaemonRecord(resolverFiles(flags.execRoot)).catch((error: unknown) => {
     log.warn("the resolver's process was not told of this daemon", { reason: explain(error) });
   });
   await claimPidfile(flags.pidfile, process.pid);

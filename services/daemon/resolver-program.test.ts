@@ -1,7 +1,7 @@
 /** The resolver with its real process, on loopback. A daemon is a `NodeResolver` here. */
 import assert from 'node:assert/strict';
 import { Resolver as DnsClient } from 'node:dns/promises';
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -13,11 +13,7 @@ import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { ClientAttachment } from '#machine/network/resolver/directory/clients';
 import { checkPeriodMs, NodeResolver } from '#machine/network/resolver/node-resolver';
-import {
-  endResolverProcess,
-  isOlderDaemonRunning,
-  recordDaemon,
-} from '#machine/network/resolver/process/files';
+import { endResolverProcess } from '#machine/network/resolver/process/files';
 import type { ResolverProgram } from '#machine/network/resolver/process/messages';
 import { lingerMs, resolverOnHost } from '#machine/network/resolver/process/placement';
 import { openHere } from '#machine/network/resolver/testing/listening-resolver';
@@ -193,20 +189,4 @@ test('resolver: its process cannot start → the daemon answers, and warns', opt
   await node.until(() => node.problems.length > 0);
   assert.match(node.problems.join(), /will not resolve names while this daemon is away/);
   assert.deepEqual(await node.lookUp('web'), ['10.0.1.2']);
-});
-
-test('resolver: a daemon that does not know its process has the PID file → noticed', async (t) => {
-  const { folder, installed } = new Node(t);
-  const pidfile = join(folder, 'shoald.pid');
-  await recordDaemon(installed.files, { pid: process.pid, pidfile });
-  const seen = [await isOlderDaemonRunning(installed.files)];
-  // The last one is above the kernel's limit, like the id of a daemon that was killed.
-  for (const pid of [process.pid, process.ppid, 2 ** 23]) {
-    writeFileSync(pidfile, `${pid}\n`);
-    seen.push(await isOlderDaemonRunning(installed.files));
-  }
-  assert.deepEqual(seen, [false, false, true, false]);
-  writeFileSync(pidfile, `${process.pid}\n`);
-  await recordDaemon(installed.files, { pid: 2 ** 23, pidfile });
-  assert.equal(await isOlderDaemonRunning(installed.files), false, 'a second daemon was refused');
 });

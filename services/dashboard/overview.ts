@@ -16,7 +16,7 @@ export interface NodeRow extends NamedRow {
   readonly State: string;
   readonly Availability: string;
   readonly Message: string;
-  /** What is wrong on the node, such as `disk full: /var/lib/shoal`. Version 0.2.0 sends none. */
+  /** What is wrong on the node, such as `disk full: /var/lib/shoal`. */
   readonly Conditions?: readonly string[];
   readonly Address: string;
   readonly Platform: string;

@@ -37,7 +37,7 @@ export type Progress = Partial<
 export interface DeployJournal {
   /** Aborts if a user ends the deployment before its first change. */
   readonly cancelled: AbortSignal;
-  /** Opens the record unless there is one. Returns its id; undefined if the managers are too old. */
+  /** Opens the record unless there is one. Returns its id; undefined if the daemon keeps none. */
   open(client: Api, name: VersionName): Promise<string | undefined>;
   /** Throws only if the deployment has been ended. */
   report(progress: Progress): Promise<void>;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'node:test';
 import { probeBareNode } from '#machine/network/probe/testing/probed-node';
-import { legacyLack } from '#proto/model/reasons/legacy';
+import { otherLack } from '#proto/model/reasons/lacks';
 import { describeLack } from './checks/machine.ts';
 import { parseListeners } from './read/listeners.ts';
 import { reach, reachPeers, reachRegistries } from './read/reach.ts';
@@ -91,9 +91,12 @@ test('doctor: no daemon → says how to start it; its warnings → not repeated'
   const info = {
     ...idleInfo,
     Warnings: ['WARNING: something', 'Without x, y', 'The firewall chain a drops'],
+    ShoalWarnings: [
+      { Code: 'firewall-drops', Subject: 'a', Message: 'The firewall chain a drops' },
+    ],
     Swarm: { ...idleInfo.Swarm, Warnings: ['something'] },
   };
-  assert.deepEqual(check({ networkLacks: [legacyLack('Without x, y')] }, { info }), [
+  assert.deepEqual(check({ networkLacks: [otherLack('Without x, y')] }, { info }), [
     'advice Without x, y',
     'advice something',
   ]);
@@ -137,7 +140,9 @@ test('doctor: settings of the swarm → rules of the CIS benchmark that they bre
 });
 
 test('doctor: before joining → what would fail is a problem', () => {
-  const info = { ...idleInfo, Warnings: ['Without a, no container starts: b', 'Without c, d'] };
+  const Message = 'Without a, no container starts: b';
+  const ShoalWarnings = [{ Code: 'no-namespaces', Subject: '', Message }];
+  const info = { ...idleInfo, Warnings: [Message, 'Without c, d'], ShoalWarnings };
   const peers = [{ address: 'm1:2377', problem: 'refused' }];
   const machine = { ...healthyMachine, isDockerRunning: true };
   assert.deepEqual(

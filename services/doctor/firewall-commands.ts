@@ -43,7 +43,7 @@ function ufwRule({ protocol, port }: NodePort, source: Source): string {
   const target = `to any port ${port} proto ${protocol}`;
   if (source.kind === 'link') return `ufw allow in on ${source.name} ${target}`;
   if (protocol !== 'vrrp') return `ufw allow from ${source.address} ${target}`;
-  // The command of older versions does not know the protocol. A wrong address in the file would
+  // An older ufw does not know the protocol. A wrong address in the file would
   // keep ufw from starting, so a dry run checks it first.
   const six = source.family === 6 ? '6' : '';
   const rule = `-A ufw${six}-before-input -s ${source.address} -p 112 -j ACCEPT`;

@@ -122,7 +122,7 @@ describe('firewall: the policy of a Docker Engine', () => {
     const lack = describeChain({ name: 'iptables-legacy FORWARD', directions: ['to'] });
     const ShoalWarnings = [{ Code: lack.code, Subject: lack.subject, Message: 'any words' }];
     const coded = { ...idleInfo, Warnings: ['any words'], ShoalWarnings };
-    for (const info of [member, coded, { ...idleInfo, Warnings: [lack.message] }]) {
+    for (const info of [member, coded]) {
       assert.match(check(legacy(jump), info)[0]?.Text ?? '', /FORWARD drops packets/);
     }
   });

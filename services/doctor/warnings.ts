@@ -1,7 +1,6 @@
 /** The codes of the daemon's warnings. */
 
-import type { CodedWarning } from '#proto/model/reasons/lacks';
-import { legacyLack } from '#proto/model/reasons/legacy';
+import { type CodedWarning, otherLack } from '#proto/model/reasons/lacks';
 import type { DaemonInfo } from './types.ts';
 
 /** Each warning once, although the API has those of the swarm in two lists. */
@@ -10,6 +9,6 @@ export function warningsOf(info: DaemonInfo | undefined): CodedWarning[] {
   const messages = new Set(texts.map((text) => text.replace(/^WARNING: /, '')));
   return [...messages].map((message) => {
     const coded = info?.ShoalWarnings?.find(({ Message }) => Message === message);
-    return coded ? { code: coded.Code, subject: coded.Subject, message } : legacyLack(message);
+    return coded ? { code: coded.Code, subject: coded.Subject, message } : otherLack(message);
   });
 }

@@ -22,7 +22,7 @@ import type { Member, RaftOptions, StartMode } from '#manager/state/raft/types';
 import { CorruptionError, WalFailure } from '#manager/state/raft/wal/failure';
 import { type CallNotice, RaftPeerService, RelayService } from '#proto/gen/shoal';
 import { CAService, ControlService, RaftMember, RaftMembershipService } from '#proto/gen/swarm';
-import { ownJoinRequest } from '#proto/model/levels/wire';
+import { ownLevel } from '#proto/model/levels/table';
 import { parseHostPort } from './address.ts';
 import type { Connections } from './connections.ts';
 import { routeControl } from './control-route.ts';
@@ -266,7 +266,7 @@ export async function joinRaftGroup(
   const ask = { purpose: 'become a manager', addresses, deadlineMs: membershipDeadlineMs, signal };
   return askManagers(ask, deps, async (address, leftMs) => {
     const client = deps.connections.client(RaftMembershipService, address);
-    const request = ownJoinRequest(advertiseAddr);
+    const request = { addr: advertiseAddr, level: ownLevel };
     const joined = await client.join(request, { deadlineMs: leftMs, signal });
     if (joined.raftId === 0) {
       throw new ShoalError('internal', `${address} gave this manager no raft id`);

@@ -1,7 +1,7 @@
 /** This node's client of the managers' `Images` service. */
 
 import type { ImageManagers } from '#agent/images/types';
-import { isShoalError, ShoalError, unlessCode } from '#lib/errors';
+import { unlessCode } from '#lib/errors';
 import { askManagers, type ManagersDeps } from '#lib/rpc/leader-client';
 import type { CallOptions, Client } from '#lib/rpc/types';
 import { ignoreRejection } from '#lib/signal';
@@ -91,20 +91,13 @@ export class ManagerImages implements ImageManagers {
     keptDeployments = 0,
   ): Promise<readonly string[]> {
     const unused: string[] = [];
-    try {
-      for (const images of unusedQueries(all)) {
-        const answer = await this.#ask(
-          'ask which images the services need',
-          signal,
-          (leader, options) => leader.findUnused({ images, keptDeployments }, options),
-        );
-        if (answer.keptDeployments === keptDeployments) unused.push(...answer.ids);
-      }
-    } catch (cause) {
-      if (!isShoalError(cause, 'unimplemented')) throw cause;
-      const message =
-        'the leader is too old to tell which images the services need: upgrade the managers';
-      throw new ShoalError('unimplemented', message, { cause });
+    for (const images of unusedQueries(all)) {
+      const answer = await this.#ask(
+        'ask which images the services need',
+        signal,
+        (leader, options) => leader.findUnused({ images, keptDeployments }, options),
+      );
+      if (answer.keptDeployments === keptDeployments) unused.push(...answer.ids);
     }
     return unused;
   }

@@ -186,12 +186,12 @@ suite('calls to nodes that cannot answer', () => {
       await assert.rejects(call, { code: 'unavailable', message: /node host-n1 \(n1\) is down/ });
     }));
 
-  test('the node does not listen → says that it may be older', () =>
+  test('the node does not listen → says that it may be a Docker Engine', () =>
     withNode(async (world) => {
       const { relay } = await world.addNode('old', handlers);
       await relay.stop();
       const { message } = await errorOf(world, world.client('m2', 'old').unary({ text: 'a' }));
-      assert.match(message, /node host-old \(old\) does not take calls.*older.*upgraded/);
+      assert.match(message, /node host-old \(old\) does not take calls.*Docker/);
     }));
 
   test('the node cannot reach the manager → says where it should connect', () =>
@@ -206,13 +206,6 @@ suite('calls to nodes that cannot answer', () => {
       await world.addNode('old', {});
       const call = world.client('m2', 'old').unary({ text: 'a' });
       await assert.rejects(call, { code: 'unimplemented', message: /host-old.*upgrade it/ });
-    }));
-
-  test('the leader does not know the service → says that it is older', () =>
-    withNode(async (world) => {
-      world.isLeaderOld = true;
-      const call = world.client('m2', 'n1').unary({ text: 'a' });
-      await assert.rejects(call, { code: 'unimplemented', message: /the leader.*upgrade it/ });
     }));
 
   test('the connection breaks during a call → both ends learn it', () =>

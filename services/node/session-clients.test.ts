@@ -27,8 +27,7 @@ import { durationOfMs } from '#proto/model/time';
 import { sessionClients } from './session-clients.ts';
 
 const clock = new FakeClock();
-const numbered = (verified: number): ReportTablesRequest =>
-  ReportTablesRequest.create({ verified });
+const numbered = (n: number): ReportTablesRequest => ReportTablesRequest.create({ applied: { n } });
 
 async function connect(t: TestContext, setUp: (server: RpcServer) => void): Promise<TablesClient> {
   const authority = new TestAuthority();
@@ -83,17 +82,14 @@ describe('heartbeats on the connection of the session', () => {
     await assert.rejects(session.heartbeat(beat('unknown')), /register first/);
   });
 
-  it('a planned stop, or a leader without the stream → a call of its own', async (t) => {
+  it('a planned stop → a call of its own', async (t) => {
     const heartbeat = t.mock.fn(answer);
     const heartbeats = t.mock.fn((): never => {
       throw new ShoalError('unimplemented', 'not served here');
     });
     const session = await connectSession(t, { heartbeat, heartbeats });
     await session.heartbeat({ ...beat('1'), stop: PlannedStop.create() });
-    assert.equal(heartbeats.mock.callCount(), 0);
-    await session.heartbeat(beat('2'));
-    await session.heartbeat(beat('3'));
-    assert.deepEqual([heartbeat.mock.callCount(), heartbeats.mock.callCount()], [3, 1]);
+    assert.deepEqual([heartbeat.mock.callCount(), heartbeats.mock.callCount()], [1, 0]);
   });
 });
 
@@ -121,10 +117,11 @@ describe('network tables on the connection of the session', () => {
     ): AsyncGenerator<ReportTablesResponse> {
       const numbers: number[] = [];
       streams.push(numbers);
-      for await (const { verified } of requests) {
-        numbers.push(verified);
-        if (verified === 2) throw new ShoalError('invalid_argument', 'refused');
-        if (verified !== 3) yield { acceptsVersionsOnly: true };
+      for await (const { applied } of requests) {
+        const { n = 0 } = applied;
+        numbers.push(n);
+        if (n === 2) throw new ShoalError('invalid_argument', 'refused');
+        if (n !== 3) yield {};
       }
     }
     const client = await connect(t, (server) => server.handle(sharedTablesService, { reports }));
@@ -136,17 +133,5 @@ describe('network tables on the connection of the session', () => {
     await assert.rejects(unanswered, /did not answer/);
     await client.report(numbered(4));
     assert.deepEqual(streams, [[1, 2], [3], [4]]);
-  });
-
-  it('an older leader → gets each report as a call', async (t) => {
-    const older = {
-      name: sharedTablesService.name,
-      methods: { report: sharedTablesService.methods.report },
-    };
-    const report = t.mock.fn(async () => ({ acceptsVersionsOnly: false }));
-    const client = await connect(t, (server) => server.handle(older, { report }));
-    await client.report(numbered(1));
-    await client.report(numbered(2));
-    assert.equal(report.mock.callCount(), 2);
   });
 });

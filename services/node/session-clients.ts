@@ -27,12 +27,7 @@ export function sessionClients(
       channels.set(address, channel);
       const { heartbeats: stream, ...client } = createClient(DispatcherService, channel);
       const heartbeats = new RepeatedCall(
-        {
-          what: 'a heartbeat',
-          stream,
-          unary: client.heartbeat,
-          callsPerStream: heartbeatsPerStream,
-        },
+        { what: 'a heartbeat', stream, callsPerStream: heartbeatsPerStream },
         clock,
       );
       return {
@@ -57,7 +52,7 @@ export function sessionClients(
       }
       const client = createClient(NetworkTablesService, channel);
       const reports = new RepeatedCall(
-        { what: 'a report about the networks', stream: client.reports, unary: client.report },
+        { what: 'a report about the networks', stream: client.reports },
         clock,
       );
       return {

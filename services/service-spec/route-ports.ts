@@ -1,7 +1,7 @@
 /**
  * Chooses the ports of the routes that an update leaves without one. Their default follows the
  * published ports, so it may change although the program listens where it did. A port that differs
- * from the default is written into the label, where rollbacks and older managers find it.
+ * from the default is written into the label, where rollbacks find it.
  */
 
 import { ShoalError } from '#lib/errors';

@@ -1,7 +1,6 @@
 /** Describes routes in words, for the command line and the dashboard. */
 import { fallbackHosts, isFallback } from '#proto/model/edge/fallback';
 import { routeTitle } from '#proto/model/edge/route-titles';
-import { legacyRouteWaits } from '#proto/model/reasons/legacy';
 import type { EdgeNodeJson, RouteJson, RouteTrafficJson } from '#services/api-types/edge';
 
 /** The nodes that are named for one problem. */
@@ -18,7 +17,7 @@ export function isFallbackRoute({ Host }: RouteJson): boolean {
 
 /** Whether the fallback still serves it. */
 export function isWaiting(route: RouteJson): boolean {
-  return route.Waiting ?? legacyRouteWaits(route.Error);
+  return route.Waiting === true;
 }
 
 export function optionsText(route: RouteJson): string {

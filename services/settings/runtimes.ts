@@ -16,7 +16,7 @@ const example = '{"youki": {"path": "/usr/bin/youki", "runtimeArgs": ["--debug"]
 
 /**
  * Converts `runtimes` of the file to items, and says why it leaves an entry out. A bad entry must
- * not stop the daemon, because Shoal 0.3 starts with any value.
+ * not stop the daemon, because the node could then not be upgraded.
  */
 export function runtimeItems(
   value: unknown,

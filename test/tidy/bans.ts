@@ -62,8 +62,7 @@ const bans: readonly Ban[] = [
     except: /^(services\/|test\/|lib\/process\/start\.ts$)/,
   },
   {
-    pattern:
-      /\bknows(Holds|SecretEnv|GatewayRange)\b|description\??\.(level|networkTables|copiesImages|hostAccess|imageMounts|httpChecks|oneOffTasks|secretEnv)\b/,
+    pattern: /description\??\.(level|networkTables)\b/,
     instead: 'ask proto/model/levels whether the node has the feature',
     except: /^(proto\/model\/levels|test\/tidy)\//,
   },

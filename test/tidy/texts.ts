@@ -6,7 +6,9 @@ import type { Finding, Source } from './source.ts';
 
 /** Paths that may read sentences, by the reason. */
 const exemptions: Readonly<Record<string, readonly string[]>> = {
-  'Docker Engines and older versions send no codes': ['proto/model/reasons/legacy.ts'],
+  'Docker Engines send no codes, and the first releases stored none': [
+    'proto/model/reasons/legacy.ts',
+  ],
   'the words are those of containerd or runc': [
     'machine/containerd/containers/',
     'machine/containers/exit-codes.ts',

@@ -30,7 +30,7 @@ export class FakeManager {
   isClosed = false;
   /** The period in the answer to a heartbeat. */
   onHeartbeat: () => Promise<number> = async () => 1_000;
-  /** Undefined for a manager of version 0.2.0. */
+  /** Undefined leaves it out of the answer. */
   defaultPeriodMs: number | undefined;
 
   constructor(address: string) {

@@ -5,7 +5,7 @@ import type { ContainerSpec, Task } from '#proto/gen/swarm';
 import { neededBy } from '#proto/model/host-access/policy';
 import { hostAccessOf } from '#proto/model/host-access/settings';
 
-/** Throws `permission_denied` for a task from an older leader, which knows no policy. */
+/** Throws `permission_denied` unless the leader has checked the task against the policy. */
 export function nodeAccessOf(task: Task, { labels }: ContainerSpec): NodeAccess {
   const needed = neededBy(labels);
   if (needed.length === 0) return {};
@@ -13,7 +13,7 @@ export function nodeAccessOf(task: Task, { labels }: ContainerSpec): NodeAccess 
     throw new ShoalError(
       'permission_denied',
       `the task asks for ${needed.join(', ')}, but the manager that assigned it did not check ` +
-        "the swarm's policy: upgrade all managers",
+        "the swarm's policy",
     );
   }
   const { namespaces, ...access } = hostAccessOf(labels);

@@ -51,8 +51,6 @@ const allowed: Readonly<Record<MountType, readonly string[]>> = {
   ssh: [...common.filter((name) => name !== 'source'), ...owned, 'required'],
   tmpfs: [...common, 'size'],
 };
-/** Options of buildah that earlier versions of Shoal accepted. They have no effect. */
-const ignored = ['z', 'u', 'relabel', 'bind-propagation'];
 /** What a mount costs, in the steps of a Dockerfile's budget. */
 const mountSteps = 20;
 /** The kernel's limit for a path. */
@@ -70,7 +68,6 @@ function optionsOf(text: string, scope: Scope): Options {
     scope.budget.chargeSteps(2);
     const [written, given] = cutAtEquals(inner?.replaceAll('""', '"') ?? field);
     const name = aliases.get(written.toLowerCase()) ?? written.toLowerCase();
-    if (ignored.includes(name)) continue;
     if (given === undefined && !['ro', 'rw', 'readwrite', 'required'].includes(name)) {
       throw refusal(`${field} in a mount: want NAME=VALUE`);
     }

@@ -14,7 +14,7 @@ export interface PathStat {
   readonly modifiedMs: number;
   /** For a symbolic link, the path that it leads to, without other links; otherwise empty. */
   readonly linkTarget: string;
-  /** False from nodes before version 0.5.0, which ignore `keepsNewer` in a write. */
+  /** Whether a write obeys `keepsNewer`. */
   readonly canKeepNewer: boolean;
 }
 

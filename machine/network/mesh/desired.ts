@@ -279,7 +279,7 @@ function backendsOf(
       const own = ports.find(
         ({ protocol, published }) => protocol === port.protocol && published === port.published,
       );
-      // Older managers send no ports. A routed task has a row even if it has none.
+      // The first release has saved tables without ports. A routed task has a row even if it has none.
       const target = ports.length === 0 && !isRouted(endpoint) ? port.target : own?.target;
       if (target === undefined) return [];
       const ofFamily = addresses.filter((address) => address.includes(':') === (family === 'ip6'));

@@ -1,5 +1,5 @@
 /** Decides what a name means for a container. Its own stack comes first, on any network. Pure. */
-import type { NetworkTable, TableEndpoint, TableService } from '#proto/gen/shoal';
+import type { NetworkTable, TableEndpoint } from '#proto/gen/shoal';
 import { taskTtlSeconds } from './limits.ts';
 import type { Among, NameEntry, NetworkNames } from './network-names.ts';
 import type { DnsClient } from './types.ts';
@@ -56,7 +56,7 @@ function findUnlinked(
     first(plainAmong(undefined)) ?? first((names, plain) => names.findContainerName(plain));
   const stack = client.service?.stack ?? '';
   if (stack === '') return anywhere();
-  const isOwn: Among = (service) => isInStack(service, stack);
+  const isOwn: Among = ({ compose }) => compose?.stack === stack;
   const own =
     first((names, plain) => names.findContainerName(plain, isOwn)) ?? first(plainAmong(isOwn));
   if (own !== undefined) return own;
@@ -64,17 +64,6 @@ function findUnlinked(
   if (foreign === undefined) return undefined;
   const vacant = first((names, plain) => (names.isTaskName(plain, isOwn) ? noAddress : undefined));
   return vacant ?? { ...foreign, isForeign: true };
-}
-
-/**
- * An older leader does not name the stack. The service is then called `STACK_KEY`, and has the key as
- * an alias. The prefix alone would not tell the stack `shop` from `shop_staging`.
- */
-function isInStack({ compose, name, aliases }: TableService, stack: string): boolean {
-  if (compose !== undefined) return compose.stack === stack;
-  if (!name.startsWith(`${stack}_`)) return false;
-  const key = name.slice(stack.length + 1).toLowerCase();
-  return aliases.some((alias) => alias.replaceAll('.', '-') === key);
 }
 
 /** The first network that has an address for the name, else the first that knows it. */

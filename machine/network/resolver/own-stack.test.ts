@@ -23,7 +23,7 @@ interface Api {
   readonly states: readonly EndpointState[];
 }
 
-function rowsOf(api: Api, network: string, isOldLeader: boolean): Partial<NetworkTable> {
+function rowsOf(api: Api, network: string): Partial<NetworkTable> {
   const { stack, hasVip, states } = api;
   const name = `${stack}_my-api`;
   const prefix = `10.${networkNames.indexOf(network)}.${stacks.indexOf(stack)}`;
@@ -34,7 +34,7 @@ function rowsOf(api: Api, network: string, isOldLeader: boolean): Partial<Networ
     name,
     aliases: ['backend', 'my.api'],
     virtualIps: hasVip ? [`${prefix}.99`] : [],
-    compose: isOldLeader ? undefined : composeNamesOf(Annotations.create({ labels }), ofTasks),
+    compose: composeNamesOf(Annotations.create({ labels }), ofTasks),
   });
   const endpoints = states.map((state, at) =>
     TableEndpoint.create({
@@ -49,10 +49,10 @@ function rowsOf(api: Api, network: string, isOldLeader: boolean): Partial<Networ
   return { services: [service], endpoints };
 }
 
-function tablesOf(apis: readonly Api[], isOldLeader = false): NetworkTable[] {
+function tablesOf(apis: readonly Api[]): NetworkTable[] {
   return networkNames.map((name) => {
     const present = apis.filter(({ networks }) => networks.includes(name));
-    const rows = present.map((api) => rowsOf(api, name, isOldLeader));
+    const rows = present.map((api) => rowsOf(api, name));
     const services = rows.flatMap((one) => one.services ?? []);
     const endpoints = rows.flatMap((one) => one.endpoints ?? []);
     return makeTable({ networkId: name, name, services, endpoints });
@@ -78,19 +78,20 @@ function apiOf(stack: string): fc.Arbitrary<Api> {
 }
 
 const allApis = fc.tuple(...stacks.map(apiOf));
-const ofServices = ['my.api', 'backend', 'tasks.my.api', '_80._tcp.backend'];
-const ofNewLeaders = ['the-api', 'box', 'api2-1', 'api2-2'];
+const plain = [
+  ...['my.api', 'backend', 'tasks.my.api', '_80._tcp.backend'],
+  ...['the-api', 'box', 'api2-1', 'api2-2'],
+];
 
 function running(stack: string, ...networks: string[]): Api {
   return { stack, networks, hasVip: true, states: [ENDPOINT_READY] };
 }
 
 test('any copies of a stack, on any networks → each gets the answers that it would get alone', async () => {
-  const always = fc.property(allApis, fc.boolean(), (apis, isOldLeader) => {
-    const together = makeTables(...tablesOf(apis, isOldLeader));
-    const plain = isOldLeader ? ofServices : [...ofServices, ...ofNewLeaders];
+  const always = fc.property(allApis, (apis) => {
+    const together = makeTables(...tablesOf(apis));
     for (const own of apis) {
-      const alone = makeTables(...tablesOf([own], isOldLeader));
+      const alone = makeTables(...tablesOf([own]));
       for (const name of [...plain, ...plain.map((one) => `${one}.${own.networks[0]}`)]) {
         const [got, wanted] = [together, alone].map((tables) => ask(name, own.stack, tables));
         // The name of a missing task goes to other servers only if no stack has it.
@@ -104,7 +105,7 @@ test('any copies of a stack, on any networks → each gets the answers that it w
 test('any tables are missing → no answer has an address of another stack', async () => {
   const always = fc.property(allApis, fc.subarray(networkNames), (apis, known) => {
     const tables = makeTables(...tablesOf(apis).filter(({ name }) => known.includes(name)));
-    for (const name of [...ofServices, ...ofNewLeaders]) {
+    for (const name of plain) {
       const got = ask(name, 'shop', tables);
       for (const address of Array.isArray(got) ? got : []) assert.match(address, /^10\.\d\.0\./);
     }
@@ -113,14 +114,14 @@ test('any tables are missing → no answer has an address of another stack', asy
 });
 
 test('any changes reach the resolver as JSON → its index answers as a new one does', async () => {
-  const always = fc.property(allApis, allApis, fc.boolean(), (first, second, wasOldLeader) => {
-    const [before, now] = [tablesOf(first, wasOldLeader), tablesOf(second)];
+  const always = fc.property(allApis, allApis, (first, second) => {
+    const [before, now] = [tablesOf(first), tablesOf(second)];
     const directory = new Directory();
     directory.apply({ clients: [], tables: before.map((table) => patchOf(undefined, table)) });
     ask('backend', 'shop', directory);
     const patches = now.map((table, at) => patchOf(before[at], table));
     directory.apply({ clients: [], tables: JSON.parse(JSON.stringify(patches)) });
-    for (const name of [...ofServices, ...ofNewLeaders])
+    for (const name of plain)
       assert.deepEqual(ask(name, 'shop', directory), ask(name, 'shop', makeTables(...now)), name);
   });
   await fc.assert(always, { seed: 1, numRuns: 30 });

@@ -12,7 +12,7 @@ export interface DnsClient {
   readonly upstreams: readonly string[];
   /** Only for standalone containers. */
   readonly links?: readonly NameLink[];
-  /** Only for tasks. An older daemon does not send it. */
+  /** Only for tasks. */
   readonly service?: ClientService;
   /** The task of a rehearsal reaches no other server, whatever its networks allow. */
   readonly isIsolated?: true;

@@ -11,7 +11,6 @@ import {
   secretSettings,
   swarmLabels,
 } from '#proto/model/alerts/records';
-import { requireOfManagers } from '#proto/model/levels/managers';
 import { parseLabel } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 import { hasSameTopic } from '#proto/model/settings/validate';
@@ -19,7 +18,6 @@ import { hasSameTopic } from '#proto/model/settings/validate';
 export function refuseBadAlertSettings(view: ReadTx, { annotations }: ClusterSpec): void {
   const labels = annotations?.labels ?? {};
   if (!hasAlerts(labels) || hasSameTopic(settings.alertSecret, labels, swarmLabels(view))) return;
-  requireOfManagers(view, 'alerts', 'the swarm cannot send alerts');
   for (const one of destinations.filter((each) => secretNameOf(labels, each) !== '')) {
     parseLabel(secretSettings[one].name, () => addressOf(view, one, labels));
   }

@@ -1,18 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { settle } from '#lib/testing/fake-clock';
 import { BackupSite, specWith } from '#manager/data/backups/testing/site';
 import {
   BackupTargetSpec,
-  NodeRole,
   NodeVolume,
   RunBackupRequest,
   UpdateServiceRequest,
   VolumeSupport,
 } from '#proto/gen/swarm';
-import { refuseUnfitManager } from '#proto/model/levels/managers';
 import { context } from '../testing/fixture.ts';
 
 test('backup target: created → a repository, and advice on the password and the place', () =>
@@ -105,21 +102,6 @@ test('backup settings: no such target, or several → refused; a stored choice i
     const request = UpdateServiceRequest.create({ serviceId, serviceVersion: meta?.version, spec });
     await site.control.updateService(request, context);
     assert.equal(site.status('db').schedule, '@weekly');
-  }));
-
-test('backups: a manager of 0.2.0 → it and a target exclude each other', () =>
-  BackupSite.with(async (site) => {
-    await site.addTarget();
-    assert.throws(
-      () => refuseUnfitManager(site.store.view, 'w1', () => true),
-      /has a backup target/,
-    );
-    await site.describe('w1', { level: 2 });
-    await site.store.update((tx) => {
-      tx.update('node', { ...must(tx.node.get('w1'), 'it exists'), role: NodeRole.MANAGER });
-    });
-    await assert.rejects(site.addTarget({ name: 'near' }), /upgrade or demote w1/);
-    await assert.rejects(site.deploy('db', { db: { target: 'far' } }), /cannot have backups/);
   }));
 
 test('backup run: one of two nodes is down → the other begins, and the error is told', () =>

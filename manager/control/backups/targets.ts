@@ -26,7 +26,6 @@ import {
   targetName,
 } from '#proto/model/backups/targets';
 import { deepEqual } from '#proto/model/equal';
-import { requireOfManagers } from '#proto/model/levels/managers';
 import { hostnameOf } from '#proto/model/node/basics';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { verbOf, volumeNamesOf } from '#proto/model/volumes/operations';
@@ -193,7 +192,6 @@ function refuseFurther(view: ReadTx, spec: BackupTargetSpec): void {
     const message = `${what}: a swarm has at most ${backupTargetsMax} targets`;
     throw new ShoalError('failed_precondition', message);
   }
-  requireOfManagers(view, 'backups', what);
   refuseIndirectSecrets(view, spec);
 }
 

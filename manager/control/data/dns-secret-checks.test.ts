@@ -5,14 +5,10 @@ import { must } from '#lib/assert';
 import {
   Annotations,
   CreateSecretRequest,
-  NodeDescription,
-  NodeRole,
   SecretSpec,
   UpdateClusterRequest,
 } from '#proto/gen/swarm';
-import { refuseUnfitManager } from '#proto/model/levels/managers';
-import { ownLevel } from '#proto/model/levels/table';
-import { addCluster, addNode, context, createFixture, type Fixture } from '../testing/fixture.ts';
+import { addCluster, context, createFixture, type Fixture } from '../testing/fixture.ts';
 
 const token = 'T'.repeat(40);
 const knotKey = 'key:\n  - id: acme\n    algorithm: hmac-sha256\n    secret: c2VjcmV0\n';
@@ -80,19 +76,4 @@ test('DNS secret: an older manager has stored an unreadable one → other change
   await set(fixture, { email: 'ops@example.com' });
   await put(fixture, 'knot', knotKey);
   await assert.rejects(set(fixture, { dns: 'rfc2136://ns2' }), /secret knot cannot serve/);
-});
-
-test('Cloudflare: a manager of an older version → it and the setting exclude each other', async () => {
-  const fixture = createFixture();
-  const { store } = fixture;
-  const values = { dns: 'cloudflare', 'dns-secret': 'dns' };
-  await put(fixture, 'dns', token);
-  const node = await addNode(fixture, 'm1', NodeRole.MANAGER);
-  await assert.rejects(set(fixture, values), /before 0.4.0: upgrade or demote host-m1/);
-  const admit = (): void => refuseUnfitManager(store.view, 'w1', () => true);
-  admit();
-  const description = NodeDescription.create({ level: ownLevel });
-  await store.update((tx) => tx.update('node', { ...node, description }));
-  await set(fixture, values);
-  assert.throws(admit, /w1 cannot become a manager: .* --acme-dns cloudflare/);
 });

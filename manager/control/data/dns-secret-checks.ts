@@ -5,21 +5,17 @@ import type { ClusterSpec, Secret } from '#proto/gen/swarm';
 import { swarmLabels } from '#proto/model/alerts/records';
 import { readDnsSecret } from '#proto/model/edge/acme-secret';
 import { secretNamed } from '#proto/model/edge/secret-certificate';
-import { requireOfManagers } from '#proto/model/levels/managers';
 import { parseLabel, readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 
 const { acmeDns, acmeDnsSecret } = settings;
 
-/** Checks only a change of the provider or the secret, because older managers store any pair. */
+/** Checks only a change of the provider or the secret, so that a bad pair blocks no other update. */
 export function refuseBadDnsSettings(view: ReadTx, { annotations }: ClusterSpec): void {
   const [labels, stored] = [annotations?.labels ?? {}, swarmLabels(view)];
   const dns = readStored(labels, acmeDns);
   const isSame = [acmeDns, acmeDnsSecret].every(({ name }) => labels[name] === stored[name]);
   if (dns === undefined || isSame) return;
-  if (dns.kind === 'cloudflare') {
-    requireOfManagers(view, 'cloudflareDns', 'the swarm cannot use --acme-dns cloudflare');
-  }
   const name = labels[acmeDnsSecret.name] ?? '';
   parseLabel(acmeDnsSecret.name, () => readDnsSecret(dns, name, secretNamed(view, name)));
 }

@@ -24,9 +24,8 @@ import {
 import { hasRole } from '#proto/model/access/roles';
 import { followedStacks } from '#proto/model/git/followed';
 import { gitLimits } from '#proto/model/git/limits';
-import { hasNewOptions, programsFor, validateGitSpec } from '#proto/model/git/spec';
+import { programsFor, validateGitSpec } from '#proto/model/git/spec';
 import { isOpen } from '#proto/model/git/status';
-import { requireOfManagers } from '#proto/model/levels/managers';
 import { actorOf } from '../actor.ts';
 import { write } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
@@ -63,9 +62,6 @@ function record(
 function admitted(view: ReadTx, request: FollowStackRequest, owner: string): FollowedStack {
   const { stack, spec = GitSpec.create() } = request;
   validateGitSpec(stack, spec);
-  const refusal = `stack ${stack} cannot follow a repository`;
-  requireOfManagers(view, 'followedStacks', refusal);
-  if (hasNewOptions(spec)) requireOfManagers(view, 'gitOptions', `${refusal} with these options`);
   const stored = followedStacks.get(view, stack);
   if (stored === undefined && followedStacks.resources(view).length >= gitLimits.stacks) {
     const message = `at most ${gitLimits.stacks} stacks can follow a repository: unfollow one`;
@@ -137,7 +133,7 @@ function listed(view: ReadTx, followed: FollowedStack): FollowedStack {
   return { ...followed, status, runningCommit, isRetryable };
 }
 
-/** Clients of 0.5.0 print the end of the log from the status. They need the status even without it. */
+/** Adds the end of the log to the status. Returns the status also if the log cannot be read. */
 async function withOutput(deps: ControlDeps, followed: FollowedStack): Promise<FollowedStack> {
   const { status } = followed;
   const logs = deps.deploymentLogs?.();

@@ -16,14 +16,13 @@ import {
   NodeStatusState,
   RaftMemberStatusReachability,
   RemoveNodeRequest,
-  Takeover,
   Task,
   TaskSpec,
   TaskState,
   TaskStatus,
   UpdateNodeRequest,
 } from '#proto/gen/swarm';
-import { takeovers } from '#proto/model/takeover';
+import { oldestLevel } from '#proto/model/levels/table';
 import { msOfTimestamp } from '#proto/model/time';
 import {
   addCluster,
@@ -275,17 +274,15 @@ describe('control: removing nodes', () => {
   });
 });
 
-it('promotion during a takeover → refused for a node of version 0.2.0', async () => {
+it('promotion → refused for a node that is too old', async () => {
   const fixture = await managers(1);
   await addCluster(fixture.store);
-  const takeover = Takeover.create({ phase: 'moving' });
-  await fixture.store.update((tx) => takeovers.put(tx, takeovers.kind, takeover));
   const promote = async (id: string, level: number): Promise<Node> => {
     const node = await addNode(fixture, id);
     const description = NodeDescription.create({ level });
     const stored = await fixture.store.update((tx) => tx.update('node', { ...node, description }));
     return update(fixture, stored, { desiredRole: MANAGER });
   };
-  await assert.rejects(promote('w1', 2), /during a takeover.*upgrade it first/);
-  assert.equal((await promote('w2', 3)).spec?.desiredRole, MANAGER);
+  await assert.rejects(promote('w1', oldestLevel - 1), /before 0.6.0.*Install/);
+  assert.equal((await promote('w2', oldestLevel)).spec?.desiredRole, MANAGER);
 });

@@ -9,7 +9,9 @@ import {
   type UpdateNodeRequest,
 } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
-import { lacksAsManager, refuseUnfitManager } from '#proto/model/levels/managers';
+import { refuseUnfitManager } from '#proto/model/levels/managers';
+import { isTooOld, lacks } from '#proto/model/levels/nodes';
+import { tooOldRefusal } from '#proto/model/levels/too-old';
 import { settings } from '#proto/model/settings/table';
 import { validateNodeSpec } from '#proto/model/validate/node';
 import { isDrained } from '#proto/model/volumes/drain';
@@ -88,7 +90,8 @@ function updateNode(deps: ControlDeps, request: UpdateNodeRequest): Promise<Node
     if (isDemotion) refuseDemotion(id, tx.node.all(), deps.membership());
     const isPromotion =
       node.spec?.desiredRole !== NodeRole.MANAGER && spec.desiredRole === NodeRole.MANAGER;
-    if (isPromotion) refuseUnfitManager(tx, id, (feature) => lacksAsManager(node, feature));
+    if (isPromotion && isTooOld(node)) throw tooOldRefusal();
+    if (isPromotion) refuseUnfitManager(tx, id, (feature) => lacks(node, feature));
     return tx.update('node', { ...node, meta: version, spec: afterDrain(spec, node) });
   });
 }

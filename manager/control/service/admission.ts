@@ -8,8 +8,6 @@ import { isShoalError, type ShoalError } from '#lib/errors';
 import { refuseSplitData } from '#manager/data/volumes/split';
 import type { ReadTx } from '#manager/state/store/types';
 import type { Service, ServiceSpec } from '#proto/gen/swarm';
-import { requireOfManagers } from '#proto/model/levels/managers';
-import { addedNeeds } from '#proto/model/levels/service-needs';
 import { isRehearsal } from '#proto/model/rebuild';
 import { closedServiceSpec } from '#proto/model/rehearsal/tasks';
 import { openRelease } from '#proto/model/release/release';
@@ -26,9 +24,8 @@ import { refuseOverCapacity } from './capacity.ts';
 import { refuseMissingLogDriver } from './log-driver.ts';
 import { withNetworkIds } from './networks.ts';
 import { refusePortConflicts, refuseTunnelPorts } from './ports.ts';
-import { refuseOlderBalancers } from './primary.ts';
 import { refuseMissingData } from './references.ts';
-import { refuseForeignLogins, refuseOlderEdges } from './route-options.ts';
+import { refuseForeignLogins } from './route-options.ts';
 import { type RouteChange, refuseBadRoutes, refuseWithoutProxy } from './routes.ts';
 import { refuseUnsigned } from './signatures.ts';
 import { refuseUnsupported } from './supported.ts';
@@ -72,7 +69,6 @@ const alone = 'the import sees no other service';
 const held = 'a held service does not use it, and it can be set up before the move';
 const unreported = 'the nodes that still run Docker have not reported this to Shoal';
 const byAdmin = 'only admins take a swarm over';
-const noneOlder = 'a takeover admits no such manager';
 const noTakeover = 'a rehearsal refuses takeovers';
 const container = 'TaskTemplate.ContainerSpec';
 const route = `Labels.${settings.route.name}`;
@@ -151,24 +147,6 @@ const rules = {
     check: ({ view, spec, stored }) => refuseAgainstPolicy(view, spec, stored?.spec),
     on: { create, update, restore, rollback, importing: true, sync: imported },
   },
-  managers: {
-    field: 'Spec',
-    check: ({ view, spec, stored }) => {
-      for (const { feature, setting } of addedNeeds(spec, stored?.spec)) {
-        requireOfManagers(
-          view,
-          feature,
-          `service ${spec.annotations?.name} cannot have ${setting}`,
-        );
-      }
-    },
-    on: { create, update, restore, rollback: unlessAbort, importing: noneOlder, sync: noneOlder },
-  },
-  olderBalancers: {
-    field: `${container}.Labels`,
-    check: ({ view, spec, stored }) => refuseOlderBalancers(view, spec, stored?.spec),
-    on: { create, update, restore, rollback: wayBack, importing: unreported, sync: unreported },
-  },
   routes: {
     field: route,
     check: (change) => refuseBadRoutes(change.view, change),
@@ -182,11 +160,6 @@ const rules = {
   proxy: {
     field: route,
     check: ({ view, spec, stored }) => refuseWithoutProxy(view, spec, stored?.spec),
-    on: { create, update, restore, rollback: unlessAbort, importing: held, sync: held },
-  },
-  olderEdges: {
-    field: route,
-    check: ({ view, spec, stored }) => refuseOlderEdges(view, spec, stored?.spec),
     on: { create, update, restore, rollback: unlessAbort, importing: held, sync: held },
   },
   logins: {

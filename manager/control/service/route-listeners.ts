@@ -19,7 +19,7 @@ const answerMsMax = 8_000;
 
 /**
  * Rejects with `failed_precondition` if a task says that a port is closed. A
- * node that does not answer, or is too old for the call, proves nothing.
+ * node that does not answer proves nothing.
  */
 export async function refuseClosedPorts(
   { store: { view }, agentOf }: ControlDeps,

@@ -14,7 +14,7 @@ import {
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
 import { routePortsOf } from '#proto/model/edge/routes';
-import { supports } from '#proto/model/levels/nodes';
+import { runsShoald } from '#proto/model/levels/nodes';
 import { isStandby, openRelease } from '#proto/model/release/release';
 import { requireStored } from '../request.ts';
 import type { ControlDeps } from '../types.ts';
@@ -55,7 +55,7 @@ function routeTasks(tx: WriteTx, service: Service): void {
     .where('service', id)
     .filter((task) => isReady(tx, task) && !isStandby(service, task))
     .filter((task) => hasSameContainer(tx, task.spec, spec?.task))
-    .filter(({ nodeId }) => supports(tx.node.get(nodeId), 'routes'));
+    .filter(({ nodeId }) => runsShoald(tx.node.get(nodeId)));
   if (tasks.length === 0) {
     const name = spec?.annotations?.name;
     throw new ShoalError(

@@ -1,29 +1,12 @@
-/** Refuses options of routes that some nodes cannot apply, and claims to the hosts of logins. */
+/** Refuses claims to the hosts of logins. */
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
-import { olderEdgeNodes } from '#manager/traffic/edge/closed-routes';
-import { listed } from '#manager/traffic/edge/publication';
-import type { Service, ServiceSpec } from '#proto/gen/swarm';
+import type { Service } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { optionsOf } from '#proto/model/edge/options';
 import { wildcardOver } from '#proto/model/edge/route';
 import { routesOf } from '#proto/model/edge/routes';
-import { addedNeeds } from '#proto/model/levels/service-needs';
-import { versionBefore } from '#proto/model/levels/table';
 import { type RouteChange, restorableSpecOf } from './routes.ts';
-
-export function refuseOlderEdges(view: ReadTx, spec: ServiceSpec, before?: ServiceSpec): void {
-  const need = addedNeeds(spec, before).find(({ feature }) => feature === 'routeOptions');
-  if (need === undefined) return;
-  const older = olderEdgeNodes(view);
-  if (older.length === 0) return;
-  throw new ShoalError(
-    'failed_precondition',
-    `service ${spec.annotations?.name} cannot have ${need.setting} while nodes that serve routes ` +
-      `run ${versionBefore(need.feature)}: upgrade ${listed(older)}, or leave them out with ` +
-      '"shoal swarm update --edge-constraint"',
-  );
-}
 
 /**
  * The service on a login's host sees the cookies of its users, and decides who gets in. So only an

@@ -11,7 +11,6 @@ import {
   NetworkSpec,
   NodeDescription,
   NodeRole,
-  NodeSpec,
   Placement,
   PortConfig,
   PortConfigProtocol,
@@ -32,6 +31,7 @@ import {
   VolumeRights,
 } from '#proto/gen/swarm';
 import { stackLabel } from '#proto/model/access/roles';
+import { ownLevel } from '#proto/model/levels/table';
 import type { Labels } from '#proto/model/settings/table';
 import {
   addCluster,
@@ -100,7 +100,7 @@ class Swarm {
       const node = must(tx.node.get(id), 'the test added it');
       tx.update('node', {
         ...node,
-        description: NodeDescription.create({ ...node.description, ...init }),
+        description: NodeDescription.create({ ...node.description, level: ownLevel, ...init }),
       });
     });
   }
@@ -303,23 +303,6 @@ test('routes: no serving node has HAProxy → only the first route is refused', 
   await swarm.create(specOf('web', 'a.test'));
   await swarm.describe('w1', missing);
   await swarm.create(specOf('api', 'b.test'));
-});
-
-test('routes: version 0.2.0 → no routes or releases with it as a manager, and no promotion after', async () => {
-  const swarm = await Swarm.start();
-  for (const id of ['m1', 'w1']) await swarm.describe(id, { level: 2 });
-  const released = specOf('web', '', {}, { 'shoal.release': 'blue-green' });
-  await assert.rejects(swarm.create(released), refused('cannot have release steps while'));
-  await assert.rejects(swarm.create(specOf('web', 'a.test')), refused('upgrade or demote host-m1'));
-  await swarm.describe('m1', { level: 3 });
-  await swarm.create(specOf('web', 'a.test'));
-  const { control, store } = swarm.fixture;
-  const spec = NodeSpec.create({
-    annotations: Annotations.create(),
-    desiredRole: NodeRole.MANAGER,
-  });
-  const request = { nodeId: 'w1', nodeVersion: store.view.node.get('w1')?.meta?.version, spec };
-  await assert.rejects(control.updateNode(request, context), refused('service web has routes'));
 });
 
 test('routes: a port is closed in a task that would continue → update and rollback are refused', async () => {

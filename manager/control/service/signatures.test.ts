@@ -7,9 +7,6 @@ import { adviceOf } from '#manager/health/problems/advice';
 import {
   ContainerSpec,
   CreateServiceRequest,
-  Node,
-  NodeDescription,
-  NodeRole,
   type Service,
   type ServiceSpec,
   Task,
@@ -20,8 +17,6 @@ import {
   UpdateServiceRequestRollback,
 } from '#proto/gen/swarm';
 import { admittedImages } from '#proto/model/images/signatures';
-import { refuseUnfitManager } from '#proto/model/levels/managers';
-import { ownLevel } from '#proto/model/levels/table';
 import { addCluster, addNode, context, createFixture, serviceSpec } from '../testing/fixture.ts';
 import { unusedAdmittedMax } from './signatures.ts';
 
@@ -94,26 +89,17 @@ test('signatures: a service from before the rule → named; scales, but gets no 
   assert.equal(world.image, `r.test/web:1@${digestOf('1')}`);
 });
 
-test('signatures: an unverified image, a manager without cosign → advice, while there is a rule', async () => {
+test('signatures: an unverified image → advice, while there is a rule', async () => {
   const world = new World();
-  const { store, control } = world.fixture;
+  const { store } = world.fixture;
   const advised = (): string[] =>
     adviceOf(store.view, 0, []).flatMap(({ kind }) => (/sign/.test(kind) ? kind : []));
   await world.create('r.test/web:bad');
-  const description = NodeDescription.create({
-    hostname: 'm2',
-    level: ownLevel,
-    lacksCosign: true,
-  });
   assert.deepEqual(advised(), []);
   await world.require();
-  const node = Node.create({ id: 'm2', role: NodeRole.MANAGER, description });
-  await store.update((tx) => tx.create('node', node));
-  assert.deepEqual(advised(), ['no-cosign', 'not-signed']);
-  const { warnings } = await control.checkSignatures({ serviceId: '' }, context);
-  assert.match(warnings.join(), /node m2 lacks cosign/);
+  assert.deepEqual(advised(), ['not-signed']);
   await world.update({ spec: specOf('r.test/web:1') });
-  assert.deepEqual(advised(), ['no-cosign']);
+  assert.deepEqual(advised(), []);
 });
 
 test('signatures: registry away → the bare tag and a rollback keep admitted digests', async () => {
@@ -128,20 +114,18 @@ test('signatures: registry away → the bare tag and a rollback keep admitted di
   assert.equal(world.image, `r.test/web:1@${digestOf('1')}`);
 });
 
-test('signatures: older nodes → no rule, no promotion, and no update of their tasks', async () => {
+test('signatures: a task runs on a Docker Engine → its service is not updated', async () => {
   const world = new World();
   const { store } = world.fixture;
-  await addNode(world.fixture, 'm0', NodeRole.MANAGER);
-  await assert.rejects(world.require(), /upgrade or demote host-m0/);
-  await store.update((tx) => tx.remove('node', 'm0'));
   await addNode(world.fixture, 'w1');
   await world.require();
-  const promote = (): void => refuseUnfitManager(store.view, 'w1', () => true);
-  assert.throws(promote, /requires signatures/);
   await world.create('r.test/web:1');
   const task = { id: 't', serviceId: world.web.id, nodeId: 'w1', desiredState: TaskState.RUNNING };
   await store.update((tx) => tx.create('task', Task.create(task)));
-  await assert.rejects(world.update({ spec: specOf('r.test/web:2') }), /host-w1 does not check/);
+  await assert.rejects(
+    world.update({ spec: specOf('r.test/web:2') }),
+    /host-w1 is a Docker Engine/,
+  );
 });
 
 test('signatures: a private key in the label → refused, and not quoted', async () => {

@@ -23,13 +23,10 @@ import {
   coveredImagesOf,
   imagesOf,
   isAdmitted,
-  managersWithoutCosign,
-  noCosign,
   rulesIn,
   rulesLabelOf,
 } from '#proto/model/images/signatures';
-import { requireOfManagers } from '#proto/model/levels/managers';
-import { lacks } from '#proto/model/levels/nodes';
+import { isDockerEngine } from '#proto/model/levels/nodes';
 import { openRelease } from '#proto/model/release/release';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { settings } from '#proto/model/settings/table';
@@ -44,7 +41,6 @@ import { withFollowedImage } from './followed-image.ts';
 export const unusedAdmittedMax = 500;
 const idPattern = /^(?:sha256:[0-9a-f]+|[0-9a-f]{12,64})$/;
 
-const isOlder = (node: Node): boolean => lacks(node, 'signatures');
 const nameOf = ({ id, description }: Node): string => description?.hostname || id;
 
 /** A service that predates its rule can still be changed in ways that replace no task. */
@@ -160,19 +156,19 @@ export function refuseUnsigned(view: ReadTx, spec: ServiceSpec, stored: Service 
     );
   }
   const tasks = stored && covered.length > 0 ? view.task.where('service', stored.id) : [];
-  const older = tasks
+  const engine = tasks
     .flatMap((task) => (isActive(task.desiredState) && view.node.get(task.nodeId)) || [])
-    .find(isOlder);
-  if (older === undefined) return;
-  throw refusal(`its node ${nameOf(older)} does not check signatures: upgrade or drain that node`);
+    .find(isDockerEngine);
+  if (engine === undefined) return;
+  const why = 'is a Docker Engine, which does not check signatures: drain that node';
+  throw refusal(`its node ${nameOf(engine)} ${why}`);
 }
 
-/** Refuses rules that a leader could ignore, or that would stop a takeover halfway. */
+/** Refuses rules that would stop a takeover halfway. */
 export function refuseUnenforceableRules(view: ReadTx, spec: ClusterSpec): void {
   const text = spec.annotations?.labels[settings.requireSignature.name] ?? '';
   if (text === '' || text === rulesLabelOf(view.cluster.all()[0])) return;
   const what = 'the swarm cannot require signatures';
-  requireOfManagers(view, 'signatures', what);
   if (!isTakingOver(view)) return;
   throw new ShoalError('failed_precondition', `${what} during a takeover: finish that first`);
 }
@@ -205,12 +201,8 @@ export function signatureHandlers(deps: ControlDeps): Pick<ControlHandlers, 'che
         return { warnings: await warningsOf(deps, requireStored(view, 'service', serviceId)) };
       }
       const effect = 'it gets no tasks that need one, but "docker run" there is not checked';
-      const older = view.node.all().filter(isOlder).map(nameOf);
-      const warnings = [
-        ...older.map((name) => `node ${name} cannot check signatures: ${effect}`),
-        ...managersWithoutCosign(view).map((node) => `node ${nameOf(node)} ${noCosign}`),
-      ];
-      return { warnings };
+      const engines = view.node.all().filter(isDockerEngine).map(nameOf);
+      return { warnings: engines.map((name) => `node ${name} cannot check signatures: ${effect}`) };
     },
   };
 }

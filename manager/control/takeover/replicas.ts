@@ -55,6 +55,6 @@ export function syncPlaces({ tx, groups }: Scope, resource: Resource): void {
 }
 
 /** Leaves out what the leader adds from the reports of nodes. */
-function factsOf({ places, constraints, maxReplicas }: ReplicaVolumes): unknown {
-  return [places.map(({ name, nodeId, state }) => [name, nodeId, state]), constraints, maxReplicas];
+function factsOf({ places }: ReplicaVolumes): unknown {
+  return places.map(({ name, nodeId, state }) => [name, nodeId, state]);
 }

@@ -69,7 +69,6 @@ const step = fc.record({
     { maxLength: 2 },
   ),
   claims: rarely.map((isNarrow) => (isNarrow ? ['g=a', 'h=b'] : ['g=a'])),
-  hasOlderManager: rarely,
   form: fc.constantFrom('certificate', 'session'),
 });
 
@@ -79,32 +78,23 @@ test('any changes of a rule → an ended login never works again, and all others
     let trust = Trust.create({ claims: ['g=a'], excluded, generation: 'first' });
     const logins = loginsBy(trust, 0, 'certificate of 0.5.0');
     for (const login of logins) check(trust, login, false);
-    for (const [index, { hasOlderManager, form, ...wanted }] of steps.entries()) {
+    for (const [index, { form, ...wanted }] of steps.entries()) {
       const version = index + 1;
       const fresh = loginsBy(trust, version, form).filter((one) => !isMeant(trust, one));
       for (const { principal } of fresh) assert.ok(works(trust, principal), 'a new login works');
       logins.push(...fresh);
       const generation = `after ${version}`;
-      const mayEndAll = hasOlderManager || wanted.claims.length > trust.claims.length;
-      trust = changeTrust(trust, wanted, { version, generation, hasOlderManager }).trust;
+      const mayEndAll = wanted.claims.length > trust.claims.length;
+      trust = changeTrust(trust, wanted, { version, generation }).trust;
       for (const login of logins) check(trust, login, mayEndAll && trust.generation === generation);
     }
   });
   await fc.assert(property, { seed: 1, numRuns: runs(2_000) });
 });
 
-test('beside an older manager: a change that it would not enforce → all logins end', () => {
-  const old = Trust.create({ excluded: ['1'], generation: 'old' });
-  const facts = { version: 1, generation: 'new', hasOlderManager: true };
-  const generations = [[], ['1', 'b@x'], ['1', 'team/b~2'], ['1', '2'], ['1']].map(
-    (excluded) => changeTrust(old, { claims: [], excluded }, facts).trust.generation,
-  );
-  assert.deepEqual(generations, ['new', 'new', 'new', 'old', 'old']);
-});
-
 test('more lifted exclusions than a rule remembers → all logins end, and the list is empty', () => {
   const excluded = Array.from({ length: cutoffsMax }, (_, index) => String(index));
-  const facts = { version: 1, generation: 'new', hasOlderManager: false };
+  const facts = { version: 1, generation: 'new' };
   const full = changeTrust(Trust.create({ excluded }), { claims: [], excluded: ['last'] }, facts);
   assert.equal(full.ended, EndedLogins.ONLY_EXCLUDED);
   const { trust, ended } = changeTrust(full.trust, { claims: [], excluded: [] }, facts);

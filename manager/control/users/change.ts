@@ -1,6 +1,6 @@
 /** Decides which logins a change of a rule ends. One that has ended never works again. Pure. */
 import { EndedLogins, type Trust } from '#proto/gen/swarm';
-import { isAddress, subjectMark } from '#proto/model/access/people';
+import { isAddress } from '#proto/model/access/people';
 
 /** The list is searched for each request. Entries cannot expire: a followed stack keeps its login. */
 export const cutoffsMax = 100;
@@ -10,8 +10,6 @@ export interface ChangeFacts {
   readonly version: number;
   /** An unused generation, in case all logins must end. */
   readonly generation: string;
-  /** A manager knows neither cutoffs nor unverified names. */
-  readonly hasOlderManager: boolean;
 }
 
 export interface ChangedTrust {
@@ -26,7 +24,7 @@ function without(all: readonly string[], others: readonly string[]): string[] {
 export function changeTrust(
   old: Trust,
   { claims, excluded }: Pick<Trust, 'claims' | 'excluded'>,
-  { version, generation, hasOlderManager }: ChangeFacts,
+  { version, generation }: ChangeFacts,
 ): ChangedTrust {
   const endingAll = (ended: EndedLogins): ChangedTrust => ({
     trust: { ...old, claims, excluded, generation, cutoffs: [] },
@@ -40,9 +38,6 @@ export function changeTrust(
   // Any login without an address may be that of the excluded person.
   const addsAddress = !old.isPipeline && added.some(isAddress);
   if (addsAddress) entries.push('');
-  if (hasOlderManager && (entries.length > 0 || added.some((one) => one.includes(subjectMark)))) {
-    return endingAll(EndedLogins.ALL_FOR_OLDER_MANAGER);
-  }
 
   const cutoffs = [
     ...old.cutoffs.filter(({ entry }) => !entries.includes(entry)),

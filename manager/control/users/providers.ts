@@ -4,9 +4,8 @@ import type { Provider } from '#lib/oidc/issuers';
 import { readCertificates } from '#lib/tls/bundle';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import type { ProviderSettings, Trust } from '#proto/gen/swarm';
-import { hasOverrides, providerIdOf, providerSettings, rulesOf } from '#proto/model/access/trust';
+import { providerIdOf, providerSettings, rulesOf } from '#proto/model/access/trust';
 import { validateProviderSettings } from '#proto/model/access/validate-trust';
-import { requireOfManagers } from '#proto/model/levels/managers';
 
 const rootsMax = 10;
 
@@ -46,9 +45,6 @@ export function saveProvider(
   trust: Trust,
   changes: ProviderSettings | undefined,
 ): void {
-  if (changes !== undefined && hasOverrides(changes)) {
-    requireOfManagers(tx, 'loginOverrides', '--only-scopes and --redirect-host cannot be set');
-  }
   providerSettings.put(tx, providerIdOf(trust), providerWith(tx, trust, changes));
 }
 

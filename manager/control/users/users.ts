@@ -26,7 +26,6 @@ import {
   users,
 } from '#proto/model/access/users';
 import { validateTrust } from '#proto/model/access/validate-trust';
-import { olderManagers, requireOfManagers } from '#proto/model/levels/managers';
 import { refusedAs } from '#proto/model/reasons/refusals';
 import { requireObject, write } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
@@ -109,15 +108,11 @@ async function createRule(
 ): Promise<void> {
   const { store, random } = deps;
   const trust = { ...given, generation: newId(random), cutoffs: [] };
-  const admitRule = (view: ReadTx): void => {
-    admit(view, spec);
-    requireOfManagers(view, 'logins', `rule ${spec.name} cannot be created`);
-  };
-  admitRule(store.view);
+  admit(store.view, spec);
   validateTrust(trust);
   await issuers.check(providerWith(store.view, trust, provider), !trust.isPipeline);
   await store.update((tx) => {
-    admitRule(tx);
+    admit(tx, spec);
     if (authorityIn(tx) === undefined) createAuthority(deps, tx);
     saveProvider(tx, trust, provider);
     const annotations = Annotations.create({ name: userResourceName(spec.name) });
@@ -170,11 +165,7 @@ function update(deps: ControlDeps, tx: WriteTx, request: UpdateUserRequest): Upd
     throw new ShoalError('aborted', 'update out of sequence', {
       details: refusedAs('out-of-sequence'),
     });
-  const facts = {
-    version,
-    generation: newId(deps.random),
-    hasOlderManager: olderManagers(tx, 'lastingExclusions').length > 0,
-  };
+  const facts = { version, generation: newId(deps.random) };
   const changed = user.trust && updatedTrust(facts, user.trust, request.trust);
   const trust = changed && { ...changed.trust, isSuspended: false };
   if (trust !== undefined) saveProvider(tx, trust, request.provider);

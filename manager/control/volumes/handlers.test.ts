@@ -11,7 +11,6 @@ import {
   MoveVolumeRequest,
   type Node,
   NodeDescription,
-  NodeRole,
   NodeSpecAvailability,
   TaskStatus,
   VolumeOperationPhase,
@@ -77,8 +76,8 @@ test('MoveVolume: it cannot be done → an error with the reason, and nothing is
     packageManager: 'zypper',
   });
   await refuses({ toNode: 'b' }, 'failed_precondition', /run "zypper install rsync" there/);
-  await describe(cluster, 'b', { level: 2, volumeSupport: undefined });
-  await refuses({ toNode: 'b' }, 'failed_precondition', /0\.3\.0/);
+  await describe(cluster, 'b', { level: 0, volumeSupport: undefined });
+  await refuses({ toNode: 'b' }, 'failed_precondition', /does not run Shoal/);
   cluster.data.host('c').volumes.set('db', 777);
   await cluster.run(1);
   await refuses(
@@ -92,8 +91,6 @@ test('MoveVolume: it cannot be done → an error with the reason, and nothing is
     'failed_precondition',
     /is down; no backup of the volume is known/,
   );
-  await describe(cluster, 'b', { level: 2 }, { role: NodeRole.MANAGER });
-  await refuses({ fromNode: 'c' }, 'failed_precondition', /before 0\.3\.0: upgrade or demote b/);
 });
 
 test('GetNodeDrain: during a move → the task that is left, and the progress of its volume', async (t) => {

@@ -16,8 +16,7 @@ import {
 } from '#proto/gen/swarm';
 import { parseConstraint } from '#proto/model/constraint';
 import { deepEqual } from '#proto/model/equal';
-import { supports } from '#proto/model/levels/nodes';
-import { releaseOf } from '#proto/model/levels/table';
+import { runsShoald } from '#proto/model/levels/nodes';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
 import { isRebooting, upkeepLabels } from '#proto/model/node/reboot';
 import { ownMachine } from '#proto/model/rebuild';
@@ -131,7 +130,7 @@ function requireSuccessor(tx: WriteTx, rebuild: Rebuild, former: FormerNode, id:
     throw refuse(`it is a member of another swarm; ${advice}`);
   }
   if (!isReady(node)) throw refuse('it is not ready');
-  if (!supports(node, 'rebuilds')) throw refuse(`it needs Shoal ${releaseOf('rebuilds')} or newer`);
+  if (!runsShoald(node)) throw refuse('it does not run Shoal');
   return node;
 }
 

@@ -4,7 +4,7 @@ import { damaged } from '#lib/restic/damage';
 import { repositoryAt } from '#lib/restic/testing/fixtures';
 import { TargetDamageKind } from '#proto/gen/swarm';
 import { requireTarget } from '#proto/model/backups/targets';
-import { assertWhole, backUp, failing, started } from './testing/checks.ts';
+import { assertWhole, backUp, started } from './testing/checks.ts';
 
 test('restore: into a new volume → another series, and the task runs on', async (t) => {
   const cluster = await started(t);
@@ -24,12 +24,10 @@ test('restore: into a new volume → another series, and the task runs on', asyn
 test('restore: finds damage → the target keeps it, and the next backup is not a good one', async (t) => {
   const cluster = await started(t);
   const good = await backUp(cluster);
-  const { code, message } = damaged(repositoryAt('/safe'), {
-    kind: 'corrupt',
-    detail: 'bad',
-    files: [],
+  const found = damaged(repositoryAt('/safe'), { kind: 'corrupt', detail: 'bad', files: [] });
+  cluster.interceptors.set('download', () => {
+    throw found;
   });
-  cluster.interceptors.set('download', failing(code, message));
   const failed = await cluster.finish(cluster.restore(good, {}));
   assert.match(failed.error, /is damaged; "shoal backup restore \w+ --dry-run" names the newest/);
   const { damage, wantedCheck } = requireTarget(cluster.view, 'safe');

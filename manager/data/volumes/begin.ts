@@ -19,7 +19,6 @@ import {
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
-import { requireOfManagers } from '#proto/model/levels/managers';
 import { hostnameOf, isLost } from '#proto/model/node/basics';
 import { removalCommand } from '#proto/model/node/rejoin';
 import { timestampOfMs } from '#proto/model/time';
@@ -307,7 +306,6 @@ function begin(
   what: string,
   { nowMs, random }: Moment,
 ): VolumeOperation {
-  requireOfManagers(tx, 'volumeOperations', what);
   const operation = VolumeOperation.create({
     ...fields,
     volumes: planned.map(({ volume }) => volume),

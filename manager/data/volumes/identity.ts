@@ -4,7 +4,7 @@ import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import { type Node, NodeRole, type NodeVolume, TrackedVolume } from '#proto/gen/swarm';
-import { supports } from '#proto/model/levels/nodes';
+import { runsShoald } from '#proto/model/levels/nodes';
 import { hostnameOf } from '#proto/model/node/basics';
 import { removalCommand } from '#proto/model/node/rejoin';
 import { timestampOfMs } from '#proto/model/time';
@@ -26,8 +26,7 @@ export function isReportedGone(view: ReadTx, node: Node, record: TrackedVolume):
   const { id, name, isAdopted } = record;
   const reported = reportedVolume(node, name);
   if (reported === undefined) return reportedRemoval(node, name) !== undefined;
-  // A node that was downgraded reports no ids.
-  if (!supports(node, 'volumeOperations') || reported.isDamaged) return false;
+  if (!runsShoald(node) || reported.isDamaged) return false;
   return reported.trackedId !== id && (isAdopted || hasOwnId(view, reported));
 }
 

@@ -8,7 +8,6 @@ import type { ReadTx } from '#manager/state/store/types';
 import { chooseDestination } from '#manager/tasks/scheduler/volumes/destination';
 import { recoveryOf, recoveryText } from '#manager/tasks/scheduler/volumes/recovery';
 import type { MoveVolumeRequest, Node } from '#proto/gen/swarm';
-import { requireOfManagers } from '#proto/model/levels/managers';
 import { hostnameOf, isLost } from '#proto/model/node/basics';
 import { VolumeHolds } from '#proto/model/volumes/holds';
 import { reportedVolume } from '#proto/model/volumes/report';
@@ -30,7 +29,6 @@ export function resolveMove(view: ReadTx, request: MoveVolumeRequest): MoveReque
   const what = `cannot move volume ${name}`;
   const to = toNode === '' ? undefined : findNode(view, toNode);
   const from = fromNode === '' ? onlyOwner(view, name) : namedOwner(view, name, fromNode);
-  requireOfManagers(view, 'volumeOperations', what);
   if (isLost(from)) {
     const advice = trackedOn(view, from.id, name)?.lastBackup
       ? `if it is lost, ${recoveryText(recoveryOf(view, from.id, [name]))}`

@@ -4,7 +4,6 @@ import { installAdviceFor } from '#lib/process/packages';
 import { printable } from '#lib/text/printable';
 import type { ReadTx } from '#manager/state/store/types';
 import { type Node, NodeStatusState } from '#proto/gen/swarm';
-import { releaseOf } from '#proto/model/levels/table';
 import { hostnameOf, isLost } from '#proto/model/node/basics';
 
 export type Program = 'rsync' | 'restic';
@@ -37,9 +36,7 @@ export function requireAble(
 /** Completes "the node …". Undefined if it has all that it needs. */
 export function lackOf({ description }: Node, programs: readonly Program[]): string | undefined {
   const support = description?.volumeSupport;
-  if (support === undefined) {
-    return `does not run Shoal ${releaseOf('volumeOperations')} or later: upgrade it`;
-  }
+  if (support === undefined) return 'does not run Shoal';
   const missing = programs.filter((program) => support[`${program}Version`] === '');
   if (missing.length === 0) return undefined;
   return `does not have ${missing.join(' and ')}: ${installAdviceFor(description?.packageManager, ...missing)} there`;

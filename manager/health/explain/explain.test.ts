@@ -21,6 +21,7 @@ import {
   UpdateConfig,
   UpdateConfigFailureAction,
 } from '#proto/gen/swarm';
+import { ownLevel } from '#proto/model/levels/table';
 import { statusFor } from '#proto/model/reasons/task';
 import { durationOfMs, timestampOfMs } from '#proto/model/time';
 import { explainService } from './explain.ts';
@@ -247,7 +248,7 @@ scenario(
       const service = must(tx.service.get('web'), 'it was created');
       tx.update('service', { ...service, endpoint: Endpoint.create({ ports: [udp, ...tcp] }) });
       for (const node of tx.node.all()) {
-        const description = NodeDescription.create({ ...node.description, networkTables: true });
+        const description = NodeDescription.create({ ...node.description, level: ownLevel });
         tx.update('node', { ...node, description });
       }
     });

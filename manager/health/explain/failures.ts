@@ -14,7 +14,7 @@ import { observedState } from '#proto/model/task-state';
 import { msOfDuration } from '#proto/model/time';
 import { type Diagnosis, type Hint, hint, type Scope, serviceName, updateHint } from './finding.ts';
 
-/** These say nothing about the program. Leaders up to version 0.2.0 reject a task to evict it. */
+/** These say nothing about the program. */
 const outsideCauses: readonly ReasonCode[] = ['machine-stopped', 'evicted'];
 /** 128 + SIGKILL. */
 const killedExitCode = 137;
@@ -27,7 +27,7 @@ export function lifeMsOf(task: Task): number {
 export function isFinishedRun(task: Task): boolean {
   if (task.status?.state !== TaskState.COMPLETE) return false;
   const { ranFor } = task.status;
-  // Docker Engines and older nodes do not measure the run.
+  // Docker Engines do not measure the run.
   const ranMs = ranFor ? msOfDuration(ranFor) : lifeMsOf(task) - restartPolicyOf(task.spec).delayMs;
   return ranMs >= realRunMsMin;
 }

@@ -4,7 +4,7 @@ import type { Client } from '#lib/rpc/types';
 import type { AgentService, CheckTaskPortsResponse } from '#proto/gen/shoal';
 import { NodeStatusState, type PortConfig, PortConfigProtocol, type Task } from '#proto/gen/swarm';
 import { hasHealthCheck } from '#proto/model/http-check';
-import { supports } from '#proto/model/levels/nodes';
+import { runsShoald } from '#proto/model/levels/nodes';
 import { isServing } from '#proto/model/release/transitions';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { isJob } from '#proto/model/revision/iteration';
@@ -46,7 +46,7 @@ export function tasksToAsk({ view, service }: Scope): Task[] {
   for (const task of oldestFirst) {
     if (asked.length === askedTasksMax) break;
     const node = view.node.get(task.nodeId);
-    if (node?.status?.state !== NodeStatusState.READY || !supports(node, 'nodeCalls')) continue;
+    if (node?.status?.state !== NodeStatusState.READY || !runsShoald(node)) continue;
     if (task.spec && current && makesSameContainer(task.spec, current, defaultLog))
       asked.push(task);
   }
@@ -78,7 +78,7 @@ async function ask(
   return found;
 }
 
-/** A node that does not answer, or is too old for the call, proves nothing. */
+/** A node that does not answer proves nothing. */
 function unknownOf(error: unknown): Diagnosis {
   const reason = 'it is unknown whether the task listens on the targets of its published ports';
   return { kind: 'port', needsAction: false, reason: `${reason}: ${messageOf(error)}` };

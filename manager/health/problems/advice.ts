@@ -23,13 +23,7 @@ import { isLeavingEdge } from '#proto/model/edge/edge-settings';
 import { floatingPolicyOf } from '#proto/model/edge/floating';
 import { bypassedPortsOf } from '#proto/model/edge/named-routes';
 import { overlappingKinds } from '#proto/model/edge/update-order';
-import {
-  coveredImagesOf,
-  isAdmitted,
-  managersWithoutCosign,
-  noCosign,
-  rulesIn,
-} from '#proto/model/images/signatures';
+import { coveredImagesOf, isAdmitted, rulesIn } from '#proto/model/images/signatures';
 import { hostnameOf } from '#proto/model/node/basics';
 import { nodeClashes, otherClaims } from '#proto/model/node/claims';
 import { clashKind } from '#proto/model/node/clashes';
@@ -205,8 +199,7 @@ function aboutResults(view: ReadTx): Problem[] {
 function aboutSignatures(view: ReadTx): Problem[] {
   const rules = rulesIn(view);
   if (rules.size === 0) return [];
-  const install = hint('Upgrade that node: versions after 0.4.0 need no cosign');
-  const ofServices = view.service.all().flatMap((service) => {
+  return view.service.all().flatMap((service) => {
     const image = coveredImagesOf(rules, service.spec?.task).find((one) => !isAdmitted(view, one));
     if (image === undefined) return [];
     const cause = `has no verified signature for ${image.name}: its next tasks may be refused`;
@@ -215,12 +208,6 @@ function aboutSignatures(view: ReadTx): Problem[] {
     const help = hint(`Sign the image with a key of ${image.prefix}, and then run`, ...words);
     return advice('not-signed', object, cause, help);
   });
-  return [
-    ...managersWithoutCosign(view).map((one) =>
-      advice('no-cosign', ofNode(one), noCosign, install),
-    ),
-    ...ofServices,
-  ];
 }
 
 function aboutAlerts(view: ReadTx): Problem[] {

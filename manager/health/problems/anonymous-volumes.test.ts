@@ -21,7 +21,7 @@ import {
   TaskStatus,
 } from '#proto/gen/swarm';
 import { backupTargets } from '#proto/model/backups/targets';
-import { ownLevelFields } from '#proto/model/levels/wire';
+import { ownLevel } from '#proto/model/levels/table';
 import { openProblems } from '#proto/model/problems';
 import { timestampOfMs } from '#proto/model/time';
 import { discardedKeptMs } from '#proto/model/volumes/anonymous';
@@ -148,7 +148,7 @@ test('files set aside: the task of a node that is down was replaced → the prob
   const taskId = must(cluster.running('db')[0], 'a task runs').id;
   cluster.silent.add(nodeId);
   await changeNode(cluster.store, nodeId, {
-    description: NodeDescription.create({ hostname: 'far', ...ownLevelFields }),
+    description: NodeDescription.create({ hostname: 'far', level: ownLevel }),
     status: NodeStatus.create({ state: NodeStatusState.DOWN }),
   });
   await pass(cluster, 130);
@@ -169,7 +169,7 @@ test('files set aside: the task of a node that is down was replaced → the prob
       }),
     );
     return changeNode(cluster.store, nodeId, {
-      description: NodeDescription.create({ hostname: 'far', ...ownLevelFields, volumes }),
+      description: NodeDescription.create({ hostname: 'far', level: ownLevel, volumes }),
       status: NodeStatus.create({ state: NodeStatusState.READY }),
     });
   };

@@ -17,7 +17,6 @@ async function report({ store }: TestCluster, fields: Partial<NodeDescription>):
 
 for (const [what, before, code] of [
   ['a silent tunnel', coded, 'silent-tunnel'],
-  ['the sentence of an older node', { lacks: [silence.message] }, 'silent-tunnel'],
   ['a filling disk', { conditions: [nodeCondition({ type: 'disk-filling' })] }, 'disk-full'],
 ] as const) {
   test(`conditions: ${what}, then new daemons and a new leader → listed until it is checked`, async (t) => {

@@ -5,18 +5,16 @@ import {
   registerNode,
   setDaemonGone,
   setDown,
+  setRefused,
   setRestarting,
   setShutDown,
 } from '#manager/nodes/dispatcher/node-writes';
 import { putOrigin } from '#manager/sources/takeover/origins';
 import type { Store } from '#manager/state/store/types';
-import { gatewayIpam } from '#manager/tasks/allocator/network/allocate';
 import {
   Certificate,
   Cluster,
   ClusterSpec,
-  Network,
-  NetworkSpec,
   NodeCondition,
   NodeDescription,
   NodeRole,
@@ -25,7 +23,10 @@ import {
   NodeStatusState,
   Placement,
 } from '#proto/gen/swarm';
+import { ownLevel } from '#proto/model/levels/table';
+import { describeLacks } from '#proto/model/node/conditions';
 import { openProblems } from '#proto/model/problems';
+import { type Lack, silentTunnel, silentWireguard } from '#proto/model/reasons/lacks';
 import { changeNode, pass, started } from './testing/watch.ts';
 
 const dayMs = 86_400_000;
@@ -129,7 +130,7 @@ test('node problems: a node of Docker has not joined in a takeover → none, unt
   await cluster.setNode('n1', { state: NodeStatusState.DOWN });
   await pass(cluster, 30);
   assert.deepEqual(list(), []);
-  const description = NodeDescription.create({ hostname: 'n1', level: 3 });
+  const description = NodeDescription.create({ hostname: 'n1', level: ownLevel });
   await changeNode(cluster.store, 'n1', { description });
   await pass(cluster, 20);
   assert.deepEqual(list(), ['warning node-down n1']);
@@ -154,13 +155,14 @@ test('node problems: two disks and a firewall, beside a lost node → the worse 
   ]);
 });
 
-const silences = [
-  'Containers here do not reach those of node n1: nothing answers from 192.0.2.1',
-  'Routes do not reach tasks of encrypted networks: node n1 does not answer through WireGuard',
-];
+function peer(id: string) {
+  return { nodeId: id, hostname: id, address: '192.0.2.1' };
+}
 
-function report(store: Store, lacks: readonly string[]): Promise<void> {
-  const description = NodeDescription.create({ hostname: 'n2', lacks });
+const silences = [silentTunnel(peer('n1'), 4789), silentWireguard(peer('n1'))];
+
+function report(store: Store, lacks: readonly Lack[]): Promise<void> {
+  const description = NodeDescription.create({ hostname: 'n2', ...describeLacks(lacks) });
   return changeNode(store, 'n2', { description });
 }
 
@@ -213,21 +215,31 @@ test('node problems: a certificate that began a year ago has 8 of 90 days left �
   assert.deepEqual(await listWith('no certificate'), []);
 });
 
-test('node problems: a manager that is too old has no vote → listed with the reason, until it votes', async (t) => {
+test('node problems: a promoted node has no vote → listed, until it votes', async (t) => {
   const [cluster, { list, voters }] = await started(t);
-  const { store } = cluster;
-  const spec = NetworkSpec.create({
-    annotations: { name: 'in', labels: {}, indices: [] },
-    ingress: true,
-  });
-  const ingress = Network.create({ id: 'in', spec, ipam: gatewayIpam('10.224.0.0/12') });
-  await store.update((tx) => tx.create('network', ingress));
   voters.push({ nodeId: 'n1', reachable: true });
-  await changeNode(store, 'n2', { spec: NodeSpec.create({ desiredRole: NodeRole.MANAGER }) });
-  await pass(cluster, 10);
+  const spec = NodeSpec.create({ desiredRole: NodeRole.MANAGER });
+  await changeNode(cluster.store, 'n2', { spec });
+  await pass(cluster, 130);
   assert.deepEqual(list(), ['warning promotion-waits n2']);
-  assert.match(openProblems(store.view)[0]?.cause ?? '', /has the gateway range 10.224.0.0\/12/);
   voters.push({ nodeId: 'n2', reachable: true });
+  await pass(cluster, 120);
+  assert.deepEqual(list(), []);
+});
+
+test('node problems: a node is refused as too old → listed until it registers, and its task stays', async (t) => {
+  const [cluster, { list }] = await started(t);
+  const { store } = cluster;
+  await cluster.createService('web', { replicas: 1 });
+  await pass(cluster, 10);
+  const tasks = store.view.task.all();
+  const nodeId = tasks[0]?.nodeId ?? '';
+  const old = NodeDescription.create({ hostname: nodeId, networkTables: true });
+  await store.update((tx) => setRefused(tx, nodeId, old, ''));
+  await pass(cluster, 600);
+  assert.deepEqual(list(), [`warning node-too-old ${nodeId}`]);
+  assert.deepEqual(store.view.task.all(), tasks);
+  await store.update((tx) => registerNode(tx, nodeId, { ...old, level: ownLevel }, ''));
   await pass(cluster, 120);
   assert.deepEqual(list(), []);
 });
@@ -245,8 +257,8 @@ test('node problems: a node gets a route into the block of another → listed; t
   await route('10.240.1.0/24');
   await pass(cluster, 30);
   assert.deepEqual(list(), ['warning address-clash n2']);
-  const lacks = ['Containers here do not reach those of node n2: nothing answers from 192.0.2.2'];
-  await changeNode(cluster.store, 'n1', { description: NodeDescription.create({ lacks }) });
+  const lacks = describeLacks([silentTunnel(peer('n2'), 4789)]);
+  await changeNode(cluster.store, 'n1', { description: NodeDescription.create(lacks) });
   await pass(cluster, 70);
   assert.deepEqual(list(), ['warning address-clash n2', '< warning network n1']);
 });

@@ -2,14 +2,14 @@
 
 import { type Hint, hint } from '#manager/health/explain/finding';
 import { nodeCertificateExpiryMs } from '#manager/nodes/ca/cluster-signer';
-import { restartMsOf } from '#manager/nodes/dispatcher/node-writes';
+import { isRefused, restartMsOf } from '#manager/nodes/dispatcher/node-writes';
 import { originOf } from '#manager/sources/takeover/origins';
 import type { ReadTx } from '#manager/state/store/types';
 import { listed } from '#manager/traffic/edge/publication';
 import { type Node, NodeRole, NodeStatusState, ProblemSeverity } from '#proto/gen/swarm';
-import { lacksAsManager } from '#proto/model/levels/managers';
-import { supports } from '#proto/model/levels/nodes';
+import { lacks, runsShoald } from '#proto/model/levels/nodes';
 import { obstacleFor } from '#proto/model/levels/obstacles';
+import { tooOldCause, tooOldRemedy } from '#proto/model/levels/too-old';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
 import { gatewayClaims, nodeClashes } from '#proto/model/node/claims';
 import { clashKind } from '#proto/model/node/clashes';
@@ -77,7 +77,7 @@ function patienceWith(node: Node): number {
 
 /** A takeover stores Docker's nodes as down, with Docker's description, until `shoald` joins. */
 function isStillDockers(view: ReadTx, node: Node): boolean {
-  const isUnseen = node.status?.state === NodeStatusState.DOWN && !supports(node, 'takeover');
+  const isUnseen = node.status?.state === NodeStatusState.DOWN && !runsShoald(node);
   return isUnseen && originOf(view, node.id).digest !== '';
 }
 
@@ -155,9 +155,21 @@ function unsteadyVerdict({ count, calmMs }: Unsteadiness, loss: Verdict | undefi
   };
 }
 
+function refusedVerdict(node: Node): Verdict {
+  return {
+    kind: 'node-too-old',
+    // A manager keeps its vote, and may become the leader.
+    severity: node.role === NodeRole.MANAGER ? CRITICAL : WARNING,
+    cause: tooOldCause,
+    hints: [hint(`${tooOldRemedy}. Through ssh, run`, 'node', 'upgrade', ofNode(node).objectName)],
+    patienceMs: 0,
+  };
+}
+
 function judgePresence(facts: NodeFacts, node: Node, isUnreachable: boolean): Symptom[] {
   if (isRetired(node)) return [];
   const id = ids.node(node.id);
+  if (isRefused(node)) return [symptom(id, ofNode(node), refusedVerdict(node))];
   const loss = lossOf(facts.view, node, isUnreachable);
   const unsteadiness = facts.unsteadinessOf(node, problemRecords.get(facts.view, id)?.calmMs ?? 0);
   const verdict =
@@ -192,7 +204,7 @@ function judgePromotion(view: ReadTx, node: Node, voters: readonly Voter[]): Sym
   const id = `promotion/${node.id}`;
   if (node.status?.state !== NodeStatusState.READY) return [undecided(id)];
   const object = ofNode(node);
-  const why = obstacleFor(view, (feature) => lacksAsManager(node, feature));
+  const why = obstacleFor(view, (feature) => lacks(node, feature));
   const help =
     why === undefined
       ? hint('On that node, run', 'doctor')

@@ -17,6 +17,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { ownLevel } from '#proto/model/levels/table';
 import { statusFor } from '#proto/model/reasons/task';
 import { timestampOfMs } from '#proto/model/time';
 import { changeNode, pass, started, type Watched } from './testing/watch.ts';
@@ -32,7 +33,7 @@ async function published(
   ports = [port],
 ): Promise<[TestCluster, Watched]> {
   const [cluster, watched] = await started(t, () => ({ checkTaskPorts }));
-  const description = NodeDescription.create({ networkTables: true });
+  const description = NodeDescription.create({ level: ownLevel });
   for (const id of ['n1', 'n2']) await changeNode(cluster.store, id, { description });
   await cluster.createService('web', { replicas: 2 });
   await pass(cluster, 5);

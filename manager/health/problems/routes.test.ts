@@ -106,26 +106,18 @@ test('route problems: the login service has no task → closed; a route for anot
   assert.deepEqual([site.list, site.route.error], [[], '']);
 });
 
-test('route problems: a node of 0.3.0 → named, if it would ignore an option that matters', async (t) => {
-  const site = await started(t);
-  await site.describeNode({});
-  await site.label({ 'shoal.route.compress': 'true' });
-  await site.serve(20);
-  assert.deepEqual(site.list, []);
-  await site.label({ 'shoal.route.limit': '9/s' });
-  await site.serve(20);
-  assert.deepEqual(site.list, ['critical route-closed']);
-  assert.equal(site.route.error, 'closed on n1: it needs shoald 0.4.0 or newer');
-});
-
 test('route problems: only a fallback → none for its certificate; others name it in words', async (t) => {
   const site = await started(t);
   await site.label({ 'shoal.route': '', 'shoal.route.fallback': 'true' });
   await site.serve(30);
   assert.deepEqual([site.list, site.route.error, site.route.readyBackends], [[], '', 2]);
-  await site.describeNode({});
-  await site.serve(20);
-  const names = site.problems.map(({ objectName }) => objectName).sort();
+  site.behave = () => 'rejects';
+  for (const replicas of [0, 2]) {
+    await site.updateService('web', { replicas });
+    await site.serve(60);
+  }
+  const ofRoutes = site.problems.filter(({ kind }) => kind === 'route-down');
+  const names = ofRoutes.map(({ objectName }) => objectName).sort();
   assert.deepEqual(names, ['fallback (HTTP)', 'fallback (HTTPS)']);
 });
 

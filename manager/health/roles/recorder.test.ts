@@ -16,6 +16,7 @@ import {
   NodeStatusState,
 } from '#proto/gen/swarm';
 import { roleChanges } from '#proto/model/events/role-changes';
+import { ownLevel } from '#proto/model/levels/table';
 import { RoleRecorder, type RoleRecorderOptions } from './recorder.ts';
 
 const { READY, DOWN, UNKNOWN } = NodeStatusState;
@@ -74,6 +75,7 @@ class Swarm {
     const fields = {
       description: NodeDescription.create({
         hostname: id,
+        level: ownLevel,
         edge: { haproxyVersion: '2.6' },
         floating,
       }),

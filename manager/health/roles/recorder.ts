@@ -67,7 +67,7 @@ export class RoleRecorder implements Planner {
     const last = roleChanges.get(tx, 'leader');
     // The first manager of a swarm leads before it has reported its name.
     if (last?.to?.nodeId === nodeId || !tx.node.get(nodeId)?.description) return;
-    // Raft knows better than the record, which a leader of version 0.5.0 does not write.
+    // Raft knows better than the record, which a leader may not have lived to write.
     const from = formerLeader === undefined ? last?.to : roleOwner(tx, formerLeader);
     recordRoleMove(tx, { role: 'leader', from, to: roleOwner(tx, nodeId), reason });
   }

@@ -16,8 +16,7 @@ import {
   NodeStatus,
   NodeStatusState,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
-import { ownJoinRequest } from '#proto/model/levels/wire';
+import { oldestLevel, ownLevel } from '#proto/model/levels/table';
 import { encryptionPlugin } from '#proto/model/wireguard';
 import { checkEncryption } from './join-checks.ts';
 import { anonymous, csr, type Fixture, issue, setUp } from './testing/ca.ts';
@@ -31,7 +30,7 @@ async function addNetwork({ store }: Fixture, name: string, subnet: string): Pro
 
 async function swarmWith(init: Partial<NodeDescription>): Promise<Fixture> {
   const fixture = await setUp();
-  const description = NodeDescription.create({ hostname: 'm1', networkTables: true, ...init });
+  const description = NodeDescription.create({ hostname: 'm1', level: ownLevel, ...init });
   const node = Node.create({ id: 'm1', description, gatewaySubnet: '10.240.0.0/23' });
   await fixture.store.update((tx) => tx.create('node', node));
   return fixture;
@@ -42,7 +41,7 @@ function join(
   { service, security }: Fixture,
   hostNetworks: string[],
   role: 'worker' | 'manager' = 'worker',
-  abilities: Partial<JoinRequest> = ownJoinRequest(''),
+  abilities: Partial<JoinRequest> = { addr: '', level: ownLevel },
 ) {
   const request = IssueNodeCertificateRequest.create({
     ...{ csr, token: security.joinTokens[role], hostNetworks },
@@ -52,17 +51,14 @@ function join(
   return must(service.nodeCaHandlers.issueNodeCertificate, 'it is served')(request, context);
 }
 
-test('join: a manager lacks an ability that the swarm needs → refused, and no node is stored', async () => {
+test('join: a version that is too old → refused, and no node is stored; a Docker Engine → joined', async () => {
   const fixture = await setUp();
-  const { manager, worker } = fixture.security.joinTokens;
-  await issue(fixture, manager);
-  await addNetwork(fixture, 'ingress', '10.224.0.0/12');
-  const refusal = /this node cannot become a manager: the swarm has the gateway range 10.224/;
-  await assert.rejects(issue(fixture, manager), refusal);
-  await assert.rejects(join(fixture, [], 'manager', { level: 2 }), refusal);
-  assert.equal(fixture.store.view.node.size, 1);
-  await issue(fixture, worker);
-  await join(fixture, [], 'manager');
+  for (const role of ['worker', 'manager'] as const) {
+    await assert.rejects(join(fixture, [], role, { level: 0 }), /before 0.6.0.*Install/);
+  }
+  assert.equal(fixture.store.view.node.size, 0);
+  await join(fixture, [], 'manager', { level: oldestLevel });
+  await issue(fixture, fixture.security.joinTokens.worker);
 });
 
 test('join: the machine uses addresses of a block → refused with another range; beside it → joined', async () => {
@@ -77,14 +73,6 @@ test('join: the machine uses addresses of a block → refused with another range
     [fixture.store.view.node.get(nodeId)?.joinNetworks, warnings],
     [['10.240.2.0/24'], []],
   );
-  await assert.rejects(
-    issue(fixture, fixture.security.joinTokens.worker),
-    /before 0.5.0 route all/,
-  );
-});
-
-test('join: the machine is in the range, and an older node routes all of it → refused', async () => {
-  await assert.rejects(join(await swarmWith({}), ['10.240.64.0/24']), /Upgrade node m1$/);
 });
 
 test('join: the machine routes all of 10/8 → joined, with a warning for the range and each overlay', async () => {
@@ -101,8 +89,8 @@ test('join: malformed or too many networks → refused', async () => {
 });
 
 const [publicAddress, privateAddress] = ['203.0.113.1', '192.168.0.1'];
-const current = ownJoinRequest('');
-const older = { ...current, level: 6 };
+const current = { addr: '', level: ownLevel };
+const older = { ...current, level: oldestLevel };
 
 /** A swarm that encrypts, with a node `m1` at this address. */
 async function swarmAt(addr: string, init: Partial<NodeDescription> = {}, isDown = false) {
@@ -130,6 +118,18 @@ test('encryption: either end is public → required of all but a Docker Engine',
       else assert.equal(checkEncryption(view, own, older), false);
     }
   }
+});
+
+test('encryption: an older manager would ignore it → refused', async () => {
+  const fixture = await swarmAt(publicAddress);
+  await fixture.store.update((tx) => {
+    for (const node of tx.node.all())
+      tx.create('node', Node.create({ ...node, id: 'm2', meta: undefined }));
+  });
+  await assert.rejects(
+    join(fixture, [], 'manager', older),
+    /cannot become a manager: the swarm encrypts/,
+  );
 });
 
 test('encryption: a peer cannot encrypt → refused with its name, unless it is down', async () => {

@@ -1,16 +1,11 @@
 /** Decides whether a machine with a valid token may join, before anything about it is stored. */
 import { isShoalError, ShoalError } from '#lib/errors';
-import { requireIpv4Block } from '#lib/ip/ip-block';
 import type { ReadTx } from '#manager/state/store/types';
 import { type JoinRequest, type Node, NodeRole } from '#proto/gen/swarm';
 import { refuseUnfitManager } from '#proto/model/levels/managers';
-import { type Feature, levelFor, releaseOf } from '#proto/model/levels/table';
-import { levelOfJoin } from '#proto/model/levels/wire';
-import {
-  chooseGatewayRange,
-  gatewayRangeOf,
-  networksWithin,
-} from '#proto/model/mesh/gateway-range';
+import { type Feature, levelFor, oldestLevel, releaseOf } from '#proto/model/levels/table';
+import { tooOldRefusal } from '#proto/model/levels/too-old';
+import { chooseGatewayRange, gatewayRangeOf } from '#proto/model/mesh/gateway-range';
 import { isEncryptedAt, tunnelAddressOf, whyCannotEncrypt } from '#proto/model/mesh/public-traffic';
 import { networksOfNodes } from '#proto/model/node/addresses';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
@@ -29,11 +24,12 @@ export function isOtherAddress(error: unknown): boolean {
 const warningsMax = 10;
 
 /**
- * Throws `failed_precondition`, or returns warnings. A version that sends no `abilities` gets the
- * highest level that it can have. The Raft group learns its true level, and checks again.
+ * Throws `failed_precondition`, or returns warnings. A Docker Engine sends no `abilities`. Nor did
+ * the first releases: the dispatcher and the Raft group refuse those.
  */
 export function checkJoin(view: ReadTx, node: Node, abilities: JoinRequest | undefined): string[] {
-  const level = abilities === undefined ? levelFor('joinChecks') - 1 : levelOfJoin(abilities);
+  const level = abilities?.level ?? 0;
+  if (abilities !== undefined && level < oldestLevel) throw tooOldRefusal();
   const isLacking = (feature: Feature): boolean => level < levelFor(feature);
   if (node.role === NodeRole.MANAGER) refuseUnfitManager(view, undefined, isLacking);
   if (isRehearsal(view) && isLacking('closedNodes')) {
@@ -46,17 +42,8 @@ export function checkJoin(view: ReadTx, node: Node, abilities: JoinRequest | und
   if (clash !== undefined) {
     const other = chooseGatewayRange(all);
     const anew = `create the swarm again with "shoal swarm init --gateway-range ${other}"`;
-    const remedy =
-      clash.claim.kind === 'whole-range'
-        ? clash.remedy
-        : `Take those addresses off this machine${other === range ? '' : `, or ${anew}`}`;
+    const remedy = `Take those addresses off this machine${other === range ? '' : `, or ${anew}`}`;
     throw refusal(`it ${clash.cause}. ${remedy}`);
-  }
-  if (isLacking('gatewayRange') && networksWithin(requireIpv4Block(range), all).length > 0) {
-    throw refusal(
-      `machines of the swarm use parts of its gateway range ${range}, and versions before ` +
-        `${releaseOf('gatewayRange')} route all of that to containers; upgrade it first`,
-    );
   }
   return clashesOf(otherClaims(view), own, range)
     .slice(0, warningsMax)
@@ -81,7 +68,7 @@ export function checkEncryption(
     return end !== '' && (isPublic || isEncryptedAt(cluster, end));
   });
   if (peers.length === 0) return false;
-  if (levelOfJoin(abilities) < levelFor('encryptedPaths')) {
+  if (abilities.level < levelFor('encryptedPaths')) {
     throw cannotEncrypt(`this machine needs Shoal ${releaseOf('encryptedPaths')} or newer`);
   }
   for (const peer of peers) {

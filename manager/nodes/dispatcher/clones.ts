@@ -88,7 +88,7 @@ export class Clones {
     if (bootId !== '' && bootId === lastBootId) return false;
     if (address === node.status?.addr || address === session?.address) return false;
     if (isClone) return true;
-    // Older agents and Docker Engines name no boot, and would wait after each change of address.
+    // Docker Engines name no boot, and would wait after each change of address.
     if (bootId === '' || lastBootId === '') return isAlive;
     return node.status?.state !== NodeStatusState.DOWN;
   }

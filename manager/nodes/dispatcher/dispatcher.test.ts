@@ -207,19 +207,6 @@ describe('dispatcher', () => {
     dispatcher.stop();
   });
 
-  test('leader change: the former leader has version 0.1.0 → has half a minute for its upgrade', async () => {
-    const { clock, store, dispatcher } = setUp();
-    const status = NodeStatus.create({ state: NodeStatusState.READY });
-    const old = { id: 'm2', status, description: NodeDescription.create({ level: 1 }) };
-    await store.update((tx) => tx.create('node', Node.create(old)));
-    dispatcher.start();
-    await clock.advanceAsync(29_000);
-    assert.equal(store.view.node.get('m2')?.status?.state, NodeStatusState.UNKNOWN);
-    await clock.advanceAsync(2_000);
-    assert.equal(store.view.node.get('m2')?.status?.state, NodeStatusState.DOWN);
-    dispatcher.stop();
-  });
-
   test('leader change: more nodes than fit into a log entry → all are UNKNOWN', async () => {
     const { store, dispatcher } = setUp();
     const status = NodeStatus.create({ state: NodeStatusState.READY });
@@ -345,23 +332,6 @@ describe('dispatcher', () => {
       assert.equal(status()?.state, NodeStatusState.DOWN);
       next.stop();
     });
-  });
-
-  test('a node of version 0.1.0 stops without notice → down after half a minute', async () => {
-    const { clock, store, dispatcher, session } = setUp();
-    await store.update((tx) => tx.create('node', Node.create({ id: 'w1' })));
-    dispatcher.start();
-    const old = SessionRequest.create({ description: NodeDescription.create({ level: 1 }) });
-    const stream = new AbortController();
-    const { rest } = await first(session(old, context('w1', stream.signal)));
-    stream.abort();
-    await rest.next().catch(() => undefined);
-    const state = () => store.view.node.get('w1')?.status?.state;
-    await clock.advanceAsync(29_000);
-    assert.equal(state(), NodeStatusState.DISCONNECTED);
-    await clock.advanceAsync(2_000);
-    assert.equal(state(), NodeStatusState.DOWN);
-    dispatcher.stop();
   });
 
   describe('a silent node whose machine still acknowledges', () => {

@@ -11,7 +11,7 @@ import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
 import { answerEach } from '#lib/rpc/repeated-call';
 import { serverKeepalive } from '#lib/rpc/server';
-import type { CallContext, Handlers } from '#lib/rpc/types';
+import type { CallContext, Handlers, Peer } from '#lib/rpc/types';
 import type { Commit, Store, WriteTx } from '#manager/state/store/types';
 import {
   type AssignmentsMessage,
@@ -20,6 +20,7 @@ import {
   type DispatcherService,
   type HeartbeatRequest,
   HeartbeatResponse,
+  type NodeDescription,
   NodeStatusState,
   type PlannedStop,
   type SessionMessage,
@@ -29,31 +30,28 @@ import {
   type WeightedPeer,
 } from '#proto/gen/swarm';
 import { formerHeartbeatMs, heartbeatSettingMs } from '#proto/model/heartbeat';
-import { predates } from '#proto/model/levels/nodes';
+import { isTooOld } from '#proto/model/levels/nodes';
+import { tooOldRefusal } from '#proto/model/levels/too-old';
 import { heartbeatsPerStream, restartMsMax } from '#proto/model/limits';
 import { durationOfMs, msOfDuration } from '#proto/model/time';
 import { type Claim, Clones, type ClonesOptions, setClones } from './clones.ts';
 import { DownNodes } from './down-nodes.ts';
 import { Handover, type HandoverDeps } from './handover.ts';
-import {
-  daemonWaitMs,
-  handoverGraceMs,
-  heartbeatPeriodMs,
-  missesBeforeProbe,
-  upgradeMs,
-} from './limits.ts';
+import { daemonWaitMs, handoverGraceMs, heartbeatPeriodMs, missesBeforeProbe } from './limits.ts';
 import { Liveness } from './liveness.ts';
 import { Machines, type MachinesDeps } from './machines.ts';
 import {
   addressOf,
   awayMsOf,
   forgetFormerPeriod,
+  isRefused,
   isRegistered,
   mustGetNode,
   registerNode,
   runningTasksOf,
   setDaemonGone,
   setNodeState,
+  setRefused,
   setRestarting,
   setShutDown,
 } from './node-writes.ts';
@@ -156,7 +154,7 @@ export class Dispatcher {
     const nodes = store.view.node.all();
     const nowMs = clock.monotonic();
     const periodMs = Math.max(this.#periodMs(nodes.length), formerHeartbeatMs(this.#cluster));
-    for (const node of nodes) {
+    for (const node of nodes.filter((one) => !isRefused(one))) {
       if (node.status?.state === NodeStatusState.DOWN) {
         this.#down.add(node.id, nowMs);
         continue;
@@ -289,6 +287,8 @@ export class Dispatcher {
     const isAlive = session?.isEnded === false && !this.#liveness.isLate(nodeId, clock.monotonic());
     const claim = { request, address: peer.address, session, isAlive };
     this.#clones.admit(mustGetNode(store.view, nodeId), claim, clock.monotonic());
+    const { description } = request;
+    if (description && isTooOld({ description })) return this.#refuse(description, peer);
     this.#registrations.admit(nodeId, clock.monotonic());
     // Count this as a heartbeat, so the node is not declared down while its registration is being
     // committed. A node that only sends a new description does not learn a shorter period.
@@ -310,8 +310,30 @@ export class Dispatcher {
     return opened;
   }
 
+  /**
+   * Refuses a node whose version is too old. Its containers run on, and it cannot announce the
+   * restart for its upgrade. So it has no deadline, and its tasks are never replaced or orphaned.
+   */
+  async #refuse(description: NodeDescription, { nodeId, address }: Peer): Promise<never> {
+    const { store, clock, log } = this.#deps;
+    if (!isRefused(mustGetNode(store.view, nodeId))) {
+      this.#liveness.beat(nodeId, this.#periodMs(), clock.monotonic());
+      addCount(this.#registering, nodeId, 1);
+      await store
+        .update((tx) => setRefused(tx, nodeId, description, address))
+        .finally(() => addCount(this.#registering, nodeId, -1));
+      log.warn('node is refused, because its version is too old', { nodeId, address });
+    }
+    const refusal = tooOldRefusal();
+    this.#sessions.get(nodeId)?.end(refusal);
+    this.#sessions.delete(nodeId);
+    this.#liveness.forget(nodeId);
+    this.#down.forget(nodeId);
+    throw refusal;
+  }
+
   /** Throws if the caller may be a clone. For calls that change a node and need no session. */
-  refuseClone(peer: CallContext['peer']): void {
+  refuseClone(peer: Peer): void {
     this.#clones.refuse(peer);
   }
 
@@ -372,11 +394,7 @@ export class Dispatcher {
       const node = tx.node.get(nodeId);
       if (node?.status?.state !== NodeStatusState.READY) return;
       if (this.#sessions.get(nodeId) !== session || this.#registering.has(nodeId)) return;
-      const { clock } = this.#deps;
-      if (predates(node, 'announcedStops')) {
-        this.#liveness.expectWithin(nodeId, upgradeMs, this.#periodMs(), clock.monotonic());
-        setRestarting(tx, nodeId, upgradeMs, clock.now());
-      } else if (isUp) setDaemonGone(tx, nodeId, daemonWaitMs(this.#liveness.size), isProbed);
+      if (isUp) setDaemonGone(tx, nodeId, daemonWaitMs(this.#liveness.size), isProbed);
       else setNodeState(tx, nodeId, NodeStatusState.DISCONNECTED, 'its machine does not answer');
     });
     session.end(new ShoalError('not_found', `session of node ${nodeId} was closed`));

@@ -8,7 +8,7 @@ import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import { type Node, NodeRole, NodeStatusState } from '#proto/gen/swarm';
 import { openOperations } from '#proto/model/volumes/operations';
 import { nodesPerTransactionMax, workerReturnMs } from './limits.ts';
-import { awayMsOf, restartMsOf, setNodeState } from './node-writes.ts';
+import { awayMsOf, isRefused, restartMsOf, setNodeState } from './node-writes.ts';
 
 export interface HandoverDeps {
   readonly clock: Clock;
@@ -17,8 +17,8 @@ export interface HandoverDeps {
 }
 
 /**
- * Whether the node may stay ready without a session. A manager may be the one that was lost. Of an
- * older node or a Docker Engine, an update takes the silence for success while the node is ready.
+ * Whether the node may stay ready without a session. A manager may be the one that was lost. Of a
+ * Docker Engine, an update takes the silence for success while the node is ready.
  */
 function mayStayReady(node: Node): boolean {
   const isReady = node.status?.state === NodeStatusState.READY;
@@ -28,7 +28,7 @@ function mayStayReady(node: Node): boolean {
 function markUnknown(tx: WriteTx, nodeId: string): void {
   const node = tx.node.get(nodeId);
   if (node === undefined || node.status?.state === NodeStatusState.DOWN) return;
-  if (restartMsOf(node) !== undefined) return;
+  if (restartMsOf(node) !== undefined || isRefused(node)) return;
   setNodeState(tx, nodeId, NodeStatusState.UNKNOWN, 'the leader changed: waiting for the node');
 }
 

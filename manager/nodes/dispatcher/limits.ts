@@ -53,11 +53,6 @@ export const crowdShareMin = 0.1;
  * comes and goes could delay the failover of many dead ones forever.
  */
 export const queuedMsMax = 3 * 60_000;
-/**
- * Nodes of version 0.1.0 do not announce a restart, for example for an upgrade. If such a node
- * closes its session, its machine is up, so its tasks wait this long for the daemon.
- */
-export const upgradeMs = 30_000;
 /** Tasks of a node that has been down this long are given up (Swarm's 24 h). */
 export const orphanDelayMs = 24 * 60 * 60_000;
 

@@ -12,14 +12,15 @@ import {
   type SessionRequest,
 } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
-import { isDockerEngine, predates, supports } from '#proto/model/levels/nodes';
+import { isDockerEngine, runsShoald } from '#proto/model/levels/nodes';
+import { tooOldCause } from '#proto/model/levels/too-old';
 import { restartMsMax } from '#proto/model/limits';
 import { withUnconfirmed } from '#proto/model/node/unconfirmed';
 import { orphan } from '#proto/model/task-batch';
 import { durationOfMs, msOfDuration, rfc3339, timestampOfMs } from '#proto/model/time';
 import { validateNodeDescription } from '#proto/model/validate/node-description';
 import { isOnNode } from '#proto/model/volumes/drain';
-import { engineReturnMs, upgradeMs, workerReturnMs } from './limits.ts';
+import { engineReturnMs, workerReturnMs } from './limits.ts';
 
 export function mustGetNode(tx: { node: { get(id: string): Node | undefined } }, id: string): Node {
   const node = tx.node.get(id);
@@ -34,7 +35,7 @@ export function mustGetNode(tx: { node: { get(id: string): Node | undefined } },
  * started again, it must not take the session and run a second copy of each task.
  */
 function refuseReplacedEngine(node: Node, description: NodeDescription | undefined): void {
-  if (!supports(node, 'networkTables') || !isDockerEngine({ description })) return;
+  if (!runsShoald(node) || !isDockerEngine({ description })) return;
   const message = `shoald has taken over node ${node.id}: stop and disable its Docker Engine`;
   throw new ShoalError('failed_precondition', message);
 }
@@ -89,6 +90,19 @@ export function registerNode(
   tx.update('node', { ...node, ...described, status, isFromBackup: false });
 }
 
+/** A restored state says nothing about what the machine does now. */
+export function isRefused({ status, isFromBackup }: Node): boolean {
+  return status?.isRefused === true && !isFromBackup;
+}
+
+/** Stores that the node's version is too old. It gets no new tasks, and keeps its present ones. */
+export function setRefused(tx: WriteTx, nodeId: string, sent: NodeDescription, addr: string): void {
+  registerNode(tx, nodeId, sent, addr);
+  const state = NodeStatusState.DISCONNECTED;
+  const status = NodeStatus.create({ state, message: `it ${tooOldCause}`, addr, isRefused: true });
+  tx.update('node', { ...mustGetNode(tx, nodeId), status });
+}
+
 /**
  * The tasks whose containers run on a node that registers; undefined if that is not known. If the
  * node does not say, and its machine has shut down, none runs.
@@ -133,10 +147,8 @@ export function setShutDown(tx: WriteTx, nodeId: string, nowMs: number): void {
 
 /** How long a new leader waits for a node at least, by what the state says about it. */
 export function awayMsOf(node: Node): number {
-  // The former leader may be restarting for its upgrade.
-  const ownMs = restartMsOf(node) ?? (predates(node, 'announcedStops') ? upgradeMs : 0);
   const workerMs = node.role === NodeRole.WORKER ? workerReturnMs : 0;
-  return Math.max(ownMs, isDockerEngine(node) ? engineReturnMs : workerMs);
+  return Math.max(restartMsOf(node) ?? 0, isDockerEngine(node) ? engineReturnMs : workerMs);
 }
 
 /** Does nothing if the cluster has changed, because the period may have been shortened again. */

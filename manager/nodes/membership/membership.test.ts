@@ -8,13 +8,12 @@ import {
   JoinRequest,
   LeaveRequest,
   Node,
+  NodeDescription,
   NodeRole,
   NodeSpec,
   RaftMember,
-  Takeover,
 } from '#proto/gen/swarm';
-import { ownJoinRequest } from '#proto/model/levels/wire';
-import { rebuilds } from '#proto/model/rebuild';
+import { oldestLevel, ownLevel } from '#proto/model/levels/table';
 import { Membership, reachableAddress } from './membership.ts';
 import { planRoles } from './role-manager.ts';
 
@@ -33,20 +32,9 @@ function node(id: string, role: NodeRole, desiredRole: NodeRole): Node {
   return Node.create({ id, role, spec: NodeSpec.create({ desiredRole }) });
 }
 
-function viewOf(nodes: readonly Node[], allowed = '', phase = ''): ReadTx {
-  const takeover = { payload: { value: Takeover.encode(Takeover.create({ phase })) } };
+function viewOf(nodes: readonly Node[]): ReadTx {
   const get = (id: string) => nodes.find((each) => each.id === id);
-  const cluster = { spec: { annotations: { labels: { 'shoal.allow': allowed } } } };
-  return {
-    node: { get },
-    resource: {
-      get: (id: string) => (phase === '' || id.startsWith(rebuilds.kind) ? undefined : takeover),
-      where: () => [],
-    },
-    service: { all: () => [] },
-    network: { all: () => [] },
-    cluster: { all: () => [cluster] },
-  } as unknown as ReadTx;
+  return { node: { get }, cluster: { all: () => [] } } as unknown as ReadTx;
 }
 
 describe('membership', () => {
@@ -85,7 +73,7 @@ describe('membership', () => {
     const ask = async (nodeId: string) => {
       const peer = { role: 'manager', nodeId, organization: 'c', address: '192.0.2.9' } as const;
       const context = { peer, signal: new AbortController().signal };
-      return join?.(JoinRequest.create({ addr: '192.0.2.9:2377' }), context);
+      return join?.(JoinRequest.create({ addr: '192.0.2.9:2377', level: oldestLevel }), context);
     };
     for (const nodeId of ['demoted', 'worker', 'removed']) {
       await assert.rejects(ask(nodeId), { code: 'failed_precondition' });
@@ -95,35 +83,19 @@ describe('membership', () => {
     assert.deepEqual(added, ['wanted', 'agents are told']);
   });
 
-  test('join: the policy allows host access → only managers that enforce it', async () => {
-    const addMember = async () => ({ raftId: 7, members: [], removed: [] });
-    const raft = { addMember } as unknown as Raft;
-    const store = { view: viewOf([node('a', MANAGER, MANAGER)], 'devices') };
-    const { join } = new Membership({ raft, store, ...others }).handlers;
-    const peer = { role: 'manager', nodeId: 'a', organization: 'c', address: '192.0.2.9' } as const;
-    const ask = async (hostAccess: boolean) =>
-      join?.(JoinRequest.create({ addr: ':2377', hostAccess }), {
+  test('join: a version that is too old, or a Docker Engine → refused', async () => {
+    const engine = { ...node('engine', MANAGER, MANAGER), description: NodeDescription.create() };
+    const store = { view: viewOf([node('old', MANAGER, MANAGER), engine]) };
+    const { join } = new Membership({ raft: {} as Raft, store, ...others }).handlers;
+    const ask = async (nodeId: string) => {
+      const peer = { role: 'manager', nodeId, organization: 'c', address: '192.0.2.9' } as const;
+      return join?.(JoinRequest.create({ addr: ':2377' }), {
         peer,
         signal: new AbortController().signal,
       });
-    await assert.rejects(ask(false), /upgrade it first/);
-    assert.equal((await ask(true))?.raftId, 7);
-  });
-
-  test('join: a takeover has not finished → only managers that know held services', async () => {
-    const raft = {
-      addMember: async () => ({ raftId: 7, members: [], removed: [] }),
-    } as unknown as Raft;
-    const peer = { role: 'manager', nodeId: 'a', organization: 'c', address: '192.0.2.9' } as const;
-    const ask = async (phase: string, level: number) => {
-      const store = { view: viewOf([node('a', MANAGER, MANAGER)], '', phase) };
-      const { join } = new Membership({ raft, store, ...others }).handlers;
-      const request = JoinRequest.create({ addr: ':2377', level });
-      return join?.(request, { peer, signal: new AbortController().signal });
     };
-    await assert.rejects(ask('moving', 2), /during a takeover.*upgrade it first/);
-    assert.equal((await ask('moving', 3))?.raftId, 7);
-    assert.equal((await ask('finished', 2))?.raftId, 7);
+    await assert.rejects(ask('old'), /before 0.6.0.*Install/);
+    await assert.rejects(ask('engine'), /it is a Docker Engine/);
   });
 
   test('join: node demoted or removed meanwhile → member removed again, refused', async () => {
@@ -147,7 +119,7 @@ describe('membership', () => {
       const { join } = new Membership({ raft, store, ...others }).handlers;
       const peer = { role: 'manager', nodeId: 'a', organization: 'c', address: '' } as const;
       const context = { peer, signal: new AbortController().signal };
-      const request = JoinRequest.create({ addr: '192.0.2.9:2377' });
+      const request = JoinRequest.create({ addr: '192.0.2.9:2377', level: oldestLevel });
       await assert.rejects(async () => join?.(request, context), { code: 'failed_precondition' });
       assert.deepEqual(removed, [7]);
     }
@@ -228,7 +200,7 @@ test('join: no answer at the advertised address → refused, unless the node is 
       throw new ShoalError('unavailable', 'no route');
   };
   const { join } = new Membership({ raft, store, ...others, dialBack }).handlers;
-  const ask = async (nodeId: string, request = ownJoinRequest(':2377')) => {
+  const ask = async (nodeId: string, request = { addr: ':2377', level: ownLevel }) => {
     const peer = { role: 'manager', nodeId, organization: 'c', address: '192.0.2.9' } as const;
     return join?.(request, { peer, signal: new AbortController().signal });
   };
@@ -236,6 +208,6 @@ test('join: no answer at the advertised address → refused, unless the node is 
   await assert.rejects(ask('silent'), { code: 'failed_precondition', message });
   await ask('answering');
   await ask('member');
-  await ask('older', { ...ownJoinRequest(':2377'), level: 6 });
+  await ask('older', { ...{ addr: ':2377', level: ownLevel }, level: 6 });
   assert.deepEqual(added, ['answering', 'member', 'older']);
 });

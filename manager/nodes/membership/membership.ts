@@ -21,8 +21,9 @@ import {
   type RaftMembershipService,
 } from '#proto/gen/swarm';
 import { refuseUnfitManager } from '#proto/model/levels/managers';
-import { type Feature, levelFor } from '#proto/model/levels/table';
-import { levelOfJoin } from '#proto/model/levels/wire';
+import { isDockerEngine } from '#proto/model/levels/nodes';
+import { type Feature, levelFor, oldestLevel } from '#proto/model/levels/table';
+import { tooOldRefusal } from '#proto/model/levels/too-old';
 
 export interface MembershipDeps {
   readonly raft: Raft;
@@ -70,8 +71,9 @@ export class Membership {
   async #join(request: JoinRequest, { peer }: CallContext): Promise<JoinResponse> {
     const address = reachableAddress(request.addr, peer.address);
     this.#requireManagerRole(peer.nodeId);
+    this.#requireKnownVersion(peer.nodeId, request);
     const advice = 'upgrade it first. It has joined, and works as a worker until then';
-    const isLacking = (feature: Feature): boolean => levelOfJoin(request) < levelFor(feature);
+    const isLacking = (feature: Feature): boolean => request.level < levelFor(feature);
     refuseUnfitManager(this.#deps.store.view, peer.nodeId, isLacking, advice);
     if (!isLacking('dialBack')) await this.#requireAnswer(peer.nodeId, address);
     const joined = await this.#deps.raft.addMember({ nodeId: peer.nodeId, address });
@@ -89,6 +91,13 @@ export class Membership {
       members: joined.members.map(memberMessage),
       removedMembers: joined.removed,
     });
+  }
+
+  #requireKnownVersion(nodeId: string, { level }: JoinRequest): void {
+    if (level >= oldestLevel) return;
+    if (!isDockerEngine(this.#deps.store.view.node.get(nodeId))) throw tooOldRefusal();
+    const message = `node ${nodeId} cannot become a manager: it is a Docker Engine; demote it`;
+    throw new ShoalError('failed_precondition', message);
   }
 
   /** A member that asks again has lost its log, and must get it back in any case. */

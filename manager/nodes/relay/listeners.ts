@@ -108,7 +108,7 @@ export class Listeners {
       throw new ShoalError(
         'unavailable',
         `${name} does not take calls from managers: it may have lost its connection, or it runs ` +
-          'Docker’s engine or an older shoald, which must be upgraded',
+          'Docker’s engine',
       );
     }
     if (!listener.notices.offer(CallNotice.create({ ...call, managerId }))) {

@@ -61,7 +61,7 @@ export async function summon(
 
 /** Returns the reason if the node was not notified. */
 async function notifyOnce(
-  { callId, nodeId, name, useSession }: Summoned,
+  { callId, nodeId, useSession }: Summoned,
   deps: SummonDeps,
   signal: AbortSignal,
 ): Promise<ShoalError | undefined> {
@@ -77,9 +77,7 @@ async function notifyOnce(
   } catch (error) {
     if (signal.aborted) return undefined;
     if (!isShoalError(error)) throw error;
-    if (error.code !== 'unimplemented') return error;
-    const why = 'the leader of the swarm runs an older version of shoald, upgrade it first';
-    return new ShoalError('unimplemented', `${name} cannot be called: ${why}`);
+    return error;
   }
 }
 

@@ -23,7 +23,6 @@ import {
 import { stackLabel } from '#proto/model/access/roles';
 import { users } from '#proto/model/access/users';
 import { gitLimits } from '#proto/model/git/limits';
-import { obstacleFor } from '#proto/model/levels/obstacles';
 import { openProblems } from '#proto/model/problems';
 
 import { first, second, url, World } from './testing/world.ts';
@@ -255,14 +254,6 @@ describe('stack follow', () => {
     const world = new World();
     for (const spec of specs)
       await assert.rejects(world.follow(spec), errorWith('invalid_argument', ''));
-  });
-
-  test('an older manager → cannot join, and prevents it', async () => {
-    const world = new World();
-    await world.follow();
-    assert.match(obstacleFor(world.fixture.store.view, () => true) ?? '', /follows a repository/);
-    await addNode(world.fixture, 'old', NodeRole.MANAGER);
-    await assert.rejects(world.follow(), /upgrade or demote host-old/);
   });
 });
 

@@ -1,7 +1,4 @@
-/**
- * Stores the records of deployments. One without a number has another form of key, under which
- * managers of 0.5.0 do not look: they would take it for a change of the stack.
- */
+/** Stores the records of deployments. One without a number has another form of key. */
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import { Deployment, DeploymentState as State } from '#proto/gen/swarm';
 import { followedStacks } from '#proto/model/git/followed';

@@ -1,6 +1,6 @@
 /**
- * Stores each revision as an object of the `resource` table. Managers of older versions replicate
- * that table, and writes of the service's status do not carry its history along.
+ * Stores each revision as an object of the `resource` table, so that writes of the service's status
+ * do not carry its history along.
  */
 
 import type { ReadTx, WriteTx } from '#manager/state/store/types';

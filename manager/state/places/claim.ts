@@ -69,8 +69,6 @@ export function claim(record: ReplicaVolumes, task: Task, node: Node, nodeOf: No
     for (const other of tried) if (other !== doubt) places.delete(other);
     places.add(place);
   }
-  const hadHome = volumes.some((volume) => homeOf(volume, nodeOf) !== undefined);
-  const { constraints = [], maxReplicas = 0 } = hadHome ? record : (task.spec?.placement ?? {});
   const [first, ...others] = losses;
   const more = others.length === 0 ? '' : ` (and ${others.length} more of its volumes)`;
   const note = first === undefined ? '' : `${first.message}${more}`;
@@ -78,7 +76,7 @@ export function claim(record: ReplicaVolumes, task: Task, node: Node, nodeOf: No
     ? { taskId: task.id, volume: first.volume, message: note }
     : record.lastReset;
   return {
-    record: { ...record, places: [...places], constraints, maxReplicas, lastReset },
+    record: { ...record, places: [...places], lastReset },
     expected,
     note,
   };

@@ -5,7 +5,7 @@
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import { type Node, NodeStatusState, type NodeVolume, type VolumePlace } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
-import { lacks } from '#proto/model/levels/nodes';
+import { isDockerEngine } from '#proto/model/levels/nodes';
 import { hostnameOf } from '#proto/model/node/basics';
 import { recordOfReported, VolumeHolds } from '#proto/model/volumes/holds';
 import { operationOn } from '#proto/model/volumes/operations';
@@ -67,7 +67,7 @@ export class Heirs {
   /** An Engine reports no volumes, so one that a user has brought to Shoal has only its name. */
   #isDockerEngine(nodeId: string): boolean {
     const node = this.#view.node.get(nodeId);
-    return node?.description?.volumes.length === 0 && lacks(node, 'volumeOperations');
+    return isDockerEngine(node);
   }
 
   #isFree({ id }: Node, name: string): boolean {

@@ -112,12 +112,9 @@ function follow(
   const mounted = new Set(volumes.flatMap(({ places }) => places));
   const unmounted = record.places.filter((place) => !mounted.has(place));
   const elsewhere = tasks.filter(({ nodeId }) => nodeId !== '' && nodeId !== task.nodeId);
-  const { constraints = [], maxReplicas = 0 } = task.spec?.placement ?? {};
   return {
     ...record,
     places: [...unmounted.slice(-unmountedPlacesMax), ...current],
-    constraints,
-    maxReplicas,
     formerTaskIds: elsewhere.slice(0, formerTasksMax).map(({ id }) => id),
   };
 }

@@ -56,7 +56,7 @@ async function askNode(
 
 /**
  * The mean use since the previous reading, so that no burst falls between two readings. Without one,
- * or from an older node that sends no counter, the use in the last second.
+ * or without a counter, the use in the last second.
  */
 export function nanoCpusOf(now: TaskUsage, before: TaskUsage | undefined): number {
   if (before === undefined || before.readAtMs === 0) return now.cpuNs;

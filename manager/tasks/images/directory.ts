@@ -29,7 +29,7 @@ import {
 } from '#proto/model/images/remembered-tags';
 import { admittedImages, isImageOf } from '#proto/model/images/signatures';
 import { tagTrustOf } from '#proto/model/images/tag-trust';
-import { supports } from '#proto/model/levels/nodes';
+import { runsShoald } from '#proto/model/levels/nodes';
 import { hostnameOf } from '#proto/model/node/basics';
 import { normalImageName } from '#proto/model/revision/lists';
 import { authorizeImage, isSpareCopy, type SpareGrant } from './access.ts';
@@ -66,8 +66,6 @@ interface TagSurvey extends Survey {
   /** The remembered tags whose image no node has offered. */
   readonly lost: ImageTag[];
 }
-
-const copiesImages = (node: Node): boolean => supports(node, 'imageCopies');
 
 export class ImageDirectory {
   readonly #deps: ImageDirectoryDeps;
@@ -106,7 +104,7 @@ export class ImageDirectory {
       if (location.image?.digest === reference.digest) return location;
       return ImageLocation.create({ isAbsent: !location.image && !location.isIncomplete });
     }
-    if (!this.#nodes().every(copiesImages)) return ImageLocation.create();
+    if (!this.#nodes().every(runsShoald)) return ImageLocation.create();
     const { holders, silent, lost } = await this.#surveyTag(query);
     if (holders.length + silent.length === 0) {
       // The tags of these nodes do not count for others, but their own tasks use them.
@@ -154,7 +152,7 @@ export class ImageDirectory {
     const nodes = this.#nodes();
     const down = this.#deps.store.view.node
       .all()
-      .filter((node) => copiesImages(node) && !nodes.includes(node));
+      .filter((node) => runsShoald(node) && !nodes.includes(node));
     const { holders, silent } = await this.#surveyDigest(nodes, query, avoided);
     if (holders[0] !== undefined) return this.#locationOf(holders[0]);
     const warnings = awayWarnings([...down, ...silent]);
@@ -244,7 +242,7 @@ export class ImageDirectory {
     const survey: Survey = { holders: [], silent: [] };
     const enough = Promise.withResolvers<void>();
     const isEnough = (): boolean => wanted === 'first' && survey.holders.length > 0;
-    const questions = nodes.filter(copiesImages).map((node) =>
+    const questions = nodes.filter(runsShoald).map((node) =>
       this.#questions.run(async () => {
         if (!isEnough()) await this.#ask(node, query, survey);
         if (isEnough()) enough.resolve();

@@ -11,7 +11,7 @@ import {
 import { nodeMatches, parseConstraints } from '#proto/model/constraint';
 import { fullImageName, pinnedNameOf } from '#proto/model/images/remembered-tags';
 import { imagesOf } from '#proto/model/images/signatures';
-import { supports } from '#proto/model/levels/nodes';
+import { runsShoald } from '#proto/model/levels/nodes';
 import { checkOf, refusalOf } from '#proto/model/node/conditions';
 import { isWasm, platformMatches } from '#proto/model/platform';
 import { stableSpecOf } from '#proto/model/release/release';
@@ -43,7 +43,7 @@ function pinnedImagesOf({ spec, isHeld }: Service, tags: readonly ImageTag[]): r
 }
 
 export function answersAboutImages(node: Node): boolean {
-  return node.status?.state === NodeStatusState.READY && supports(node, 'imageCopies');
+  return node.status?.state === NodeStatusState.READY && runsShoald(node);
 }
 
 /** An image from Docker counts as imported, and has the digest of its registry only as an alias. */

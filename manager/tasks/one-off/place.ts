@@ -15,7 +15,7 @@ import {
 } from '#proto/gen/swarm';
 import { compareCreation } from '#proto/model/clocks/creation-order';
 import { unmetConstraint } from '#proto/model/constraint';
-import { supports } from '#proto/model/levels/nodes';
+import { runsShoald } from '#proto/model/levels/nodes';
 import { isGlobal, serviceModeOf } from '#proto/model/spec-defaults';
 import { isRunning } from '#proto/model/task-state';
 import { sourceKey } from '#proto/model/volumes/mounts';
@@ -74,7 +74,7 @@ function fitsBeside(replica: Task, node: Node, { spec }: Task): boolean {
     isRunning(replica) &&
     node.status?.state === NodeStatusState.READY &&
     node.spec?.availability === NodeSpecAvailability.ACTIVE &&
-    supports(node, 'oneOffTasks') &&
+    runsShoald(node) &&
     (spec?.resources?.reservations?.generic.length ?? 0) === 0 &&
     unmetConstraint(spec?.placement?.constraints ?? [], node) === undefined
   );

@@ -34,7 +34,6 @@ const cases: [string, Case, ReleaseVerdictResult, RegExp?][] = [
   ['only 404 at 100%', { canary: missing(1), percent: 100 }, UNDECIDED, /status 4xx/],
   ['a few more 404', { canary: missing(0.05) }, PASSING],
   ['always many 404', alwaysMissing, PASSING],
-  ['the same after an upgrade', { ...alwaysMissing, percent: 100, wasOld: true }, PASSING],
   ['a loop of redirects', { canary: { ...good, redirectRate: 1 } }, UNDECIDED, /status 3xx/],
 ];
 

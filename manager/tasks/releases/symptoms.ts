@@ -37,7 +37,7 @@ function unanswered(tally: Tally): Symptom | undefined {
   const { canary, overdue, usualWaiting } = tally;
   const rateOf = (counts: TrafficCounts, waiting: number = counts.waiting): Rate => ({
     hits: counts.abandoned + Math.max(0, waiting),
-    of: counts.classified + counts.abandoned + counts.waiting,
+    of: counts.requests + counts.abandoned + counts.waiting,
   });
   const usual = rateOf(baselineOf(tally));
   const isWorseWith = (waiting: number): boolean =>
@@ -54,7 +54,7 @@ function statusJump(
   counter: 'clientErrors' | 'redirects',
   status: string,
 ): Symptom | undefined {
-  const rateOf = (it: TrafficCounts): Rate => ({ hits: it[counter], of: it.classified });
+  const rateOf = (it: TrafficCounts): Rate => ({ hits: it[counter], of: it.requests });
   const [own, usual] = [rateOf(tally.canary), rateOf(baselineOf(tally))];
   if (!isWorse(own, usual, statusMargin)) return undefined;
   // Only the stable tasks' answers of the same time show that the clients are not the cause.

@@ -19,7 +19,6 @@ import {
   TaskSpec,
   TaskState,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
 import { sentenceOf } from '#proto/model/reasons/sentences';
 import type { Decision } from './decision.ts';
 import type { NodeSet } from './node-set.ts';
@@ -119,25 +118,23 @@ describe('schedule', () => {
 
   test('secrets as variables, an HTTP check → only nodes that have them; or else explained', () => {
     const cases = [
-      [{ 'shoal.secret-env': 'A=b' }, 4, 'secrets as variables'],
-      [{ 'shoal.health-http': ':80' }, 4, 'HTTP health checks'],
-      [{ 'shoal.health-http': 'a.test:80' }, 5, 'HTTP health checks with a host'],
-      [{ 'shoal.primary-cmd': 'true' }, 5, 'primary checks'],
+      [{ 'shoal.secret-env': 'A=b' }, 'secrets as variables'],
+      [{ 'shoal.health-http': ':80' }, 'HTTP health checks'],
+      [{ 'shoal.primary-cmd': 'true' }, 'primary checks'],
     ] as const;
-    for (const [labels, level, feature] of cases) {
-      const old = makeNode('a', { level: level - 1 });
+    for (const [labels, feature] of cases) {
+      const old = makeNode('a', { level: 0 });
       const spec = TaskSpec.create({ container: ContainerSpec.create({ labels }) });
       const pending = tasks(2).map((task) => ({ ...task, spec }));
-      assert.deepEqual(plan(pending, makeSet([old, makeNode('b', { level })])), { b: 2 });
+      assert.deepEqual(plan(pending, makeSet([old, makeNode('b')])), { b: 2 });
       assert.deepEqual(plan(pending, makeSet([old])), {
-        [`no suitable node (${feature} need a newer shoald on 1 node)`]: 2,
+        [`no suitable node (${feature} need shoald on 1 node)`]: 2,
       });
     }
   });
 
-  test('an image that needs a signature → not on older nodes; other images → anywhere', () => {
-    const old = makeNode('a');
-    const description = NodeDescription.create({ ...old.description, level: ownLevel });
+  test('an image that needs a signature → not on Docker Engines; other images → anywhere', () => {
+    const old = makeNode('a', { level: 0 });
     const planOn = (image: string, ...nodes: (typeof old)[]): Record<string, number> => {
       const set = makeSet(nodes);
       set.swarm.signatureRules = new Map([['r.test/shop', ['key']]]);
@@ -147,17 +144,15 @@ describe('schedule', () => {
         set,
       );
     };
-    assert.deepEqual(planOn('r.test/shop/web', old, { ...makeNode('b'), description }), { b: 2 });
+    assert.deepEqual(planOn('r.test/shop/web', old, makeNode('b')), { b: 2 });
     assert.deepEqual(planOn('r.test/blog', old), { a: 2 });
     assert.deepEqual(planOn('r.test/shop/web', old), {
-      'no suitable node (signed images need a newer shoald on 1 node)': 2,
+      'no suitable node (signed images need shoald on 1 node)': 2,
     });
   });
 
   test('mount of an image → only nodes that can mount it; if there are none, explained', () => {
-    const old = makeNode('a');
-    const description = NodeDescription.create({ ...old.description, level: ownLevel });
-    const able = { ...makeNode('b'), description };
+    const [old, able] = [makeNode('a', { level: 0 }), makeNode('b')];
     const mounts = [Mount.create({ type: MountType.IMAGE, source: 'web', target: '/web' })];
     const spec = TaskSpec.create({ container: ContainerSpec.create({ mounts }) });
     const pending = tasks(2).map((task) => ({ ...task, spec }));
@@ -168,27 +163,22 @@ describe('schedule', () => {
   });
 
   test('routes → only nodes that know them; if there are none, explained', () => {
-    const old = makeNode('a');
-    const edge = { haproxyVersion: '' };
-    const able = {
-      ...makeNode('b'),
-      description: NodeDescription.create({ ...old.description, level: 3, edge }),
-    };
+    const [old, able] = [makeNode('a', { level: 0 }), makeNode('b')];
     const routed = tasks(2).map((task) => ({ ...task, routePorts: { 'a.test': 80 } }));
     assert.deepEqual(plan(routed, makeSet([old, able])), { b: 2 });
     assert.deepEqual(plan([makeTask('plain'), ...routed], makeSet([old])), {
       a: 1,
-      'no suitable node (routes need a newer shoald on 1 node)': 2,
+      'no suitable node (routes need shoald on 1 node)': 2,
     });
   });
 
   test('swappiness → only nodes that know it; if there are none, explained', () => {
     const resources = ResourceRequirements.create({ memorySwappiness: { value: 0 } });
     const pending = tasks(2).map((task) => ({ ...task, spec: TaskSpec.create({ resources }) }));
-    const old = makeNode('a', { level: 2 });
-    assert.deepEqual(plan(pending, makeSet([old, makeNode('b', { level: 3 })])), { b: 2 });
+    const old = makeNode('a', { level: 0 });
+    assert.deepEqual(plan(pending, makeSet([old, makeNode('b')])), { b: 2 });
     assert.deepEqual(plan(pending, makeSet([old])), {
-      'no suitable node (swap settings need a newer shoald on 1 node)': 2,
+      'no suitable node (swap settings need a newer Docker on 1 node)': 2,
     });
   });
 

@@ -23,6 +23,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { ownLevel } from '#proto/model/levels/table';
 import { Scheduler } from './scheduler.ts';
 
 function setUp() {
@@ -242,8 +243,8 @@ test('scheduler: host access → waits for the policy and for a node that suppor
   const annotations = { name: 'default', labels: { 'shoal.allow': 'privileged' }, indices: [] };
   const cluster = Cluster.create({ id: 'c', spec: ClusterSpec.create({ annotations }) });
   await store.update((tx) => tx.create('cluster', cluster));
-  assert.match((await task())?.status?.err ?? '', /need a newer shoald on 1 node/);
-  const description = NodeDescription.create({ hostAccess: true });
+  assert.match((await task())?.status?.err ?? '', /need shoald on 1 node/);
+  const description = NodeDescription.create({ level: ownLevel });
   await store.update((tx) => tx.create('node', { ...readyNode('new'), description }));
   const assigned = await task();
   assert.deepEqual([assigned?.nodeId, assigned?.hostAccessAllowed], ['new', true]);

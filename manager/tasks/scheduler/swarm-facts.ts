@@ -21,7 +21,7 @@ function takesTasks(node: Node): boolean {
 }
 
 export class SwarmFacts {
-  /** An older node would not apply them. */
+  /** A Docker Engine would not apply them. */
   signatureRules: SignatureRules = noRules;
   #encrypts = false;
   /** The nodes that take tasks and can encrypt. */

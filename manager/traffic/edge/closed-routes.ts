@@ -1,18 +1,13 @@
 /** Finds why a route answers 503 whatever its own tasks do. Pure. */
 import type { ReadTx } from '#manager/state/store/types';
 import type { Service } from '#proto/gen/swarm';
-import { hasProxy } from '#proto/model/edge/edge-settings';
 import { isFallback } from '#proto/model/edge/fallback';
 import { loginRouteOf } from '#proto/model/edge/login-route';
-import { isGuarded, optionsOf } from '#proto/model/edge/options';
+import { optionsOf } from '#proto/model/edge/options';
 import { portFor, type ServiceRoute } from '#proto/model/edge/routes';
 import { secretNamed } from '#proto/model/edge/secret-certificate';
 import { usersIn } from '#proto/model/edge/users';
-import { lacks } from '#proto/model/levels/nodes';
-import { releaseOf } from '#proto/model/levels/table';
-import { hostnameOf } from '#proto/model/node/basics';
-import { listed } from './publication.ts';
-import { isReady, servingNodes } from './readiness.ts';
+import { isReady } from './readiness.ts';
 
 export interface Closure {
   readonly cause: string;
@@ -20,14 +15,6 @@ export interface Closure {
   readonly help: readonly [string, ...string[]];
   /** Set if the cause is that this service has no ready task. */
   readonly login?: Service;
-}
-
-/** The names of the nodes whose proxy knows neither options nor the fallback. */
-export function olderEdgeNodes(view: ReadTx): string[] {
-  return servingNodes(view)
-    .filter((node) => lacks(node, 'routeOptions') && hasProxy(node))
-    .map(hostnameOf)
-    .sort();
 }
 
 function ofUsers(view: ReadTx, name: string): Closure | undefined {
@@ -53,33 +40,20 @@ function ofLogin(view: ReadTx, { spec }: Service): Closure | undefined {
   return isUp ? undefined : { cause: `${start} has no ready task`, help, login: route.service };
 }
 
-function ofOlderNodes(view: ReadTx, effect: string): Closure | undefined {
-  const older = olderEdgeNodes(view);
-  if (older.length === 0) return undefined;
-  return {
-    cause: `${effect} on ${listed(older)}: it needs shoald ${releaseOf('routeOptions')} or newer`,
-    help: ['Upgrade these nodes, or leave them out with --edge-constraint'],
-  };
-}
-
 export function closureOf(
   view: ReadTx,
   service: Service,
   route: ServiceRoute,
 ): Closure | undefined {
-  if (isFallback(route)) return ofOlderNodes(view, 'not served');
+  if (isFallback(route)) return undefined;
   const found = optionsOf(service.spec);
   if (found === undefined) return undefined;
-  const { options, usersSecret, problem } = found;
+  const { usersSecret, problem } = found;
   if (problem !== undefined) {
     const name = service.spec?.annotations?.name ?? '';
     const help = ['Correct or remove the label', 'service', 'inspect', '--pretty', name] as const;
     return { cause: `closed: ${problem}`, help };
   }
-  const needsNewNodes = usersSecret !== undefined || isGuarded(options);
-  return (
-    (usersSecret === undefined ? undefined : ofUsers(view, usersSecret)) ??
-    ofLogin(view, service) ??
-    (needsNewNodes ? ofOlderNodes(view, 'closed') : undefined)
-  );
+  const ofSecret = usersSecret === undefined ? undefined : ofUsers(view, usersSecret);
+  return ofSecret ?? ofLogin(view, service);
 }

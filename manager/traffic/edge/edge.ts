@@ -15,7 +15,7 @@ import type { ChallengeBoard } from '#proto/model/edge/challenges';
 import { servesRoutes } from '#proto/model/edge/edge-settings';
 import { hasRoutes, isRoutedService, routesOf } from '#proto/model/edge/routes';
 import type { TrafficSource, TrafficTotal } from '#proto/model/edge/traffic';
-import { supports } from '#proto/model/levels/nodes';
+import { runsShoald } from '#proto/model/levels/nodes';
 import { hostnameOf } from '#proto/model/node/basics';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { idlePeriodMs, publishDeadlineMs, recentMs, reconnectMs, retryMs } from './limits.ts';
@@ -255,7 +255,7 @@ export class LeaderEdge
 }
 
 function takesCall(node: Node): boolean {
-  return supports(node, 'routes') && node.status?.state !== NodeStatusState.DOWN;
+  return runsShoald(node) && node.status?.state !== NodeStatusState.DOWN;
 }
 
 function hasProgram({ description }: Node): boolean {

@@ -51,7 +51,7 @@ export interface RouteListInput {
   desiredTasks(service: Service): number;
 }
 
-export const unservedText = `no node serves routes: none with shoald 0.3.0 or newer meets ${settings.edgeConstraint.name}`;
+export const unservedText = `no node serves routes: none with shoald meets ${settings.edgeConstraint.name}`;
 
 export function rivalErrorOf(route: ServiceRoute): string {
   return `not served: an older service ${isFallback(route) ? 'is the fallback' : 'has this host'}`;

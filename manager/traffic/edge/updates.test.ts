@@ -10,6 +10,7 @@ import {
   NodeSpec,
   NodeSpecAvailability,
 } from '#proto/gen/swarm';
+import { ownLevel } from '#proto/model/levels/table';
 import { updateBytesMax } from './limits.ts';
 import { type EdgeState, notServing, stateFor, updatesBetween } from './updates.ts';
 
@@ -66,7 +67,7 @@ test('edge state: a node → leaves only by its label, or while it is drained fo
     const annotations = Annotations.create({ labels });
     const node = Node.create({
       spec: NodeSpec.create({ annotations, availability }),
-      description: NodeDescription.create({ edge: { haproxyVersion: '2.6.12' } }),
+      description: NodeDescription.create({ level: ownLevel, edge: { haproxyVersion: '2.6.12' } }),
     });
     const state = { ...notServing, settings: { ...notServing.settings, isServing: true } };
     return stateFor(node, undefined, state).settings.isLeaving;

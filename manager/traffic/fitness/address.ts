@@ -9,7 +9,6 @@ import {
   floatingReportOf,
 } from '#proto/model/edge/floating';
 import { heartbeatSettingMs } from '#proto/model/heartbeat';
-import { supports } from '#proto/model/levels/nodes';
 import { isDown } from '#proto/model/node/basics';
 import type { Sights } from '../network-tables/sight.ts';
 import { lookMs, type Streaks } from './streaks.ts';
@@ -58,9 +57,9 @@ function surplusHolderOf(floating: Floating, facts: AddressFacts): Node | undefi
   const looks = facts.streaks.get(splitKey(floating)) ?? 0;
   if (looks < (split.heartbeats * periodMs) / lookMs + split.moreLooks) return undefined;
   const versionOf = ({ meta }: Node): number => meta?.version?.index ?? 0;
-  return floating.holders
-    .filter((node) => supports(node, 'fitness'))
-    .sort((a, b) => rankOf(b, facts) - rankOf(a, facts) || versionOf(a) - versionOf(b))[0];
+  return floating.holders.toSorted(
+    (a, b) => rankOf(b, facts) - rankOf(a, facts) || versionOf(a) - versionOf(b),
+  )[0];
 }
 
 /** A node stands aside only while one that is at least as fit takes part. */
@@ -74,11 +73,11 @@ function asideOf(floating: Floating, able: readonly Node[], facts: AddressFacts)
 }
 
 /**
- * A less fit node may not apply its handicap: it may not reach the leader, or run an older version.
- * So one fit node outbids it. If all did, the first to hear of it would displace a fit holder.
+ * A less fit node may not apply its handicap, because it may not reach the leader. So one fit node
+ * outbids it. If all did, the first to hear of it would displace a fit holder.
  */
 function preferredOf(fittest: readonly Node[]): Node | undefined {
-  const able = fittest.filter((node) => supports(node, 'fitness') && !isLeavingEdge(node));
+  const able = fittest.filter((node) => !isLeavingEdge(node));
   return able.find(({ fitness }) => fitness?.isPreferred) ?? fittest.find(holds) ?? able[0];
 }
 

@@ -65,7 +65,7 @@ describe('network tables: drain', () => {
 
   it('a node does not use tables → not in them, and drains do not wait for it', async () => {
     await withCluster(async (bench) => {
-      await bench.describeNode('n2', { networkTables: false });
+      await bench.describeNode('n2', { level: 0 });
       const first = await openAgent(bench, 'n1');
       await bench.addTask('t6', 'web', 'n2', '10.0.1.10');
       await bench.setTask('t6', { state: RUNNING });

@@ -33,7 +33,7 @@ import { hasProxy, servesRoutes } from '#proto/model/edge/edge-settings';
 import { floatingRowOf } from '#proto/model/edge/floating';
 import { drainMsOf, isRouted, servedRoutesOf } from '#proto/model/edge/routes';
 import { isRouteWaiting } from '#proto/model/edge/waits';
-import { supports } from '#proto/model/levels/nodes';
+import { runsShoald } from '#proto/model/levels/nodes';
 import { hostnameBytesMax } from '#proto/model/limits';
 import { hasAffinity } from '#proto/model/mesh/affinity';
 import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
@@ -232,7 +232,7 @@ function stateOf(
  * it.
  */
 export function followsTables(node: Node): boolean {
-  return supports(node, 'networkTables');
+  return runsShoald(node);
 }
 
 /**

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nullLogger } from '#lib/log';
+import { describeLacks } from '#proto/model/node/conditions';
+import { missingFeature } from '#proto/model/reasons/lacks';
 import { withCluster } from './testing/small-cluster.ts';
 import { FakeAgent } from './testing/tables-bench.ts';
 
@@ -15,7 +17,9 @@ test('network tables: a node connects again and again → each text is logged on
     };
     bench.lead();
     const agent = new FakeAgent(bench, 'n1');
-    const [sctp, cutOff] = ['Without SCTP', 'Containers here do not reach those of node n2'];
+    const feature = missingFeature('no-sctp', 'no module');
+    await bench.describeNode('n1', describeLacks([feature]));
+    const [sctp, cutOff] = [feature.message, 'Containers here do not reach those of node n2'];
     for (const lacks of [[sctp], [sctp], [sctp, cutOff], [sctp, cutOff]]) {
       await agent.open({ lacks });
       await agent.close();

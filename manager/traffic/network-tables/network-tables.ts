@@ -30,7 +30,6 @@ import { deepEqual } from '#proto/model/equal';
 import { isDown } from '#proto/model/node/basics';
 import { lacksOf } from '#proto/model/node/conditions';
 import { isKernelCode } from '#proto/model/reasons/kernel-features';
-import { legacyLack } from '#proto/model/reasons/legacy';
 import { type DrainProgress, Drains, type DrainTerms } from './drains.ts';
 import { inheritanceOf } from './inheritance.ts';
 import {
@@ -54,7 +53,7 @@ import { rowsOfMessage, Watcher } from './watcher.ts';
 /** The loop is woken when there is work; this only limits the effect of a lost wake-up. */
 const idleMs = 60_000;
 
-const reportResponse = ReportTablesResponse.create({ acceptsVersionsOnly: true });
+const reportResponse = ReportTablesResponse.create();
 
 export interface NetworkTablesDeps extends LeaderLoopDeps, MachineProbe {
   /** The Raft term. Increases with every new leader. */
@@ -401,7 +400,7 @@ export class NetworkTables implements Sights {
     }
     for (const text of this.#reports.of(nodeId).lacks.filter((each) => !known.includes(each))) {
       const described = lacksOf(this.#deps.store.view.node.get(nodeId)?.description);
-      const { code } = described.find(({ message }) => message === text) ?? legacyLack(text);
+      const code = described.find(({ message }) => message === text)?.code ?? '';
       // A missing feature matters only to a task that needs it, and that task then says so.
       if (isKernelCode(code)) this.#deps.log.info('node lacks a feature', { nodeId, text });
       else this.#deps.log.warn('node has a problem with its network', { nodeId, text });

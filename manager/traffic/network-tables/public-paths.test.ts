@@ -113,7 +113,7 @@ test('older swarm: it has public paths → undecided, until the last of them is 
     await move(bench, 'n1', true);
     assert.equal(await trafficAfterLoop(bench), 'undecided');
     // A Docker Engine has no tunnels.
-    await bench.describeNode('n2', { networkTables: false });
+    await bench.describeNode('n2', { level: 0 });
     assert.equal(await trafficAfterLoop(bench), 'undecided');
     await bench.store.update((tx) => tx.remove('node', 'n3'));
     assert.equal(await trafficAfterLoop(bench), 'encrypted');
@@ -123,6 +123,7 @@ test('older swarm: rebuilt on a public address → encrypts, although its lost m
   withCluster(async (bench) => {
     await setCluster(bench, false);
     await move(bench, 'n1', true);
+    for (const id of ['n2', 'n3']) await bench.describeNode(id, { level: 6 });
     await bench.store.update((tx) => {
       for (const node of ['n2', 'n3'].flatMap((id) => tx.node.get(id) ?? []))
         tx.update('node', { ...node, role: NodeRole.MANAGER, status: undefined });
@@ -133,6 +134,7 @@ test('older swarm: rebuilt on a public address → encrypts, although its lost m
 test('older swarm: private addresses → encrypts later public paths once no older manager can lead', () =>
   withCluster(async (bench) => {
     await setCluster(bench, false);
+    await bench.describeNode('n1', { level: 6 });
     await bench.store.update((tx) =>
       tx.update('node', { ...must(tx.node.get('n1'), 'it exists'), role: NodeRole.MANAGER }),
     );

@@ -60,16 +60,16 @@ describe('network tables: verifications', () => {
       );
     }));
 
-  it('a node is older, or its call fails → its last report and the reason, at once', () =>
+  it('a node is not connected, or its call fails → its last report and the reason, at once', () =>
     withCluster(async (bench) => {
       const calls = listen(bench, 'n2');
       await bench.report('n1', { verifications: wrong });
       const answer = verify(bench);
       await settle();
       calls.get('n2')?.reject(new ShoalError('unavailable', 'connection lost'));
-      const [older, lost] = await answer;
-      assert.deepEqual([older?.current, older?.differences], [false, wrong.a]);
-      assert.match(older?.error ?? '', /older shoald/);
+      const [absent, lost] = await answer;
+      assert.deepEqual([absent?.current, absent?.differences], [false, wrong.a]);
+      assert.match(absent?.error ?? '', /not connected/);
       assert.deepEqual(
         [lost?.current, lost?.reportedAt, lost?.error],
         [false, 0, 'connection lost'],

@@ -24,7 +24,7 @@ import type { Table } from './table.ts';
 import type { Tables } from './tables.ts';
 
 const withinDeadline = `within ${verifyDeadlineMs / msPerSecond} s`;
-const takesNoCalls = 'the node is not connected to the leader, or runs an older shoald';
+const takesNoCalls = 'the node is not connected to the leader';
 
 export type VerifyingAgent = Pick<Client<typeof AgentService>, 'verifyNetworks'>;
 /** Returns undefined for a node that takes no calls: waiting for it would delay the others. */

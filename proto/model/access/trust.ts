@@ -35,11 +35,6 @@ export function providerIdOf({ issuer, clientId }: Trust): string {
   return sha256Hex(`${issuer} ${clientId}`).slice(0, 32);
 }
 
-/** Whether the settings need the feature `loginOverrides`. */
-export function hasOverrides({ onlyScopes, redirectHost }: ProviderSettings): boolean {
-  return onlyScopes || redirectHost === 'localhost';
-}
-
 /** Where people can log in. Anybody may read this. */
 export function browserProviders(view: ResourceView): ProviderName[] {
   const found = new Map<string, ProviderName>();

@@ -12,7 +12,6 @@ import {
   TargetDamageKind,
   type VolumeOperation,
 } from '#proto/gen/swarm';
-import { legacyDamage } from '../reasons/legacy.ts';
 import { holdsTasks } from '../rebuild.ts';
 import type { ResourceView, ResourceWriter } from '../stored/stored-kind.ts';
 import { timestampOfMs } from '../time.ts';
@@ -44,7 +43,7 @@ export function requireSoundTarget(view: ResourceView, name: string): void {
 
 /** The damage that an error of an upload or download reports, if any. */
 export function reportedDamage(error: unknown): Omit<Damage, 'files'> | undefined {
-  return error instanceof ShoalError ? (damageIn(error) ?? legacyDamage(error.message)) : undefined;
+  return error instanceof ShoalError ? damageIn(error) : undefined;
 }
 
 /**

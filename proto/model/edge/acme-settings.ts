@@ -1,7 +1,7 @@
 /** The cluster's settings for ACME, and which hosts get a certificate by them. */
 import { sha256Hex } from '#lib/sha256';
 import type { Cluster } from '#proto/gen/swarm';
-import { forStored, parseLabel, readStored } from '../settings/read.ts';
+import { forStored, parseLabel } from '../settings/read.ts';
 import { type Labels, type Setting, settings } from '../settings/table.ts';
 import type { ValueType } from '../settings/values.ts';
 import { acmeDirectory, acmeDns, acmeEmail, acmeProfile, type DnsTarget } from './acme-values.ts';
@@ -49,11 +49,6 @@ export function readAcmeSettings(labels: Labels = {}): AcmeSettings | undefined 
 export const acmeSettingsOf: (cluster: Cluster | undefined) => AcmeSettings | undefined = forStored(
   (cluster: Cluster) => readAcmeSettings(cluster.spec?.annotations?.labels),
 );
-
-/** A leader before 0.4.0 cannot read this value, so it would order and renew no certificate. */
-export function usesCloudflare(labels: Labels): boolean {
-  return readStored(labels, settings.acmeDns)?.kind === 'cloudflare';
-}
 
 /** Whether the authority signs only names that the internet can resolve. */
 export function isPublicAuthority({ directory }: AcmeSettings): boolean {

@@ -2,7 +2,7 @@
 import { unlessInvalid } from '#lib/errors';
 import type { Cluster, ClusterSpec, Node } from '#proto/gen/swarm';
 import { type Constraint, nodeMatches, parseConstraints } from '../constraint.ts';
-import { supports } from '../levels/nodes.ts';
+import { runsShoald } from '../levels/nodes.ts';
 import { isDrainedForReboot } from '../node/reboot.ts';
 import { forStored, readStored } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
@@ -35,7 +35,7 @@ export function hasProxy({ description }: Node): boolean {
 
 /** Whether the node should serve routes. It may still lack HAProxy, or be down. */
 export function servesRoutes(node: Node, cluster: Pick<Cluster, 'spec'> | undefined): boolean {
-  if (!supports(node, 'routes')) return false;
+  if (!runsShoald(node)) return false;
   return nodeMatches(edgeSettingsOf(cluster).constraints, node);
 }
 

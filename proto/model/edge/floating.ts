@@ -10,8 +10,6 @@ import {
   NodeStatusState,
 } from '#proto/gen/swarm';
 import { deepEqual } from '../equal.ts';
-import { supports } from '../levels/nodes.ts';
-import { versionBefore } from '../levels/table.ts';
 import { leavingHandicap } from '../node/fitness.ts';
 import { forStored, readStored } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
@@ -125,6 +123,5 @@ export function addressRankOf(node: Node, handicap: number): number {
 /** Why the node cannot hold the addresses. */
 export function exclusionOf(node: Node, policy: FloatingPolicy): string {
   if (!isReady(node)) return 'it is not ready';
-  if (!supports(node, 'floatingAddress')) return `it runs ${versionBefore('floatingAddress')}`;
   return floatingReportOf(node, policy)?.problem || 'it has not applied the setting yet';
 }

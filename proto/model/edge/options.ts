@@ -78,14 +78,14 @@ export function isProtected(options: RouteOptions | undefined): boolean {
   return isClosed || allow.length + denyPaths.length + users.length + limit > 0 || authHost !== '';
 }
 
-/** Whether a node that ignores the options would do harm, as those of Shoal 0.3 do. */
+/** Whether serving the route without its options would do harm. */
 export function isGuarded(options: RouteOptions | undefined): boolean {
   if (options === undefined) return false;
   const { strip, isTls, headers } = options;
   return isProtected(options) || strip || isTls || Object.keys(headers).length > 0;
 }
 
-/** The key of a guarded route in `TableEndpoint.route_ports`. Older nodes find no task by it. */
+/** The key of a guarded route in `TableEndpoint.route_ports`. */
 export function guardedKey(key: string): string {
   return `!${key}`;
 }

@@ -23,6 +23,7 @@ import {
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
 import { stackLabel, stackOf } from '../access/roles.ts';
+import { ownLevel } from '../levels/table.ts';
 import type { Labels } from '../settings/table.ts';
 import { rollbackConfigOf, updateConfigOf, withDefaults } from '../spec-defaults.ts';
 import { validateClusterSpec } from '../validate/cluster.ts';
@@ -186,8 +187,8 @@ function clusterWith(labels: Labels): { readonly spec: ClusterSpec } {
   };
 }
 
-test('edge settings: a constraint → only current nodes that meet it serve; an invalid one → none', () => {
-  const description = NodeDescription.create({ edge: { haproxyVersion: '' } });
+test('edge settings: a constraint → only nodes with shoald that meet it serve; an invalid one → none', () => {
+  const description = NodeDescription.create({ level: ownLevel, edge: { haproxyVersion: '' } });
   const nodes = [
     Node.create({ role: NodeRole.MANAGER, description }),
     Node.create({ role: NodeRole.WORKER, description }),

@@ -1,6 +1,6 @@
 /** Validates the settings of a followed stack, and says which programs they need. */
 
-import { isNewUrlForm, transportOf } from '#lib/git/remote';
+import { transportOf } from '#lib/git/remote';
 import type { ProgramName } from '#lib/process/programs';
 import { parseDurationMs } from '#lib/text/duration';
 import type { GitSpec } from '#proto/gen/swarm';
@@ -65,11 +65,6 @@ export function secretNamesOf(spec: GitSpec | undefined): string[] {
 
 export function isFullRef(ref: string): boolean {
   return /^refs\/(heads|tags)\//.test(ref);
-}
-
-/** Whether a leader of 0.5.0 would drop or refuse a part of the settings. */
-export function hasNewOptions({ url, ref, registrySecret, imageWait }: GitSpec): boolean {
-  return registrySecret !== '' || imageWait !== '' || isFullRef(ref) || isNewUrlForm(url);
 }
 
 export function programsFor({ url, decryptSecret, build }: GitSpec): ProgramName[] {

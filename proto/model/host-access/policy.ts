@@ -1,6 +1,6 @@
 /**
  * The cluster's policy: which kinds of host access services may have. It is a label of the cluster,
- * which Docker's clients and older managers keep when they write the cluster's spec.
+ * which Docker's clients keep when they write the cluster's spec.
  *
  * The control API refuses specs against the policy, and the scheduler assigns no such task. It marks
  * the tasks that it has checked, and a node gives access to those only.

@@ -1,13 +1,6 @@
 /** Which images need a signature, by which keys, and which digests the leader has admitted. */
 import { unlessInvalid } from '#lib/errors';
-import {
-  AdmittedImage,
-  type Cluster,
-  MountType,
-  type Node,
-  NodeRole,
-  type TaskSpec,
-} from '#proto/gen/swarm';
+import { AdmittedImage, type Cluster, MountType, type TaskSpec } from '#proto/gen/swarm';
 import { type ImageReference, parseImageReference } from '../image-reference.ts';
 import { forStored } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
@@ -93,14 +86,6 @@ export function isAdmitted(
 ): boolean {
   const admitted = admittedImages.get(view, `${image.repository}@${image.digest}`);
   return admitted !== undefined && counts(admitted, image);
-}
-
-export const noCosign = 'lacks cosign: while it leads, no new image is admitted';
-
-export function managersWithoutCosign(view: { readonly node: { all(): readonly Node[] } }): Node[] {
-  return view.node
-    .all()
-    .filter(({ role, description }) => role === NodeRole.MANAGER && description?.lacksCosign);
 }
 
 /** Whether an image on a node has the content that was signed. */

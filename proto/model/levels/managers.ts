@@ -4,18 +4,9 @@
  */
 import { ShoalError } from '#lib/errors';
 import { type Node, NodeRole } from '#proto/gen/swarm';
-import { isDockerEngine, lacks } from './nodes.ts';
+import { lacks } from './nodes.ts';
 import { obstacleFor, type SwarmView } from './obstacles.ts';
-import { type Feature, levelFor, versionBefore } from './table.ts';
-
-/**
- * A takeover stores Docker's managers before their shoald joins. They do not block the features that
- * came with the takeover, such as routes and backups, because that shoald must have them.
- */
-export function lacksAsManager(node: Node, feature: Feature): boolean {
-  if (isDockerEngine(node) && levelFor(feature) === levelFor('takeover')) return false;
-  return lacks(node, feature);
-}
+import { type Feature, versionBefore } from './table.ts';
 
 interface NodeView {
   readonly node: { all(): readonly Node[] };
@@ -26,7 +17,7 @@ export function olderManagers(view: NodeView, feature: Feature): Node[] {
   return view.node
     .all()
     .filter(({ role, spec }) => role === NodeRole.MANAGER || spec?.desiredRole === NodeRole.MANAGER)
-    .filter((node) => lacksAsManager(node, feature));
+    .filter((node) => lacks(node, feature));
 }
 
 /** Throws while there is such a manager. `what` begins the message. */

@@ -1,38 +1,35 @@
 /**
- * Says whether a node's version has a feature. A node that has not described itself yet has no
- * level: it neither supports a feature nor lacks it.
+ * Says which program a node runs, and whether its version has a feature. A node that has not
+ * described itself yet has no level: it neither supports a feature nor lacks it.
  */
-import type { Node } from '#proto/gen/swarm';
-import { engineLevel, type Feature, levelFor, oldestLevel } from './table.ts';
-import { levelOfDescription } from './wire.ts';
+import type { Node, NodeDescription } from '#proto/gen/swarm';
+import { type Feature, levelFor, oldestLevel } from './table.ts';
 
 type Described = Pick<Node, 'description'> | undefined;
 
-function levelOf(node: Described): number | undefined {
-  return node?.description && levelOfDescription(node.description);
+/** The first releases stated no level. Only their flag tells them from a Docker Engine. */
+function isOfShoald({ level, networkTables }: NodeDescription): boolean {
+  return level > 0 || networkTables;
 }
 
-export function supports(node: Described, feature: Feature): boolean {
-  const level = levelOf(node);
-  return level !== undefined && level >= levelFor(feature);
-}
-
-export function lacks(node: Described, feature: Feature): boolean {
-  const level = levelOf(node);
-  return level !== undefined && level < levelFor(feature);
+export function runsShoald(node: Described): boolean {
+  return node?.description !== undefined && isOfShoald(node.description);
 }
 
 export function isDockerEngine(node: Described): boolean {
-  return levelOf(node) === engineLevel;
-}
-
-/** Whether the node runs a shoald that lacks the feature. A Docker Engine does not count. */
-export function predates(node: Described, feature: Feature): boolean {
-  return lacks(node, feature) && !isDockerEngine(node);
+  return node?.description !== undefined && !isOfShoald(node.description);
 }
 
 /** Whether the node last described itself as a shoald that is older than the previous release. */
 export function isTooOld(node: Described): boolean {
-  const level = levelOf(node);
-  return level !== undefined && level !== engineLevel && level < oldestLevel;
+  return runsShoald(node) && (node?.description?.level ?? 0) < oldestLevel;
+}
+
+export function supports(node: Described, feature: Feature): boolean {
+  return node?.description !== undefined && node.description.level >= levelFor(feature);
+}
+
+/** A Docker Engine lacks every feature. */
+export function lacks(node: Described, feature: Feature): boolean {
+  return node?.description !== undefined && node.description.level < levelFor(feature);
 }

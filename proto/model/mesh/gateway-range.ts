@@ -12,7 +12,7 @@ import {
 import type { Network } from '#proto/gen/swarm';
 
 /**
- * The first choice, and the only range before version 0.5.0. The upper end of 10/8 is rarely used,
+ * The first choice, and the range of a swarm that stores none. The upper end of 10/8 is rarely used,
  * and Swarm allocates subnets from the lower end.
  */
 export const defaultGatewayRange = '10.240.0.0/12';

@@ -7,7 +7,7 @@ import { parseIp } from '#lib/ip/ip-block';
 import { isPublicAddress } from '#lib/ip/public-address';
 import type { TableNode } from '#proto/gen/shoal';
 import type { Cluster, Node } from '#proto/gen/swarm';
-import { lacks, supports } from '../levels/nodes.ts';
+import { lacks, runsShoald } from '../levels/nodes.ts';
 import { versionBefore } from '../levels/table.ts';
 import { readStored } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
@@ -36,7 +36,7 @@ export function isEncryptedPath(one: Row, other: Row): boolean {
 
 /** Where the node's tunnels end; empty if it has none, like a Docker Engine. */
 export function tunnelAddressOf(node: Node): string {
-  if (!supports(node, 'networkTables')) return '';
+  if (!runsShoald(node)) return '';
   // Nodes report this themselves, so it may not be a valid address.
   const reported = node.description?.dataPathAddress ?? '';
   return parseIp(reported) === undefined ? withoutIpv4Mapping(node.status?.addr ?? '') : reported;

@@ -22,7 +22,7 @@ export function addressesOfNodes(view: {
   return new Set(view.node.all().flatMap(addressesOfNode).map(formatIp));
 }
 
-/** The IPv4 networks that the machines use. Of a node before version 0.5.0, only its addresses. */
+/** The IPv4 networks that the machines use. Of a Docker Engine, only its addresses. */
 export function networksOfNodes(nodes: readonly Node[]): IpBlock[] {
   return ipv4Blocks(
     nodes.flatMap((node) => [

@@ -1,6 +1,5 @@
 /** Lists the addresses that the swarm uses, to compare them with the networks of its machines. */
 import type { Cluster, Network, Node } from '#proto/gen/swarm';
-import { predates } from '../levels/nodes.ts';
 import { gatewayRangeOf, type NetworkView } from '../mesh/gateway-range.ts';
 import { driverOf, networkName, overlayDriver } from '../network.ts';
 import { networksOfNodes } from './addresses.ts';
@@ -13,14 +12,10 @@ interface View extends NetworkView {
 
 /** The addresses that nodes route to containers. */
 export function gatewayClaims(view: View): Claim[] {
-  const nodes = view.node.all();
   const nameOf = ({ id, description }: Node): string => `node ${description?.hostname || id}`;
-  const blocks = nodes.map(
-    (node): Claim => ({ kind: 'block', subnet: node.gatewaySubnet, owner: nameOf(node) }),
-  );
-  const older = nodes.find((node) => predates(node, 'gatewayRange'));
-  if (older === undefined) return blocks;
-  return [...blocks, { kind: 'whole-range', subnet: gatewayRangeOf(view), owner: nameOf(older) }];
+  return view.node
+    .all()
+    .map((node) => ({ kind: 'block', subnet: node.gatewaySubnet, owner: nameOf(node) }));
 }
 
 export function overlayClaims(network: Network): Claim[] {

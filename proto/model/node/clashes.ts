@@ -14,8 +14,7 @@ export const clashKind = 'address-clash';
 
 /** Addresses that the swarm uses. */
 export interface Claim {
-  /** `whole-range`: a node before version 0.5.0 routes the range, not only the nodes' blocks. */
-  readonly kind: 'block' | 'whole-range' | 'range' | 'pool' | 'overlay';
+  readonly kind: 'block' | 'range' | 'pool' | 'overlay';
   readonly subnet: string;
   /** The name of the node or network that has them. */
   readonly owner: string;
@@ -36,10 +35,6 @@ const texts: Readonly<Record<Claim['kind'], (owner: string) => readonly [string,
     `Take those addresses or that route off the machine. Otherwise give ${node} another block: ` +
       'demote it if it is a manager, let it leave the swarm, remove it with "shoal node rm", and ' +
       'join it again',
-  ],
-  'whole-range': (node) => [
-    `the gateway range: ${node} routes all of it, and does not reach machines there`,
-    `Upgrade ${node}`,
   ],
   range: () => [
     "the gateway range: machines with addresses of the nodes' blocks are not reached",
@@ -65,7 +60,7 @@ export function clashesOf(
 ): Clash[] {
   const within = networksWithin(requireIpv4Block(range), networks);
   return claims.flatMap((claim) => {
-    const isSerious = claim.kind === 'block' || claim.kind === 'whole-range';
+    const isSerious = claim.kind === 'block';
     const candidates = isSerious ? within : networks;
     const block = candidates.length === 0 ? undefined : parseIpv4Block(claim.subnet);
     // Blocks and subnets are chosen around a network that takes only a part of a range or pool.

@@ -17,7 +17,7 @@ export function cloneConditions({ id, status, cloneAddrs }: Node): readonly Node
   });
 }
 
-/** With this code, agents of older versions do not start their saved tasks either. */
+/** With this code, an agent does not start its saved tasks. */
 export function cloneRefusal(nodeId: string, nodeAddress: string, address: string): ShoalError {
   const details = { clone: 'certain' };
   return new ShoalError('permission_denied', cloneText(nodeId, nodeAddress, address), { details });

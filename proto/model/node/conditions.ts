@@ -12,8 +12,7 @@ import {
   NodeStatusState,
 } from '#proto/gen/swarm';
 import { isKernelCode, kernelFeatures } from '../reasons/kernel-features.ts';
-import { isLackCode, type Lack, type LackCode, summaryOf } from '../reasons/lacks.ts';
-import { legacyLack } from '../reasons/legacy.ts';
+import { isLackCode, type Lack, type LackCode, otherLack, summaryOf } from '../reasons/lacks.ts';
 import { cloneConditions } from './clones.ts';
 import type { Feature } from './features.ts';
 
@@ -62,6 +61,11 @@ export function findingOf({ code, subject, peerId }: Lack): NodeFinding {
   return { code, subject, peerId };
 }
 
+/** The fields of a description that `lacksOf` reads. */
+export function describeLacks(all: readonly Lack[]): Pick<NodeDescription, 'lacks' | 'lackCodes'> {
+  return { lacks: all.map(({ message }) => message), lackCodes: all.map(findingOf) };
+}
+
 /** All states of disks have one check and one problem, because a disk fills before it is full. */
 export function checkOf(code: string): string {
   return code.startsWith('disk-') ? 'disk' : code;
@@ -80,7 +84,7 @@ export function lacksOf(description: NodeDescription | undefined): Lack[] {
     .filter((message) => !repeated.has(message))
     .map((message, index) => {
       const { code = '', subject = '', peerId = '' } = lackCodes[index] ?? {};
-      return isLackCode(code) ? { code, subject, peerId, message } : legacyLack(message);
+      return isLackCode(code) ? { code, subject, peerId, message } : otherLack(message);
     });
 }
 
@@ -117,11 +121,9 @@ export function isOfPath(
   return isSilence(finding) || finding.code === 'lossy-tunnel';
 }
 
-/** Those of `nodes` that the finding is about. Older nodes give only a hostname. */
-function peersAmong(nodes: readonly Node[], { peerId, subject }: NodeFinding): readonly Node[] {
-  return nodes.filter(({ id, description }) =>
-    peerId === '' ? description?.hostname === subject : id === peerId,
-  );
+/** Those of `nodes` that the finding is about. */
+function peersAmong(nodes: readonly Node[], { peerId }: NodeFinding): readonly Node[] {
+  return nodes.filter(({ id }) => id === peerId);
 }
 
 export interface NodeView {

@@ -8,6 +8,7 @@ import {
   Resources,
   TaskSpec,
 } from '#proto/gen/swarm';
+import { ownLevel } from '../levels/table.ts';
 import { makesSameContainer } from '../revision/container-identity.ts';
 import { isTooOldForSwap } from './swap.ts';
 
@@ -25,8 +26,7 @@ test('swap settings: each kind of node → too old only for what it would ignore
     engine: EngineDescription.create({ engineVersion }),
   });
   const cases: readonly [Partial<NodeDescription>, readonly boolean[]][] = [
-    [{ level: 3 }, [false, false, false]],
-    [{ level: 2 }, [false, false, true]],
+    [{ level: ownLevel }, [false, false, false]],
     [engine('28.5.2'), [false, true, true]],
     [engine('29.0.0'), [false, false, false]],
   ];

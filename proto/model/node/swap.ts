@@ -1,6 +1,6 @@
 /** Which nodes apply the swap settings of a task. */
 import type { Node, TaskSpec } from '#proto/gen/swarm';
-import { isDockerEngine, lacks } from '../levels/nodes.ts';
+import { isDockerEngine } from '../levels/nodes.ts';
 
 /** The first release of the Docker Engine that reads the settings. */
 const engineReleaseMin = 29;
@@ -21,10 +21,9 @@ export function hasSwapSettings(spec: TaskSpec | undefined): boolean {
   return swappinessOf(spec) !== undefined || swapBytesOf(spec) !== undefined;
 }
 
-/** Whether the node's program would start the task and leave out one of its swap settings. */
+/** Whether the node is a Docker Engine that would start the task without one of its swap settings. */
 export function isTooOldForSwap(spec: TaskSpec | undefined, node: Node): boolean {
-  // Every shoald limits swap.
-  if (!isDockerEngine(node)) return swappinessOf(spec) !== undefined && lacks(node, 'swappiness');
+  if (!isDockerEngine(node)) return false;
   const release = Number.parseInt(node.description?.engine?.engineVersion ?? '', 10) || 0;
   return hasSwapSettings(spec) && release < engineReleaseMin;
 }

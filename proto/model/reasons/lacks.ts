@@ -1,7 +1,4 @@
-/**
- * What the network of a node lacks: the codes, and their sentences. Leaders up to version 0.4.0
- * decide by the beginnings of these sentences.
- */
+/** What the network of a node lacks: the codes, and their sentences. */
 import type { NodeFinding } from '#proto/gen/swarm';
 import { wireguardPort } from '../mesh/tunnel-ports.ts';
 import { isKernelCode, type KernelCode, kernelFeatures } from './kernel-features.ts';
@@ -22,13 +19,15 @@ const summaries = {
   'lossy-tunnel': 'packets are lost',
   /** Ends a list of silent nodes, and is not a condition of its own. */
   'more-nodes': '',
-  /** Since version 0.3.0 this is the condition `small-mtu`. */
-  'lost-packets': 'large packets are lost',
-  /** A sentence of an older node that has no code. */
+  /** A sentence without a code that this version knows. */
   other: '%',
 } as const;
 
 export type LackCode = KernelCode | keyof typeof summaries;
+
+export function otherLack(message: string): Lack {
+  return { code: 'other', subject: message.split(': ', 1)[0] ?? message, peerId: '', message };
+}
 
 export interface Lack extends NodeFinding {
   readonly code: LackCode;

@@ -11,7 +11,6 @@ export type RefusalCode =
   | 'leader-lost'
   | 'no-image'
   | 'not-drained'
-  | 'older-leader'
   | 'other-data'
   | 'out-of-sequence'
   | 'registry-denied'

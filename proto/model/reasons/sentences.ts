@@ -1,7 +1,4 @@
-/**
- * The reasons of tasks and updates, and their sentences. Nodes and clients up to version 0.4.0
- * decide by these sentences, so each must stay readable for `legacy.ts` while those are supported.
- */
+/** The reasons of tasks and updates, and their sentences. */
 import type { UpdateReason } from '#proto/gen/swarm';
 import { lostExitCode } from '../runtimes.ts';
 

@@ -1,8 +1,6 @@
 /** Reads the secret variables of a service as its nodes will, while the user's command still runs. */
-import { ShoalError } from '#lib/errors';
-import type { Node, Secret, ServiceSpec } from '#proto/gen/swarm';
+import type { Secret, ServiceSpec } from '#proto/gen/swarm';
 import { deepEqual } from '../equal.ts';
-import { lacks, supports } from '../levels/nodes.ts';
 import { secretVariablesOf } from '../secret-env.ts';
 import { settings } from '../settings/table.ts';
 import { hasVariables } from './decrypted.ts';
@@ -10,17 +8,11 @@ import { refuseLargeSecrets, secretEntries } from './entries.ts';
 
 interface View {
   readonly secret: { get(id: string): Secret | undefined };
-  readonly node: { all(): readonly Node[] };
 }
 
 function inputsOf(spec: ServiceSpec | undefined): readonly unknown[] {
   const { labels, secrets, env } = spec?.task?.container ?? {};
   return [labels?.[settings.secretEnv.name], secrets, env];
-}
-
-/** Still older nodes get no tasks with secret variables. */
-function refusesScripts(node: Node): boolean {
-  return supports(node, 'secretVariables') && lacks(node, 'secretScripts');
 }
 
 /**
@@ -39,14 +31,8 @@ export function checkSecretEnv(view: View, spec: ServiceSpec, before?: ServiceSp
     if (stored === undefined || stored.templating?.name || stored.driver?.name) return [];
     bytes += stored.data.length;
     refuseLargeSecrets(bytes);
-    const { warnings, scriptLine } = secretEntries({ name, secret }, stored.data, container.env);
+    const { warnings } = secretEntries({ name, secret }, stored.data, container.env);
     // A deployment has written these values, so their quotes are no mistake.
-    if (hasVariables(stored.annotations?.labels)) return [];
-    if (scriptLine === undefined || !view.node.all().some(refusesScripts)) return warnings;
-    throw new ShoalError(
-      'invalid_argument',
-      `secret ${secret}, line ${scriptLine}: nodes of Shoal 0.4 cannot read it: ` +
-        'upgrade them, or write NAME=VALUE without export, spaces and quotes',
-    );
+    return hasVariables(stored.annotations?.labels) ? [] : warnings;
   });
 }

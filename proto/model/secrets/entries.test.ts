@@ -61,7 +61,7 @@ test('any data → no error quotes it', async () => {
 test('lines of a script or an INI file → the values that they mean', () => {
   for (const data of variants(`export A=1\nB = x y # z\nexport C="x y";\nD = '$x'\nexport E=`)) {
     const entries = ['A=1', 'B=x y', 'C=x y', 'D=$x', 'E='];
-    assert.deepEqual(secretEntries(envFile, data, []), { entries, warnings: [], scriptLine: 1 });
+    assert.deepEqual(secretEntries(envFile, data, []), { entries, warnings: [] });
   }
 });
 

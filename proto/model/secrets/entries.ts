@@ -26,8 +26,6 @@ export interface SecretEntries {
   /** `NAME=VALUE`. */
   readonly entries: readonly string[];
   readonly warnings: readonly string[];
-  /** The first line that nodes of 0.4.0 refuse. */
-  readonly scriptLine: number | undefined;
 }
 
 const singleAdvice = 'for a single value, name its variable: VARIABLE=SECRET';
@@ -96,8 +94,7 @@ export function secretEntries(
   if (entries.some((entry) => Buffer.byteLength(entry) >= argumentBytesMax)) {
     refuse(`${what}: a variable must be shorter than ${argumentBytesMax} bytes; use a file`);
   }
-  const warnings = warningsOf(what, variables, name === undefined);
-  return { entries, warnings, scriptLine: variables.find(({ isScript }) => isScript)?.number };
+  return { entries, warnings: warningsOf(what, variables, name === undefined) };
 }
 
 /** `bytes` is the size of all secrets that give a container variables. */

@@ -2,60 +2,51 @@
  * The kinds of records that Shoal keeps in the store's `resource` table. Managers of every version
  * replicate that table, also the kinds that they do not know.
  */
-import type { Feature } from '../levels/table.ts';
-
 interface KindRow {
   /** Whether the control API may return the payload. Without this, it is secret. */
   readonly isPublic?: true;
   /** Whether `manager/state/events/derive.ts` reports its changes. */
   readonly hasEvents: boolean;
-  /**
-   * The feature without which a leader would do harm. A kind that only serves another kind or a
-   * setting of services needs nothing, because those are guarded.
-   */
-  readonly needs: Feature | 'nothing';
 }
 
 const kinds = {
-  'shoal.accepted-discards': { isPublic: true, hasEvents: false, needs: 'nothing' },
-  'shoal.acme-account': { hasEvents: false, needs: 'nothing' },
-  'shoal.address-move': { hasEvents: false, needs: 'nothing' },
-  'shoal.admitted-image': { hasEvents: false, needs: 'nothing' },
-  'shoal.alert-failure': { hasEvents: false, needs: 'nothing' },
-  'shoal.alert-ledger': { hasEvents: false, needs: 'nothing' },
-  'shoal.alert-mute': { hasEvents: false, needs: 'nothing' },
-  'shoal.backup-target': { isPublic: true, hasEvents: true, needs: 'backups' },
-  'shoal.certificate': { hasEvents: true, needs: 'nothing' },
-  'shoal.confirmed-protections': { hasEvents: false, needs: 'nothing' },
-  'shoal.deployment': { isPublic: true, hasEvents: true, needs: 'nothing' },
-  'shoal.image-tag': { hasEvents: false, needs: 'nothing' },
-  'shoal.login-provider': { hasEvents: false, needs: 'logins' },
-  'shoal.followed-stack': { hasEvents: false, needs: 'followedStacks' },
-  'shoal.node-outage': { hasEvents: false, needs: 'nothing' },
-  'shoal.problem': { hasEvents: false, needs: 'nothing' },
-  'shoal.protected-service': { hasEvents: false, needs: 'nothing' },
-  'shoal.rebuild': { hasEvents: false, needs: 'rebuilds' },
-  'shoal.replica-folders': { isPublic: true, hasEvents: false, needs: 'nothing' },
-  'shoal.replica-volumes': { isPublic: true, hasEvents: true, needs: 'nothing' },
-  'shoal.role-change': { hasEvents: true, needs: 'nothing' },
-  'shoal.route-authority': { hasEvents: false, needs: 'nothing' },
-  'shoal.saved-image': { hasEvents: false, needs: 'nothing' },
-  'shoal.service-revision': { isPublic: true, hasEvents: false, needs: 'nothing' },
-  'shoal.spent-token': { hasEvents: false, needs: 'nothing' },
-  'shoal.takeover': { isPublic: true, hasEvents: false, needs: 'takeover' },
-  'shoal.takeover-details': { isPublic: true, hasEvents: false, needs: 'nothing' },
-  'shoal.takeover-group': { isPublic: true, hasEvents: false, needs: 'nothing' },
-  'shoal.takeover-origin': { isPublic: true, hasEvents: false, needs: 'nothing' },
-  'shoal.unapproved-volumes': { isPublic: true, hasEvents: false, needs: 'nothing' },
-  'shoal.user': { isPublic: true, hasEvents: false, needs: 'nothing' },
-  'shoal.user-authority': { hasEvents: false, needs: 'nothing' },
-  'shoal.volume': { isPublic: true, hasEvents: true, needs: 'volumeOperations' },
-  'shoal.volume-operation': { isPublic: true, hasEvents: true, needs: 'volumeOperations' },
+  'shoal.accepted-discards': { isPublic: true, hasEvents: false },
+  'shoal.acme-account': { hasEvents: false },
+  'shoal.address-move': { hasEvents: false },
+  'shoal.admitted-image': { hasEvents: false },
+  'shoal.alert-failure': { hasEvents: false },
+  'shoal.alert-ledger': { hasEvents: false },
+  'shoal.alert-mute': { hasEvents: false },
+  'shoal.backup-target': { isPublic: true, hasEvents: true },
+  'shoal.certificate': { hasEvents: true },
+  'shoal.confirmed-protections': { hasEvents: false },
+  'shoal.deployment': { isPublic: true, hasEvents: true },
+  'shoal.image-tag': { hasEvents: false },
+  'shoal.login-provider': { hasEvents: false },
+  'shoal.followed-stack': { hasEvents: false },
+  'shoal.node-outage': { hasEvents: false },
+  'shoal.problem': { hasEvents: false },
+  'shoal.protected-service': { hasEvents: false },
+  'shoal.rebuild': { hasEvents: false },
+  'shoal.replica-folders': { isPublic: true, hasEvents: false },
+  'shoal.replica-volumes': { isPublic: true, hasEvents: true },
+  'shoal.role-change': { hasEvents: true },
+  'shoal.route-authority': { hasEvents: false },
+  'shoal.saved-image': { hasEvents: false },
+  'shoal.service-revision': { isPublic: true, hasEvents: false },
+  'shoal.spent-token': { hasEvents: false },
+  'shoal.takeover': { isPublic: true, hasEvents: false },
+  'shoal.takeover-details': { isPublic: true, hasEvents: false },
+  'shoal.takeover-group': { isPublic: true, hasEvents: false },
+  'shoal.takeover-origin': { isPublic: true, hasEvents: false },
+  'shoal.unapproved-volumes': { isPublic: true, hasEvents: false },
+  'shoal.user': { isPublic: true, hasEvents: false },
+  'shoal.user-authority': { hasEvents: false },
+  'shoal.volume': { isPublic: true, hasEvents: true },
+  'shoal.volume-operation': { isPublic: true, hasEvents: true },
 } as const satisfies Record<`shoal.${string}`, KindRow>;
 
 export type KindName = keyof typeof kinds;
-
-export type NeededFeature = Exclude<(typeof kinds)[KindName]['needs'], 'nothing'>;
 
 /** The kinds whose row says this. As the keys of a record, it makes a missing one a type error. */
 export type KindWith<Row extends Partial<KindRow>> = {

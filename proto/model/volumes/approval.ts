@@ -3,8 +3,7 @@
  * directory of its node, and only the node knows for sure whether it has some. So the leader names
  * the unapproved mounts in each task, and the node refuses those that have options.
  *
- * The list is a resource, because an older leader drops unknown fields of services. A service
- * without one has only approved mounts.
+ * The list is a resource. A service without one has only approved mounts.
  */
 
 import { type TaskSpec, UnapprovedVolumes, type VolumeRights } from '#proto/gen/swarm';

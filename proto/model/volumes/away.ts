@@ -35,5 +35,5 @@ export function recoveryPolicyOf(spec: ServiceSpec | undefined): RecoveryPolicy 
   return { afterMs: readStored(labels, settings.recoverAfter), lossMsMax };
 }
 
-/** Begins the note of a task that does not get the data of its replica. Older clients read it. */
+/** Begins the note of a task that does not get the data of its replica. */
 export const volumeNoteStart = 'starts with';

@@ -1,7 +1,6 @@
 /**
- * Reads where the data of replicas is. Each replica has a resource in the store, which managers of
- * older versions keep unchanged. Its id has the name of the service, so that a service that is
- * created again finds it.
+ * Reads where the data of replicas is. Each replica has a resource in the store. Its id has the name
+ * of the service, so that a service that is created again finds it.
  */
 
 import { ReplicaVolumes, type Task } from '#proto/gen/swarm';

@@ -29,7 +29,7 @@ export function mayHaveOptions({ hasOptions, isDamaged }: NodeVolume): boolean {
   return hasOptions || isDamaged;
 }
 
-/** Undefined proves nothing: the report may be late, cut off, or from an older node. */
+/** Undefined proves nothing: the report may be late or cut off. */
 export function reportedVolume(node: Node | undefined, name: string): NodeVolume | undefined {
   return node?.description?.volumes.find((volume) => volume.name === name);
 }

@@ -79,11 +79,6 @@ function autoscaleWarnings(sent: ServiceSpec, stored?: Service, before?: Service
   const policy = activeScalePolicy(sent);
   if (policy === undefined || stored === undefined) return [];
   const name = stored.spec?.annotations?.name;
-  if (stored.autoscale === undefined) {
-    return [
-      `service ${name} is not autoscaled, because the leader is too old: upgrade all managers`,
-    ];
-  }
   const [asked, live] = [replicasOf(sent), desiredReplicas(stored)];
   if (before === undefined || asked === live || asked === desiredReplicas(before)) return [];
   const range = `between ${policy.min} and ${policy.max} replicas`;

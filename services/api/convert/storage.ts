@@ -144,7 +144,7 @@ function volumeBackupJson(status: VolumeBackupStatus, nodes: ReadonlyMap<string,
   };
 }
 
-/** Docker Engines and nodes before version 0.3.0 have no `Programs`. */
+/** Docker Engines have no `Programs`. */
 function nodeSupportJson(node: Node) {
   const support = node.description?.volumeSupport;
   return {

@@ -47,7 +47,6 @@ const endedTexts = {
   [EndedLogins.ONLY_EXCLUDED]: 'only-excluded',
   [EndedLogins.WITHOUT_ADDRESS]: 'without-address',
   [EndedLogins.ALL_FOR_CLAIM]: 'all-for-claim',
-  [EndedLogins.ALL_FOR_OLDER_MANAGER]: 'all-for-older-manager',
   [EndedLogins.ALL_FOR_LIMIT]: 'all-for-limit',
 } as const;
 

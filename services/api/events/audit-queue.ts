@@ -3,7 +3,7 @@
  * still allow an exec or a backup. A record that cannot be delivered goes to the daemon's log.
  */
 import type { Clock, Timer } from '#lib/clock';
-import { explain, isShoalError } from '#lib/errors';
+import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { printable } from '#lib/text/printable';
 import type { StoreRecord } from '#proto/gen/swarm';
@@ -95,7 +95,7 @@ export class AuditQueue {
       } catch (error) {
         if (this.#isStopped) return;
         // Also after an unknown outcome: a record that appears twice is better than a lost one.
-        if (swarm.membership().controlAvailable && !isShoalError(error, 'unimplemented')) {
+        if (swarm.membership().controlAvailable) {
           this.#retry = clock.schedule(auditRetryMs, () => void this.#send());
           return;
         }

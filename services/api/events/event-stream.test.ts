@@ -189,11 +189,11 @@ describe('audit log', () => {
     );
   });
 
-  test("too many records, or an older leader → the daemon's log has them", async () => {
+  test("too many records wait → the daemon's log has the rest", async () => {
     const { backend } = harness;
     backend.control = {
       ...backend.control,
-      recordAudit: () => Promise.reject(new ShoalError('unimplemented', 'old')),
+      recordAudit: () => Promise.reject(new ShoalError('unavailable', 'no leader')),
     };
     let logged = 0;
     const queue = new AuditQueue({
@@ -204,7 +204,7 @@ describe('audit log', () => {
     for (let count = 0; count <= waitingRecordsMax; count++) queue.add(refusal);
     assert.equal(logged, 1);
     await runPending();
-    assert.equal(logged, waitingRecordsMax + 1);
+    assert.equal(logged, 1);
   });
 });
 

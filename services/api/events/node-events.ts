@@ -4,7 +4,7 @@
  */
 import { setMaxListeners } from 'node:events';
 import { type Clock, type Timer, within } from '#lib/clock';
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { explain, ShoalError } from '#lib/errors';
 import type { Client } from '#lib/rpc/types';
 import type { AgentService, NodeEvent, NodeEventPlace } from '#proto/gen/shoal';
 import { type Node, NodeStatusState } from '#proto/gen/swarm';
@@ -117,10 +117,7 @@ export class NodeEvents {
       }
       await this.#read(node, state, onSettled);
     } catch (error) {
-      const reason = isShoalError(error, 'unimplemented')
-        ? 'its version of Shoal does not send events: upgrade it'
-        : explain(error);
-      if (!state.isLost) this.#announce(node, 'unreachable', { reason });
+      if (!state.isLost) this.#announce(node, 'unreachable', { reason: explain(error) });
       state.isLost = true;
     }
     state.isCalled = false;

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
-import { ShoalError } from '#lib/errors';
 import { seededRandom } from '#lib/random';
 import { LocalLink } from '#lib/rpc/testing/local-link';
 import type { Client } from '#lib/rpc/types';
@@ -51,7 +50,6 @@ class World {
   readonly entries: LogEntry[] = [];
   readonly stop = new AbortController();
   broker: LogBroker | undefined;
-  isLeaderOld = false;
   hasEnded = false;
 
   static async with(...taskIds: readonly string[]): Promise<World> {
@@ -116,7 +114,6 @@ class World {
     if (broker === undefined) throw notLeader(undefined);
     return this.managerLink.client(RelayService, {
       readEngineLogs: (requests, { signal }) => {
-        if (this.isLeaderOld) throw new ShoalError('unimplemented', 'unknown method');
         return readEngineLogs(requests, { broker, store, clock }, signal);
       },
     });
@@ -233,7 +230,6 @@ const obstacles: readonly [string, (world: World) => unknown, RegExp][] = [
   ['it is stuck', ({ engine }) => Object.assign(engine, { isStuck: true }), /e1 did not answer/],
   ['it does not listen', ({ engineLink }) => engineLink.break(), /node e1 sends no logs/],
   ['no leader', (world) => Object.assign(world, { broker: undefined }), /e1 is a .* no leader/],
-  ['older leader', (world) => Object.assign(world, { isLeaderOld: true }), /e1 is a .* older/],
   ['silent leader', ({ managerLink }) => keepSilent(managerLink), /e1 is a .* does not answer/],
 ];
 

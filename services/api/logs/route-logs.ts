@@ -5,7 +5,7 @@ import type { Client } from '#lib/rpc/types';
 import type { Commit } from '#manager/state/store/types';
 import type { AgentService, LogSelection } from '#proto/gen/shoal';
 import type { Node, Service } from '#proto/gen/swarm';
-import { supports } from '#proto/model/levels/nodes';
+import { runsShoald } from '#proto/model/levels/nodes';
 import { newEntryMerge } from './entries.ts';
 import { routeLogLimits } from './limits.ts';
 import { NodeLogs, type NodeLogsDeps } from './node-logs.ts';
@@ -113,9 +113,9 @@ export class RouteLogs {
     for (const [nodeId, node] of this.#nodes) this.#ask(node, nodeId, id);
   }
 
-  /** Docker Engines and nodes before Shoal 0.3 serve no routes. */
+  /** Docker Engines serve no routes. */
   #addNode({ id, description }: Node): void {
-    if (!supports({ description }, 'routes') || this.#nodes.has(id)) return;
+    if (!runsShoald({ description }) || this.#nodes.has(id)) return;
     const node = new NodeLogs(
       { id: '', serviceId: '', nodeId: id },
       this.#query.selection,

@@ -17,6 +17,8 @@ import {
   TaskState,
   Version,
 } from '#proto/gen/swarm';
+import { describeLacks } from '#proto/model/node/conditions';
+import { firewallDrops, silentTunnel } from '#proto/model/reasons/lacks';
 import { Cluster } from '#services/dashboard/model/cluster';
 import type { OverviewMessage } from '#services/dashboard/overview';
 import { runs } from '#test/support/runs';
@@ -103,14 +105,14 @@ describe('overview backlog', () => {
 
   it('a node that does not reach another → its row does not blame it', async () => {
     const store = createTestStore();
-    const own = 'The firewall chain FORWARD drops packets';
-    const lacks = ['Containers here do not reach those of node w2: nothing answers at 4789', own];
-    const description = NodeDescription.create({ lacks });
+    const own = firewallDrops('FORWARD', ['to'], 'accept them');
+    const all = [silentTunnel({ nodeId: 'w2', hostname: 'w2', address: '192.0.2.2' }, 4789), own];
+    const description = NodeDescription.create(describeLacks(all));
     await store.update((tx) => tx.create('node', Node.create({ id: 'w1', description })));
     const [row] = deliver(new Backlog(store.view, () => true), store.view, new Cluster()).list(
       'node',
     );
-    assert.equal(row?.Message, own);
+    assert.equal(row?.Message, own.message);
     assert.deepEqual(row?.Conditions, ['firewall drops packets of containers']);
   });
 

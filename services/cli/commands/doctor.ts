@@ -95,7 +95,7 @@ async function readListed(client: Reader, info: DaemonInfo | undefined): Promise
     return [...Problems, ...Advice].map((problem) => ({ ...problem, text: problemText(problem) }));
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
-    return error.status === 404 ? 'this daemon is too old to list them' : error.message;
+    return error.message;
   }
 }
 

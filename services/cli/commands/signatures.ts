@@ -91,7 +91,7 @@ export function checkNodes(context: Context): Promise<readonly string[]> {
     // The update itself tells a user without the right what is refused.
     if (hasStatus(error, 403)) return [];
     if (!hasStatus(error, 404)) throw error;
-    throw new Error('this swarm cannot require signatures: upgrade all managers');
+    throw new Error('this swarm cannot require signatures: its managers do not run Shoal');
   });
 }
 

@@ -81,8 +81,9 @@ async function noteAddresses(context: Context, { gatewayRange }: InitFlags): Pro
   const client = context.client();
   const { GatewayRange = defaultGatewayRange } = await client.get<SwarmJson>('/swarm');
   if (gatewayRange !== undefined && gatewayRange !== GatewayRange) {
-    const why = 'a swarm keeps its range, and a daemon before version 0.5.0 knows no other';
-    throw new Error(`the swarm runs, but has the gateway range ${GatewayRange}: ${why}`);
+    throw new Error(
+      `the swarm runs, but has the gateway range ${GatewayRange}: a swarm keeps its range`,
+    );
   }
   // The swarm exists, whether or not its daemon can give advice.
   const status = await client.get<StatusJson>('/shoal/v1/status').catch(() => undefined);

@@ -65,7 +65,7 @@ async function version(context: Context, own: string, format: string | undefined
   const client = { Version: own };
   if (format === undefined) context.print(`Client: shoal ${own}\n`);
   const answer = await context.client().get<VersionJson>('/version');
-  // Before 0.4.0, `Version` was Shoal's own.
+  // A Docker Engine has only `Version`.
   const server = { ...answer, Version: answer.ShoalVersion ?? answer.Version };
   if (format !== undefined) {
     printObject(context, { Client: client, Server: server }, format);

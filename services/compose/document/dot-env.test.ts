@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { dotEnvEntries, parseDotEnv } from './dot-env.ts';
+import { parseDotEnv } from './dot-env.ts';
 
 const outer = {
   variable: (name: string) => (name === 'SET' ? 'value' : undefined),
@@ -50,23 +50,4 @@ test('.env: a mistake → file and line, without the value', () => {
     () => parse('A=${secret'),
     /^Error: a\.env, line 1: invalid interpolation format: .* has no closing brace/,
   );
-});
-
-test('.env: a value that 0.2.0 read differently → a warning; the advised spelling → none', () => {
-  const cases: readonly [text: string, warning: RegExp, advised: string][] = [
-    ['#Xy7', /starts with #/, "'#Xy7'"],
-    [String.raw`'Xy7\\b'`, /keeps both backslashes/, String.raw`"Xy7\\\\b"`],
-    [String.raw`"Xy7\b"`, /has an escape/, String.raw`"Xy7\\b"`],
-    ['${NO:-Xy7$SET}', /kept as text/, '${NO:-Xy7${SET}}'],
-    ['${SET:+Xy7$$}', /kept as text/, "'Xy7$$'"],
-  ];
-  const warningsOf = (value: string): string =>
-    dotEnvEntries(`A=${value}`, 'a.env', outer)
-      .flatMap(({ warnings }) => warnings)
-      .join();
-  for (const [text, warning, advised] of cases) {
-    assert.match(warningsOf(text), warning);
-    assert.doesNotMatch(warningsOf(text), /Xy7/);
-    assert.equal(warningsOf(advised), '');
-  }
 });

@@ -66,27 +66,6 @@ type Value = Pick<EnvEntry, 'value' | 'warnings' | 'missing'>;
 
 const forDollarSign = 'to keep a dollar sign, put the value in single quotes';
 
-/** Shoal 0.2.0 read these texts differently, and a deployed password may be one of them. */
-const changedReadings = {
-  hash: 'starts with #, which Shoal 0.2.0 read as a comment: put the value in quotes',
-  backslashes:
-    'keeps both backslashes of \\\\, where Shoal 0.2.0 kept one: ' +
-    'put the value in double quotes, with two backslashes for each one that you want',
-  escape:
-    'has an escape such as \\b or \\f, which is one character, where Shoal 0.2.0 kept the ' +
-    'backslash: to keep it, write it twice',
-  default:
-    'has a $ or braces after :- or :+ that Shoal 0.2.0 kept as text: ' +
-    `write \${NAME} for a variable; ${forDollarSign}`,
-} as const;
-
-function withWarning(value: Value, applies: boolean, warning: string): Value {
-  return applies ? { ...value, warnings: [...value.warnings, warning] } : value;
-}
-
-/** Matches `${A:-` and its like, up to a brace or a `$` that does not belong to a `${…}`. */
-const textInDefault = /\$\{\w+:?[-+][^${}]*(?:\$[$a-zA-Z_]|\{)/;
-
 function filled(text: string, variables: Variables): Value {
   const { text: value, unset, isCut, missing } = substitute(text, variables, 'compose');
   // `PASSWORD=$ECRET` looks like a variable, too, so only names in braces are printed.
@@ -96,8 +75,7 @@ function filled(text: string, variables: Variables): Value {
     const cause = 'which is read as a variable and has no value';
     warnings.push(`loses a $ and the word after it, ${cause}: ${forDollarSign}`);
   }
-  const read = { value, warnings, missing: withSafeNames(missing, text) };
-  return withWarning(read, textInDefault.test(text), changedReadings.default);
+  return { value, warnings, missing: withSafeNames(missing, text) };
 }
 
 /** A comment usually has a space after its `#`. Without one, it may be the rest of a password. */
@@ -118,22 +96,17 @@ function plainValue(name: string, line: string, variables: Variables): Value {
   const value = filled(text, variables);
   const isGlued = comment === text.length && /^\S/.test(line.slice(comment + 2));
   if (isGlued && passwordsIn(name, text).includes(text)) return withLostRest(value);
-  if (!/^#\s|\t#/.test(text)) return withWarning(value, text.startsWith('#'), changedReadings.hash);
+  if (!/^#\s|\t#/.test(text)) return value;
   const keeps =
     'keeps a # and the text after it, because a comment needs a value and a space before it: ' +
     'put the value in quotes, also an empty one';
-  return withWarning(value, true, keeps);
+  return { ...value, warnings: [...value.warnings, keeps] };
 }
 
 function unescaped(text: string): string {
   return text.replace(/\\([abfnrtv$"\\]|0[0-3][0-7]{2})/g, (_, code: string) =>
     code.length > 1 ? String.fromCharCode(Number.parseInt(code, 8)) : (escapes[code] ?? code),
   );
-}
-
-function doubleQuotedValue(text: string, variables: Variables): Value {
-  const hasRareEscape = /\\(?:[abfv]|0[0-3][0-7]{2})/.test(text.replaceAll('\\\\', ''));
-  return withWarning(filled(unescaped(text), variables), hasRareEscape, changedReadings.escape);
 }
 
 function readValue(name: string, reader: Reader, variables: Variables): Value {
@@ -146,9 +119,8 @@ function readValue(name: string, reader: Reader, variables: Variables): Value {
   if ((reader.take(endOfLine) ?? reader.take(nextAssignment)) === undefined) {
     throw new Error('there is text after the quotes: put the whole value in one pair of quotes');
   }
-  if (single === undefined) return doubleQuotedValue(double ?? '', variables);
-  const value = single.replace(/\\[\s\S]/g, (two) => (two === "\\'" ? "'" : two));
-  return withWarning({ value, warnings: [] }, single.includes('\\\\'), changedReadings.backslashes);
+  if (single === undefined) return filled(unescaped(double ?? ''), variables);
+  return { value: single.replace(/\\[\s\S]/g, (two) => (two === "\\'" ? "'" : two)), warnings: [] };
 }
 
 /** Returns undefined for `NAME` alone if there is no such variable. */

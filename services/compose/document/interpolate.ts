@@ -70,7 +70,7 @@ function readingOf(node: Node, text: string): Filled {
 
 const projectNameWarning =
   `has the project's name in place of ${projectNameVariable}, which you have not set. docker ` +
-  'stack and Shoal 0.2.0 leave it empty. Set the variable to the value that you want';
+  'stack leaves it empty. Set the variable to the value that you want';
 
 /** Matches the uses that `docker stack` accepts and fills with nothing. */
 const plainProjectName = new RegExp(

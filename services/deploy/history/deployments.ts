@@ -25,7 +25,7 @@ export interface PastDeployment {
   /** Undefined if the marks before and after it leave no number. */
   readonly number: number | undefined;
   readonly mark: RevisionJson['Deployment'];
-  /** Only clients and leaders since version 0.5.0 make one. */
+  /** Docker's client makes none. */
   readonly record: DeploymentJson | undefined;
   readonly changes: readonly ServiceChange[];
 }

@@ -84,7 +84,7 @@ export async function requirePast(context: DeployContext, stack: string): Promis
   const past = await readPast(context.client(), stack);
   if (past.deployments.length + past.unnumbered.length > 0) return past;
   if (past.services.length === 0) throw new Error(`nothing found in stack: ${stack}`);
-  throw new Error('this daemon or its leader keeps no history: it is too old, or is not Shoal');
+  throw new Error('this daemon keeps no history: it is not Shoal');
 }
 
 /** The history with the deployments that have no number, oldest first. */

@@ -142,7 +142,7 @@ function withRouteProtections(past: Past, plan: RollbackPlan): RollbackPlan {
   return { ...plan, returning, services, notes: [...plan.notes, ...notes] };
 }
 
-/** Such a rollback would wait for the migration again or, under a leader of 0.3.0, run without it. */
+/** Such a rollback would wait for the migration again. */
 function unmigrated({ services }: Past, { service, spec, change }: PlannedService): string[] {
   const { revisions = [] } = services.find((each) => each.service === service) ?? {};
   const { Outcome } = revisions.find(({ Revision }) => Revision === change?.revision) ?? {};

@@ -15,7 +15,7 @@ export function soundTarget(
   { services, deployments }: Pick<Past, 'services' | 'deployments'>,
   isLastBad: boolean,
 ): number | undefined {
-  // A daemon that stores no marks is too old for the rollback of a stack.
+  // A daemon that stores no marks cannot roll a stack back.
   if (deployments.every(({ mark }) => mark === undefined)) return undefined;
   const others = services.filter(({ service }) => !isJob(service));
   for (let end = deployments.length - Number(isLastBad); end > 0; end--) {

@@ -3,7 +3,6 @@
 import { ShoalError } from '#lib/errors';
 import { visible } from '#lib/text/visible';
 import { ownerIn } from '#proto/model/files/owner';
-import { releaseOf } from '#proto/model/levels/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, hasStatus } from '#services/client/api';
 import type { Loaded, Project } from '#services/compose/load';
@@ -100,8 +99,8 @@ async function requireSupport(client: Api): Promise<void> {
     // A viewer may see the plan.
     if (hasStatus(error, 403)) return;
     if (!hasStatus(error, 404, 501)) throw error;
-    const message = `only managers with Shoal ${releaseOf('carriedFiles')} or newer can carry paths`;
-    throw new ShoalError('failed_precondition', `${message}: upgrade them`, { cause: error });
+    const message = 'only managers that run Shoal can carry paths';
+    throw new ShoalError('failed_precondition', message, { cause: error });
   }
 }
 

@@ -1,7 +1,6 @@
 /** Finds the edits of carried paths that a volume does not take, or takes too early. */
 import { warningText } from '#lib/text/warning';
 import { pieceName } from '#proto/model/files/carried';
-import { releaseOf } from '#proto/model/levels/table';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, unlessRefused } from '#services/client/api';
@@ -67,10 +66,10 @@ export async function copiesFor(client: Api, edits: readonly Edit[]): Promise<Co
 
 function lossOf({ archive }: Edit, copy: Copy): Pick<Finding, 'Text' | 'Remedy'> {
   const { name, hostname, state } = copy;
-  if (copy.needsUpgrade && state === undefined)
+  if (copy.isOnEngine && state === undefined)
     return {
-      Text: `volume ${name} is on ${hostname}, whose version cannot carry paths`,
-      Remedy: `Upgrade that node to Shoal ${releaseOf('carriedFiles')} or newer`,
+      Text: `volume ${name} is on ${hostname}, a Docker Engine, which cannot carry paths`,
+      Remedy: 'Run Shoal on that node',
     };
   if (archive === undefined)
     return {

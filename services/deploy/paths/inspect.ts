@@ -1,7 +1,6 @@
 /** Asks the nodes which bind sources they lack, and what their carried volumes hold. */
 
 import { isDockerVersion } from '#proto/model/engine-version';
-import { levelFor, levelOfVersion } from '#proto/model/levels/table';
 import { inspectedMountsMax } from '#proto/model/limits';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { NodeMountsJson, NodeVolumeJson } from '#services/api-types/node';
@@ -18,7 +17,7 @@ export interface Copy {
   readonly name: string;
   readonly hostname: string;
   /** The node's version cannot carry paths. */
-  readonly needsUpgrade: boolean;
+  readonly isOnEngine: boolean;
   readonly state: NodeMountsJson['Volumes'][number] | undefined;
 }
 
@@ -73,10 +72,9 @@ function isAmong(all: readonly VolumePlace[], { Name, NodeID }: VolumePlace): bo
   return all.some((one) => one.Name === Name && one.NodeID === NodeID);
 }
 
-function isTooOld({ Description }: NodeJson): boolean {
-  const version = Description.Engine?.EngineVersion;
-  if (!version) return false;
-  return isDockerVersion(version) || levelOfVersion(version) < levelFor('carriedFiles');
+function isEngine({ Description }: NodeJson): boolean {
+  const version = Description.Engine?.EngineVersion ?? '';
+  return version !== '' && isDockerVersion(version);
 }
 
 /** Asks every node for the `names`, because its report in `listed` may be late or cut off. */
@@ -99,7 +97,7 @@ export async function surveyVolumes(
     .map(({ Name, NodeID, Hostname }) => ({
       name: Name,
       hostname: Hostname,
-      needsUpgrade: nodes.some((node) => node.ID === NodeID && isTooOld(node)),
+      isOnEngine: nodes.some((node) => node.ID === NodeID && isEngine(node)),
       state: found.find((one) => one.Name === Name && one.NodeID === NodeID)?.state,
     }));
   return { volumes, unlisted, copies };

@@ -86,7 +86,7 @@ export async function noteAddresses(
     const { message } = error;
     context.note(
       hasStatus(error, 404, 501)
-        ? warningText('this swarm does not serve routes: they need Shoal 0.3.0 on all managers')
+        ? warningText('this swarm does not serve routes: its managers do not run Shoal')
         : warningText(`the routes cannot be listed: ${message}`),
     );
     return flags.detach === true || hasStatus(error, 404, 501) ? [] : undefined;

@@ -6,7 +6,7 @@ import type { ServiceJson } from '#services/api-types/cluster';
 import { type Api, unlessRefused } from '#services/client/api';
 import type { DeployContext } from '../context.ts';
 
-/** Undefined if the daemon or its leader is a Docker Engine or an older Shoal. */
+/** Undefined if the daemon is a Docker Engine. */
 export async function readPolicy(client: Api): Promise<readonly Permission[] | undefined> {
   const policy = client.get<{ Allowed: Permission[] }>('/shoal/v1/policy');
   return (await unlessRefused(policy, 404, 501))?.Allowed;
@@ -15,7 +15,9 @@ export async function readPolicy(client: Api): Promise<readonly Permission[] | u
 /** Managers without a policy would accept the labels for `needed`, and ignore them. */
 export async function requirePolicy(client: Api, needed: readonly Permission[]): Promise<void> {
   if (needed.length === 0 || (await readPolicy(client)) !== undefined) return;
-  throw new Error(`this swarm has no policy for ${needed.join(', ')}: upgrade all managers`);
+  throw new Error(
+    `this swarm has no policy for ${needed.join(', ')}: its managers do not run Shoal`,
+  );
 }
 
 /** Names the services that can start no more tasks. */

@@ -21,14 +21,14 @@ export async function renewLogin(
     );
     return answer.Changed === true;
   } catch (error) {
-    // An older daemon, a proxy that passes only Docker's routes, or an older leader.
+    // A Docker Engine, or a proxy that passes only Docker's routes.
     if (!hasStatus(error, 403, 404, 501)) throw error;
   }
   if (isJob(service) || rolloutOf(service).kind === 'failed') {
     const effect = isJob(service) ? 'may run the job again' : 'resumes the paused update';
     context.note(
       `${Spec.Name} keeps its old registry login: this swarm renews it only with an update, ` +
-        `which ${effect}. Upgrade all managers, or change the service.\n`,
+        `which ${effect}. Use a daemon of Shoal, or change the service.\n`,
     );
     return false;
   }

@@ -75,7 +75,7 @@ async function showPlan(context: DeployContext, draft: Draft, gate: Gate): Promi
   const { findings, isChecked } = await prepare(context, draft);
   await gate.pass(findings);
   const unchecked =
-    ' The daemon is too old for a dry run, or does not let this user make one: only a ' +
+    ' The daemon has no dry runs, or does not let this user make one: only a ' +
     'deployment finds out whether it accepts the files, and whether secrets differ.';
   context.note(`Nothing was changed.${isChecked ? '' : unchecked}\n`);
 }

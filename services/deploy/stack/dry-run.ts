@@ -24,7 +24,7 @@ export class DryRunClient extends Api {
   }
 
   /**
-   * Returns undefined if the daemon is a Docker Engine or an older Shoal, if the user is a viewer,
+   * Returns undefined if the daemon is a Docker Engine, if the user is a viewer,
    * or if a proxy passes only the routes of Docker.
    */
   static async start(real: Api): Promise<DryRunClient | undefined> {

@@ -87,7 +87,7 @@ async function digestOfBuild(context: DeployContext, id: string): Promise<Distri
     return await findOnNodes(context, id);
   } catch (cause) {
     if (!(cause instanceof ApiError)) throw cause;
-    const advice = '--build needs a daemon of Shoal 0.3.0 or newer';
+    const advice = '--build needs a daemon of Shoal';
     throw new Error(`the daemon tells no digest of ${id} (${cause.message}): ${advice}`, { cause });
   }
 }

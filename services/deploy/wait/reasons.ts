@@ -1,4 +1,4 @@
-/** Reads the reasons of tasks and updates. Docker Engines and older daemons send only sentences. */
+/** Reads the reasons of tasks and updates. Docker Engines send only sentences. */
 import { legacyTaskReason, legacyUpdateReason } from '#proto/model/reasons/legacy';
 import type { ReasonCode } from '#proto/model/reasons/sentences';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';

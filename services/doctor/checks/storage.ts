@@ -50,7 +50,7 @@ function checkNode(storage: Storage, node: NodeSupport, isOwn: boolean): Finding
   const { Hostname, Programs } = node;
   const hasBackups = hasSchedules(storage, node);
   if (Programs === undefined && hasBackups) {
-    const message = `node ${Hostname} cannot back up its volumes: it needs Shoal 0.3.0 or newer`;
+    const message = `node ${Hostname} cannot back up its volumes: it does not run Shoal`;
     return [problemIn(topic, message)];
   }
   const missing = lackOf(storage, node);
@@ -77,7 +77,6 @@ function checkLost(volume: VolumeBackupJson, nowMs: number): Finding[] {
   if (Retired || LastBackup === undefined || !['down', 'removed'].includes(NodeState)) return [];
   const age = humanDuration(nowMs - Date.parse(LastBackup.Time)).toLowerCase();
   const message = `volume ${placeText(volume)}: the node is ${NodeState}, and its last good backup is ${age} old`;
-  // A leader of version 0.3.0 names no command.
   const command = volume.Recovery ?? `shoal volume recover ${Name} --from ${Hostname}`;
   const condition = volume.RecoveryCondition ? `, ${volume.RecoveryCondition}` : '';
   return [adviceOn(topic, message, `${command}   # if the node is lost${condition}`)];

@@ -27,9 +27,7 @@ export function checkSwarm({ machine, info, listed }: Facts): Finding[] {
       .filter((one) => !isKnown(one) && !isListed(one.message))
       .map(
         ({ code, message }): Finding =>
-          code === 'small-mtu' || code === 'lost-packets'
-            ? problemIn('Network', message)
-            : adviceOn(topic, message),
+          code === 'small-mtu' ? problemIn('Network', message) : adviceOn(topic, message),
       ),
   ];
 }

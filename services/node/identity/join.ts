@@ -15,7 +15,7 @@ import { parseToken } from '#manager/nodes/ca/join-token';
 import { caServerName } from '#manager/nodes/ca/node-certificate';
 import { JoinsService } from '#proto/gen/shoal';
 import { NodeRole, type NodeSpecAvailability } from '#proto/gen/swarm';
-import { ownJoinRequest } from '#proto/model/levels/wire';
+import { ownLevel } from '#proto/model/levels/table';
 import { parseHostPort } from '../address.ts';
 import { Connections } from '../connections.ts';
 import { type CaCall, fetchRoot, requestCertificate, type Told } from './ca-client.ts';
@@ -73,7 +73,7 @@ export async function joinCluster(options: JoinOptions, deps: JoinDeps): Promise
     answering.add(address);
     const tls = { rootsPem: rootCaPem, serverName: caServerName };
     const { availability, hostNetworks = [], dataPathAddr = '' } = options;
-    const machine = { hostNetworks, dataPathAddr, abilities: ownJoinRequest('') };
+    const machine = { hostNetworks, dataPathAddr, abilities: { addr: '', level: ownLevel } };
     const request = { csrPem, token: options.token, availability, dialedAddr: address, ...machine };
     const rest = { ...ask, leftMs: endMs - deps.clock.monotonic() };
     const { nodeId, certPem, ...told } = await requestCertificate(rest, tls, request, deps);
@@ -123,7 +123,7 @@ function silenceAdvice(address: string): string {
 
 /**
  * Asks the leader to remove a node whose join has failed with `error`. Returns the error for the
- * user, which names the node if it stays, as it does under a leader before version 0.5.0.
+ * user, which names the node if it stays.
  */
 export async function withdraw(
   error: unknown,

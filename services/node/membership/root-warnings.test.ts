@@ -11,7 +11,6 @@ import {
   NodeDescription,
   NodeStatus,
   NodeStatusState,
-  NodeTLSInfo,
 } from '#proto/gen/swarm';
 import { timestampOfMs } from '#proto/model/time';
 import { expectedTlsInfo } from '#proto/model/tls-info';
@@ -36,7 +35,7 @@ test('root rotation: nodes that are down → named; other nodes renew without a 
   const unset = CAConfig.create();
   const rootCa = updatedRootCa(before, unset, { ...unset, forceRotate: 1 }, nowMs, random);
   const tlsInfo = expectedTlsInfo(before);
-  const node = (hostname: string, state: NodeStatusState, reported = { tlsInfo }) =>
+  const node = (hostname: string, state: NodeStatusState) =>
     Node.create({
       id: hostname,
       meta: {
@@ -45,7 +44,7 @@ test('root rotation: nodes that are down → named; other nodes renew without a 
         updatedAt: timestampOfMs(nowMs),
         createdVersion: 0,
       },
-      description: NodeDescription.create({ hostname, ...reported }),
+      description: NodeDescription.create({ hostname, tlsInfo }),
       status: NodeStatus.create({ state }),
     });
   const here = node('here', NodeStatusState.READY);
@@ -53,7 +52,5 @@ test('root rotation: nodes that are down → named; other nodes renew without a 
   const told = (nodes: readonly Node[]) => rootWarnings(Cluster.create({ rootCa }), nodes, nowMs);
   assert.deepEqual(told([here]), []);
   const text = must(told([here, ...away])[0], 'a warning');
-  const old = node('old', NodeStatusState.READY, { tlsInfo: NodeTLSInfo.create() });
-  assert.match(told([here, old]).join(), /after these nodes have been upgraded: old$/);
   assert.match(text, /: w0, w1, w2, w3, w4 and 2 more; start them/);
 });

@@ -25,19 +25,7 @@ export function rootWarnings(
   if (rootCa.rootRotation !== undefined) {
     const { waiting } = planRotation(rootCa, rootCa.rootRotation, nodes, nowMs);
     const isHere = ({ status }: Node): boolean => status?.state === NodeStatusState.READY;
-    return [
-      ...aboutNodes(
-        waiting.filter((node) => !isHere(node)),
-        (names) =>
-          'the old root certificate is trusted until these nodes are back, for 24 hours at most: ' +
-          `${names}; start them, or remove them with "docker node rm"`,
-      ),
-      ...aboutNodes(
-        waiting.filter((node) => isHere(node) && isOfEarlierVersion(node)),
-        (names) =>
-          `the root certificate is replaced only after these nodes have been upgraded: ${names}`,
-      ),
-    ];
+    return aboutAbsent(waiting.filter((node) => !isHere(node)));
   }
   const notAfterMs = endOf(rootCa.caCert);
   if (notAfterMs - nowMs > noticeMs) return [];
@@ -52,17 +40,12 @@ function endOf(root: Uint8Array): number {
   return notAfterMs;
 }
 
-/**
- * Nodes of earlier versions do not report who signed their certificate, and do not renew it on
- * request.
- */
-function isOfEarlierVersion({ description }: Node): boolean {
-  return (description?.tlsInfo?.certIssuerPublicKey.length ?? 0) === 0;
-}
-
-function aboutNodes(nodes: readonly Node[], say: (names: string) => string): readonly string[] {
+function aboutAbsent(nodes: readonly Node[]): readonly string[] {
   if (nodes.length === 0) return [];
   const names = nodes.slice(0, namesMax).map(({ id, description }) => description?.hostname || id);
   const more = nodes.length > namesMax ? ` and ${nodes.length - namesMax} more` : '';
-  return [`WARNING: ${say(names.join(', ') + more)}`];
+  return [
+    'WARNING: the old root certificate is trusted until these nodes are back, for 24 hours at most: ' +
+      `${names.join(', ')}${more}; start them, or remove them with "docker node rm"`,
+  ];
 }

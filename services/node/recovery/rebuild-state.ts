@@ -3,6 +3,7 @@ import { must } from '#lib/assert';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { isAfter } from '#lib/restic/order';
 import type { Repositories, Snapshot } from '#lib/restic/types';
+import { compareNatural } from '#lib/text/natural';
 import type { Found } from '#manager/data/backups/restore/doubts';
 import { foundIn, readTarget } from '#manager/data/backups/restore/read';
 import { isUpTo } from '#manager/data/backups/restore/series';
@@ -18,7 +19,6 @@ import { readers } from '#manager/state/store/state';
 import type { ReadTx } from '#manager/state/store/types';
 import { Meta, Rebuild, type RebuildStatus, type StoreSnapshot, Version } from '#proto/gen/swarm';
 import { backupTargets, targetName } from '#proto/model/backups/targets';
-import { levelFor, levelOfVersion } from '#proto/model/levels/table';
 import { rebuildKey, rebuilds } from '#proto/model/rebuild';
 import { timestampOfMs } from '#proto/model/time';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
@@ -55,7 +55,7 @@ function isTooNew(one: Found, { next }: FetchedState, name: string | undefined):
 
 /** The time of a state after which changes may have gone unsaved; 0 if its leader saved each first. */
 function doubtedMsOf({ head }: FetchedState): number {
-  return levelOfVersion(head.shoal) < levelFor('rebuilds') ? Date.parse(head.createdAt) : 0;
+  return compareNatural(head.shoal, '0.6.0') < 0 ? Date.parse(head.createdAt) : 0;
 }
 
 interface Listed {

@@ -31,6 +31,7 @@ import {
   Service,
 } from '#proto/gen/swarm';
 import { hostCertificates } from '#proto/model/edge/certificates';
+import { ownLevel } from '#proto/model/levels/table';
 import { timestampOfMs } from '#proto/model/time';
 
 export const host = 'shop.test';
@@ -75,7 +76,7 @@ export class EdgeWorld {
   async start(): Promise<void> {
     await addCluster(this.store);
     const edge = { haproxyVersion: '2.6' };
-    const description = NodeDescription.create({ hostname: 'w1', edge });
+    const description = NodeDescription.create({ hostname: 'w1', edge, level: ownLevel });
     const status = NodeStatus.create({ state: NodeStatusState.READY });
     await this.store.update((tx) =>
       tx.create('node', Node.create({ id: 'n1', description, status })),

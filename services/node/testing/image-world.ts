@@ -32,7 +32,7 @@ import {
   TaskSpec,
   TaskState,
 } from '#proto/gen/swarm';
-import { levelFor } from '#proto/model/levels/table';
+import { ownLevel } from '#proto/model/levels/table';
 import { makeImage } from '#services/api/testing/objects';
 
 export const context: CallContext = {
@@ -70,7 +70,7 @@ export class ImageWorld {
       spec: NodeSpec.create({ annotations: Annotations.create({ labels }) }),
       description: NodeDescription.create({
         hostname: id,
-        level: copiesImages ? levelFor('imageCopies') : 0,
+        level: copiesImages ? ownLevel : 0,
       }),
       status: isDown ? NodeStatus.create({ state: NodeStatusState.DOWN }) : undefined,
     });

@@ -36,7 +36,6 @@ export class RelayWorld {
   /** Ids of managers to which nodes cannot connect. */
   readonly unreachable = new Set<string>();
   /** Whether the leader is of a version without the relay. */
-  isLeaderOld = false;
   /** Whether the kernel has resent packets to the nodes that they have not acknowledged. */
   areMachinesSilent = false;
   #leader: { readonly id: string; readonly listeners: Listeners } | undefined;
@@ -54,7 +53,6 @@ export class RelayWorld {
       },
       notifyOwnAgent: (notice) => this.nodes.get(id)?.relay.serve(notice),
       notify: async (request) => {
-        if (this.isLeaderOld) throw new ShoalError('unimplemented', 'unknown service');
         if (this.#leader === undefined) throw notLeader(undefined);
         return this.#leader.listeners.notify(request, id);
       },

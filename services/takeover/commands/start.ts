@@ -134,7 +134,7 @@ async function prepareNodes(start: Start, nodes: readonly DockerNode[]): Promise
       const inventory = await inventoryOf(start, node);
       inventories.push(inventory);
       const own = inventory.containers.flatMap(({ image, imageId }) => [image, imageId]);
-      const running = inventory.tasks?.map(({ imageId }) => imageId) ?? [];
+      const running = inventory.tasks.map(({ imageId }) => imageId);
       const images = [...new Set([...ofServices, ...running, ...own])];
       const progress = progressOf(context, hostname);
       warnOfUnshared(await deps.remoteSteps(shoal, id).prepare({ images }, progress), progress);

@@ -124,7 +124,7 @@ export function convertState(docker: StoreSnapshot, inventories: readonly Invent
     }),
     nodes: joinedNodes(docker.nodes),
     examined: new Set(inventories.map(({ nodeId }) => nodeId)),
-    dataRoots: [...new Set(inventories.flatMap(({ dataRoot }) => dataRoot ?? []))],
+    dataRoots: [...new Set(inventories.map(({ dataRoot }) => dataRoot))],
     dockerNodeOf: nodesWithShares(docker.nodes, inventories),
     blocked: new Set(shared.filter(isBlocking).map(({ Kind, Name }) => `${Kind} ${Name}`)),
   };

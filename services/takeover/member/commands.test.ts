@@ -137,6 +137,7 @@ class Machine {
     } as Client;
     const inventory = {
       containers: [{ image: 'tool', imageId: 'sha256:2' }],
+      tasks: [],
     } as unknown as Inventory;
     const source = { engine, dockerHost: engine.host, dockerRoot: '/docker', unlockKey };
     const stepsOf = (id: string): Pick<NodeSteps, 'inventory' | 'prepare'> => ({

@@ -7,7 +7,7 @@ import type { Finding } from '#proto/model/findings/finding';
 import { runs } from '#test/support/runs';
 import type { DockerImage } from '../node/steps.ts';
 import { problemsIn } from './compare.ts';
-import { imageObstacles, replicasIn } from './replicas.ts';
+import { replicasIn } from './replicas.ts';
 import { answering, attempt, type Command, move, textOf, timeoutMs, undo } from './testing/shop.ts';
 import { type Fate, nodeIds, specOf, World } from './testing/world.ts';
 import { undoGroups } from './undo.ts';
@@ -131,11 +131,6 @@ test('replicas: one has a number that an undo cannot give it → its volume has 
   const engines = new Map(nodeIds.map((id) => [id, world.contents.dockerTasks(id)]));
   const [replica] = replicasIn(member, engines);
   assert.match(`${replica?.slot} ${replica?.volumes[0]?.name}`, /^4 db-kept-\w{8}-1$/);
-  const older = new Map(nodeIds.map((id) => [id, { images: [] }]));
-  assert.match(
-    imageObstacles({ members: [member], nodes: [] }, older)[0]?.Text ?? '',
-    /an older Shoal/,
-  );
 });
 
 test('verify and undo: a later task in Shoal has another image and volume → both say so', async () => {

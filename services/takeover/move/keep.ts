@@ -1,9 +1,8 @@
 /** Asks the nodes to keep the images and the data of a group's replicas, before the group stops. */
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '#lib/errors';
-import type { Comparison, OwnVolume, ShoalTask } from '../node/steps.ts';
+import type { Comparison, OwnVolume } from '../node/steps.ts';
 import type { GroupRecord, PlacedReplica } from '../record.ts';
-import { unlessStatus } from '../unless-status.ts';
 import type { Claim } from './claim.ts';
 import { boundSources, homesOf, savedSpec } from './homes.ts';
 import {
@@ -23,11 +22,6 @@ import { hostnameIn, isReady, readView, type View } from './view.ts';
 import { forEach, Halt, isRefusal, retried } from './waiting.ts';
 import type { Views } from './way-back.ts';
 
-/** Nodes before 0.4.0 lack these steps. `imageObstacles` and their findings cover what they run. */
-function unlessOlder<T>(call: Promise<T>): Promise<T | undefined> {
-  return unlessStatus(call, 501);
-}
-
 /** The nodes that are up and have tasks of the group that count. */
 function hostsIn({ members, nodes }: View, counts: typeof isLive = isLive): string[] {
   const tasks = members.flatMap((member) => member.tasks.filter(counts).filter(isAssigned));
@@ -42,10 +36,9 @@ function keyOf({ serviceId, slot, nodeId }: PlacedReplica): string {
 async function saveReplicas(claim: Claim, docker: View): Promise<void> {
   const { systems, record } = claim;
   const answers = await forEach(hostsIn(docker), async (id) => {
-    const found = await retried(systems, () => unlessOlder(systems.node(id).dockerTasks()));
-    return found === undefined ? [] : [[id, found] as const];
+    return [id, await retried(systems, () => systems.node(id).dockerTasks())] as const;
   });
-  const engines = new Map(answers.flat());
+  const engines = new Map(answers);
   const members = docker.members.filter(({ id, service }) => service.specJson === record.specs[id]);
   const found = members.flatMap((member) => replicasIn(member, engines));
   const all = [...(record.replicas ?? []), ...found];
@@ -86,7 +79,7 @@ export async function keepInDocker(claim: Claim): Promise<void> {
     const request = { serviceIds, replicas: all.filter(({ nodeId }) => nodeId === id) };
     const keep = async (): Promise<void> => {
       await claim.confirm();
-      await unlessOlder(systems.node(id).keepReplicas(request, say));
+      await systems.node(id).keepReplicas(request, say);
     };
     await retried(systems, keep).catch((error: unknown) => {
       if (needed.has(id) || error instanceof Halt) throw error;
@@ -129,9 +122,7 @@ async function inheritedIn(
 ): Promise<Inherited[]> {
   if (!record.replicas?.length) return [];
   const serviceIds = record.group.services.map(({ id }) => id);
-  const seen = await forEach(hostsIn(shoal), async (id): Promise<readonly ShoalTask[]> => {
-    return (await unlessOlder(systems.node(id).shoalTasks({ serviceIds }))) ?? [];
-  });
+  const seen = await forEach(hostsIn(shoal), (id) => systems.node(id).shoalTasks({ serviceIds }));
   return shoal.members.flatMap((member) => compareInherited(record, member, seen.flat()) ?? []);
 }
 

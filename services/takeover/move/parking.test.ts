@@ -61,10 +61,10 @@ test('withHomes: a parked service without tasks → a place for each replica', (
     replicaVolumes.of(one),
   );
   assert.deepEqual(
-    records.map(({ places, constraints }) => [places[0]?.name, places[0]?.nodeId, constraints]),
+    records.map(({ places }) => [places[0]?.name, places[0]?.nodeId]),
     [
-      ['data1', 'b', []],
-      ['data3', 'a', []],
+      ['data1', 'b'],
+      ['data3', 'a'],
     ],
   );
 });

@@ -51,7 +51,7 @@ export function replicasIn(member: Member, engines: Engines): PlacedReplica[] {
   const slots = Object.keys(homesOf(member)).map((slot) => [slot, slot]);
   const numbers = Object.entries(renumbered(Object.fromEntries(slots), spec));
   return member.tasks.filter(isWanted).flatMap(({ ID, Slot: slot = 0, NodeID: nodeId = '' }) => {
-    const task = engines.get(nodeId)?.tasks?.find(({ id }) => id === ID);
+    const task = engines.get(nodeId)?.tasks.find(({ id }) => id === ID);
     if (task === undefined) return [];
     const number = numbers.find(([, former]) => former === `${slot}`)?.[0] ?? `${slot}`;
     const volumes = task.volumes
@@ -111,17 +111,8 @@ function imagesText(replicas: readonly PlacedReplica[], { nodes }: View): string
 /** The services whose images a move could not keep. */
 export function imageObstacles(docker: View, engines: Engines): Finding[] {
   return docker.members.flatMap((member) => {
-    const { name, service, tasks } = member;
+    const { name, service } = member;
     const subject = { kind: 'service', name } as const;
-    const { Image: image = '' } = service.Spec.TaskTemplate.ContainerSpec;
-    const older = tasks.filter(runs).find(({ NodeID = '' }) => {
-      return engines.has(NodeID) && engines.get(NodeID)?.tasks === undefined;
-    });
-    if (older !== undefined && !isPinned(image) && !isJob(service)) {
-      const node = hostnameIn(docker.nodes, older.NodeID ?? '');
-      const problem = `It could start from another image than it runs, because node ${node} has an older Shoal`;
-      return blocks(subject, problem, 'Upgrade Shoal on that node');
-    }
     const replicas = replicasIn(member, engines);
     if (returnImage(service.Spec, replicas, engines) !== undefined) return [];
     const problem = `It has data and runs different images (${imagesText(replicas, docker)}), which an undo could not start again`;

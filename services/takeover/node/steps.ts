@@ -116,11 +116,10 @@ export interface Inventory {
   readonly nodeId: string;
   readonly hostname: string;
   readonly engineVersion: string;
-  /** The Engine's data directory. Nodes before 0.4.0 do not tell it. */
-  readonly dataRoot?: string;
+  /** The Engine's data directory. */
+  readonly dataRoot: string;
   readonly containers: readonly StandaloneContainer[];
-  /** Nodes before 0.4.0 do not tell them. */
-  readonly tasks?: readonly DockerTask[];
+  readonly tasks: readonly DockerTask[];
   readonly volumes: readonly InventoryVolume[];
   readonly images: readonly DockerImage[];
   readonly networkSettings: readonly NetworkSettings[];

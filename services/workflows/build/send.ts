@@ -2,7 +2,7 @@
 
 import type { IncomingMessage } from 'node:http';
 import type { ProgressJson, QuestionJson } from '#services/api-types/node';
-import { isUnknownPath, linesOf } from '#services/client/api';
+import { linesOf } from '#services/client/api';
 import { allRegistryHeaders } from '#services/client/registry-auth';
 import type { BuildSettings } from '#services/compose/build/settings';
 import type { SenderContext } from './context.ts';
@@ -92,7 +92,7 @@ export async function sendBuild(context: SenderContext, order: BuildOrder): Prom
     yield* source.archive;
   }
   const headers = await allRegistryHeaders(context);
-  // Version 0.2.0 would ignore the newer fields, and build another image. It lacks the second route.
+  // A Docker Engine would ignore the newer fields, and build another image. It lacks the second route.
   const isClassic = extras.isEmpty && uncachedStages.length === 0;
   const route = isClassic ? '/build' : '/shoal/v1/build';
   try {
@@ -104,9 +104,7 @@ export async function sendBuild(context: SenderContext, order: BuildOrder): Prom
     return await follow(context, answer, extras, order.isQuiet);
   } catch (error) {
     context.journal?.cancelled.throwIfAborted();
-    if (isClassic || !isUnknownPath(error)) throw error;
-    const features = 'named contexts, ssh and --no-cache-filter';
-    throw new Error(`the daemon is too old for ${features}: upgrade it`);
+    throw error;
   } finally {
     extras.close();
   }

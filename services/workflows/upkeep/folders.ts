@@ -1,7 +1,7 @@
 /** Names the services that wait for a node because they keep data in its folders. Pure. */
 import { printable } from '#lib/text/printable';
 import { isDockerVersion } from '#proto/model/engine-version';
-import { levelFor, levelOfVersion } from '#proto/model/levels/table';
+import { versionSupports } from '#proto/model/levels/table';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { isTogether, knownMounts, nodesFor } from '#services/deploy/plan/mounts';
@@ -25,7 +25,7 @@ export function upgradeNotes(
   services: readonly ServiceJson[],
   version: string,
 ): string[] {
-  const waits = (one: string): boolean => levelOfVersion(one) >= levelFor('folderWaits');
+  const waits = (one: string): boolean => versionSupports(one, 'folderWaits');
   const isNew = nodes.map(versionOf).some((one) => !isDockerVersion(one) && !waits(one));
   if (!isNew || !waits(version)) return [];
   const lines = services

@@ -2,20 +2,14 @@
  * Stops the primaries of a node before its other tasks. A primary gives up its role through a program
  * such as etcd. If the member on its own node stopped at the same time, its lock would have to expire.
  */
-import { levelFor, levelOfVersion } from '#proto/model/levels/table';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
-import { versionOf } from '#services/service-spec/engine-version';
-import { isManager, nameOf, readyCount } from './plan.ts';
+import { nameOf, readyCount } from './plan.ts';
 import { awaitStep } from './steps.ts';
 import type { Upkeep } from './types.ts';
 
 /** The reboot goes on after this time, because some programs never elect a primary by themselves. */
 const electionMsMax = 60_000;
-
-function leadsHandOvers(manager: NodeJson): boolean {
-  return levelOfVersion(versionOf(manager)) >= levelFor('primaryHandOvers');
-}
 
 export async function handOverPrimaries(upkeep: Upkeep, node: NodeJson): Promise<void> {
   const { swarm } = upkeep;
@@ -23,8 +17,7 @@ export async function handOverPrimaries(upkeep: Upkeep, node: NodeJson): Promise
     ({ PrimaryStatus, ServiceStatus }) =>
       PrimaryStatus?.NodeID === node.ID && readyCount(ServiceStatus) > 1,
   );
-  if (leaving.length === 0 || !(await swarm.nodes()).filter(isManager).every(leadsHandOvers))
-    return;
+  if (leaving.length === 0) return;
   await swarm.update(node, (spec) => ({
     ...spec,
     Labels: { ...spec.Labels, [settings.handOver.name]: 'true' },

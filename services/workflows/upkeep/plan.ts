@@ -2,10 +2,8 @@
 import { sha256Hex } from '#lib/sha256';
 import { compareNatural } from '#lib/text/natural';
 import { isDockerVersion } from '#proto/model/engine-version';
-import { levelFor, levelOfVersion, versionBefore } from '#proto/model/levels/table';
+import { oldestRelease, refusesVersion } from '#proto/model/levels/table';
 import { type RebootMark, rebootMarkOf } from '#proto/model/node/reboot';
-import { readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
 import { isJob } from '#services/deploy/wait/convergence';
 import { versionOf } from '#services/service-spec/engine-version';
@@ -26,7 +24,6 @@ function isMissing({ ManagerStatus }: NodeJson): boolean {
   return ManagerStatus !== undefined && ManagerStatus.Reachability !== 'reachable';
 }
 
-/** A leader or a daemon before 0.6.0 says so of no manager. */
 export function isCatchingUp({ ManagerStatus }: NodeJson): boolean {
   return ManagerStatus?.CatchingUp === true;
 }
@@ -145,6 +142,17 @@ export function primariesOn({ ID }: NodeJson, services: readonly ServiceJson[]):
   return services.filter((one) => one.PrimaryStatus?.NodeID === ID).map(({ Spec }) => Spec.Name);
 }
 
+/** A node that is refused already is not up, and may get the package at once. */
+function skipProblems(nodes: readonly NodeJson[], wanted: Package): string[] {
+  const version = daemonVersionOf(wanted);
+  const older = nodes.filter((node) => refusesVersion(version, versionOf(node)) && isUp(node));
+  if (older.length === 0) return [];
+  return [
+    `Shoal ${version} refuses the version of ${older.map(nameOf).join(', ')}: upgrade all nodes ` +
+      `to ${oldestRelease} first`,
+  ];
+}
+
 /**
  * Nodes that are not up come first: an earlier run may have left them so. The node of a primary is
  * the last of the managers or of the workers, so that a bad package fails elsewhere.
@@ -161,7 +169,8 @@ export function planUpgrade(
     return (isManager(node) ? 0 : 2) + Number(primariesOn(node, services).length > 0);
   });
   const own = turns.flatMap((one) => identityProblem(one) ?? packageProblem(one, wanted) ?? []);
-  return { turns, problems: [...own, ...majorityProblems(nodes, turns).slice(0, 1)] };
+  const ofSwarm = [...skipProblems(nodes, wanted), ...majorityProblems(nodes, turns).slice(0, 1)];
+  return { turns, problems: [...own, ...ofSwarm] };
 }
 
 export interface RebootRequest {
@@ -193,29 +202,6 @@ function isDue({ node, facts }: Member, all: readonly Member[], request: RebootR
   if (isOpen(node) || facts.needsReboot) return true;
   const hasEnded = all.some((one) => isDoneIn(endedBatch(batch), one.node, nowMs));
   return !ifRequired && !hasEnded && !isDoneIn(batch, node, nowMs);
-}
-
-/** Older versions stop tasks first in a drain, and never fail the health check. */
-export function predatesReboots(node: NodeJson): boolean {
-  return versionOf(node) !== '' && levelOfVersion(versionOf(node)) < levelFor('reboots');
-}
-
-export function healthLabelWarning(node: NodeJson): string | undefined {
-  const isAsked = readStored(node.Spec.Labels, settings.edgeHealth) === 'fail';
-  if (!isAsked || !predatesReboots(node)) return undefined;
-  return (
-    `node ${nameOf(node)} runs ${versionOf(node)}, which ignores ${settings.edgeHealth.name}=fail: ` +
-    'upgrade it, or take it out of the balancer by hand'
-  );
-}
-
-export function olderManagerProblem(nodes: readonly NodeJson[]): string | undefined {
-  const older = nodes.filter((node) => isManager(node) && predatesReboots(node)).map(nameOf);
-  if (older.length === 0) return undefined;
-  return (
-    `nodes cannot be rebooted while managers run ${versionBefore('reboots')}: upgrade ` +
-    `${older.join(', ')} with "shoal node upgrade"`
-  );
 }
 
 /** Only one node is away at a time, also if two commands run. */

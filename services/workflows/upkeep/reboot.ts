@@ -23,10 +23,8 @@ import {
   majorityWarnings,
   markOf,
   nameOf,
-  olderManagerProblem,
   otherRebootProblem,
   planReboot,
-  predatesReboots,
   primariesOn,
   runningCounts,
   shortages,
@@ -82,7 +80,6 @@ class Reboot {
   async run(selected: readonly NodeJson[]): Promise<void> {
     const upkeep = this.#upkeep;
     const { swarm, machines } = upkeep;
-    refuse([olderManagerProblem(await swarm.nodes()) ?? []].flat());
     for (const node of selected.filter(isOpen)) {
       await awaitStep(upkeep, node, 'the machine', () => machines.read(node).then(() => undefined));
     }
@@ -147,9 +144,6 @@ class Reboot {
         ...(facts.bootId === localBootId ? ['this machine: repeat the command afterwards'] : []),
       ];
       steps.push({ node, text: parts.join('; ') });
-      if (this.#balancerMs > 0 && predatesReboots(node)) {
-        warnings.push(`Node ${nameOf(node)} is too old to warn balancers before it reboots.`);
-      }
     }
     const short = shortages(services.filter(({ ID }) => turns.length > 0 && !waiting.has(ID)));
     return {

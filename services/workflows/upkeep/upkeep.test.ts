@@ -147,6 +147,15 @@ test('node upgrade: the package does not fit the last nodes → refused before t
   assert.deepEqual(model.restarted, []);
 });
 
+test('node upgrade: the new managers would refuse the other nodes → nothing restarts', async () => {
+  const model = five();
+  model.package = { ...model.package, version: '0.7.0' };
+  assert.match(await upgrade(model), /0.7.0 refuses .*m1.*upgrade all nodes to 0.6.0 first/);
+  assert.deepEqual(model.restarted, []);
+  for (const host of model.hosts) host.version = '0.6.0';
+  assert.equal(await upgrade(model), '');
+});
+
 test('node upgrade with apt: one node is offered another version → refused before the first', async () => {
   const model = five();
   const offer = { kind: 'deb', version: '0.6.0', architecture: 'all', isFromApt: true } as const;
@@ -188,14 +197,12 @@ test('node reboot: a failure, then a day later or for other nodes → no node is
   assert.equal(model.restarted.join(), 'm2,m2,m2,m2,m3,m1,w1,w2');
 });
 
-test('node reboot: an older manager, or the open reboot of another node → refused', async () => {
+test('node reboot: the open reboot of another node → refused', async () => {
   const model = five();
   const host = model.host('w2');
   host.spec = { ...host.spec, Labels: { 'shoal.reboot': 'active:other' } };
   const run = rebootNodes(model.upkeep(), model.nodes().slice(1), usual);
   assert.match(await errorsOf(run), /finish it with "shoal node reboot w2"/);
-  model.host('m3').version = '0.3.0';
-  assert.match(await reboot(model), /before 0.4.0: upgrade m3/);
   assert.deepEqual(model.restarted, []);
 });
 

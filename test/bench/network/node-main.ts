@@ -59,7 +59,6 @@ class NodeAgent {
         leader: () => 'leader',
         describe: () => ({ wireguardKey: '', underlayMtu, lacks: [] }),
         report: () => this.#networks.report(),
-        verify: () => this.#networks.verifyForManager(),
       },
     );
     const tables = this.#tables;

@@ -65,7 +65,7 @@ export const status: Measurement = {
   name: 'status',
   once: 'all',
   async run(setting) {
-    // Docker Swarm and older versions have no status.
+    // Docker Swarm has no status.
     if ((await setting.client.request('GET', '/shoal/v1/status')).status === 404) return {};
     await createAll(setting);
     await pause(idleCalmMs);

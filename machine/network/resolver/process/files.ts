@@ -1,9 +1,9 @@
 /** The files by which daemons and the resolver's process find each other, in one folder of /run. */
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '#lib/clock';
 import { poll } from '#lib/poll';
-import { identify, isAlive, readIdentity } from '#lib/process-identity';
+import { isAlive, readIdentity } from '#lib/process-identity';
 
 /** A killed process ends within milliseconds, unless the machine is overloaded. */
 const endWait = { limitMs: 5_000, pauseMs: 10 };
@@ -13,13 +13,6 @@ export interface ResolverFiles {
   readonly socket: string;
   /** The identity of the process that listens on `socket`. */
   readonly process: string;
-  /** Names the last daemon that was of a version with a resolver's process. */
-  readonly daemon: string;
-}
-
-interface KnownDaemon {
-  readonly pid: number;
-  readonly pidfile: string;
 }
 
 export function resolverFiles(execRoot: string): ResolverFiles {
@@ -28,7 +21,6 @@ export function resolverFiles(execRoot: string): ResolverFiles {
     folder,
     socket: join(folder, 'control.sock'),
     process: join(folder, 'process.json'),
-    daemon: join(folder, 'daemon.json'),
   };
 }
 
@@ -48,37 +40,10 @@ export async function endResolverProcess(files: ResolverFiles, clock: Clock): Pr
   await rm(files.process, { force: true });
 }
 
-async function readDaemon({ daemon }: ResolverFiles): Promise<KnownDaemon> {
-  return JSON.parse(await readFile(daemon, 'utf8')) as KnownDaemon;
-}
-
-/** The running process that the PID file names, and whether it has called `recordDaemon`. */
-async function findDaemon(files: ResolverFiles): Promise<'none' | 'recorded' | 'older'> {
-  try {
-    const pid = Number(await readFile((await readDaemon(files)).pidfile, 'utf8'));
-    if ((await identify(pid)) === undefined) return 'none';
-    // Read the record again: a daemon may have written both files meanwhile.
-    return pid === (await readDaemon(files)).pid ? 'recorded' : 'older';
-  } catch {
-    // A file is missing, or a daemon is writing it.
-    return 'none';
-  }
-}
-
 /**
- * A daemon calls this before it writes its PID file; see `isOlderDaemonRunning`. The record of a
- * running daemon stays, because a second one will not start.
+ * A resolver's process of 0.6.0 exits if the PID file names another daemon than this record does.
+ * Call this before the PID file is written.
  */
-export async function recordDaemon(files: ResolverFiles, daemon: KnownDaemon): Promise<void> {
-  if ((await findDaemon(files)) === 'recorded') return;
-  await makeFolder(files);
-  await writeFile(files.daemon, JSON.stringify(daemon));
-}
-
-/**
- * Whether the node went back to version 0.2.0 or older. Such a daemon does not know the resolver's
- * process and needs its port. It writes the PID file without calling `recordDaemon`.
- */
-export async function isOlderDaemonRunning(files: ResolverFiles): Promise<boolean> {
-  return (await findDaemon(files)) === 'older';
+export async function removeDaemonRecord({ folder }: ResolverFiles): Promise<void> {
+  await rm(join(folder, 'daemon.json'), { force: true });
 }

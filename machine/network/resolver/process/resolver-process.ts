@@ -11,7 +11,7 @@ import { explain } from '#lib/errors';
 import type { LogFields, Logger, LogLevel } from '#lib/log';
 import { identify, writeIdentity } from '#lib/process-identity';
 import { NameServer, type NameServerDeps } from '../directory/name-server.ts';
-import { isOlderDaemonRunning, makeFolder, type ResolverFiles } from './files.ts';
+import { makeFolder, type ResolverFiles } from './files.ts';
 import {
   type FromDaemon,
   type FromSuccessor,
@@ -152,14 +152,14 @@ export class ResolverProcess {
 
   #scheduleOrphanCheck(): void {
     this.#orphanCheck?.cancel();
-    this.#orphanCheck = this.#deps.clock.schedule(orphanCheckMs, () => void this.#checkOrphan());
+    this.#orphanCheck = this.#deps.clock.schedule(orphanCheckMs, () => this.#checkOrphan());
   }
 
   /** Exits if no daemon can ever connect: the process would only block the port. */
-  async #checkOrphan(): Promise<void> {
+  #checkOrphan(): void {
     if (this.#daemon !== undefined || this.#phase !== 'serving') return;
     const socketId = statSync(this.#files.socket, { throwIfNoEntry: false })?.ino;
-    if (socketId !== this.#socketId || (await isOlderDaemonRunning(this.#files))) this.#deps.exit();
+    if (socketId !== this.#socketId) this.#deps.exit();
     else this.#scheduleOrphanCheck();
   }
 }

@@ -6,7 +6,6 @@ import { context } from '#manager/control/testing/fixture';
 import {
   Annotations,
   CreateServiceRequest,
-  NodeRole,
   NodeSpec,
   Task,
   TaskState,
@@ -183,15 +182,3 @@ for (const [situation, note, prepare] of obstacles) {
       assert.ok(site.open.every(({ isRecovery }) => !isRecovery));
     }));
 }
-
-test('recovery: a manager of 0.4.0 → the label is refused', () =>
-  BackupSite.with(async (site) => {
-    await site.addTarget();
-    await site.store.update((tx) =>
-      tx.update('node', { ...must(tx.node.get('w3'), 'w3 exists'), role: NodeRole.MANAGER }),
-    );
-    await assert.rejects(
-      deploy(site),
-      /automatic recovery while managers run a version before 0\.5\.0/,
-    );
-  }));

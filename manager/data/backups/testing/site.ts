@@ -47,6 +47,7 @@ import {
   VolumeSupport,
 } from '#proto/gen/swarm';
 import { accessOf, requireTarget } from '#proto/model/backups/targets';
+import { ownLevel } from '#proto/model/levels/table';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { openOperations } from '#proto/model/volumes/operations';
 import type { ImageAccess } from '../images/types.ts';
@@ -139,7 +140,7 @@ export class BackupSite {
   async addNode(id: string, hostname: string = id): Promise<void> {
     await addNode(this.#fixture, id);
     const volumeSupport = VolumeSupport.create({ rsyncVersion: '3', resticVersion: '0.14' });
-    await this.describe(id, { hostname, volumeSupport });
+    await this.describe(id, { hostname, volumeSupport, level: ownLevel });
     await this.store.update((tx) =>
       tx.update('node', { ...must(tx.node.get(id), 'it was added'), gatewaySubnet: id }),
     );

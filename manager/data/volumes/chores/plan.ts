@@ -8,7 +8,7 @@ import {
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { supports } from '#proto/model/levels/nodes';
+import { runsShoald } from '#proto/model/levels/nodes';
 import { isOutdated, recordOfReported } from '#proto/model/volumes/holds';
 import {
   isOpen,
@@ -113,8 +113,7 @@ export function planChores(view: ReadTx): Chore[] {
       .filter(({ phase }) => phase === VolumeOperationPhase.COMMITTED)
       .flatMap(({ volumes }) => volumes.flatMap(({ id, presentId }) => [id, presentId])),
   );
-  const isAble = (node: Node | undefined): node is Node =>
-    isReady(node) && supports(node, 'volumeOperations');
+  const isAble = (node: Node | undefined): node is Node => isReady(node) && runsShoald(node);
   const chores: Chore[] = planTwins(view);
   for (const node of view.node.all().filter(isAble)) {
     const outdated = outdatedCopies(view, node, pending);

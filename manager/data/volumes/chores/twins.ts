@@ -7,7 +7,7 @@
 import { allRecords } from '#manager/state/places/records';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import type { Node, NodeVolume } from '#proto/gen/swarm';
-import { supports } from '#proto/model/levels/nodes';
+import { runsShoald } from '#proto/model/levels/nodes';
 import { hostnameOf } from '#proto/model/node/basics';
 import { msOfTimestamp } from '#proto/model/time';
 import { recordOfReported } from '#proto/model/volumes/holds';
@@ -50,8 +50,7 @@ export function planTwins(view: ReadTx): NoteTwin[] {
     allRecords(view).flatMap(({ places }) => places.map(({ nodeId, name }) => `${nodeId}/${name}`)),
   );
   const isUsed = ({ node, volume }: Copy): boolean => used.has(`${node.id}/${volume.name}`);
-  const canAnswer = ({ node }: Copy): boolean =>
-    isReady(node) && supports(node, 'volumeOperations');
+  const canAnswer = ({ node }: Copy): boolean => isReady(node) && runsShoald(node);
   const isOwner = ({ node, volume }: Copy): boolean =>
     (recordOfReported(view, volume)?.nodeId ?? node.id) === node.id;
   // The replicas of a service may have created their own volumes in the same millisecond.

@@ -13,7 +13,6 @@ import {
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { requireOfManagers } from '#proto/model/levels/managers';
 import { hasReadyCheck, runsReady } from '#proto/model/ready';
 import { taskName } from '#proto/model/task-name';
 import { isWanted } from '#proto/model/task-state';
@@ -136,7 +135,6 @@ function nextMove(
   const refusal = unreadyPeerOf(view, volumeUsers(view, fromNodeId, names));
   if (refusal !== undefined) return { refusal };
   try {
-    requireOfManagers(view, 'volumeOperations', 'volumes cannot move');
     requireAble(view, fromNodeId, ['rsync'], 'volumes cannot move');
     requireFewVolumes(names.length, 'volumes cannot move');
     for (const name of names)

@@ -98,7 +98,7 @@ class Site extends TestCluster {
 
   describeNode(init: Partial<NodeDescription>): Promise<void> {
     const edge = { haproxyVersion: '2.6' };
-    const description = NodeDescription.create({ hostname: 'n1', edge, ...init });
+    const description = NodeDescription.create({ hostname: 'n1', edge, level: ownLevel, ...init });
     return changeNode(this.store, 'n1', { description });
   }
 

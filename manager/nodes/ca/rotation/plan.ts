@@ -83,7 +83,7 @@ export function planRotation(
   return { renew, waiting, absent };
 }
 
-/** Nodes report their root. For older versions, which do not, the issued certificate counts. */
+/** Nodes report their root. For a node that has not, the issued certificate counts. */
 function usesNewRoot(node: Node, wanted: NodeTLSInfo, isIssued: (node: Node) => boolean): boolean {
   const reported = node.description?.tlsInfo;
   if (reported === undefined || reported.certIssuerPublicKey.length === 0) {

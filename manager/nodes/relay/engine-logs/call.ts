@@ -78,10 +78,6 @@ async function openOnce(
 
 function naming(node: Node, error: ShoalError): ShoalError {
   if (error.message.includes(node.id)) return error;
-  const why =
-    error.code === 'unimplemented'
-      ? 'the leader of the swarm runs an older version of shoald, upgrade it first'
-      : error.message;
-  const message = `${nameOfNode(node)} is a Docker Engine, whose logs come through the leader: ${why}`;
+  const message = `${nameOfNode(node)} is a Docker Engine, whose logs come through the leader: ${error.message}`;
   return new ShoalError(error.code, message, { cause: error });
 }

@@ -172,8 +172,6 @@ export class DeploymentLogs extends ReconcileLoop {
       holder.isBusy = true;
       void this.#serve(nodeId, holder, { removed, stale }, signal)
         .catch((error: unknown) => {
-          // An older version has no copies.
-          if (isShoalError(error, 'unimplemented')) holder.stamps = new Map();
           log.debug('a manager lacks logs of deployments', { nodeId, reason: explain(error) });
           return retryMs;
         })

@@ -32,7 +32,7 @@ export function wasReleased({ dependenciesMet, jobStatus }: Service): boolean {
 
 /**
  * Whether tasks of the service were started already. This matters when a service gets its first
- * dependencies while it runs, and after a manager of an older release has led, which starts all.
+ * dependencies while it runs.
  */
 export function hasStarted(service: Service, tasks: readonly Task[]): boolean {
   return tasks.some((task) => {

@@ -8,6 +8,7 @@ import {
   UpdateConfigUpdateOrder,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
+import { ownLevel } from '#proto/model/levels/table';
 import { type ServiceChange, TestCluster } from '../testing/test-cluster.ts';
 
 const update = UpdateConfig.create({ order: UpdateConfigUpdateOrder.START_FIRST });
@@ -26,7 +27,7 @@ async function withWeb(text: string, body: (cluster: TestCluster) => Promise<voi
   const cluster = new TestCluster();
   try {
     await cluster.addNodes('n1');
-    await describeNode(cluster, { edge: { haproxyVersion: '' } });
+    await describeNode(cluster, { level: ownLevel });
     await cluster.createService('web', { replicas: 1, image: 'web:1', ...routes(text) });
     await cluster.runUntil(() => cluster.running('web').length === 1);
     await body(cluster);

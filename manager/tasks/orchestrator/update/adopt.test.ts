@@ -25,6 +25,7 @@ import {
   UpdateConfig,
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
+import { ownLevel } from '#proto/model/levels/table';
 import { compareAge } from '../slot.ts';
 import { type ServiceChange, TestCluster } from '../testing/test-cluster.ts';
 
@@ -94,7 +95,7 @@ async function withCluster(
         const resources = Resources.create({ nanoCpus: 1e9, memoryBytes: 1000 });
         tx.update('node', {
           ...node,
-          description: node.description && { ...node.description, resources, networkTables: true },
+          description: node.description && { ...node.description, resources, level: ownLevel },
         });
       }
     });

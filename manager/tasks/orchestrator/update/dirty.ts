@@ -1,7 +1,7 @@
 /** Decides whether a task has to be replaced to match its service's current spec. */
 import { PortConfigPublishMode, type Task } from '#proto/gen/swarm';
 import { hasRoutes } from '#proto/model/edge/routes';
-import { supports } from '#proto/model/levels/nodes';
+import { runsShoald } from '#proto/model/levels/nodes';
 import { hasSameHostPorts } from '#proto/model/revision/container-identity';
 import type { Draft } from '../draft.ts';
 import { specVersionOf } from '../task.ts';
@@ -22,9 +22,8 @@ export function fitsEndpoint({ service, info }: Draft, task: Task): boolean {
   const requested = service.spec?.endpoint;
   if (!hasSameHostPorts(task.endpoint?.spec, requested)) return false;
   const node = info.nodeOf(task.nodeId);
-  if (node === undefined) return true;
-  if (hasRoutes(service.spec) && !supports(node, 'routes')) return false;
+  if (node === undefined || runsShoald(node)) return true;
   const { INGRESS } = PortConfigPublishMode;
-  if (!(requested?.ports ?? []).some(({ publishMode }) => publishMode === INGRESS)) return true;
-  return supports(node, 'networkTables');
+  const hasIngress = (requested?.ports ?? []).some(({ publishMode }) => publishMode === INGRESS);
+  return !hasIngress && !hasRoutes(service.spec);
 }

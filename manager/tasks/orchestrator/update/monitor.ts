@@ -55,7 +55,7 @@ function reportPatienceMs({ info }: Draft, task: Task): number {
   if (ranMs !== undefined && task.monitor !== undefined) {
     return ranMs >= msOfDuration(task.monitor) ? -Infinity : updateProgressDeadlineMs;
   }
-  // Older nodes and Docker Engines report only changes. Their silence counts if they have a session.
+  // Docker Engines report only changes. Their silence counts if they have a session.
   const isConnected = info.nodeOf(task.nodeId)?.status?.state === NodeStatusState.READY;
   return isConnected ? -Infinity : reportWaitMs;
 }

@@ -8,6 +8,7 @@ import {
   UpdateConfig,
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
+import { ownLevel } from '#proto/model/levels/table';
 import { durationOfMs, msOfDuration } from '#proto/model/time';
 import { type ServiceChange, TestCluster } from '../testing/test-cluster.ts';
 
@@ -45,7 +46,7 @@ for (const [title, change, expected] of cases) {
     t.after(() => cluster.stop());
     await cluster.addNodes('n1');
     await cluster.store.update((tx) => {
-      const description = NodeDescription.create({ edge: { haproxyVersion: '' } });
+      const description = NodeDescription.create({ level: ownLevel });
       for (const node of tx.node.all()) tx.update('node', { ...node, description });
     });
     const seconds = (): number[] =>

@@ -71,7 +71,7 @@ export class RunTimes {
     const measured = measuredMs(task.status);
     if (measured !== undefined || start === undefined) return measured;
     if (start === 'never') return 0;
-    // Older nodes and Docker Engines only date their reports, and their clock may have been set back.
+    // Docker Engines only date their reports, and their clock may have been set back.
     const onNodeMs = msOfTimestamp(task.status?.timestamp) - msOfTimestamp(start.timestamp);
     return onNodeMs >= 0 ? onNodeMs : Math.max(0, reportedAtMs(task) - this.#startMs(start));
   }

@@ -31,7 +31,7 @@ export function taskToReplace(
 
 /**
  * A paused update gives up the tasks that it holds beside old ones. Their spec has failed, so they must
- * not take over, and a leader of version 0.3.0 would start them beside the old ones.
+ * not take over.
  */
 export function dropPausedReplacements(draft: Draft, key: SlotKey): void {
   if (!isPaused(draft.service)) return;
@@ -79,8 +79,6 @@ function isPrepared(draft: Draft, slot: Slot, next: Task): boolean {
 
 /** In a full network, the new task gets an address only after the old one has released its own. */
 function needsAddressOf(next: Task, old: Task): boolean {
-  // A leader of version 0.3.0 does not clear the field when it allocates the task.
-  if (observedState(next) !== TaskState.NEW) return false;
   return old.networks.some(({ network }) => network && network.id === next.status?.fullNetworkId);
 }
 

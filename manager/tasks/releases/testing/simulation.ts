@@ -39,8 +39,6 @@ export interface Scenario {
   readonly patienceMs?: number;
   /** How long the stable tasks have served before the step. */
   readonly earlierS?: number;
-  /** Whether the nodes ran Shoal 0.3 before the step. */
-  readonly wasOld?: boolean;
 }
 
 type Total = { -readonly [Key in keyof TrafficTotal]: TrafficTotal[Key] };
@@ -57,7 +55,6 @@ function send(total: Total, side: Side, patienceMs: number, random: Random): [nu
       return;
     }
     total.requests++;
-    total.classified++;
     total.errors += Number(draw < side.errorRate);
     total.clientErrors += Number(draw < (side.clientErrorRate ?? 0));
     total.redirects += Number(draw < (side.redirectRate ?? 0));
@@ -69,7 +66,7 @@ function send(total: Total, side: Side, patienceMs: number, random: Random): [nu
 /** Returns the verdict that fails the canary, or else the last one. */
 export function simulateStep(scenario: Scenario, random: Random): ReleaseVerdict {
   const { perSecond, percent, durationS, latencyRatio } = scenario;
-  const { patienceMs = Number.POSITIVE_INFINITY, earlierS = 0, wasOld = false } = scenario;
+  const { patienceMs = Number.POSITIVE_INFINITY, earlierS = 0 } = scenario;
   const policy = { ...defaultPolicy, latencyRatio };
   const stable: Total = { ...noCounts, route: 'shop.test', revision: 1, isCanary: false };
   const canary: Total = { ...stable, revision: 2, isCanary: true };
@@ -85,7 +82,6 @@ export function simulateStep(scenario: Scenario, random: Random): ReleaseVerdict
     for (const { endMs, end } of open) if (endMs <= atMs) end();
     open = open.filter(({ endMs }) => endMs > atMs);
     if (atMs <= 0) {
-      if (wasOld) Object.assign(stable, { classified: 0, clientErrors: 0 });
       tally = newTally([stable]);
       continue;
     }

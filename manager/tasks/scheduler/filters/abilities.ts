@@ -1,6 +1,6 @@
 /**
- * The node must report the abilities that the task needs. Docker Engines and older nodes lack some
- * of them: they would refuse the task, or run it without what was asked for.
+ * The node must report the abilities that the task needs. Docker Engines lack some of them: they
+ * would refuse the task, or run it without what was asked for.
  */
 
 import { MountType, type Node, type PluginDescription, type Task } from '#proto/gen/swarm';
@@ -9,8 +9,7 @@ import { carriesFiles } from '#proto/model/files/carried';
 import { needsHostAccess } from '#proto/model/host-access/policy';
 import { httpCheckOf } from '#proto/model/http-check';
 import { coveredImagesOf } from '#proto/model/images/signatures';
-import { lacks, supports } from '#proto/model/levels/nodes';
-import type { Feature } from '#proto/model/levels/table';
+import { isDockerEngine, runsShoald } from '#proto/model/levels/nodes';
 import { isEncrypted, isLan, isMesh, isNodeLocal, macvlanPlugin } from '#proto/model/network';
 import { hasSwapSettings, isTooOldForSwap } from '#proto/model/node/swap';
 import { isOneOff, isUnattended } from '#proto/model/one-off';
@@ -30,10 +29,6 @@ function requiring(isAble: Ability, refusal: string): Filter {
   };
 }
 
-function hasFeature(feature: Feature): Ability {
-  return (node) => supports(node, feature);
-}
-
 function hasPlugin(wanted: Pick<PluginDescription, 'type' | 'name'>): Ability {
   return (node) =>
     (node.description?.engine?.plugins ?? []).some(
@@ -48,13 +43,13 @@ function hasPlugin(wanted: Pick<PluginDescription, 'type' | 'name'>): Ability {
 export function tablesFilter({ networks, endpoint }: Task): Filter | undefined {
   const spansNodes = networks.some(({ network }) => network !== undefined && !isNodeLocal(network));
   if (!spansNodes && !endpoint?.ports.some(isMesh)) return undefined;
-  return requiring(hasFeature('networkTables'), 'networks of the swarm not possible');
+  return requiring(runsShoald, 'networks of the swarm not possible');
 }
 
 /** The node needs no HAProxy, but it must wait until the task listens, and drain its requests. */
 export function routesFilter(task: Task): Filter | undefined {
   if (!isRouted(task)) return undefined;
-  return requiring(hasFeature('routes'), 'routes need a newer shoald');
+  return requiring(runsShoald, 'routes need shoald');
 }
 
 export function encryptionFilter({ networks }: Task): Filter | undefined {
@@ -82,67 +77,61 @@ export function lanFilter({ networks }: Task): Filter | undefined {
 
 export function imageMountsFilter({ spec }: Task): Filter | undefined {
   if (!spec?.container?.mounts.some(({ type }) => type === MountType.IMAGE)) return undefined;
-  return requiring(hasFeature('imageMounts'), 'mounts of type image not possible');
+  return requiring(runsShoald, 'mounts of type image not possible');
 }
 
 export function swapFilter({ spec }: Task): Filter | undefined {
   if (!hasSwapSettings(spec)) return undefined;
-  return requiring((node) => !isTooOldForSwap(spec, node), 'swap settings need a newer shoald');
+  return requiring((node) => !isTooOldForSwap(spec, node), 'swap settings need a newer Docker');
 }
 
 export function secretEnvFilter({ spec }: Task): Filter | undefined {
   if (!hasSecretEnv(spec)) return undefined;
-  return requiring(hasFeature('secretVariables'), 'secrets as variables need a newer shoald');
+  return requiring(runsShoald, 'secrets as variables need shoald');
 }
 
 export function carriedFilesFilter({ spec }: Task): Filter | undefined {
   if (!carriesFiles(spec)) return undefined;
-  return requiring(hasFeature('carriedFiles'), 'carried paths need a newer shoald');
+  return requiring(runsShoald, 'carried paths need shoald');
 }
 
 export function httpCheckFilter({ spec }: Task): Filter | undefined {
-  const check = httpCheckOf(spec?.container);
-  if (check === undefined) return undefined;
-  if (check.host !== undefined) {
-    // An older node cannot read such a check, and would run the task without it.
-    const refusal = 'HTTP health checks with a host need a newer shoald';
-    return requiring(hasFeature('httpCheckHosts'), refusal);
-  }
-  return requiring(hasFeature('httpChecks'), 'HTTP health checks need a newer shoald');
+  if (httpCheckOf(spec?.container) === undefined) return undefined;
+  return requiring(runsShoald, 'HTTP health checks need shoald');
 }
 
 export function primaryCheckFilter({ spec }: Task): Filter | undefined {
   if (!hasPrimaryCheck(spec)) return undefined;
-  return requiring(hasFeature('primaryChecks'), 'primary checks need a newer shoald');
+  return requiring(runsShoald, 'primary checks need shoald');
 }
 
 export function readyCheckFilter({ spec }: Task): Filter | undefined {
   if (!hasReadyCheck(spec)) return undefined;
-  return requiring(hasFeature('readyChecks'), 'ready checks need a newer shoald');
+  return requiring(runsShoald, 'ready checks need shoald');
 }
 
-/** An older node may have any image under a signed digest's name. */
+/** A Docker Engine may have any image under a signed digest's name. */
 export function signaturesFilter({ spec }: Task): Filter {
   return {
     lacks: ({ node, swarm: { signatureRules: rules } }) =>
-      rules.size > 0 && lacks(node, 'signatures') && coveredImagesOf(rules, spec).length > 0
+      rules.size > 0 && isDockerEngine(node) && coveredImagesOf(rules, spec).length > 0
         ? ''
         : undefined,
-    explain: (nodes) => `signed images need a newer shoald on ${countNodes(nodes)}`,
+    explain: (nodes) => `signed images need shoald on ${countNodes(nodes)}`,
   };
 }
 
 export function hostAccessFilter({ spec }: Task): Filter | undefined {
   if (!needsHostAccess(spec)) return undefined;
-  const refusal = 'privileges, devices and host namespaces need a newer shoald';
-  return requiring(hasFeature('hostAccess'), refusal);
+  const refusal = 'privileges, devices and host namespaces need shoald';
+  return requiring(runsShoald, refusal);
 }
 
-/** An older node would start the container without its user, and leave it running. */
+/** A Docker Engine would start the container without its user, and leave it running. */
 export function oneOffFilter(task: Task): Filter | undefined {
   if (!isOneOff(task)) return undefined;
-  if (isUnattended(task)) {
-    return requiring(hasFeature('unattendedTasks'), 'the job needs a newer shoald');
-  }
-  return requiring(hasFeature('oneOffTasks'), 'run and debug need a newer shoald');
+  return requiring(
+    runsShoald,
+    isUnattended(task) ? 'the job needs shoald' : 'run and debug need shoald',
+  );
 }

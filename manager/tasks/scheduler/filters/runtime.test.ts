@@ -33,7 +33,7 @@ test('runtime filter: a name, the platforms of an image → fits, or says what t
   const cases: readonly [string, string, readonly NodeRuntime[], RegExp][] = [
     ['', '', [], /^$/],
     ['crun', '', [runc, crun], /^$/],
-    ['crun', '', [], /runtime crun not available on 1 node: upgrade/],
+    ['crun', '', [], /runtime crun not available on 1 node: only shoald/],
     ['crun', '', [runc], /apt-get install crun"/],
     ['crun', '', [runc, { ...crun, problem: 'hybrid' }], /does not work \(hybrid\)/],
     ['runsc', '', [runc], /add runsc to "runtimes"/],

@@ -1,6 +1,6 @@
 /**
  * The node must have the runtime that the task names, and one for WebAssembly if the image has
- * nothing else for it. Older nodes and Docker Engines report none: they would ignore the label.
+ * nothing else for it. Docker Engines report none: they would ignore the label.
  */
 import type { Task } from '#proto/gen/swarm';
 import { isWasm } from '#proto/model/platform';

@@ -31,6 +31,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { ownLevel } from '#proto/model/levels/table';
 import { macvlanPlugin } from '#proto/model/network';
 import { encryptionPlugin } from '#proto/model/wireguard';
 import { NodeSet } from '../node-set.ts';
@@ -78,7 +79,7 @@ export function makeNode(id: string, init: NodeInit = {}): Node {
       hostname: id,
       resources,
       platform,
-      level: init.level ?? 1,
+      level: init.level ?? ownLevel,
       volumes: (init.volumes ?? []).map((name) => NodeVolume.create({ name, nodeBound: true })),
       engine: EngineDescription.create({ plugins: pluginsOf(init) }),
     }),

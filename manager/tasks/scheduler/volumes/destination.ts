@@ -15,8 +15,7 @@ import {
 } from '#proto/gen/swarm';
 import { unmetConstraint } from '#proto/model/constraint';
 import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
-import { supports } from '#proto/model/levels/nodes';
-import { releaseOf } from '#proto/model/levels/table';
+import { runsShoald } from '#proto/model/levels/nodes';
 import { hostnameOf, isLost } from '#proto/model/node/basics';
 import { refusalOf } from '#proto/model/node/conditions';
 import { isActive, occupies } from '#proto/model/node/occupancy';
@@ -250,9 +249,7 @@ export class Destinations {
     const { node } = info;
     const state = readyFilter.lacks(info);
     if (state !== undefined) return `it is ${state}`;
-    if (!supports(node, 'volumeOperations')) {
-      return `it needs Shoal ${releaseOf('volumeOperations')} or newer`;
-    }
+    if (!runsShoald(node)) return 'it does not run Shoal';
     const reason =
       request.objection?.(node) ?? objectionInPlace(node) ?? this.#clash(node, request);
     if (reason !== undefined) return reason;

@@ -130,7 +130,7 @@ function plan(
     if (id === undefined) return ReplicaVolumes.create();
     const node = set.get(id)?.node ?? makeNode(id);
     const places = namesOn(task, lastingSources(task), node).map((name) => placeOn(node, name));
-    return ReplicaVolumes.create({ places, maxReplicas: task.spec?.placement?.maxReplicas ?? 0 });
+    return ReplicaVolumes.create({ places });
   };
   const known: Homes = { ...noHomes, recordOf, mayMove: () => mayMove };
   const decisions = planSchedule(pending, set, 0, known);

@@ -8,7 +8,15 @@ import { seededRandom } from '#lib/random';
 import { NetworkTables } from '#manager/traffic/network-tables/network-tables';
 import { context, TablesBench } from '#manager/traffic/network-tables/testing/tables-bench';
 import { ReportTablesRequest } from '#proto/gen/shoal';
-import { Annotations, Secret, SecretSpec, Service, ServiceSpec } from '#proto/gen/swarm';
+import {
+  Annotations,
+  Cluster,
+  ClusterSpec,
+  Secret,
+  SecretSpec,
+  Service,
+  ServiceSpec,
+} from '#proto/gen/swarm';
 import { ensureRouteAuthority } from '#proto/model/edge/route-authority';
 import { runs } from '#test/support/runs';
 import { ProtectionKeeper } from './keeper.ts';
@@ -203,7 +211,9 @@ test('protections: a node is no longer to serve → it lags until it knows that,
   const swarm = await Swarm.start();
   t.after(() => swarm.stop());
   await swarm.elect(1);
-  for (const id of ['n1', 'n2']) await swarm.describeNode(id, { edge: undefined });
+  const annotations = Annotations.create({ labels: { 'shoal.edge.constraint': 'node.id==n3' } });
+  const spec = ClusterSpec.create({ annotations });
+  await swarm.store.update((tx) => tx.create('cluster', Cluster.create({ id: 'c', spec })));
   await swarm.confirm('n1');
   await swarm.clock.advanceAsync(60_000);
   await swarm.set('a', 'limit', '5/s');

@@ -42,6 +42,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { ownLevel } from '#proto/model/levels/table';
 import { driverOf, isLan, vniOption } from '#proto/model/network';
 import { changeOfPatch, digestsOf } from '#proto/model/table-digests';
 import { changeTable } from '#proto/model/table-rows';
@@ -95,7 +96,7 @@ export class TablesBench {
       id,
       number,
       gatewaySubnet: `10.240.${number * 2}.0/23`,
-      description: NodeDescription.create({ hostname: `host-${id}`, networkTables: true }),
+      description: NodeDescription.create({ hostname: `host-${id}`, level: ownLevel }),
       status: NodeStatus.create({ state: NodeStatusState.READY, addr: `10.77.0.${number}` }),
     });
     await this.store.update((tx) => tx.create('node', node));

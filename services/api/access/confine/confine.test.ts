@@ -16,6 +16,7 @@ import {
   TaskStatus,
 } from '#proto/gen/swarm';
 import { stackLabel } from '#proto/model/access/roles';
+import { ownLevel } from '#proto/model/levels/table';
 import { predefinedLabel } from '#proto/model/network';
 import { isOneOff, oneOffLabels } from '#proto/model/one-off';
 import { unapprovedOf } from '#proto/model/volumes/approval';
@@ -50,7 +51,7 @@ async function setUp(): Promise<void> {
     for (const node of tx.node.all()) {
       tx.update('node', {
         ...node,
-        description: NodeDescription.create({ ...node.description, hostAccess: true }),
+        description: NodeDescription.create({ ...node.description, level: ownLevel }),
       });
     }
   });

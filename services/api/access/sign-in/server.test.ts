@@ -5,7 +5,6 @@ import { createServer, type Server } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import * as fc from 'fast-check';
-import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import { nextTurn } from '#lib/slices';
@@ -176,19 +175,6 @@ test('sign in: another origin or host, or a changed token → refused, also as a
     isRefused,
   );
   await fc.assert(edits, { seed: 1, numRuns: 50 });
-});
-
-test('sign in: an older manager leads → sessions last, and a login is refused with the reason', async (t) => {
-  const dashboard = await Dashboard.start(t);
-  const { browser, host } = dashboard;
-  const [session, begun] = [await dashboard.signIn(), await dashboard.begin('ana')];
-  const unknown = (): Promise<never> => Promise.reject(new ShoalError('unimplemented', 'unknown'));
-  const { backend } = dashboard.at.site.api;
-  backend.control = { ...backend.control, getLoginPage: unknown, finishLogin: unknown };
-  for (const line of [`POST /dashboard/login?provider=${begun.Provider}`, finish]) {
-    await browser.refused(501, /without logins: upgrade all managers/, line, begun, { host });
-  }
-  await browser.ok(whoami, undefined, session);
 });
 
 test('sign in: an unverified address is excluded for a while → only a new session works', async (t) => {

@@ -11,7 +11,6 @@ import { createCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
 import { spentTokensMax } from '#manager/control/users/spent';
 import { providerSettings, spentTokens } from '#proto/model/access/trust';
-import { obstacleFor } from '#proto/model/levels/obstacles';
 import { TestIssuer } from '#test/support/issuer';
 import { recheckMs } from '../open-requests.ts';
 import { LoginSite } from '../testing/login-site.ts';
@@ -260,7 +259,7 @@ test('a client secret → shared by the rules of its client, and never shown', a
   assert.doesNotMatch(JSON.stringify(all), /sesame/);
 });
 
-test('a new rule: bad input, or an older manager → the reason', async (t) => {
+test('a new rule: bad input → the reason', async (t) => {
   const at = await LoginSite.start(t);
   for (const [trust, provider, reason] of [
     [{ Claims: [] }, {}, /needs a claim/],
@@ -281,30 +280,4 @@ test('a new rule: bad input, or an older manager → the reason', async (t) => {
   await assert.rejects(at.site.issue('staff/renew', {}), /is a rule/);
   await assert.rejects(at.update('staff', { Trust: ci }), /cannot change/);
   await assert.rejects(at.update('staff', { Trust: {} }), /needs a claim/);
-  const { store } = at.site.api.backend;
-  assert.match(obstacleFor(store.view, (one) => one === 'logins') ?? '', /user trust/);
-  await at.site.setLevel(4);
-  await assert.rejects(at.trust('more'), /before 0.5.0/);
-});
-
-test('a manager of 0.5.0 → a lifted exclusion ends all logins, and new settings are refused', async (t) => {
-  const at = await LoginSite.start(t);
-  const Claims = ['groups=shop'];
-  const { store } = at.site.api.backend;
-  const obstacle = (): string => obstacleFor(store.view, (one) => one !== 'logins') ?? '';
-  await at.trust('staff', { Excluded: ['bo', 'cy'] });
-  const ana = await at.person('ana');
-  assert.equal(obstacle(), '');
-  await at.update('staff', { Trust: { Claims, Excluded: ['bo'] } });
-  await ana.ok(whoami);
-  assert.match(obstacle(), /an exclusion has ended logins/);
-  await at.update('staff', { Provider: { RedirectHost: 'localhost' } });
-  await at.site.setLevel(5);
-  await at.update('staff', { Trust: { Claims }, Provider: { Scopes: 'more' } });
-  await ana.refused(401, /ended all its logins/, whoami);
-  assert.match(obstacle(), /--redirect-host/);
-  for (const Provider of [{ Scopes: 'email', OnlyScopes: true }, { RedirectHost: 'localhost' }]) {
-    await assert.rejects(at.update('staff', { Provider }), /before 0.6.0/);
-    await assert.rejects(at.trust('more', {}, Provider), /before 0.6.0/);
-  }
 });

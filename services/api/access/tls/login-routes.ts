@@ -19,7 +19,7 @@ import { readerOf } from '../../convert/reader.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type Handler, Router, type Verb } from '../../http/router.ts';
-import { callOptions, localView, olderLeader } from '../../routes/cluster/control.ts';
+import { callOptions, localView } from '../../routes/cluster/control.ts';
 import { specJson } from '../../routes/cluster/users.ts';
 import { type RouteDeps, route } from '../../routes/deps.ts';
 import type { Strangers } from './strangers.ts';
@@ -138,7 +138,7 @@ export function publicRouter(
         .serve(socket, async () => answer(deps, request))
         .catch((error: unknown) => {
           warn?.(socket, explain(error));
-          return olderLeader('without logins')(error);
+          throw error;
         });
     };
     return route(verb, pattern, handle, { role: 'viewer' });

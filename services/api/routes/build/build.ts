@@ -98,7 +98,7 @@ async function build(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 export const buildRoutes: Routes = [
   route('POST', '/build', build, { role: 'admin' }),
   route('POST', '/build/prune', pruneCache, { role: 'admin' }),
-  // The same, for requests that an older daemon must refuse instead of ignoring a part.
+  // The same, for requests that a Docker Engine must refuse instead of ignoring a part.
   route('POST', '/shoal/v1/build', build, {
     role: 'admin',
     description: 'Builds an image like `POST /build`, with the options that only Shoal has.',

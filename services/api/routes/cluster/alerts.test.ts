@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { AlertLedger, NodeDescription, Problem, ProblemSeverity } from '#proto/gen/swarm';
+import { AlertLedger, Problem, ProblemSeverity } from '#proto/gen/swarm';
 import { alertFailures, alertLedgers, ledgerKey } from '#proto/model/alerts/records';
-import { ownLevel } from '#proto/model/levels/table';
 import { problemRecords } from '#proto/model/problems';
 import { timestampOfMs } from '#proto/model/time';
 import { shoal } from '#services/cli/testing/shoal';
@@ -28,16 +27,9 @@ describe('alerts', () => {
     return text;
   }
 
-  test('no receiver → advice; an older manager or a useless secret → refused', async () => {
+  test('no receiver → advice; a useless secret → refused', async () => {
     await run('status', 0, /has no receiver of alerts/);
     await run('alert test', 1, /has no receiver/);
-    await run('swarm update --alert-secret shop_hook', 1, /before 0\.4\.0: upgrade or demote/);
-    await site.api.backend.store.update((tx) => {
-      for (const node of tx.node.all()) {
-        const description = NodeDescription.create({ ...node.description, level: ownLevel });
-        tx.update('node', { ...node, description });
-      }
-    });
     await run('swarm update --alert-secret none', 1, /secret none does not exist/);
     await run('swarm update --alert-secret https://a.test/TOKEN', 1, /put the URL into a secret/);
     await run('swarm update --alert-heartbeat-secret shop_app', 1, /cannot serve for heartbeats/);

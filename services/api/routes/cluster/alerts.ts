@@ -12,9 +12,7 @@ import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { readBody } from '../body.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
-import { callOptions, olderLeader } from './control.ts';
-
-const older = olderLeader('without alerts');
+import { callOptions } from './control.ts';
 
 function destinationJson({ secret, format, failure }: AlertDestination): AlertDestinationJson {
   return {
@@ -37,7 +35,7 @@ function muteJson({ scope, until }: AlertMute): AlertMuteJson {
 }
 
 async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const found = await backend.swarm.control().listAlerts({}, callOptions(request)).catch(older);
+  const found = await backend.swarm.control().listAlerts({}, callOptions(request));
   return json({
     ...destinationsJson(found),
     ...(found.deliveredAt ? { DeliveredAt: rfc3339(found.deliveredAt) } : {}),
@@ -50,7 +48,7 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
 
 async function test({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
-  return json(destinationsJson(await control.testAlerts({}, callOptions(request)).catch(older)));
+  return json(destinationsJson(await control.testAlerts({}, callOptions(request))));
 }
 
 async function mute({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -60,14 +58,14 @@ async function mute({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
     scope: body.text('Scope'),
     duration: durationOfMs(body.number('Seconds') * 1000),
   };
-  const made = await control.muteAlerts(query, callOptions(request)).catch(older);
+  const made = await control.muteAlerts(query, callOptions(request));
   return json(made.mute && muteJson(made.mute));
 }
 
 async function unmute({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const query = { scope: (await readBody(request)).text('Scope'), duration: undefined };
-  await control.muteAlerts(query, callOptions(request)).catch(older);
+  await control.muteAlerts(query, callOptions(request));
   return empty(204);
 }
 

@@ -9,11 +9,9 @@ import {
   type Node,
   type Task,
 } from '#proto/gen/swarm';
-import { isRefusedAs, refusedAs } from '#proto/model/reasons/refusals';
 import type { Backend, ClusterCallOptions } from '../../backend.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { controlDeadlineMs } from '../../limits.ts';
-import type { Routes } from '../deps.ts';
 
 export type Control = Client<typeof ControlService>;
 
@@ -58,25 +56,11 @@ export function localView(swarm: Backend['swarm']): ReadTx | undefined {
   }
 }
 
-/** Explains a call that the leader does not know. `lack` continues "a version", as "without users". */
+/** Explains a call that the leader does not know. `lack` continues "a version". */
 export function olderLeader(lack: string): (error: unknown) => never {
-  return (error) => {
-    // An inner call may have said more exactly what the leader lacks.
-    if (!isShoalError(error, 'unimplemented') || isRefusedAs(error, 'older-leader')) throw error;
-    throw olderLeaderError(lack, error);
+  return (cause) => {
+    if (!isShoalError(cause, 'unimplemented')) throw cause;
+    const message = `the leader runs a version ${lack}: upgrade all managers`;
+    throw new ShoalError('unimplemented', message, { cause });
   };
-}
-
-export function olderLeaderError(lack: string, cause: unknown): ShoalError {
-  const message = `the leader runs a version ${lack}: upgrade all managers`;
-  return new ShoalError('unimplemented', message, { cause, details: refusedAs('older-leader') });
-}
-
-/** Applies `olderLeader` to each of the routes. */
-export function needingNewLeader(lack: string, routes: Routes): Routes {
-  const explain = olderLeader(lack);
-  return routes.map((each) => ({
-    ...each,
-    handle: (deps, request) => Promise.resolve(each.handle(deps, request)).catch(explain),
-  }));
 }

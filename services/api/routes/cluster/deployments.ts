@@ -9,9 +9,7 @@ import { type Answer, empty } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { asJson, type RouteDeps, type Routes, route } from '../deps.ts';
 import { readFields } from '../storage/calls.ts';
-import { callOptions, olderLeader } from './control.ts';
-
-const explainOlderLeader = olderLeader('without records of deployments');
+import { callOptions } from './control.ts';
 
 function read(
   { backend }: RouteDeps,
@@ -19,10 +17,7 @@ function read(
   wanted: Partial<ListDeploymentsRequest>,
 ): Promise<ListDeploymentsResponse> {
   const query = ListDeploymentsRequest.create({ stack: request.param('name'), ...wanted });
-  return backend.swarm
-    .control()
-    .listDeployments(query, callOptions(request))
-    .catch(explainOlderLeader);
+  return backend.swarm.control().listDeployments(query, callOptions(request));
 }
 
 export async function list(deps: RouteDeps, request: ApiRequest) {
@@ -68,7 +63,7 @@ async function begin({ backend }: RouteDeps, request: ApiRequest): Promise<Answe
     changes: body.texts('Changes'),
     variables: request.text('variables').split(',').filter(Boolean),
   };
-  await control.beginDeployment(query, callOptions(request)).catch(explainOlderLeader);
+  await control.beginDeployment(query, callOptions(request));
   return empty(201);
 }
 
@@ -81,7 +76,7 @@ async function report({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
     state: deploymentStateOf(body.text('State')),
     error: body.text('Error'),
   };
-  await control.reportDeployment(query, callOptions(request)).catch(explainOlderLeader);
+  await control.reportDeployment(query, callOptions(request));
   return empty();
 }
 

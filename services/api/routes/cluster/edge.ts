@@ -16,14 +16,12 @@ import type { Filters } from '../../http/filters.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { readBody } from '../body.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
-import { callOptions, localView, olderLeader } from './control.ts';
+import { callOptions, localView } from './control.ts';
 import { resolveService } from './resolve.ts';
 import { planMove } from './route-move.ts';
 
 const filterKeys = ['error', 'host', 'issuer', 'service', 'stack'] as const;
 const issuers: readonly string[] = Object.values(issuerTexts);
-
-const explainOlderLeader = olderLeader('without routes');
 
 function matcherOf(filters: Filters): (route: RouteStatus) => boolean {
   filters.requireOneOf('issuer', issuers);
@@ -39,25 +37,19 @@ function matcherOf(filters: Filters): (route: RouteStatus) => boolean {
 async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const matches = matcherOf(request.filters(filterKeys));
-  const { routes, nodes } = await control
-    .listRoutes({}, callOptions(request))
-    .catch(explainOlderLeader);
+  const { routes, nodes } = await control.listRoutes({}, callOptions(request));
   return json(routesJson(routes.filter(matches), nodes));
 }
 
 async function authority({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const { certificate } = await backend.swarm
-    .control()
-    .getRouteAuthority({}, callOptions(request))
-    .catch(explainOlderLeader);
+  const { certificate } = await backend.swarm.control().getRouteAuthority({}, callOptions(request));
   return json({ Certificate: certificate } satisfies RouteAuthorityJson);
 }
 
 async function renewAuthority({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { certificate } = await backend.swarm
     .control()
-    .renewRouteAuthority({}, callOptions(request))
-    .catch(olderLeader('that cannot renew the authority for routes'));
+    .renewRouteAuthority({}, callOptions(request));
   return json({ Certificate: certificate } satisfies RouteAuthorityJson);
 }
 
@@ -71,9 +63,7 @@ async function move({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   const { services } = await control.listServices(all, callOptions(request));
   const wish = { route: body.text('Route'), port: body.number('Port'), force: body.flag('Force') };
   const { updates, result } = planMove(services, taker, wish);
-  await control
-    .moveRoutes(updates, callOptions(request))
-    .catch(olderLeader('that cannot move routes'));
+  await control.moveRoutes(updates, callOptions(request));
   return json(result);
 }
 

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
-import { ShoalError } from '#lib/errors';
 import { UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
 import type { RevisionJson } from '#services/api-types/history';
 import { changeText } from '#services/service-spec/changes';
@@ -175,15 +174,6 @@ scenario('history: the first label, limit and port → each is a field of its ow
   ]);
 });
 
-scenario('explain: the leader does not know the method → says to upgrade', async () => {
-  await post('/services/create', spec({}, 0));
-  assert.equal((await api.get(`${base}/explain`)).Summary, 'scaled to 0 replicas');
-  const getServiceExplanation = (): Promise<never> =>
-    Promise.reject(new ShoalError('unimplemented', ''));
-  api.backend.control = { ...api.backend.control, getServiceExplanation };
-  assert.match((await api.call('GET', `${base}/explain`)).text, /upgrade all managers/);
-});
-
 /** No orchestrator runs here. */
 async function pause(): Promise<void> {
   const updateStatus = UpdateStatus.create({ state: UpdateStatusUpdateState.PAUSED });
@@ -203,7 +193,7 @@ scenario('rollback: no revision is named → the last that has worked, and no ot
   assert.deepEqual((await rollback('')).json, plan);
   const outcomes = (await api.get(`${base}/history`)).map(({ Outcome }: Loose) => Outcome);
   assert.deepEqual(outcomes, ['worked', 'failed', 'failed', 'worked']);
-  assert.match((await rollback('')).json.message, /revision 3 has failed.*--to 3 web/);
+  assert.match((await rollback('')).json.message, /revision 3 has failed.*--to REVISION web/);
   const { Warnings } = (await rollback('to=3')).json;
   assert.deepEqual(Warnings, ['revision 3 has failed, and this deploys it again']);
 });

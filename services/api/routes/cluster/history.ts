@@ -27,7 +27,7 @@ import { type ApiRequest, versionParam } from '../../http/request.ts';
 import type { Handler } from '../../http/router.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { dryRunBackend } from '../dry-run/backend.ts';
-import { type Control, callOptions, olderLeader } from './control.ts';
+import { type Control, callOptions } from './control.ts';
 import { resolveService } from './resolve.ts';
 import { withRequestAuth } from './service-spec.ts';
 
@@ -44,12 +44,11 @@ function revisionNumber(text: string): number {
   throw new ShoalError('invalid_argument', `invalid revision ${JSON.stringify(text)}: ${want}`);
 }
 
-const explainOlderLeader = olderLeader('without history and explanations');
-
 async function revisionsOf({ control, request, service }: Call): Promise<ServiceRevision[]> {
-  const { revisions } = await control
-    .listServiceRevisions({ serviceId: service.id }, callOptions(request))
-    .catch(explainOlderLeader);
+  const { revisions } = await control.listServiceRevisions(
+    { serviceId: service.id },
+    callOptions(request),
+  );
   return withOutcomes(revisions);
 }
 
@@ -136,9 +135,10 @@ export async function rollback(call: Call) {
 
 /** `Summary` is like `2 of 3 tasks running`. */
 export async function explain({ control, request, service }: Call) {
-  const { summary, problems } = await control
-    .getServiceExplanation({ serviceId: service.id }, callOptions(request))
-    .catch(explainOlderLeader);
+  const { summary, problems } = await control.getServiceExplanation(
+    { serviceId: service.id },
+    callOptions(request),
+  );
   const name = service.spec?.annotations?.name ?? '';
   return { ID: service.id, Name: name, Summary: summary, Problems: problems.map(problemJson) };
 }

@@ -5,7 +5,7 @@ import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { registryAuth, registryAuthHeader } from '../registry-auth.ts';
-import { callOptions, olderLeader } from './control.ts';
+import { callOptions } from './control.ts';
 import { resolveService } from './resolve.ts';
 
 async function renew({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -17,9 +17,7 @@ async function renew({ backend }: RouteDeps, request: ApiRequest): Promise<Answe
   }
   const image = request.text('image') || (spec?.task?.container?.image ?? '');
   const query = { serviceId: id, image, registryAuth: request.header(registryAuthHeader) };
-  const { isChanged } = await control
-    .renewServiceLogin(query, callOptions(request))
-    .catch(olderLeader('that cannot renew registry logins'));
+  const { isChanged } = await control.renewServiceLogin(query, callOptions(request));
   return json({ Changed: isChanged });
 }
 

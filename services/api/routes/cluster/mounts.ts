@@ -4,7 +4,7 @@ import { Limiter } from '#lib/limiter';
 import type { InspectMountsRequest } from '#proto/gen/shoal';
 import { NodeStatusState } from '#proto/gen/swarm';
 import { hasRole } from '#proto/model/access/roles';
-import { supports } from '#proto/model/levels/nodes';
+import { runsShoald } from '#proto/model/levels/nodes';
 import { inspectedMountsMax } from '#proto/model/limits';
 import { seesVolume } from '../../access/confine/volumes.ts';
 import { nodeMountsJson } from '../../convert/node-mounts.ts';
@@ -39,7 +39,7 @@ async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const ids = new Set(body.texts('NodeIDs'));
   const nodes = (await listNodes(backend.swarm.control(), request))
     .filter(({ id, status }) => ids.has(id) && status?.state === NodeStatusState.READY)
-    .filter((node) => supports(node, 'carriedFiles'));
+    .filter(runsShoald);
   const calls = new Limiter(callsMax);
   const options = { signal: request.signal, deadlineMs: answerMsMax };
   const answers = nodes.map(async ({ id }) => {

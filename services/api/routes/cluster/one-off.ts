@@ -23,7 +23,7 @@ import { readBody } from '../body.ts';
 import { processOf } from '../container/exec.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { registryAuth, registryAuthHeader } from '../registry-auth.ts';
-import { callOptions, olderLeader } from './control.ts';
+import { callOptions } from './control.ts';
 import { runningTasks } from './inside-tasks.ts';
 import { resolveService } from './resolve.ts';
 
@@ -110,9 +110,7 @@ async function serve(
     entrypoint: body.texts('Entrypoint'),
   });
   const control = backend.swarm.control();
-  const { task: created } = await control
-    .createOneOffTask(creation, callOptions(request))
-    .catch(olderLeader('without "service run" and "service debug"'));
+  const { task: created } = await control.createOneOffTask(creation, callOptions(request));
   if (created === undefined) throw new ShoalError('internal', 'the leader has created no task');
   endWithRequest(deps, request, created.id);
   const store = backend.swarm.localStore();
@@ -160,9 +158,7 @@ async function debug(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 async function endAll({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const { id: serviceId } = await resolveService(control, request, request.param('id'));
-  const { names } = await control
-    .endOneOffTasks({ serviceId, taskId: '' }, callOptions(request))
-    .catch(olderLeader('without "service run" and "service debug"'));
+  const { names } = await control.endOneOffTasks({ serviceId, taskId: '' }, callOptions(request));
   request.audited = { tasks: names.join(',') };
   return json({ Ended: names });
 }

@@ -78,10 +78,7 @@ async function connect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const rest = responses[Symbol.asyncIterator]();
   await rest.next().catch((cause: unknown) => {
     if (!isShoalError(cause)) throw cause;
-    const reason =
-      cause.code === 'unimplemented'
-        ? 'the node needs a newer shoald'
-        : (cause.details.reason ?? cause.message);
+    const reason = cause.details.reason ?? cause.message;
     throw new ShoalError(cause.code, `cannot connect to ${name} on ${nodeName}: ${reason}`);
   });
   request.audited = { port: String(port), 'task.id': task.id, 'task.name': name };

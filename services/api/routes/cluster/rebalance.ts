@@ -6,19 +6,18 @@ import { planJson, rebalanceJson } from '../../convert/scaling.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
-import { callOptions, olderLeader } from './control.ts';
+import { callOptions } from './control.ts';
 import { resolveService } from './resolve.ts';
 
 const pattern = '/shoal/v1/services/{id}/rebalance';
 
-const explainOlderLeader = olderLeader('that cannot rebalance services');
-
 async function preview({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const { id } = await resolveService(control, request, request.param('id'));
-  const { moves, truncated } = await control
-    .getRebalancePlan({ serviceId: id }, callOptions(request))
-    .catch(explainOlderLeader);
+  const { moves, truncated } = await control.getRebalancePlan(
+    { serviceId: id },
+    callOptions(request),
+  );
   return json(planJson(moves, truncated));
 }
 
@@ -38,9 +37,7 @@ async function change(
   const control = backend.swarm.control();
   const { id } = await resolveService(control, request, request.param('id'));
   const query = { serviceId: id, parallelism, cancel };
-  const { status } = await control
-    .rebalanceService(query, callOptions(request))
-    .catch(explainOlderLeader);
+  const { status } = await control.rebalanceService(query, callOptions(request));
   return json(rebalanceJson(must(status, 'control returns the status')));
 }
 

@@ -7,7 +7,7 @@ import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { readFields, repositoryCallOptions } from '../storage/calls.ts';
-import { callOptions, needingNewLeader } from './control.ts';
+import { callOptions } from './control.ts';
 
 const steps: ReadonlyMap<string, Step> = new Map([
   ['plan', Step.PLAN],
@@ -66,7 +66,7 @@ async function advance({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
   return json(rebuildJson(status));
 }
 
-export const rebuildRoutes: Routes = needingNewLeader('that cannot rebuild a swarm', [
+export const rebuildRoutes: Routes = [
   route('GET', '/shoal/v1/cluster/rebuild', show, {
     role: 'admin',
     description: 'Returns the plan and the progress of the rebuild that has made this swarm.',
@@ -75,4 +75,4 @@ export const rebuildRoutes: Routes = needingNewLeader('that cannot rebuild a swa
     role: 'admin',
     description: 'Makes one step of that rebuild, as `shoal cluster restore` does.',
   }),
-]);
+];

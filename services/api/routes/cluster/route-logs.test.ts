@@ -9,8 +9,9 @@ import { settle } from '#lib/testing/fake-clock';
 import type { AccessLogs } from '#machine/logs/access-logs';
 import { openAccessLogs, sentLine } from '#machine/logs/testing/access-logs';
 import { AgentService } from '#proto/gen/shoal';
-import { Annotations, EdgeSupport, NodeDescription, NodeRole, ServiceSpec } from '#proto/gen/swarm';
+import { Annotations, NodeDescription, NodeRole, ServiceSpec } from '#proto/gen/swarm';
 import { stackLabel } from '#proto/model/access/roles';
+import { ownLevel } from '#proto/model/levels/table';
 import { Site, serviceOf } from '../../access/testing/site.ts';
 import type { Loose } from '../../testing/harness.ts';
 import { makeNode } from '../../testing/objects.ts';
@@ -23,7 +24,7 @@ interface LoggingNode {
   log(serviceId: string, target: string, taskId?: string): Promise<void>;
 }
 
-/** The harness's own nodes have no edge, like Docker Engines. */
+/** The harness's own nodes are Docker Engines. */
 class Swarm {
   readonly site: Site;
   readonly #t: TestContext;
@@ -38,7 +39,7 @@ class Swarm {
 
   async addSilentNode(name: string): Promise<void> {
     const node = makeNode(`${name}id`, name, NodeRole.WORKER);
-    const description = NodeDescription.create({ ...node.description, edge: EdgeSupport.create() });
+    const description = NodeDescription.create({ ...node.description, level: ownLevel });
     await this.site.api.backend.store.update((tx) => tx.create('node', { ...node, description }));
   }
 
@@ -143,7 +144,7 @@ test('route logs: two nodes and services → merged by time; tail, since and hos
   );
 });
 
-test('route logs: a node is down and one is older → the lines of the others, and warnings', async (t) => {
+test('route logs: a node is down and one fails → the lines of the others, and warnings', async (t) => {
   const swarm = new Swarm(t, await Site.start());
   const shop = await swarm.addService('shop', 'shop.test');
   await (await swarm.addNode('a')).log(shop, 'shop.test/1');

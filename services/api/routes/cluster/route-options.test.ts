@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { must } from '#lib/assert';
 import { NodeDescription, UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
+import { ownLevel } from '#proto/model/levels/table';
 import type { Labels } from '#proto/model/settings/table';
 import { named, Site, serviceOf, type Visitor } from '../../access/testing/site.ts';
 import type { FakeBackend } from '../../testing/fake-backend.ts';
@@ -15,11 +16,10 @@ let store: FakeBackend['store'];
 let admin: Visitor;
 let olga: Visitor;
 
-/** `isOlder` selects the nodes that run Shoal 0.3.0. */
-function describeNodes(isOlder: (id: string) => boolean): Promise<void> {
+function describeNodes(): Promise<void> {
   return store.update((tx) => {
     for (const node of tx.node.all()) {
-      const init = { level: isOlder(node.id) ? 3 : 4, edge: { haproxyVersion: '2.6' } };
+      const init = { level: ownLevel, edge: { haproxyVersion: '2.6' } };
       const hostname = node.id === workerId ? 'w1' : 'm1';
       tx.update('node', { ...node, description: NodeDescription.create({ hostname, ...init }) });
     }
@@ -32,7 +32,7 @@ function withSite(): void {
     ({ store } = site.api.backend);
     admin = await site.user('ada', 'admin');
     olga = await site.user('olga', 'operator', ['shop']);
-    await describeNodes(() => false);
+    await describeNodes();
   });
   afterEach(() => site.stop());
 }
@@ -171,24 +171,6 @@ describe('route options: other refusals', () => {
     await admin.ok(create, specOf('shop_id', 'id.corp.test'));
     await olga.ok(update('shop_id'), specOf('shop_id', 'id.corp.test:81,shop.test'));
     await olga.ok(create, specOf('shop_docs', 'id.corp.test/docs'));
-  });
-
-  test('a manager or serving node of 0.3.0 → nothing new; what a service has stays', async () => {
-    const limited = { limit: '9/s' };
-    await admin.ok(create, specOf('shop_web', 'a.test', limited));
-    await describeNodes((id) => id === workerId);
-    for (const added of [
-      { log: 'true' },
-      { protocol: 'https' },
-      { fallback: 'true' },
-    ] as Labels[]) {
-      const spec = specOf('shop_web', 'a.test', { ...limited, ...added });
-      await admin.refused(400, /before 0\.4\.0: upgrade w1,/, update('shop_web'), spec);
-    }
-    await admin.ok(update('shop_web'), specOf('shop_web', 'b.test', { ...limited, log: 'false' }));
-    await describeNodes((id) => id !== workerId);
-    const { text } = await admin.call(create, specOf('shop_api', 'c.test', limited));
-    assert.match(text, /cannot have the route option limit.*before 0\.4\.0/);
   });
 });
 

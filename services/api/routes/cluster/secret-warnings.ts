@@ -25,12 +25,12 @@ export function secretWarnings(
   const name = optionsOf(spec)?.usersSecret;
   const isNew = name !== undefined && name !== optionsOf(before)?.usersSecret;
   const users = isNew ? ifOwn(secretNamed(view, name))?.spec : undefined;
-  const own = { node: view.node, secret: { get: (id: string) => ifOwn(view.secret.get(id)) } };
+  const own = { secret: { get: (id: string) => ifOwn(view.secret.get(id)) } };
   try {
     return [...(users ? usersWarnings(users) : []), ...checkSecretEnv(own, spec, before)];
   } catch (error) {
     if (!isShoalError(error)) throw error;
-    // An older leader has accepted the spec without reading its secrets.
+    // The service is stored already. A rollback is not checked, and a secret may have changed.
     return [error.message];
   }
 }

@@ -40,7 +40,6 @@ import { historyRoutes } from './history.ts';
 import { ingressOf } from './ingress.ts';
 import { loginRoutes } from './login.ts';
 import { pluginWarnings } from './plugin-warnings.ts';
-import { refuseIgnoredFeatures } from './policy.ts';
 import { rebalanceRoutes } from './rebalance.ts';
 import { releaseRoutes } from './releases.ts';
 import { resolveService } from './resolve.ts';
@@ -125,7 +124,6 @@ async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = deps.backend.swarm.control();
   const read = withSwapSettings(await readServiceSpec(deps, control, request), request);
   const spec = withRequestAuth(withPlainSettings(withStoredPasswords(read)), request);
-  await refuseIgnoredFeatures(control, request, spec);
   const query = CreateServiceRequest.create({ spec, mark: parseMark(request.header(markHeader)) });
   const { service } = await control.createService(query, callOptions(request));
   const { id } = must(service, 'control returns the created service');
@@ -189,8 +187,6 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const whole = withSwapSettings(withStoredAddresses(plain, current), request, current);
   const routed = rollback === Rollback.NONE ? withRoutePorts(whole, current) : undefined;
   const sent = withStoredNotation(routed?.spec ?? whole, current);
-  const next = rollback === Rollback.NONE ? sent : current.previousSpec;
-  if (next !== undefined) await refuseIgnoredFeatures(control, request, next, current.spec);
   const query = UpdateServiceRequest.create({
     serviceId: current.id,
     serviceVersion,
@@ -209,6 +205,7 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   }
   const { service } = await control.updateService(query, callOptions(request));
   if (routed === undefined) {
+    const next = current.previousSpec;
     const lost = lostProtectionWarnings(next, current.spec);
     return json({ Warnings: warningsJson([...lost, ...(next ? overlapWarnings(next) : [])]) });
   }

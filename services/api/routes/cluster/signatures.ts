@@ -2,16 +2,14 @@
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
-import { callOptions, olderLeader } from './control.ts';
+import { callOptions } from './control.ts';
 import { resolveService } from './resolve.ts';
 
 async function check({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const name = request.text('service');
   const serviceId = name === '' ? '' : (await resolveService(control, request, name)).id;
-  const { warnings } = await control
-    .checkSignatures({ serviceId }, callOptions(request))
-    .catch(olderLeader('that does not check signatures'));
+  const { warnings } = await control.checkSignatures({ serviceId }, callOptions(request));
   return json({ Warnings: warnings });
 }
 

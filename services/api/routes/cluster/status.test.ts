@@ -129,7 +129,7 @@ describe('status', () => {
     assert.match((await run('status --without nobody')).err, /node nobody not found/);
   });
 
-  test('--without, and an outcome is unknown → exit code 1; older clients read it as a stop', async (t) => {
+  test('--without, and an outcome is unknown → exit code 1, and the outcome is a stop', async (t) => {
     const { swarm } = site.api.backend;
     const outcome = LossEffectOutcome.UNKNOWN;
     const effects = [LossEffect.create({ objectName: 'db', outcome, detail: 'has no primary' })];
@@ -141,17 +141,6 @@ describe('status', () => {
     assert.match(out, /^Without n1, something may stop\.\n +db +unknown +has no primary/);
     const json = await run('status --without any --format json');
     assert.match(json.out, /"Survives":false.*"Outcome":"stops","Unknown":true/);
-  });
-
-  test('--without under an older leader → says to upgrade', async (t) => {
-    const { swarm } = site.api.backend;
-    const refusal = new ShoalError('unimplemented', 'unknown method');
-    const control = { ...swarm.control(), getForecast: () => Promise.reject(refusal) };
-    t.mock.method(swarm, 'control', () => control);
-    assert.match(
-      (await run('status --without any')).err,
-      /lost node would cost: upgrade all managers/,
-    );
   });
 
   test('no leader → says so first, with what to do, and exit code 1 for every stack', async (t) => {

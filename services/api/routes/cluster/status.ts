@@ -8,7 +8,7 @@ import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { controlDeadlineMs } from '../../limits.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
-import { localView, olderLeader } from './control.ts';
+import { localView } from './control.ts';
 
 /** The reason says what to do. The other problems are the last that this manager has heard of. */
 function withoutLeader({ backend, user }: RouteDeps, reason: string): GetStatusResponse {
@@ -47,7 +47,7 @@ async function status(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     .catch((error: unknown) => {
       const isLeaderless = isShoalError(error, 'unavailable') || isShoalError(error, 'unknown');
       if (isLeaderless) return withoutLeader(deps, error.message);
-      return olderLeader('that keeps no list of problems')(error);
+      throw error;
     });
   const stack = request.text('stack');
   return json(statusJson(stack === '' ? whole : ofStack(whole, stack)));
@@ -57,9 +57,7 @@ async function without({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
   const [node, stack] = [request.param('node'), request.text('stack')];
   const control = backend.swarm.control();
   const options = { signal: request.signal, deadlineMs: controlDeadlineMs };
-  const { forecasts } = await control
-    .getForecast({ node: node === 'any' ? '' : node }, options)
-    .catch(olderLeader('that cannot tell what a lost node would cost'));
+  const { forecasts } = await control.getForecast({ node: node === 'any' ? '' : node }, options);
   if (stack === '') return json(forecastJson(forecasts));
   // A mistyped stack has nothing that could stop, and must not pass.
   ofStack(await control.getStatus({ onlyProblems: false }, options), stack);

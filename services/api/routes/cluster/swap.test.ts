@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { must } from '#lib/assert';
 import { NodeDescription } from '#proto/gen/swarm';
+import { ownLevel } from '#proto/model/levels/table';
 import { Harness, type Loose, type Reply } from '../../testing/harness.ts';
 import { managerId, webSpec, workerId } from '../../testing/objects.ts';
 
@@ -10,7 +11,7 @@ describe('swap settings of services', () => {
   const describeNode = (id: string, cgroupVersion: number): Promise<unknown> =>
     harness.backend.store.update((tx) => {
       const node = must(tx.node.get(id), 'the harness has the node');
-      const level = cgroupVersion === 0 ? 2 : 3;
+      const level = cgroupVersion === 0 ? 0 : ownLevel;
       const description = { ...node.description, level, cgroupVersion };
       tx.update('node', { ...node, description: NodeDescription.create(description) });
     });
@@ -56,7 +57,7 @@ describe('swap settings of services', () => {
     await describeNode(workerId, 0);
     const { Warnings }: Loose = (await create('/v1.52', both)).value;
     assert.equal(Warnings.length, 2);
-    assert.match(Warnings[0], /need a newer shoald on w1/);
+    assert.match(Warnings[0], /need a newer Docker on w1/);
     assert.match(Warnings[1], /swappiness is ignored on m1, because cgroup v2/);
   });
 });

@@ -65,7 +65,7 @@ export function swapWarnings(spec: ServiceSpec, { swarm }: Pick<Backend, 'swarm'
     ...unused,
     ...about(
       tooOld,
-      (names) => `the swap settings need a newer shoald on ${names}: upgrade to run tasks there`,
+      (names) => `the swap settings need a newer Docker on ${names}: upgrade to run tasks there`,
     ),
     ...about(
       swappinessOf(task) === undefined ? [] : withoutSwappiness,

@@ -13,7 +13,7 @@ import { type ApiRequest, versionParam } from '../../http/request.ts';
 import { readBody, requiredJson } from '../body.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { type Control, callOptions } from './control.ts';
-import { refuseOlderLeader, refuseUnknownAddress } from './policy.ts';
+import { refuseNewerSettings } from './policy.ts';
 
 function availabilityOf(body: Reader): string {
   const value = body.text('Availability').toLowerCase();
@@ -114,7 +114,6 @@ async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 
 async function policy(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = deps.backend.swarm.control();
-  await refuseOlderLeader(control, request);
   const { spec } = await clusterOf(deps, control, request);
   return json({ Allowed: allowedBy(spec?.annotations?.labels) });
 }
@@ -134,7 +133,7 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
       managerUnlockKey: request.flag('rotateManagerUnlockKey'),
     }),
   };
-  await refuseUnknownAddress(control, request, query.spec, cluster.spec);
+  await refuseNewerSettings(control, request, query.spec, cluster.spec);
   await control.updateCluster(query, callOptions(request));
   return empty();
 }

@@ -27,10 +27,10 @@ test('usage: nodes answer, are old or away → sums with gaps, and who is missin
   assert.equal((await get(`nodes/${b}`)).Capacity.CPUs, 2);
   await viewer.refused(404, /not found/, 'GET /shoal/v1/services/bank_app/usage');
 
-  answer(b, new ShoalError('unimplemented', 'no such method'));
+  answer(b, new ShoalError('unavailable', 'no answer'));
   const part = await get('services/shop_app');
   assert.deepEqual([part.CPUs.slice(0, 2), part.Missing[0].NodeID], [[1, null], b]);
-  assert.match(part.Missing[0].Reason, /upgrade it/);
+  assert.match(part.Missing[0].Reason, /no answer/);
   agents.delete(b);
   const lost = await get(`nodes/${b}`);
   assert.deepEqual([new Set(lost.CPUs), lost.Capacity], [new Set([null]), undefined]);

@@ -40,8 +40,7 @@ async function ask(
     return await backend.agentOf(node.id).readUsageHistory(query, options);
   } catch (error) {
     if (!isShoalError(error) || signal.aborted) throw error;
-    const tooOld = 'the node runs a version that keeps no history: upgrade it';
-    return { ...who, Reason: error.code === 'unimplemented' ? tooOld : error.message };
+    return { ...who, Reason: error.message };
   }
 }
 

@@ -17,7 +17,7 @@ import { type Answer, empty, json } from '../../http/answer.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
 import { readBody } from '../body.ts';
 import { asJson, type RouteDeps, type Routes, route } from '../deps.ts';
-import { callOptions, needingNewLeader, olderLeader } from './control.ts';
+import { callOptions } from './control.ts';
 
 /** `Stacks` is empty for the whole swarm. An item of `Shared` is like `network:proxy`. */
 export function specJson({ name, role, stacks, shared }: UserSpec) {
@@ -82,10 +82,7 @@ async function createRule(deps: RouteDeps, request: ApiRequest): Promise<Answer>
   const { swarm } = deps.backend;
   const body = await readBody(request);
   const spec = specOf(body.text('Name'), body);
-  await swarm
-    .control()
-    .createRule({ spec, ...ruleFields(body) }, callOptions(request))
-    .catch(olderLeader('without logins'));
+  await swarm.control().createRule({ spec, ...ruleFields(body) }, callOptions(request));
   const rule = await findUser(deps, request, spec.name);
   const Hosts = deps.reachability?.()?.hosts ?? [];
   return json({ User: rule, Hosts, NodeAddr: swarm.membership().nodeAddr }, 201);
@@ -150,7 +147,7 @@ async function whoami({ backend, user }: RouteDeps): Promise<Answer> {
   return json(specJson(user ?? UserSpec.create({ name, role: 'admin' })));
 }
 
-const routes = [
+export const userRoutes: Routes = [
   route('GET', '/shoal/v1/whoami', whoami, {
     role: 'viewer',
     description: "Returns the caller's name, role and stacks.",
@@ -192,5 +189,3 @@ const routes = [
     description: 'Removes a user, which revokes their certificates.',
   }),
 ];
-
-export const userRoutes: Routes = needingNewLeader('without users', routes);

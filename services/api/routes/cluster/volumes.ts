@@ -7,11 +7,11 @@ import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { readFields } from '../storage/calls.ts';
-import { type Control, callOptions, listNodes, olderLeader } from './control.ts';
+import { type Control, callOptions, listNodes } from './control.ts';
 
 const filterKeys = ['driver', 'name', 'node'] as const;
 
-/** The list is useful without these facts, and older leaders do not have them. */
+/** The list is useful without these facts. */
 async function readStorage(
   control: Control,
   request: ApiRequest,
@@ -24,11 +24,7 @@ async function readStorage(
   } catch (error) {
     if (!isShoalError(error)) throw error;
     const warning = `the list lacks backups and moves: ${messageOf(error)}`;
-    return {
-      backups: [],
-      operations: [],
-      warnings: error.code === 'unimplemented' ? [] : [warning],
-    };
+    return { backups: [], operations: [], warnings: [warning] };
   }
 }
 
@@ -56,8 +52,6 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   return json({ Volumes: volumes, ...(Warnings.length === 0 ? {} : { Warnings }) });
 }
 
-const explainOlderLeader = olderLeader('that cannot change which volume a replica uses');
-
 function leftJson({ replicas, names, hostname }: LeftVolumes): Answer {
   return json({ Replicas: replicas, Volumes: names, Hostname: hostname });
 }
@@ -70,7 +64,7 @@ async function use({ backend }: RouteDeps, request: ApiRequest): Promise<Answer>
     fromNode: body.text('From'),
   };
   const call = backend.swarm.control().useVolume(query, callOptions(request));
-  return leftJson(await call.catch(explainOlderLeader));
+  return leftJson(await call);
 }
 
 async function abandon({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -78,7 +72,7 @@ async function abandon({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
   const [fromNode, onlyUnwritten] = [body.text('From'), body.flag('OnlyUnwritten')];
   const query = { name: request.param('name'), fromNode, onlyUnwritten };
   const call = backend.swarm.control().abandonVolume(query, callOptions(request));
-  return leftJson(await call.catch(explainOlderLeader));
+  return leftJson(await call);
 }
 
 export const clusterVolumeRoutes: Routes = [

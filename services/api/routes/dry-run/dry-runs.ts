@@ -1,6 +1,6 @@
 /**
  * `/shoal/v1/dry-runs`: the routes of services, networks, secrets and configs on a copy of the
- * cluster. They have their own paths, which an older daemon does not know: it would ignore a
+ * cluster. They have their own paths, which a Docker Engine does not know: it would ignore a
  * parameter or a header and make the change.
  */
 import { must } from '#lib/assert';

@@ -3,15 +3,9 @@
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { nameTaken } from '#machine/network/bridge/new-network';
-import {
-  Driver,
-  IPAMConfigAddressFamily,
-  type NetworkSpec,
-  RemoveNetworkRequest,
-} from '#proto/gen/swarm';
+import { Driver, IPAMConfigAddressFamily, type NetworkSpec } from '#proto/gen/swarm';
 import { macvlanDriver, networkName, overlayDriver } from '#proto/model/network';
 import { nodeClashes, overlayClaims } from '#proto/model/node/claims';
-import { wantedPrefix } from '#proto/model/validate/network';
 import { networkWarnings } from '#proto/model/validate/warnings';
 import { type Reader, readerOf } from '../../convert/reader.ts';
 import { networkSpec } from '../../convert/spec/network-spec.ts';
@@ -55,24 +49,13 @@ export async function createNetwork(deps: RouteDeps, request: ApiRequest): Promi
   const query = { spec: wanted };
   const { network } = await control.createNetwork(query, callOptions(request));
   const created = must(network, 'control returns the created network');
-  const { id, ipam } = created;
-  // A leader before version 0.3.0 takes a subnet such as 0.0.0.0/26 for real addresses.
-  const unchosen = ipam?.configs.find((config) => wantedPrefix(config) !== undefined);
-  if (unchosen !== undefined) {
-    await control.removeNetwork(
-      RemoveNetworkRequest.create({ networkId: id }),
-      callOptions(request),
-    );
-    throw new ShoalError(
-      'unimplemented',
-      `network ${name}: the leader runs a version that cannot choose a subnet for ` +
-        `${unchosen.subnet}: upgrade all managers, or name a subnet`,
-    );
-  }
   const clashes = nodeClashes(backend.swarm.localStore().view, overlayClaims(created)).map(
     ({ node, cause }) => `node ${node.description?.hostname || node.id} ${cause}`,
   );
-  return json({ Id: id, Warning: [...networkWarnings(wanted), ...clashes].join('; ') }, 201);
+  return json(
+    { Id: created.id, Warning: [...networkWarnings(wanted), ...clashes].join('; ') },
+    201,
+  );
 }
 
 /**

@@ -3,7 +3,6 @@ import { after, before, beforeEach, describe, test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
 import {
   Annotations,
-  CreateNetworkResponse,
   Driver,
   EndpointVirtualIP,
   Network,
@@ -119,20 +118,6 @@ describe('network routes', () => {
     });
     assert.equal(odd.status, 400);
     assert.match(odd.text, /10\.9\.0\.0\/24/);
-  });
-
-  test('create: an older leader takes 0.0.0.0/26 as it is → refused, and no network stays', async (t) => {
-    const { control, store } = harness.backend;
-    t.mock.method(control, 'createNetwork', async ({ spec }: { spec: NetworkSpec }) => {
-      const network = Network.create({ id: 'n'.repeat(25), spec, ipam: spec.ipam });
-      await store.update((tx) => tx.create('network', network));
-      return CreateNetworkResponse.create({ network });
-    });
-    const body = { Name: 'any', Driver: 'overlay', IPAM: { Config: [{ Subnet: '0.0.0.0/26' }] } };
-    const { status, text } = await harness.call('POST', '/networks/create', { body });
-    assert.equal(status, 501);
-    assert.match(text, /cannot choose a subnet for 0\.0\.0\.0\/26: upgrade all managers/);
-    assert.deepEqual(store.view.network.all(), []);
   });
 
   test('create: an IPv6 subnet → IPv6 is on, unless the client turns it off', async () => {

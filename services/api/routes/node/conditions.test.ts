@@ -16,6 +16,8 @@ import {
   Service,
   ServiceSpec,
 } from '#proto/gen/swarm';
+import { describeLacks } from '#proto/model/node/conditions';
+import { missingFeature, silentTunnel } from '#proto/model/reasons/lacks';
 import { empty } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { Harness, type Loose } from '../../testing/harness.ts';
@@ -42,8 +44,8 @@ async function worker(api: Harness, client = 'curl/8'): Promise<Loose> {
 }
 
 test('nodes: a kernel without SCTP → a condition only while a service publishes such a port', async (t) => {
-  const lacks = ['Without SCTP (module sctp), containers on this node cannot serve SCTP ports'];
-  const api = await withWorker(t, { lacks });
+  const { lacks, lackCodes } = describeLacks([missingFeature('no-sctp', 'no module')]);
+  const api = await withWorker(t, { lacks, lackCodes });
   assert.equal((await worker(api)).Status.Conditions, undefined);
   const ports = [PortConfig.create({ protocol: PortConfigProtocol.SCTP })];
   const annotations = Annotations.create({ name: 'signal' });
@@ -57,8 +59,8 @@ test('nodes: a kernel without SCTP → a condition only while a service publishe
 });
 
 test('nodes: another node is silent → a condition only while that node is ready', async (t) => {
-  const lacks = ['Containers here do not reach those of node w2: nothing answers from 192.0.2.2'];
-  const api = await withWorker(t, { lacks });
+  const silence = silentTunnel({ nodeId: 'w2', hostname: 'w2', address: '192.0.2.2' }, 4789);
+  const api = await withWorker(t, describeLacks([silence]));
   const { store } = api.backend;
   const summaries = async (): Promise<unknown> =>
     (await api.get(`/nodes/${workerId}`)).Status.Conditions?.map(({ Summary }: Loose) => Summary);

@@ -112,7 +112,7 @@ function unconfirmed(name: string, node: string, digest: string, failure: unknow
   );
 }
 
-/** Undefined also if the leader is too old to know, or does not answer. */
+/** Undefined also if the leader does not answer. */
 async function locate(
   { backend, log }: RouteDeps,
   { signal }: ApiRequest,

@@ -130,13 +130,13 @@ async function restore(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   });
 }
 
-function olderNode(verb: string, command: string, name: string, node: Node) {
+function olderNode(name: string, node: Node) {
   return (error: unknown): never => {
     if (!isShoalError(error, 'unimplemented')) throw error;
     throw new ShoalError(
       'failed_precondition',
-      `cannot ${verb} volume ${name}: node ${hostnameOf(node)} or the leader runs an older ` +
-        `version. Upgrade it, or run "shoal volume ${command}" on that node`,
+      `cannot inspect volume ${name}: node ${hostnameOf(node)} or the leader runs an older ` +
+        `version. Upgrade it, or run "shoal volume inspect" on that node`,
     );
   };
 }
@@ -152,7 +152,7 @@ async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const answer = await backend
     .agentOf(node.id)
     .inspectVolume({ name }, { signal: request.signal, deadlineMs: controlDeadlineMs })
-    .catch(olderNode('inspect', 'inspect', name, node));
+    .catch(olderNode(name, node));
   if (answer.json === '') throw missing;
   const volume: VolumeJson = JSON.parse(answer.json);
   const hidden = { Options: null, ...(volume.Driver !== 'local' && { Status: undefined }) };
@@ -168,8 +168,7 @@ async function remove(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   else {
     await deps.backend
       .agentOf(node.id)
-      .removeVolume(createRemoveNodeVolumeRequest(wanted), { signal })
-      .catch(olderNode('remove', 'rm', wanted.name, node));
+      .removeVolume(createRemoveNodeVolumeRequest(wanted), { signal });
   }
   return empty(204);
 }

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ShoalError } from '#lib/errors';
 import { LocalLink } from '#lib/rpc/testing/local-link';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { AgentService } from '#proto/gen/shoal';
@@ -22,9 +21,6 @@ test('volume removal: of another node → only that copy goes, by the rules of i
       [manager, worker].map(async (it) => (await it.call('GET', '/volumes/spare')).status),
     );
 
-  const older = { removeVolume: () => Promise.reject(new ShoalError('unimplemented', 'unknown')) };
-  manager.backend.agents.set(workerId, link.client(AgentService, older));
-  assert.match((await remove('node=w1')).text, /node w1 or the leader runs an older version/);
   const makeRoom = t.mock.fn(async (): Promise<void> => undefined);
   const calls = removalCalls(() => worker.backend, { makeRoom });
   manager.backend.agents.set(workerId, link.client(AgentService, calls));

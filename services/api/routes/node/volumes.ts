@@ -215,10 +215,9 @@ async function keptForReplicas(
     return { names: new Set(needed), reason: 'a service needs it' };
   } catch (error) {
     if (!isShoalError(error) || signal.aborted) throw error;
-    const why = error.code === 'unimplemented' ? 'upgrade the managers' : error.message;
     return {
       names: new Set(named),
-      reason: `the leader has not said whether a service needs it (${why})`,
+      reason: `the leader has not said whether a service needs it (${error.message})`,
     };
   }
 }

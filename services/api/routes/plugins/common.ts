@@ -66,7 +66,7 @@ export function policyCheck({ backend }: RouteDeps): PolicyCheck {
       throw new ShoalError(
         'unavailable',
         `plugin ${name} needs ${needed.join(', ')}, and this node does not know whether the ` +
-          "swarm's policy allows that: it needs a leader of version 0.3.0 or later",
+          "swarm's policy allows that: it has not reached a leader yet",
       );
     }
     const objection = policyObjection(needed, allowed);

@@ -4,12 +4,10 @@ import { type FollowedStack, GitSpec, GitStatus } from '#proto/gen/swarm';
 import { rfc3339 } from '#proto/model/time';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { callOptions, olderLeader } from '../cluster/control.ts';
+import { callOptions } from '../cluster/control.ts';
 import { registrySecretWarnings } from '../cluster/secret-warnings.ts';
 import { asJson, type RouteDeps, type Routes, route } from '../deps.ts';
 import { readFields } from '../storage/calls.ts';
-
-const explainOlderLeader = olderLeader('that cannot follow repositories');
 
 /** By the number of `GitStatus.State`. */
 const states = [
@@ -74,9 +72,7 @@ export async function list({ backend }: RouteDeps, request: ApiRequest) {
     checkManagers: request.flag('managers'),
     withoutOutput: request.flag('brief'),
   };
-  const { stacks, lacks } = await control
-    .listFollowedStacks(query, callOptions(request))
-    .catch(explainOlderLeader);
+  const { stacks, lacks } = await control.listFollowedStacks(query, callOptions(request));
   return {
     Stacks: stacks.map(followedJson),
     Lacks: lacks.map(({ hostname, programs, isSilent, packageManager }) => ({
@@ -110,7 +106,7 @@ async function follow(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     imageWait: body.text('ImageWait'),
   };
   const query = { stack: request.param('name'), spec, principal: user?.principal };
-  await control.followStack(query, callOptions(request)).catch(explainOlderLeader);
+  await control.followStack(query, callOptions(request));
   const Warnings = registrySecretWarnings(deps, spec.registrySecret);
   return Warnings.length > 0 ? json({ Warnings }, 202) : empty(202);
 }
@@ -119,14 +115,14 @@ async function sync({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   const control = backend.swarm.control();
   const body = await readFields(request, ['Accept']);
   const query = { stack: request.param('name'), accept: body.text('Accept') };
-  await control.syncStack(query, callOptions(request)).catch(explainOlderLeader);
+  await control.syncStack(query, callOptions(request));
   return empty(202);
 }
 
 async function unfollow({ backend, confinement }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const query = { stack: request.param('name'), byAdmin: confinement === undefined };
-  await control.unfollowStack(query, callOptions(request)).catch(explainOlderLeader);
+  await control.unfollowStack(query, callOptions(request));
   return empty(204);
 }
 

@@ -4,7 +4,7 @@ import { deploymentJson, deploymentPhaseOf, deploymentStateOf } from '../../conv
 import { textMap } from '../../convert/values.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { callOptions, needingNewLeader } from '../cluster/control.ts';
+import { callOptions } from '../cluster/control.ts';
 import { asJson, type RouteDeps, type Routes, route } from '../deps.ts';
 import { readFields } from '../storage/calls.ts';
 
@@ -75,32 +75,29 @@ export async function cancel({ backend }: RouteDeps, request: ApiRequest) {
 
 const recordsPath = '/shoal/v1/stacks/{name}/records';
 
-export const recordRoutes: Routes = needingNewLeader(
-  'that can neither log nor cancel deployments',
-  [
-    route('POST', recordsPath, open, {
-      role: 'operator',
-      description:
-        'Opens the record of a deployment that has changed nothing yet, and returns its `ID`.',
-    }),
-    route('POST', `${recordsPath}/{record}`, update, {
-      role: 'operator',
-      description: "Sets the `Phase` or `State` of the caller's open record, and renews its lease.",
-    }),
-    route('POST', `${recordsPath}/{record}/log`, asJson(append), {
-      role: 'operator',
-      description:
-        "Adds `Text` to the log of the caller's deployment. After a lost answer, send it again with the last `Offset` as `repeatsAfter`, so that it is not added twice.",
-    }),
-    route('GET', `${recordsPath}/{record}/log`, asJson(log), {
-      role: 'viewer',
-      description:
-        'Returns the log of a deployment. While it is `Growing`, send its `Offset` as `offset` to get more.',
-    }),
-    route('POST', '/shoal/v1/stacks/{name}/cancel', asJson(cancel), {
-      role: 'operator',
-      description:
-        'Cancels the deployments of a stack that are under way, or only the one with this `id`.',
-    }),
-  ],
-);
+export const recordRoutes: Routes = [
+  route('POST', recordsPath, open, {
+    role: 'operator',
+    description:
+      'Opens the record of a deployment that has changed nothing yet, and returns its `ID`.',
+  }),
+  route('POST', `${recordsPath}/{record}`, update, {
+    role: 'operator',
+    description: "Sets the `Phase` or `State` of the caller's open record, and renews its lease.",
+  }),
+  route('POST', `${recordsPath}/{record}/log`, asJson(append), {
+    role: 'operator',
+    description:
+      "Adds `Text` to the log of the caller's deployment. After a lost answer, send it again with the last `Offset` as `repeatsAfter`, so that it is not added twice.",
+  }),
+  route('GET', `${recordsPath}/{record}/log`, asJson(log), {
+    role: 'viewer',
+    description:
+      'Returns the log of a deployment. While it is `Growing`, send its `Offset` as `offset` to get more.',
+  }),
+  route('POST', '/shoal/v1/stacks/{name}/cancel', asJson(cancel), {
+    role: 'operator',
+    description:
+      'Cancels the deployments of a stack that are under way, or only the one with this `id`.',
+  }),
+];

@@ -9,7 +9,7 @@ import type { Reader } from '../../convert/reader.ts';
 import { backupJson, backupStatusJson, operationJson } from '../../convert/storage.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { callOptions, listNodes, olderLeader } from '../cluster/control.ts';
+import { callOptions, listNodes } from '../cluster/control.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { readFields, repositoryCallOptions } from './calls.ts';
 
@@ -97,9 +97,7 @@ async function restore(
   });
   const options = repositoryCallOptions(request);
   const begun = await (isCopy
-    ? control
-        .restoreBackupCopy(query, options)
-        .catch(olderLeader('that cannot restore into a new volume'))
+    ? control.restoreBackupCopy(query, options)
     : control.restoreBackup(query, options));
   return json(operationJson(begun), query.isDryRun ? 200 : 201);
 }

@@ -15,7 +15,7 @@ import { settings } from '#proto/model/settings/table';
 import { drainJson, operationJson } from '../../convert/storage.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Control, callOptions, olderLeaderError } from '../cluster/control.ts';
+import { type Control, callOptions } from '../cluster/control.ts';
 import { resolveNode } from '../cluster/resolve.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { readFields } from './calls.ts';
@@ -117,18 +117,12 @@ async function startDrain(
   volumes: Volumes,
 ): Promise<Answer> {
   const control = backend.swarm.control();
-  // An older leader would stop the tasks and leave their volumes. It does not know this call.
-  await control.listVolumeOperations({}, callOptions(request));
   for (let attempt = 1; ; attempt++) {
     const node = await resolveNode(control, request, request.param('id'));
     try {
       if (!isDraining(node, volumes)) await markDrained(control, request, node, volumes);
     } catch (error) {
       if (isShoalError(error, 'aborted') && attempt < drainAttemptsMax) continue;
-      // Version 0.3.0 does not know this value of the label.
-      if (volumes === 'keep' && isShoalError(error, 'invalid_argument')) {
-        throw olderLeaderError('whose drains cannot keep volumes', error);
-      }
       throw error;
     }
     return drainAnswer(control, request, node);
@@ -167,7 +161,6 @@ export const operationRoutes: Routes = [
     role: 'admin',
     description: 'Drains a node and moves its volumes.',
   }),
-  // An older daemon would ignore a parameter, and move the volumes.
   route('POST', '/shoal/v1/nodes/{id}/drain/keep-volumes', drainRoute('keep'), {
     role: 'admin',
     description: 'Drains a node, except for its volumes and the tasks that use them.',

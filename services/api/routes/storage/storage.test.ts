@@ -142,17 +142,6 @@ describe('backups and moves in the API', () => {
     );
   });
 
-  test('an older leader → volumes are still listed, and no node is drained', async () => {
-    const unknown = (): Promise<never> => Promise.reject(new ShoalError('unimplemented', 'no'));
-    await withLeader({ getBackupStatus: unknown, listVolumeOperations: unknown }, async () => {
-      const { Volumes, Warnings } = await site.api.get('/shoal/v1/volumes');
-      assert.deepEqual([Volumes.length, Warnings], [2, undefined]);
-      const { text } = await site.api.call('POST', `/shoal/v1/nodes/${workerId}/drain`);
-      assert.match(text, /upgrade all managers/);
-    });
-    assert.equal((await site.api.get(`/nodes/${workerId}`)).Spec.Availability, 'active');
-  });
-
   test('drain: a node that is not drained → only a preview answers', async () => {
     const route = `/shoal/v1/nodes/${workerId}/drain`;
     assert.match((await site.api.call('GET', route)).text, /is not being drained/);
@@ -183,17 +172,6 @@ describe('backups and moves in the API', () => {
       schedule: '',
       checkSchedule: '',
     });
-  });
-
-  test('restore into a new volume: an older leader → refused, and nothing is restored', async () => {
-    const restoreBackupCopy = (): Promise<never> =>
-      Promise.reject(new ShoalError('unimplemented', 'no'));
-    await withLeader({ restoreBackupCopy }, async () => {
-      const body = { NewName: 'test' };
-      const { text } = await site.api.call('POST', '/shoal/v1/volumes/db/restore', { body });
-      assert.match(text, /cannot restore into a new volume: upgrade all managers/);
-    });
-    assert.equal(sent.length, 0);
   });
 
   test('restore: a misspelled field or a bad time → refused before the leader sees it', async () => {

@@ -8,7 +8,7 @@ import type { Reader } from '../../convert/reader.ts';
 import { targetJson } from '../../convert/storage.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { callOptions, olderLeader } from '../cluster/control.ts';
+import { callOptions } from '../cluster/control.ts';
 import { asJson, type RouteDeps, type Routes, route } from '../deps.ts';
 import { readFields, repositoryCallOptions } from './calls.ts';
 
@@ -86,8 +86,7 @@ async function check(
   });
   const { target } = await backend.swarm
     .control()
-    .checkBackupTarget({ name: request.param('name'), check: wanted }, callOptions(request))
-    .catch(olderLeader('that cannot check backup targets'));
+    .checkBackupTarget({ name: request.param('name'), check: wanted }, callOptions(request));
   return json(targetJson({ target, warning: '' }), 202);
 }
 

@@ -20,7 +20,7 @@ import { type Answer, empty, json } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
 import { requiredJson } from '../body.ts';
-import { callOptions, needingNewLeader } from '../cluster/control.ts';
+import { callOptions } from '../cluster/control.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { decodeState, firstPart, partsOf } from './parts.ts';
 
@@ -154,7 +154,7 @@ async function compare({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
   return send(partsOf(state, new Set()), (part) => control.compareTakeover(part, options));
 }
 
-const routes = [
+export const takeoverRecordRoutes: Routes = [
   route('GET', '/shoal/v1/takeover', read, {
     role: 'admin',
     description: 'Returns the records of the takeover of a Docker Swarm, and the held services.',
@@ -181,5 +181,3 @@ const routes = [
     description: "Compares secrets, configs, networks and nodes with those of Docker's state.",
   }),
 ];
-
-export const takeoverRecordRoutes: Routes = needingNewLeader('without the takeover', routes);

@@ -73,7 +73,7 @@ describe('shoal build with named contexts and ssh', () => {
     assert.equal((await harness.call('POST', '/shoal/v1/build/contexts/a')).status, 404);
   });
 
-  test('bad flags, or an older daemon → an error that says what to do', async () => {
+  test('bad flags, or a Docker Engine → an error that says what to do', async () => {
     const answers = {
       'POST /shoal/v1/build': { status: 404, body: { message: 'page not found' } },
     };
@@ -82,7 +82,7 @@ describe('shoal build with named contexts and ssh', () => {
       [`--build-context=lib=${directory}/none`, /none is not a directory/],
       ['--ssh=default', /SSH_AUTH_SOCK is not set/],
       [`--ssh=key=${directory}/Dockerfile`, /with ssh-add/],
-      ['--no-cache-filter=a', /daemon is too old/],
+      ['--no-cache-filter=a', /is not Shoal/],
     ] as const;
     for (const [flag, message] of cases) {
       assert.match((await shoal(['build', flag, directory], { answers })).err, message);

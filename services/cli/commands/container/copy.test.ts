@@ -45,7 +45,7 @@ test('cp --keep-newer: a daemon that would ignore it → nothing is sent', async
   const words = ['cp', '--keep-newer', import.meta.filename, 'web:/srv'];
   const { code, err, seen } = await shoal(words, { answers });
   assert.equal(code, 1);
-  assert.match(err, /too old for --keep-newer/);
+  assert.match(err, /--keep-newer needs a daemon of Shoal/);
   assert.doesNotMatch(JSON.stringify(seen), /PUT/);
 });
 

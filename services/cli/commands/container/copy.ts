@@ -85,7 +85,7 @@ class RemoteFiles {
     { archive: isArchive, keepNewer }: CopyFlags,
   ): Promise<void> {
     if (keepNewer === true && (await this.stat(directory))?.canKeepNewer === false) {
-      throw new Error("the daemon or the container's node is too old for --keep-newer: upgrade it");
+      throw new Error('--keep-newer needs a daemon of Shoal');
     }
     const copyUIDGID = isArchive === true ? 'true' : undefined;
     const query = { path: directory, noOverwriteDirNonDir: 'true', copyUIDGID, keepNewer };

@@ -13,11 +13,11 @@ describe('shoal dashboard', () => {
     assert.match(err, /--port "65536": want a number from 0 to 65535/);
   });
 
-  it('an older daemon → says to upgrade it', async () => {
+  it('a Docker Engine → says to choose a manager of Shoal', async () => {
     const { err } = await shoal(['dashboard'], {
       answers: { [overview]: { status: 404, body: {} } },
     });
-    assert.match(err, /has no dashboard: upgrade its shoald/);
+    assert.match(err, /has no dashboard: choose a manager of Shoal/);
   });
 
   it('a port in use → says so, and prints no link', async (t) => {

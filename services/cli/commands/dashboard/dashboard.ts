@@ -25,10 +25,9 @@ async function checkDaemon(client: Client): Promise<void> {
     (await client.open('GET', '/shoal/v1/overview')).destroy();
   } catch (cause) {
     if (!hasStatus(cause, 404)) throw cause;
-    throw new Error(
-      `${client.host} has no dashboard: upgrade its shoald, or choose another manager with -H`,
-      { cause },
-    );
+    throw new Error(`${client.host} has no dashboard: choose a manager of Shoal with -H`, {
+      cause,
+    });
   }
   (await client.open('GET', pagePath)).resume();
 }

@@ -64,9 +64,9 @@ describe('shoal events', () => {
     assert.match(run.seen[0]?.request ?? '', /after=oldest&audit=1/);
   });
 
-  test('--audit: an older daemon → an error instead of other events', async () => {
+  test('--audit: a Docker Engine → an error instead of other events', async () => {
     const run = await events([{ body: event('2') }], '--audit');
     assert.deepEqual([run.code, run.out], [1, '']);
-    assert.match(run.err, /too old/);
+    assert.match(run.err, /need a daemon of Shoal/);
   });
 });

@@ -9,7 +9,7 @@ type Query = Readonly<Record<string, string | undefined>>;
 type FollowDeps = Pick<Context, 'client' | 'note' | 'nowMs' | 'sleep'>;
 
 interface Progress {
-  /** Undefined on a worker and with an older daemon: their streams cannot be resumed. */
+  /** Undefined on a worker and with a Docker Engine: their streams cannot be resumed. */
   cursor: string | undefined;
   isComplete: boolean;
 }
@@ -29,12 +29,12 @@ async function* eventsOf(answer: IncomingMessage, progress: Progress): AsyncGene
   }
 }
 
-/** An older daemon ignores parameters that it does not know, and would send the wrong events. */
+/** A Docker Engine ignores parameters that it does not know, and would send the wrong events. */
 function cursorOf(answer: IncomingMessage, { after, audit, nodes }: Query): string | undefined {
   const cursor = answer.headers['shoal-cursor']?.toString();
   if (cursor !== undefined || (after ?? audit ?? nodes) === undefined) return cursor;
   answer.destroy();
-  throw new Error('this daemon is too old for --after, --audit and --node: upgrade it');
+  throw new Error('--after, --audit and --node need a daemon of Shoal');
 }
 
 /** Yields the JSON of each event. Events of the cluster come exactly once. */

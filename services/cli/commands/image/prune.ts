@@ -3,7 +3,7 @@
 import { counted, humanSize } from '#lib/text/human';
 import { warningText } from '#lib/text/warning';
 import type { Finding } from '#proto/model/findings/finding';
-import type { InfoJson, RemovedJson } from '#services/api-types/node';
+import type { RemovedJson } from '#services/api-types/node';
 import { filtersParameter, unlessRefused } from '#services/client/api';
 import { confirms } from '#services/terminal/ask';
 import { requireConsent } from '#services/terminal/consent';
@@ -103,19 +103,6 @@ export function pruneSystem(context: Context, flags: PruneFlags): Promise<void> 
   );
 }
 
-/** A daemon before 0.4.0 would also remove the volumes that stopped replicas need. */
-async function mayPruneNamed(context: Context): Promise<boolean> {
-  const { ServerVersion, Swarm } = await context.client().get<InfoJson>('/info');
-  if (!/^0\.[1-3]\./.test(ServerVersion) || Swarm.LocalNodeState === 'inactive') return true;
-  context.note(
-    warningText(
-      `named volumes stay, because Shoal ${ServerVersion} does not know whether a service ` +
-        'needs them (upgrade this node); "volume rm" removes them',
-    ),
-  );
-  return false;
-}
-
 const agreedPrunePath = '/shoal/v1/volume-prune';
 
 function lossesOf({ Names, Anonymous }: VolumePruneJson): Finding[] {
@@ -132,7 +119,7 @@ function lossesOf({ Names, Anonymous }: VolumePruneJson): Finding[] {
 
 /** Named volumes are listed before the question, and no other named volume is removed. */
 export async function pruneVolumes(context: Context, flags: PruneFlags): Promise<void> {
-  const all = flags.all === true && (await mayPruneNamed(context));
+  const all = flags.all === true;
   const filter = all ? [...flags.filter, 'all=true'] : flags.filter;
   const force = flags.force === true || flags.yes === true;
   const what = `${all ? 'local' : 'anonymous local'} volumes that no container uses`;

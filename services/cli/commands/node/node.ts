@@ -14,7 +14,6 @@ import { markedVersion, newestVersion, versionOf } from '#services/service-spec/
 import { requireConsent } from '#services/terminal/consent';
 import { leftFiles } from '#services/workflows/drain/left-files';
 import { saveSpec } from '#services/workflows/drain/save-spec';
-import { healthLabelWarning } from '#services/workflows/upkeep/plan';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type FilterFlags, printList } from '../../output/list.ts';
@@ -111,8 +110,6 @@ async function update(context: Context, name: string, flags: UpdateFlags): Promi
   ]);
   const change = (): Promise<void> => saveSpec(context.client(), node, spec);
   await (drains ? warnOfWaits(context, node, change) : change());
-  const warning = healthLabelWarning({ ...node, Spec: spec });
-  if (warning !== undefined) context.note(warningText(warning));
   context.print(`${name}\n`);
 }
 

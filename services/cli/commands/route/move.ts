@@ -1,19 +1,11 @@
 /** `shoal route move`: gives a route to another service without a failed request. */
 import type { RouteMoveJson } from '#services/api-types/edge';
-import { isUnknownPath } from '#services/client/api';
 import { awaitProtections } from '#services/deploy/routes/protections';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 
 interface MoveFlags {
   readonly force?: boolean;
-}
-
-function explainUnknownPath(error: unknown): never {
-  if (!isUnknownPath(error)) throw error;
-  throw new Error('this daemon cannot move routes: it needs Shoal 0.4.0 or newer', {
-    cause: error,
-  });
 }
 
 async function move(context: Context, route: string, to: string, flags: MoveFlags): Promise<void> {
@@ -24,8 +16,7 @@ async function move(context: Context, route: string, to: string, flags: MoveFlag
   const body = { Route: route, Service: service, Port: Number(port), Force: flags.force === true };
   const { ServiceName, Port, Moved, CopiedLabels, Warnings } = await context
     .client()
-    .post<RouteMoveJson>('/shoal/v1/routes/move', { body })
-    .catch(explainUnknownPath);
+    .post<RouteMoveJson>('/shoal/v1/routes/move', { body });
   for (const { Route, From } of Moved) {
     context.print(`${Route} moved from ${From} to ${ServiceName}:${Port}\n`);
   }

@@ -98,16 +98,14 @@ describe('route ls', () => {
     const missing = (message: string): Answers => ({
       'GET /shoal/v1/routes/ca': { status: 404, body: { message } },
     });
-    assert.match((await run('route ca', missing('page not found'))).err, /need Shoal 0\.3\.0/);
+    assert.match((await run('route ca', missing('page not found'))).err, /is not Shoal/);
     assert.match((await run('route ca', missing('no route yet'))).err, /no route yet/);
   });
 
-  test('ca --renew → prints the new root; an older daemon is named', async () => {
+  test('ca --renew → prints the new root', async () => {
     const request = 'POST /shoal/v1/routes/ca/renew';
     const { out } = await run('route ca --renew', { [request]: { body: { Certificate: 'PEM' } } });
     assert.equal(out, 'PEM\n');
-    const older = { [request]: { status: 404, body: { message: 'page not found' } } };
-    assert.match((await run('route ca --renew', older)).err, /Shoal 0\.6\.0/);
   });
 });
 
@@ -147,7 +145,9 @@ describe('flags of routes and releases', () => {
   });
 
   test('--route behind a fallback → says that it waits, and names no address', async () => {
-    const Routes = [{ ...shop, Error: 'waits behind the fallback: it has no ready task' }];
+    const Routes = [
+      { ...shop, Error: 'waits behind the fallback: it has no ready task', Waiting: true },
+    ];
     const { err } = await run('service create -d --no-resolve-image --route a.test app', {
       'GET /shoal/v1/routes': { body: { Routes, Nodes } },
       'POST /services/create': { body: { ID: 'id1' } },

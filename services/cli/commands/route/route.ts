@@ -5,7 +5,7 @@ import { ellipsis } from '#lib/text/human';
 import { humanDuration } from '#lib/text/human-duration';
 import { visible } from '#lib/text/visible';
 import type { RouteAuthorityJson, RouteJson, RoutesJson } from '#services/api-types/edge';
-import { filtersParameter, isUnknownPath } from '#services/client/api';
+import { filtersParameter } from '#services/client/api';
 import {
   issuerText,
   nodeProblems,
@@ -87,23 +87,10 @@ function cutErrors(routes: readonly RouteJson[]): string[] {
   });
 }
 
-/** Docker Engines and older daemons do not know the path. */
-function explainUnknownPath(error: unknown): never {
-  if (!isUnknownPath(error)) throw error;
-  throw new Error('this daemon has no routes: they need Shoal 0.3.0 or newer', { cause: error });
-}
-
-function explainNoRenewal(error: unknown): never {
-  if (!isUnknownPath(error)) throw error;
-  const message = 'this daemon cannot renew the root certificate: it needs Shoal 0.6.0 or newer';
-  throw new Error(message, { cause: error });
-}
-
 async function list(context: Context, flags: FilterFlags): Promise<void> {
   const { Routes, Nodes } = await context
     .client()
-    .get<RoutesJson>('/shoal/v1/routes', { filters: filtersParameter(flags.filter) })
-    .catch(explainUnknownPath);
+    .get<RoutesJson>('/shoal/v1/routes', { filters: filtersParameter(flags.filter) });
   const hasOptions = Routes.some((route) => optionsText(route) !== '');
   const columns = columnsAt(context.nowMs(), flags.trunc === true, hasOptions);
   printList(context, Routes, columns, ({ Host, Path }) => Host + Path, flags);
@@ -118,8 +105,8 @@ async function list(context: Context, flags: FilterFlags): Promise<void> {
 async function printAuthority(context: Context, flags: { readonly renew?: true }): Promise<void> {
   const client = context.client();
   const { Certificate } = flags.renew
-    ? await client.post<RouteAuthorityJson>('/shoal/v1/routes/ca/renew').catch(explainNoRenewal)
-    : await client.get<RouteAuthorityJson>('/shoal/v1/routes/ca').catch(explainUnknownPath);
+    ? await client.post<RouteAuthorityJson>('/shoal/v1/routes/ca/renew')
+    : await client.get<RouteAuthorityJson>('/shoal/v1/routes/ca');
   context.print(`${Certificate.trimEnd()}\n`);
 }
 

@@ -4,6 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { NodeDescription } from '#proto/gen/swarm';
+import { ownLevel } from '#proto/model/levels/table';
 import { Harness } from '#services/api/testing/harness';
 import { shoal } from '../../testing/shoal.ts';
 
@@ -19,9 +20,9 @@ async function run(line: string, input = ''): Promise<string> {
   return `${code} ${err}`.trim();
 }
 
-function setLevel(level: number): Promise<void> {
+function describeNodes(): Promise<void> {
   const edge = { haproxyVersion: '2.6' };
-  const description = NodeDescription.create({ level, edge });
+  const description = NodeDescription.create({ level: ownLevel, edge });
   return harness.backend.store.update((tx) => {
     for (const node of tx.node.all()) tx.update('node', { ...node, description });
   });
@@ -36,7 +37,7 @@ async function stackWith(data: string, web: object): Promise<string> {
 function withHarness(): void {
   beforeEach(async () => {
     harness = await Harness.start();
-    await setLevel(5);
+    await describeNodes();
   });
   afterEach(() => harness.stop());
 }
@@ -57,14 +58,6 @@ describe('secrets as variables', () => {
 
   test('a template → left to the node', async () => {
     await run('secret create --template-driver golang s -', '{{secret "other"}}');
-    assert.equal(await run(`${create} --secret-env s a`), '0');
-  });
-
-  test('export → refused only while a node cannot read it', async () => {
-    await run('secret create s -', 'export A=hidden');
-    await setLevel(4);
-    assert.match(await run(`${create} --secret-env s a`), /^1 .*line 1: nodes of Shoal 0\.4/);
-    await setLevel(5);
     assert.equal(await run(`${create} --secret-env s a`), '0');
   });
 

@@ -65,7 +65,7 @@ describe('shoal service: host access', () => {
     const older = { 'GET /shoal/v1/policy': { status: 404, body: { message: 'page not found' } } };
     for (const line of ['service create --privileged a', 'swarm update --allow privileged']) {
       const { err, seen } = await run(line, older);
-      assert.match(err, /upgrade all managers/);
+      assert.match(err, /do not run Shoal/);
       assert.ok(seen.every(({ request }) => request.startsWith('GET')));
     }
   });

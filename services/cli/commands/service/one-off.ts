@@ -157,7 +157,6 @@ function addFlags(command: ShoalCommand): ShoalCommand {
     .option('--entrypoint <command>', 'Run this program in place of the entrypoint')
     .listOption('-e, --env <list>', 'Set a variable in the environment (NAME=VALUE)')
     .listOption('--env-file <list>', 'Set the variables in this file, one NAME=VALUE on each line')
-    .addOption(new Option('-i, --interactive', 'The command always reads from STDIN').hideHelp())
     .option('-t, --tty', 'Give the command a terminal; the default if you are at one')
     .option('-T, --no-tty', 'Give the command no terminal')
     .option('-u, --user <string>', 'Run as this user (USER[:GROUP], names or numbers)')

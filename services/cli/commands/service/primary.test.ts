@@ -1,7 +1,7 @@
 /** The flags of primary checks and ready checks, through the real API and the control handlers. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { Node, NodeDescription, NodeRole } from '#proto/gen/swarm';
+import { NodeDescription } from '#proto/gen/swarm';
 import { ownLevel } from '#proto/model/levels/table';
 import { Harness } from '#services/api/testing/harness';
 import { shoal } from '../../testing/shoal.ts';
@@ -9,7 +9,6 @@ import { shoal } from '../../testing/shoal.ts';
 let api: Harness;
 const create = 'service create -d --no-resolve-image --primary-http :8008/primary';
 const update = 'service update -d --no-resolve-image';
-const older = { hostname: 'old', level: 4 };
 
 async function run(line: string, wanted = 0): Promise<string> {
   const { code, out, err } = await shoal(line.split(' '), { socket: api.socketPath });
@@ -21,7 +20,7 @@ describe('primary checks', () => {
   before(async () => {
     api = await Harness.start();
     await api.backend.store.update((tx) => {
-      const description = NodeDescription.create({ ...older, level: ownLevel });
+      const description = NodeDescription.create({ level: ownLevel });
       for (const node of tx.node.all()) tx.update('node', { ...node, description });
     });
     await run(`${create} --name db nginx`);
@@ -60,18 +59,5 @@ describe('primary checks', () => {
     ] as const)
       assert.match(await run(`${update} ${flags} db`, 1), reason);
     assert.match(await run(`${create} --mode replicated-job nginx`, 1), /a job has no primary/);
-  });
-
-  test('a worker or a manager of 0.4.0 → only a new check is refused', async () => {
-    const description = NodeDescription.create(older);
-    for (const [role, advice] of [
-      [NodeRole.WORKER, /upgrade or remove old/],
-      [NodeRole.MANAGER, /upgrade or demote old/],
-    ] as const) {
-      const node = Node.create({ id: `old${role}`, role, description });
-      await api.backend.store.update((tx) => tx.create('node', node));
-      assert.match(await run(`${create} nginx`, 1), advice);
-    }
-    await run(`${update} --replicas 2 db`);
   });
 });

@@ -1,8 +1,8 @@
 /** `--secret-env` and `--health-http`, through the real API and the control handlers. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { Node, NodeDescription, NodeRole } from '#proto/gen/swarm';
-import { refuseUnfitManager } from '#proto/model/levels/managers';
+import { NodeDescription } from '#proto/gen/swarm';
+import { ownLevel } from '#proto/model/levels/table';
 import { Harness } from '#services/api/testing/harness';
 import type { ContainerSpecJson } from '#services/api-types/specs';
 import { shoal } from '../../testing/shoal.ts';
@@ -30,16 +30,12 @@ describe('secrets as variables, and HTTP health checks', () => {
   before(async () => {
     api = await Harness.start();
     await api.backend.store.update((tx) => {
-      const description = NodeDescription.create({ level: 4 });
+      const description = NodeDescription.create({ level: ownLevel });
       for (const node of tx.node.all()) tx.update('node', { ...node, description });
     });
     for (const name of ['one', 'two']) await run(`secret create ${name} -`);
   });
   after(() => api.stop());
-
-  test('a check with a host while a manager runs 0.4.0 → refused', async () => {
-    assert.match(await run(`${create} --health-http a.test:80 nginx`, 1), /before 0\.5\.0/);
-  });
 
   test('variables are added, replaced and removed → a secret goes with its last one', async () => {
     await run(`${create} --name a --secret one --secret-env A=one --secret-env B=one nginx`);
@@ -94,22 +90,5 @@ describe('secrets as variables, and HTTP health checks', () => {
       ['--container-label-add shoal.health-http=:80', /has one health check/],
     ] as const;
     for (const [flags, reason] of cases) assert.match(await run(`${update} ${flags} c`, 1), reason);
-  });
-
-  test('an older manager → neither can be added; no older node becomes a manager', async () => {
-    const { store } = api.backend;
-    assert.throws(
-      () => refuseUnfitManager(store.view, 'w1', (feature) => feature === 'secretVariables'),
-      /service c has secrets as variables, which its version would ignore/,
-    );
-    const description = NodeDescription.create({ hostname: 'old', level: 3 });
-    const node = Node.create({ id: 'm9', role: NodeRole.MANAGER, description });
-    await store.update((tx) => tx.create('node', node));
-    for (const flag of ['--secret-env A=one', '--health-http :80'])
-      assert.match(
-        await run(`${create} ${flag} nginx`, 1),
-        /before 0\.4\.0: upgrade or demote old/,
-      );
-    await run(`${update} --replicas 2 c`);
   });
 });

@@ -17,7 +17,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { ownLevelFields } from '#proto/model/levels/wire';
+import { ownLevel } from '#proto/model/levels/table';
 import { isAccepted } from '#proto/model/volumes/discard-consent';
 import { Harness, type Loose } from '#services/api/testing/harness';
 import { makeTask, managerId, workerId } from '#services/api/testing/objects';
@@ -46,7 +46,7 @@ const changed = (value: number): string => redis(`environment: {A: ${value}}`);
 async function setLevel(nodeId: string, level: number): Promise<void> {
   await harness.backend.store.update((tx) => {
     const node = must(tx.node.get(nodeId), nodeId);
-    const description = NodeDescription.create({ ...node.description, ...ownLevelFields, level });
+    const description = NodeDescription.create({ ...node.description, level });
     tx.update('node', { ...node, description });
   });
 }
@@ -82,7 +82,7 @@ describe('anonymous volumes', () => {
     harness = await Harness.start();
     folder = mkdtempSync(join(tmpdir(), 'shoal-anonymous-'));
     written = ['/srv/data'];
-    for (const id of [managerId, workerId]) await setLevel(id, ownLevelFields.level);
+    for (const id of [managerId, workerId]) await setLevel(id, ownLevel);
     const findWrittenPaths = async ({ paths }: FindWrittenPathsRequest) => ({
       paths: paths.filter((path) => written.includes(path)),
     });

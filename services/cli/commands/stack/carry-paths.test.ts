@@ -202,8 +202,8 @@ describe('stack deploy with relative paths', () => {
     assert.equal((await deploy('--strict')).code, 0);
     write({ 'html/index': 'new' });
     assert.match((await deploy('--strict')).err, /s_path.html may not take the project's files/);
-    await setVolumes([{ name: 's_path.html' }], '0.5.0');
-    assert.match((await deploy('--strict')).err, /Upgrade that node/);
+    await setVolumes([{ name: 's_path.html' }], '28.5.2');
+    assert.match((await deploy('--strict')).err, /Run Shoal on that node/);
   });
 
   test('a rollback of a folder whose volume has got data → a finding before any change', async () => {

@@ -199,7 +199,7 @@ describe('stack deploy against a daemon without dry runs', () => {
     const input = 'services: {a: {image: a}}';
     const { code, out, err, seen } = await shoal([...words, '--dry-run', 's'], { answers, input });
     assert.deepEqual([code, out], [0, 'Creating network s_default\nCreating service s_a\n']);
-    assert.match(err, /too old for a dry run/);
+    assert.match(err, /has no dry runs/);
     const writes = seen.map(({ request }) => request).filter((line) => !line.startsWith('GET '));
     assert.deepEqual(writes, ['POST /shoal/v1/dry-runs', 'POST /shoal/v1/anonymous-volumes/check']);
   });

@@ -9,7 +9,7 @@ import { parse } from 'yaml';
 import { must } from '#lib/assert';
 import { BackupTarget, BackupTargetSpec, NodeDescription } from '#proto/gen/swarm';
 import { putTarget } from '#proto/model/backups/targets';
-import { ownLevelFields } from '#proto/model/levels/wire';
+import { ownLevel } from '#proto/model/levels/table';
 import { Harness, type Loose } from '#services/api/testing/harness';
 import { makeImage } from '#services/api/testing/objects';
 import { shoal } from '../../testing/shoal.ts';
@@ -30,7 +30,7 @@ describe('the examples', () => {
         const edge = { haproxyVersion: '2.6' };
         const description = NodeDescription.create({
           ...node.description,
-          ...ownLevelFields,
+          level: ownLevel,
           edge,
         });
         tx.update('node', { ...node, description });

@@ -74,14 +74,12 @@ async function awaitResult(
 /** Throws unless the branch's commit runs. `before` is the status from before the request. */
 async function report(context: Context, stack: string, before?: FollowedStackJson): Promise<void> {
   const followed = await awaitResult(context, stack, before);
-  const { State, Obstacle, Output, Warnings, UpdatedAt } = followed;
+  const { State, Obstacle, Warnings } = followed;
   const commit = shortCommit(followed.Commit);
   if (Obstacle !== '') {
     const next = `The leader tries again each minute, with these settings:\n  ${followCommand(followed)}`;
     throw new Error(`${visible(Obstacle)}\n${next}`);
   }
-  // Only a leader of 0.5.0 sends this.
-  if (UpdatedAt !== before?.UpdatedAt) context.note(Output.split('\n').map(visible).join('\n'));
   if (State === 'refused') {
     const losses = Warnings.map((text) => `  ${visible(text)}\n`).join('');
     const advice = `Push a correction, or accept this with "shoal stack sync --accept ${commit} ${stack}"`;

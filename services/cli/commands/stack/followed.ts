@@ -8,7 +8,7 @@ import type { Context } from '../../context.ts';
 
 export const listPath = '/shoal/v1/followed-stacks';
 
-/** Empty if the daemon or the leader is too old, or a proxy does not pass the call. */
+/** Empty if the daemon is a Docker Engine, or a proxy does not pass the call. */
 export async function readFollowed(
   context: DeployContext,
   stack?: string,

@@ -23,17 +23,9 @@ const endedNotes: Readonly<Record<NonNullable<Ended>, string>> = {
   'only-excluded': '',
   'without-address': 'Any logins by this rule without a known email address have ended.',
   'all-for-claim': 'The new claim has ended all logins by this rule.',
-  'all-for-older-manager': warningLine(
-    'all logins by this rule have ended, because a manager runs 0.5.0. Whenever it ' +
-      'leads, it excludes only subjects and verified addresses: upgrade all managers.',
-  ),
   'all-for-limit':
     'All logins by this rule have ended, because it cannot remember more lifted exclusions.',
 };
-const olderLeaderNote = warningLine(
-  'this daemon or the leader runs 0.5.0. Such a leader excludes only subjects and ' +
-    'verified addresses, and lifting an exclusion revives earlier logins: upgrade all managers.',
-);
 
 /**
  * The exclusions in a pasted value, which may have spaces, several addresses, or `Name <address>`.
@@ -147,13 +139,7 @@ export async function noteExclusions(
   for (const line of lines) context.note(`${visible(line)}\n`);
 }
 
-/** `ended` is undefined if the answer has come from or through a manager of 0.5.0. */
-export function noteEndedLogins(
-  context: Context,
-  ended: Ended,
-  { addsClaim, changesExclusions }: Readonly<Record<'addsClaim' | 'changesExclusions', boolean>>,
-): void {
-  const note = endedNotes[ended ?? (addsClaim ? 'all-for-claim' : 'only-excluded')];
+export function noteEndedLogins(context: Context, ended: Ended): void {
+  const note = ended && endedNotes[ended];
   if (note) context.note(`${note}\n`);
-  if (ended === undefined && changesExclusions) context.note(`${olderLeaderNote}\n`);
 }

@@ -7,7 +7,6 @@ import { explain } from '#lib/errors';
 import { newId } from '#lib/ids';
 import { systemRandom } from '#lib/random';
 import { parseDuration } from '#lib/text/duration';
-import { warningText } from '#lib/text/warning';
 import { createCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
 import type { IssuedJson } from '#services/api-types/users';
@@ -152,10 +151,6 @@ export async function issue(
     throw new Error(
       `cannot save the certificate: ${explain(error)}; run "shoal user renew ${user}"`,
     );
-  }
-  if (flags.address !== undefined && !issued.User.Certificates.at(-1)?.ServerName) {
-    const advice = `start shoald with --tls-san ${ServerName}, unless its certificate has that name`;
-    context.note(warningText(`a manager is too old to add the address itself: ${advice}`));
   }
   if (known !== undefined) return;
   context.note(

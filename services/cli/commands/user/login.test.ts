@@ -136,7 +136,6 @@ describe('shoal user login', () => {
     const { code, err } = await shoal('user update all --exclude-add ana'.split(' '), { answers });
     assert.match(err, /cannot read the audit log/);
     assert.match(err, /cannot list the other rules to check whether one admits ana/);
-    assert.match(err, /the leader runs 0.5.0/);
     assert.equal(code, 0);
   });
 

@@ -10,7 +10,7 @@ import { createCsr, publicKeyOfCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
 import { rootDigest } from '#lib/tls/verify';
 import type { LoginJson, LoginOfferJson, LoginPageJson } from '#services/api-types/users';
-import { hasStatus, type Json } from '#services/client/api';
+import type { Json } from '#services/client/api';
 import { Client } from '#services/client/client';
 import { configFolder, contextPaths, readContextMeta } from '#services/client/contexts';
 import { isUnknownAuthority } from '#services/client/dial';
@@ -52,8 +52,6 @@ async function offerOf(manager: Manager): Promise<LoginOfferJson> {
   try {
     return await ask(manager, '');
   } catch (error) {
-    if (hasStatus(error, 401))
-      throw new Error(`${manager.host} runs a version without logins: upgrade it`);
     if (manager.ca !== undefined || !isUnknownAuthority((error as Error).cause)) throw error;
     throw new Error(
       `cannot verify ${manager.host}: give the --ca-hash that "shoal user trust" has printed`,

@@ -7,7 +7,7 @@ import { decodeText } from '#lib/text/text-file';
 import { warningText } from '#lib/text/warning';
 import { isAddress } from '#proto/model/access/people';
 import type { CreatedRuleJson, UserJson } from '#services/api-types/users';
-import { hasStatus, type Json } from '#services/client/api';
+import type { Json } from '#services/client/api';
 import type { ConsentFlags } from '#services/deploy/gate';
 import { requireConsent } from '#services/terminal/consent';
 import type { ShoalCommand } from '../../command.ts';
@@ -98,14 +98,10 @@ export function onlyScopesOf({ Provider }: UserJson, flags: ProviderFlags): stri
 }
 
 function noteWarnings(context: Context, rule: UserJson, flags: TrustFlags): void {
-  const { OnlyScopes, RedirectHost } = rule.Provider ?? {};
   const warnings = ruleWarnings({
     addedClaims: flags.claim,
     excluded: flags.exclude,
     onlyScopes: onlyScopesOf(rule, flags),
-    hasLostSetting: Boolean(
-      (flags.onlyScopes && !OnlyScopes) || (flags.redirectHost && !RedirectHost),
-    ),
   });
   context.note(warnings);
   if (flags.exclude.some(isAddress)) {
@@ -131,14 +127,9 @@ export async function trust(context: Context, name: string, given: TrustFlags): 
   };
   const rule = { name, isPipeline: Pipeline === true, claims: flags.claim };
   await requireConsent(context, flags, gapFindings(rule));
-  const { User, Hosts, NodeAddr } = await client
-    .post<CreatedRuleJson>('/shoal/v1/users/trust', { body })
-    .catch((error: unknown) => {
-      // Such a daemon takes "trust" for the name of a user.
-      throw hasStatus(error, 405)
-        ? new Error('this daemon has no logins: upgrade all managers')
-        : error;
-    });
+  const { User, Hosts, NodeAddr } = await client.post<CreatedRuleJson>('/shoal/v1/users/trust', {
+    body,
+  });
   const host = client.endpoint.tls ? client.host : Hosts[0];
   const address = host?.replace('tcp://', '') ?? NodeAddr;
   const command = `shoal user login swarm --address ${address} --ca-hash ${User.CAHash}`;

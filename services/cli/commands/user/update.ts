@@ -92,22 +92,18 @@ export async function update(context: Context, name: string, given: UpdateFlags)
     throw new Error('conflicting options: give either --all-stacks or --stack-add, not both');
   }
   const Provider = await providerJson(context, flags);
-  const { user, Claims, Excluded, lifted, answer } = await retryingConflicts(() =>
+  const { user, Excluded, lifted, answer } = await retryingConflicts(() =>
     save(context, name, flags, Provider),
   );
   context.print(`${name}\n`);
   await noteExclusions(context, user, { added: flags.excludeAdd, lifted, excluded: Excluded });
-  noteEndedLogins(context, answer?.EndedLogins, {
-    addsClaim: Claims.some((claim) => !user.Trust?.Claims.includes(claim)),
-    changesExclusions: flags.excludeAdd.length + flags.excludeRm.length > 0,
-  });
+  noteEndedLogins(context, answer?.EndedLogins);
   if (user.Trust === undefined) return;
   if (user.Trust.Suspended) context.note(`Rule ${name} admits logins again.\n`);
   const warnings = ruleWarnings({
     addedClaims: flags.claimAdd,
     excluded: Excluded,
     onlyScopes: onlyScopesOf(user, flags),
-    hasLostSetting: !answer?.EndedLogins && Boolean(flags.onlyScopes || flags.redirectHost),
   });
   context.note(warnings);
 }

@@ -39,8 +39,6 @@ export interface RuleFacts {
   readonly excluded: readonly string[];
   /** Empty unless they replace the guessed ones. */
   readonly onlyScopes: string;
-  /** A manager of 0.5.0 has dropped a setting that it does not know. */
-  readonly hasLostSetting: boolean;
 }
 
 /** Whole lines, or nothing. */
@@ -60,14 +58,6 @@ export function ruleWarnings(rule: RuleFacts): string {
     lines.push(
       warningLine(
         'without the scope email, the issuer may send no address to exclude. Add it to --only-scopes.',
-      ),
-    );
-  }
-  if (rule.hasLostSetting) {
-    lines.push(
-      warningLine(
-        'this daemon or the leader runs 0.5.0, which takes --only-scopes for --scopes and ' +
-          'ignores --redirect-host. Upgrade all managers, and set them again with "shoal user update".',
       ),
     );
   }

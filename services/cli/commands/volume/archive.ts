@@ -2,7 +2,7 @@
 
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { levelFor, levelOfVersion, versionBefore } from '#proto/model/levels/table';
+import { versionBefore, versionSupports } from '#proto/model/levels/table';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import type { InfoJson } from '#services/api-types/node';
 import { path } from '#services/client/api';
@@ -74,7 +74,7 @@ async function upload(
 /** An older daemon takes `force` for consent to everything. */
 async function guardOlderDaemon(context: Context, name: string): Promise<void> {
   const { ShoalVersion = '' } = await context.client().get<InfoJson>('/info');
-  if (levelOfVersion(ShoalVersion) >= levelFor('volumeLookups')) return;
+  if (versionSupports(ShoalVersion, 'volumeLookups')) return;
   const Text = `the daemon runs ${versionBefore('volumeLookups')}, which replaces the files of volume ${name} even while tasks run with them`;
   const Remedy = 'Make sure that they have stopped';
   await requireConsent(context, {}, [

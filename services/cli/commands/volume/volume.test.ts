@@ -145,7 +145,7 @@ function infoOf(ServerVersion: string, LocalNodeState = 'active'): { body: objec
 
 test('volume prune: → asks first; --all sends the filter', async () => {
   const body = { VolumesDeleted: ['data'], SpaceReclaimed: 2000 };
-  const answers = { 'POST /volumes/prune': { body }, 'GET /info': infoOf('29.0.0+shoal-0-4-0') };
+  const answers = { 'POST /volumes/prune': { body } };
   const declined = await shoal(['volume', 'prune'], { answers, input: 'n\n' });
   assert.match(
     declined.err,
@@ -154,7 +154,7 @@ test('volume prune: → asks first; --all sends the filter', async () => {
   assert.ok(declined.seen.every(({ request }) => request.startsWith('GET')));
   const { out, seen } = await shoal(['volume', 'prune', '--all', '--force'], { answers });
   assert.equal(out, 'Deleted Volumes:\ndata\n\nTotal reclaimed space: 2kB\n');
-  assert.match(seen[1]?.request ?? '', /filters=\{"all":(\["true"\]|\{"true":true\})\}$/);
+  assert.match(seen.at(-1)?.request ?? '', /filters=\{"all":(\["true"\]|\{"true":true\})\}$/);
 });
 
 test('volume prune --all: named volumes → listed first, and only those go, with consent', async () => {
@@ -171,15 +171,4 @@ test('volume prune --all: named volumes → listed first, and only those go, wit
   const asked = await shoal(words, { answers, input: 'y\n', isTerminal: true });
   assert.match(asked.err, /volume shop_db.*Are you sure/s);
   assert.deepEqual([asked.code, asked.seen.at(-1)?.body], [0, { Names: ['shop_db'] }]);
-});
-
-test('volume prune --all: a daemon of 0.3.0 → named volumes stay, unless it is in no swarm', async () => {
-  const prune = (state: string): ReturnType<typeof shoal> =>
-    shoal(['volume', 'prune', '--all', '--force'], {
-      answers: { 'POST /volumes/prune': { body: {} }, 'GET /info': infoOf('0.3.0', state) },
-    });
-  const { err, seen } = await prune('active');
-  assert.match(err, /named volumes stay.*upgrade this node/);
-  assert.equal(seen[1]?.request, 'POST /volumes/prune');
-  assert.match((await prune('inactive')).seen[1]?.request ?? '', /"all"/);
 });

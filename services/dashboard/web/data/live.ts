@@ -20,7 +20,7 @@ export interface Live {
   readonly user: UserSpecJson;
   /** By the manager's clock. */
   readonly nowMs: number;
-  /** Why the list of problems is not known, such as a leader that is too old to keep it. */
+  /** Why the list of problems is not known. */
   readonly problemsError?: string | undefined;
 }
 

@@ -153,7 +153,15 @@ export function swarm(parts: Partial<StoreSnapshot> = {}): StoreSnapshot {
 
 export function inventory(nodeId: string, parts: Partial<Inventory> = {}): Inventory {
   const empty = { containers: [], volumes: [], images: [], networkSettings: [], findings: [] };
-  return { nodeId, hostname: nodeId, engineVersion: '20.10.24', tasks: [], ...empty, ...parts };
+  return {
+    nodeId,
+    hostname: nodeId,
+    engineVersion: '20.10.24',
+    dataRoot: '/var/lib/docker',
+    tasks: [],
+    ...empty,
+    ...parts,
+  };
 }
 
 /** The id is the name. */

@@ -1,7 +1,6 @@
 /** Looks at a proxy's tasks and at the edge, before and after each step of `route fallback`. */
 import { text } from 'node:stream/consumers';
 import { traefikHostsOf } from '#proto/model/edge/traefik-hosts';
-import { legacyEdgeNodeIsDown } from '#proto/model/reasons/legacy';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { RoutesJson } from '#services/api-types/edge';
 import type { ContainerSpecJson } from '#services/api-types/specs';
@@ -94,7 +93,7 @@ export function routesOf(client: Client, serviceId: string): Promise<RoutesJson>
 
 /** Says why a node does not pass requests on to the service. A node that is down passed none before. */
 export function edgeProblem({ Routes, Nodes }: RoutesJson): string | undefined {
-  const up = Nodes.filter(({ Down, Problem }) => !(Down ?? legacyEdgeNodeIsDown(Problem)));
+  const up = Nodes.filter(({ Down }) => !Down);
   const idle = Routes.find(({ ReadyBackends }) => ReadyBackends === 0);
   return nodeProblems(up)[0] ?? (idle && (idle.Error ?? 'the edge finds no ready task'));
 }

@@ -99,7 +99,7 @@ async function send(
 /** Throws what the daemon would refuse. */
 async function rehearse(context: UserContext, id: string, steps: readonly Step[]): Promise<void> {
   const client = await DryRunClient.start(context.client());
-  if (client === undefined) throw new Error('only admins can do that, with Shoal 0.4.0 or newer');
+  if (client === undefined) throw new Error('only admins can do that');
   try {
     for (const { spec } of steps) await send({ ...context, client: () => client }, id, spec);
   } finally {

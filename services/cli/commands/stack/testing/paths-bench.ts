@@ -12,7 +12,7 @@ import {
   NodeVolume,
 } from '#proto/gen/swarm';
 import { piecesOf } from '#proto/model/files/carried';
-import { ownLevelFields } from '#proto/model/levels/wire';
+import { ownLevel } from '#proto/model/levels/table';
 import { Harness, type Loose } from '#services/api/testing/harness';
 import { managerId, workerId } from '#services/api/testing/objects';
 import { type Outcome, shoal } from '../../../testing/shoal.ts';
@@ -51,7 +51,7 @@ async function setVolumes(states: States, engineVersion = ''): Promise<void> {
     for (const node of tx.node.all()) {
       const own = node.id === workerId ? volumes : [];
       const description = NodeDescription.create({
-        ...{ ...node.description, ...ownLevelFields },
+        ...{ ...node.description, level: ownLevel },
         engine: EngineDescription.create({ engineVersion }),
         volumes: own.map(({ name }) => NodeVolume.create({ name, nodeBound: true })),
       });
