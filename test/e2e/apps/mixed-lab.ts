@@ -1,13 +1,13 @@
-/** Two managers and a worker, each of which runs either the last release or this checkout. */
+/** Two managers and some workers, each of which runs either a release or this checkout. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mustRun, run } from '../support/command.ts';
 import { waitFor } from '../support/wait.ts';
-import { commits, root, versions } from '../upgrade/lab.ts';
+import { commits, root, type Version, versions } from '../upgrade/lab.ts';
 import { AppsLab, deadlineMs } from './lab.ts';
 
-type Build = 'release' | 'checkout';
+type Build = Version | 'checkout';
 
 export const release = versions.at(-1) ?? assert.fail('there is no release');
 export const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
@@ -19,34 +19,44 @@ export const skip = !hasCommit && `the git history lacks ${commit}, the commit o
 
 export class MixedLab extends AppsLab {
   readonly #builds = new Map<string, Build>();
-  #releasePrograms = '';
+  readonly #releases: readonly [Version, ...Version[]];
+  /** The directory of the programs of each release. */
+  readonly #programs = new Map<Build, string>();
 
-  constructor() {
-    super(1, 2);
+  /** All hosts begin with the first of the releases. */
+  constructor(workers = 1, releases: readonly [Version, ...Version[]] = [release]) {
+    super(workers, 2);
+    this.#releases = releases;
   }
 
-  /** All hosts begin with the release. */
   override async start(): Promise<void> {
     const script = join(root, 'infra', 'commit-build.sh');
-    const directory = (await mustRun(script, [commit], { timeoutMs: buildMs })).trim();
-    this.#releasePrograms = join(directory, 'dist', 'services');
+    for (const one of this.#releases) {
+      const directory = (await mustRun(script, [commits[one]], { timeoutMs: buildMs })).trim();
+      this.#programs.set(one, join(directory, 'dist', 'services'));
+    }
     await this.buildCheckout();
-    for (const host of this.hosts) this.#choose(host, 'release');
+    for (const host of this.hosts) this.#choose(host, this.#releases[0]);
     await super.start();
   }
 
-  /** Like `mustShoal`, with the client of the release. */
+  /** Like `mustShoal`, with the client of the first release. */
   releaseShoal(host: string, line: string): Promise<string> {
-    const main = join(this.#releasePrograms, 'cli', 'main.js');
+    const main = `${this.#programs.get(this.#releases[0])}/cli/main.js`;
     return mustRun('node', ['--', main, '-H', `unix://${this.socket(host)}`, ...line.split(' ')]);
   }
 
   /** Starts the daemon on its data directory. A leader that still runs hands over first. */
-  async restart(host: string, build: Build): Promise<void> {
+  async install(host: string, build: Build): Promise<void> {
     await this.lab('stop', host);
     this.#choose(host, build);
     await this.lab('start', host);
-    const expected = build === 'release' ? release : version;
+  }
+
+  /** Like `install`, and waits until the node is ready. */
+  async restart(host: string, build: Build): Promise<void> {
+    await this.install(host, build);
+    const expected = build === 'checkout' ? version : build;
     await waitFor(`${host} is ready with ${expected}`, deadlineMs, async () =>
       (await this.nodes('m1')).some(
         ({ Description, Status }) =>
@@ -69,8 +79,7 @@ export class MixedLab extends AppsLab {
 
   #choose(host: string, build: Build): void {
     this.#builds.set(host, build);
-    if (build === 'release')
-      this.environment.SHOALD = `node ${this.#releasePrograms}/daemon/main.js`;
-    else delete this.environment.SHOALD;
+    if (build === 'checkout') delete this.environment.SHOALD;
+    else this.environment.SHOALD = `node ${this.#programs.get(build)}/daemon/main.js`;
   }
 }

@@ -13,14 +13,15 @@ import type { TaskJson } from '../../support/lab.ts';
 import { labScript } from '../../support/lab-folder.ts';
 import { scriptsOf } from '../../support/manual.ts';
 import { waitFor } from '../../support/wait.ts';
+import { commits } from '../../upgrade/lab.ts';
 import { Balancer } from '../clients/balancer.ts';
 import { Receiver } from '../clients/receiver.ts';
 import { psql, query } from '../clients/session.ts';
 import { assertEachOnce, pooledWriter, Writers } from '../clients/writers.ts';
 import { AppsLab, deadlineMs, domain, password } from '../lab.ts';
+import { release } from '../mixed-lab.ts';
 import { packageOf, recordPackage, root, throughStandIns, version } from '../stand-ins/upkeep.ts';
 
-const released = { commit: '4d5fd97', version: '0.3.0' };
 const timeoutMs = 30 * 60_000;
 
 const lab = new AppsLab(2, 3);
@@ -49,14 +50,11 @@ async function mustDo(line: string): Promise<string> {
 
 async function startReleasedSwarm(): Promise<void> {
   const script = join(root, 'infra', 'commit-build.sh');
-  const build = (await mustRun(script, [released.commit], { timeoutMs })).trim();
+  const build = (await mustRun(script, [commits[release]], { timeoutMs })).trim();
   await lab.buildCheckout();
   lab.environment.SHOALD = `node ${build}/dist/services/daemon/main.js`;
-  // The release has no choice of runtimes. The upgrade brings the lab's.
-  lab.environment.SHOAL_LAB_RUNTIME = '';
   await lab.startWith('postgres');
-  delete lab.environment.SHOAL_LAB_RUNTIME;
-  for (const host of lab.hosts) recordPackage(lab, host, build, released.version);
+  for (const host of lab.hosts) recordPackage(lab, host, build, release);
   await lab.mustDocker('m1', 'node', 'update', '--availability', 'drain', 'm2');
   await lab.cli('swarm update --autolock');
   writeFileSync(keyFile, await lab.cli('swarm unlock-key --quiet'));
