@@ -9,6 +9,7 @@ import {
   createTableService,
   createTablesMessage,
 } from '#proto/gen/shoal';
+import { deepEqual } from '#proto/model/equal';
 import type { Tables } from './apply.ts';
 import { applyMessage, replay } from './apply.ts';
 import { parseTables, renderTables } from './table-file.ts';
@@ -161,7 +162,7 @@ test('tables: any sequence of changes → the same as the whole table', async ()
 });
 
 test('table file: tables → the same after writing and reading; other text is refused', () => {
-  assert.deepEqual(parseTables(renderTables(before)), before);
+  assert.ok(deepEqual([...parseTables(renderTables(before))], [...before]));
   assert.throws(() => parseTables('{"version":2,"tables":[]}'), /not network tables of format 1/);
   assert.throws(() => parseTables('{'), SyntaxError);
 });

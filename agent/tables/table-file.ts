@@ -10,7 +10,6 @@ import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { NetworkTable } from '#proto/gen/shoal';
 import type { Tables } from './apply.ts';
-import { completeTable } from './complete.ts';
 
 /** A format that earlier versions cannot read gets a new number. */
 const formatVersion = 1;
@@ -26,12 +25,11 @@ export function parseTables(text: string): Tables {
   if (json.version !== formatVersion || !Array.isArray(json.tables)) {
     throw new TypeError(`not network tables of format ${formatVersion}`);
   }
-  // A flipped bit often leaves valid JSON with a wrong address. Version 0.2.0 writes no checksum.
-  if (json.checksum !== undefined && json.checksum !== crc32(JSON.stringify(json.tables))) {
+  // A flipped bit often leaves valid JSON with a wrong address.
+  if (json.checksum !== crc32(JSON.stringify(json.tables))) {
     throw new TypeError('the checksum does not match');
   }
-  const tables = (json.tables as Partial<NetworkTable>[]).map(completeTable);
-  return new Map(tables.map((table) => [table.networkId, table]));
+  return new Map((json.tables as NetworkTable[]).map((table) => [table.networkId, table]));
 }
 
 export async function loadTables(disk: Disk, path: string, log: Logger): Promise<Tables> {

@@ -42,7 +42,7 @@ type NetworkName = NonNullable<BuildahCall['network']>;
 function settingsOf(name: NetworkName, wanted: NetworkSettings): NetworkSettings {
   if (name === 'default') return wanted;
   const { hostname, hosts, dns } = wanted;
-  return { kind: name, networks: [], ports: [], hostname, hosts, dns };
+  return { kind: name, networks: [], isOnBridge: false, ports: [], hostname, hosts, dns };
 }
 
 export class NodeHost implements BuildHost {

@@ -19,6 +19,7 @@ import { loadSettings, type Settings } from '#services/settings/load';
 import { parseCommandLine, type Values } from '#services/settings/options';
 import { usage } from '#services/settings/usage';
 import { Daemon, type DaemonDeps } from './daemon.ts';
+import { migrateFiles } from './migration/migrate-files.ts';
 import { claimDataRoot } from './process/data-format.ts';
 import { returnFreeMemory } from './process/free-memory.ts';
 import { claimPidfile, releasePidfile } from './process/pidfile.ts';
@@ -80,7 +81,7 @@ async function run(commandLine: Values, { flags, path, values, notes }: Settings
   await raiseOwnPriority().catch((error: unknown) => {
     log.info('the daemon keeps an ordinary CPU priority', { reason: explain(error) });
   });
-  const disk = limitWrites(systemDisk, flags.dataRoot);
+  const disk = await migrateFiles(flags.dataRoot, limitWrites(systemDisk, flags.dataRoot), log);
   const system = { clock: systemClock, random: systemRandom, disk, disks: systemDisks };
   let stopping = false;
   const exit = (): void => process.exit(0);

@@ -28,6 +28,7 @@ import { StoreSnapshot } from '#proto/gen/swarm';
 import { userOf, users } from '#proto/model/access/users';
 import { defaultHeartbeatMs, heartbeatSettingMs } from '#proto/model/heartbeat';
 import { parseUnlockKey } from '#proto/model/unlock-key';
+import { migrateFiles } from '#services/daemon/migration/migrate-files';
 import { IdentityFiles } from '#services/node/identity/files';
 import { nodeSealing } from '#services/node/identity/node-sealing';
 import { NodeLock } from '#services/node/lock/node-lock';
@@ -154,6 +155,7 @@ async function startedStore(saved: SavedCluster, node: string): Promise<MemorySt
 /** What this version reads from the files of a node, in the form of `SavedNode`. */
 async function readNode(saved: SavedCluster, node: string): Promise<unknown> {
   const folder = join(saved.folder, node);
+  await migrateFiles(folder, disk, strictLog);
   const file = await TaskFile.open(disk, join(folder, 'worker', 'tasks'), strictLog);
   const tasks = [...file.tasks.values()];
   await file.close();

@@ -7,7 +7,7 @@ import type { Bridges } from '../../network/bridge/bridges.ts';
 import { type NetworksChange, withNetworks } from './next-step.ts';
 import { refuseBridgeSettings, withBridges } from './on-bridges.ts';
 import type { ContainerReconciler } from './reconciler.ts';
-import { defaultBridgeName, isOnBridge, type WantedNetwork } from './types.ts';
+import { defaultBridgeName, type WantedNetwork } from './types.ts';
 
 export class Connections {
   readonly #reconciler: ContainerReconciler;
@@ -29,7 +29,7 @@ export class Connections {
     const target = bridge?.name ?? wanted.target;
     const isDefault = target === defaultBridgeName;
     const isThere = isDefault
-      ? isOnBridge(place)
+      ? place.isOnBridge
       : [...place.networks, ...(place.bridges ?? [])].some((each) => each.target === target);
     // As in Docker, a container that is down takes the new settings in place of the old ones.
     if (isThere && record.phase !== 'down') {
@@ -52,7 +52,7 @@ export class Connections {
   async disconnect(id: string, target: string): Promise<void> {
     const record = this.#reconciler.requireRecord(id);
     const { place, name } = record;
-    if (target === defaultBridgeName && isOnBridge(place)) {
+    if (target === defaultBridgeName && place.isOnBridge) {
       return this.#change(id, { isOnBridge: false, defaultEndpoint: {} });
     }
     const bridgeName = this.#bridges.find(target)?.name ?? target;

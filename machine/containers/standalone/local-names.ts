@@ -3,7 +3,7 @@ import type { NetworkTable } from '#proto/gen/shoal';
 import type { Bridges } from '../../network/bridge/bridges.ts';
 import { tableOf } from '../../network/bridge/endpoints.ts';
 import type { LocalNames } from '../../network/resolver/types.ts';
-import { defaultBridgeName, isOnBridge, type Link, type StandaloneRecord } from './types.ts';
+import { defaultBridgeName, type Link, type StandaloneRecord } from './types.ts';
 
 export interface LocalNamesDeps {
   readonly bridges: Pick<Bridges, 'networksOf'>;
@@ -22,7 +22,7 @@ const defaultBridge = {
 
 export function localNamesOf({ id, place }: StandaloneRecord, deps: LocalNamesDeps): LocalNames {
   const tables = deps.bridges.networksOf(id).map(tableOf);
-  if (isOnBridge(place)) tables.push(linkedTable(id, place.defaultEndpoint?.links ?? [], deps));
+  if (place.isOnBridge) tables.push(linkedTable(id, place.defaultEndpoint?.links ?? [], deps));
   const links = [...(place.bridges ?? []), ...place.networks].flatMap((each) => each.links ?? []);
   return {
     tables,
@@ -37,7 +37,7 @@ export function localNamesOf({ id, place }: StandaloneRecord, deps: LocalNamesDe
 function linkedTable(id: string, links: readonly Link[], deps: LocalNamesDeps): NetworkTable {
   if (links.length === 0) return tableOf(defaultBridge);
   const endpoints = links.map(({ name, alias }) => {
-    const linked = deps.records().find((each) => each.name === name && isOnBridge(each.place));
+    const linked = deps.records().find((each) => each.name === name && each.place.isOnBridge);
     const address = linked && deps.addressOf(linked.id);
     return {
       containerId: linked?.id ?? name,

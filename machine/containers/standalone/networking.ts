@@ -35,7 +35,7 @@ import {
   gatewayDeviceOf,
 } from './on-bridges.ts';
 import type { Records } from './records.ts';
-import { isOnBridge, type StandaloneRecord, type WantedNetwork } from './types.ts';
+import type { StandaloneRecord, WantedNetwork } from './types.ts';
 
 export interface NetworkingDeps extends DefaultsDeps {
   readonly disk: Disk;
@@ -90,7 +90,7 @@ export function isInternalOnly(
   node: Pick<NodeNetworking, 'swarm'>,
 ): boolean {
   const { networks } = record.place;
-  if (record.place.kind !== 'own' || isOnBridge(record.place)) return false;
+  if (record.place.kind !== 'own' || record.place.isOnBridge) return false;
   return networks.every((wanted) => {
     const attachment = attachmentTo(node, record.id, wanted.target);
     return attachment === undefined || networkOf(attachment)?.spec?.internal === true;
@@ -290,13 +290,13 @@ export class Networking {
 
   #reachOf(record: StandaloneRecord, node: NodeNetworking): Reach {
     const isInternal = isInternalOnly(record, node) && this.#openBridge(record) === undefined;
-    return { isInternal, isBridged: isOnBridge(record.place) };
+    return { isInternal, isBridged: record.place.isOnBridge };
   }
 
   /** As in Docker, a container that has only internal bridge networks, or none, publishes nothing. */
   async #publish(record: StandaloneRecord, node: NodeNetworking): Promise<void> {
     const { id, name, place } = record;
-    const bridge = isOnBridge(place) ? undefined : this.#openBridge(record);
+    const bridge = place.isOnBridge ? undefined : this.#openBridge(record);
     if (place.bridges !== undefined) {
       const tcp = place.ports.filter(({ protocol }) => protocol === 'tcp');
       const targets = [...new Set(tcp.map(({ targetPort }) => targetPort))];
@@ -308,7 +308,7 @@ export class Networking {
     }
     const hostIp = bridge?.network && settingsOf(bridge.network).hostIp;
     const ports = place.ports.map((port) => (hostIp === undefined ? port : { hostIp, ...port }));
-    const isReachable = isOnBridge(place) || place.networks.length > 0 || bridge !== undefined;
+    const isReachable = place.isOnBridge || place.networks.length > 0 || bridge !== undefined;
     await node.network.publish(id, name, isReachable ? ports : []);
   }
 
@@ -317,7 +317,7 @@ export class Networking {
     const attachment = node.network.find(record.id);
     const bridge = this.#openBridge(record) ?? bridgesOf(record, this.#deps.bridges)[0];
     const first = bridge?.endpoint ?? attachment?.networking.networks[0];
-    const address = isOnBridge(record.place) ? undefined : first?.addresses[0];
+    const address = record.place.isOnBridge ? undefined : first?.addresses[0];
     return address ?? attachment?.address.v4 ?? '';
   }
 

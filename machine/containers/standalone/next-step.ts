@@ -4,7 +4,7 @@
  */
 import type { ContainerInfo, ExitStatus } from '../../runtime/types.ts';
 import { goodRunMs, restartCapMs, restartFirstMs } from './limits.ts';
-import { isOnBridge, type NetworkSettings, noRestarts, type StandaloneRecord } from './types.ts';
+import { type NetworkSettings, noRestarts, type StandaloneRecord } from './types.ts';
 
 export interface StandaloneView {
   readonly record: StandaloneRecord;
@@ -140,6 +140,6 @@ export type NetworksChange = Partial<
 export function withNetworks(change: NetworksChange) {
   return (record: StandaloneRecord): StandaloneRecord => {
     const { place } = record;
-    return { ...record, place: { ...place, isOnBridge: isOnBridge(place), ...change } };
+    return { ...record, place: { ...place, ...change } };
   };
 }

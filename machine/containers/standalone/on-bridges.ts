@@ -6,12 +6,7 @@ import { checkAddresses, endpointOn } from '../../network/bridge/endpoints.ts';
 import { requestedDevice } from '../../network/bridge/options.ts';
 import type { BridgeEndpoint, BridgeNetwork, EndpointRequest } from '../../network/bridge/types.ts';
 import { shortId } from '../../network/names.ts';
-import {
-  isOnBridge,
-  type NetworkSettings,
-  type StandaloneRecord,
-  type WantedNetwork,
-} from './types.ts';
+import type { NetworkSettings, StandaloneRecord, WantedNetwork } from './types.ts';
 
 type FindBridge = Pick<Bridges, 'find'>;
 
@@ -48,7 +43,7 @@ export function gatewayDeviceOf(record: StandaloneRecord, bridges: FindBridge): 
   const devices = fixedDevices(record, bridges);
   const taken = devices.filter((name) => name !== undefined);
   const others = devices.length - taken.length + record.place.networks.length;
-  return freeInterface(taken, isOnBridge(record.place) ? 0 : others);
+  return freeInterface(taken, record.place.isOnBridge ? 0 : others);
 }
 
 /** The names that overlays must leave. After a reboot, the agent connects these at any moment. */

@@ -45,7 +45,7 @@ export function recordForRemoval(
   return {
     id,
     name: id,
-    place: { kind: 'own', networks: [], ports: [], hostname: '', hosts: [], dns },
+    place: { kind: 'own', networks: [], isOnBridge: true, ports: [], hostname: '', hosts: [], dns },
     restart: { name: 'no', retriesMax: 0 },
     autoRemove: false,
     stopGraceMs: 0,

@@ -49,11 +49,8 @@ export interface NetworkSettings {
   readonly bridges?: readonly WantedNetwork[];
   /** The settings on the network `bridge`. */
   readonly defaultEndpoint?: EndpointSettings;
-  /**
-   * Whether the container is on the node's own network, which users know as `bridge`. Absent in
-   * records of earlier versions: there, containers without other networks are on it.
-   */
-  readonly isOnBridge?: boolean;
+  /** Whether the container is on the node's own network, which users know as `bridge`. */
+  readonly isOnBridge: boolean;
   readonly ports: readonly PortRequest[];
   readonly hostname: string;
   /** Absent or empty for none. */
@@ -61,11 +58,6 @@ export interface NetworkSettings {
   /** Lines `IP name` for /etc/hosts; the address may be `host-gateway`. */
   readonly hosts: readonly string[];
   readonly dns: ContainerDns;
-}
-
-/** Whether the container is on the node's own network, alone or besides others. */
-export function isOnBridge(place: Pick<NetworkSettings, 'kind' | 'networks' | 'isOnBridge'>) {
-  return place.isOnBridge ?? (place.kind === 'own' && place.networks.length === 0);
 }
 
 /** Whether the container is on networks of a swarm. */
@@ -132,7 +124,7 @@ export interface StandaloneRecord {
   readonly exitCode: number;
   /** Why the last start failed; empty if it did not. */
   readonly error: string;
-  /** Absent in records of earlier versions. */
+  /** Absent if the request had none. The API then derives the settings, as for a task. */
   readonly shown?: ShownContainer;
 }
 

@@ -2,11 +2,7 @@
 import { definedFields } from '#lib/objects';
 import { sha256Hex } from '#lib/sha256';
 import type { BridgeStatus } from '#machine/containers/standalone/on-bridges';
-import {
-  isOnBridge,
-  type StandaloneRecord,
-  type WantedNetwork,
-} from '#machine/containers/standalone/types';
+import type { StandaloneRecord, WantedNetwork } from '#machine/containers/standalone/types';
 import { withPrefixes } from '#machine/network/bridge/endpoints';
 import type { ContainerInfo } from '#machine/runtime/types';
 import { hardwareAddress } from '#proto/model/network';
@@ -161,7 +157,7 @@ export function isOnNodeNetwork({ network, standalone }: AgentStatus): boolean {
 }
 
 function isOnLocal({ place }: StandaloneRecord): boolean {
-  return place.kind !== 'own' || isOnBridge(place);
+  return place.kind !== 'own' || place.isOnBridge;
 }
 
 /** What the user requested for this network, so that clients can send it again. */

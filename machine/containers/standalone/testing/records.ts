@@ -21,6 +21,7 @@ import type { NetworkSettings, StandaloneRecord, StandaloneRequest } from '../ty
 const place: NetworkSettings = {
   kind: 'own',
   networks: [],
+  isOnBridge: true,
   ports: [],
   hostname: '',
   hosts: [],
@@ -86,7 +87,7 @@ export function plainRequest(changes: Partial<StandaloneRequest> = {}): Standalo
 /** Settings for a container on these swarm networks. */
 export function onNetworks(...targets: readonly string[]): NetworkSettings {
   const networks = targets.map((target) => ({ target, aliases: [], addresses: [] }));
-  return { ...place, networks };
+  return { ...place, networks, isOnBridge: networks.length === 0 };
 }
 
 /** A node in a swarm whose managers attach containers at once, unless they refuse. */

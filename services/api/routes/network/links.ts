@@ -1,11 +1,7 @@
 /** Links between containers on the predefined network `bridge`: `run --link` and `rm --link`. */
 
 import { isShoalError, ShoalError } from '#lib/errors';
-import {
-  isOnBridge,
-  type Link,
-  type StandaloneRequest,
-} from '#machine/containers/standalone/types';
+import type { Link, StandaloneRequest } from '#machine/containers/standalone/types';
 import type { Backend } from '../../backend.ts';
 import { exposedPortsOf } from '../../convert/container.ts';
 import { type Answer, empty } from '../../http/answer.ts';
@@ -42,7 +38,7 @@ async function findLinked(backend: Backend, { name, alias }: Link): Promise<Link
     throw new ShoalError('invalid_argument', `cannot link to ${name}: ${error.message}`);
   });
   const record = backend.containers.standalone.find(container.id);
-  if (record === undefined || !isOnBridge(record.place)) {
+  if (record === undefined || !record.place.isOnBridge) {
     const reason = 'it is not on the network bridge: join its network with --network';
     throw new ShoalError('invalid_argument', `cannot link to ${name}: ${reason}`);
   }
