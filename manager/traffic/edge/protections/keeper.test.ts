@@ -214,6 +214,7 @@ test('protections: a node is no longer to serve → it lags until it knows that,
   const annotations = Annotations.create({ labels: { 'shoal.edge.constraint': 'node.id==n3' } });
   const spec = ClusterSpec.create({ annotations });
   await swarm.store.update((tx) => tx.create('cluster', Cluster.create({ id: 'c', spec })));
+  await swarm.clock.advanceAsync(1_000);
   await swarm.confirm('n1');
   await swarm.clock.advanceAsync(60_000);
   await swarm.set('a', 'limit', '5/s');
