@@ -8,6 +8,7 @@ import { checkScripts } from './scripts.ts';
 import { checkSize } from './sizes.ts';
 import type { Finding, Source } from './source.ts';
 import { checkTexts } from './texts.ts';
+import { checkVersions } from './versions.ts';
 
 export function tidy(sources: readonly Source[], manual?: Manual): Finding[] {
   return [
@@ -21,7 +22,7 @@ export function tidy(sources: readonly Source[], manual?: Manual): Finding[] {
     ]),
     ...checkCycles(sources),
     ...checkHostAccess(sources),
-    ...(manual === undefined ? [] : checkLinks(manual)),
+    ...(manual === undefined ? [] : [...checkLinks(manual), ...checkVersions(manual)]),
   ];
 }
 
