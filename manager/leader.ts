@@ -14,7 +14,7 @@ import { AgentService } from '#proto/gen/shoal';
 import type { Problem } from '#proto/gen/swarm';
 import { type UpdateServiceRequest, WeightedPeer } from '#proto/gen/swarm';
 import { systemActor } from '#proto/model/events/actor';
-import { holdsTasks, isHeldBack } from '#proto/model/rebuild';
+import { defersTasks, isRestricted } from '#proto/model/rebuild';
 import { type LoopName, loopStarts } from '#proto/model/rehearsal/loops';
 import { planOneOffTask } from './control/one-off.ts';
 import { imageBackups } from './data/backups/images/restore.ts';
@@ -42,7 +42,7 @@ import { GitFollower, type GitRunner } from './sources/git/follower.ts';
 import { followActor } from './sources/image-tags/decide.ts';
 import { Follower } from './sources/image-tags/follower.ts';
 import type { TagDigests } from './sources/image-tags/lookups.ts';
-import { createHoldKeeper } from './sources/takeover/holds.ts';
+import { createGroupKeeper } from './sources/takeover/holds.ts';
 import { DeploymentLogs } from './state/history/logs/keeper.ts';
 import { createHistorySweeper } from './state/history/sweeper.ts';
 import { DeferredLoop } from './state/loop/deferred.ts';
@@ -112,7 +112,7 @@ function actingAsPart(deps: LeaderDeps, part: string): LeaderDeps {
 type Loops = Readonly<Record<LoopName, Loop | undefined>>;
 
 function inTheirTime(loops: Loops, store: Store): Loop[] {
-  const waits = { always: undefined, 'with tasks': holdsTasks, outward: isHeldBack };
+  const waits = { always: undefined, 'with tasks': defersTasks, outward: isRestricted };
   return Object.entries(loops).flatMap(([name, loop]) => {
     const mustWait = waits[loopStarts[name as LoopName]];
     if (loop === undefined) return [];
@@ -278,7 +278,7 @@ export class Leader {
       unseenNodes: new UnseenNodes(as('ca')),
       certificates: new LeaderLoop(new CertificateKeeper(deps), as('certificates')),
       history: createHistorySweeper(as('history')),
-      takeoverHolds: createHoldKeeper(as('takeover')),
+      takeoverGroups: createGroupKeeper(as('takeover')),
       volumeOperations: this.volumeOperations,
       volumeChores,
       drainer: new Drainer(as('drain')),

@@ -24,21 +24,21 @@ export interface LeasedClients extends Clients {
 }
 
 /** Adds an existing blob, and all that it refers to, to a lease. */
-export type Hold = (digest: string) => Promise<unknown>;
+export type AddToLease = (digest: string) => Promise<unknown>;
 
 /** Runs `action` with clients whose new blobs and snapshots are protected until it ends. */
 export async function withLease<T>(
   deps: LeaseDeps,
-  action: (clients: LeasedClients, hold: Hold) => Promise<T>,
+  action: (clients: LeasedClients, addToLease: AddToLease) => Promise<T>,
 ): Promise<T> {
   const { leases } = deps.connection.clients;
   const id = `shoal-${Buffer.from(deps.random.bytes(12)).toString('hex')}`;
   const expires = new Date(deps.clock.now() + leaseMs).toISOString();
   await leases.create({ id, labels: { 'containerd.io/gc.expire': expires } }, callOptions);
-  const hold: Hold = (digest) =>
+  const addToLease: AddToLease = (digest) =>
     leases.addResource({ id, resource: { id: digest, type: 'content' } }, callOptions);
   try {
-    return await action({ ...deps.connection.withLease(id), leaseId: id }, hold);
+    return await action({ ...deps.connection.withLease(id), leaseId: id }, addToLease);
   } finally {
     await leases.delete({ id, sync: false }, callOptions);
   }

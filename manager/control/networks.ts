@@ -15,7 +15,7 @@ import { aboutField } from '#proto/model/validate/common';
 import { validateNetworkSpec } from '#proto/model/validate/network';
 import { matchesAnnotations } from './filters.ts';
 import { requireObject, write } from './request.ts';
-import { refuseUsedByHeld } from './takeover/refusals.ts';
+import { refuseUsedInDocker } from './takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 
 type NetworkMethods = 'getNetwork' | 'listNetworks' | 'createNetwork' | 'removeNetwork';
@@ -102,7 +102,7 @@ const servicesNamedMax = 10;
 function refuseUsedByServices(view: ReadTx, network: Network): void {
   const services = view.service.where('network', network.id);
   if (services.length === 0) return;
-  refuseUsedByHeld('network', network, services);
+  refuseUsedInDocker('network', network, services);
   const names = services
     .slice(0, servicesNamedMax)
     .map(({ id, spec }) => spec?.annotations?.name ?? id)

@@ -23,7 +23,7 @@ import { timestampOfMs } from '#proto/model/time';
 import { validateContainer } from '#proto/model/validate/container';
 import { redactTask } from './redact.ts';
 import { requireId, requireStored } from './request.ts';
-import { refuseHeld } from './takeover/refusals.ts';
+import { refuseInDocker } from './takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 
 /** Each task needs a connected user, so only a faulty script reaches this limit. */
@@ -67,7 +67,7 @@ export function planOneOffTask(
 ): Task {
   const { serviceId, debugTaskId: targetTaskId, columns, rows } = request;
   const service = requireStored(view, 'service', serviceId);
-  refuseHeld(service, 'use');
+  refuseInDocker(service, 'use');
   const { annotations } = provenSpecOf(service) ?? {};
   if (view.task.where('oneOff', serviceId).length >= oneOffTasksPerServiceMax) {
     const problem = `${oneOffTasksPerServiceMax} commands run with service ${annotations?.name}`;

@@ -4556,7 +4556,7 @@ export interface Service {
   /** Shoal only. Set once the service has been rebalanced. */
   readonly rebalance: RebalanceStatus | undefined;
   /** Shoal only. The service still runs in the Docker Swarm that is being taken over. It keeps its addresses and ports, but has no live task and is in no table of a network. */
-  readonly isHeld: boolean;
+  readonly runsInDocker: boolean;
   /** Shoal only. The slots that had volumes in Docker. New replicas get these numbers first. */
   readonly dockerSlots: readonly number[];
   /** Shoal only. The tasks that have ended in Docker and are not restarted, unless the service is a job. The hold keeps them, so that their slots do not run again. */
@@ -6703,7 +6703,7 @@ export declare function writeTakeover(message: Takeover, writer: Writer): Writer
 /** A group of services that has begun to move. A group without a record runs in Docker. */
 export interface TakeoverGroup {
   readonly name: string;
-  /** The services are released in `entering-shoal` and `shoal`, and held in `leaving-docker`, `leaving-shoal` and `entering-docker`. */
+  /** Shoal runs the services in `entering-shoal` and `shoal`, and not in `leaving-docker`, `leaving-shoal` and `entering-docker`. */
   readonly phase: string;
   readonly serviceIds: readonly string[];
   /** Names or ids. */
@@ -6761,7 +6761,7 @@ export interface GetTakeoverResponse {
   /** Absent if the swarm was not taken over. */
   readonly takeover: Takeover | undefined;
   readonly groups: readonly TakeoverGroup[];
-  readonly heldServiceIds: readonly string[];
+  readonly dockerServiceIds: readonly string[];
 }
 export declare const GetTakeoverResponse: MessageType<GetTakeoverResponse>;
 export declare function createGetTakeoverResponse(init?: Partial<GetTakeoverResponse>): GetTakeoverResponse;

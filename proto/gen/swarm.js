@@ -12457,7 +12457,7 @@ export function readNodeFitness(r, end) {
 export const NodeFitness = messageType('docker.swarmkit.v1.NodeFitness', createNodeFitness, writeNodeFitness, readNodeFitness);
 
 export function createService(init) {
-  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', earlierRevision: undefined, creationMark: undefined, primary: undefined, repeatedSpecVersion: undefined, unaskedLosses: emptyList, upstream: undefined, ...init };
+  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, runsInDocker: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', earlierRevision: undefined, creationMark: undefined, primary: undefined, repeatedSpecVersion: undefined, unaskedLosses: emptyList, upstream: undefined, ...init };
 }
 export function writeService(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -12473,7 +12473,7 @@ export function writeService(m, w) {
   if (m.dependenciesMet !== undefined) writeDependenciesMet(m.dependenciesMet, w.uint32(8002).fork()).ldelim();
   if (m.autoscale !== undefined) writeAutoscaleStatus(m.autoscale, w.uint32(8082).fork()).ldelim();
   if (m.rebalance !== undefined) writeRebalanceStatus(m.rebalance, w.uint32(8090).fork()).ldelim();
-  if (m.isHeld !== false) w.uint32(8160).bool(m.isHeld);
+  if (m.runsInDocker !== false) w.uint32(8160).bool(m.runsInDocker);
   if (m.dockerSlots.length > 0) {
     w.uint32(8170).fork();
     for (const v of m.dockerSlots) writeUint64(w, v);
@@ -12549,7 +12549,7 @@ export function readService(r, end) {
         break;
       }
       case 1020: {
-        m.isHeld = r.bool();
+        m.runsInDocker = r.bool();
         break;
       }
       case 1021: {
@@ -19029,12 +19029,12 @@ export function readGetTakeoverRequest(r, end) {
 export const GetTakeoverRequest = messageType('docker.swarmkit.v1.GetTakeoverRequest', createGetTakeoverRequest, writeGetTakeoverRequest, readGetTakeoverRequest);
 
 export function createGetTakeoverResponse(init) {
-  return { takeover: undefined, groups: emptyList, heldServiceIds: emptyList, ...init };
+  return { takeover: undefined, groups: emptyList, dockerServiceIds: emptyList, ...init };
 }
 export function writeGetTakeoverResponse(m, w) {
   if (m.takeover !== undefined) writeTakeover(m.takeover, w.uint32(10).fork()).ldelim();
   if (m.groups !== emptyList) for (const v of m.groups) writeTakeoverGroup(v, w.uint32(18).fork()).ldelim();
-  if (m.heldServiceIds !== emptyList) for (const v of m.heldServiceIds) w.uint32(26).string(v);
+  if (m.dockerServiceIds !== emptyList) for (const v of m.dockerServiceIds) w.uint32(26).string(v);
   return w;
 }
 export function readGetTakeoverResponse(r, end) {
@@ -19051,7 +19051,7 @@ export function readGetTakeoverResponse(r, end) {
         break;
       }
       case 3: {
-        m.heldServiceIds = withElement(m.heldServiceIds, r.string());
+        m.dockerServiceIds = withElement(m.dockerServiceIds, r.string());
         break;
       }
       default:

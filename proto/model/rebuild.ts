@@ -21,7 +21,7 @@ export function loadKeyOf({ nodeId, name }: RebuildVolume): string {
 }
 
 /** Whether no task may start, because the volumes are not back yet. */
-export function holdsTasks(view: ResourceLookup): boolean {
+export function defersTasks(view: ResourceLookup): boolean {
   return rebuildIn(view)?.phase === RebuildPhase.RESTORING;
 }
 
@@ -30,7 +30,7 @@ export function isRehearsal(view: ResourceLookup): boolean {
 }
 
 /** Whether the swarm must not act on the world: `rehearsal/` says what that closes. */
-export function isHeldBack(view: ResourceLookup): boolean {
+export function isRestricted(view: ResourceLookup): boolean {
   const rebuild = rebuildIn(view);
   return rebuild !== undefined && (rebuild.isRehearsal || rebuild.phase !== RebuildPhase.FINISHED);
 }

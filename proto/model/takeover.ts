@@ -1,5 +1,5 @@
 /**
- * The takeover of a Docker Swarm, as the store has it. A held service still runs in Docker. Shoal
+ * The takeover of a Docker Swarm, as the store has it. While a service runs in Docker, Shoal
  * reserves its addresses and ports, and runs no task of it.
  */
 

@@ -17,7 +17,7 @@ export function stepOf({ Steps, Step }: ReleaseJson): ReleaseStepJson | undefine
 }
 
 /** `for 5m`, or `until promoted`. */
-export function holdText({ Hold }: ReleaseStepJson): string {
+export function stepTimeText({ Hold }: ReleaseStepJson): string {
   if (Hold === undefined) return 'until promoted';
   const text = durationText(Hold);
   return `for ${text.replace(/(?<=[hm])0s$/, '').replace(/(?<=h)0m$/, '')}`;
@@ -28,7 +28,7 @@ export function stepText(release: ReleaseJson): string {
   if (isBlueGreen(release)) return 'blue-green';
   const step = stepOf(release);
   if (step === undefined) return `step ${release.Step}, ${release.Percent}%`;
-  return `step ${release.Step} of ${release.Steps.length}, ${step.Percent}% ${holdText(step)}`;
+  return `step ${release.Step} of ${release.Steps.length}, ${step.Percent}% ${stepTimeText(step)}`;
 }
 
 /** With at most two decimals. An error is never rounded to 0%. */

@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
 import { seededRandom } from '#lib/random';
 import { addCluster, context, createFixture } from '#manager/control/testing/fixture';
-import { withHolds } from '#manager/sources/takeover/with-holds';
+import { firstState } from '#manager/sources/takeover/with-holds';
 import { readFormerNodes } from '#manager/tasks/scheduler/former-nodes';
 import {
   Annotations,
@@ -129,9 +129,9 @@ const web = service('web', { secret: key, network: 'front', port: 8080 });
 const app = { secrets: [key], networks: [front], services: [web] };
 
 test('first import: → all services are held, and the record has a version', () => {
-  const store = withHolds(StoreSnapshot.create(app), { phase: 'moving', nodeId: 'm1' });
+  const store = firstState(StoreSnapshot.create(app), { phase: 'moving', nodeId: 'm1' });
   assert.deepEqual(
-    store.services.map(({ isHeld }) => isHeld),
+    store.services.map(({ runsInDocker }) => runsInDocker),
     [true],
   );
   assert.equal(store.resources.find(({ id }) => id === 'shoal.takeover')?.meta?.version?.index, 1);

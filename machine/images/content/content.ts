@@ -10,7 +10,7 @@ import { BlobReader } from './blobs.ts';
 import type { ImageContent, StoredImage } from './types.ts';
 
 /** The time that a client has to push the rest of an image. */
-const holdMs = 3600 * 1000;
+const leaseMs = 3600 * 1000;
 
 /** containerd allows 76 characters. */
 const leaseOf = (digest: string): string => `shoal-hold-${digest.slice(-64)}`;
@@ -59,7 +59,7 @@ export class ContainerdContent implements ImageContent {
   async hold(digest: string): Promise<void> {
     const { leases } = this.#deps.connection.clients;
     const id = leaseOf(digest);
-    const expires = new Date(this.#deps.clock.now() + holdMs).toISOString();
+    const expires = new Date(this.#deps.clock.now() + leaseMs).toISOString();
     try {
       await leases.create({ id, labels: { 'containerd.io/gc.expire': expires } }, callOptions);
       await leases.addResource({ id, resource: { id: digest, type: 'content' } }, callOptions);

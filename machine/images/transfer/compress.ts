@@ -5,7 +5,7 @@ import { unlessMissing } from '#lib/errors';
 import { type Clients, callOptions } from '../../containerd-client/connection.ts';
 import { BlobReader } from '../content/blobs.ts';
 import { ContentStore } from '../content-store.ts';
-import type { Hold } from '../lease.ts';
+import type { AddToLease } from '../lease.ts';
 import { type BlobDescriptor, describeBlob, mediaTypes } from '../registry-client/manifest.ts';
 import { storeFile } from './archive-read.ts';
 
@@ -16,18 +16,18 @@ const chunkBytes = 256 * 1024;
 
 export interface Leased {
   readonly clients: Clients;
-  readonly hold: Hold;
+  readonly addToLease: AddToLease;
 }
 
 async function findCompressed(
-  { clients, hold }: Leased,
+  { clients, addToLease }: Leased,
   plain: string,
 ): Promise<BlobDescriptor | undefined> {
   const digest = (await clients.content.info({ digest: plain }, callOptions)).info?.labels[
     gzipLabel
   ];
   if (digest === undefined) return undefined;
-  const holding = hold(digest).then(() => clients.content.info({ digest }, callOptions));
+  const holding = addToLease(digest).then(() => clients.content.info({ digest }, callOptions));
   const info = (await unlessMissing(holding))?.info;
   return info && describeBlob(mediaTypes.ociLayerGzip, info);
 }

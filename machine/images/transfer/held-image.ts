@@ -2,7 +2,7 @@
 import { assert } from '#lib/assert';
 import { ContentStore } from '../content-store.ts';
 import type { LoadDeps } from '../import.ts';
-import type { Hold } from '../lease.ts';
+import type { AddToLease } from '../lease.ts';
 import {
   asText,
   type BlobDescriptor,
@@ -12,7 +12,7 @@ import {
 } from '../registry-client/manifest.ts';
 import type { FetchedManifest } from '../registry-client/registry.ts';
 
-export interface HeldImage {
+export interface LeasedImage {
   /** Never an index: a node has the layers of one platform only. */
   readonly manifest: FetchedManifest;
   readonly config: BlobDescriptor;
@@ -20,14 +20,14 @@ export interface HeldImage {
 }
 
 /** Errors: not_found. */
-export async function holdImage(
+export async function leaseImage(
   { store, connection }: LoadDeps,
   reference: string,
-  hold: Hold,
-): Promise<HeldImage> {
+  addToLease: AddToLease,
+): Promise<LeasedImage> {
   const { targetDigest } = await store.require(reference);
   const { manifestDigest: digest } = await store.details(targetDigest);
-  await hold(digest);
+  await addToLease(digest);
   const bytes = await new ContentStore(connection.clients).readDocument(digest);
   const what = `manifest of ${reference}`;
   const document = parseManifest(bytes, what);

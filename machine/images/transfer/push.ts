@@ -25,7 +25,7 @@ import {
 } from '../registry-client/upload-retry.ts';
 import type { PullProgress } from '../types.ts';
 import { compressLayer, type Leased } from './compress.ts';
-import { holdImage } from './held-image.ts';
+import { leaseImage } from './held-image.ts';
 
 /** Compression takes a thread of Node.js's pool of four, which file access needs, too. */
 const layersAtOnceMax = 3;
@@ -43,7 +43,9 @@ export type PushedImage = Pick<BlobDescriptor, 'digest' | 'size'>;
 type Report = (progress: Omit<PullProgress, 'id'>) => void;
 
 export function pushImage(deps: LoadDeps, input: PushInput): Promise<PushedImage> {
-  return withLease(deps, (clients, hold) => new Push(deps, input, { clients, hold }).run());
+  return withLease(deps, (clients, addToLease) =>
+    new Push(deps, input, { clients, addToLease }).run(),
+  );
 }
 
 /** A push under its lease. */
@@ -63,7 +65,7 @@ class Push {
 
   async run(): Promise<PushedImage> {
     const { reference, session } = this.#input;
-    const image = await holdImage(this.#deps, referenceName(reference), this.#leased.hold);
+    const image = await leaseImage(this.#deps, referenceName(reference), this.#leased.addToLease);
     // This small blob goes first, to find a wrong address or login before any layer is compressed.
     await this.#upload(image.config, undefined, () => {}, this.#reporter(image.config));
     const layers = await this.#pushLayers(image.layers);

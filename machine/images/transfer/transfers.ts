@@ -16,7 +16,7 @@ import { download } from '../registry-client/transport/download.ts';
 import { withRetries } from '../registry-client/transport/retry.ts';
 import type { PullProgress } from '../types.ts';
 import { packed, type SavedImage, writeArchive } from './archive-write.ts';
-import { holdImage } from './held-image.ts';
+import { leaseImage } from './held-image.ts';
 import { type ImportRequest, importFiles } from './import-files.ts';
 import { type PushedImage, pushImage } from './push.ts';
 
@@ -70,10 +70,10 @@ function save(
   signal: AbortSignal,
 ): AsyncIterable<Uint8Array> {
   return packed((tar) =>
-    withLease(deps, async (clients, hold) => {
+    withLease(deps, async (clients, addToLease) => {
       const images: SavedImage[] = [];
       for (const reference of references) {
-        const image = await holdImage(deps, reference, hold);
+        const image = await leaseImage(deps, reference, addToLease);
         images.push({ ...image, name: reference === image.config.digest ? undefined : reference });
       }
       const blobs = new BlobReader(clients);

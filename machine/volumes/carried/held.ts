@@ -25,7 +25,7 @@ async function isOpen(root: FileHandle, path: string): Promise<boolean> {
  * The paths in the volume that are the source of one of the `writable` mounts, and those of the
  * `files` that are open for writing. The containers must be frozen.
  */
-export async function heldPaths(
+export async function writablePaths(
   mountpoint: string,
   files: readonly string[],
   writable: readonly MountRequest[],

@@ -30,7 +30,7 @@ import {
 import type { ArchiveEntry, Owner } from '#proto/model/files/archive';
 import type { MountRequest } from '../../runtime/types.ts';
 import { type Listing, listingOf } from './content.ts';
-import { heldPaths } from './held.ts';
+import { writablePaths } from './held.ts';
 import { overwrite } from './overwrite.ts';
 
 const temporaryName = '.shoal-carried';
@@ -133,7 +133,7 @@ async function requireRoom(
 ): Promise<ReadonlySet<string>> {
   const kinds = new Map(entries.map(({ path, kind }) => [toBytes(path), kind]));
   const leaving = [...present.keys()].filter((path) => kinds.get(path) !== 'file');
-  const held = await heldPaths(mountpoint, leaving, writable);
+  const held = await writablePaths(mountpoint, leaving, writable);
   const blocked = leaving.find((path) => held.has(path) && kinds.has(path));
   if (blocked === undefined) return held;
   throw new ShoalError(

@@ -17,7 +17,7 @@ import {
   RebuildVolumeOutcome as Outcome,
   RunBackupRequest,
 } from '#proto/gen/swarm';
-import { holdsTasks, isHeldBack, loadKeyOf, putRebuild, rebuildIn } from '#proto/model/rebuild';
+import { defersTasks, isRestricted, loadKeyOf, putRebuild, rebuildIn } from '#proto/model/rebuild';
 import { runs } from '#test/support/runs';
 import { context, createFixture, errorWith } from '../testing/fixture.ts';
 import { LostSwarm, restoredOffset } from '../testing/lost-swarm.ts';
@@ -208,7 +208,7 @@ test('rebuild: a dump → the swarm gets its address and its backups only after 
     assert.deepEqual(labelsNow(), {});
     assert.deepEqual((await swarm.step('LOADED', { name })).loads, []);
     await swarm.step('FINISH');
-    assert.deepEqual([labelsNow(), isHeldBack(store.view)], [labels, false]);
+    assert.deepEqual([labelsNow(), isRestricted(store.view)], [labels, false]);
   }));
 
 test("rebuild: the database's machine has survived → its data stays, and no dump replaces it", () =>
@@ -328,7 +328,7 @@ test('rehearsal: → its tasks are isolated, its volumes get other ids, and it s
       swarm.data.starts.map(({ task }) => task.isIsolated),
       [true],
     );
-    assert.equal(isHeldBack(swarm.data.store.view), true);
+    assert.equal(isRestricted(swarm.data.store.view), true);
     await assert.rejects(swarm.control.testAlerts({}, context), /this swarm is a rehearsal/);
   }));
 
@@ -384,7 +384,7 @@ test('rebuild: any machines, failures and repeated steps → no replica starts w
             `${start.name} lacks its data`,
           );
         }
-        assert.equal(holdsTasks(swarm.data.store.view), false, 'the rebuild gets to its end');
+        assert.equal(defersTasks(swarm.data.store.view), false, 'the rebuild gets to its end');
         const hasAll = new Set(machines).size === 3 && !machines.includes(undefined);
         assert.ok(!hasAll || swarm.data.starts.length >= hadBackup.length);
       });

@@ -5,7 +5,7 @@ import type { ReadTx } from '#manager/state/store/types';
 import type { Annotations, Driver } from '#proto/gen/swarm';
 import { refusedAs } from '#proto/model/reasons/refusals';
 import { validateLabels } from '#proto/model/validate/common';
-import { refuseUsedByHeld } from '../takeover/refusals.ts';
+import { refuseUsedInDocker } from '../takeover/refusals.ts';
 
 export type DataKind = 'secret' | 'config';
 
@@ -41,7 +41,7 @@ export function refuseUsed(
   { id, spec }: { readonly id: string; readonly spec?: DataSpec | undefined },
 ): void {
   const users = view.service.where(kind, id);
-  refuseUsedByHeld(kind, { id, spec }, users);
+  refuseUsedInDocker(kind, { id, spec }, users);
   const names = users.map((service) => service.spec?.annotations?.name ?? service.id).sort();
   if (names.length === 0) return;
   const services = names.length === 1 ? 'service' : 'services';

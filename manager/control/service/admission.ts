@@ -66,7 +66,7 @@ const wayBack = 'the way back from a bad update stays open, as it is for an auto
 const repairable = 'the service runs without it, and it can be repaired afterwards';
 const imported = 'the import has checked it';
 const alone = 'the import sees no other service';
-const held = 'a held service does not use it, and it can be set up before the move';
+const inDocker = 'a service in Docker does not use it, and it can be set up before the move';
 const unreported = 'the nodes that still run Docker have not reported this to Shoal';
 const byAdmin = 'only admins take a swarm over';
 const noTakeover = 'a rehearsal refuses takeovers';
@@ -100,7 +100,14 @@ const rules = {
   secretEnv: {
     field: `${container}.Secrets`,
     check: ({ view, spec, stored }) => void checkSecretEnv(view, spec, stored?.spec),
-    on: { create, update, restore: wayBack, rollback: wayBack, importing: held, sync: held },
+    on: {
+      create,
+      update,
+      restore: wayBack,
+      rollback: wayBack,
+      importing: inDocker,
+      sync: inDocker,
+    },
   },
   logDriver: {
     field: 'TaskTemplate.LogDriver.Name',
@@ -130,7 +137,14 @@ const rules = {
   backupTarget: {
     field: `${container}.Mounts`,
     check: ({ view, spec, stored }) => refuseMissingTarget(view, spec, stored?.spec),
-    on: { create, update, restore: repairable, rollback: repairable, importing: held, sync: held },
+    on: {
+      create,
+      update,
+      restore: repairable,
+      rollback: repairable,
+      importing: inDocker,
+      sync: inDocker,
+    },
   },
   signatures: {
     field: `${container}.Image`,
@@ -160,7 +174,7 @@ const rules = {
   proxy: {
     field: route,
     check: ({ view, spec, stored }) => refuseWithoutProxy(view, spec, stored?.spec),
-    on: { create, update, restore, rollback: unlessAbort, importing: held, sync: held },
+    on: { create, update, restore, rollback: unlessAbort, importing: inDocker, sync: inDocker },
   },
   logins: {
     field: route,
@@ -170,7 +184,7 @@ const rules = {
   routeUsers: {
     field: route,
     check: ({ view, spec, stored }) => refuseBadUsers(view, spec, stored?.spec),
-    on: { create, update, restore, rollback: unlessAbort, importing: held, sync: held },
+    on: { create, update, restore, rollback: unlessAbort, importing: inDocker, sync: inDocker },
   },
   routeCertificate: {
     field: route,
@@ -181,7 +195,14 @@ const rules = {
         stored?.spec,
         must(deps.clock, 'a leader has one').now(),
       ),
-    on: { create, update, restore: repairable, rollback: repairable, importing: held, sync: held },
+    on: {
+      create,
+      update,
+      restore: repairable,
+      rollback: repairable,
+      importing: inDocker,
+      sync: inDocker,
+    },
   },
   capacity: {
     field: 'Mode.Replicated',

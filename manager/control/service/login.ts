@@ -8,7 +8,7 @@ import { type Service, Task, TaskState } from '#proto/gen/swarm';
 import { isSameRepository, loginOf, withCurrentLogin, withLogin } from '#proto/model/images/login';
 import { observedState } from '#proto/model/task-state';
 import { requireId, requireStored } from '../request.ts';
-import { refuseHeld } from '../takeover/refusals.ts';
+import { refuseInDocker } from '../takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 
 /** Half of a log entry. */
@@ -36,7 +36,7 @@ export function loginHandlers({ store }: ControlDeps): Pick<ControlHandlers, 're
     renewServiceLogin: async ({ serviceId, ...login }) =>
       store.update((tx) => {
         const service = requireStored(tx, 'service', requireId('service', serviceId));
-        refuseHeld(service, 'change');
+        refuseInDocker(service, 'change');
         const { image } = loginOf(service.spec?.task);
         if (!isSameRepository(image, login.image)) {
           const what = `service ${service.spec?.annotations?.name} has the image ${image}`;

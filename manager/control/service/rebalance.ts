@@ -16,7 +16,7 @@ import {
 } from '#proto/model/scaling/rebalance';
 import { invalid } from '#proto/model/validate/common';
 import { requireStored } from '../request.ts';
-import { refuseHeld } from '../takeover/refusals.ts';
+import { refuseInDocker } from '../takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 
 /** Each move looks at every node, and the leader does nothing else meanwhile. */
@@ -49,7 +49,7 @@ function refusal({ spec }: Service, reason: string): ShoalError {
 }
 
 function refuseImmovable(service: Service): void {
-  refuseHeld(service, 'change');
+  refuseInDocker(service, 'change');
   const objection = rebalanceObjection(service);
   if (objection !== undefined) throw refusal(service, `cannot be rebalanced: ${objection}`);
 }

@@ -92,7 +92,7 @@ function mayShareHostWith(view: ReadTx, spec: ServiceSpec): readonly Service[] {
   return [...new Set(rivalKeysOf(spec).flatMap((key) => view.service.where('host', key)))];
 }
 
-/** A held service counts, because it gets its routes when the takeover moves it. */
+/** A service in Docker counts, because it gets its routes when the takeover moves it. */
 function* hostRefusals(
   spec: ServiceSpec,
   others: readonly Service[],

@@ -23,7 +23,7 @@ import type { ReadTx, TableView } from '../../state/store/types.ts';
 import { emptyOrIncludes, matchesAnnotations } from '../filters.ts';
 import { redactService } from '../redact.ts';
 import { requireId, requireStored } from '../request.ts';
-import { refuseHeld } from '../takeover/refusals.ts';
+import { refuseInDocker } from '../takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { admit } from './admission.ts';
 import { withSignedImages } from './signatures.ts';
@@ -60,7 +60,7 @@ export function serviceHandlers(deps: ControlDeps): Pick<ControlHandlers, Servic
       const id = requireId('service', serviceId);
       await store.update((tx) => {
         const service = tx.service.get(id);
-        refuseHeld(service, 'remove');
+        refuseInDocker(service, 'remove');
         tx.remove('service', id);
         if (service !== undefined) recordRemoval(tx, service, mark);
       });

@@ -41,7 +41,7 @@ export function statusOf(
 }
 
 function desiredCount(service: Service, tasks: readonly Task[]): number {
-  if (service.isHeld) return 0;
+  if (service.runsInDocker) return 0;
   const { spec } = service;
   switch (serviceModeOf(spec)) {
     case 'replicated':

@@ -9,7 +9,7 @@ import { isUnderWay } from '#manager/tasks/orchestrator/update/status';
 import type { Service } from '#proto/gen/swarm';
 import { hasPrimaryCheck, primaryIdOf } from '#proto/model/primary';
 import { requireStored, write } from '../request.ts';
-import { refuseHeld } from '../takeover/refusals.ts';
+import { refuseInDocker } from '../takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 
 const mark = 'switchover';
@@ -32,7 +32,7 @@ export function switchoverHandlers({ store }: ControlDeps): Pick<ControlHandlers
     switchOver: ({ serviceId, taskId }) =>
       write(store, (tx) => {
         const service = requireStored(tx, 'service', serviceId);
-        refuseHeld(service, 'change');
+        refuseInDocker(service, 'change');
         const named = tx.task.get(taskId);
         if (named?.serviceId === service.id && named.stoppedFor === mark) return;
         const objection = objectionOf(tx, service, taskId);

@@ -35,7 +35,7 @@ import { timestampOfMs } from '#proto/model/time';
 import { validateServiceSpec } from '#proto/model/validate/service';
 import { redactService } from '../redact.ts';
 import { isCurrent, requireId, requireStored, requireVersion } from '../request.ts';
-import { refuseHeld } from '../takeover/refusals.ts';
+import { refuseInDocker } from '../takeover/refusals.ts';
 import type { ControlDeps } from '../types.ts';
 import { admit, type Cause, isAbort } from './admission.ts';
 import { earlierRevisionOf } from './earlier-revision.ts';
@@ -86,7 +86,7 @@ export async function prepareUpdate(
   const spec = aborts ? asked : await withSignedImages(deps, asked, stored, restored === 0);
   return (tx) => {
     const service = requireStored(tx, 'service', id);
-    refuseHeld(service, 'change');
+    refuseInDocker(service, 'change');
     refuseIdentityChange(service, spec);
     refuseModeChange(tx, service.spec, spec);
     const change = { view: tx, deps, spec, stored: service, rights };
@@ -135,7 +135,7 @@ async function rollBack(deps: ControlDeps, request: UpdateServiceRequest): Promi
   const signed = checked && (await withSignedImages(deps, checked, stored));
   return deps.store.update((tx) => {
     const service = requireStored(tx, 'service', id);
-    refuseHeld(service, 'change');
+    refuseInDocker(service, 'change');
     const scope = scopeOf(deps, tx, service, true);
     const { nowMs, revisions } = scope;
     const previousSpec = requireRollbackSpec(service, revisions);

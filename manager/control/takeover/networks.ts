@@ -31,7 +31,7 @@ export function syncNetwork(scope: Scope, docker: Network): void {
 
 function isInService({ tx }: Scope, networkId: string): boolean {
   const users = tx.service.where('network', networkId);
-  return hasLiveTasks(tx, networkId) || users.some(({ isHeld }) => !isHeld);
+  return hasLiveTasks(tx, networkId) || users.some(({ runsInDocker }) => !runsInDocker);
 }
 
 function withVni(spec: NetworkSpec, vni: number | undefined): NetworkSpec {

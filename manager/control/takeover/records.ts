@@ -14,7 +14,7 @@ import {
   storedGroup,
   storedGroups,
 } from '#manager/sources/takeover/groups';
-import { applyHolds } from '#manager/sources/takeover/holds';
+import { applyGroups } from '#manager/sources/takeover/holds';
 import { originOf, origins } from '#manager/sources/takeover/origins';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import {
@@ -53,12 +53,12 @@ export function getTakeover(view: ReadTx): GetTakeoverResponse {
       ...group,
       details: Buffer.concat(storedDetails(view, group)),
     })),
-    heldServiceIds: heldServices(view).map(({ id }) => id),
+    dockerServiceIds: servicesInDocker(view).map(({ id }) => id),
   };
 }
 
-function heldServices(view: ReadTx): Service[] {
-  return view.service.all().filter(({ isHeld }) => isHeld);
+function servicesInDocker(view: ReadTx): Service[] {
+  return view.service.all().filter(({ runsInDocker }) => runsInDocker);
 }
 
 function outOfSequence(what: string): ShoalError {
@@ -76,7 +76,7 @@ export async function saveTakeover(
   validateTakeover(takeover);
   const { store } = deps;
   const { phase } = takeover;
-  await applyHolds(deps);
+  await applyGroups(deps);
   const version = await store.update((tx) => {
     const stored = takeoverOf(tx);
     if ((stored?.version ?? 0) !== takeover.version) throw outOfSequence('the takeover');
@@ -93,12 +93,12 @@ export async function saveTakeover(
   return version;
 }
 
-/** A service that is held when Docker ends would run nowhere. */
+/** A service that is still in Docker when that ends would run nowhere. */
 function refuseUnmoved(view: ReadTx): void {
-  const held = heldServices(view);
-  if (held.length > 0) {
+  const left = servicesInDocker(view);
+  if (left.length > 0) {
     throw refusal(
-      `the takeover cannot finish while services run in Docker (${namesOf(held)}): ` +
+      `the takeover cannot finish while services run in Docker (${namesOf(left)}): ` +
         'run "shoal takeover move --all", or remove them in Docker',
     );
   }
@@ -110,7 +110,7 @@ function refuseUnmoved(view: ReadTx): void {
   );
 }
 
-/** Returns the new version once the services are held or released. */
+/** Returns the new version once the services follow the record. */
 export async function saveTakeoverGroup(
   deps: ControlDeps,
   sent: TakeoverGroup | undefined,
@@ -122,7 +122,7 @@ export async function saveTakeoverGroup(
   const group = { ...given, detailsDigest };
   const { store } = deps;
   const pieces = piecesOf(group);
-  await applyHolds(deps);
+  await applyGroups(deps);
   if (group.phase === 'leaving-docker' && group.version === 0)
     await refuseClosedPaths(deps, group.name);
   if (group.phase === 'entering-docker') await awaitStop(deps, group, signal);
@@ -140,7 +140,7 @@ export async function saveTakeoverGroup(
     recordGroup(tx, 'update-group', group);
     return putGroup(tx, group);
   });
-  await applyHolds(deps);
+  await applyGroups(deps);
   return version;
 }
 
@@ -175,7 +175,7 @@ function checkGroup(view: ReadTx, group: TakeoverGroup): void {
 function refuseOutdated(view: ReadTx, name: string, serviceId: string): void {
   const { problem } = originOf(view, serviceId);
   if (problem !== '') throw refusal(`group ${name} cannot move: ${problem}`);
-  if (view.service.get(serviceId)?.isHeld === true) return;
+  if (view.service.get(serviceId)?.runsInDocker === true) return;
   throw refusal(`group ${name} cannot move: Shoal does not hold service ${serviceId}; try again`);
 }
 
@@ -203,8 +203,8 @@ function runningServices(view: ReadTx, ids: readonly string[]): Service[] {
   return ids
     .flatMap((id) => view.service.get(id) ?? [])
     .filter(
-      ({ id, isHeld }) =>
-        !isHeld || view.task.where('service', id).some((task) => mayRun(view, task)),
+      ({ id, runsInDocker }) =>
+        !runsInDocker || view.task.where('service', id).some((task) => mayRun(view, task)),
     );
 }
 
@@ -217,7 +217,7 @@ function refuseRunning(view: ReadTx, name: string, ids: readonly string[]): void
   );
 }
 
-/** Waits for a while until the tasks of a held group have ended. The transaction checks again. */
+/** Waits for a while until the tasks of a leaving group have ended. The transaction checks again. */
 async function awaitStop(
   { store, clock }: ControlDeps,
   { name, version }: RemoveTakeoverGroupRequest,
@@ -237,7 +237,7 @@ export async function removeTakeoverGroup(
   signal: AbortSignal,
 ): Promise<void> {
   const { name, version } = request;
-  await applyHolds(deps);
+  await applyGroups(deps);
   await awaitStop(deps, request, signal);
   await deps.store.update((tx) => {
     const group = storedGroup(tx, name);

@@ -23,22 +23,22 @@ export function namesOf(services: readonly Service[]): string {
 
 const moveFirst = 'move its group to Shoal first ("shoal takeover status" lists the groups)';
 
-export function refuseHeld(
+export function refuseInDocker(
   service: Service | undefined,
   action: 'change' | 'remove' | 'use',
 ): void {
-  if (service?.isHeld !== true) return;
+  if (service?.runsInDocker !== true) return;
   throw refusal(
     `service ${nameOf(service)} still runs in Docker: ${action} it there, or ${moveFirst}`,
   );
 }
 
 /** `users` are the services that refer to an object which a user wants to remove. */
-export function refuseUsedByHeld(kind: string, object: Named, users: readonly Service[]): void {
-  const held = users.find(({ isHeld }) => isHeld);
-  if (held === undefined) return;
+export function refuseUsedInDocker(kind: string, object: Named, users: readonly Service[]): void {
+  const user = users.find(({ runsInDocker }) => runsInDocker);
+  if (user === undefined) return;
   throw refusal(
-    `${kind} ${nameOf(object)} is in use by service ${nameOf(held)}, which still runs in Docker: ` +
+    `${kind} ${nameOf(object)} is in use by service ${nameOf(user)}, which still runs in Docker: ` +
       `remove the ${kind} there, or ${moveFirst}`,
   );
 }

@@ -28,7 +28,7 @@ export function goneObjects(view: ReadTx, all: ReadonlySet<string>): Reference[]
  */
 export function goneNodes({ store, membership }: ControlDeps, all: ReadonlySet<string>): Node[] {
   const { view } = store;
-  const isOwn = (service: Service | undefined): boolean => service?.isHeld !== true;
+  const isOwn = (service: Service | undefined): boolean => service?.runsInDocker !== true;
   const hasData = (id: string): boolean =>
     replicaVolumes
       .all(view)
@@ -74,7 +74,7 @@ function isUsed({ tx, groups }: Scope, { table, id }: Reference): boolean {
   if (tx.service.where(table, id).length > 0) return true;
   const isNeededForRollback = tx.service
     .all()
-    .filter((service) => !service.isHeld || groups.has(service.id))
+    .filter((service) => !service.runsInDocker || groups.has(service.id))
     .some(({ previousSpec }) => referencesOf(previousSpec).some((one) => one.id === id));
   if (isNeededForRollback) return true;
   const network = table === 'network' ? tx.network.get(id) : undefined;

@@ -31,12 +31,12 @@ function isOutdated(stored: Task, { specVersion }: Task): boolean {
   return stored.desiredState === TaskState.REMOVE || !deepEqual(stored.specVersion, specVersion);
 }
 
-/** While a service is held, its newest data is where Docker has last run it. */
+/** While a service runs in Docker, its newest data is where Docker has last run it. */
 export function syncPlaces({ tx, groups }: Scope, resource: Resource): void {
   if (resource.kind !== replicaVolumes.kind) return;
   const docker = replicaVolumes.of(resource);
   const [service] = tx.service.where('name', docker.serviceName);
-  if (service?.isHeld !== true || docker.places.length === 0) return;
+  if (service?.runsInDocker !== true || docker.places.length === 0) return;
   if (isReleasedIn(groups.get(service.id)?.phase ?? '')) return;
   const key = replicaVolumesKey(docker);
   const stored = replicaVolumes.get(tx, key);

@@ -12,7 +12,7 @@ export interface Scope {
   readonly needed: ReadonlySet<string>;
 }
 
-/** Whether Shoal's service is a mere copy of Docker's: it is held, and has not begun to move. */
-export function followsDocker({ groups }: Scope, { id, isHeld }: Service): boolean {
-  return isHeld && !groups.has(id);
+/** Whether Shoal's service is a mere copy of Docker's: it runs there, and has not begun to move. */
+export function followsDocker({ groups }: Scope, { id, runsInDocker }: Service): boolean {
+  return runsInDocker && !groups.has(id);
 }

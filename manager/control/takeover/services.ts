@@ -1,7 +1,7 @@
-/** Takes the services that run in Docker, as held services. */
+/** Takes the services that run in Docker, without giving them tasks. */
 import { refusal } from '#lib/errors';
 import { ipBlockHas, parseIp, parseIpBlock } from '#lib/ip/ip-block';
-import { asHeld } from '#manager/sources/takeover/holds';
+import { asInDocker } from '#manager/sources/takeover/holds';
 import { originOf } from '#manager/sources/takeover/origins';
 import type { ReadTx } from '#manager/state/store/types';
 import {
@@ -27,10 +27,10 @@ export function syncService(scope: Scope, docker: Service): void {
   const stored = tx.service.get(docker.id);
   const group = groups.get(docker.id);
   if (group !== undefined) {
-    if (stored?.isHeld && !isReleasedIn(group.phase)) takeSlots(scope, stored, docker);
+    if (stored?.runsInDocker && !isReleasedIn(group.phase)) takeSlots(scope, stored, docker);
     return;
   }
-  if (stored?.isHeld === false) return;
+  if (stored?.runsInDocker === false) return;
   const { spec, jobStatus, dockerSlots, dockerTaskIds } = docker;
   const progress = { jobStatus, dockerSlots, dockerTaskIds };
   const isSameSpec = stored !== undefined && deepEqual(spec, stored.spec);
@@ -46,7 +46,7 @@ export function syncService(scope: Scope, docker: Service): void {
     // Docker's versions may be higher than those of Shoal's later updates.
     const specVersion = { index: previousSpec === undefined ? 0 : 1 };
     const service = Service.create({ id, spec, previousSpec, specVersion, ...progress });
-    tx.create('service', asHeld({ ...service, endpoint: endpointOf(tx, docker, undefined) }));
+    tx.create('service', asInDocker({ ...service, endpoint: endpointOf(tx, docker, undefined) }));
     return;
   }
   const next = {

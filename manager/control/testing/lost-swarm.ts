@@ -31,7 +31,7 @@ import {
   StoreSnapshot,
 } from '#proto/gen/swarm';
 import { putTarget } from '#proto/model/backups/targets';
-import { holdsTasks, ownMachine, putRebuild } from '#proto/model/rebuild';
+import { defersTasks, ownMachine, putRebuild } from '#proto/model/rebuild';
 import { openOperations } from '#proto/model/volumes/operations';
 import { putTracked } from '#proto/model/volumes/tracked';
 import { context, createFixture, type Fixture } from './fixture.ts';
@@ -124,7 +124,7 @@ export class LostSwarm {
       ...more,
     });
     const status = await this.control.advanceRebuild(request, context);
-    if (name === 'START' && !holdsTasks(this.data.store.view)) await this.data.changeLeader();
+    if (name === 'START' && !defersTasks(this.data.store.view)) await this.data.changeLeader();
     await this.data.run(name === 'START' ? 8 : 1);
     return status;
   }

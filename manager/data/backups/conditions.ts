@@ -28,7 +28,7 @@ function aboutState(view: ReadTx): string[] {
       'a recent state of the swarm, which no target gets by itself: run "shoal backup run --state", or give a target a --schedule',
     bytes >= notableStateBytes &&
       `a machine with ${memory} of free memory, for the swarm's state of ${humanSize(bytes)}`,
-    view.service.all().some(({ isHeld }) => isHeld) &&
+    view.service.all().some(({ runsInDocker }) => runsInDocker) &&
       'the steps one by one instead of --replace or --rehearse, until the takeover has moved all services',
   ].filter((text) => text !== false);
 }

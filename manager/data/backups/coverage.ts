@@ -14,7 +14,7 @@ import {
 import { stackOf } from '#proto/model/access/roles';
 import { hasReadyCheck } from '#proto/model/ready';
 import { msOfTimestamp } from '#proto/model/time';
-import { VolumeHolds } from '#proto/model/volumes/holds';
+import { BlockedVolumes } from '#proto/model/volumes/holds';
 import {
   belongTogether,
   type ConfiguredVolume,
@@ -92,9 +92,9 @@ export function judgeCoverage(
   view: ReadTx,
   listed: readonly VolumeBackupStatus[],
 ): VolumeBackupStatus[] {
-  const holds = new VolumeHolds(view);
+  const blocked = new BlockedVolumes(view);
   const inventory = serviceVolumes(view).filter(
-    (one) => isOwned(view, holds, one) && !isRemovedByUser(view, one),
+    (one) => isOwned(view, blocked, one) && !isRemovedByUser(view, one),
   );
   const configured = configuredVolumes(view);
   const dumped = dumpedServices(inventory, configured);

@@ -6,7 +6,7 @@ import { digestIn, savedImages } from '#proto/model/backups/saved-images';
 import { backupTargets } from '#proto/model/backups/targets';
 import { writtenPathsIn } from '#proto/model/volumes/anonymous';
 import { isDataPath } from '#proto/model/volumes/data-mounts';
-import { VolumeHolds } from '#proto/model/volumes/holds';
+import { BlockedVolumes } from '#proto/model/volumes/holds';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { placeKey, serviceName } from './configured.ts';
 import { neededImages } from './images/plan.ts';
@@ -27,9 +27,9 @@ function images(view: ReadTx): BackupOmission[] {
 function volumes(view: ReadTx): BackupOmission[] {
   const backedUp = trackedVolumes.all(view).filter(({ lastBackup }) => lastBackup);
   const keys = new Set(backedUp.map(placeKey));
-  const holds = new VolumeHolds(view);
+  const blocked = new BlockedVolumes(view);
   return serviceVolumes(view)
-    .filter((volume) => isOwned(view, holds, volume))
+    .filter((volume) => isOwned(view, blocked, volume))
     .filter((volume) => !keys.has(placeKey(volume)) && needsBackup(volume))
     .map(({ name, hostname }) => ({ kind: Kind.VOLUME, name, place: hostname }));
 }

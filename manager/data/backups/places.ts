@@ -4,7 +4,7 @@ import type { ServiceVolume } from '#manager/state/places/inventory';
 import type { ReadTx } from '#manager/state/store/types';
 import type { Node } from '#proto/gen/swarm';
 import { hostnameOf, isLost } from '#proto/model/node/basics';
-import { VolumeHolds } from '#proto/model/volumes/holds';
+import { BlockedVolumes } from '#proto/model/volumes/holds';
 import { reportedRemoval, reportedVolume } from '#proto/model/volumes/report';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 
@@ -19,14 +19,14 @@ export interface Place {
 
 export function placesOf(view: ReadTx, name: string, inventory: readonly ServiceVolume[]): Place[] {
   const places = new Map<string, Place>();
-  const holds = new VolumeHolds(view);
+  const blocked = new BlockedVolumes(view);
   const add = (nodeId: string, lastHostname: string, recordedId = ''): void => {
     const node = view.node.get(nodeId);
     const reported = reportedVolume(node, name);
     const isRemoved = reported === undefined && reportedRemoval(node, name) !== undefined;
     if (places.has(nodeId) || isRemoved || reported?.nodeBound === false) return;
     const volumeId = recordedId || (reported?.trackedId ?? '');
-    if (recordedId === '' && node !== undefined && holds.isOutdated(node, name)) return;
+    if (recordedId === '' && node !== undefined && blocked.isOutdated(node, name)) return;
     places.set(nodeId, {
       nodeId,
       hostname: node ? hostnameOf(node) : lastHostname,

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { snapshotWith } from '#lib/restic/testing/fixtures';
 import { NodeVolume } from '#proto/gen/swarm';
-import { heldMs, type KeptSeries, type Member, surplusOf } from './retention.ts';
+import { type KeptSeries, type Member, manualKeptMs, surplusOf } from './retention.ts';
 import { BackupSite, hourMs, minuteMs } from './testing/site.ts';
 
 function membersOf(steps: readonly (readonly [number, string])[]): Member[] {
@@ -44,7 +44,7 @@ test('retention: any backups by hand or unfinished → no scheduled one is displ
         for (const one of kept(scheduled, keep)) assert.ok(stay.includes(one));
       }
       for (const one of members.filter((each) => !scheduled.includes(each))) {
-        const isYoung = (members.at(-1)?.timeMs ?? 0) - one.timeMs < heldMs;
+        const isYoung = (members.at(-1)?.timeMs ?? 0) - one.timeMs < manualKeptMs;
         if (isYoung && Object.keys(keep).join() !== 'last') assert.ok(stay.includes(one));
         if (!isYoung && one.isUnfinished) assert.ok(!stay.includes(one));
       }

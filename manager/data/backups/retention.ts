@@ -16,7 +16,7 @@ import { dayMs } from './state.ts';
 type Keep = Exclude<Retention, 'all'>;
 
 /** Long enough to notice that a migration has gone wrong. */
-export const heldMs = 7 * dayMs;
+export const manualKeptMs = 7 * dayMs;
 
 export interface KeptSeries {
   /** Empty for the state of the cluster. */
@@ -87,13 +87,13 @@ export interface Member extends Snapshot {
   readonly isUnfinished: boolean;
 }
 
-/** `isHeld` tells whether a backup by hand is still young. */
+/** `isYoung` tells whether a backup by hand is still young. */
 function keptOf(
   keep: Keep,
   oldestFirst: readonly Snapshot[],
-  isHeld: (snapshot: Snapshot) => boolean,
+  isYoung: (snapshot: Snapshot) => boolean,
 ): Snapshot[] {
-  const manual = oldestFirst.filter((one) => one.isManual === true && isHeld(one));
+  const manual = oldestFirst.filter((one) => one.isManual === true && isYoung(one));
   const scheduled = oldestFirst.filter(({ isManual }) => isManual !== true);
   // Who sets nothing but `last` has asked for a number of backups, and not for a time.
   const isCount = Object.keys(keep).join() === 'last';
@@ -120,12 +120,12 @@ export function surplusOf(
   const earlier = oldestFirst.filter((one) => isAfter(newest, one));
   const finished = earlier.filter(({ isUnfinished }) => !isUnfinished);
   const confirmed = finished.filter(({ lacksReceipt }) => lacksReceipt !== true);
-  const isHeld = ({ timeMs }: Snapshot): boolean => newest.timeMs - timeMs < heldMs;
+  const isYoung = ({ timeMs }: Snapshot): boolean => newest.timeMs - timeMs < manualKeptMs;
   const kept = new Set([
-    ...keptOf(keep, [...confirmed, newest], isHeld),
+    ...keptOf(keep, [...confirmed, newest], isYoung),
     // A backup without a receipt displaces none. But it may be whole: a user can remove receipts.
-    ...keptOf(keep, [...finished, newest], isHeld),
-    ...earlier.filter((one) => one.isUnfinished && isHeld(one)),
+    ...keptOf(keep, [...finished, newest], isYoung),
+    ...earlier.filter((one) => one.isUnfinished && isYoung(one)),
   ]);
   return earlier.filter((one) => !kept.has(one));
 }

@@ -84,7 +84,7 @@ export function planBackups(
   const busy = busyPlaces(view);
   const timed = configured.filter(
     ({ policy, nodeId, service }) =>
-      policy?.times !== undefined && !service.isHeld && view.node.get(nodeId) !== undefined,
+      policy?.times !== undefined && !service.runsInDocker && view.node.get(nodeId) !== undefined,
   );
   const isStarting = ({ tracked }: ConfiguredVolume): boolean =>
     tracked?.backupDueAt === undefined || msOfTimestamp(tracked.backupDueAt) > nowMs + aheadMsMax;

@@ -22,7 +22,7 @@ import { isLost } from '#proto/model/node/basics';
 import { normalImageName } from '#proto/model/revision/lists';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { refusalOf } from '#proto/model/validate/common';
-import { VolumeHolds } from '#proto/model/volumes/holds';
+import { BlockedVolumes } from '#proto/model/volumes/holds';
 import { verbOf } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import {
@@ -49,8 +49,8 @@ interface Facts {
 
 export function backupStatus(view: ReadTx, nowMs: number): BackupStatus {
   const facts: Facts = { view, nowMs, attempts: attemptsIn(view), busy: busyPlaces(view) };
-  const holds = new VolumeHolds(view);
-  const configured = configuredVolumes(view).filter((volume) => isOwned(view, holds, volume));
+  const blocked = new BlockedVolumes(view);
+  const configured = configuredVolumes(view).filter((volume) => isOwned(view, blocked, volume));
   const listed = new Set(configured.map(({ tracked }) => tracked?.id));
   const others = trackedVolumes
     .all(view)
@@ -72,9 +72,9 @@ export function backupStatus(view: ReadTx, nowMs: number): BackupStatus {
  * The volume's node must exist, and a lost node must still own the volume. A global service keeps
  * its place on a lost node after a recovery has taken the data to another.
  */
-export function isOwned(view: ReadTx, holds: VolumeHolds, volume: ServiceVolume): boolean {
+export function isOwned(view: ReadTx, blocked: BlockedVolumes, volume: ServiceVolume): boolean {
   const node = view.node.get(volume.nodeId);
-  return node !== undefined && !(isLost(node) && holds.isOutdated(node, volume.name));
+  return node !== undefined && !(isLost(node) && blocked.isOutdated(node, volume.name));
 }
 
 function withRecoveries(view: ReadTx, all: readonly VolumeBackupStatus[]): VolumeBackupStatus[] {
@@ -187,7 +187,7 @@ function identityProblem({ view, nowMs }: Facts, volume: ConfiguredVolume): stri
 function delayOf({ view, nowMs, busy }: Facts, volume: ConfiguredVolume): string | undefined {
   const { nodeId, hostname, service } = volume;
   const dueMs = scheduledMs(volume, nowMs);
-  if (service.isHeld || nowMs <= dueMs + overdueAfterMs) return undefined;
+  if (service.runsInDocker || nowMs <= dueMs + overdueAfterMs) return undefined;
   const overdue = `the backup is overdue since ${timeText(dueMs)}`;
   if (!isReady(view.node.get(nodeId))) return `${overdue}: node ${hostname} is not ready`;
   const operation = busy.get(placeKey(volume));

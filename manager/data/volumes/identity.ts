@@ -8,7 +8,7 @@ import { runsShoald } from '#proto/model/levels/nodes';
 import { hostnameOf } from '#proto/model/node/basics';
 import { removalCommand } from '#proto/model/node/rejoin';
 import { timestampOfMs } from '#proto/model/time';
-import { isOutdated, recordOfReported, VolumeHolds } from '#proto/model/volumes/holds';
+import { BlockedVolumes, isOutdated, recordOfReported } from '#proto/model/volumes/holds';
 import { reportedRemoval, reportedVolume } from '#proto/model/volumes/report';
 import { isTwin, putTracked, trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
 import { isReady } from './nodes.ts';
@@ -76,7 +76,7 @@ export function track(tx: WriteTx, node: Node, name: string, moment: Moment): Tr
 export function requireOwnCopy(view: ReadTx, node: Node, name: string): void {
   const refuse = (why: string): ShoalError =>
     new ShoalError('failed_precondition', `volume ${name} on node ${hostnameOf(node)} ${why}`);
-  if (new VolumeHolds(view).isOutdated(node, name)) {
+  if (new BlockedVolumes(view).isOutdated(node, name)) {
     throw refuse('is an outdated copy, which is about to be set aside');
   }
   const reported = reportedVolume(node, name);

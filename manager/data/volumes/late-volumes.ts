@@ -5,7 +5,7 @@
  */
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import { type VolumeOperation, VolumeOperationKind } from '#proto/gen/swarm';
-import { VolumeHolds } from '#proto/model/volumes/holds';
+import { BlockedVolumes } from '#proto/model/volumes/holds';
 import { putOperation } from '#proto/model/volumes/operations';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
@@ -19,7 +19,7 @@ export function lateNames(view: ReadTx, operation: VolumeOperation): string[] {
   return volumes
     .filter(({ name, presentId }) => presentId === '' && reportedVolume(from, name) !== undefined)
     .map(({ name }) => name)
-    .filter((name) => !new VolumeHolds(view).isOutdated(from, name));
+    .filter((name) => !new BlockedVolumes(view).isOutdated(from, name));
 }
 
 /** Returns the operation as it is afterwards. */

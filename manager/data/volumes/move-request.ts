@@ -9,7 +9,7 @@ import { chooseDestination } from '#manager/tasks/scheduler/volumes/destination'
 import { recoveryOf, recoveryText } from '#manager/tasks/scheduler/volumes/recovery';
 import type { MoveVolumeRequest, Node } from '#proto/gen/swarm';
 import { hostnameOf, isLost } from '#proto/model/node/basics';
-import { VolumeHolds } from '#proto/model/volumes/holds';
+import { BlockedVolumes } from '#proto/model/volumes/holds';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { trackedOn } from '#proto/model/volumes/tracked';
 import { type MoveRequest, refuseBusy } from './begin.ts';
@@ -57,14 +57,14 @@ export function resolveMove(view: ReadTx, request: MoveVolumeRequest): MoveReque
 
 /** Reports may be late or cut off, so the places of replicas count as well. */
 function ownersOf(view: ReadTx, name: string): Node[] {
-  const holds = new VolumeHolds(view);
+  const blocked = new BlockedVolumes(view);
   const places = serviceVolumes(view).filter((one) => one.name === name);
   return view.node
     .all()
     .filter(
       (node) => hasVolume(view, node, name) || places.some(({ nodeId }) => nodeId === node.id),
     )
-    .filter((node) => !holds.isOutdated(node, name));
+    .filter((node) => !blocked.isOutdated(node, name));
 }
 
 function onlyOwner(view: ReadTx, name: string): Node {

@@ -11,7 +11,7 @@ import {
 } from '#proto/gen/swarm';
 import { taskForCommand } from '#proto/model/backups/command';
 import { isLost } from '#proto/model/node/basics';
-import { holdsTasks } from '#proto/model/rebuild';
+import { defersTasks } from '#proto/model/rebuild';
 import { holderOf } from '#proto/model/volumes/operations';
 import { lateNames } from './late-volumes.ts';
 import * as limits from './limits.ts';
@@ -178,7 +178,7 @@ function fill(view: ReadTx, operation: VolumeOperation, memory: Memory): Step | 
     firstOpen(memory, [
       { name: 'stage' },
       // In a rebuild, an image that is missing must not keep the other services from starting.
-      operation.fromNodeId !== operation.toNodeId && !holdsTasks(view) && { name: 'images' },
+      operation.fromNodeId !== operation.toNodeId && !defersTasks(view) && { name: 'images' },
       ...downloads,
       copies && { name: 'pass' },
       { name: 'seal' },

@@ -24,7 +24,7 @@ import { hostnameOf, isLost } from '#proto/model/node/basics';
 import { isActive, occupies } from '#proto/model/node/occupancy';
 import { runsToItsEnd } from '#proto/model/one-off';
 import { asSet } from '#proto/model/revision/lists';
-import { VolumeHolds } from '#proto/model/volumes/holds';
+import { BlockedVolumes } from '#proto/model/volumes/holds';
 import { normalSource } from '#proto/model/volumes/normal-path';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
@@ -110,9 +110,9 @@ export function useVolume(
   to: Node,
 ): LeftVolumes {
   const what = `cannot use volume ${printable(name, 80)} on node ${hostnameOf(to)}`;
-  const holds = new VolumeHolds(tx);
+  const blocked = new BlockedVolumes(tx);
   const isThere = (one: string): boolean =>
-    reportedVolume(to, one) !== undefined && !holds.isOutdated(to, one);
+    reportedVolume(to, one) !== undefined && !blocked.isOutdated(to, one);
   if (!isThere(name))
     throw refusal(what, 'the node reports no such volume, or only an outdated copy');
   const homes = homesOf(tx, name);

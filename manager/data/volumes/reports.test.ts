@@ -10,7 +10,7 @@ import {
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
 import { timestampOfMs } from '#proto/model/time';
-import { VolumeHolds } from '#proto/model/volumes/holds';
+import { BlockedVolumes } from '#proto/model/volumes/holds';
 import { putTracked } from '#proto/model/volumes/tracked';
 import { unrecoveredVolumes } from './drain/unrecovered.ts';
 import * as limits from './limits.ts';
@@ -30,7 +30,7 @@ function plant(cluster: StorageCluster, nodeId: string, name: string, generation
 
 function isOutdated({ view }: StorageCluster, volume: Partial<NodeVolume>, id: string): boolean {
   const description = NodeDescription.create({ volumes: [NodeVolume.create(volume)] });
-  return new VolumeHolds(view).isOutdated(Node.create({ id, description }), 'db');
+  return new BlockedVolumes(view).isOutdated(Node.create({ id, description }), 'db');
 }
 
 test('report: a node claims the volume before its new owner has reported it → nothing changes', async (t) => {
@@ -226,7 +226,7 @@ test('report: the new owner has lost the volume, and a backup is restored → th
   );
 });
 
-test('holds: a former owner has lost its moved copy and has a new volume → tasks may use that', async (t) => {
+test('blocked volumes: a former owner has lost its moved copy and has a new volume → tasks may use that', async (t) => {
   const cluster = await started(t);
   await cluster.finish(cluster.move('b'));
   const createdAt = timestampOfMs(cluster.data.clock.now());
@@ -234,7 +234,7 @@ test('holds: a former owner has lost its moved copy and has a new volume → tas
   assert.equal(isOutdated(cluster, { name: 'db', createdAt: timestampOfMs(1_000) }, 'a'), true);
 });
 
-test('holds: the copy of a move that was given back appears late → no task may use it', async (t) => {
+test('blocked volumes: the copy of a move that was given back appears late → no task may use it', async (t) => {
   const cluster = await started(t);
   const { volumeId: trackedId } = await backUp(cluster);
   const record = { ...cluster.record(), abandonedGeneration: 2 };
@@ -242,7 +242,7 @@ test('holds: the copy of a move that was given back appears late → no task may
   assert.equal(isOutdated(cluster, { name: 'db', trackedId, generation: 2 }, 'b'), true);
 });
 
-test('holds: a schedule has recorded a volume before it existed → a report from before its move is outdated', async (t) => {
+test('blocked volumes: a schedule has recorded a volume before it existed → a report from before its move is outdated', async (t) => {
   const cluster = await started(t);
   const nowMs = cluster.data.clock.now();
   await cluster.run(1);

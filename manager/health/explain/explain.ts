@@ -49,7 +49,7 @@ export async function explainService(
   counts: Counts,
   agentOf?: AgentOf,
 ): Promise<GetServiceExplanationResponse> {
-  if (scope.service.isHeld) return explainHold(scope);
+  if (scope.service.runsInDocker) return explainHold(scope);
   const slots = wantedSlots(scope);
   const all = await diagnosesOf(scope, agentOf, slots);
   const cut = all.length > listedMax ? `; ${listedMax} of ${all.length} reasons are shown` : '';

@@ -29,10 +29,10 @@ export function explainRelease(scope: Scope): Diagnosis {
     const end = hint('Stop the old tasks now', 'service', 'promote', name);
     return { kind: 'release', needsAction: false, reason, hints: [end, abort] };
   }
-  const { holdMs } = currentStep(release, policy);
+  const { durationMs } = currentStep(release, policy);
   const hints = [hint('Pass this step', 'service', 'promote', name), abort];
-  if (holdMs === undefined) return { kind: 'release', needsAction: true, reason, hints };
-  const isOverdue = msOfTimestamp(stepStartedAt) + holdMs <= nowMs;
+  if (durationMs === undefined) return { kind: 'release', needsAction: true, reason, hints };
+  const isOverdue = msOfTimestamp(stepStartedAt) + durationMs <= nowMs;
   const needsAction = isOverdue && verdict?.result === ReleaseVerdictResult.UNDECIDED;
   if (needsAction && policy.check === 'traffic') {
     hints.push(updateHint(scope, 'Judge by health alone', '--release-check', 'health'));

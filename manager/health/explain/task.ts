@@ -49,8 +49,8 @@ export function explainTask(scope: Scope, task: Task, slot: Slot): Diagnosis | u
     return { kind: 'starting', needsAction: false, reason, isCleanExit: true };
   }
   const step = mustGo ? 'waiting to be replaced' : stepOf(task);
-  const isHeldUp = !mustGo && state === TaskState.PREPARING && err !== '';
-  const needsAction = isHeldUp && scope.nowMs - createdAtMs(task, scope.nowMs) > retriesMsMax;
+  const isStuck = !mustGo && state === TaskState.PREPARING && err !== '';
+  const needsAction = isStuck && scope.nowMs - createdAtMs(task, scope.nowMs) > retriesMsMax;
   return { kind: 'starting', needsAction, reason: err === '' ? step : `${step}: ${err}` };
 }
 

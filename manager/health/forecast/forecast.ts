@@ -41,7 +41,9 @@ function rehearse(loss: Loss, hit: readonly Service[], verdicts: Verdicts): void
     const tasks = view.task.where('service', service.id);
     note(service, judgeReplicas({ ...loss, service, tasks, recoveries, critical }));
   }
-  for (const service of loss.view.service.all().filter((one) => isScheduled(one) && !one.isHeld)) {
+  for (const service of loss.view.service
+    .all()
+    .filter((one) => isScheduled(one) && !one.runsInDocker)) {
     const tasks = rehearsal.nextRunOf(service);
     note(service, judgeNextRun({ ...loss, service, tasks, recoveries, critical }));
   }

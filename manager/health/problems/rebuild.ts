@@ -2,15 +2,15 @@
 import { hint } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
 import { ProblemSeverity } from '#proto/gen/swarm';
-import { holdsTasks, isHeldBack, isRehearsal } from '#proto/model/rebuild';
+import { defersTasks, isRehearsal, isRestricted } from '#proto/model/rebuild';
 import { type Symptom, symptom, theSwarm } from './symptom.ts';
 
 const lacks = 'makes no backups, runs no schedules and sends no alerts';
 
 export function judgeRebuild(view: ReadTx): Symptom[] {
-  if (!isHeldBack(view)) return [];
-  const isOpen = holdsTasks(view) || !isRehearsal(view);
-  const tasks = holdsTasks(view) ? 'starts no tasks, ' : '';
+  if (!isRestricted(view)) return [];
+  const isOpen = defersTasks(view) || !isRehearsal(view);
+  const tasks = defersTasks(view) ? 'starts no tasks, ' : '';
   const cause = isOpen
     ? `its rebuild has not finished, so it ${tasks}${lacks}`
     : `it is a rehearsal: it ${lacks}, and its tasks reach nothing outside`;

@@ -320,7 +320,7 @@ function judgeFollowing({ service }: Scope, diagnoses: readonly Explained[]): Sy
 }
 
 export async function judgeService(scope: ServiceFacts): Promise<Symptom[]> {
-  if (scope.service.isHeld || scope.service.pendingDelete) return [];
+  if (scope.service.runsInDocker || scope.service.pendingDelete) return [];
   const diagnoses = await diagnosesOf(scope);
   const judges = [
     judgeTasks,

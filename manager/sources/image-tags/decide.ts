@@ -93,7 +93,8 @@ export function statusOf(subject: Subject, news?: News): FollowStatus {
 
 /** An update that a followed digest has paused does not count: the next digest may be its fix. */
 export function isBusy(service: Service, revisions: () => readonly ServiceRevision[]): boolean {
-  if (service.pendingDelete || service.isHeld || openRelease(service) !== undefined) return true;
+  if (service.pendingDelete || service.runsInDocker || openRelease(service) !== undefined)
+    return true;
   if (service.updateStatus?.state !== PAUSED) return isUpdateOpen(service);
   return revisions().findLast(({ cause }) => cause !== Cause.SCALE)?.actor !== followActor;
 }

@@ -222,7 +222,7 @@ export class Follower extends ReconcileLoop {
       const isSameTag = subject?.policy.name === followPolicyOf(seen?.spec)?.name;
       return subject && statusOf(subject, isSameTag ? news : undefined);
     };
-    if (seen === undefined || seen.isHeld) return;
+    if (seen === undefined || seen.runsInDocker) return;
     if (deepEqual(statusIn(store.view, seen), seen.follow)) return;
     const problem = await store.update((tx) => {
       const service = tx.service.get(id);

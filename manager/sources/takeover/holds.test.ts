@@ -30,7 +30,7 @@ import {
 import { takeovers } from '#proto/model/takeover';
 import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { putGroup } from './groups.ts';
-import { applyHolds, createHoldKeeper } from './holds.ts';
+import { applyGroups, createGroupKeeper } from './holds.ts';
 
 const ports = [PortConfig.create({ targetPort: 80, publishedPort: 8080 })];
 const group = (phase: string, serviceIds: readonly string[]): TakeoverGroup =>
@@ -42,12 +42,16 @@ test('holds: the old leader wrote only the record → the new one releases all, 
   for (const [index, id] of ids.entries()) {
     const labels = { large: 'x'.repeat(index < 20 ? 100_000 : 1) };
     const spec = ServiceSpec.create({ annotations: { name: id, labels, indices: [] } });
-    await store.update((tx) => tx.create('service', Service.create({ id, spec, isHeld: true })));
+    await store.update((tx) =>
+      tx.create('service', Service.create({ id, spec, runsInDocker: true })),
+    );
   }
   await store.update((tx) => putGroup(tx, group('entering-shoal', ids)));
-  const keeper = createHoldKeeper({ store, clock, log: nullLogger });
+  const keeper = createGroupKeeper({ store, clock, log: nullLogger });
   const released = new Promise<void>((resolve) =>
-    store.watch(() => store.view.service.all().every(({ isHeld }) => !isHeld) && resolve()),
+    store.watch(
+      () => store.view.service.all().every(({ runsInDocker }) => !runsInDocker) && resolve(),
+    ),
   );
   keeper.start();
   await released;
@@ -60,7 +64,7 @@ test('holds: a held job with a schedule and a port → no run, no port, and no m
   const annotations = { name: 'job', labels: { 'shoal.schedule': '* * * * *' }, indices: [] };
   const spec = ServiceSpec.create({ annotations, globalJob: {} });
   const endpoint = Endpoint.create({ ports });
-  const service = Service.create({ id: 'job', spec, endpoint, isHeld: true });
+  const service = Service.create({ id: 'job', spec, endpoint, runsInDocker: true });
   await store.update((tx) => tx.create('service', service));
   const gateway = Network.create({ spec: NetworkSpec.create({ ingress: true }) });
   const state = () => ({
@@ -70,7 +74,7 @@ test('holds: a held job with a schedule and a port → no run, no port, and no m
   clock.advance(600_000);
   assert.deepEqual(state(), { decision: 'wait', ports: undefined });
   await store.update((tx) => putGroup(tx, group('shoal', ['job'])));
-  await applyHolds({ store, clock });
+  await applyGroups({ store, clock });
   assert.deepEqual(state(), { decision: 'wait', ports: 1 });
   clock.advance(60_000);
   assert.equal(state().decision, 'run');
@@ -99,7 +103,7 @@ test('holds: a sync is not committed yet → the allocator does not give out its
     spec: spec.endpoint,
     ports: [{ ...port, publishedPort: 30_000 }],
   });
-  const held = Service.create({ id: 'held', spec, endpoint, isHeld: true });
+  const held = Service.create({ id: 'held', spec, endpoint, runsInDocker: true });
   void store.update((tx) => tx.create('service', held));
   await commit(1);
   for (let round = 0; round < 3; round++) await commit();
@@ -117,7 +121,7 @@ test('holds: Docker runs the replica elsewhere between two moves → it follows 
   const ids = store.view.service.all().map(({ id }) => id);
   const enter = async (phase: string): Promise<void> => {
     await store.update((tx) => putGroup(tx, group(phase, ids)));
-    await applyHolds({ store, clock });
+    await applyGroups({ store, clock });
     await cluster.run();
   };
   for (const nodeId of ['c', 'b', undefined]) {

@@ -7,11 +7,11 @@ import {
   type TakeoverOrigin,
 } from '#proto/gen/swarm';
 import { takeovers, withDockerFacts } from '#proto/model/takeover';
-import { asHeld } from './holds.ts';
+import { asInDocker } from './holds.ts';
 import { clusterOrigin, dataOrigin, networkOrigin, nodeOrigin, origins } from './origins.ts';
 
-/** Holds all services, and adds the record of the takeover and the origins of the objects. */
-export function withHolds(
+/** Leaves all services in Docker, and adds the record of the takeover and the origins of the objects. */
+export function firstState(
   store: StoreSnapshot,
   record: { readonly phase: string; readonly nodeId: string },
 ): StoreSnapshot {
@@ -24,7 +24,7 @@ export function withHolds(
   return {
     ...store,
     version,
-    services: withDockerFacts(store).map(asHeld),
+    services: withDockerFacts(store).map(asInDocker),
     resources: [
       ...store.resources,
       takeovers.resourceOf(takeovers.kind, takeover, details),

@@ -7,7 +7,7 @@ import { type Node, NodeStatusState, type NodeVolume, type VolumePlace } from '#
 import { deepEqual } from '#proto/model/equal';
 import { isDockerEngine } from '#proto/model/levels/nodes';
 import { hostnameOf } from '#proto/model/node/basics';
-import { recordOfReported, VolumeHolds } from '#proto/model/volumes/holds';
+import { BlockedVolumes, recordOfReported } from '#proto/model/volumes/holds';
 import { operationOn } from '#proto/model/volumes/operations';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { isTwin, trackedOn } from '#proto/model/volumes/tracked';
@@ -42,7 +42,7 @@ export class Heirs {
       .filter((copy) => copy.node.id !== place.nodeId && this.#isSame(place, copy))
       .map(({ node }) => node)
       .filter((node) => !isTwin(this.#view, node.id, place))
-      .filter((node) => !new VolumeHolds(this.#view).isOutdated(node, place.name));
+      .filter((node) => !new BlockedVolumes(this.#view).isOutdated(node, place.name));
     const namesakes = nodes.filter((node) => hostnameOf(node) === place.hostname);
     const [first, second] = namesakes.length > 0 ? namesakes : nodes;
     return second === undefined ? first : undefined;

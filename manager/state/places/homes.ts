@@ -17,7 +17,7 @@ import { newestFirst } from '#proto/model/stored/stored-kind';
 import { observedState } from '#proto/model/task-state';
 import { mayLeaveVolumes } from '#proto/model/volumes/away';
 import { awaitsMove, drainMoves } from '#proto/model/volumes/drain';
-import { VolumeHolds } from '#proto/model/volumes/holds';
+import { BlockedVolumes } from '#proto/model/volumes/holds';
 import { staysTogether } from '#proto/model/volumes/local-data';
 import { lastWithContainer } from '#proto/model/volumes/node-bound';
 import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
@@ -56,7 +56,7 @@ export interface Homes {
   /** Whether an operation on volumes has stopped the task's predecessor. */
   isInterrupted(task: Task): boolean;
   /** Absent if there are no operations to consider. */
-  readonly holds?: VolumeHolds;
+  readonly blocked?: BlockedVolumes;
   /** Says how to restore a volume of a lost node; undefined if it has no backup. */
   readonly recoveryAdvice?: (nodeId: string, name: string) => string | undefined;
 }
@@ -141,7 +141,7 @@ export function readHomes(view: ReadTx): Homes {
       mayLeaveVolumes(task, specOf(task)?.annotations?.labels),
     mayStay: (task, node) => mayStay(view, task, node),
     isInterrupted: (task) => interruptedBefore(view, task) !== undefined,
-    holds: new VolumeHolds(view),
+    blocked: new BlockedVolumes(view),
   };
 }
 

@@ -45,7 +45,7 @@ function mayHaveRun(task: Task): boolean {
   return state === TaskState.FAILED || Boolean(task.status?.container?.containerId);
 }
 
-/** A held task has a container, too, and may be stopped before its start. */
+/** A prepared task has a container, too, and may be stopped before its start. */
 export function hasSurelyRun(task: Task): boolean {
   const state = observedState(task);
   return state === TaskState.FAILED || (state >= TaskState.STARTING && state <= TaskState.COMPLETE);

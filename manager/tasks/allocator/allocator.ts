@@ -145,7 +145,8 @@ export class Allocator implements Planner {
   #reserveImported(tx: WriteTx, index: AddressIndex): void {
     const { view } = this.#deps.store;
     for (const service of tx.service.all()) {
-      if (service.isHeld && service !== view.service.get(service.id)) index.takeService(service);
+      if (service.runsInDocker && service !== view.service.get(service.id))
+        index.takeService(service);
     }
   }
 

@@ -178,7 +178,7 @@ describe('the autoscaler', () => {
     const cluster = await start(2, { query: 'queue', target: '1' });
     cluster.queryValue = 9;
     await cluster.store.update((tx) =>
-      tx.update('service', { ...cluster.service('web'), isHeld: true }),
+      tx.update('service', { ...cluster.service('web'), runsInDocker: true }),
     );
     const held = cluster.service('web');
     await cluster.after(60);

@@ -66,7 +66,7 @@ export class Autoscaler extends ReconcileLoop {
   /** Starts over if the policy has changed. A user who has just set it sees its effect at once. */
   #track(service: Service, isEager: boolean): void {
     const serviceId = service.id;
-    const policy = service.isHeld ? undefined : activeScalePolicy(service.spec);
+    const policy = service.runsInDocker ? undefined : activeScalePolicy(service.spec);
     if (deepEqual(policy, this.#tracked.get(serviceId)?.policy)) return;
     this.#tracked.delete(serviceId);
     if (policy === undefined) return;
@@ -102,7 +102,7 @@ export class Autoscaler extends ReconcileLoop {
     const isWritten = await store.update((tx) => {
       const service = tx.service.get(serviceId);
       const isSame = service !== undefined && deepEqual(service.specVersion, seen.specVersion);
-      if (!isSame || service.isHeld) return false;
+      if (!isSame || service.runsInDocker) return false;
       tx.update('service', { ...service, autoscale });
       return true;
     });

@@ -34,7 +34,7 @@ export function decide(service: Service, nowMs: number, leadsSinceMs: number): D
   const schedule = scheduleOf(service.spec);
   const dueMs = nextDueMs(service);
   const never: Decision = { kind: 'wait', untilMs: Number.POSITIVE_INFINITY };
-  if (schedule === undefined || service.isHeld) return never;
+  if (schedule === undefined || service.runsInDocker) return never;
   // The leader notices a step of the clock up to a minute late. Runs of that minute are made up.
   if (decidedUntilMs(service) > nowMs + aheadMsMax) {
     return { kind: 'rewind', untilMs: nowMs - lookMs };

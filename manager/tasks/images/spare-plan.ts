@@ -34,8 +34,11 @@ export function imageUsesOf(stored: Service, tags: readonly ImageTag[] = []): re
 }
 
 /** Returns full names. A copy has no tag, so it serves a plain tag only if that is remembered. */
-function pinnedImagesOf({ spec, isHeld }: Service, tags: readonly ImageTag[]): readonly string[] {
-  return (isHeld ? [] : imagesOf(spec?.task))
+function pinnedImagesOf(
+  { spec, runsInDocker }: Service,
+  tags: readonly ImageTag[],
+): readonly string[] {
+  return (runsInDocker ? [] : imagesOf(spec?.task))
     .flatMap((text) => fullImageName(text) ?? [])
     .flatMap((name) =>
       name.includes('@') ? name : tags.filter((tag) => tag.name === name).map(pinnedNameOf),

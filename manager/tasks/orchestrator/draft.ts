@@ -84,7 +84,7 @@ export class Draft {
   }
 
   /** From now on, new tasks are prepared on their nodes, but not started. */
-  hold(reason: Reason | undefined): void {
+  deferStarts(reason: Reason | undefined): void {
     this.#waitReason = reason;
   }
 
@@ -174,7 +174,7 @@ export class Draft {
   side(service: Service, belongs: (task: Task) => boolean): Draft {
     const tasks = this.info.tasks.filter(belongs);
     const side = new Draft({ ...this.info, service, tasks }, this.#grouping);
-    side.hold(this.#waitReason);
+    side.deferStarts(this.#waitReason);
     return side;
   }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { asHeld } from '#manager/sources/takeover/holds';
+import { asInDocker } from '#manager/sources/takeover/holds';
 import {
   NodeStatusState,
   RestartPolicy,
@@ -27,9 +27,15 @@ async function start(context: TestContext, change: ServiceChange): Promise<TestC
 }
 
 /** Holds or releases the service, and lets a second pass. */
-async function setHeld(cluster: TestCluster, isHeld: boolean, more: Partial<Service> = {}) {
-  const service = { ...cluster.service('web'), ...more, isHeld };
-  await cluster.store.update((tx) => tx.update('service', isHeld ? asHeld(service) : service));
+async function setInDocker(
+  cluster: TestCluster,
+  runsInDocker: boolean,
+  more: Partial<Service> = {},
+) {
+  const service = { ...cluster.service('web'), ...more, runsInDocker };
+  await cluster.store.update((tx) =>
+    tx.update('service', runsInDocker ? asInDocker(service) : service),
+  );
   await cluster.run(1_000);
 }
 
@@ -46,9 +52,9 @@ for (const [mode, change] of Object.entries(modes)) {
     const cluster = await start(context, { ...change, ...restart(NONE) });
     await cluster.run(1_000);
     assert.equal(cluster.running('web').length, 2);
-    await setHeld(cluster, true);
+    await setInDocker(cluster, true);
     assert.deepEqual(cluster.tasks('web'), []);
-    await setHeld(cluster, false);
+    await setInDocker(cluster, false);
     assert.equal(cluster.running('web').length, 2);
   });
 }
@@ -58,9 +64,9 @@ for (const condition of [NONE, ANY]) {
     const cluster = await start(context, { replicas: 2, ...restart(condition) });
     cluster.behave = () => 'fails';
     await cluster.run(1_000);
-    await setHeld(cluster, true);
+    await setInDocker(cluster, true);
     cluster.behave = () => 'healthy';
-    await setHeld(cluster, false);
+    await setInDocker(cluster, false);
     assert.equal(cluster.running('web').length, 2);
   });
 }
@@ -69,10 +75,10 @@ test('hold: a job has completed one slot → only the other one runs again', asy
   const cluster = await start(context, { spec: job, ...restart(ON_FAILURE) });
   cluster.behave = ({ slot }) => (slot === 0 ? 'completes' : 'fails');
   await cluster.run(1_000);
-  await setHeld(cluster, true);
+  await setInDocker(cluster, true);
   assert.deepEqual(cluster.tasks('web').map(observedState), [TaskState.COMPLETE]);
   cluster.behave = () => 'healthy';
-  await setHeld(cluster, false);
+  await setInDocker(cluster, false);
   assert.deepEqual(
     cluster.running('web').map(({ slot }) => slot),
     [1],
@@ -84,8 +90,8 @@ test('hold: a task has ended in Docker → it stays, and its slot does not run a
   cluster.behave = () => 'completes';
   await cluster.run(1_000);
   const dockerTaskIds = cluster.tasks('web').map(({ id }) => id);
-  await setHeld(cluster, true, { dockerTaskIds });
-  await setHeld(cluster, false);
+  await setInDocker(cluster, true, { dockerTaskIds });
+  await setInDocker(cluster, false);
   assert.deepEqual(
     cluster.tasks('web').map(({ id }) => id),
     dockerTaskIds,
@@ -97,7 +103,7 @@ test('hold: a lost node returns with its container → the task is not resumed',
   await cluster.run(1_000);
   cluster.silent.add('b');
   await cluster.setNode('b', { state: NodeStatusState.DOWN });
-  await setHeld(cluster, true);
+  await setInDocker(cluster, true);
   cluster.silent.clear();
   await cluster.returnNode('b', new Set(cluster.tasks('web').map(({ id }) => id)));
   await cluster.run(1_000);
@@ -106,8 +112,8 @@ test('hold: a lost node returns with its container → the task is not resumed',
 
 test('release: Docker had gaps in its slots → the replicas keep their numbers', async (context) => {
   const cluster = await start(context, { replicas: 3 });
-  await setHeld(cluster, true, { dockerSlots: [2, 5] });
-  await setHeld(cluster, false);
+  await setInDocker(cluster, true, { dockerSlots: [2, 5] });
+  await setInDocker(cluster, false);
   assert.deepEqual(
     cluster
       .running('web')

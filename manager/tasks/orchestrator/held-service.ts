@@ -10,7 +10,7 @@ import { isCompleted } from './jobs/iteration.ts';
 import type { Plan, PlanInput } from './plan.ts';
 import { hasEnded, isActive } from './task.ts';
 
-export function planHeldService(info: PlanInput): Plan {
+export function planServiceInDocker(info: PlanInput): Plan {
   const { service } = info;
   const draft = new Draft(info, isGlobal(service) ? 'by-node' : 'by-number');
   if (service.earlierRevision !== undefined) draft.patchService({ earlierRevision: undefined });

@@ -46,8 +46,9 @@ export function taskMatters(
   if (isUnready(task) !== isUnready(previous)) return true;
   const state = observedState(task);
   // A prepared task that is held back must say what it waits for.
-  const isHeld = task.desiredState === TaskState.READY && state === TaskState.READY;
-  if (isHeld && (observedState(previous) !== state || errOf(task) !== errOf(previous))) return true;
+  const isPrepared = task.desiredState === TaskState.READY && state === TaskState.READY;
+  if (isPrepared && (observedState(previous) !== state || errOf(task) !== errOf(previous)))
+    return true;
   // The successor in a drain may have found no node.
   if (errOf(task) !== errOf(previous) && task.slot > 0 && sharesSlot(view, task)) return true;
   if (state !== observedState(previous)) {

@@ -172,9 +172,9 @@ test('service loop: a restart delay ends within a long round → the task starts
   });
   loop.collect(clock.now(), true);
   await fill();
-  const isHeld = (task: Task): boolean => task.desiredState === TaskState.READY;
-  assert.ok(store.view.task.all().some(isHeld));
+  const isPrepared = (task: Task): boolean => task.desiredState === TaskState.READY;
+  assert.ok(store.view.task.all().some(isPrepared));
   clock.advance(60_000);
   await fill();
-  assert.ok(!store.view.task.all().some(isHeld));
+  assert.ok(!store.view.task.all().some(isPrepared));
 });

@@ -29,14 +29,14 @@ interface PendingPlan {
   readonly replicas: number;
   /** Of a job. */
   readonly iteration: number | undefined;
-  readonly isHeld: boolean;
+  readonly runsInDocker: boolean;
   readonly plan: Plan;
   readonly next: number;
 }
 
 function isCurrent(pending: PendingPlan, service: Service): boolean {
-  const { specVersion, replicas, iteration, isHeld } = pending;
-  if (service.isHeld !== isHeld) return false;
+  const { specVersion, replicas, iteration, runsInDocker } = pending;
+  if (service.runsInDocker !== runsInDocker) return false;
   const isSameSpec =
     specVersionOf(service) === specVersion && desiredReplicas(service) === replicas;
   return isSameSpec && service.jobStatus?.jobIteration?.index === iteration;
@@ -206,7 +206,7 @@ export class ServiceLoop implements Planner {
           specVersion: specVersionOf(service),
           replicas: desiredReplicas(service),
           iteration: service.jobStatus?.jobIteration?.index,
-          isHeld: service.isHeld,
+          runsInDocker: service.runsInDocker,
           plan,
           next: 0,
         },

@@ -7,7 +7,7 @@ import type { Node, Service, Task } from '#proto/gen/swarm';
 import { newTaskId } from '#proto/model/container-ids';
 import type { ServiceMode } from '#proto/model/spec-defaults';
 import { planGlobal } from './global/plan.ts';
-import { planHeldService } from './held-service.ts';
+import { planServiceInDocker } from './held-service.ts';
 import { planGlobalJob } from './jobs/global-job.ts';
 import { planReplicatedJob } from './jobs/replicated-job.ts';
 import type { Plan, PlanInput } from './plan.ts';
@@ -95,7 +95,10 @@ export class ServicePlanner {
   /** The plan for all slots. `plan` must give the same steps. */
   planFromScratch(view: ReadTx, service: Service): { info: PlanInput; plan: Plan } {
     const info = this.#info(view, service, view.task.where('service', service.id));
-    return { info, plan: service.isHeld ? planHeldService(info) : this.#rules.plan(info) };
+    return {
+      info,
+      plan: service.runsInDocker ? planServiceInDocker(info) : this.#rules.plan(info),
+    };
   }
 
   #planSome(view: ReadTx, service: Service, quiet: QuietSlots): Planned | undefined {

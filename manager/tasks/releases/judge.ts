@@ -44,8 +44,8 @@ interface Trial {
 
 /** Identifies the step that needs a verdict; undefined if there is none. A failure is final. */
 function trialKeyOf(service: Service): string | undefined {
-  const { spec, release, isHeld } = service;
-  if (release === undefined || !isSideBySide(service) || isHeld) return undefined;
+  const { spec, release, runsInDocker } = service;
+  if (release === undefined || !isSideBySide(service) || runsInDocker) return undefined;
   const { revision, step, stepStartedAt, verdict } = release;
   if (stepStartedAt === undefined) return undefined;
   if (verdict?.step === step && verdict.result === ReleaseVerdictResult.FAILED) return undefined;

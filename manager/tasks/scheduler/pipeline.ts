@@ -6,7 +6,7 @@
 import { addCount } from '#lib/collections';
 import type { Task } from '#proto/gen/swarm';
 import type { Reason } from '#proto/model/reasons/sentences';
-import type { VolumeHolds } from '#proto/model/volumes/holds';
+import type { BlockedVolumes } from '#proto/model/volumes/holds';
 import {
   carriedFilesFilter,
   encryptionFilter,
@@ -34,7 +34,7 @@ import { pluginFilter } from './filters/plugin.ts';
 import { aliveFilter, readyFilter } from './filters/ready.ts';
 import { resourceFilter } from './filters/resource.ts';
 import { runtimeFilter } from './filters/runtime.ts';
-import { volumeHoldFilter } from './filters/volume-hold.ts';
+import { blockedVolumeFilter } from './filters/volume-hold.ts';
 import type { NodeInfo } from './node-info.ts';
 
 /** In the order in which they are asked. Each returns undefined if it does not apply to the task. */
@@ -70,7 +70,7 @@ export type FilterName = keyof typeof filterMakers;
 const makers = Object.values(filterMakers);
 
 export interface PipelineOptions {
-  readonly holds?: VolumeHolds | undefined;
+  readonly blocked?: BlockedVolumes | undefined;
   /** Accepts paused and drained nodes. */
   readonly mayStay?: boolean;
 }
@@ -85,8 +85,8 @@ export class Pipeline {
   readonly #filters: readonly Filter[];
   readonly #refusals: Refusal[] = [];
 
-  constructor(task: Task, { holds, mayStay = false }: PipelineOptions = {}) {
-    this.#filters = [...makers.map((make) => make(task)), volumeHoldFilter(task, holds)]
+  constructor(task: Task, { blocked, mayStay = false }: PipelineOptions = {}) {
+    this.#filters = [...makers.map((make) => make(task)), blockedVolumeFilter(task, blocked)]
       .filter((filter) => filter !== undefined)
       .map((filter) => (mayStay && filter === readyFilter ? aliveFilter : filter));
   }

@@ -54,7 +54,7 @@ function planPreassigned(task: Task, nodes: NodeSet, homes: Homes): Decision {
     waitForFormerNode(task, info.node, (id) => nodes.get(id)?.node, homes);
   if (held !== undefined) return held;
   const pipeline = new Pipeline(task, {
-    holds: homes.holds,
+    blocked: homes.blocked,
     mayStay: homes.mayStay(task, info.node),
   });
   if (pipeline.passes(info)) return assign(task, info, nodes);
@@ -81,7 +81,7 @@ function planGroup(
 ): Decision[] {
   const [first] = all;
   if (first === undefined) return [];
-  const pipeline = new Pipeline(first, { holds: homes.holds });
+  const pipeline = new Pipeline(first, { blocked: homes.blocked });
   const group = { serviceId: first.serviceId, revision: revisionOf(first), now };
   const input = { group, pipeline, nodes, homes };
   const spec = homes.specOf(first);

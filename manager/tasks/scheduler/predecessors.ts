@@ -68,7 +68,7 @@ class Predecessors {
     const info = isMove ? undefined : this.#nodes.get(old.nodeId);
     if (info?.node.status?.state !== NodeStatusState.READY || this.#claimed.has(info)) return '';
     if (!volumesAllow(reason, info)) return '';
-    const pipeline = new Pipeline(task, { holds: this.#homes.holds });
+    const pipeline = new Pipeline(task, { blocked: this.#homes.blocked });
     if (!pipeline.allows(without(info, (other) => other === old))) return '';
     const getsRoom = (one: NodeInfo): boolean =>
       pipeline.allows(without(one, (other) => this.#leaves(other)));

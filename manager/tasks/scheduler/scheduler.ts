@@ -29,10 +29,10 @@ import { occupies } from '#proto/model/node/occupancy';
 import { statusFor } from '#proto/model/reasons/task';
 import { isRehearsal } from '#proto/model/rebuild';
 import { timestampOfMs } from '#proto/model/time';
-import { VolumeHolds } from '#proto/model/volumes/holds';
+import { BlockedVolumes } from '#proto/model/volumes/holds';
 import type { Decision } from './decision.ts';
 import { resourceFilter } from './filters/resource.ts';
-import { heldName } from './filters/volume-hold.ts';
+import { blockedName } from './filters/volume-hold.ts';
 import { readFormerNodes } from './former-nodes.ts';
 import { isAbandoned, isPending, Mirror } from './mirror.ts';
 import { NodeInfo } from './node-info.ts';
@@ -137,8 +137,8 @@ export class Scheduler implements Planner {
   fill(tx: WriteTx, changesMax: number): void {
     const steps = this.#steps.slice(this.#next, this.#next + changesMax);
     this.#next += changesMax;
-    const holds = new VolumeHolds(tx);
-    for (const step of steps) this.#apply(tx, step, holds);
+    const blocked = new BlockedVolumes(tx);
+    for (const step of steps) this.#apply(tx, step, blocked);
   }
 
   /** The mirror counts assignments that were not written, so it has to be loaded again. */
@@ -149,7 +149,7 @@ export class Scheduler implements Planner {
   }
 
   /** Throws `aborted` if the node can no longer take the task. */
-  #apply(tx: WriteTx, step: Step, holds: VolumeHolds): void {
+  #apply(tx: WriteTx, step: Step, blocked: BlockedVolumes): void {
     const task = tx.task.get(step.task.id);
     if (task === undefined) return;
     if (step.kind === 'shut-down') {
@@ -172,7 +172,7 @@ export class Scheduler implements Planner {
     if (node === undefined || !takesTask(tx, task, node)) {
       throw new ShoalError('aborted', `node ${step.nodeId} takes no more tasks`);
     }
-    const held = heldName(task, { node }, holds);
+    const held = blockedName(task, { node }, blocked);
     if (held !== undefined) throw new ShoalError('aborted', `volume ${held} is in an operation`);
     const unmet = unmetConstraint(task.spec?.placement?.constraints ?? [], node);
     if (unmet !== undefined) {

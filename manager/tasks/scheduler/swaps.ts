@@ -28,14 +28,14 @@ export function activeOldTask({ replacement }: Task, nodes: NodeSet): Task | und
 export function findSwaps(
   unplaced: readonly { readonly task: Task; readonly reason: Reason }[],
   nodes: NodeSet,
-  { holds }: Homes,
+  { blocked }: Homes,
   holderOfSlot: (task: Task) => Task | undefined,
 ): ReadonlySet<Task> {
   let waiters = unplaced.flatMap(({ task, reason }): Waiter[] => {
     // A start-first task has no `replacement`, so its slot identifies the old task.
     const old = activeOldTask(task, nodes) ?? (reason.volume ? holderOfSlot(task) : undefined);
     if (old === undefined) return [];
-    const pipeline = new Pipeline(task, { holds });
+    const pipeline = new Pipeline(task, { blocked });
     const fits = (info: NodeInfo): boolean =>
       (task.nodeId === '' || task.nodeId === info.id) &&
       volumesAllow(reason, info) &&

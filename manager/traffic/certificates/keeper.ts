@@ -131,7 +131,7 @@ export class CertificateKeeper implements Planner {
     if (!hasRoutes(object.spec) && !hasRoutes(previous?.spec)) return false;
     return (
       kind !== 'update' ||
-      object.isHeld !== previous?.isHeld ||
+      object.runsInDocker !== previous?.runsInDocker ||
       !deepEqual(object.spec?.annotations?.labels, previous.spec?.annotations?.labels)
     );
   }

@@ -162,7 +162,8 @@ function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProble
       stack: stackOf(service.spec?.annotations),
       options: isFallback(route) ? [] : optionNamesIn(service.spec?.annotations?.labels),
     });
-    if (service.isHeld) return { ...common, error: 'not served: the service still runs in Docker' };
+    if (service.runsInDocker)
+      return { ...common, error: 'not served: the service still runs in Docker' };
     // The other service may be of a stack that the user must not see.
     if (rivals?.has(key)) return { ...common, error: rivalErrorOf(route) };
     const backends = ready.filter((task) => portFor(task, key) !== undefined);
@@ -205,7 +206,7 @@ function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProble
 function withCanaries(service: Service, replicas: number): number {
   const percent = service.release?.percent ?? 0;
   if (!isSideBySide(service) || percent === 0 || percent === 100) return replicas;
-  return replicas + canaryCount({ percent, holdMs: undefined }, replicas);
+  return replicas + canaryCount({ percent, durationMs: undefined }, replicas);
 }
 
 /** Outdated tasks keep their port, so a route with a wrong new port works until they are gone. */

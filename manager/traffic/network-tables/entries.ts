@@ -279,8 +279,8 @@ export function serviceOf(
   reports: NodeReports,
 ): TableService | undefined {
   const service = view.service.get(serviceId);
-  // Docker still answers the ports of a held service.
-  if (service === undefined || service.isHeld) return undefined;
+  // Docker still answers the ports of a service in Docker.
+  if (service === undefined || service.runsInDocker) return undefined;
   const { endpoint } = service;
   if (isGateway(network)) {
     const ports = meshPortsOf(endpoint);

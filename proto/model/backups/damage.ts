@@ -12,7 +12,7 @@ import {
   TargetDamageKind,
   type VolumeOperation,
 } from '#proto/gen/swarm';
-import { holdsTasks } from '../rebuild.ts';
+import { defersTasks } from '../rebuild.ts';
 import type { ResourceView, ResourceWriter } from '../stored/stored-kind.ts';
 import { timestampOfMs } from '../time.ts';
 import { backupTargets, putTarget } from './targets.ts';
@@ -88,7 +88,7 @@ export function damagedDownload(
   const plan = isRecovery
     ? `volume recover ${volumeName} --from ${fromNodeId}`
     : `backup restore ${volumeName}`;
-  const advice = holdsTasks(view)
+  const advice = defersTasks(view)
     ? 'repeat "shoal cluster restore", which offers the newest intact one'
     : `"shoal ${plan} --dry-run" names the newest intact one`;
   const what = `backup ${shortId(id)} of volume ${volumeName} is damaged`;

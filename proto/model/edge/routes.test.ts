@@ -94,16 +94,16 @@ test('routes: any stored services → each route is served once, and each host b
   const entry = fc.record({
     stack: fc.constantFrom('', 'shop', 'bank'),
     routes: fc.subarray(keys),
-    isHeld: fc.boolean(),
+    runsInDocker: fc.boolean(),
   });
   const overlap = (a: string, b: string): boolean =>
     a === b || (a === '*.x.test' && /^[ab]\.x\.test$/.test(b));
   await fc.assert(
     fc.property(fc.array(entry, { maxLength: 6 }), (entries) => {
-      const services = entries.map(({ stack, routes, isHeld }, at) => {
+      const services = entries.map(({ stack, routes, runsInDocker }, at) => {
         const spec = routed(routes.join(), {}, { [stackLabel]: stack });
         const meta = Meta.create({ createdVersion: 100 - at });
-        return Service.create({ id: `s${at}`, meta, spec, isHeld });
+        return Service.create({ id: `s${at}`, meta, spec, runsInDocker });
       });
       const view = { service: { all: (): Service[] => services } };
       const served = services.flatMap((service) =>
@@ -112,7 +112,7 @@ test('routes: any stored services → each route is served once, and each host b
       assert.equal(new Set(served.map(({ key }) => key)).size, served.length);
       assert.deepEqual(new Set(routedHosts(view).keys()), new Set(served.map(({ host }) => host)));
       for (const { host, service } of served) {
-        assert.equal(service.isHeld, false);
+        assert.equal(service.runsInDocker, false);
         for (const other of served.filter((one) => overlap(host, one.host))) {
           assert.equal(
             stackOf(other.service.spec?.annotations),
@@ -120,7 +120,7 @@ test('routes: any stored services → each route is served once, and each host b
           );
         }
       }
-      const oldest = services.findLast(({ isHeld }) => !isHeld);
+      const oldest = services.findLast(({ runsInDocker }) => !runsInDocker);
       if (oldest) assert.deepEqual(servedRoutesOf(view, oldest), routesOf(oldest.spec));
     }),
     { seed: 1, numRuns: 50 },

@@ -115,8 +115,8 @@ export function isRouted({ routePorts }: Pick<Task, 'routePorts'>): boolean {
 }
 
 /** A service that a takeover holds still runs in Docker, so its routes are not served yet. */
-export function isRoutedService({ spec, isHeld }: Service): boolean {
-  return !isHeld && hasRoutes(spec);
+export function isRoutedService({ spec, runsInDocker }: Service): boolean {
+  return !runsInDocker && hasRoutes(spec);
 }
 
 export interface Routing {

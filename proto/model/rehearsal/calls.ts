@@ -1,8 +1,8 @@
 /**
- * The calls of the control API that a held-back swarm answers: a rehearsal, or a swarm whose rebuild
+ * The calls of the control API that a restricted swarm answers: a rehearsal, or a swarm whose rebuild
  * has not finished. It refuses every write that is not listed as inward, also one that is added later.
  */
-import { isHeldBack, isRehearsal } from '../rebuild.ts';
+import { isRehearsal, isRestricted } from '../rebuild.ts';
 import type { ResourceLookup } from '../stored/stored-kind.ts';
 import { rehearsalRefusal, unfinishedRefusal } from './refusal.ts';
 
@@ -52,7 +52,7 @@ export const outwardCalls: Readonly<Record<string, string>> = {
 
 /** Call it before each write. Throws `failed_precondition`. */
 export function refuseOutwardCall(view: ResourceLookup, call: string): void {
-  if (inwardCalls.has(call) || !isHeldBack(view)) return;
+  if (inwardCalls.has(call) || !isRestricted(view)) return;
   const what = outwardCalls[call] ?? `call ${call}`;
   throw isRehearsal(view) ? rehearsalRefusal(what) : unfinishedRefusal(what);
 }

@@ -31,7 +31,7 @@ export const loopStarts = {
   unseenNodes: 'always',
   certificates: 'always',
   history: 'always',
-  takeoverHolds: 'always',
+  takeoverGroups: 'always',
   volumeOperations: 'always',
   volumeChores: 'always',
   drainer: 'always',

@@ -1,4 +1,4 @@
-/** The errors for a request that would act outside a held-back swarm. `what` completes "cannot". */
+/** The errors for a request that would act outside a restricted swarm. `what` completes "cannot". */
 import { ShoalError } from '#lib/errors';
 
 export function rehearsalRefusal(what: string): ShoalError {

@@ -5,11 +5,11 @@ import { parseSteps } from './steps.ts';
 
 test('steps: valid texts → their shares and times', () => {
   assert.deepEqual(parseSteps(' 10%:1m30s, 50% : manual,100%:1s\r\n'), [
-    { percent: 10, holdMs: 90_000 },
-    { percent: 50, holdMs: undefined },
-    { percent: 100, holdMs: 1_000 },
+    { percent: 10, durationMs: 90_000 },
+    { percent: 50, durationMs: undefined },
+    { percent: 100, durationMs: 1_000 },
   ]);
-  assert.deepEqual(parseSteps('blue-green'), [{ percent: 0, holdMs: undefined }]);
+  assert.deepEqual(parseSteps('blue-green'), [{ percent: 0, durationMs: undefined }]);
   assert.deepEqual([parseSteps('none'), parseSteps('')], [[], []]);
 });
 

@@ -9,7 +9,7 @@ export interface ReleaseStep {
   /** The canary's share of the traffic; 0 in a blue-green release. */
   readonly percent: number;
   /** Undefined if the step holds until a user promotes it. */
-  readonly holdMs: number | undefined;
+  readonly durationMs: number | undefined;
 }
 
 export const stepsSyntax = 'blue-green, or steps such as 10%:5m,50%:manual';
@@ -24,7 +24,7 @@ const holdMin = '1s';
 export function parseSteps(text: string): readonly ReleaseStep[] {
   const whole = text.trim();
   if (whole === '' || whole === 'none') return [];
-  if (whole === 'blue-green') return [{ percent: 0, holdMs: undefined }];
+  if (whole === 'blue-green') return [{ percent: 0, durationMs: undefined }];
   const meant = /\d/.test(whole) ? undefined : nearestWord(whole, ['blue-green', 'none']);
   if (meant !== undefined) throw new Error(`${quoted(whole)} is unknown: did you mean ${meant}?`);
   const entries = whole.split(',');
@@ -59,16 +59,16 @@ function parseStep(step: string): ReleaseStep {
   if (!Number.isInteger(percent) || percent < 1 || percent > 100) {
     throw new Error(`step ${quoted(step)}: the share must be a whole number from 1% to 100%`);
   }
-  if (hold === 'manual') return { percent, holdMs: undefined };
-  const holdMs = holdMsOf(hold);
-  if (holdMs !== undefined) return { percent, holdMs };
+  if (hold === 'manual') return { percent, durationMs: undefined };
+  const durationMs = durationMsOf(hold);
+  if (durationMs !== undefined) return { percent, durationMs };
   throw new Error(
     `step ${quoted(step)}: say how long it holds, with a duration from ${holdMin} to ${holdMax} ` +
       `(${percent}%:5m) or until it is promoted (${percent}%:manual)`,
   );
 }
 
-function holdMsOf(text: string): number | undefined {
+function durationMsOf(text: string): number | undefined {
   try {
     const ns = parseDuration(text);
     return ns >= parseDuration(holdMin) && ns <= parseDuration(holdMax) ? ns / nsPerMs : undefined;

@@ -15,7 +15,7 @@ const { PROMOTED, COMPLETED, ABORTED } = ReleaseStatusState;
 
 /** The step under way. The time for which a blue-green release keeps the old tasks is one, too. */
 export function currentStep(release: ReleaseStatus, policy: ReleasePolicy): ReleaseStep {
-  const keeping = { percent: 100, holdMs: policy.keepMs };
+  const keeping = { percent: 100, durationMs: policy.keepMs };
   return release.state === PROMOTED ? keeping : (policy.steps[release.step] ?? keeping);
 }
 

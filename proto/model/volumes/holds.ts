@@ -9,7 +9,7 @@ import {
 } from '#proto/gen/swarm';
 import type { ResourceView } from '../stored/stored-kind.ts';
 import { msOfTimestamp } from '../time.ts';
-import { holdsTasks, openOperations, volumeNamesOf } from './operations.ts';
+import { blocksTasks, openOperations, volumeNamesOf } from './operations.ts';
 import { reportedRemoval, reportedVolume } from './report.ts';
 import { movedCopyKeptMs, trackedVolumes } from './tracked.ts';
 
@@ -46,7 +46,7 @@ interface Former {
 }
 
 /** Reads the store when it is first asked, and is valid until the store changes. */
-export class VolumeHolds {
+export class BlockedVolumes {
   readonly #view: ResourceView;
   #operations: readonly VolumeOperation[] | undefined;
   #unreported: readonly TrackedVolume[] | undefined;
@@ -59,7 +59,7 @@ export class VolumeHolds {
 
   /** The operation that has stopped the tasks of this volume, and keeps new ones from starting. */
   resting(nodeId: string, name: string): VolumeOperation | undefined {
-    return this.#operationsOn(nodeId, name).find(holdsTasks);
+    return this.#operationsOn(nodeId, name).find(blocksTasks);
   }
 
   /** The operation that is bringing a volume of this name from another node. */

@@ -24,7 +24,7 @@ export function openOperations(view: ResourceView): readonly VolumeOperation[] {
 }
 
 /** Whether no task may start with the operation's volumes now. */
-export function holdsTasks({ phase }: VolumeOperation): boolean {
+export function blocksTasks({ phase }: VolumeOperation): boolean {
   return phase === STOPPING || phase === COMMITTED || phase === ABORTING;
 }
 

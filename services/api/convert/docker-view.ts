@@ -23,8 +23,8 @@ import { taskJson } from './task.ts';
  * in a start-first update. Otherwise the list of such tasks would have only the old one, which runs.
  */
 export function desiredStateForDocker({ desiredState, replacement }: Task): TaskState {
-  const isHeld = desiredState === TaskState.READY && replacement !== undefined;
-  return isHeld ? TaskState.RUNNING : desiredState;
+  const isPrepared = desiredState === TaskState.READY && replacement !== undefined;
+  return isPrepared ? TaskState.RUNNING : desiredState;
 }
 
 /** Whether the task runs but may not serve yet: it is unready, or its release gives it no traffic. */

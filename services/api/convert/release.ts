@@ -55,10 +55,10 @@ export function verdictJson({ result, message, canary, stable, isSuspect }: Rele
 
 function stepsJson(service: Service) {
   const steps = releasePolicyOf(service.spec)?.steps ?? [];
-  return steps.map(({ percent, holdMs }) => ({
+  return steps.map(({ percent, durationMs }) => ({
     Percent: percent,
     // In nanoseconds. Absent if the step holds until a user promotes it.
-    ...(holdMs === undefined ? {} : { Hold: holdMs * nsPerMs }),
+    ...(durationMs === undefined ? {} : { Hold: durationMs * nsPerMs }),
   }));
 }
 

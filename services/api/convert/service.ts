@@ -131,7 +131,7 @@ export function serviceJson(service: Service, status?: ServiceStatus, problem?: 
     }),
     ...ifSet('Problem', problem && problemJson(problem)),
     ...(jobStatus && { JobStatus: jobStatusJson(service, jobStatus) }),
-    ...(service.isHeld ? { RunsInDocker: true } : {}),
+    ...(service.runsInDocker ? { RunsInDocker: true } : {}),
     ...ifSet('AutoscaleStatus', autoscaleJson(service)),
     ...ifSet('RebalanceStatus', service.rebalance && rebalanceJson(service.rebalance)),
     ...ifSet<'ReleaseStatus', ReleaseJson>('ReleaseStatus', releaseJson(service)),

@@ -137,7 +137,7 @@ function serviceRow(service: Service): ServiceRow {
     ...ifSet('Release', releaseJson(service)),
     ...ifSet('PrimaryID', primaryIdOf(service)),
     ...ifSet('FollowProblem', followStatusOf(service)?.problem),
-    ...(service.isHeld ? { RunsInDocker: true } : {}),
+    ...(service.runsInDocker ? { RunsInDocker: true } : {}),
   };
 }
 

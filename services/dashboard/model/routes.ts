@@ -1,7 +1,7 @@
 /** Sums up routes and the steps of a release. */
 
 import type { ReleaseJson, RouteJson, RouteTrafficJson } from '#services/api-types/edge';
-import { holdText, isBlueGreen } from '#services/service-spec/release-text';
+import { isBlueGreen, stepTimeText } from '#services/service-spec/release-text';
 import { isFallbackRoute, isWaiting } from '#services/service-spec/route-text';
 import { type ProblemList, worstHealth } from './problems.ts';
 import { ageText, dueText } from './text.ts';
@@ -39,7 +39,7 @@ export function revisionText({ Revision, Canary }: RouteTrafficJson): string {
 export function stagesOf(release: ReleaseJson): readonly Health[] {
   const labels = isBlueGreen(release)
     ? ['Preview until promoted', '100%']
-    : [...release.Steps.map((step) => `${step.Percent}% ${holdText(step)}`), '100%'];
+    : [...release.Steps.map((step) => `${step.Percent}% ${stepTimeText(step)}`), '100%'];
   const current = release.State === 'holding' ? release.Step - 1 : labels.length - 1;
   const toneAt = (at: number): Tone => (at < current ? 'good' : at === current ? 'busy' : 'idle');
   return labels.map((label, at) => ({ label, tone: toneAt(at) }));
@@ -54,5 +54,5 @@ export function promoteEffect(release: ReleaseJson): string {
   const next = release.Steps[release.Step];
   return next === undefined
     ? 'This is the last step: the new tasks replace all stable ones.'
-    : `The new tasks get ${next.Percent}% of the traffic ${holdText(next)}.`;
+    : `The new tasks get ${next.Percent}% of the traffic ${stepTimeText(next)}.`;
 }

@@ -99,7 +99,7 @@ export async function planRebuild(
 ): Promise<PlannedRebuild> {
   const [{ isRehearsal }, { random }, nowMs] = [options, deps, deps.clock.now()];
   const saved = fetched.state;
-  if (saved.services.some(({ isHeld }) => isHeld)) {
+  if (saved.services.some(({ runsInDocker }) => runsInDocker)) {
     const why =
       'the swarm was taking over a Docker Swarm; restore it without --replace and --rehearse';
     throw new ShoalError('failed_precondition', `cannot rebuild from this backup: ${why}`);

@@ -17,7 +17,7 @@ import { mediaTypeOf, partsOf } from '#machine/images/content/documents';
 import { documentBytesMax, parseManifest } from '#machine/images/registry-client/manifest';
 import type { ImageSource } from '#machine/images/registry-client/registry';
 import type { Images } from '#machine/images/types';
-import type { HeldImage, ImageBlob, ImageFiles } from '#manager/data/backups/images/types';
+import type { ImageBlob, ImageFiles, ImageOnNode } from '#manager/data/backups/images/types';
 import type { SavedImage } from '#proto/gen/swarm';
 import { digestIn } from '#proto/model/backups/saved-images';
 
@@ -66,7 +66,7 @@ export class TargetImages implements ImageFiles {
     this.#deps = deps;
   }
 
-  async blobsOf(image: HeldImage, signal: AbortSignal): Promise<ImageBlob[]> {
+  async blobsOf(image: ImageOnNode, signal: AbortSignal): Promise<ImageBlob[]> {
     const blobs = new Map<string, number>();
     const add = async (digest: string, isRoot: boolean): Promise<void> => {
       const bytes = await documentOf(this.#fetch(image, digest, signal), digest);
@@ -83,7 +83,7 @@ export class TargetImages implements ImageFiles {
 
   upload(
     repository: Repository,
-    image: HeldImage,
+    image: ImageOnNode,
     blobs: readonly ImageBlob[],
     signal: AbortSignal,
   ): Promise<string> {
@@ -138,7 +138,7 @@ export class TargetImages implements ImageFiles {
   }
 
   async *#fetch(
-    { holder, reference }: HeldImage,
+    { holder, reference }: ImageOnNode,
     digest: string,
     outer: AbortSignal,
   ): AsyncGenerator<Uint8Array> {

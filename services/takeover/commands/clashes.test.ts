@@ -21,7 +21,7 @@ test('check: a service of Shoal has the name or port of one in Docker → blocks
   const inShoal = [
     { ...service('API'), id: 'other' },
     publishing('edge', 80),
-    { ...publishing('wiki', 81), id: 'removed in Docker', isHeld: true },
+    { ...publishing('wiki', 81), id: 'removed in Docker', runsInDocker: true },
   ];
   const found = serviceClashes(
     groupsOf(swarm({ services }), [], []),

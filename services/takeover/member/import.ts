@@ -1,7 +1,7 @@
 /** Brings Docker's state into Shoal: all of it at the first `start`, and its changes at later ones. */
 
 import { warningText } from '#lib/text/warning';
-import { withHolds } from '#manager/sources/takeover/with-holds';
+import { firstState } from '#manager/sources/takeover/with-holds';
 import type { Client } from '#services/client/client';
 import { formatHostPort } from '#services/node/address';
 import type { TakeoverContext } from '../context.ts';
@@ -44,7 +44,7 @@ export async function importState(start: Start, port: number): Promise<void> {
     .filter(({ id, isManager, host }) => isManager && id !== nodeId && host !== '')
     .map(({ host }) => formatHostPort({ host, port }));
   progress("importing Docker's state, with all services held");
-  await enterFirst(shoal, local, { port, others }, withHolds(store, { phase: 'moving', nodeId }));
+  await enterFirst(shoal, local, { port, others }, firstState(store, { phase: 'moving', nodeId }));
 }
 
 /**

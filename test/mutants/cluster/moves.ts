@@ -38,7 +38,7 @@ export const mutants: readonly Mutant[] = [
     name: 'the scheduler does not hold the tasks of a volume that moves',
     needs: ['moves'],
     path: 'proto/model/volumes/holds.ts',
-    search: 'return this.#operationsOn(nodeId, name).find(holdsTasks);',
+    search: 'return this.#operationsOn(nodeId, name).find(blocksTasks);',
     replace: 'return undefined;',
     by: 'cluster',
   },

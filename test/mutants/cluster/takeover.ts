@@ -1,4 +1,4 @@
-/** Bugs in the holds of a takeover. */
+/** Bugs in the leader's part of a takeover. */
 import type { Mutant } from '../mutant.ts';
 
 export const mutants: readonly Mutant[] = [

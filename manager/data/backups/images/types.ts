@@ -5,7 +5,7 @@ import type { AgentService, ImageLocation } from '#proto/gen/shoal';
 import type { SavedImage } from '#proto/gen/swarm';
 
 /** An image on a node. */
-export interface HeldImage {
+export interface ImageOnNode {
   /** A full name with the digest. */
   readonly reference: string;
   readonly holder: Pick<Client<typeof AgentService>, 'readImage'>;
@@ -19,11 +19,11 @@ export interface ImageBlob {
 /** The part that knows the format of images, and the leader's own disk. It verifies each blob. */
 export interface ImageFiles {
   /** All blobs of the image that the node has. */
-  blobsOf(image: HeldImage, signal: AbortSignal): Promise<ImageBlob[]>;
+  blobsOf(image: ImageOnNode, signal: AbortSignal): Promise<ImageBlob[]>;
   /** Makes a snapshot of these blobs, and returns its id. */
   upload(
     repository: Repository,
-    image: HeldImage,
+    image: ImageOnNode,
     blobs: readonly ImageBlob[],
     signal: AbortSignal,
   ): Promise<string>;
@@ -40,7 +40,7 @@ export interface ImageAccess {
   readonly files: ImageFiles;
   /** Finds a node that has the tag or the digest. */
   locate(reference: string): Promise<ImageLocation>;
-  holderOf(nodeId: string): HeldImage['holder'];
+  holderOf(nodeId: string): ImageOnNode['holder'];
   /** See `TagDigests`. Absent where no registry can be asked. */
   readonly isPublic?: ((reference: string, signal: AbortSignal) => Promise<boolean>) | undefined;
 }

@@ -42,7 +42,7 @@ export function recoveryGroups(view: ReadTx, nodeId: string): RecoveryGroup[] {
   const here = inventory.filter((one) => one.nodeId === nodeId);
   const groups: RecoveryGroup[] = [];
   for (const { name, service } of here) {
-    if (recoveryPolicyOf(service.spec) === undefined || service.isHeld) continue;
+    if (recoveryPolicyOf(service.spec) === undefined || service.runsInDocker) continue;
     if (groups.some(({ names }) => names.includes(name))) continue;
     const names = volumeGroup(view, nodeId, name, inventory);
     if (imageTasks(view, nodeId, names, inventory).length === 0) continue;

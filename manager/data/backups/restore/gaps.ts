@@ -9,7 +9,7 @@ import { shortId } from '#lib/restic/problems';
 import { shellWord } from '#lib/text/shell-quote';
 import type { ReadTx } from '#manager/state/store/types';
 import type { RestoreBackupRequest } from '#proto/gen/swarm';
-import { isHeldBack } from '#proto/model/rebuild';
+import { isRestricted } from '#proto/model/rebuild';
 import { msOfTimestamp } from '#proto/model/time';
 import { timeText } from '../snapshots.ts';
 import { type Doubted, doubts, type Found } from './doubts.ts';
@@ -81,7 +81,7 @@ export function indexAdvice(command: string): string {
 
 /** A swarm that is held back repairs no target. */
 function repairAdvice(view: ReadTx, { target }: Found): string {
-  return indexAdvice(isHeldBack(view) ? 'restic rebuild-index' : repairCommand(target));
+  return indexAdvice(isRestricted(view) ? 'restic rebuild-index' : repairCommand(target));
 }
 
 /**

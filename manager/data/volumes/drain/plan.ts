@@ -18,7 +18,7 @@ import { taskName } from '#proto/model/task-name';
 import { isWanted } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
 import { asksForMoves, drainMoves, isDrained } from '#proto/model/volumes/drain';
-import { VolumeHolds } from '#proto/model/volumes/holds';
+import { BlockedVolumes } from '#proto/model/volumes/holds';
 import { isOpen, volumeNamesOf, volumeOperations } from '#proto/model/volumes/operations';
 import { trackedOn } from '#proto/model/volumes/tracked';
 import { volumeUsers } from '#proto/model/volumes/users';
@@ -92,9 +92,9 @@ function namesToMove(view: ReadTx, node: Node, inventory: readonly ServiceVolume
       setAside === '' &&
       (!hasOptions || volumeUsers(view, node.id, [name]).length > 0),
   );
-  const holds = new VolumeHolds(view);
+  const blocked = new BlockedVolumes(view);
   const names = new Set([...ofServices, ...reported].map(({ name }) => name));
-  return [...names].filter((name) => !holds.isOutdated(node, name)).sort();
+  return [...names].filter((name) => !blocked.isOutdated(node, name)).sort();
 }
 
 /** The moves that have failed since the last one that succeeded, oldest first. */

@@ -35,7 +35,7 @@ export function isMet(
   if (target === undefined) return isOptional;
   const { service } = target;
   // Docker runs the service, so Shoal cannot wait for it.
-  if (service.isHeld) return true;
+  if (service.runsInDocker) return true;
   // As in Compose: a service that was scaled to zero holds up no other.
   if (isScaledToZero(service)) return true;
   const slots = currentSlots(target);

@@ -1,4 +1,4 @@
-/** The dependency part of a plan: prepares tasks on their nodes and holds them back there. */
+/** The dependency part of a plan: prepares tasks on their nodes and lets them wait there. */
 import { DependenciesMet, type Task, TaskState } from '#proto/gen/swarm';
 import { dependenciesOf } from '#proto/model/depends-on';
 import { statusFor } from '#proto/model/reasons/task';
@@ -21,7 +21,7 @@ import {
   wasReleased,
 } from './wait.ts';
 
-/** Must be the first part of a plan. Holds the service back, or notes that its spec may start. */
+/** Must be the first part of a plan. Makes the service wait, or notes that its spec may start. */
 export function checkDependencies(draft: Draft): void {
   checkFirstStart(draft);
   const { service, info, waitReason } = draft;
@@ -46,7 +46,7 @@ function checkFirstStart(draft: Draft): void {
   }
   const awaited = hasStarted(service, tasksOfRun(draft)) ? undefined : awaitedByRun(draft);
   if (awaited !== undefined) {
-    draft.hold(awaited);
+    draft.deferStarts(awaited);
     return;
   }
   const jobIteration = service.jobStatus?.jobIteration;
@@ -59,7 +59,7 @@ function checkFirstStart(draft: Draft): void {
  * no update. Also replaces tasks that may have taken the resources of the awaited service. The
  * scheduler places the new ones after the tasks that have been pending for longer.
  */
-export function replaceHeldTasks(draft: Draft, keys: readonly SlotKey[]): void {
+export function replacePreparedTasks(draft: Draft, keys: readonly SlotKey[]): void {
   if (draft.waitReason === undefined) return;
   const { nowMs, others } = draft.info;
   const mustYield = isStarvingOthers(draft.service, others);
@@ -88,12 +88,13 @@ export function prepareNextRun(draft: Draft, keys: readonly SlotKey[]): void {
 }
 
 /** Says in the status of each prepared task which service or volume it waits for. */
-export function explainHeldTasks(draft: Draft, key: SlotKey): void {
+export function explainPreparedTasks(draft: Draft, key: SlotKey): void {
   const slot = draft.slotAt(key);
   for (const task of activeTasks(slot)) {
     if (observedState(task) !== TaskState.READY) continue;
-    const isHeld = task.desiredState === TaskState.READY;
-    const reason = draft.waitReason ?? (isHeld ? volumeInUse(task, slot, draft.info) : undefined);
+    const isPrepared = task.desiredState === TaskState.READY;
+    const reason =
+      draft.waitReason ?? (isPrepared ? volumeInUse(task, slot, draft.info) : undefined);
     if (task.status?.err !== statusFor(reason).err) draft.explain(task, reason);
   }
 }

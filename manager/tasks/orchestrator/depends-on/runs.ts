@@ -37,7 +37,7 @@ export function awaitedByRun({ service, info }: Draft): Reason | undefined {
 
 /** Whether an update is replacing tasks of the service, or is about to. A release may hold for days. */
 function hasTasksToReplace(info: PlanInput, service: Service): boolean {
-  if (isJob(service.spec) || service.isHeld || service.pendingDelete) return false;
+  if (isJob(service.spec) || service.runsInDocker || service.pendingDelete) return false;
   if (openRelease(service) || (service.updateStatus && !isUnderWay(service))) return false;
   const other = new Draft({ ...info, service, tasks: [] }, 'by-number');
   // The update of a global service leaves out the nodes that take no tasks.

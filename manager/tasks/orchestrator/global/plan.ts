@@ -16,7 +16,7 @@ import { placementCheck } from '../placement.ts';
 import type { Plan, PlanInput } from '../plan.ts';
 import { keepOne } from '../release/sides.ts';
 import { firstDesiredState } from '../restart/delay.ts';
-import { restartTasks, startHeldTasks } from '../restart/restart.ts';
+import { restartTasks, startPreparedTasks } from '../restart/restart.ts';
 import type { SlotKey } from '../slot.ts';
 import { mustDrain } from '../task.ts';
 import { adoptSpec } from '../update/adopt.ts';
@@ -40,7 +40,7 @@ export function planGlobal(info: PlanInput): Plan {
   fillNodes(draft, allowed);
   rollOut(draft, open);
   // After the update, which may retire the tasks that a held one replaces.
-  for (const node of allowed) startHeldTasks(draft, slotKeyOn(node));
+  for (const node of allowed) startPreparedTasks(draft, slotKeyOn(node));
   return draft.finish();
 }
 
@@ -48,7 +48,7 @@ function keepWithoutUpdate(side: Draft): void {
   const allowed = allowedNodes(side);
   for (const node of allowed) keepOne(side, slotKeyOn(node));
   fillNodes(side, allowed);
-  for (const node of allowed) startHeldTasks(side, slotKeyOn(node));
+  for (const node of allowed) startPreparedTasks(side, slotKeyOn(node));
 }
 
 /** Only constraints matter here. The scheduler checks whether the node has enough resources. */

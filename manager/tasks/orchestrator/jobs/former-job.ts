@@ -31,5 +31,5 @@ export function awaitEndOfJob(draft: Draft): void {
   const untilMs = sinceMs + Math.max(stopWaitMs, ...stopping.map(({ spec }) => stopGraceMs(spec)));
   if (untilMs <= nowMs) return;
   draft.wakeAt(untilMs);
-  draft.hold(waitFor('the tasks of the job to stop'));
+  draft.deferStarts(waitFor('the tasks of the job to stop'));
 }

@@ -4,13 +4,13 @@
  */
 import { type Node, NodeSpecAvailability, TaskState } from '#proto/gen/swarm';
 import { isBetweenRuns } from '#proto/model/schedule/status';
-import { checkDependencies, replaceHeldTasks } from '../depends-on/hold.ts';
+import { checkDependencies, replacePreparedTasks } from '../depends-on/hold.ts';
 import { Draft } from '../draft.ts';
 import { placementCheck } from '../placement.ts';
 import type { Plan, PlanInput } from '../plan.ts';
 import { firstDesiredState } from '../restart/delay.ts';
 import { shouldRestart } from '../restart/policy.ts';
-import { startHeldTasks } from '../restart/restart.ts';
+import { startPreparedTasks } from '../restart/restart.ts';
 import type { SlotKey } from '../slot.ts';
 import { isActive, mustDrain } from '../task.ts';
 import {
@@ -38,9 +38,9 @@ export function planGlobalJob(info: PlanInput): Plan {
       fillSlot(draft, key);
       open.push(key);
     }
-    startHeldTasks(draft, key);
+    startPreparedTasks(draft, key);
   }
-  replaceHeldTasks(draft, open);
+  replacePreparedTasks(draft, open);
   finishRun(draft, true);
   return draft.finish();
 }

@@ -8,12 +8,12 @@ import { isOfIteration } from '#proto/model/revision/iteration';
 import { isBetweenRuns } from '#proto/model/schedule/status';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { msOfTimestamp } from '#proto/model/time';
-import { checkDependencies, replaceHeldTasks } from '../depends-on/hold.ts';
+import { checkDependencies, replacePreparedTasks } from '../depends-on/hold.ts';
 import { Draft } from '../draft.ts';
 import { stopWaitMs } from '../limits.ts';
 import type { Plan, PlanInput } from '../plan.ts';
 import { firstDesiredState } from '../restart/delay.ts';
-import { startHeldTasks } from '../restart/restart.ts';
+import { startPreparedTasks } from '../restart/restart.ts';
 import { isActive, mayStillRun } from '../task.ts';
 import {
   attemptsOf,
@@ -33,8 +33,8 @@ export function planReplicatedJob(info: PlanInput): Plan {
   for (const { key } of draft.slots()) restartSlot(draft, key, true);
   fillSlots(draft, job);
   const keys = draft.slots().map(({ key }) => key);
-  replaceHeldTasks(draft, keys);
-  for (const key of keys) startHeldTasks(draft, key);
+  replacePreparedTasks(draft, keys);
+  for (const key of keys) startPreparedTasks(draft, key);
   const wanted = draft.slots().filter(({ key }) => key.slot < job.totalCompletions);
   const tried = wanted.filter((slot) => attemptsOf(draft, slot).length > 0);
   finishRun(draft, job.maxConcurrent === 0 || tried.length >= job.totalCompletions, wanted);

@@ -103,7 +103,7 @@ export function firstAttempt(service: Service, tasks: readonly Task[]): Task | u
 
 /**
  * Returns the oldest ended tasks of a slot beyond the limit. Always keeps the newest task, which
- * shows whether the slot is finished, and tasks that an orchestrator has yet to handle. A held task
+ * shows whether the slot is finished, and tasks that an orchestrator has yet to handle. A prepared task
  * keeps its predecessor, whose end decides the restart delay. While the newest task has no node, also
  * keeps the last one with a container, which tells the volumes' node if no record does.
  */

@@ -25,7 +25,7 @@ import { progressDeadlineMs } from '../update/progress.ts';
 import { waitFor, waitingPatch } from '../update/status.ts';
 import { canarySide, keepCanaries, keepStable, removeLeftovers, stableSide } from './sides.ts';
 
-export function holdRelease(draft: Draft): void {
+export function planCanary(draft: Draft): void {
   const { service, info } = draft;
   const policy = releasePolicyOf(service.spec);
   if (policy === undefined) {
@@ -95,16 +95,16 @@ function advance(draft: Draft, policy: ReleasePolicy): void {
 /** What the step that has started still waits for; empty if it has passed. */
 function awaitedEnd(draft: Draft, policy: ReleasePolicy): string {
   const release = releaseOf(draft);
-  const { percent, holdMs } = currentStep(release, policy);
+  const { percent, durationMs } = currentStep(release, policy);
   const step = `step ${release.step + 1} of ${policy.steps.length}`;
-  if (holdMs === undefined) {
+  if (durationMs === undefined) {
     return policy.isBlueGreen ? 'a promotion' : `a promotion of ${step} (${percent}%)`;
   }
   const isKeeping = release.state === ReleaseStatusState.PROMOTED;
-  const endMs = msOfTimestamp(release.stepStartedAt) + holdMs;
+  const endMs = msOfTimestamp(release.stepStartedAt) + durationMs;
   if (draft.info.nowMs < endMs) {
     draft.wakeAt(endMs);
-    const time = durationText(holdMs * nsPerMs);
+    const time = durationText(durationMs * nsPerMs);
     return isKeeping
       ? `the end of the ${time} for which the old tasks are kept`
       : `the end of ${step} (${percent}% for ${time})`;

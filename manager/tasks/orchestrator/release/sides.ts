@@ -8,7 +8,7 @@ import { isServing } from '#proto/model/release/transitions';
 import type { Draft } from '../draft.ts';
 import { advanceDrains } from '../replicated/drain.ts';
 import { scale } from '../replicated/scale.ts';
-import { replaceTasks, restartTasks, startHeldTasks } from '../restart/restart.ts';
+import { replaceTasks, restartTasks, startPreparedTasks } from '../restart/restart.ts';
 import { activeTasks, type Slot, type SlotKey } from '../slot.ts';
 import { hasEnded } from '../task.ts';
 import { adoptSpec } from '../update/adopt.ts';
@@ -64,7 +64,7 @@ export function keepReplicas(
     restartTasks(side, key, true);
   }
   const keys = scale(side, replicas, isPinned);
-  for (const key of keys) startHeldTasks(side, key);
+  for (const key of keys) startPreparedTasks(side, key);
   return keys;
 }
 
@@ -109,7 +109,7 @@ export function keepCanaries(
     // A new placement or reservation may exclude the node of a canary.
     const mustMove = active.some((task) => isDirty(canary, task));
     if (mustMove || (active.length === 0 && mayAdd)) replaceTasks(canary, key, active);
-    startHeldTasks(canary, key);
+    startPreparedTasks(canary, key);
   }
   return chosen.flatMap((key) => activeTasks(canary.slotAt(key)));
 }

@@ -11,9 +11,9 @@ import { Draft } from '../draft.ts';
 import { awaitEndOfJob, removeTasksOfJob } from '../jobs/former-job.ts';
 import type { Plan, PlanInput } from '../plan.ts';
 import { abortFailedRelease } from '../release/abort.ts';
-import { holdRelease } from '../release/hold.ts';
+import { planCanary } from '../release/hold.ts';
 import { keepReplicas, retireDiscarded } from '../release/sides.ts';
-import { restartTasks, startHeldTasks } from '../restart/restart.ts';
+import { restartTasks, startPreparedTasks } from '../restart/restart.ts';
 import { adoptSpec } from '../update/adopt.ts';
 import { useProbations } from '../update/probation.ts';
 import { rollOut } from '../update/roll-out.ts';
@@ -32,7 +32,7 @@ export function planReplicated(info: PlanInput): Plan {
   retireDiscarded(draft);
   if (isSideBySide(draft.service)) {
     dropMoves(draft);
-    holdRelease(draft);
+    planCanary(draft);
     return draft.finish();
   }
   adoptSpec(draft);
@@ -52,6 +52,6 @@ export function planReplicated(info: PlanInput): Plan {
     keys.filter(({ slot }) => !moving.includes(slot)),
   );
   // After the update, which may retire the tasks that a held one replaces.
-  for (const key of keys) startHeldTasks(draft, key);
+  for (const key of keys) startPreparedTasks(draft, key);
   return draft.finish();
 }

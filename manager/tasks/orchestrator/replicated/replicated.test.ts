@@ -123,7 +123,7 @@ test('replicated: a new leader during a restart delay → waits only for the res
   });
 });
 
-test('replicated: a held task is rejected → replaced no faster than the delay allows', async () => {
+test('replicated: a prepared task is rejected → replaced no faster than the delay allows', async () => {
   await withCluster(async (cluster) => {
     let made = 0;
     cluster.store.watch(({ changes }) => {

@@ -85,7 +85,7 @@ const cases: readonly Case[] = [
 for (const { name, predecessors, endMs } of cases) {
   test(`restart delay: ${name}`, () => {
     const slot = makeSlot(...predecessors, held);
-    const task = must(slot.tasks.at(-1), 'the held task');
+    const task = must(slot.tasks.at(-1), 'the prepared task');
     assert.equal(
       delayEndMs(task, slot, { service: Service.create(), nodeOf, nowMs: 2_000 }),
       endMs,
@@ -112,7 +112,7 @@ for (const [name, info, waits] of stoppers) {
 test('predecessor: a long grace period → waited for longer than a minute', () => {
   const container = ContainerSpec.create({ stopGracePeriod: durationOfMs(300_000) });
   const slot = makeSlot({ ...before, state: RUNNING, spec: { container } }, held);
-  const task = must(slot.tasks.at(-1), 'the held task');
+  const task = must(slot.tasks.at(-1), 'the prepared task');
   assert.equal(
     stopDeadlineMs(task, slot, { service: Service.create(), nodeOf, nowMs: 0, leadsSinceMs: 0 }),
     301_000,
@@ -126,7 +126,7 @@ test('predecessor: a long grace period → waited for longer than a minute', () 
 
 test('predecessor: a new leader whose clock is an hour ahead → waited for a minute again', () => {
   const slot = makeSlot({ ...before, state: RUNNING }, held);
-  const task = must(slot.tasks.at(-1), 'the held task');
+  const task = must(slot.tasks.at(-1), 'the prepared task');
   const nowMs = 3_600_000;
   assert.equal(
     stopDeadlineMs(task, slot, { service: Service.create(), nodeOf, nowMs, leadsSinceMs: nowMs }),
@@ -136,7 +136,7 @@ test('predecessor: a new leader whose clock is an hour ahead → waited for a mi
 
 test('predecessor: its machine shuts down → waited for until it must have stopped', () => {
   const slot = makeSlot({ ...before, state: RUNNING, node: 'shutting down' }, held);
-  const task = must(slot.tasks.at(-1), 'the held task');
+  const task = must(slot.tasks.at(-1), 'the prepared task');
   const endMs = 1_000 + machineStopSlackMs + 10_000;
   assert.equal(
     stopDeadlineMs(task, slot, {

@@ -44,7 +44,7 @@ export function firstDesiredState(
 }
 
 /**
- * The end of a held task's restart delay, which slows down crash loops. It applies only if the
+ * The end of a prepared task's restart delay, which slows down crash loops. It applies only if the
  * predecessor ended by itself, not if it was stopped (as by an update) or lost its node.
  */
 export function delayEndMs(task: Task, slot: Slot, info: DelayInput): number {
@@ -84,7 +84,7 @@ export function delayAfter(ended: Task, next: Task, { service, nodeOf }: DelayIn
 }
 
 /**
- * Until when a held task waits for its predecessors to stop. A new leader waits the whole time
+ * Until when a prepared task waits for its predecessors to stop. A new leader waits the whole time
  * again: its clock may be ahead, and without a leader the node may not have learned of the stop.
  */
 export function stopDeadlineMs(

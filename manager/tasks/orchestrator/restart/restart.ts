@@ -3,7 +3,7 @@
  * held replacements when they are due.
  */
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { explainHeldTasks } from '../depends-on/hold.ts';
+import { explainPreparedTasks } from '../depends-on/hold.ts';
 import type { Draft } from '../draft.ts';
 import { activeTasks, compareAge, isPreparing, type Slot, type SlotKey } from '../slot.ts';
 import { endedByItself, hasEnded, mustLeave, runState } from '../task.ts';
@@ -30,16 +30,16 @@ export function restartTasks(draft: Draft, key: SlotKey, mayReplace: boolean): v
   for (const task of activeTasks(draft.slotAt(key))) {
     const leaves = mustLeave(task, draft.service, nodeOf);
     if (!leaves && !hasEnded(task)) continue;
-    if (!leaves && isHeldBack(draft, key, task)) continue;
+    if (!leaves && awaitsDelay(draft, key, task)) continue;
     retire(draft, key, task, mayReplace);
   }
 }
 
 /**
- * A held task that fails, for example because its image is missing, is replaced only after its own
+ * A prepared task that fails, for example because its image is missing, is replaced only after its own
  * delay. Otherwise a crash loop would not wait at all.
  */
-function isHeldBack(draft: Draft, key: SlotKey, task: Task): boolean {
+function awaitsDelay(draft: Draft, key: SlotKey, task: Task): boolean {
   if (task.desiredState !== TaskState.READY) return false;
   const { nowMs } = draft.info;
   const dueMs = delayEndMs(task, draft.slotAt(key), draft.info);
@@ -72,9 +72,9 @@ function retire(draft: Draft, key: SlotKey, task: Task, mayReplace: boolean): vo
   const next = { ...task, spec: draft.service.spec?.task };
   const delayMs = hasEnded(task) ? delayAfter(task, next, draft.info) : 0;
   const desired = firstDesiredState({ key, tasks }, draft.info, delayMs);
-  // A stop-first update has yet to retire the older tasks, so `startHeldTasks` decides.
-  const isHeld = stopsFirst(draft.service) && others.length > 0;
-  draft.replace([task], TaskState.SHUTDOWN, key, isHeld ? TaskState.READY : desired, old);
+  // A stop-first update has yet to retire the older tasks, so `startPreparedTasks` decides.
+  const isPrepared = stopsFirst(draft.service) && others.length > 0;
+  draft.replace([task], TaskState.SHUTDOWN, key, isPrepared ? TaskState.READY : desired, old);
 }
 
 /** Retires these tasks of the slot and adds one, which starts once they have stopped. */
@@ -89,12 +89,12 @@ export function replaceTasks(draft: Draft, key: SlotKey, retired: readonly Task[
 }
 
 /**
- * Starts held tasks whose delay is over and whose predecessors have stopped, unless the service
+ * Starts prepared tasks whose delay is over and whose predecessors have stopped, unless the service
  * waits for another one.
  */
-export function startHeldTasks(draft: Draft, key: SlotKey): void {
+export function startPreparedTasks(draft: Draft, key: SlotKey): void {
   noteHandOver(draft, key);
-  explainHeldTasks(draft, key);
+  explainPreparedTasks(draft, key);
   if (draft.waitReason !== undefined) return;
   const slot = draft.slotAt(key);
   for (const task of activeTasks(slot)) startWhenDue(draft, slot, task);

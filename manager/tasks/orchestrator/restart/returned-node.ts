@@ -16,7 +16,7 @@ import { tasksThatFit } from '#proto/model/task-batch';
 import { observedState } from '#proto/model/task-state';
 import { isOnNode } from '#proto/model/volumes/drain';
 import { hasLocalData } from '#proto/model/volumes/folders';
-import { VolumeHolds } from '#proto/model/volumes/holds';
+import { BlockedVolumes } from '#proto/model/volumes/holds';
 import { mountedNames } from '#proto/model/volumes/users';
 import { compareAge } from '../slot.ts';
 import { hasEnded, isActive, isDrivenOut, runState } from '../task.ts';
@@ -74,7 +74,7 @@ function planLostTask(view: ReadTx, task: Task, runs: boolean, isStarting: boole
 
 function isWanted(view: ReadTx, service: Service, task: Task): boolean {
   if (task.desiredState !== TaskState.SHUTDOWN || hasEnded(task)) return false;
-  if (service.isHeld || isOutlived(view, service, task)) return false;
+  if (service.runsInDocker || isOutlived(view, service, task)) return false;
   if (service.pendingDelete || !isOfIteration(service, task)) return false;
   const node = view.node.get(task.nodeId);
   if (node === undefined || isDrivenOut(task, service, node)) return false;
@@ -83,9 +83,9 @@ function isWanted(view: ReadTx, service: Service, task: Task): boolean {
 
 /** Whether the task's volumes have been recovered on another node, or are about to be. */
 function hasLostVolumes(view: ReadTx, task: Task, node: Node): boolean {
-  const holds = new VolumeHolds(view);
+  const blocked = new BlockedVolumes(view);
   return mountedNames(task, node).some(
-    (name) => holds.isOutdated(node, name) || holds.resting(node.id, name) !== undefined,
+    (name) => blocked.isOutdated(node, name) || blocked.resting(node.id, name) !== undefined,
   );
 }
 

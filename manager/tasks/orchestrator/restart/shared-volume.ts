@@ -1,4 +1,4 @@
-/** Keeps a held task from the files of a predecessor that does not stop. */
+/** Keeps a prepared task from the files of a predecessor that does not stop. */
 import { MountType, type Task } from '#proto/gen/swarm';
 import type { Reason } from '#proto/model/reasons/sentences';
 import { storageOf } from '#proto/model/volumes/users';
@@ -7,7 +7,7 @@ import type { Slot } from '../slot.ts';
 import { stopDeadlineMs, stoppingTasks } from './delay.ts';
 
 /**
- * Why the held task must wait beyond the deadline for its predecessors, if it must. Two
+ * Why the prepared task must wait beyond the deadline for its predecessors, if it must. Two
  * databases on the same files destroy them. The scheduler holds a task that has no node yet.
  */
 export function volumeInUse(task: Task, slot: Slot, info: PlanInput): Reason | undefined {

@@ -92,7 +92,7 @@ function checkSlot(slot: Slot, startsFirst: boolean): void {
   assert(wanted <= (startsFirst ? 2 : 1), 'a slot has one active task');
 }
 
-/** When a held task may run, its slot must be empty, or it must have waited long enough. */
+/** When a prepared task may run, its slot must be empty, or it must have waited long enough. */
 function checkStart(view: ReadTx, change: Change & { table: 'task' }, nowMs: number): void {
   const { object: task, previous } = change;
   // A lost task that is resumed has never stopped.

@@ -1,7 +1,7 @@
 /** The part of a plan that replaces tasks because of a change, of this service or of another one. */
 import { TaskState } from '#proto/gen/swarm';
 import { isRunning } from '#proto/model/task-state';
-import { prepareNextRun, replaceHeldTasks } from '../depends-on/hold.ts';
+import { prepareNextRun, replacePreparedTasks } from '../depends-on/hold.ts';
 import { restartAfterUpdates } from '../depends-on/restart.ts';
 import type { Draft } from '../draft.ts';
 import { activeTasks, type SlotKey } from '../slot.ts';
@@ -10,7 +10,7 @@ import { advanceUpdate } from './update.ts';
 
 export function rollOut(draft: Draft, keys: readonly SlotKey[]): void {
   for (const key of keys) retireSuperseded(draft, key);
-  replaceHeldTasks(draft, keys);
+  replacePreparedTasks(draft, keys);
   prepareNextRun(draft, keys);
   if (draft.waitReason !== undefined) return;
   advanceUpdate(draft, keys);

@@ -141,7 +141,7 @@ test('stop-first: changed to start-first while a task is held → the old one st
   }, 2_000);
 });
 
-test('stop-first: chosen while a start-first task has no node → a held task takes its place', async (t) => {
+test('stop-first: chosen while a start-first task has no node → a prepared task takes its place', async (t) => {
   const update = UpdateConfig.create({ order: UpdateConfigUpdateOrder.START_FIRST });
   const cluster = await start(t, { replicas: 1, spec: { update } });
   cluster.behave = () => 'stuck';

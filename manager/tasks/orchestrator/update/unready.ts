@@ -42,7 +42,7 @@ export function mustStay(draft: Draft, slot: Slot): boolean {
 }
 
 /** Whether the slot's new task cannot start because its old one must stay. */
-export function isHeldUp(draft: Draft, slot: Slot): boolean {
+export function isStuck(draft: Draft, slot: Slot): boolean {
   const waits = (task: Task): boolean => isPreparing(slot, task) || isBlockedByOldTask(task);
   return activeTasks(slot).some(waits) && mustStay(draft, slot);
 }

@@ -30,7 +30,7 @@ import {
   waitingPatch,
 } from './status.ts';
 import { taskToReplace } from './stop-first.ts';
-import { awaitedReplica, isHeldUp, lacksReadyTask, spareReplicas } from './unready.ts';
+import { awaitedReplica, isStuck, lacksReadyTask, spareReplicas } from './unready.ts';
 
 /**
  * Pauses or rolls back an update with too many failures. This must be the first part of a plan.
@@ -134,7 +134,7 @@ function startPending(
     else if (progress.kind === 'settling') draft.wakeAt(progress.untilMs);
     else continue;
     // A slot that waits for unready replicas must not keep the update from replacing them.
-    if (!isHeldUp(draft, draft.slotAt(key))) busy++;
+    if (!isStuck(draft, draft.slotAt(key))) busy++;
   }
   const isUnready = ({ key }: SlotState): boolean => lacksReadyTask(draft, draft.slotAt(key));
   const ready = states.filter((state) => !isUnready(state));
@@ -213,7 +213,7 @@ function delayOf(draft: Draft, states: readonly SlotState[]): string {
   for (const { key } of states.filter(isPending))
     reason ||= awaitedDrain(draft, key) || blockingNode(draft, key) || awaitedAnswers(draft, key);
   const isMoving = states.some(
-    ({ key, progress }) => progress.kind === 'starting' && !isHeldUp(draft, draft.slotAt(key)),
+    ({ key, progress }) => progress.kind === 'starting' && !isStuck(draft, draft.slotAt(key)),
   );
   return reason || (isMoving || spareReplicas(draft) > 0 ? '' : awaitedReplica(draft));
 }

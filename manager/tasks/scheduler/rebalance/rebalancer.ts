@@ -23,7 +23,7 @@ const registrationMs = 30_000;
 const nodesSettleMs = 1_000;
 
 function isOfInterest(service: Service): boolean {
-  if (service.isHeld) return false;
+  if (service.runsInDocker) return false;
   return isRebalancing(service) || rebalancePolicyOf(service.spec) !== undefined;
 }
 

@@ -24,7 +24,7 @@ import { settings } from '#proto/model/settings/table';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
 import { mayLeaveVolumes } from '#proto/model/volumes/away';
-import { VolumeHolds } from '#proto/model/volumes/holds';
+import { BlockedVolumes } from '#proto/model/volumes/holds';
 import { driverOptionsOf } from '#proto/model/volumes/mounts';
 import { lastingSources, namesOn } from '#proto/model/volumes/names';
 import { openOperations, volumeNamesOf, volumeOperations } from '#proto/model/volumes/operations';
@@ -140,12 +140,12 @@ export function nodeTieOf(
 export class Destinations {
   readonly #view: ReadTx;
   readonly #inventory: readonly ServiceVolume[];
-  readonly #holds: VolumeHolds;
+  readonly #blocked: BlockedVolumes;
 
   constructor(view: ReadTx, inventory: readonly ServiceVolume[] = serviceVolumes(view)) {
     this.#view = view;
     this.#inventory = inventory;
-    this.#holds = new VolumeHolds(view);
+    this.#blocked = new BlockedVolumes(view);
   }
 
   choose(request: DestinationRequest): Node {
@@ -288,8 +288,8 @@ export class Destinations {
   /** Volumes of one name on two nodes have different data, so neither may take the other's place. */
   #clash(node: Node, { names, fromNodeId, mayReplace }: DestinationRequest): string | undefined {
     for (const name of names) {
-      if (this.#holds.isOutdated(node, name)) return `it has yet to set its old ${name} aside`;
-      const arriving = this.#holds.arriving(node.id, name);
+      if (this.#blocked.isOutdated(node, name)) return `it has yet to set its old ${name} aside`;
+      const arriving = this.#blocked.arriving(node.id, name);
       if (arriving !== undefined && arriving.fromNodeId !== fromNodeId) {
         return `it is about to get another volume ${name}`;
       }

@@ -25,13 +25,13 @@ export function waitForFormerNode(
   const own = homes.recordOf(task).places.filter(({ nodeId }) => nodeId === node.id);
   const isMissing = (source: string): boolean => {
     const [name = ''] = namesOn(task, [source], node);
-    const isRecovered = homes.holds?.unreportedOwners(name, () => true).includes(node.id);
+    const isRecovered = homes.blocked?.unreportedOwners(name, () => true).includes(node.id);
     return !own.some((one) => one.name === name) && !isRecovered && !reportedVolume(node, name);
   };
   const hasOnlyCopy = ({ state, nodeId, name }: VolumePlace): boolean => {
     const former = nodeOf(nodeId);
     if (state !== VolumePlaceState.USED || isUnwritten(task, former, name)) return false;
-    return former === undefined || homes.holds?.isOutdated(former, name) !== true;
+    return former === undefined || homes.blocked?.isOutdated(former, name) !== true;
   };
   const stranded = volumesOf(task, places, nodeOf)
     .filter(({ source }) => isMissing(source))

@@ -54,7 +54,7 @@ export function withKeptRoom<T>(
     const standIn = { ...task, id: `${task.id}/kept`, desiredState: TaskState.SHUTDOWN };
     return homes
       .recordOf(task)
-      .places.flatMap(({ nodeId, name }) => homes.holds?.resting(nodeId, name) ?? [])
+      .places.flatMap(({ nodeId, name }) => homes.blocked?.resting(nodeId, name) ?? [])
       .flatMap(({ fromNodeId, toNodeId }) => [fromNodeId, toNodeId])
       .map((id) => ({ info: nodes.get(id), standIn }));
   });

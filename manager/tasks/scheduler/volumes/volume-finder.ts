@@ -132,7 +132,7 @@ export class VolumeFinder {
     const { nodes, homes } = this.#input;
     const byNode = new Map<NodeInfo, { names: Set<string>; holders: Holder[] }>();
     const add = (info: NodeInfo | undefined, name: string, holder?: Holder): void => {
-      if (info === undefined || homes.holds?.isOutdated(info.node, name) === true) return;
+      if (info === undefined || homes.blocked?.isOutdated(info.node, name) === true) return;
       const entry = byNode.get(info) ?? { names: new Set<string>(), holders: [] };
       entry.names.add(name);
       if (holder !== undefined) entry.holders.push(holder);
@@ -141,7 +141,7 @@ export class VolumeFinder {
     const isMember = (id: string): boolean => nodes.get(id) !== undefined;
     for (const name of names) {
       for (const info of nodes.withVolume(name)) add(info, name);
-      for (const id of homes.holds?.unreportedOwners(name, isMember) ?? [])
+      for (const id of homes.blocked?.unreportedOwners(name, isMember) ?? [])
         add(nodes.get(id), name);
       for (const holder of homes.holdersOf(name)) add(nodes.get(holder.nodeId), name, holder);
     }

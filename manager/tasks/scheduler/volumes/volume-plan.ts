@@ -67,7 +67,7 @@ export function planByVolumes(
 /** Holds a task whose volumes must rest, even if it may leave them otherwise. */
 export function waitForOperation(task: Task, homes: Homes): Decision | undefined {
   for (const place of homes.recordOf(task).places) {
-    const operation = homes.holds?.resting(place.nodeId, place.name);
+    const operation = homes.blocked?.resting(place.nodeId, place.name);
     if (operation === undefined) continue;
     const obstacle = `where it is being ${activityOf(operation)}`;
     return waiting(task, place, { code: 'volume-in-operation', obstacle });
@@ -79,7 +79,7 @@ export function waitForOperation(task: Task, homes: Homes): Decision | undefined
 export function pipelineAtHome(task: Task, { node }: NodeInfo, input: VolumeFinderInput): Pipeline {
   const { homes, pipeline } = input;
   if (!homes.mayStay(task, node)) return pipeline;
-  return new Pipeline(task, { holds: homes.holds, mayStay: true });
+  return new Pipeline(task, { blocked: homes.blocked, mayStay: true });
 }
 
 /** Returns a seeker if no node has data of the replica, or if it may leave that behind. */

@@ -3,7 +3,7 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import type { Node } from '#proto/gen/swarm';
 import { isDockerEngine, supports } from '#proto/model/levels/nodes';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { VolumeHolds } from '#proto/model/volumes/holds';
+import { BlockedVolumes } from '#proto/model/volumes/holds';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { seesVolume } from '../../access/confine/volumes.ts';
 import type { ApiRequest } from '../../http/request.ts';
@@ -60,8 +60,8 @@ async function searchOthers(deps: RouteDeps, request: ApiRequest): Promise<Searc
   }
   const all = view.node.all();
   const { nodeId } = backend.swarm.membership();
-  const holds = new VolumeHolds(view);
-  const others = all.filter((node) => node.id !== nodeId && !holds.isOutdated(node, name));
+  const blocked = new BlockedVolumes(view);
+  const others = all.filter((node) => node.id !== nodeId && !blocked.isOutdated(node, name));
   const answers = await Promise.all(others.map((node) => hasVolume(deps, request, node, name)));
   const isUnique = (node: Node): boolean =>
     all.every((other) => other === node || hostnameOf(other) !== hostnameOf(node));

@@ -50,7 +50,7 @@ async function read({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
     const text = await promisify(inflateRaw)(details, { maxOutputLength: groupBytesMax });
     groups.push({ value: { ...JSON.parse(text.toString()), phase }, version });
   }
-  const { takeover, heldServiceIds: held } = stored;
+  const { takeover, dockerServiceIds: held } = stored;
   const value: unknown = takeover && JSON.parse(takeover.details);
   return json({ takeover: takeover && { value, version: takeover.version }, groups, held });
 }

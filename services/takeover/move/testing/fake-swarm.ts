@@ -45,7 +45,7 @@ export interface FakeTask {
 
 export interface Rules {
   nowMs(): number;
-  isHeld(service: FakeService): boolean;
+  runsInDocker(service: FakeService): boolean;
   /** The node that has the data of a replica, if the scheduler knows it. */
   placeOf(service: FakeService, slot: number): string | undefined;
   /** Called when a container starts. Returns an error if it fails at once. */
@@ -148,7 +148,7 @@ export class FakeSwarm {
   #orchestrate(service: FakeService): void {
     const own = this.tasks.filter((task) => task.service === service);
     const { Mode = {} } = service.spec;
-    if (this.#rules.isHeld(service)) {
+    if (this.#rules.runsInDocker(service)) {
       for (const task of own) if (task.state !== 'complete') task.desired = 'remove';
     } else if (Mode.ReplicatedJob !== undefined) {
       for (const task of own) if (task.run !== service.run) task.desired = 'remove';

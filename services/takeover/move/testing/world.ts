@@ -77,13 +77,13 @@ export class World {
     const nowMs = (): number => this.clock.now();
     this.docker = new FakeSwarm(nodeIds, this.random, {
       nowMs,
-      isHeld: () => false,
+      runsInDocker: () => false,
       placeOf: () => undefined,
       start: (task) => this.#start('docker', task),
     });
     this.shoal = new FakeSwarm(nodeIds, this.random, {
       nowMs,
-      isHeld: (service) => this.#isHeld(service),
+      runsInDocker: (service) => this.#runsInDocker(service),
       placeOf: ({ id }, slot) => this.#places.get(id)?.[slot] ?? this.#formerNode(id, slot),
       start: (task) => this.#start('shoal', task),
     });
@@ -127,7 +127,7 @@ export class World {
       ?.id;
   }
 
-  #isHeld({ id }: FakeService): boolean {
+  #runsInDocker({ id }: FakeService): boolean {
     const { phase, specs = {} } = this.record?.value ?? {};
     const isReleased = id in specs && (phase === 'entering-shoal' || phase === 'shoal');
     return this.#imported.has(id) && !isReleased;
@@ -303,7 +303,7 @@ export class World {
           call('read', () => ({
             takeover: { value: { phase: this.phase, nodeId: 'm1' }, version: 1 },
             groups: this.record === undefined ? [] : [this.record],
-            held: this.shoal.services.filter((one) => this.#isHeld(one)).map(({ id }) => id),
+            held: this.shoal.services.filter((one) => this.#runsInDocker(one)).map(({ id }) => id),
           })),
         saveGroup: (value, version) =>
           call(`save ${value.phase}`, () => ({ value, version: this.#write(value, version) })),

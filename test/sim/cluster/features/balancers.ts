@@ -138,7 +138,7 @@ function watchPlannedStops(cluster: SimCluster, lockouts: Lockouts): void {
   const delayMs = watchRecoveryTime(cluster);
   cluster.on('commit', ({ changes }) => {
     for (const { table, object, previous } of changes) {
-      if (table === 'service' && previous?.isHeld) releasedAtMs.set(object.id, cluster.nowMs);
+      if (table === 'service' && previous?.runsInDocker) releasedAtMs.set(object.id, cluster.nowMs);
       if (table === 'task' && object.desiredState > TaskState.RUNNING && !toldAtMs.has(object.id))
         toldAtMs.set(object.id, cluster.nowMs);
     }

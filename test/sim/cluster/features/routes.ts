@@ -144,8 +144,8 @@ function watchPlannedStops(cluster: SimCluster): void {
 function expectedLines(cluster: SimCluster): string[] {
   const { view } = cluster;
   const guests = guestsOf(cluster).filter(({ task }) => isServing(task));
-  return view.service.all().flatMap(({ id, spec, isHeld }) => {
-    const hosts = isHeld ? [] : (spec?.annotations?.labels[routeLabel]?.split(',') ?? []);
+  return view.service.all().flatMap(({ id, spec, runsInDocker }) => {
+    const hosts = runsInDocker ? [] : (spec?.annotations?.labels[routeLabel]?.split(',') ?? []);
     return hosts.flatMap((host) => [
       `${host} has certificate ${certificateOf(view, host)?.chain ?? 'to come'}`,
       ...guests

@@ -139,8 +139,8 @@ function checkNewTasks(cluster: SimCluster, { changes }: Commit, view: ReadTx): 
   for (const { table, kind, object } of changes) {
     if (table !== 'task' || kind !== 'create' || !serviceIds.includes(object.serviceId)) continue;
     cluster.count('tasks of released services');
-    if (view.service.get(object.serviceId)?.isHeld === true) {
-      cluster.fail('a held service gets no task', `${object.serviceId} got task ${object.id}`);
+    if (view.service.get(object.serviceId)?.runsInDocker === true) {
+      cluster.fail('a service in Docker gets no task', `${object.serviceId} got task ${object.id}`);
     }
   }
 }
@@ -148,7 +148,9 @@ function checkNewTasks(cluster: SimCluster, { changes }: Commit, view: ReadTx): 
 /** The feature `tasks` checks that released services have their tasks, and that no others run. */
 function unsettled(cluster: SimCluster): string | undefined {
   const isReleased = runsInShoal(cluster.view);
-  const lagging = servicesNamed(cluster, name).find(({ isHeld }) => isHeld === isReleased);
+  const lagging = servicesNamed(cluster, name).find(
+    ({ runsInDocker }) => runsInDocker === isReleased,
+  );
   if (lagging !== undefined) return `${nameOf(lagging)} does not follow the record of its group`;
   if (isReleased) return undefined;
   const running = runningContainers(cluster).find(({ container }) =>
@@ -158,7 +160,7 @@ function unsettled(cluster: SimCluster): string | undefined {
   const claimant = memberHosts(cluster).find(({ kernel }) =>
     kernel.namespaces.get(undefined)?.elementsIn(tables.node, 'mesh_ports').has(`tcp . ${port}`),
   );
-  return claimant && `${claimant.name} claims port ${port} of a held service`;
+  return claimant && `${claimant.name} claims port ${port} of a service in Docker`;
 }
 
 function start(cluster: SimCluster): Behaviour {

@@ -201,7 +201,7 @@ function start(cluster: SimCluster): Behaviour {
     const what = event.kind === 'exit' ? `exits with ${event.exit.code}` : 'starts';
     cluster.tell(`  ${labelOf(record.task)} ${what} on ${host.name}`);
     if (event.kind !== 'start' || record.releasedMs !== undefined) return;
-    cluster.fail('a held task does not start', describe(record.task));
+    cluster.fail('a prepared task does not start', describe(record.task));
   });
   return {
     check: watchSlots(cluster),

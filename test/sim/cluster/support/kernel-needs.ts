@@ -185,7 +185,7 @@ function gatewayNeeds(cluster: SimCluster, host: SimHost, own: Node): Need[] {
   });
   const ports = view.service
     .all()
-    .flatMap(({ endpoint, isHeld }) => (isHeld ? [] : portsOf(endpoint, 'INGRESS')));
+    .flatMap(({ endpoint, runsInDocker }) => (runsInDocker ? [] : portsOf(endpoint, 'INGRESS')));
   return [
     ...[node.link('up0', 'tunnel'), node.route(own.gatewaySubnet, 'up0')],
     ...[node.table(tables.node), node.table({ ...tables.node, family: 'ip6' })],

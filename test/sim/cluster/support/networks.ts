@@ -136,8 +136,8 @@ export function isSuperseded(view: SimCluster['view'], { id, serviceId }: Task):
   return (view.service.get(serviceId)?.primary?.taskId ?? id) !== id;
 }
 
-export const frontsOf = perObject(({ id, endpoint, isHeld }: Service): readonly Front[] => {
-  if (isHeld) return [];
+export const frontsOf = perObject(({ id, endpoint, runsInDocker }: Service): readonly Front[] => {
+  if (runsInDocker) return [];
   const virtual = (endpoint?.virtualIps ?? []).map(({ networkId, addr }): Front => {
     const fits = (place: Place): boolean =>
       place.task.serviceId === id &&

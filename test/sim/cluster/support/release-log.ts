@@ -25,16 +25,16 @@ export const stepsLabel = 'shoal.release';
 interface Step {
   readonly percent: number;
   /** Undefined for a manual step. */
-  readonly holdMs?: number;
+  readonly durationMs?: number;
 }
 
 /** The values of the label that users choose from, and what the manual says they mean. */
 export const stepsByLabel: Readonly<Record<string, readonly Step[]>> = {
   '30%:manual': [{ percent: 30 }],
-  '10%:2s,50%:manual': [{ percent: 10, holdMs: 2_000 }, { percent: 50 }],
+  '10%:2s,50%:manual': [{ percent: 10, durationMs: 2_000 }, { percent: 50 }],
   '50%:3s,100%:2s': [
-    { percent: 50, holdMs: 3_000 },
-    { percent: 100, holdMs: 2_000 },
+    { percent: 50, durationMs: 3_000 },
+    { percent: 100, durationMs: 2_000 },
   ],
   'blue-green': [{ percent: 0 }],
 };
@@ -184,7 +184,7 @@ export class ReleaseLog {
     const cluster = this.#cluster;
     const index = before.release?.step ?? 0;
     const what = `step ${index + 1} of ${labelOfSteps(before)} for ${trial.image}`;
-    const { percent = 0, holdMs } = stepOf(before) ?? {};
+    const { percent = 0, durationMs } = stepOf(before) ?? {};
     const promotion = [...this.#promotions].find(
       ({ revision, step }) => revision === trial.revision && step === index,
     );
@@ -192,10 +192,10 @@ export class ReleaseLog {
       this.#promotions.delete(promotion);
       cluster.count('steps passed by a promotion');
       // The time of the step may have ended before the promotion was sent.
-      if (holdMs === undefined) trial.earliestMs = promotion.sentMs;
+      if (durationMs === undefined) trial.earliestMs = promotion.sentMs;
       return;
     }
-    if (holdMs === undefined) {
+    if (durationMs === undefined) {
       cluster.fail('a manual step passes only by a promotion', what);
       return;
     }
@@ -207,7 +207,7 @@ export class ReleaseLog {
     if (readyMs > cluster.nowMs) cluster.fail('a step passes only if its canaries have run', what);
     const beganMs = Math.max(trial.earliestMs, readyMs);
     if (!this.#tasks.hasOneLeaderSince(beganMs)) return;
-    trial.earliestMs = beganMs + holdMs - roundingMs;
+    trial.earliestMs = beganMs + durationMs - roundingMs;
     if (cluster.nowMs >= trial.earliestMs) return;
     const facts = `${what} took at most ${secondsOf(cluster.nowMs - beganMs)}`;
     cluster.fail('a timed step passes only after its time', facts);

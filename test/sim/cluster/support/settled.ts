@@ -104,7 +104,7 @@ export function whyUnsettled(
   mayWait: (record: TaskRecord) => boolean,
 ): string | undefined {
   const { global, replicated, task } = service.spec ?? {};
-  if (service.isHeld || (global === undefined && replicated === undefined)) return undefined;
+  if (service.runsInDocker || (global === undefined && replicated === undefined)) return undefined;
   if (isUpdating(service)) {
     if (awaitsDeadline(cluster, service)) return undefined;
     return `${nameOf(service)}: ${service.updateStatus?.message}`;

@@ -258,7 +258,7 @@ function serviceReason({ task, service: first }: KnownTask, view: ReadTx): strin
   if (service === undefined || first === undefined || service.pendingDelete) {
     return 'its service was removed';
   }
-  if (service.isHeld) return 'its service has returned to Docker';
+  if (service.runsInDocker) return 'its service has returned to Docker';
   if (isUpdated(first)(service)) return 'its service was updated';
   // The share of a step needs fewer canaries after the user has lowered the replicas.
   const isCanary = task.specVersion?.index === service.release?.canarySpecVersion?.index;
