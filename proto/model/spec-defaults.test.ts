@@ -14,15 +14,13 @@ import {
   UpdateConfigFailureAction,
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
+import { rollbackConfigOf, updateConfigOf, withDefaults } from './revision/update-defaults.ts';
 import {
   replicasOf,
   restartPolicyOf,
-  rollbackConfigOf,
   serviceModeOf,
   stopGraceMs,
   taskHistoryLimitOf,
-  updateConfigOf,
-  withDefaults,
 } from './spec-defaults.ts';
 
 describe('spec defaults', () => {

@@ -1,6 +1,6 @@
 /**
  * Default values of specs. The store keeps what the user sent. Code that needs a value calls these
- * functions, and `withDefaults` fills in a whole spec for `insertDefaults=true`.
+ * functions. Those of updates are in `proto/model/revision/update-defaults.ts`.
  */
 import { Duration } from '#proto/gen/google';
 import {
@@ -16,18 +16,11 @@ import {
   type Service,
   type ServiceSpec,
   type TaskSpec,
-  UpdateConfig,
-  type UpdateConfigFailureAction,
-  type UpdateConfigUpdateOrder,
-  type UpstreamStatus,
 } from '#proto/gen/swarm';
-import { orderOf, type RolloutKind } from './edge/update-order.ts';
 import { msOfDuration } from './time.ts';
 
 export const defaultRestartDelaySeconds = 5;
-export const defaultMonitorSeconds = 5;
 export const defaultStopGraceSeconds = 10;
-export const defaultUpdateParallelism = 1;
 export const defaultReplicas = 1;
 /** How many ended tasks are kept per slot, or per node for a global service. */
 export const defaultTaskHistoryLimit = 5;
@@ -50,43 +43,6 @@ export function restartPolicyOf(spec: TaskSpec | undefined): EffectiveRestartPol
     delayMs: ms(policy.delay),
     maxAttempts: policy.maxAttempts,
     windowMs: ms(policy.window),
-  };
-}
-
-export interface EffectiveUpdateConfig {
-  /** 0 means all slots at once. */
-  readonly parallelism: number;
-  readonly delayMs: number;
-  readonly failureAction: UpdateConfigFailureAction;
-  readonly monitorMs: number;
-  /** 0 to 1. */
-  readonly maxFailureRatio: number;
-  readonly order: UpdateConfigUpdateOrder;
-}
-
-/** The order of a service behind a route depends on `upstream`. */
-export function updateConfigOf(
-  spec: ServiceSpec | undefined,
-  upstream?: UpstreamStatus,
-): EffectiveUpdateConfig {
-  return effective(filledUpdate(spec, 'update', upstream));
-}
-
-export function rollbackConfigOf(
-  spec: ServiceSpec | undefined,
-  upstream?: UpstreamStatus,
-): EffectiveUpdateConfig {
-  return effective(filledUpdate(spec, 'rollback', upstream));
-}
-
-function effective(config: UpdateConfig): EffectiveUpdateConfig {
-  return {
-    parallelism: config.parallelism,
-    delayMs: ms(config.delay),
-    failureAction: config.failureAction,
-    monitorMs: ms(config.monitor),
-    maxFailureRatio: config.maxFailureRatio,
-    order: config.order,
   };
 }
 
@@ -131,20 +87,6 @@ function filledRestart(policy: RestartPolicy | undefined): RestartPolicy {
   });
 }
 
-function filledUpdate(
-  spec: ServiceSpec | undefined,
-  kind: RolloutKind,
-  upstream: UpstreamStatus | undefined,
-): UpdateConfig {
-  const config = spec?.[kind];
-  return UpdateConfig.create({
-    ...(config ?? { parallelism: defaultUpdateParallelism }),
-    monitor: config?.monitor ?? seconds(defaultMonitorSeconds),
-    order: orderOf(spec, kind, upstream),
-    isOrderOpen: false,
-  });
-}
-
 function filledContainer(container: ContainerSpec): ContainerSpec {
   return {
     ...container,
@@ -154,7 +96,7 @@ function filledContainer(container: ContainerSpec): ContainerSpec {
   };
 }
 
-function filledTask(task: TaskSpec): TaskSpec {
+export function filledTask(task: TaskSpec): TaskSpec {
   return {
     ...task,
     container: task.container && filledContainer(task.container),
@@ -163,17 +105,5 @@ function filledTask(task: TaskSpec): TaskSpec {
       ResourceRequirements.create({ limits: Resources.create(), reservations: Resources.create() }),
     restart: filledRestart(task.restart),
     placement: task.placement ?? Placement.create(),
-  };
-}
-
-/** Returns the spec with all defaults filled in. Jobs have no update config, which is refused. */
-export function withDefaults(spec: ServiceSpec, upstream?: UpstreamStatus): ServiceSpec {
-  const task = spec.task && filledTask(spec.task);
-  if (spec.replicatedJob !== undefined || spec.globalJob !== undefined) return { ...spec, task };
-  return {
-    ...spec,
-    task,
-    update: filledUpdate(spec, 'update', upstream),
-    rollback: filledUpdate(spec, 'rollback', upstream),
   };
 }

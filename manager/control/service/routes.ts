@@ -26,8 +26,8 @@ import {
 } from '#proto/model/edge/routes';
 import { attachmentsOf, driverOf, networkName } from '#proto/model/network';
 import { stableSpecOf } from '#proto/model/release/release';
+import { updateConfigOf } from '#proto/model/revision/update-defaults';
 import { settings } from '#proto/model/settings/table';
-import { updateConfigOf } from '#proto/model/spec-defaults';
 import { refuseNew } from '#proto/model/validate/common';
 import { edgePortRefusals } from './edge-ports.ts';
 

@@ -15,9 +15,9 @@ import {
   type ServiceSpec,
   type TaskSpec,
 } from '#proto/gen/swarm';
+import { withDefaults } from '#proto/model/revision/update-defaults';
 import { withAutoscaling } from '#proto/model/scaling/replicas';
 import { newJobStatus } from '#proto/model/schedule/status';
-import { withDefaults } from '#proto/model/spec-defaults';
 import { validateServiceSpec } from '#proto/model/validate/service';
 import type { ReadTx, TableView } from '../../state/store/types.ts';
 import { emptyOrIncludes, matchesAnnotations } from '../filters.ts';

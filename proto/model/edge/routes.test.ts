@@ -24,8 +24,8 @@ import {
 } from '#proto/gen/swarm';
 import { stackLabel, stackOf } from '../access/roles.ts';
 import { ownLevel } from '../levels/table.ts';
+import { rollbackConfigOf, updateConfigOf, withDefaults } from '../revision/update-defaults.ts';
 import type { Labels } from '../settings/table.ts';
-import { rollbackConfigOf, updateConfigOf, withDefaults } from '../spec-defaults.ts';
 import { validateClusterSpec } from '../validate/cluster.ts';
 import { validateServiceSpec } from '../validate/service.ts';
 import { serviceWarnings } from '../validate/warnings.ts';

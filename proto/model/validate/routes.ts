@@ -8,9 +8,10 @@ import { defaultPortOf, hasRoutes, httpsPort } from '../edge/routes.ts';
 import { whyNoOverlap } from '../edge/update-order.ts';
 import { releasePolicyOf } from '../release/release.ts';
 import { isJob } from '../revision/iteration.ts';
+import { updateConfigOf } from '../revision/update-defaults.ts';
 import { invalidLabel, read, readStored } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
-import { replicasOf, serviceModeOf, updateConfigOf } from '../spec-defaults.ts';
+import { replicasOf, serviceModeOf } from '../spec-defaults.ts';
 
 /** Throws `invalid_argument` with the label. */
 export function validateRoutes(spec: ServiceSpec): void {

@@ -17,8 +17,8 @@ import {
 import { mayRunTwice } from '#proto/model/edge/update-order';
 import { hasReadyCheck, readyTimeoutMsOf } from '#proto/model/ready';
 import { isSideBySide } from '#proto/model/release/release';
+import { updateConfigOf } from '#proto/model/revision/update-defaults';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
-import { updateConfigOf } from '#proto/model/spec-defaults';
 import { hasFailed, observedState } from '#proto/model/task-state';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { awaitsSuccessor, isCarefulDrain } from '#proto/model/volumes/drain';

@@ -5,10 +5,10 @@
  */
 import { type Task, type TaskMove, TaskState } from '#proto/gen/swarm';
 import { isUnready } from '#proto/model/ready';
+import { updateConfigOf } from '#proto/model/revision/update-defaults';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
 import { isRebalancing } from '#proto/model/scaling/rebalance';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
-import { updateConfigOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
 import type { Draft } from '../draft.ts';

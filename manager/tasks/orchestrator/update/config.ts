@@ -13,7 +13,7 @@ import {
   type EffectiveUpdateConfig,
   rollbackConfigOf,
   updateConfigOf,
-} from '#proto/model/spec-defaults';
+} from '#proto/model/revision/update-defaults';
 
 export function isRollback(service: Service): boolean {
   return service.updateStatus?.state === UpdateStatusUpdateState.ROLLBACK_STARTED;

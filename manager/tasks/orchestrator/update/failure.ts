@@ -7,7 +7,7 @@ import { durationText } from '#lib/text/units';
 import { nsPerMs } from '#lib/time-units';
 import { type Task, TaskState } from '#proto/gen/swarm';
 import { isUnready, readyTimeoutMsOf, runsReady } from '#proto/model/ready';
-import type { EffectiveUpdateConfig } from '#proto/model/spec-defaults';
+import type { EffectiveUpdateConfig } from '#proto/model/revision/update-defaults';
 import { observedState } from '#proto/model/task-state';
 import type { Draft } from '../draft.ts';
 import { mayComplete } from '../restart/policy.ts';

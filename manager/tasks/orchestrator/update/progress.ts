@@ -5,7 +5,8 @@
  */
 import { type Task, TaskState } from '#proto/gen/swarm';
 import { isUnready, readyTimeoutMsOf, runsReady } from '#proto/model/ready';
-import { type EffectiveUpdateConfig, stopGraceMs } from '#proto/model/spec-defaults';
+import type { EffectiveUpdateConfig } from '#proto/model/revision/update-defaults';
+import { stopGraceMs } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
 import type { Draft } from '../draft.ts';

@@ -5,7 +5,7 @@
 import { assert } from '#lib/assert';
 import { TaskState, UpdateConfigFailureAction, UpdateConfigUpdateOrder } from '#proto/gen/swarm';
 import { isJob } from '#proto/model/revision/iteration';
-import type { EffectiveUpdateConfig } from '#proto/model/spec-defaults';
+import type { EffectiveUpdateConfig } from '#proto/model/revision/update-defaults';
 import { awaitedByUpdate } from '../depends-on/wait.ts';
 import type { Draft } from '../draft.ts';
 import { awaitedTask } from '../holds/awaited-task.ts';

@@ -6,6 +6,7 @@ import {
   type Service,
   type TaskMove,
 } from '#proto/gen/swarm';
+import { updateConfigOf } from '#proto/model/revision/update-defaults';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
 import {
   finishedRebalance,
@@ -15,7 +16,6 @@ import {
   rebalancePolicyOf,
   startedRebalance,
 } from '#proto/model/scaling/rebalance';
-import { updateConfigOf } from '#proto/model/spec-defaults';
 
 /** If new tasks fail on this many nodes, the service is at fault, not a node. */
 export const failedNodesMax = 3;

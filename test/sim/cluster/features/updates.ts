@@ -13,10 +13,10 @@ import { dependenciesOf } from '#proto/model/depends-on';
 import { refusalOf } from '#proto/model/node/conditions';
 import {
   type EffectiveUpdateConfig,
-  restartPolicyOf,
   rollbackConfigOf,
   updateConfigOf,
-} from '#proto/model/spec-defaults';
+} from '#proto/model/revision/update-defaults';
+import { restartPolicyOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';
