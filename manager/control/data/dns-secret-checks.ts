@@ -4,7 +4,7 @@ import type { ReadTx } from '#manager/state/store/types';
 import type { ClusterSpec, Secret } from '#proto/gen/swarm';
 import { swarmLabels } from '#proto/model/alerts/records';
 import { readDnsSecret } from '#proto/model/edge/acme-secret';
-import { secretNamed } from '#proto/model/edge/secret-certificate';
+import { secretNamed } from '#proto/model/secrets/named';
 import { parseLabel, readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 

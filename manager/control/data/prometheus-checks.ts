@@ -3,7 +3,7 @@
 import type { ReadTx } from '#manager/state/store/types';
 import type { ClusterSpec, Secret } from '#proto/gen/swarm';
 import { swarmLabels } from '#proto/model/alerts/records';
-import { secretNamed } from '#proto/model/edge/secret-certificate';
+import { secretNamed } from '#proto/model/secrets/named';
 import { loginHeaders } from '#proto/model/secrets/prometheus-login';
 import { settings } from '#proto/model/settings/table';
 

@@ -7,7 +7,7 @@ import { unwrapped } from '#lib/text/secret-text';
 import { decodeText } from '#lib/text/text-file';
 import type { SecretSpec } from '#proto/gen/swarm';
 import { type Destination, secretNameOf } from '#proto/model/alerts/records';
-import { type SecretsView, secretNamed } from '#proto/model/edge/secret-certificate';
+import { type SecretsView, secretNamed } from '#proto/model/secrets/named';
 import { readStored } from '#proto/model/settings/read';
 import { type Labels, settings } from '#proto/model/settings/table';
 

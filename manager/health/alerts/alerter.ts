@@ -16,8 +16,8 @@ import {
   secretNameOf,
   swarmLabels,
 } from '#proto/model/alerts/records';
-import { secretNamed } from '#proto/model/edge/secret-certificate';
 import { openProblems, problemRecords } from '#proto/model/problems';
+import { secretNamed } from '#proto/model/secrets/named';
 import { settings } from '#proto/model/settings/table';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { attempt, type Failure, record } from './courier.ts';

@@ -10,9 +10,9 @@ import { type FollowedStack, GitSpec, type Secret, UserSpec } from '#proto/gen/s
 import { type Caller, callerOf } from '#proto/model/access/callers';
 import { coversStack, hasRole, isSharedWith, stackOf } from '#proto/model/access/roles';
 import { swarmUseOf } from '#proto/model/access/swarm-secrets';
-import { secretNamed } from '#proto/model/edge/secret-certificate';
 import { gitLimits } from '#proto/model/git/limits';
 import { replacedName } from '#proto/model/revision/data-version';
+import { secretNamed } from '#proto/model/secrets/named';
 
 export interface Access {
   readonly user: Caller;

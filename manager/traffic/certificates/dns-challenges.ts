@@ -11,7 +11,7 @@ import type { ReadTx } from '#manager/state/store/types';
 import type { DnsChallenge } from '#proto/gen/swarm';
 import { readDnsSecret } from '#proto/model/edge/acme-secret';
 import type { AcmeSettings } from '#proto/model/edge/acme-settings';
-import { secretNamed } from '#proto/model/edge/secret-certificate';
+import { secretNamed } from '#proto/model/secrets/named';
 
 const aliasesMax = 8;
 /** The random label is no longer than `_acme-challenge`, so it fits into the longest name. */

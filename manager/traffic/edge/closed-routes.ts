@@ -5,8 +5,8 @@ import { isFallback } from '#proto/model/edge/fallback';
 import { loginRouteOf } from '#proto/model/edge/login-route';
 import { optionsOf } from '#proto/model/edge/options';
 import { portFor, type ServiceRoute } from '#proto/model/edge/routes';
-import { secretNamed } from '#proto/model/edge/secret-certificate';
 import { usersIn } from '#proto/model/edge/users';
+import { secretNamed } from '#proto/model/secrets/named';
 import { isReady } from './readiness.ts';
 
 export interface Closure {

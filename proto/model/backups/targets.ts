@@ -2,7 +2,7 @@
 import { ShoalError } from '#lib/errors';
 import { RepositoryAccess } from '#proto/gen/shoal';
 import { BackupTarget, type BackupTargetSpec, type VolumeOperation } from '#proto/gen/swarm';
-import type { SecretsView } from '../edge/secret-certificate.ts';
+import type { SecretsView } from '../secrets/named.ts';
 import { type ResourceView, type ResourceWriter, StoredKind } from '../stored/stored-kind.ts';
 import { msOfTimestamp } from '../time.ts';
 import { openOperations } from '../volumes/operations.ts';

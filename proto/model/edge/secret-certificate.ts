@@ -3,19 +3,9 @@ import { isShoalError, orError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
 import { type Bundle, coversHost, pemText, readBundle } from '#lib/tls/bundle';
 import type { Secret } from '#proto/gen/swarm';
-
-export interface SecretsView {
-  readonly secret: { where(index: 'name', key: string): readonly Secret[] };
-}
+import { type SecretsView, secretNamed } from '../secrets/named.ts';
 
 const shownNamesMax = 5;
-
-/** The newest version has the name. */
-export function secretNamed(view: SecretsView, name: string): Secret | undefined {
-  return view.secret
-    .where('name', name.toLowerCase())
-    .find(({ spec, internal }) => !internal && spec?.annotations?.name === name);
-}
 
 const bundles = new WeakMap<Secret, Bundle | string>();
 

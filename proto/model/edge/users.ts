@@ -13,9 +13,9 @@ import {
 } from '#lib/text/secret-text';
 import { decodeText } from '#lib/text/text-file';
 import type { SecretSpec } from '#proto/gen/swarm';
+import { type SecretsView, secretNamed } from '../secrets/named.ts';
 import type { ResourceView } from '../stored/stored-kind.ts';
 import { routeAuthorityOf } from './certificates.ts';
-import { type SecretsView, secretNamed } from './secret-certificate.ts';
 
 export interface RouteUser {
   readonly name: string;

@@ -8,6 +8,7 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
+import type { SecretsView } from '../secrets/named.ts';
 import { observedState } from '../task-state.ts';
 import { msOfTimestamp } from '../time.ts';
 import { acmeSettingsOf, isPrivateName } from './acme-settings.ts';
@@ -16,7 +17,6 @@ import { loginRouteOf, waitingLogin } from './login-route.ts';
 import { optionsOf } from './options.ts';
 import { isWildcard, type Route, wildcardOver } from './route.ts';
 import { portFor, routedHosts } from './routes.ts';
-import type { SecretsView } from './secret-certificate.ts';
 import { traefikHostsOf } from './traefik-hosts.ts';
 import { usersIn } from './users.ts';
 import {
