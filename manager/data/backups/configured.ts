@@ -1,5 +1,5 @@
 /** Finds the volumes that have backup settings in the mounts of services. Pure. */
-import type { BackupRequest } from '#manager/data/volumes/begin';
+
 import { type ServiceVolume, serviceVolumes } from '#manager/state/places/inventory';
 import { tasksOf } from '#manager/state/places/records';
 import type { ReadTx } from '#manager/state/store/types';
@@ -12,6 +12,7 @@ import { defaultTarget, targetName } from '#proto/model/backups/targets';
 import { deepEqual } from '#proto/model/equal';
 import { reportedRemoval, reportedVolume } from '#proto/model/volumes/report';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
+import type { BackupRequest } from './begin.ts';
 
 export interface ConfiguredVolume extends ServiceVolume {
   /** Undefined if the labels are invalid, which only an older manager accepts. */

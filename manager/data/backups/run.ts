@@ -1,11 +1,11 @@
 /** Decides which operations a request to back up a volume begins. Pure. */
 import { ShoalError } from '#lib/errors';
-import type { BackupRequest } from '#manager/data/volumes/begin';
 import { isUnusedCopy } from '#manager/data/volumes/guard';
 import { serviceVolumes } from '#manager/state/places/inventory';
 import type { ReadTx } from '#manager/state/store/types';
 import type { RunBackupRequest, UnusedVolume } from '#proto/gen/swarm';
 import { chooseTarget, targetName } from '#proto/model/backups/targets';
+import type { BackupRequest } from './begin.ts';
 import { belongTogether, configuredVolumes, methodOf } from './configured.ts';
 import { isCalled, placesOf } from './places.ts';
 

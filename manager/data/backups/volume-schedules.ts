@@ -2,7 +2,6 @@
 import { explain, isShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import { beginBackup } from '#manager/data/volumes/begin';
 import { endOperation } from '#manager/data/volumes/end';
 import { type Moment, track } from '#manager/data/volumes/identity';
 import { openOperationsMax } from '#manager/data/volumes/limits';
@@ -16,6 +15,7 @@ import { timestampOfMs } from '#proto/model/time';
 import { openOperations, volumeOperations } from '#proto/model/volumes/operations';
 import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { putTracked, trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
+import { beginBackup } from './begin.ts';
 import {
   type ConfiguredVolume,
   configuredVolumes,

@@ -2,8 +2,8 @@
 import { isShoalError, ShoalError } from '#lib/errors';
 import { shortId } from '#lib/restic/problems';
 import { quote } from '#lib/text/shell-quote';
+import { beginRestore } from '#manager/data/backups/restore/begin';
 import { lacksRestic } from '#manager/data/backups/restore/parts';
-import { beginRestore } from '#manager/data/volumes/begin';
 import type { Moment } from '#manager/data/volumes/identity';
 import { openOperationsMax } from '#manager/data/volumes/limits';
 import { volumesText } from '#manager/data/volumes/nodes';

@@ -1,6 +1,6 @@
 /** Decides which volumes of a lost node may be recovered without a command. Pure. */
 import { refusal } from '#lib/errors';
-import { beginRestore, refuseHeir } from '#manager/data/volumes/begin';
+import { refuseHeir } from '#manager/data/volumes/begin';
 import type { Moment } from '#manager/data/volumes/identity';
 import { limitText } from '#manager/data/volumes/wording';
 import { serviceVolumes, volumeGroup } from '#manager/state/places/inventory';
@@ -21,6 +21,7 @@ import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { type RecoveryPolicy, recoveryPolicyOf } from '#proto/model/volumes/away';
 import { putOperation } from '#proto/model/volumes/operations';
 import { trackedOn } from '#proto/model/volumes/tracked';
+import { beginRestore } from '../restore/begin.ts';
 import { cautionAbout, type Found } from '../restore/doubts.ts';
 import { lacksRestic } from '../restore/parts.ts';
 import { planRestore } from '../restore/plan.ts';

@@ -1,9 +1,9 @@
 /** What the plans of all kinds of restores are made of. Pure. */
 import { installAdviceFor } from '#lib/process/packages';
-import type { RestoredVolume, RestoreRequest } from '#manager/data/volumes/begin';
 import type { Node } from '#proto/gen/swarm';
 import { requireNode } from '../places.ts';
 import { backupOf } from '../snapshots.ts';
+import type { RestoredVolume, RestoreRequest } from './begin.ts';
 import type { Found } from './doubts.ts';
 import type { RestoreFacts } from './source.ts';
 

@@ -1,7 +1,7 @@
 /** Turns a request for a restore or a recovery into volumes, their backups and nodes. Pure. */
 import { isShoalError } from '#lib/errors';
 import { capitalize } from '#lib/text/human';
-import { type RestoredVolume, refuseHeir } from '#manager/data/volumes/begin';
+import { refuseHeir } from '#manager/data/volumes/begin';
 import { unusedNote } from '#manager/data/volumes/guard';
 import { volumesText } from '#manager/data/volumes/nodes';
 import {
@@ -16,6 +16,7 @@ import { hostnameOf, isLost } from '#proto/model/node/basics';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { findNode, type Place, placesOf, requireNode } from '../places.ts';
+import type { RestoredVolume } from './begin.ts';
 import { planCopy, planInto } from './copies.ts';
 import { cautionAbout, type Found, flawOf } from './doubts.ts';
 import { gapsAfter, gapsText, namedGapsMax, passedOverText } from './gaps.ts';
