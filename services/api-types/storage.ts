@@ -1,14 +1,12 @@
-/** Backups and the operations on volumes in the API. Docker's API has neither. */
+/** Backups and their targets in the API. Docker's API has neither. */
 import type {
   backupJson,
   backupStatusJson,
-  drainJson,
-  operationJson,
   storedFileJson,
   targetJson,
 } from '../api/convert/storage.ts';
-import type { replicaJson } from '../api/routes/storage/replicas.ts';
 import type { Item } from './derive.ts';
+import type { OperationJson } from './volume-operations.ts';
 
 export type BackupJson = ReturnType<typeof backupJson>;
 export type BackupTargetJson = ReturnType<typeof targetJson>;
@@ -53,11 +51,3 @@ export interface BackupRunJson {
   /** The copies of these volumes that were left out, because no replica uses them. */
   readonly Unused?: readonly Readonly<Record<'Name' | 'NodeID' | 'Hostname', string>>[];
 }
-
-export type OperationJson = ReturnType<typeof operationJson>;
-/** An item of `GET /shoal/v1/volume-operations/{id}/replicas`. */
-export type ReplicaJson = ReturnType<typeof replicaJson>;
-
-export type DrainJson = ReturnType<typeof drainJson>;
-export type LeavingTaskJson = Item<NonNullable<DrainJson['Leaving']>>;
-export type DrainedVolumeJson = Item<DrainJson['Volumes']>;

@@ -9,7 +9,8 @@ import {
 import { rfc3339 } from '#proto/model/time';
 import { isOpen } from '#proto/model/volumes/operations';
 import { ifSet } from './meta.ts';
-import { backupStateText, operationJson, ownerStateText } from './storage.ts';
+import { backupStateText, ownerStateText } from './storage.ts';
+import { operationJson } from './volume-operations.ts';
 
 export interface StorageFacts {
   readonly backups: readonly VolumeBackupStatus[];

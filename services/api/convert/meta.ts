@@ -1,4 +1,5 @@
 /** The fields that all objects of the cluster share: id, version and times. */
+import type { Timestamp } from '#proto/gen/google';
 import type { Meta } from '#proto/gen/swarm';
 import { rfc3339 } from '#proto/model/time';
 
@@ -17,4 +18,8 @@ export function ifSet<K extends string, V>(
 ): { readonly [P in K]?: V } {
   const empty = value === undefined || value === '' || value === 0 || value === false;
   return (empty ? {} : { [key]: value }) as { readonly [P in K]?: V };
+}
+
+export function timeIfSet<K extends string>(key: K, time: Timestamp | undefined) {
+  return ifSet(key, time && rfc3339(time));
 }

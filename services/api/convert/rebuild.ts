@@ -10,7 +10,8 @@ import {
 import { loadKeyOf } from '#proto/model/rebuild';
 import { rfc3339 } from '#proto/model/time';
 import { ifSet } from './meta.ts';
-import { backupJson, operationJson } from './storage.ts';
+import { backupJson } from './storage.ts';
+import { operationJson } from './volume-operations.ts';
 
 const phaseTexts = {
   [Phase.RESTORING]: 'restoring',

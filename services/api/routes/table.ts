@@ -53,7 +53,10 @@ import { pluginRoutes } from './plugins/plugins.ts';
 import { gitRoutes } from './stack/git.ts';
 import { recordRoutes } from './stack/records.ts';
 import { stackRoutes } from './stack/routes.ts';
-import { storageRoutes } from './storage/routes.ts';
+import { backupFileRoutes } from './storage/backup-files.ts';
+import { volumeBackupRoutes } from './storage/backups.ts';
+import { operationRoutes } from './storage/operations.ts';
+import { targetRoutes } from './storage/targets.ts';
 import { takeoverRecordRoutes } from './takeover/records.ts';
 import { unsupportedRoutes } from './unsupported.ts';
 
@@ -88,7 +91,10 @@ export const routeTable: Routes = withAudit([
   ...clusterVolumeRoutes,
   ...mountRoutes,
   ...anonymousVolumeRoutes,
-  ...storageRoutes,
+  ...targetRoutes,
+  ...volumeBackupRoutes,
+  ...backupFileRoutes,
+  ...operationRoutes,
   ...volumeArchiveRoutes,
   ...takeoverStepRoutes,
   ...secretAndConfigRoutes,

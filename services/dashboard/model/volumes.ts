@@ -1,7 +1,8 @@
 /** Joins what the API knows of each volume: its node, its services, its backups and operations. */
 import type { NodeVolumeJson } from '#services/api-types/node';
-import type { OperationJson, VolumeBackupJson } from '#services/api-types/storage';
+import type { VolumeBackupJson } from '#services/api-types/storage';
 import type { UserSpecJson } from '#services/api-types/users';
+import type { OperationJson } from '#services/api-types/volume-operations';
 import type { ServiceRow } from '../overview.ts';
 import { compareAlarm, volumeBackupHealth } from './backups.ts';
 import type { Cluster } from './cluster.ts';

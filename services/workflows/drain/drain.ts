@@ -3,7 +3,11 @@
 import { warningText } from '#lib/text/warning';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import type { DrainedVolumeJson, DrainJson, OperationJson } from '#services/api-types/storage';
+import type {
+  DrainedVolumeJson,
+  DrainJson,
+  OperationJson,
+} from '#services/api-types/volume-operations';
 import { ApiError, filtersParameter, path } from '#services/client/api';
 import { passGate } from '#services/deploy/gate';
 import { codeOf } from '#services/deploy/wait/reasons';

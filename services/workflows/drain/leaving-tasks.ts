@@ -3,7 +3,11 @@
 import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
-import type { DrainJson, LeavingTaskJson, ReplicaJson } from '#services/api-types/storage';
+import type {
+  DrainJson,
+  LeavingTaskJson,
+  ReplicaJson,
+} from '#services/api-types/volume-operations';
 import { filtersParameter, path, unlessRefused } from '#services/client/api';
 import { hasFailed } from '#services/deploy/wait/convergence';
 import { stalledMsMax } from '#services/deploy/wait/wait';

@@ -1,6 +1,6 @@
 /** Asks the swarm which files a drain would leave on its node. */
 import type { Finding } from '#proto/model/findings/finding';
-import type { DrainJson } from '#services/api-types/storage';
+import type { DrainJson } from '#services/api-types/volume-operations';
 import { type Api, path, unlessUnsupported } from '#services/client/api';
 
 /** What the drain does with the node's volumes; `plain` is that of `node update`. */

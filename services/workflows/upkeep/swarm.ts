@@ -3,7 +3,7 @@
 import { systemClock, within } from '#lib/clock';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { StatusJson } from '#services/api-types/status';
-import type { OperationJson } from '#services/api-types/storage';
+import type { OperationJson } from '#services/api-types/volume-operations';
 import { ApiError, path } from '#services/client/api';
 import { retrying } from '#services/client/wait';
 import type { UserContext } from '#services/workflows/context/context';

@@ -3,7 +3,7 @@
 import { messageOf } from '#lib/errors';
 import { withInterrupt } from '#lib/process/exit';
 import { warningText } from '#lib/text/warning';
-import type { OperationJson, ReplicaJson } from '#services/api-types/storage';
+import type { OperationJson, ReplicaJson } from '#services/api-types/volume-operations';
 import { ApiError, hasStatus, path } from '#services/client/api';
 import type { Client } from '#services/client/client';
 import { NotYet, type Retry, retrying, until } from '#services/client/wait';

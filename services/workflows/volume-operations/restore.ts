@@ -2,7 +2,7 @@
 
 import { capitalize } from '#lib/text/human';
 import type { Finding } from '#proto/model/findings/finding';
-import type { OperationJson } from '#services/api-types/storage';
+import type { OperationJson } from '#services/api-types/volume-operations';
 import { path } from '#services/client/api';
 import { passGate } from '#services/deploy/gate';
 import { parseAt } from '#services/parse/backup-time';

@@ -2,7 +2,8 @@
 
 import { humanSize } from '#lib/text/human';
 import { humanDuration } from '#lib/text/human-duration';
-import type { BackupJson, OperationJson } from '#services/api-types/storage';
+import type { BackupJson } from '#services/api-types/storage';
+import type { OperationJson } from '#services/api-types/volume-operations';
 import { Display, pipePeriodMs } from '#services/deploy/wait/display';
 import type { WorkflowContext } from '#services/workflows/context/context';
 

@@ -12,7 +12,7 @@ import {
 import type { Finding } from '#proto/model/findings/finding';
 import { refusedAs } from '#proto/model/reasons/refusals';
 import { settings } from '#proto/model/settings/table';
-import { drainJson, operationJson } from '../../convert/storage.ts';
+import { drainJson, operationJson } from '../../convert/volume-operations.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type Control, callOptions } from '../cluster/control.ts';

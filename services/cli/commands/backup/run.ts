@@ -1,7 +1,8 @@
 /** `shoal backup run`: backs up volumes and the cluster's state now. */
 import { Option } from 'commander';
 import type { NodeVolumeJson } from '#services/api-types/node';
-import type { BackupRunJson, BackupStatusJson, OperationJson } from '#services/api-types/storage';
+import type { BackupRunJson, BackupStatusJson } from '#services/api-types/storage';
+import type { OperationJson } from '#services/api-types/volume-operations';
 import { hasStatus } from '#services/client/api';
 import {
   type FollowFlags,

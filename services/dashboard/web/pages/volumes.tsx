@@ -2,11 +2,8 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { NodeVolumeJson } from '#services/api-types/node';
-import type {
-  BackupStatusJson,
-  BackupTargetJson,
-  OperationJson,
-} from '#services/api-types/storage';
+import type { BackupStatusJson, BackupTargetJson } from '#services/api-types/storage';
+import type { OperationJson } from '#services/api-types/volume-operations';
 import { operationHealth, targetHealth } from '../../model/backups.ts';
 import { capitalized, counted, matches } from '../../model/text.ts';
 import {
