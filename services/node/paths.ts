@@ -44,3 +44,8 @@ export function pathsOf(dataRoot: string, execRoot: string): Paths {
     accessLogs: join(dataRoot, 'access-logs'),
   };
 }
+
+/** Exists while the node takes part in a takeover. */
+export function takeoverFilePath(dataRoot: string): string {
+  return join(dataRoot, 'takeover.json');
+}

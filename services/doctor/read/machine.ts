@@ -30,8 +30,7 @@ import { findWrongSysctls, nodeSysctls } from '#machine/network/sandbox/sysctls'
 import type { IpFamily } from '#machine/network/types';
 import { wireguardLink } from '#machine/network/wireguard/numbers';
 import { messagesOf, probeTimeouts } from '#proto/model/reasons/lacks';
-import { netnsDirectory } from '#services/node/paths';
-import { takeoverFilePath } from '#services/node/takeover/settings-file';
+import { netnsDirectory, takeoverFilePath } from '#services/node/paths';
 import { copyPrograms, type Disk, type Entrance, type Link, type Machine } from '../types.ts';
 import { readBuilder } from './builder.ts';
 import { readEdge } from './edge.ts';

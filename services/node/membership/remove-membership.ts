@@ -13,7 +13,7 @@ import { taskIdLabel } from '#proto/model/task-name';
 import { certificateName } from '../identity/files.ts';
 import type { NodeLock } from '../lock/node-lock.ts';
 import type { Paths } from '../paths.ts';
-import { takeoverFilePath } from '../takeover/settings-file.ts';
+import { takeoverFilePath } from '../paths.ts';
 import { type ClonedVolumesDeps, setClonedVolumesAside } from './cloned-volumes.ts';
 
 export const leaveUnfinished =

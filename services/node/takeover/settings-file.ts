@@ -1,17 +1,13 @@
 /** `takeover.json`: where the Docker Engine of a node in a takeover is. */
-import { join } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
 import { isObject, tryParseJson } from '#lib/objects';
 import { writeStateFile } from '../lock/write.ts';
+import { takeoverFilePath } from '../paths.ts';
 
 export interface TakeoverFile {
   readonly dockerHost: string;
   readonly dockerRoot: string;
-}
-
-export function takeoverFilePath(dataRoot: string): string {
-  return join(dataRoot, 'takeover.json');
 }
 
 function parse(text: string): TakeoverFile | undefined {

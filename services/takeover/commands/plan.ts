@@ -5,6 +5,7 @@ import { hostnameOf } from '#proto/model/node/basics';
 import type { TakeoverContext } from '../context.ts';
 import { type Finding, findingJson } from '../finding.ts';
 import type { ReportFlags } from '../flags.ts';
+import { listed } from '../listed.ts';
 import type { PublishedPort } from '../node/steps.ts';
 import {
   type Estimate,
@@ -15,7 +16,6 @@ import {
 } from '../plan/estimate.ts';
 import type { Group } from '../plan/types.ts';
 import {
-  listed,
   paragraph,
   placeOf,
   printReport,

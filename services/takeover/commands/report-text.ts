@@ -6,6 +6,7 @@ import { compareNatural } from '#lib/text/natural';
 import { visible } from '#lib/text/visible';
 import type { TakeoverContext } from '../context.ts';
 import type { Finding } from '../finding.ts';
+import { listed } from '../listed.ts';
 import type { Survey } from './survey.ts';
 
 export interface Report {
@@ -20,13 +21,6 @@ export function printReport(context: TakeoverContext, { text, isBlocked }: Repor
 }
 
 const lineLength = 100;
-/** A longer list ends with a count; the JSON has all names. */
-const namesMax = 20;
-
-export function listed(names: readonly string[]): string {
-  const shown = names.slice(0, namesMax).join(', ');
-  return names.length > namesMax ? `${shown} and ${names.length - namesMax} more` : shown;
-}
 
 /** Escapes and wraps one paragraph. Its later lines are indented as far as `head` is long. */
 export function paragraph(head: string, text: string): string {

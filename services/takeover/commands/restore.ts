@@ -18,10 +18,11 @@ import { sealBackup } from '#services/node/recovery/backup-file';
 import type { TakeoverContext } from '../context.ts';
 import { type Finding, isBlocking } from '../finding.ts';
 import { convertState } from '../import/convert.ts';
+import { listed } from '../listed.ts';
 import { Folder } from '../state/folder.ts';
 import { hasSwarm } from '../state/read-member.ts';
 import { readDockerState } from '../state/read-state.ts';
-import { listed, paragraph, renderFindings, sections } from './report-text.ts';
+import { paragraph, renderFindings, sections } from './report-text.ts';
 import { askUnlockKey } from './unlock-key.ts';
 
 const passphraseBytes = 32;

@@ -2,7 +2,7 @@
 
 import type { Finding } from '#proto/model/findings/finding';
 import { stackLabel } from '#services/service-spec/stack-labels';
-import { listed } from '../commands/report-text.ts';
+import { listed } from '../listed.ts';
 import type { Group } from '../plan/types.ts';
 import type { Service, Survey } from './systems.ts';
 
